@@ -53,6 +53,12 @@ const CONTENTS: Readonly<Record<string, Contents>> = {
     storeRecords: [],
     storeMessage: "later",
   },
+  c1f42a7: {
+    session: { key: ["session", 1], value: "open" },
+    lostKey: '["lost"]',
+    storeRecords: [],
+    storeMessage: "later",
+  },
 };
 
 /** In an embedded store, the expiring record and the delayed message fall due between these moments. */

@@ -309,3 +309,6 @@ export const SNAPSHOT_PAUSE_FACTOR = 3;
 export const LOG_KEPT_TIGHT_BYTES_MIN = ENTRY_PAYLOAD_BYTES_MAX;
 /** A checkpoint of this size, in bytes, takes milliseconds, so it need not be amortized over the log that it frees. */
 export const CHECKPOINT_CHEAP_BYTES = 8 * 1024 * 1024;
+
+/** An offered snapshot is closed if no chunk is pulled within this time, in ms: several round trips behind a full queue. */
+export const SNAPSHOT_UNPULLED_MS_MAX = 10_000;

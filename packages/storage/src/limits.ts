@@ -36,6 +36,12 @@ export const JOINED_STORES_MAX = 4;
 export const JOINED_BYTES_MAX: number = 256 * 1024;
 /** A snapshot reads at most this many times as many rows as in its previous read, since the next rows may be much larger. */
 export const SNAPSHOT_FETCH_GROWTH = 4;
+/** Snapshots that are open at once, for replicas and backups. Each takes one of LMDB's 126 readers. */
+export const STATE_SNAPSHOTS_MAX = 16;
+/** While a snapshot is open, the file may grow by this share of the disk's spare space: its checkpoint needs as much again. */
+export const SNAPSHOT_GROWTH_SHARE: number = 1 / 4;
+/** An open snapshot of a changing state is closed at this age, in ms: a day, for 8 GB over a link of 100 kB/s. */
+export const SNAPSHOT_AGE_MS_MAX = 86_400_000;
 /** A checkpoint is flushed after this many bytes, which bounds how long a log flush waits behind it: 40 ms at 200 MB/s. */
 export const COPY_STEP_BYTES: number = 8 * 1024 * 1024;
 /** The state's file is flushed after this many bytes of rows. Four copy steps, since each flush also writes its preallocated zeros. */

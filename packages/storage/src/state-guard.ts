@@ -6,6 +6,10 @@ import { KEY_SIZE_BYTES_MAX } from "./limits.ts";
 export class StateGuard {
   #use: "idle" | "reading" | "writing" = "idle";
 
+  get isReading(): boolean {
+    return this.#use === "reading";
+  }
+
   /** @throws KvorumError invariant_broken — inside another read or transact, or with work that continues asynchronously */
   run<T>(use: "reading" | "writing", work: () => T): T {
     if (this.#use !== "idle") {

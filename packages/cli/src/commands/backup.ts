@@ -119,11 +119,18 @@ function fileIn(path: string, position: StatePosition): string {
   if (stats === undefined && path.endsWith(sep)) {
     mkdirSync(path, { recursive: true });
   }
-  return stats?.isDirectory() === true || path.endsWith(sep) ? join(path, nameOf(position)) : path;
+  return stats?.isDirectory() === true || path.endsWith(sep) ? newFileIn(path, position) : path;
 }
 
-function nameOf({ cluster, epoch, index }: StatePosition): string {
-  return `${cluster}-${versionstampToHex(createVersionstamp({ epoch, index, position: 0 })).slice(0, -4)}.backup`;
+/** An idle cluster's backups have the same position, and are numbered. */
+function newFileIn(directory: string, { cluster, epoch, index }: StatePosition): string {
+  const name = `${cluster}-${versionstampToHex(createVersionstamp({ epoch, index, position: 0 })).slice(0, -4)}`;
+  for (let number = 1; ; number++) {
+    const file = join(directory, `${name}${number === 1 ? "" : `_${number}`}.backup`);
+    if (statSync(file, { throwIfNoEntry: false }) === undefined) {
+      return file;
+    }
+  }
 }
 
 /** @throws KvorumError invalid_argument — there is a regular file of that name */

@@ -12,6 +12,8 @@ export interface StateRow {
 
 /** A point-in-time view of the whole state, unaffected by concurrent transactions. Must be closed. */
 export interface StateSnapshot {
+  /** False once closed, which the store does itself when the snapshot costs too much disk space. */
+  readonly isOpen: boolean;
   read<T>(work: (reader: StateReader) => T): T;
   /**
    * Rows of all tables in a fixed order, after the row `after` (from the start if null): at least one, up to about
@@ -74,6 +76,7 @@ export interface StateStore {
    * to that index. Does not block transactions or reads. At most one at a time.
    */
   checkpoint(): Promise<void>;
+  /** @throws KvorumError resource_exhausted — too many are open */
   openSnapshot(): StateSnapshot;
   /** The approximate row count of all tables. */
   readonly rowsEstimated: number;

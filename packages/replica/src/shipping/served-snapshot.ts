@@ -33,6 +33,10 @@ export class ServedSnapshot {
     return this.#options.manifest;
   }
 
+  get isOpen(): boolean {
+    return this.#options.state.isOpen;
+  }
+
   /** Reads a chunk, with the same rows each time; undefined past the last chunk, or more than a window ahead. */
   chunk(chunk: number): SnapshotChunk | undefined {
     if (chunk >= this.#starts.length + SNAPSHOT_WINDOW_CHUNKS) {

@@ -1,12 +1,13 @@
 // The sending side of snapshot transfer: offers the applied state to learners that need compacted entries, and serves
 // its chunks as they are pulled. Chunks are sent in pull order, which receivers rely on to detect loss.
-import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
+import { type DatacenterId, type InstantMs, KvorumError, type LogIndex } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 import {
   PROGRESS_TIMEOUT_MS_MIN,
   SNAPSHOT_IDLE_MS_MAX,
   SNAPSHOT_ITERATION_CHUNKS_MAX,
   SNAPSHOT_PULLS_QUEUED_MAX,
+  SNAPSHOT_UNPULLED_MS_MAX,
   SNAPSHOTS_OPEN_MAX,
 } from "../limits.ts";
 import { isOutOfSpace } from "../ports/disk-capacity.ts";
@@ -38,7 +39,9 @@ export interface SnapshotOffer {
 
 interface OpenSnapshot {
   readonly served: ServedSnapshot;
+  /** When it was opened or last pulled. An offer does not count, or a learner that only asks would keep it open forever. */
   usedAtMs: InstantMs;
+  isPulled: boolean;
   /** Those that have been sent a chunk, and not the last one. */
   readonly receivers: Set<DatacenterId>;
 }
@@ -88,7 +91,6 @@ export class SnapshotSource {
       this.#options.transport.send(learner, { kind: "ship_refused", subscription, reason: "overloaded" });
       return;
     }
-    snapshot.usedAtMs = now;
     const { manifest } = snapshot.served;
     this.#options.transport.send(learner, { kind: "snapshot_offer", subscription, manifest });
   }
@@ -105,6 +107,7 @@ export class SnapshotSource {
       return;
     }
     snapshot.usedAtMs = now;
+    snapshot.isPulled = true;
     const isQueued = this.#pulls.some(
       (pull) => pull.learner === learner && pull.snapshotId === snapshotId && pull.chunk === chunk,
     );
@@ -158,11 +161,11 @@ export class SnapshotSource {
     const manifest = { snapshotId, base, rowsTotal };
     try {
       const served = new ServedSnapshot({ manifest, state: state.openSnapshot(), chunkBytes });
-      const snapshot = { served, usedAtMs: now, receivers: new Set<DatacenterId>() };
+      const snapshot = { served, usedAtMs: now, isPulled: false, receivers: new Set<DatacenterId>() };
       this.#open.set(snapshotId, snapshot);
       return snapshot;
     } catch (error) {
-      if (isOutOfSpace(error)) {
+      if (isOutOfSpace(error) || (error instanceof KvorumError && error.code === "resource_exhausted")) {
         return undefined;
       }
       throw error;
@@ -170,7 +173,9 @@ export class SnapshotSource {
   }
 
   #closeIdle(now: InstantMs): void {
-    this.#close(({ usedAtMs }) => now - usedAtMs > SNAPSHOT_IDLE_MS_MAX);
+    this.#close(({ served, usedAtMs, isPulled }) => {
+      return !served.isOpen || now - usedAtMs > (isPulled ? SNAPSHOT_IDLE_MS_MAX : SNAPSHOT_UNPULLED_MS_MAX);
+    });
   }
 
   #close(isDone: (snapshot: OpenSnapshot) => boolean): void {

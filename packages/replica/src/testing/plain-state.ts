@@ -28,6 +28,7 @@ export class PlainState implements Pick<StateStore, "openSnapshot"> {
     const rows = this.rows;
     this.open++;
     return {
+      isOpen: true,
       read: () => {
         throw new Error("a snapshot that is transferred is read by rows");
       },

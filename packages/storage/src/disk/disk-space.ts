@@ -1,5 +1,5 @@
 // The free space of a file system.
-import { statfsSync } from "node:fs";
+import { type StatsFs, statfsSync } from "node:fs";
 import { MARGIN_BYTES_MAX, MARGIN_BYTES_MIN, MARGIN_SHARE } from "../limits.ts";
 import type { DiskSpace } from "./volume.ts";
 
@@ -7,9 +7,11 @@ const UNKNOWN: DiskSpace = { freeBytes: Number.POSITIVE_INFINITY, marginBytes: M
 
 export function diskSpaceOf(directory: string): DiskSpace {
   try {
-    const { bavail, blocks, bsize } = statfsSync(directory);
-    const marginBytes = Math.min(MARGIN_BYTES_MAX, Math.max(MARGIN_BYTES_MIN, blocks * bsize * MARGIN_SHARE));
-    return blocks === 0 ? UNKNOWN : { freeBytes: bavail * bsize, marginBytes };
+    // Blocks are counted in frsize (statvfs(3)). bsize is the transfer size, 1 MiB on some shared folders; older Nodes give only that.
+    const { bavail, blocks, bsize, frsize }: StatsFs & { readonly frsize?: number } = statfsSync(directory);
+    const blockBytes = frsize || bsize;
+    const marginBytes = Math.min(MARGIN_BYTES_MAX, Math.max(MARGIN_BYTES_MIN, blocks * blockBytes * MARGIN_SHARE));
+    return blocks === 0 ? UNKNOWN : { freeBytes: bavail * blockBytes, marginBytes };
   } catch {
     return UNKNOWN;
   }

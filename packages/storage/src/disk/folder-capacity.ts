@@ -53,6 +53,12 @@ export class FolderCapacity implements DiskCapacity {
     return this.#spareBytes;
   }
 
+  /** `spareBytes`, as of now. */
+  measureSpareBytes(): number {
+    this.#measureMargins();
+    return this.#spareBytes;
+  }
+
   get marginBytes(): number {
     return this.#marginBytes;
   }

@@ -202,7 +202,7 @@ test("data folder: an earlier release rejects it once its log is in files, even 
   const identity = join(folder.path, "identity.json");
   await writeFile(identity, `${JSON.stringify({ formatVersion: 1, ...IDENTITY })}\n`);
   await (await openLmdbStores({ directory: folder.path, identity: IDENTITY })).close();
-  expect(JSON.parse(await readFile(identity, "utf8"))).toEqual({ formatVersion: 3, ...IDENTITY });
+  expect(JSON.parse(await readFile(identity, "utf8"))).toEqual({ formatVersion: 4, ...IDENTITY });
 });
 
 const FIRST_LOG_FILE = "log/files/000000000000001.log";

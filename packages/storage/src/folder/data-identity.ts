@@ -13,10 +13,10 @@ export interface DataIdentity {
 
 /**
  * Earlier releases reject a later format, which they would misread. 2: the log is in files. 3: state rows have checksums, and log
- * files have tail copies.
+ * files have tail copies. 4: entries carry the cluster version, and the newest log file is recorded.
  */
-const FORMAT_VERSION = 3;
-const FORMAT_VERSIONS = [1, 2, FORMAT_VERSION];
+const FORMAT_VERSION = 4;
+const FORMAT_VERSIONS = [1, 2, 3, FORMAT_VERSION];
 const FORMAT_VERSION_LMDB_LOG = 1;
 
 /** Names that a new directory must not contain: a foreign LMDB database, or anything at our own paths. */

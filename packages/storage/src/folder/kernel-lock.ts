@@ -1,13 +1,15 @@
 // A lock that the kernel releases when its process ends, on every platform and across containers that share a directory.
 //
 // Node has no flock. LMDB keeps a table of its readers under such locks, so the holder is the only reader of an empty environment.
+// It works everywhere, and earlier releases use it. Its holder also takes the lock of descriptor-lock.ts, which it cannot lose.
 import { existsSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { LOCK_ATTEMPTS_MAX, LOCK_BACKOFF_MS_MAX } from "../limits.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "../lmdb/environment.ts";
+import { tryDescriptorLock } from "./descriptor-lock.ts";
 
 const ANY_KEY = Uint8Array.of(1);
 /** A reader in LMDB's list: pid, thread and transaction. */
@@ -17,6 +19,30 @@ const READER_PATTERN = /^\s*(\d+) \S+ \S+$/gm;
 export async function tryKernelLock(dataDirectory: string): Promise<(() => Promise<void>) | null> {
   const directory = lockDirectoryIn(dataDirectory);
   await mkdir(directory, { recursive: true });
+  const releaseDescriptor = tryDescriptorLock(dirname(directory));
+  if (releaseDescriptor === null) {
+    return null;
+  }
+  let environment: BinaryDatabase | null = null;
+  try {
+    environment = await becomeOnlyReader(directory);
+  } finally {
+    if (environment === null) {
+      releaseDescriptor();
+    }
+  }
+  const held = environment;
+  let releasing: Promise<void> | undefined;
+  return (
+    held &&
+    ((): Promise<void> => {
+      releasing ??= closeEnvironment(held).finally(releaseDescriptor);
+      return releasing;
+    })
+  );
+}
+
+async function becomeOnlyReader(directory: string): Promise<BinaryDatabase | null> {
   for (let attempt = 0; attempt < LOCK_ATTEMPTS_MAX; attempt++) {
     const environment = await openAnew(directory);
     // Checked first, because a process of another container with the holder's pid cannot become a reader beside it.
@@ -24,7 +50,7 @@ export async function tryKernelLock(dataDirectory: string): Promise<(() => Promi
     if (wasFree) {
       environment.get(ANY_KEY);
       if (readersOf(environment).length === 1) {
-        return () => closeEnvironment(environment);
+        return environment;
       }
     }
     await closeEnvironment(environment);

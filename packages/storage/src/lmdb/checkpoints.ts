@@ -89,6 +89,28 @@ export class Checkpoints {
     }
   }
 
+  /** Without space for four copies the old checkpoint goes first, so that the old and a received state need only two. */
+  async makeSpaceToReceive(old: StateEnvironment): Promise<void> {
+    if (this.#sizeBytes > 0 && !this.#capacity.fitsEasily(2 * this.#sizeBytes)) {
+      await this.giveUp(old).catch((error: unknown) => (isOutOfSpace(error) ? undefined : Promise.reject(error)));
+    }
+  }
+
+  /** A received state needs space for its checkpoint too, once the old files are gone. @throws KvorumError disk_full */
+  checkSpaceToReceive(received: StateEnvironment, oldStateBytes: number): void {
+    const { isHeld, usedBytes, directory } = received;
+    if (isHeld || !this.#capacity.fits(Math.max(0, usedBytes - oldStateBytes - this.#sizeBytes))) {
+      this.demandSpaceFor(received, oldStateBytes);
+      throw outOfSpace(`receive a state in ${directory}: not enough free space after ${usedBytes} bytes`);
+    }
+  }
+
+  /** A state that did not fit is fetched again once two copies fit in the place of the old state and its checkpoint. */
+  demandSpaceFor({ usedBytes }: StateEnvironment, oldStateBytes: number): void {
+    const oldCopies = this.#folders.checkpointDirectory === undefined ? 1 : 2;
+    this.#capacity.demand(Math.max(0, 2 * usedBytes - oldCopies * oldStateBytes));
+  }
+
   async #activate(state: string, checkpoint: string): Promise<void> {
     const { stateDirectory, checkpointDirectory: previous } = this.#folders;
     await this.#folders.replace({ checkpoint, ...(state === stateDirectory ? {} : { state }) });

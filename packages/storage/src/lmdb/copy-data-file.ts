@@ -31,7 +31,9 @@ export async function copyDataFile(from: string, to: string, usedBytes: number):
       for (let position = metaPages.length; position < usedBytes; ) {
         const { bytesRead } = await source.read(buffer, 0, Math.min(buffer.length, usedBytes - position), position);
         if (bytesRead === 0) {
-          break; // The last pages were allocated and freed without being written.
+          // The last pages were allocated and freed without being written.
+          await target.truncate(usedBytes);
+          break;
         }
         await target.writeFile(buffer.subarray(0, bytesRead));
         position += bytesRead;

@@ -1,6 +1,5 @@
 // Validates LMDB's file before opening it, because lmdb-js 3.5.6 crashes on a non-LMDB file (SIGSEGV, measured). Checks
-// the two meta pages (mdb.c, MDB_meta). Truncation after them is not detected: even in a valid file, the last page may
-// lie past the end if it was allocated and freed.
+// the two meta pages (mdb.c, MDB_meta).
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { isError, KvorumError } from "@kvorum/base";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
@@ -9,7 +8,7 @@ const META_PAGES = 2;
 const MAGIC = 0xbeefc0de;
 const FORMAT_VERSION = 2;
 /** Byte positions within a meta page; little-endian, as LMDB writes on every machine that kvorum runs on. */
-const FIELD_OFFSETS = { magic: 24, version: 28, pageSize: 48 } as const;
+const FIELD_OFFSETS = { magic: 24, version: 28, pageSize: 48, lastPage: 144, transaction: 152 } as const;
 
 /**
  * Skips a missing or empty file, which LMDB creates.
@@ -24,6 +23,26 @@ export function checkDataFile(path: string): void {
     if (fstatSync(file).size > 0) {
       checkMetaPages(path, readMetaPages(file));
     }
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * Whether the file is missing, or ends before its last page: reading that page would end the process with SIGBUS. LMDB may leave
+ * freed pages at the end unwritten, but the files of states and checkpoints are padded past them.
+ */
+export function isCutShort(path: string): boolean {
+  const file = openIfThere(path);
+  if (file === undefined) {
+    return true;
+  }
+  try {
+    const pages = new DataView(readMetaPages(file).buffer);
+    const field = (page: number, offset: number): number =>
+      Number(pages.getBigUint64(page * PAGE_SIZE_BYTES + offset, true));
+    const newest = field(1, FIELD_OFFSETS.transaction) > field(0, FIELD_OFFSETS.transaction) ? 1 : 0;
+    return fstatSync(file).size < Math.max(META_PAGES, field(newest, FIELD_OFFSETS.lastPage) + 1) * PAGE_SIZE_BYTES;
   } finally {
     closeSync(file);
   }

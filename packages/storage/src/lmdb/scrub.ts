@@ -1,5 +1,4 @@
 // Reads a whole state in small steps. Reading a row verifies its checksum, so this finds corruption that no client has hit yet.
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isStateCorrupt, type StateRow } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
@@ -7,6 +6,8 @@ import { FolderCapacity } from "../disk/folder-capacity.ts";
 import { volumeOf } from "../disk/folder-volume.ts";
 import { SCAN_STEP_BYTES } from "../limits.ts";
 import { type RowPosition, snapshotRows } from "../snapshot-rows.ts";
+import { isCutShort } from "./data-file.ts";
+import { RowCount } from "./row-count.ts";
 import { StateEnvironment } from "./state-environment.ts";
 import { DATA_FILE } from "./state-folders.ts";
 
@@ -28,13 +29,15 @@ export async function forAllRows(readRows: ReadRows, visit?: (rows: readonly Sta
 
 /** Verifies a state that no store has open. */
 export async function isStateIntact(directory: string): Promise<boolean> {
-  if (!existsSync(join(directory, DATA_FILE))) {
+  if (isCutShort(join(directory, DATA_FILE))) {
     return false;
   }
   try {
     const capacity = new FolderCapacity(volumeOf(directory));
     const environment = await StateEnvironment.open({ directory, capacity, onCorrupt: () => undefined });
-    await forAllRows((after) => snapshotRows(environment, after, SCAN_STEP_BYTES)).finally(() => environment.close());
+    const count = new RowCount(environment);
+    const readRows: ReadRows = (after) => count.add(after, snapshotRows(environment, after, SCAN_STEP_BYTES));
+    await forAllRows(readRows).finally(() => environment.close());
     return true;
   } catch (error) {
     if (isStateCorrupt(error)) {

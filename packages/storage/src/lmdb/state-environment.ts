@@ -7,12 +7,13 @@ import { join } from "node:path";
 import { compareBytes, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import { type StateUsage, stateCorrupt } from "@kvorum/replica";
+import { realTime } from "@kvorum/runtime";
 import type { Database, RangeOptions, Transaction } from "lmdb";
 import { BackgroundFlush } from "../disk/background-flush.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
 import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { syncFile } from "../disk/synced-file.ts";
-import { PAGE_SIZE_BYTES } from "../limits.ts";
+import { PAGE_SIZE_BYTES, SNAPSHOT_AGE_MS_MAX } from "../limits.ts";
 import { TABLES } from "../snapshot-rows.ts";
 import { BatchedCommits } from "./batched-commits.ts";
 import { COPIED_ENCODING } from "./copied-encoding.ts";
@@ -28,6 +29,8 @@ type RangeBounds = Parameters<StateReader["range"]>[1];
 /** Format 3 has other table names than format 2, whose rows have no checksums. */
 const CHECKSUMMED_SUFFIX = ".3";
 
+const NO_KEY = new Uint8Array(0);
+
 export interface StateEnvironmentOptions {
   readonly directory: string;
   readonly capacity: FolderCapacity;
@@ -38,6 +41,9 @@ export interface StateEnvironmentOptions {
 /** One use of a read transaction, which lmdb-js may share among several. */
 export interface SnapshotHandle {
   readonly transaction: Transaction;
+  readonly openedAtMs: number;
+  /** It is closed when the file grows past this. */
+  readonly usedBytesMax: number;
 }
 
 export class StateEnvironment {
@@ -62,7 +68,10 @@ export class StateEnvironment {
     this.hasChecksums = !hasTable(environment, "meta");
     this.#tables = openTables(environment, this.hasChecksums ? CHECKSUMMED_SUFFIX : "");
     this.#spare = new PreallocatedPages(environment, directory, capacity);
-    this.#commits = new BatchedCommits(environment, this.#spare, (bytes) => this.#background.wrote(bytes));
+    this.#commits = new BatchedCommits(environment, this.#spare, (bytes) => {
+      this.#background.wrote(bytes);
+      this.#closeCostlySnapshots();
+    });
   }
 
   /**
@@ -142,24 +151,40 @@ export class StateEnvironment {
     }
   }
 
+  /**
+   * A damaged key misleads LMDB's binary search, which then skips intact rows. A search that was misled ends beside that key, so
+   * the rows on both sides of the range are verified too.
+   * @throws KvorumError data_corrupt
+   */
   range(
     table: StateTable,
-    bounds: RangeBounds,
+    { start, end, limit, reverse }: RangeBounds,
     snapshot?: SnapshotHandle,
   ): readonly (readonly [Uint8Array, Uint8Array])[] {
     const pairs: (readonly [Uint8Array, Uint8Array])[] = [];
-    if (compareBytes(bounds.start, bounds.end) < 0) {
-      const options =
-        snapshot === undefined ? lmdbRange(bounds) : { ...lmdbRange(bounds), transaction: snapshot.transaction };
-      try {
-        for (const { key, value } of this.#tables[table].getRange(options)) {
-          pairs.push([key, this.#valueOf(table, key, value)]);
-        }
-      } catch (error) {
-        throw this.#readFailure(error);
+    if (compareBytes(start, end) >= 0 || limit === 0) {
+      return pairs;
+    }
+    const origin = reverse ? end : start;
+    try {
+      for (const _ of origin.length === 0 ? [] : this.#rowsFrom(table, origin, { reverse: !reverse, snapshot })) {
+        break;
       }
+      for (const pair of this.#rowsFrom(table, origin, { reverse, snapshot })) {
+        const isPast = reverse ? compareBytes(pair[0], start) < 0 : compareBytes(pair[0], end) >= 0;
+        if (isPast || pairs.push(pair) >= limit) {
+          break;
+        }
+      }
+    } catch (error) {
+      throw this.#readFailure(error);
     }
     return pairs;
+  }
+
+  /** Marks the state as corrupt. @returns the error to throw */
+  corruption(found: string): unknown {
+    return this.#readFailure(stateCorrupt(`read the state in ${this.directory}: ${found}`));
   }
 
   /** Call inside `transact`. */
@@ -178,15 +203,39 @@ export class StateEnvironment {
     this.#commits.change({ table: this.#tables[table], key, value: null });
   }
 
-  /** A snapshot for `range`. The file grows with every change until it is closed. */
-  openSnapshot(): SnapshotHandle {
-    const snapshot = { transaction: this.#environment.useReadTransaction() };
+  /**
+   * A snapshot for `range`. No page is reused while it is open, so the file grows with every change.
+   * @param growthBytesMax it is closed beyond this growth, or at SNAPSHOT_AGE_MS_MAX
+   */
+  openSnapshot(growthBytesMax = Number.POSITIVE_INFINITY): SnapshotHandle {
+    const usedBytesMax = this.usedBytes + growthBytesMax;
+    const snapshot = {
+      transaction: this.#environment.useReadTransaction(),
+      openedAtMs: realTime.nowMs(),
+      usedBytesMax,
+    };
     this.#snapshots.add(snapshot);
     return snapshot;
   }
 
-  get hasSnapshots(): boolean {
-    return this.#snapshots.size > 0;
+  /** Those whose growth is limited: all but that of a running copy. */
+  closeLimitedSnapshots(isDue: (snapshot: SnapshotHandle) => boolean = () => true): void {
+    for (const snapshot of this.#snapshots) {
+      if (Number.isFinite(snapshot.usedBytesMax) && isDue(snapshot)) {
+        this.closeSnapshot(snapshot);
+      }
+    }
+  }
+
+  #closeCostlySnapshots(): void {
+    if (this.#snapshots.size > 0) {
+      const [{ usedBytes }, nowMs] = [this, realTime.nowMs()];
+      this.closeLimitedSnapshots((it) => usedBytes > it.usedBytesMax || nowMs - it.openedAtMs > SNAPSHOT_AGE_MS_MAX);
+    }
+  }
+
+  get snapshotCount(): number {
+    return this.#snapshots.size;
   }
 
   isOpenSnapshot(snapshot: SnapshotHandle): boolean {
@@ -236,6 +285,30 @@ export class StateEnvironment {
     return this.#closing;
   }
 
+  /** The rows from `origin` on, or in reverse those below it, each verified by its checksum and its order. */
+  *#rowsFrom(
+    table: StateTable,
+    origin: Uint8Array,
+    { reverse, snapshot }: { readonly reverse: boolean; readonly snapshot: SnapshotHandle | undefined },
+  ): Generator<readonly [Uint8Array, Uint8Array]> {
+    // Without an end, lmdb-js stops a reverse scan before the keys that it reserves for table names.
+    const options: RangeOptions = reverse
+      ? { start: origin, exclusiveStart: true, end: NO_KEY, inclusiveEnd: true, reverse }
+      : { start: origin };
+    if (snapshot !== undefined) {
+      options.transaction = snapshot.transaction;
+    }
+    let previous = origin;
+    for (const { key, value } of this.#tables[table].getRange(options)) {
+      const order = compareBytes(key, previous);
+      if (reverse ? order >= 0 : order < (previous === origin ? 0 : 1)) {
+        throw stateCorrupt(`read the state in ${this.directory}: the rows of table ${table} are out of order`);
+      }
+      previous = key;
+      yield [key, this.#valueOf(table, key, value)];
+    }
+  }
+
   #valueOf(table: StateTable, key: Uint8Array, stored: Uint8Array): Uint8Array {
     const value = this.hasChecksums ? verifiedValue(key, stored) : stored;
     if (value === null) {
@@ -278,16 +351,6 @@ function hasTable(environment: BinaryDatabase, name: string): boolean {
 function openTables(environment: BinaryDatabase, suffix: string): Tables {
   const tables = TABLES.map((table) => [table, environment.openDB({ name: table + suffix, ...COPIED_ENCODING })]);
   return Object.fromEntries(tables) as Tables;
-}
-
-/**
- * LMDB iterates from `start`. In reverse that is the upper bound, which is exclusive here, while the lower bound is
- * inclusive.
- */
-function lmdbRange({ start, end, limit, reverse }: RangeBounds): RangeOptions {
-  return reverse
-    ? { start: end, exclusiveStart: true, end: start, inclusiveEnd: true, reverse: true, limit }
-    : { start, end, limit };
 }
 
 function pagesOf(stats: object): number {

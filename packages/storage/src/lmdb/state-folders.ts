@@ -13,6 +13,7 @@ import { basename, join } from "node:path";
 import { assert, isError, KvorumError } from "@kvorum/base";
 import { isThisBoot, readBootId, readVolumeId, syncDirectory } from "@kvorum/runtime/platform";
 import { replaceFile, syncFile } from "../disk/synced-file.ts";
+import { isCutShort } from "./data-file.ts";
 
 export const POINTER_FILE = "state.json";
 export const DATA_FILE = "data.mdb";
@@ -86,7 +87,7 @@ export class StateFolders {
    */
   static async open(directory: string, lastEnd: FolderEnd, isIntact: IsIntact): Promise<StateFolders> {
     const stored = await readPointer(directory);
-    const isCorrupt = stored !== undefined && existsSync(join(directory, stored.state, CORRUPT_FILE));
+    const isCorrupt = stored !== undefined && isKnownCorrupt(directory, stored, lastEnd);
     const found = stored && (await withUsableCheckpoint(directory, stored, isCorrupt ? isIntact : null));
     const origin = originOf(directory, found, isCorrupt ? "unknown" : lastEnd);
     const pointer = await preparePointer(directory, found, origin);
@@ -144,6 +145,15 @@ export class StateFolders {
   removeDamaged(): Promise<void> {
     return rm(join(this.#directory, DAMAGED_DIRECTORY), { recursive: true, force: true });
   }
+}
+
+/** Whether the state failed a checksum, or the file that the start would use is cut short. */
+function isKnownCorrupt(directory: string, stored: StatePointer, lastEnd: FolderEnd): boolean {
+  const used = originOf(directory, stored, lastEnd) === "kept" ? stored.state : stored.checkpoint;
+  return (
+    existsSync(join(directory, stored.state, CORRUPT_FILE)) ||
+    (used !== null && isCutShort(join(directory, used, DATA_FILE)))
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 // A state being received: a separate environment that replaces the active one when complete.
-import { assert, type KvorumError } from "@kvorum/base";
+import { assert, compareBytes, type KvorumError } from "@kvorum/base";
 import type { StateInstall, StateRow } from "@kvorum/replica";
 import { assertStateKey } from "../state-guard.ts";
 import type { StateEnvironment } from "./state-environment.ts";
@@ -21,6 +21,7 @@ export class LmdbStateInstall implements StateInstall {
   readonly #actions: InstallActions;
   /** Undefined before begin, and after it was handed over or discarded. */
   #environment: StateEnvironment | undefined;
+  readonly #lastKeys = new Map<StateRow["table"], Uint8Array>();
 
   constructor(actions: InstallActions) {
     this.#actions = actions;
@@ -40,7 +41,12 @@ export class LmdbStateInstall implements StateInstall {
     try {
       environment.transact(() => {
         for (const { table, key, value } of rows) {
-          environment.put(table, key, value);
+          // Appended rows fill their pages, so the copy is no larger than its source.
+          const isLast = compareBytes(key, this.#lastKeys.get(table) ?? new Uint8Array(0)) > 0;
+          environment[isLast ? "append" : "put"](table, key, value);
+          if (isLast) {
+            this.#lastKeys.set(table, key);
+          }
         }
       });
     } catch (error) {

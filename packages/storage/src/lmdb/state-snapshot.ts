@@ -5,17 +5,20 @@ import type { StateReader } from "@kvorum/kv";
 import type { StateRow, StateSnapshot } from "@kvorum/replica";
 import { snapshotRows } from "../snapshot-rows.ts";
 import { assertStateKey, assertSynchronous, type StateGuard } from "../state-guard.ts";
+import { RowCount } from "./row-count.ts";
 import type { SnapshotHandle, StateEnvironment } from "./state-environment.ts";
 
 export class LmdbStateSnapshot implements StateSnapshot {
   readonly #environment: StateEnvironment;
   readonly #handle: SnapshotHandle;
   readonly #guard: StateGuard;
+  readonly #count: RowCount;
   readonly #reader: StateReader;
 
-  constructor(environment: StateEnvironment, guard: StateGuard) {
+  constructor(environment: StateEnvironment, guard: StateGuard, growthBytesMax: number) {
     this.#environment = environment;
-    this.#handle = environment.openSnapshot();
+    this.#handle = environment.openSnapshot(growthBytesMax);
+    this.#count = new RowCount(environment);
     this.#guard = guard;
     this.#reader = {
       get: (table, key) => {
@@ -27,13 +30,17 @@ export class LmdbStateSnapshot implements StateSnapshot {
     };
   }
 
+  get isOpen(): boolean {
+    return this.#environment.isOpenSnapshot(this.#handle);
+  }
+
   read<T>(work: (reader: StateReader) => T): T {
     this.#assertOpen();
     return this.#guard.run("reading", () => assertSynchronous(work(this.#reader)));
   }
 
   rows(after: Pick<StateRow, "table" | "key"> | null, bytesMax: number): readonly StateRow[] {
-    return this.read((reader) => snapshotRows(reader, after, bytesMax));
+    return this.read((reader) => this.#count.add(after, snapshotRows(reader, after, bytesMax)));
   }
 
   close(): void {
@@ -46,7 +53,7 @@ export class LmdbStateSnapshot implements StateSnapshot {
   }
 
   #assertOpen(): void {
-    if (!this.#environment.isOpenSnapshot(this.#handle)) {
+    if (!this.isOpen) {
       throw new KvorumError("closed", "a snapshot of the state was used after it, or its store, was closed");
     }
   }

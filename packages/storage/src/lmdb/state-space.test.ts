@@ -5,6 +5,7 @@ import { setImmediate as nextIteration } from "node:timers/promises";
 import { createPrng } from "@kvorum/base";
 import { expect, onTestFinished, test } from "vitest";
 import { FolderCapacity } from "../disk/folder-capacity.ts";
+import { STATE_SNAPSHOTS_MAX } from "../limits.ts";
 import { createTemporaryFolder } from "../testing/temporary-folder.ts";
 import { closeEnvironment, openEnvironment } from "./environment.ts";
 import { isStateIntact } from "./scrub.ts";
@@ -159,4 +160,41 @@ test("state format: rows without checksums are read, and rewritten with them in 
   await store.close();
   expect((await open(directory)).rows()).toEqual(expected);
   expect(readdirSync(directory).sort()).toEqual(["checkpoint-2", "state-1", "state.json"]);
+});
+
+test("state space: a disk with space for two copies installs a received state, and keeps its checkpoint if that is aborted", async () => {
+  const directory = await newDirectory();
+  const { store, put, rows } = await open(directory, 68 * MB);
+  for (let i = 0; i < 400; i++) {
+    put(i, 1);
+  }
+  await store.checkpoint();
+  let peakBytes = 0;
+  const receive = async () => {
+    const install = await store.beginInstall();
+    for (let i = 0; i < 400; i++) {
+      install.put([{ table: "records", key: keyOf(i), value: new Uint8Array(60_000).fill(2) }]);
+      peakBytes = Math.max(peakBytes, bytesIn(directory));
+    }
+    return install;
+  };
+  await (await receive()).abort();
+  expect([rows().get(7), isFrozen(directory)]).toEqual([1, false]);
+  await (await receive()).finish();
+  expect([rows().get(7), rows().size, isFrozen(directory)]).toEqual([2, 400, false]);
+  expect(Math.max(peakBytes, bytesIn(directory))).toBeLessThan(68 * MB);
+});
+
+test("state space: an open snapshot is closed before it fills the disk, and only so many are open", async () => {
+  const directory = await newDirectory();
+  const { store, put, rows } = await open(directory, 20 * MB);
+  const snapshots = Array.from({ length: STATE_SNAPSHOTS_MAX }, () => store.openSnapshot());
+  expect(() => store.openSnapshot()).toThrow(expect.objectContaining({ code: "resource_exhausted" }));
+  for (let i = 0; i < 1_000; i++) {
+    put(0, i & 255, 100);
+    rows();
+    await nextIteration();
+  }
+  expect(snapshots.filter(({ isOpen }) => isOpen)).toEqual([]);
+  expect(bytesIn(directory)).toBeLessThan(10 * MB);
 });

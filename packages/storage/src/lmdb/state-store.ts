@@ -6,7 +6,7 @@
 
 import { closeSync, fdatasyncSync, openSync } from "node:fs";
 import { join } from "node:path";
-import { assert, type KvorumError } from "@kvorum/base";
+import { assert, KvorumError, successorOf } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import {
   isOutOfSpace,
@@ -22,9 +22,12 @@ import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import {
   FROZEN_BYTES_MAX,
   JOINED_MS_MAX,
+  MARGIN_BYTES_MIN,
   NEW_ENVIRONMENT_BYTES,
   SCAN_STEP_BYTES,
+  SNAPSHOT_GROWTH_SHARE,
   SPACE_CHECK_BYTES,
+  STATE_SNAPSHOTS_MAX,
 } from "../limits.ts";
 import { snapshotRows } from "../snapshot-rows.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
@@ -37,12 +40,6 @@ import { LmdbStateInstall } from "./state-install.ts";
 import { StateMaintenance } from "./state-maintenance.ts";
 import { StateRewrite, type TableChange } from "./state-rewrite.ts";
 import { LmdbStateSnapshot } from "./state-snapshot.ts";
-
-/**
- * A state that did not fit is refetched once this multiple of its size is free: the state, its checkpoint, and
- * headroom.
- */
-const RETRY_SPACE_FACTOR = 3;
 
 export class LmdbStateStore implements StateStore {
   readonly capacity: FolderCapacity;
@@ -90,7 +87,7 @@ export class LmdbStateStore implements StateStore {
       readRows: this.#readRows,
       measure: () => this.#measure(),
       hasChecksums: () => this.#environment.hasChecksums,
-      isBusy: () => this.#folderJobs > 0 || this.#install !== undefined || this.#environment.hasSnapshots,
+      isBusy: () => this.#folderJobs > 0 || this.#install !== undefined || this.#environment.snapshotCount > 0,
       rewrite: () => this.#enqueue(() => this.#rewriteState()),
       onError: (error) => this.#fail(error, "maintain the state"),
     });
@@ -98,7 +95,11 @@ export class LmdbStateStore implements StateStore {
       get: (table, key) => {
         this.#guard.assertReading();
         assertStateKey(key);
-        return this.#environment.get(table, key);
+        // Only a range proves that a key is absent. Writes do not pay for that: the digests of the replicas would differ.
+        const value = this.#environment.get(table, key);
+        return value === undefined && this.#guard.isReading
+          ? this.#environment.range(table, { start: key, end: successorOf(key), limit: 1, reverse: false })[0]?.[1]
+          : value;
       },
       range: (table, bounds) => {
         this.#guard.assertReading();
@@ -173,7 +174,13 @@ export class LmdbStateStore implements StateStore {
           `open a snapshot of ${this.#environment.directory}: not enough free space for its last changes`,
         );
       }
-      return new LmdbStateSnapshot(this.#environment, this.#guard);
+      if (this.#environment.snapshotCount >= STATE_SNAPSHOTS_MAX) {
+        throw new KvorumError("resource_exhausted", `open a snapshot: ${STATE_SNAPSHOTS_MAX} are open already`, {
+          remedy: "retry when other backups have finished",
+        });
+      }
+      const growthBytesMax = Math.max(MARGIN_BYTES_MIN / 2, SNAPSHOT_GROWTH_SHARE * this.capacity.measureSpareBytes());
+      return new LmdbStateSnapshot(this.#environment, this.#guard, Math.min(growthBytesMax, Number.MAX_SAFE_INTEGER));
     });
   }
 
@@ -182,12 +189,13 @@ export class LmdbStateStore implements StateStore {
     assert(this.#install === undefined, "one state is received at a time");
     const install = new LmdbStateInstall({
       open: async () => {
+        await this.#enqueue(() => this.#checkpoints.makeSpaceToReceive(this.#environment));
         await this.capacity.untilFits(2 * NEW_ENVIRONMENT_BYTES);
         return await this.#createEnvironment();
       },
-      checkSpace: (environment) => this.#checkSpaceToReceive(environment),
+      checkSpace: (environment) => this.#checkpoints.checkSpaceToReceive(environment, this.#usage.sizeBytes),
       ingest: (environment) => this.#enqueue(() => this.#ingest(environment)),
-      discard: (environment) => this.#discard(environment),
+      discard: (environment) => this.#enqueue(() => this.#abandon(environment)),
       fail: (error, attempt) => this.#fail(error, attempt),
       onEnd: () => {
         this.#install = undefined;
@@ -223,6 +231,9 @@ export class LmdbStateStore implements StateStore {
 
   /** What the next checkpoint needs beyond the space of the last one. */
   #reservedBytes(): number {
+    if (this.#install !== undefined && this.#environment.isFrozen) {
+      return 0; // The received state takes the place of the checkpoint.
+    }
     if (this.#folderJobs === 0 || this.#isVerifying) {
       return Math.max(0, this.#usage.sizeBytes - this.#checkpoints.sizeBytes);
     }
@@ -244,6 +255,11 @@ export class LmdbStateStore implements StateStore {
 
   async #takeCheckpoint(): Promise<void> {
     const environment = this.#environment;
+    if (environment.isFrozen) {
+      throw outOfSpace(
+        `checkpoint the state in ${environment.directory}: its space is taken by a state being received`,
+      );
+    }
     this.#assertFits(environment.usedBytes - this.#checkpoints.sizeBytes, "checkpoint");
     // A corrupt state must not replace the checkpoint from which it can be repaired.
     this.#isVerifying = true;
@@ -314,18 +330,29 @@ export class LmdbStateStore implements StateStore {
 
   /** A received state gets its own checkpoint: the old state's must not be restored after a power failure. */
   async #ingest(environment: StateEnvironment): Promise<void> {
+    environment.commit();
+    const isTight = !this.capacity.fitsEasily(environment.usedBytes);
     try {
-      environment.commit();
-      await this.#checkpoints.writeBeside(environment);
+      await (isTight ? this.#checkpoints.giveUp(environment) : this.#checkpoints.writeBeside(environment));
     } catch (error) {
       if (isOutOfSpace(error)) {
-        this.capacity.demand(RETRY_SPACE_FACTOR * environment.usedBytes);
-        await this.#discard(environment);
+        this.#checkpoints.demandSpaceFor(environment, this.#usage.sizeBytes);
+        await this.#abandon(environment);
       }
       throw error;
     }
-    void this.#switchTo(environment);
+    if (isTight) {
+      this.#environment.closeLimitedSnapshots();
+    }
+    const retired = this.#switchTo(environment);
     await this.#folders.removeDamaged();
+    await (isTight && retired);
+    await this.#restoreCheckpoint();
+  }
+
+  async #abandon(received: StateEnvironment): Promise<void> {
+    await this.#discard(received);
+    await this.#restoreCheckpoint();
   }
 
   /** @returns resolves when the old environment is removed, after its snapshots; a failure leaves it to the next open */
@@ -337,14 +364,6 @@ export class LmdbStateStore implements StateStore {
     this.#measure();
     this.#retired.add(replaced);
     return this.#retire(replaced);
-  }
-
-  /** A received state needs space for its checkpoint too. */
-  #checkSpaceToReceive({ isHeld, usedBytes, directory }: StateEnvironment): void {
-    if (isHeld || !this.capacity.fits(usedBytes)) {
-      this.capacity.demand(RETRY_SPACE_FACTOR * usedBytes);
-      throw outOfSpace(`receive a state in ${directory}: not enough free space after ${usedBytes} bytes`);
-    }
   }
 
   async #retire(environment: StateEnvironment): Promise<void> {

@@ -16,7 +16,7 @@ import type { LogContents } from "./log-contents.ts";
 import type { LogFile, LogFolder } from "./log-folder.ts";
 import { readEntries, sliceEntries } from "./read-entries.ts";
 import { closeFiles, type RecoveredLog, recoverLog } from "./recover-log.ts";
-import { newSegmentHeader, segmentName } from "./segment.ts";
+import { firstGroupOf, newSegmentHeader, segmentName } from "./segment.ts";
 import { SLOTS_END_OFFSET, TailCopies } from "./tail-copies.ts";
 
 type RecordChange = Parameters<LogStore["reset"]>[1];
@@ -28,6 +28,8 @@ export interface FileLogOptions {
   readonly fileBytes?: number;
   /** Without it, a write that finds the disk full fails the store. */
   readonly capacity?: FolderCapacity | undefined;
+  /** Keeps the number of the newest file (newest-file.ts). */
+  readonly newest?: { check(groupNumber: number): void; record(groupNumber: number): Promise<void> } | undefined;
 }
 
 export class FileLogStore implements LogStore {
@@ -35,6 +37,7 @@ export class FileLogStore implements LogStore {
   readonly #directory: string;
   readonly #fileBytes: number;
   readonly #capacity: FolderCapacity | undefined;
+  readonly #newest: FileLogOptions["newest"];
   readonly #status: StoreStatus;
   readonly #contents: LogContents;
   #nextNumber: number;
@@ -52,7 +55,8 @@ export class FileLogStore implements LogStore {
   #closing: Promise<void> | undefined;
 
   private constructor(folder: LogFolder, options: Required<FileLogOptions>, { contents, next }: RecoveredLog) {
-    const { directory, fileBytes, capacity } = options;
+    const { directory, fileBytes, capacity, newest } = options;
+    this.#newest = newest;
     this.#capacity = capacity;
     this.#folder = folder;
     this.#directory = directory;
@@ -70,11 +74,11 @@ export class FileLogStore implements LogStore {
    */
   static async open(
     folder: LogFolder,
-    { directory, fileBytes = LOG_FILE_BYTES, capacity }: FileLogOptions,
+    { directory, fileBytes = LOG_FILE_BYTES, capacity, newest }: FileLogOptions,
   ): Promise<FileLogStore> {
     try {
       const recovered = recoverLog(folder);
-      const log = new FileLogStore(folder, { directory, fileBytes, capacity }, recovered);
+      const log = new FileLogStore(folder, { directory, fileBytes, capacity, newest }, recovered);
       try {
         await log.#begin(recovered);
       } catch (error) {
@@ -174,6 +178,7 @@ export class FileLogStore implements LogStore {
    * tail.
    */
   async #begin({ next, leftovers }: RecoveredLog): Promise<void> {
+    this.#newest?.check(this.#newestNumber);
     for (const name of leftovers) {
       await this.#folder.remove(name);
     }
@@ -194,6 +199,7 @@ export class FileLogStore implements LogStore {
       this.#tailCopies = new TailCopies(file, next.offset);
       await file.flush();
     }
+    await this.#recordNewest();
     await this.#removeFiles();
     const { firstIndex, lastIndex } = this;
     readEntries(this.#contents, Math.max(firstIndex, lastIndex - TAIL_VERIFIED_ENTRIES + 1), lastIndex);
@@ -303,10 +309,21 @@ export class FileLogStore implements LogStore {
     this.#nextOffset = bytes.length;
     const parts = [new Uint8Array(SLOTS_END_OFFSET - bytes.length), groupHeader(mark, this.#nextNumber, body), body];
     await this.#withSpace(SLOTS_END_OFFSET + body.length, () => this.#writeGroup(file, parts));
+    // The slots claim that what precedes their offset is flushed.
+    await file.flush();
     this.#tailCopies = new TailCopies(file, this.#nextOffset);
     await file.flush();
-    await this.#folder.flushNames();
+    await this.#recordNewest();
     return this.#tailCopies;
+  }
+
+  get #newestNumber(): number {
+    return firstGroupOf(this.#contents.segments.at(-1)?.name ?? "") ?? 0;
+  }
+
+  async #recordNewest(): Promise<void> {
+    await this.#folder.flushNames();
+    await this.#newest?.record(this.#newestNumber);
   }
 
   /** One at a time, so that flushes always find a free thread. */

@@ -29,7 +29,7 @@ test("moved log: keeps everything from LMDB, and opens from files afterwards", a
     expect(log.slice(createLogIndex(6), createLogIndex(9_999), 1e9)).toEqual(ENTRIES.slice(5));
     await log.close();
   }
-  expect(await readdir(folder.path)).toEqual(["files"]);
+  expect(await readdir(folder.path)).toEqual(["files", "newest-1"]);
 });
 
 test("moved log: an interrupted migration restarts, and LMDB is kept until earlier releases are locked out", async () => {

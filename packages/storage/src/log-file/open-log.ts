@@ -12,6 +12,7 @@ import { openOldLog } from "../lmdb/old-log.ts";
 import type { Flush } from "./flush.ts";
 import { openLogFolder } from "./log-folder.ts";
 import { FileLogStore } from "./log-store.ts";
+import { checkNewestFile, recordNewestFile } from "./newest-file.ts";
 import { firstGroupOf } from "./segment.ts";
 
 const LMDB_FILES = ["data.mdb", "lock.mdb"];
@@ -44,7 +45,11 @@ export async function openLog(
   for (const name of LMDB_FILES) {
     await rm(join(directory, name), { force: true });
   }
-  return await FileLogStore.open(openLogFolder(files, flush), { directory, capacity });
+  return await FileLogStore.open(openLogFolder(files, flush), {
+    directory,
+    capacity,
+    newest: { check: (number) => checkNewestFile(files, number), record: (number) => recordNewestFile(files, number) },
+  });
 }
 
 async function moveLog(directory: string, files: string, shutOut: () => Promise<void>): Promise<void> {

@@ -7,7 +7,7 @@ import { decodeLogChange, type FramePlace } from "./log-change.ts";
 import { LogContents, type PlacedEntry } from "./log-contents.ts";
 import type { LogFolder } from "./log-folder.ts";
 import { firstGroupOf, segmentHeaderOf } from "./segment.ts";
-import { applyTailCopies, type TailCopy } from "./tail-copies.ts";
+import { applyTailCopies, flushedEndOffsetOf, type TailCopy } from "./tail-copies.ts";
 
 /** The maximum size of a file whose header was not yet flushed, in bytes. A longer file was in use, so it must be readable. */
 const BEGINNING_BYTES_MAX = 1_024;
@@ -74,7 +74,9 @@ function recoverFile(contents: LogContents, folder: LogFolder, { name, number, i
   const { bytes, repairs } = isLast && header?.hasSlots ? applyTailCopies(stored) : { bytes: stored, repairs: [] };
   const found = header === null ? null : findGroups(bytes, header.mark, { number, offset: header.firstGroupOffset });
   const isWhole = found !== null && found.endOffset === bytes.length;
-  if (!isWhole && (!isLast || found?.isDamaged === true || (found === null && bytes.length > BEGINNING_BYTES_MAX))) {
+  const isCutShort = isLast && header?.hasSlots === true && (found?.endOffset ?? 0) < flushedEndOffsetOf(stored);
+  const isTorn = isLast && found?.isDamaged !== true && (found !== null || bytes.length <= BEGINNING_BYTES_MAX);
+  if (isCutShort || !(isWhole || isTorn)) {
     file.close();
     throw new KvorumError("data_corrupt", `the log's file ${name} is damaged at byte ${found?.endOffset ?? 0}`);
   }

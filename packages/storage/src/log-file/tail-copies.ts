@@ -71,6 +71,12 @@ export function applyTailCopies(found: Uint8Array): { readonly bytes: Uint8Array
   return { bytes, repairs };
 }
 
+/** The log certainly reached this offset: the older slot's append was flushed before the newer one began. */
+export function flushedEndOffsetOf(found: Uint8Array): number {
+  const slots = SLOT_OFFSETS.map((offset) => readSlot(found.subarray(offset, offset + SLOT_BYTES))[0]);
+  return Math.min(...slots.map((slot) => (slot === undefined ? 0 : slot.offset + slot.bytes.length)));
+}
+
 function readSlot(slot: Uint8Array): readonly TailCopy[] {
   if (slot.length < SLOT_BYTES) {
     return [];

@@ -28,6 +28,10 @@ export class MemoryStateSnapshot implements StateSnapshot {
     };
   }
 
+  get isOpen(): boolean {
+    return !this.#isClosed;
+  }
+
   read<T>(work: (reader: StateReader) => T): T {
     this.#assertStoreUsable();
     if (this.#isClosed) {
