@@ -14,7 +14,7 @@ test("forced failover: a leader whose region has lost its lease yields to a clai
   }
   const [claimant = ""] = europe;
   const begin = { kind: "begin_epoch", voters: europe, isPrimaryDown: false } as const;
-  await expect(cluster.control(claimant, begin)).resolves.toMatchObject({ epoch: 1 });
+  await expect(cluster.control(claimant, begin)).resolves.toMatchObject({ epoch: 2 });
   expect(await cluster.outcomeOf(claimant, setOperation("after", "it"))).toMatchObject({ kind: "committed" });
   expect(textOf(await cluster.outcomeOf(leader, getOperation("before", "strong")))).toBe("it");
 });
@@ -38,6 +38,6 @@ test("forced failover: after an interrupted claim has fenced the primary, its le
   const begin = { ...claim, voters: primary };
   const follower = primary.find((id) => id !== leader) ?? "";
   await expect(cluster.control(follower, begin)).rejects.toMatchObject({ code: "invalid_argument" });
-  await expect(cluster.control(leader, begin)).resolves.toMatchObject({ epoch: 2 });
+  await expect(cluster.control(leader, begin)).resolves.toMatchObject({ epoch: 3 });
   expect(await cluster.outcomeOf(leader, setOperation("key", "served"))).toMatchObject({ kind: "committed" });
 });

@@ -46,7 +46,7 @@ test("forced failover: a datacenter that was ahead of its relay ends with the hi
 });
 
 test("forced failover: a datacenter in the new epoch accepts no snapshot of the abandoned history", async () => {
-  const settings = { logKeptBytesMax: 2000, checkpointIntervalMsMin: 100 };
+  const settings = { logKeptBytesMax: 2000, checkpointIntervalMsMin: 100, regionLeaseMs: 0 };
   const cluster = new ReplicaCluster({ seed: 1, settings });
   const leader = await cluster.untilLeader();
   for (let i = 0; i < 40; i++) {
@@ -71,7 +71,7 @@ test("forced failover: a datacenter in the new epoch accepts no snapshot of the 
   const quarantined = cluster.branchesOf(B);
   const lostState = cluster.statusOf(A).stateDigest;
   await cluster.clock.advance(5000);
-  expect(cluster.statusOf(B).epoch).toBe(1);
+  expect(cluster.statusOf(B).epoch).toBe(2);
   expect.soft(cluster.statusOf(B).stateDigest).not.toBe(lostState);
 
   // All nodes are back. B detects the fork and quarantines again; an empty branch could replace the lost write.

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
 test("forced failover: the target of a planned failover replaces a region that is lost midway", async () => {
-  const cluster = new ReplicaCluster({ seed: 1, topology: "three-continents" });
+  const cluster = new ReplicaCluster({ seed: 1, topology: "three-continents", settings: { regionLeaseMs: 0 } });
   const [america = [], europe = [], asia = []] = cluster.topology.regions.map(({ datacenters }) => datacenters);
   const leader = await cluster.untilLeader();
   await cluster.outcomeOf(leader, setOperation("key", "value"));
@@ -19,5 +19,5 @@ test("forced failover: the target of a planned failover replaces a region that i
   }
   await cluster.clock.advance(60_000);
   const begin = { kind: "begin_epoch", voters: europe, isPrimaryDown: true } as const;
-  await expect(cluster.control("europe-west4-a", begin)).resolves.toMatchObject({ epoch: 1 });
+  await expect(cluster.control("europe-west4-a", begin)).resolves.toMatchObject({ epoch: 2 });
 });

@@ -33,7 +33,7 @@ test.each([
   await cluster.untilCaughtUp();
   const datacenter = cluster.sim.datacenter(LEARNER);
   cluster.cutOff(LEARNER);
-  const { log } = await datacenter.borrowStores();
+  const { log } = await datacenter.withStores((stores) => stores);
   void interrupt(log);
   await cluster.clock.advance(100);
   // Writes use the ballast until one has to wait.

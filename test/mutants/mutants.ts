@@ -1,6 +1,7 @@
 // All mutants. A checker or a test is trusted only as long as it detects known bugs.
 
 import { FAILOVER_MUTANTS } from "./failover-mutants.ts";
+import { HISTORY_MUTANTS } from "./history-mutants.ts";
 import { MEASUREMENT_MUTANTS } from "./measurement-mutants.ts";
 import type { Mutant } from "./mutant.ts";
 import { REGRESSION_MUTANTS } from "./regression-mutants.ts";
@@ -10,6 +11,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...FAILOVER_MUTANTS,
   ...REGRESSION_MUTANTS,
   ...MEASUREMENT_MUTANTS,
+  ...HISTORY_MUTANTS,
   ...SDK_MUTANTS,
   {
     name: "read-before-noop",

@@ -1,5 +1,7 @@
 // A replica whose state and checkpoint are both corrupt, on virtual time.
-import { datacentersOf } from "@kvorum/wan";
+
+import { createSimCluster } from "@kvorum/cluster/emulated";
+import { createTopology, datacentersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
@@ -35,4 +37,23 @@ test("state repair: without a peer that has a state, the replica exits with data
   cluster.sim.datacenter(leader).rotState();
   await cluster.clock.advance(62_000);
   expect(cluster.fatal).toMatchObject([{ code: "data_corrupt", message: expect.stringContaining("no peer") }]);
+});
+
+test("log repair: a sole voter with a corrupt old entry sends a snapshot instead, and keeps serving", async () => {
+  const regions = [
+    { region: "us-east4", datacenters: ["voter"] },
+    { region: "europe-west3", datacenters: ["learner"] },
+  ];
+  const topology = createTopology({ name: "pair", primaryRegion: "us-east4", regions }, { source: "test" });
+  await using cluster = await createSimCluster({ topology, seed: 1 });
+  const [voter, learner] = [cluster.datacenter("voter"), cluster.datacenter("learner")];
+  // More than the entries that a voter keeps in memory.
+  for (let i = 0; i < 300; i++) {
+    await voter.submit(setOperation(`key-${i % 3}`, "x".repeat(60_000)));
+  }
+  voter.rotLog(0.1);
+  await learner.wipe();
+  await learner.start();
+  await cluster.until(() => cluster.isCaughtUp);
+  expect([voter.failure, voter.status?.firstIndex]).toEqual([null, 302]);
 });

@@ -1,6 +1,7 @@
 // Wrong wall clocks among the voters, on virtual time.
 import { createWallMs, mustExist } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
+import { Kv } from "@kvorum/sdk";
 import { votersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
@@ -69,3 +70,46 @@ test("wall clocks: after a write while all were ahead, their correction sets lea
   await cluster.untilCaughtUp();
   expect([cluster.digests.length, cluster.fatal]).toEqual([1, []]);
 });
+
+test.for([
+  ["the only other voter that is up is", 1],
+  ["all voters are", 3],
+] as const)("wall clocks: when %s years behind for a while, a delayed message still waits", async ([, count]) => {
+  const { cluster, leader, stepClocks } = await start();
+  const kv = new Kv({
+    submitter: cluster.sim.connect({ region: cluster.topology.primaryRegion, name: "app" }),
+    consistency: "strong",
+    timeoutMs: 5_000,
+  });
+  const delivered: unknown[] = [];
+  void kv
+    .enqueue("later", { delay: 7 * 24 * HOUR_MS })
+    .then(() => kv.listenQueue((message) => void delivered.push(message)));
+  await cluster.clock.advance(1_000);
+  const [wrong = "", absent = ""] = votersOf(cluster.topology).filter((id) => id !== leader);
+  const behind = [wrong, absent, leader].slice(0, count);
+  await stepClocks(behind, -20 * 365 * 24 * HOUR_MS);
+  cluster.crash(absent);
+  await cluster.clock.advance(15_000);
+  cluster.start(absent);
+  await stepClocks(behind, 0);
+  void kv.enqueue("now");
+  await cluster.clock.advance(10_000);
+  expect(delivered).toEqual(["now"]);
+  kv[Symbol.dispose]();
+});
+
+test.for([HOUR_MS, -HOUR_MS])(
+  "wall clocks: a client that is off by %i ms gets the lifetimes that it asks for",
+  async (wallOffsetMs) => {
+    const { cluster, leader } = await start();
+    const submitter = cluster.sim.connect({ region: cluster.topology.primaryRegion, name: "app", wallOffsetMs });
+    const kv = new Kv({ submitter, consistency: "strong", timeoutMs: 5_000 });
+    void kv.set(["long"], Uint8Array.of(120), { expireIn: HOUR_MS / 2 });
+    void kv.set(["short"], Uint8Array.of(120), { expireIn: 1_000 });
+    await cluster.clock.advance(2_000);
+    const read = async (key: string) => textOf(await cluster.outcomeOf(leader, getOperation(key, "strong")));
+    expect([await read("long"), await read("short")]).toEqual(["x", null]);
+    kv[Symbol.dispose]();
+  },
+);

@@ -133,7 +133,7 @@ export interface Failover {
   readonly silenceMs: number | null;
   /** The writes that a forced failover lost; null for a planned one. */
   readonly lost: LostWrites | null;
-  /** Forced, on real datacenters only: what is needed for a more exact certificate once the old voters are back. */
+  /** Forced only: what is needed for a more exact certificate once the old voters are back. */
   readonly ended?: { readonly epoch: number; readonly voters: readonly DatacenterId[] };
 }
 

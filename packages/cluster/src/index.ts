@@ -18,9 +18,15 @@ export { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluste
 export { findComposeLeftover } from "./containers/compose-leftover.ts";
 export { ComposeSite, EMPTY_DATA } from "./containers/compose-site.ts";
 export { attachmentsOf } from "./containers/network-attachments.ts";
-export { certifyLater } from "./failover/certificate.ts";
+export { LiveOperator } from "./failover/live-operator.ts";
 export { hasRecovered, isHealthy, toleratesDiskLoss } from "./faults/cluster-health.ts";
-export type { CertificateSummary, FaultControls, FaultEffect, PrimaryLoss } from "./faults/fault-controls.ts";
+export type {
+  CertificateSummary,
+  FailoverAttempt,
+  FaultControls,
+  FaultEffect,
+  PrimaryLoss,
+} from "./faults/fault-controls.ts";
 export type { FaultDraw } from "./faults/fault-kind.ts";
 export { FaultRunner, failureText, type InjectedFault } from "./faults/fault-runner.ts";
 export {
@@ -53,7 +59,12 @@ export { noSuchPlace, writeFailure } from "./files/write-failure.ts";
 export { findRunningClusters, mustFindCluster } from "./find-cluster.ts";
 export { admitDatacenter } from "./hosts/admit-datacenter.ts";
 export { HOST_SITE } from "./hosts/host-site.ts";
-export { FLUSH_MS_MAX, HOST_PAUSE_MS_DEFAULT, REGION_LEASE_MS_DEFAULT, VOTERS_TO_LOSE_ONE_MIN } from "./limits.ts";
+export {
+  FLUSH_MS_MAX,
+  HOST_PAUSE_MS_DEFAULT,
+  REGION_LEASE_MS_DEFAULT,
+  VOTERS_TO_LOSE_ONE_MIN,
+} from "./limits.ts";
 export { linksFromStatus } from "./live/active-faults.ts";
 export { awaitReady } from "./live/await-ready.ts";
 export { runningNodes, withAdmin } from "./live/call-nodes.ts";
@@ -102,10 +113,12 @@ export { killNow, removeCluster, runningDatacenters, type StoppedCluster } from 
 export { TemporaryCluster, type TemporaryClusterOptions } from "./processes/temporary-cluster.ts";
 export { temporaryStartFolder } from "./processes/temporary-folder.ts";
 export { watchCluster } from "./processes/watch-cluster.ts";
+export { certifyLater } from "./steps/certificate.ts";
 export { ClusterPoller, type PolledCluster, type PolledStatus, summarizeStatus } from "./steps/cluster-poller.ts";
 export { findLeader } from "./steps/find-leader.ts";
+export { forceFailover } from "./steps/forced-failover.ts";
 export { memberStatusFrom } from "./steps/member-status.ts";
 export { moveRegion } from "./steps/move-region.ts";
-export type { Operator } from "./steps/operator.ts";
+export type { FailoverOperator, Operator } from "./steps/operator.ts";
 export { reconcile } from "./steps/reconcile.ts";
 export { transferLeadershipTo } from "./steps/transfer-leadership.ts";

@@ -22,8 +22,9 @@ import {
   type Run,
   type SlowDisks,
 } from "./cluster.ts";
-import { forceFailover } from "./failover/forced-failover.ts";
+import { LiveOperator } from "./failover/live-operator.ts";
 import { failOverAsPlanned } from "./failover/planned-failover.ts";
+import { recordPrimaryRegion } from "./failover/record-primary-region.ts";
 import type { FaultControls, FaultEffect } from "./faults/fault-controls.ts";
 import { type FaultAction, injectFault } from "./faults/faults.ts";
 import { ADMIN_TIMEOUT_MS, HOST_PAUSE_MS_DEFAULT } from "./limits.ts";
@@ -38,6 +39,8 @@ import { liveClock } from "./live/live-clock.ts";
 import { locateNodes } from "./live/locate-nodes.ts";
 import type { ProcessState, Site } from "./live/site.ts";
 import { configureWan, readWanSettings } from "./live/wan-settings.ts";
+import { findNewest } from "./steps/find-leader.ts";
+import { forceFailover } from "./steps/forced-failover.ts";
 import { failedOver } from "./steps/lost-writes-summary.ts";
 import { DEFAULT_RUN } from "./steps/operator.ts";
 import { transferLeadershipTo } from "./steps/transfer-leadership.ts";
@@ -99,9 +102,21 @@ export class LiveCluster implements Cluster {
     return injectFault(action, this.faultControls(run), run);
   }
 
-  failOver({ to, force = false, isPrimaryDown = false }: FailoverRequest, run: Partial<Run> = {}): Promise<Failover> {
-    const whole = { record: this.record, toRegion: to, ...DEFAULT_RUN, ...run };
-    return force ? forceFailover(whole, { isPrimaryDown }) : failOverAsPlanned(whole);
+  async failOver(
+    { to, force = false, isPrimaryDown = false }: FailoverRequest,
+    run: Partial<Run> = {},
+  ): Promise<Failover> {
+    const { record } = this;
+    if (!force) {
+      return await failOverAsPlanned({ record, toRegion: to, ...DEFAULT_RUN, ...run });
+    }
+    using operator = new LiveOperator(record);
+    const failover = await forceFailover(operator, { toRegion: to, isPrimaryDown }, { ...DEFAULT_RUN, ...run });
+    const after = findNewest(await operator.statuses());
+    if (after?.epoch === failover.epoch) {
+      await recordPrimaryRegion(record, to, after.configuration);
+    }
+    return failover;
   }
 
   setAdversary(boundMs: number | null): Promise<void> {

@@ -74,6 +74,7 @@ export type { KvEntry, ReadRange } from "./operations/read.ts";
 export { includesSequence, type SequenceRange, SequenceRanges } from "./operations/sequence-ranges.ts";
 export { findTraceContext, isSampled, type TraceContext, traceparentOf } from "./operations/trace-context.ts";
 export { bookmarkOf, isWatchChange, seenIn, type WatchOperation, watchAfter } from "./operations/watch-polls.ts";
+export { hasTimes, withTimesFrom } from "./operations/write-times.ts";
 export {
   type ClusterState,
   readAppliedState,

@@ -23,7 +23,8 @@ import {
 } from "@kvorum/kv";
 import type { BranchApplyProgress } from "@kvorum/protocol";
 import type { BranchStore } from "@kvorum/replica";
-import { branchEntries, mustFindBranch } from "./branch-commands.ts";
+import { branchEntries } from "@kvorum/replica";
+import { mustFindBranch } from "./branch-commands.ts";
 import { BRANCH_APPLIED_POLL_MS, BRANCH_COMMIT_TIMEOUT_MS } from "./limits.ts";
 import { SurvivingCommits, type SurvivingLog } from "./surviving-commits.ts";
 

@@ -1,11 +1,10 @@
 // Reads the commands of a quarantined branch from the node's store.
-import { assert, createLogIndex, KvorumError } from "@kvorum/base";
+import { KvorumError } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import { decodePayload } from "@kvorum/kv";
 import type { BranchCommand } from "@kvorum/protocol";
 import type { Entry } from "@kvorum/raft";
-import type { Branch, BranchStore } from "@kvorum/replica";
-import { BRANCH_BATCH_BYTES_MAX } from "./limits.ts";
+import { type Branch, type BranchStore, branchEntries } from "@kvorum/replica";
 
 /**
  * Yields commands in log order, one batch per entry that has any.
@@ -28,18 +27,6 @@ export function mustFindBranch(branches: BranchStore, id: string): Branch {
     throw new KvorumError("invalid_argument", `this datacenter has no branch ${JSON.stringify(id)}; ${ids}`);
   }
   return branch;
-}
-
-/** Yields every entry of a branch in order, with about a megabyte in memory at a time. */
-export function* branchEntries(branches: BranchStore, { id, firstIndex, lastIndex }: Branch): Generator<Entry> {
-  let next = firstIndex;
-  while (next <= lastIndex) {
-    const entries = branches.entries(id, next, BRANCH_BATCH_BYTES_MAX);
-    yield* entries;
-    const last = entries.at(-1);
-    assert(last !== undefined, `branch ${id} has its entry ${next} of ${firstIndex}..${lastIndex}`);
-    next = createLogIndex(last.index + 1);
-  }
 }
 
 function commandsOf({ epoch, index, leaderTimeMs, payload }: Entry): readonly BranchCommand[] {

@@ -11,6 +11,7 @@ import {
   CHECKPOINT_INTERVAL_MS_MIN,
   type Clock,
   type FindPeerVersion,
+  HistoryGate,
   isReadyForClients,
   isStateCorrupt,
   type PeerTransport,
@@ -44,7 +45,6 @@ import { createAdmin } from "./admin.ts";
 import type { NodeConfig } from "./config.ts";
 import { type ConnectionLimits, createConnectionLimits } from "./connection-limits.ts";
 import { Directory } from "./directory.ts";
-import { readHistoryId } from "./history-id.ts";
 import { startHttp } from "./http.ts";
 import type { HttpServer } from "./http-server.ts";
 import { DRAIN_MS_MAX, LEASE_READ_DRIFT_SHARE_MAX, RAFT_TIMING } from "./limits.ts";
@@ -91,7 +91,8 @@ export async function startNode(
   opened.defer(() => log.close());
   const emulatedWan = openWan(config);
   opened.defer(() => emulatedWan.close());
-  const transport = openTransport({ config, emulatedWan, certificates, state: stores.state, logger });
+  const histories = new HistoryGate(stores);
+  const transport = openTransport({ config, emulatedWan, certificates, histories, logger });
   opened.defer(() => transport.close());
   const directory = new Directory(config.peers);
   const identity = { cluster, datacenter, region: regionOf(config.topology, datacenter) };
@@ -116,7 +117,7 @@ export async function startNode(
     clock,
     stores: { ...stores, log },
     transport: protection.transport,
-    findPeerVersion: (datacenter) => transport.findVersion(datacenter),
+    peers: { histories, findPeerVersion: (datacenter) => transport.findVersion(datacenter) },
     observer,
     reads,
     onFatal,
@@ -196,14 +197,14 @@ interface ReplicaParts {
   readonly clock: Clock;
   readonly stores: Pick<Stores, "log" | "state" | "branches">;
   readonly transport: PeerTransport;
-  readonly findPeerVersion: FindPeerVersion;
+  readonly peers: { readonly histories: HistoryGate; readonly findPeerVersion: FindPeerVersion };
   readonly observer: ReplicaObserver;
   readonly reads: StaleReadLedger;
   readonly onFatal: (error: unknown) => void;
 }
 
 function openReplica(parts: ReplicaParts): Promise<Replica> {
-  const { config, clock, stores, transport, findPeerVersion, observer, reads, onFatal } = parts;
+  const { config, clock, stores, transport, peers, observer, reads, onFatal } = parts;
   return Replica.open({
     placement: placementOf(config),
     timing: RAFT_TIMING,
@@ -215,7 +216,7 @@ function openReplica(parts: ReplicaParts): Promise<Replica> {
       state: stores.state,
       branches: stores.branches,
       transport,
-      findPeerVersion,
+      ...peers,
     },
     observer,
     readObserver: reads,
@@ -295,14 +296,14 @@ function openWan(config: NodeConfig): EmulatedWan {
 }
 
 interface TransportParts {
-  readonly state: Stores["state"];
+  readonly histories: HistoryGate;
   readonly config: NodeConfig;
   readonly emulatedWan: EmulatedWan;
   readonly certificates: Certificates | undefined;
   readonly logger: Logger;
 }
 
-function openTransport({ config, emulatedWan, certificates, state, logger }: TransportParts): GrpcPeerTransport {
+function openTransport({ config, emulatedWan, certificates, histories, logger }: TransportParts): GrpcPeerTransport {
   const others = config.peers.filter((peer) => peer.datacenter !== config.datacenter);
   return new GrpcPeerTransport({
     cluster: config.cluster,
@@ -311,7 +312,7 @@ function openTransport({ config, emulatedWan, certificates, state, logger }: Tra
     emulatedWan,
     nowMs: monotonicNowMs,
     certificates,
-    historyId: () => readHistoryId(state),
+    histories,
     onUnreached: (peer, reason) => logger.warn({ peer, reason }, "peer_unreached"),
   });
 }

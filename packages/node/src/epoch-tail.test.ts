@@ -1,7 +1,7 @@
 import { createEpoch, createLogIndex, createTerm, createWallMs } from "@kvorum/base";
 import { createEntry, decodeEntry, type Entry } from "@kvorum/raft";
+import { readEpochTail, type TailSources } from "@kvorum/replica";
 import { expect, test } from "vitest";
-import { readEpochTail, type TailSources } from "./epoch-tail.ts";
 import { BRANCH, BRANCHES } from "./testing/branch.ts";
 
 const NO_BRANCHES = { ...BRANCHES, list: () => [] };

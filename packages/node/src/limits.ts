@@ -23,8 +23,6 @@ assert(DRAIN_MS_MAX < STOP_MS_MAX, "a stop in order is not cut off");
  */
 export const RAFT_TIMING: RaftTiming = { heartbeatIntervalMs: 100, electionTimeoutMs: 1_000 };
 
-/** Maximum bytes of a branch's entries in memory at a time. A single entry may exceed it. */
-export const BRANCH_BATCH_BYTES_MAX = 1024 * 1024;
 /** How long a reapplied branch commit may wait for a leader, in ms: two elections. */
 export const BRANCH_COMMIT_TIMEOUT_MS = 10_000;
 /** How often a lagging node checks whether it has caught up, in ms. */
@@ -106,3 +104,6 @@ export const CONNECTIONS_MAX_MIN = 100;
 export const FILE_DESCRIPTORS_RESERVED = 256;
 /** A node exits if its state is corrupt again within this many ms of the start of a repair. */
 export const REPAIR_INTERVAL_MS_MIN = 60_000;
+
+/** Backups that a node serves at once: half of its store's snapshots, so that replicas can always get one. */
+export const BACKUPS_MAX = 8;

@@ -13,6 +13,10 @@ import {
   type StateSnapshot,
   type StateStore,
 } from "@kvorum/replica";
+import { BACKUPS_MAX } from "./limits.ts";
+
+/** The snapshots of each state's backups. */
+const RUNNING = new WeakMap<object, Set<StateSnapshot>>();
 
 export interface StateReadingOptions {
   readonly cluster: string;
@@ -36,7 +40,15 @@ export async function* readState({
   idleMsMax = SNAPSHOT_IDLE_MS_MAX,
 }: StateReadingOptions): AsyncGenerator<StateChunk> {
   assertStateReadable(datacenter, replica.status);
+  const running = RUNNING.get(state) ?? new Set();
+  RUNNING.set(state, running);
+  if ([...running].filter(({ isOpen }) => isOpen).length >= BACKUPS_MAX) {
+    throw new KvorumError("resource_exhausted", `read the state of ${datacenter}: ${BACKUPS_MAX} backups are running`, {
+      remedy: "retry when one has finished, or name another datacenter",
+    });
+  }
   const snapshot = state.openSnapshot();
+  running.add(snapshot);
   try {
     const position = { cluster, datacenter, ...positionOf(snapshot), rows: state.rowsEstimated };
     for (const chunk of chunksOf(snapshot, position)) {
@@ -62,8 +74,15 @@ export async function* readState({
       }
       // Yield between chunks so that heartbeats and commits run, however fast the reader is.
       await nextIteration();
+      if (!snapshot.isOpen && !chunk.isLast) {
+        const found = "the backup took so long that the writes meanwhile would have filled the disk";
+        throw new KvorumError("resource_exhausted", `read the state of ${datacenter}: ${found}`, {
+          remedy: "back up to a faster destination, or from a datacenter with more free space",
+        });
+      }
     }
   } finally {
+    running.delete(snapshot);
     snapshot.close();
   }
 }

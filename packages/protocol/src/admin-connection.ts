@@ -179,7 +179,7 @@ function auditCalls({ client, attempt }: CallFrame): AuditCalls {
 
 type ControlCalls = Pick<
   OperatorConnection,
-  "changeConfiguration" | "transferLeadership" | "beginEpoch" | "addMember" | "removeMember" | "pause"
+  "changeConfiguration" | "transferLeadership" | "beginEpoch" | "fence" | "addMember" | "removeMember" | "pause"
 >;
 
 function controlCalls({ client, attempt }: CallFrame): ControlCalls {
@@ -203,6 +203,12 @@ function controlCalls({ client, attempt }: CallFrame): ControlCalls {
       logPositionFromMessage(
         await callUnary<ControlResponse__Output>(attempt("begin an epoch", CONTROL_TIMEOUT_MS), (options, callback) =>
           client.beginEpoch({ voters: [...voters], isPrimaryDown }, options, callback),
+        ),
+      ),
+    fence: async (claimant) =>
+      logPositionFromMessage(
+        await callUnary<ControlResponse__Output>(attempt("fence a voter"), (options, callback) =>
+          client.fence({ claimant }, options, callback),
         ),
       ),
     addMember: async ({ datacenter, region, grpc, http }) =>

@@ -1,5 +1,5 @@
 // Converts branches and their apply progress to and from the messages of admin.proto.
-import { createEpoch, createLogIndex, createWallMs } from "@kvorum/base";
+import { createEpoch, createLogIndex, createWallMs, parseDatacenterId } from "@kvorum/base";
 import { versionstampFromBytes } from "@kvorum/keyspace";
 import type { ApplyBranchProgress__Output } from "./gen/kvorum/v1/ApplyBranchProgress.ts";
 import type { Branch__Output, Branch as BranchInput } from "./gen/kvorum/v1/Branch.ts";
@@ -45,6 +45,12 @@ export function branchApplyProgressFromMessage(message: ApplyBranchProgress__Out
   return { ...message, refusal: message.refusal === "" ? null : message.refusal };
 }
 
-export function logPositionFromMessage(message: ControlResponse__Output): LogPosition {
-  return { epoch: createEpoch(message.epoch), index: createLogIndex(message.index) };
+export function logPositionFromMessage({ epoch, index, ended }: ControlResponse__Output): LogPosition {
+  const position = { epoch: createEpoch(epoch), index: createLogIndex(index) };
+  return ended === null
+    ? position
+    : {
+        ...position,
+        ended: { ...ended, epoch: createEpoch(ended.epoch), voters: ended.voters.map(parseDatacenterId) },
+      };
 }

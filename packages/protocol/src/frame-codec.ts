@@ -12,32 +12,33 @@ export interface FrameCodec<Input, Output> {
   readonly decode: (bytes: Buffer) => Output;
 }
 
-/** `traces` is field 2, absent unless an operation is traced (operation-codec.ts). */
-export type PackedFrame = { readonly packed: Uint8Array; readonly traces?: Uint8Array };
+/** `traces` and `options` are absent unless an operation has them (operation-codec.ts). */
+export type PackedFrame = { readonly packed: Uint8Array; readonly traces?: Uint8Array; readonly options?: Uint8Array };
 type PeerFrame = {
   readonly packed: Uint8Array;
   readonly sentAtMs: number;
   readonly unfinished: boolean;
   readonly sharedUse?: Uint8Array;
+  readonly history?: Uint8Array;
 };
 
 /** Tags are field number * 8 + wire type (protobuf encoding guide). */
 const PACKED_TAG = 0x0a;
 const TRACES_TAG = 0x12;
+const OPTIONS_TAG = 0x1a;
 const SENT_AT_TAG = 0x11;
 const UNFINISHED_TAG = 0x18;
 const SHARED_USE_TAG = 0x22;
+const HISTORY_TAG = 0x2a;
 const DOUBLE_BYTES = 8;
 const EMPTY = Buffer.alloc(0);
 
 export const sessionFrameCodec: FrameCodec<PackedFrame, PackedFrame> = {
-  encode: ({ packed, traces }) => {
-    const tracesBytes = traces === undefined ? 0 : packedFieldBytes(traces.length);
-    const frame = Buffer.allocUnsafe(packedFieldBytes(packed.length) + tracesBytes);
-    let end = writePacked(frame, PACKED_TAG, packed);
-    if (traces !== undefined) {
-      end += writePacked(frame.subarray(end), TRACES_TAG, traces);
-    }
+  encode: ({ packed, traces, options }) => {
+    const frame = Buffer.allocUnsafe(fieldBytes(packed) + fieldBytes(traces) + fieldBytes(options));
+    let end = writeField(frame, 0, PACKED_TAG, packed);
+    end = writeField(frame, end, TRACES_TAG, traces);
+    end = writeField(frame, end, OPTIONS_TAG, options);
     assert(end === frame.length, `a frame is as long as was announced: ${frame.length}, found ${end}`);
     return frame;
   },
@@ -45,24 +46,27 @@ export const sessionFrameCodec: FrameCodec<PackedFrame, PackedFrame> = {
 };
 
 export const peerFrameCodec: FrameCodec<PeerFrame, PeerFrame__Output> = {
-  encode: ({ packed, sentAtMs, unfinished, sharedUse }) => {
-    const sharedUseBytes = sharedUse === undefined ? 0 : packedFieldBytes(sharedUse.length);
-    const frame = Buffer.allocUnsafe(packedFieldBytes(packed.length) + 1 + DOUBLE_BYTES + 2 + sharedUseBytes);
-    const sentAt = writePacked(frame, PACKED_TAG, packed);
+  encode: ({ packed, sentAtMs, unfinished, sharedUse, history }) => {
+    const optionalBytes = fieldBytes(sharedUse) + fieldBytes(history);
+    const frame = Buffer.allocUnsafe(fieldBytes(packed) + 1 + DOUBLE_BYTES + 2 + optionalBytes);
+    const sentAt = writeField(frame, 0, PACKED_TAG, packed);
     frame[sentAt] = SENT_AT_TAG;
     const unfinishedAt = frame.writeDoubleLE(sentAtMs, sentAt + 1);
     frame[unfinishedAt] = UNFINISHED_TAG;
     let end = frame.writeUInt8(unfinished ? 1 : 0, unfinishedAt + 1);
-    if (sharedUse !== undefined) {
-      end += writePacked(frame.subarray(end), SHARED_USE_TAG, sharedUse);
-    }
+    end = writeField(frame, end, SHARED_USE_TAG, sharedUse);
+    end = writeField(frame, end, HISTORY_TAG, history);
     assert(end === frame.length, `a frame is as long as was announced: ${frame.length}, found ${end}`);
     return frame;
   },
   decode: readPeerFrame,
 };
 
-function packedFieldBytes(length: number): number {
+function fieldBytes(bytes: Uint8Array | undefined): number {
+  if (bytes === undefined) {
+    return 0;
+  }
+  const { length } = bytes;
   let varintBytes = 1;
   for (let rest = length; rest >= 0x80; rest >>>= 7) {
     varintBytes++;
@@ -71,8 +75,11 @@ function packedFieldBytes(length: number): number {
 }
 
 /** @returns the end offset */
-function writePacked(frame: Buffer, tag: number, packed: Uint8Array): number {
-  let at = 0;
+function writeField(frame: Buffer, offset: number, tag: number, packed: Uint8Array | undefined): number {
+  let at = offset;
+  if (packed === undefined) {
+    return at;
+  }
   frame[at++] = tag;
   let rest = packed.length;
   for (; rest >= 0x80; rest >>>= 7) {
@@ -85,39 +92,35 @@ function writePacked(frame: Buffer, tag: number, packed: Uint8Array): number {
 
 /** Accepts fields in any order. Absent fields are empty, and unknown ones are skipped. */
 function readSessionFrame(bytes: Buffer): PackedFrame {
-  let packed: Buffer = EMPTY;
-  let traces: Buffer | undefined;
+  const frame: { packed: Buffer; traces?: Buffer; options?: Buffer } = { packed: EMPTY };
   for (const cursor = { bytes, at: 0 }; cursor.at < bytes.length; ) {
     const tag = readVarint(cursor);
     if (tag === PACKED_TAG) {
-      packed = take(cursor, readVarint(cursor));
-    } else if (tag === TRACES_TAG) {
-      traces = take(cursor, readVarint(cursor));
+      frame.packed = take(cursor, readVarint(cursor));
+    } else if (tag === TRACES_TAG || tag === OPTIONS_TAG) {
+      frame[tag === TRACES_TAG ? "traces" : "options"] = take(cursor, readVarint(cursor));
     } else {
       skip(cursor, tag);
     }
   }
-  return traces === undefined ? { packed } : { packed, traces };
+  return frame;
 }
 
 function readPeerFrame(bytes: Buffer): PeerFrame__Output {
-  let packed: Buffer = EMPTY;
-  let sentAtMs = 0;
-  let unfinished = false;
-  let sharedUse: Buffer | undefined;
+  const frame: PeerFrame__Output = { packed: EMPTY, sentAtMs: 0, unfinished: false };
   for (const cursor = { bytes, at: 0 }; cursor.at < bytes.length; ) {
     const tag = readVarint(cursor);
     if (tag === PACKED_TAG) {
-      packed = take(cursor, readVarint(cursor));
+      frame.packed = take(cursor, readVarint(cursor));
     } else if (tag === SENT_AT_TAG) {
-      sentAtMs = take(cursor, DOUBLE_BYTES).readDoubleLE();
+      frame.sentAtMs = take(cursor, DOUBLE_BYTES).readDoubleLE();
     } else if (tag === UNFINISHED_TAG) {
-      unfinished = readVarint(cursor) !== 0;
-    } else if (tag === SHARED_USE_TAG) {
-      sharedUse = take(cursor, readVarint(cursor));
+      frame.unfinished = readVarint(cursor) !== 0;
+    } else if (tag === SHARED_USE_TAG || tag === HISTORY_TAG) {
+      frame[tag === HISTORY_TAG ? "history" : "sharedUse"] = take(cursor, readVarint(cursor));
     } else {
       skip(cursor, tag);
     }
   }
-  return sharedUse === undefined ? { packed, sentAtMs, unfinished } : { packed, sentAtMs, unfinished, sharedUse };
+  return frame;
 }

@@ -92,6 +92,7 @@ export {
   readOperation,
   writeOperation,
 } from "./operation-codec.ts";
+export { findOptions, readOptions, writeOptions } from "./operation-options.ts";
 export type {
   BranchApplyProgress,
   BranchCommand,

@@ -12,7 +12,7 @@
 // A single key, as in most reads, is the range [key, key 00), whose end is omitted. So is the default database's name.
 //
 // The frame's `traces`, which earlier releases ignore: for each traced operation, varint request id · string
-// traceparent.
+// traceparent. Likewise its `options`: varint request id · those of operation-options.ts.
 import { ByteReader, ByteWriter, KvorumError, mustExist, times } from "@kvorum/base";
 import {
   isSingleKeyRange,
@@ -33,6 +33,7 @@ import {
 import { readAuditMetadata, writeAuditWords } from "./audit-metadata-codec.ts";
 import { levelOfConsistency, readConsistency, writeConsistency } from "./consistency-codec.ts";
 import type { PackedFrame } from "./frame-codec.ts";
+import { findOptions, type OperationOptions, readOptions, writeOptions } from "./operation-options.ts";
 import { readQueueStep, writeQueueStep } from "./queue-codec.ts";
 
 /** An operation and its request id, which the sender chooses and is unique on its stream. */
@@ -70,22 +71,36 @@ export function packSessionFrames(items: readonly OperationItem[], frameBytes: n
   const frames: PackedFrame[] = [];
   const writer = new ByteWriter();
   let traces: ByteWriter | undefined;
+  let options: ByteWriter | undefined;
+  const takeFrame = (): void => {
+    frames.push({
+      packed: writer.take(),
+      ...(traces && { traces: traces.take() }),
+      ...(options && { options: options.take() }),
+    });
+    [traces, options] = [undefined, undefined];
+  };
   writeFrameHeader(writer);
-  for (const item of items) {
-    if (writer.length + (traces?.length ?? 0) > frameBytes) {
-      frames.push(takeFrame(writer, traces));
-      traces = undefined;
+  for (const { requestId, operation } of items) {
+    if (writer.length + (traces?.length ?? 0) + (options?.length ?? 0) > frameBytes) {
+      takeFrame();
       writeFrameHeader(writer);
     }
-    writer.varint(item.requestId);
-    writeOperation(writer, item.operation);
-    if (item.operation.trace !== undefined) {
+    writer.varint(requestId);
+    writeOperation(writer, operation);
+    if (operation.trace !== undefined) {
       traces ??= new ByteWriter();
-      traces.varint(item.requestId);
-      traces.string(traceparentOf(item.operation.trace));
+      traces.varint(requestId);
+      traces.string(traceparentOf(operation.trace));
+    }
+    const own = findOptions(operation);
+    if (own !== undefined) {
+      options ??= new ByteWriter();
+      options.varint(requestId);
+      writeOptions(options, own);
     }
   }
-  frames.push(takeFrame(writer, traces));
+  takeFrame();
   return frames;
 }
 
@@ -93,7 +108,11 @@ export function packSessionFrames(items: readonly OperationItem[], frameBytes: n
  * The operations of a frame. Their byte strings are views into `frame`.
  * @throws KvorumError invalid_argument — another version or kind, or malformed
  */
-export function decodeOperations(frame: Uint8Array, traces?: Uint8Array): readonly OperationItem[] {
+export function decodeOperations(
+  frame: Uint8Array,
+  traces?: Uint8Array,
+  options?: Uint8Array,
+): readonly OperationItem[] {
   const reader = new ByteReader(frame, READER_OPTIONS);
   const version = reader.uint8();
   const kind = reader.uint8();
@@ -105,7 +124,8 @@ export function decodeOperations(frame: Uint8Array, traces?: Uint8Array): readon
     const requestId = reader.varint();
     items.push({ requestId, operation: readOperation(reader) });
   }
-  return traces === undefined ? items : withTraces(items, traces);
+  const traced = traces === undefined ? items : withTraces(items, traces);
+  return options === undefined ? traced : withOptions(traced, options);
 }
 
 /** The timeout is encoded in whole ms, rounded up. */
@@ -176,8 +196,16 @@ function readUnnamed(reader: ByteReader, kind: number): Operation {
   }
 }
 
-function takeFrame(writer: ByteWriter, traces: ByteWriter | undefined): PackedFrame {
-  return traces === undefined ? { packed: writer.take() } : { packed: writer.take(), traces: traces.take() };
+function withOptions(items: readonly OperationItem[], options: Uint8Array): readonly OperationItem[] {
+  const reader = new ByteReader(options, READER_OPTIONS);
+  const byRequest = new Map<number, OperationOptions>();
+  while (reader.remaining > 0 && byRequest.size < items.length) {
+    byRequest.set(reader.varint(), readOptions(reader));
+  }
+  return items.map(({ requestId, operation }) => ({
+    requestId,
+    operation: { ...operation, ...byRequest.get(requestId) },
+  }));
 }
 
 function withTraces(items: readonly OperationItem[], traces: Uint8Array): readonly OperationItem[] {

@@ -14,6 +14,12 @@ export interface LogPosition {
   readonly epoch: Epoch;
   /** beginEpoch: the last index that the new epoch has in common with the old one. Otherwise the commit index. */
   readonly index: LogIndex;
+  /** beginEpoch: the epoch that ended, with its voters at the fork. Absent from earlier releases. */
+  readonly ended?: {
+    readonly epoch: Epoch;
+    readonly voters: readonly DatacenterId[];
+    readonly wereVotersChanging: boolean;
+  };
 }
 
 /** A log suffix abandoned by a forced failover, as stored on one node. */
@@ -129,6 +135,8 @@ export interface OperatorConnection extends AdminConnection {
     readonly voters: readonly DatacenterId[];
     readonly isPrimaryDown: boolean;
   }): Promise<LogPosition>;
+  /** At a voter: it leaves the current epoch for good. */
+  fence(claimant: DatacenterId): Promise<LogPosition>;
   /** Registers a datacenter with this node. Idempotent. */
   addMember(member: MemberAddress): Promise<LogPosition>;
   /**

@@ -8,7 +8,7 @@
 //        | u8 4 failed · string code · string message · string leader (empty: unknown)
 //        | u8 5 queue · varint count · deliveries (queue-codec.ts)
 //        | u8 6 databases · varint count · (string name · varint records · varint bytes) | u8 7 database dropped
-// Entry: bytes key · versionstamp · u8 value encoding · bytes value.
+// Entry: bytes key · versionstamp · u8 value encoding, plus 128 if an f64 expiry follows (only on request) · bytes value.
 import {
   ByteReader,
   ByteWriter,
@@ -22,6 +22,7 @@ import {
 } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import type { DatabaseInfo, KvEntry, Outcome, Provenance, ValueEncoding } from "@kvorum/kv";
+import { readWallMs } from "./operation-options.ts";
 import { readDeliveries, writeDeliveries } from "./queue-codec.ts";
 
 /** An outcome and the request id of its operation. */
@@ -47,6 +48,7 @@ const FAILED = 4;
 const QUEUE = 5;
 const DATABASES = 6;
 const DATABASE_DROPPED = 7;
+const EXPIRES = 0x80;
 const READ_IS_STRONG = 1;
 const READ_PLACE_AS_BEFORE = 2;
 const ENTRY_BYTES_MIN = VERSIONSTAMP_BYTES + 3;
@@ -238,7 +240,10 @@ function writeRanges(writer: ByteWriter, ranges: readonly (readonly KvEntry[])[]
     for (const entry of entries) {
       writer.bytes(entry.key);
       writer.raw(entry.versionstamp);
-      writer.uint8(VALUE_ENCODINGS.indexOf(entry.value.encoding));
+      writer.uint8(VALUE_ENCODINGS.indexOf(entry.value.encoding) | (entry.expireAtMs === undefined ? 0 : EXPIRES));
+      if (entry.expireAtMs !== undefined) {
+        writer.float64(entry.expireAtMs);
+      }
       writer.bytes(entry.value.data);
     }
   }
@@ -251,7 +256,12 @@ function readRanges(reader: ByteReader): readonly (readonly KvEntry[])[] {
 function readEntry(reader: ByteReader): KvEntry {
   const key = reader.bytes();
   const versionstamp = readVersionstamp(reader);
-  const encoding = VALUE_ENCODINGS[reader.uint8()] ?? reader.fail("value of unknown encoding");
+  const code = reader.uint8();
+  const encoding = VALUE_ENCODINGS[code & ~EXPIRES] ?? reader.fail("value of unknown encoding");
+  if (code >= EXPIRES) {
+    const expireAtMs = readWallMs(reader);
+    return { key, value: { encoding, data: reader.bytes() }, versionstamp, expireAtMs };
+  }
   return { key, value: { encoding, data: reader.bytes() }, versionstamp };
 }
 

@@ -1,7 +1,17 @@
 // Converts the unary messages of an atomic write to and from a commit and its outcome.
 import { bytesToHex, createWallMs, KvorumError, parseClientId, type WallMs } from "@kvorum/base";
 import { QUEUE_BACKOFF_MS_DEFAULT } from "@kvorum/keyspace";
-import type { AtomicWrite, Check, CommitId, Enqueue, Mutation, Operation, Outcome, SumBounds } from "@kvorum/kv";
+import {
+  type AtomicWrite,
+  type Check,
+  type CommitId,
+  type Enqueue,
+  hasTimes,
+  type Mutation,
+  type Operation,
+  type Outcome,
+  type SumBounds,
+} from "@kvorum/kv";
 import type { AtomicWriteRequest__Output as AtomicWriteRequest } from "./gen/kvorum/v1/AtomicWriteRequest.ts";
 import type { AtomicWriteResponse } from "./gen/kvorum/v1/AtomicWriteResponse.ts";
 import type { Check__Output as CheckMessage } from "./gen/kvorum/v1/Check.ts";
@@ -34,7 +44,11 @@ export function operationFromAtomicWrite(request: AtomicWriteRequest, now: WallM
       : { enqueues: enqueues.map((enqueue, i) => enqueueFromMessage(enqueue, `enqueues[${i}]`, now)) }),
     ...databaseFromMessage(request),
   };
-  return { kind: "commit", write, timeoutMs: timeoutMsFromMessage(request) };
+  const commit = { kind: "commit", write, timeoutMs: timeoutMsFromMessage(request) } as const;
+  const hasAbsoluteTime =
+    enqueues.some(({ deliverAtMs }) => deliverAtMs !== undefined) ||
+    request.mutations.some(({ set, setVersionstamped }) => (set ?? setVersionstamped)?.expireAtMs !== undefined);
+  return hasTimes(write) && !hasAbsoluteTime ? { ...commit, timesFromMs: now } : commit;
 }
 
 export function atomicWriteToMessage(outcome: CommitOutcome): AtomicWriteResponse {

@@ -1,5 +1,6 @@
 export type { CommitRecord } from "./apply/commit-records.ts";
 export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
+export { describeHistory, type History, HistoryGate } from "./cluster/history-gate.ts";
 export type { Member, Placement } from "./cluster/placement.ts";
 export type { RegionExposure } from "./cluster/rpo-ledger.ts";
 export {
@@ -25,6 +26,7 @@ export type {
   ServedRead,
 } from "./observer.ts";
 export type { ControlRequest, ControlResult } from "./operator/control.ts";
+export { readEpochTail, type TailSources } from "./operator/epoch-tail.ts";
 export type { KeyAtFork } from "./operator/lost-commits.ts";
 export {
   estimateLostWrites,
@@ -32,6 +34,7 @@ export {
   type LostWritesInput,
   lostWrites,
   type VoterLog,
+  votersNamedAfter,
 } from "./operator/lost-writes.ts";
 export {
   type DesiredConfiguration,
@@ -40,9 +43,11 @@ export {
   nextConfigurationMove,
   nextRegionMove,
 } from "./operator/region-move.ts";
+export { type Restore, restoreStores } from "./operator/restore.ts";
 export type { StorageStatus } from "./operator/status.ts";
 export { type CatchUpStatus, type Divergence, isReadyForClients, type ReplicaStatus } from "./operator/status.ts";
 export type { Branch, BranchStore } from "./ports/branch-store.ts";
+export { branchEntries } from "./ports/branch-store.ts";
 export type { CancelTimer, Clock } from "./ports/clock.ts";
 export { type DiskCapacity, isOutOfSpace, outOfSpace } from "./ports/disk-capacity.ts";
 export type { LineageRecord, LogAppend, LogStore } from "./ports/log-store.ts";

@@ -26,6 +26,8 @@ export const REPLICA_EVENTS = {
   blank_start: "This replica started with an empty disk, and has learned whether the cluster exists.",
   disk_full_begun: "This replica's disk is full: it rejects writes that add data, and continues to serve reads.",
   disk_full_ended: "This replica's disk has free space again.",
+  log_corrupt:
+    "An applied log entry failed its checksum. The log is compacted past it, and learners that need it get a snapshot.",
   checkpoint_failed: "A checkpoint did not fit on the disk, so the log is not compacted. It is retried every second.",
   diverged: "This replica's state differs from the others', and it has stopped serving.",
 } as const;

@@ -2,6 +2,7 @@
 import type { Prng } from "@kvorum/base";
 import type { RaftOptions, RaftTiming } from "@kvorum/raft";
 import type { FindPeerVersion } from "./cluster/cluster-version.ts";
+import type { HistoryGate } from "./cluster/history-gate.ts";
 import type { Placement } from "./cluster/placement.ts";
 import type { ReadObserver, ReplicaObserver } from "./observer.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
@@ -19,6 +20,8 @@ export interface ReplicaPorts {
   readonly transport: PeerTransport;
   /** Default: all peers run this build, as they do within one process. */
   readonly findPeerVersion?: FindPeerVersion;
+  /** The one that the transport consults. Absent without peers. */
+  readonly histories?: HistoryGate;
 }
 
 export interface ReplicaSettings {

@@ -27,6 +27,7 @@ import { ControlHandler } from "./operator/control-handler.ts";
 import { type DiskCapacity, isOutOfSpace, UNLIMITED_CAPACITY } from "./ports/disk-capacity.ts";
 import { SourceRanking } from "./pulling/source-ranking.ts";
 import type { ReplicaOptions, ReplicaPorts } from "./replica-options.ts";
+import type { ReadWallTime } from "./requests/command-queue.ts";
 import { ForwardedOperations } from "./requests/forwarded-operations.ts";
 import { ReadServer } from "./requests/read-server.ts";
 import { type LeaderView, Router } from "./requests/router.ts";
@@ -122,6 +123,7 @@ export function createReplicaParts(options: ReplicaOptions, membership: Membersh
     want: (change) => roles.want(change),
     onFatal: (error) => (data.ending.isStopped && isCausedByStop(error) ? undefined : options.onFatal(error)),
   };
+  ports.histories?.onSuperseded(hooks.requestTick);
   const data = createDataParts(wiring);
   const epochs = createEpochParts(wiring, data);
   const components = { ...data, ...epochs, ...createReplicationParts(wiring, data, epochs) };
@@ -144,7 +146,8 @@ function createDataParts(wiring: Wiring): DataParts {
   const clusterVersion = new ClusterVersion(findPeerVersion, observer);
   const quorumClock = new QuorumClock(self, findPeerVersion);
   const adversary = new Adversary();
-  const router = new Router({ transport, clusterVersion, operationsOpenMax, now });
+  const readWallTime: ReadWallTime = (end) => quorumClock.read(clock.wallNow(), clock.now(), end);
+  const router = new Router({ transport, clusterVersion, readWallTime, operationsOpenMax, now });
   const disk = new FullDiskHandler({ self, membership, observer, capacity, router, requestIteration: requestTick });
   const limits = { logKeptBytesMax, checkpointIntervalMsMin };
   return {
@@ -158,7 +161,7 @@ function createDataParts(wiring: Wiring): DataParts {
     writes: new SerialLog(log),
     rpo: new RpoLedger({ membership, commitTimes, region }),
     compactor: new Compactor({ ...limits, log, state, capacity, observer, now, onDone: requestTick, onFatal }),
-    alarm: new DivergenceAlarm({ self, membership, observer, applied: applier.digest }),
+    alarm: new DivergenceAlarm({ self, membership, observer, histories: wiring.histories, applied: applier.digest }),
     activity: new Activity(),
     readServer: new ReadServer({ region, datacenter: self, state, readObserver, journal: observer.journal, adversary }),
     forwarded: new ForwardedOperations(transport),
@@ -201,7 +204,7 @@ function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
 
 function createReplicationParts(
   wiring: Wiring,
-  { applier, alarm, ending, commitTimes, rpo, adversary, router }: DataParts,
+  { applier, compactor, alarm, ending, commitTimes, rpo, adversary, router }: DataParts,
   { epochs, questions }: EpochParts,
 ): ReplicationParts {
   const { membership, clock, log, state, transport, capacity, observer, readObserver = null, leaderView } = wiring;
@@ -219,6 +222,7 @@ function createReplicationParts(
     rpo,
     snapshotChunkBytes: settings.snapshotChunkBytes,
     applier,
+    compactor,
     ages,
     alarm,
     participation,
@@ -298,6 +302,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     transport,
     participation,
     catchUp,
+    epochs,
     leaderless,
     announcements,
     questions,
@@ -306,7 +311,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     appliedIndex: () => applier.appliedIndex,
   });
   const housekeeping = new Housekeeping({
-    clock,
+    histories: wiring.histories,
     membership,
     applier,
     roles,
@@ -346,7 +351,7 @@ function roleHooks({ log, clock, membership, requestTick }: Wiring, parts: Compo
   return {
     sources: (leader) => sources.list(leader),
     provenAsOfMs: (now) => ages.knownAsOfMs(now),
-    mayTakeFrom: (source) => epochs.sourceBound === null || epochs.sourceBound.source === source,
+    mayTakeFrom: (source, epoch) => epochs.mayTakeFrom(source, epoch),
     appliedIndex: () => applier.appliedIndex,
     isStateBusy: () => compactor.isRunning || catchUp.isBusy,
     onAsked: (at) => ages.asked(at),

@@ -120,6 +120,8 @@ export class Replica implements Gateway {
       }),
       stateDigest: this.#parts.applier.stateDigest,
       diverged: this.#parts.alarm.divergence,
+      // Its loop has stopped, and with it any change of leader.
+      ...(this.#parts.alarm.divergence !== null && this.#role.isLeader && { role: "follower", leader: null }),
       lease: this.#parts.epochs.leaseStatus(now),
       isDiskFull: this.#parts.disk.isFull,
       openOperations: this.#parts.router.openCount,

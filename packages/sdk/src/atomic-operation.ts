@@ -26,7 +26,11 @@ import {
 
 export type GatheredWrite = Required<Pick<AtomicWrite, "checks" | "mutations" | "enqueues">>;
 
-export type CommitWrite = (write: GatheredWrite, options?: KvWriteOptions) => Promise<KvCommitResult | KvCommitError>;
+export type CommitWrite = (
+  write: GatheredWrite,
+  options: KvWriteOptions | undefined,
+  nowMs: number,
+) => Promise<KvCommitResult | KvCommitError>;
 
 /**
  * Values are serialized when they are added, so later changes to an object have no effect. As in Deno, invalid keys and
@@ -120,7 +124,7 @@ export class AtomicOperation {
     for (const { blob, target } of this.#blobs) {
       target.set(new Uint8Array(await blob.slice(0, target.length).arrayBuffer()));
     }
-    return await this.#commit(write, options);
+    return await this.#commit(write, options, nowMs);
   }
 
   /** Catches `await kv.atomic()…` without commit(), which would silently do nothing. @throws TypeError — always */

@@ -1,8 +1,15 @@
 // A session on one database: submits operations and tracks their bookmarks. Shared by a Kv, its watches and its queue
 // listeners. Works on encoded keys only.
-import { KvorumError } from "@kvorum/base";
+import { createWallMs, KvorumError } from "@kvorum/base";
 import { versionstampToHex } from "@kvorum/keyspace";
-import { type Consistency, type Operation, type Outcome, type ReadRange, validateOperation } from "@kvorum/kv";
+import {
+  type Consistency,
+  hasTimes,
+  type Operation,
+  type Outcome,
+  type ReadRange,
+  validateOperation,
+} from "@kvorum/kv";
 import type { GatheredWrite } from "./atomic-operation.ts";
 import { BadResource, checkingArguments, errorFromOutcome } from "./deno-errors.ts";
 import type { KvCommitError, KvCommitResult, KvConsistencyLevel, KvReadOptions, KvWriteOptions } from "./kv-types.ts";
@@ -127,13 +134,19 @@ export class KvSession {
     return { level: "session", bookmark: this.bookmarks.latest };
   }
 
-  async commit(call: KvCall, write: GatheredWrite, options?: KvWriteOptions): Promise<KvCommitResult | KvCommitError> {
+  /** @param fromMs the time by this client's clock from which the write's durations were counted */
+  async commit(
+    call: KvCall,
+    { write, fromMs }: { readonly write: GatheredWrite; readonly fromMs: number },
+    options?: KvWriteOptions,
+  ): Promise<KvCommitResult | KvCommitError> {
     const timeoutMs = this.timeoutOf(options);
     const { database } = this;
     const outcome = await this.submit(call, {
       kind: "commit",
       write: { commitId: null, ...write, database },
       timeoutMs,
+      ...(hasTimes(write) && { timesFromMs: createWallMs(fromMs) }),
     });
     if (outcome.kind === "check_failed") {
       return { ok: false };

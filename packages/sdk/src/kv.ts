@@ -261,7 +261,7 @@ export class Kv {
     const session = this.#session;
     const nowMs = (): number => session.submitter.wallNowMs?.() ?? Date.now();
     return new AtomicOperation(
-      (write, options) => session.commit(call ?? session.beginCall("commit"), write, options),
+      (write, options, fromMs) => session.commit(call ?? session.beginCall("commit"), { write, fromMs }, options),
       nowMs,
     );
   }

@@ -123,7 +123,7 @@ function boundsFrom(sum: KvSumMutation): SumBounds | null {
   return { min: encoded(min), max: encoded(max), clamp };
 }
 
-/** By the client's clock, as Deno does it. */
+/** By the client's clock, which the leader replaces by its own. */
 function expireAtMsFrom(expireIn: number | undefined, nowMs: number): WallMs | undefined {
   if (expireIn === undefined) {
     return undefined;

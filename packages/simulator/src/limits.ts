@@ -48,3 +48,18 @@ export const CATCH_UP = {
   /** A smaller log would be compacted meanwhile, and the region would fetch a snapshot. */
   logBytesMin: 16 * 1024 * 1024,
 } as const;
+
+/** The restore that ends one seed in `seeds`. Times in ms. */
+export const RESTORE = {
+  seeds: 4,
+  /** Far beyond any index of a run. */
+  startIndex: 2 ** 40,
+  prepareMs: 500,
+  /** The hosts start within this time, in any order: longer than an election. */
+  startsMs: 4_000,
+  settleMs: 30_000,
+} as const;
+
+/** The error of a client's wall clock, in ms, which one client in `CLIENT_CLOCK_WRONG_SHARE` has. */
+export const CLIENT_CLOCK_ERROR_MS_MAX = 3_600_000;
+export const CLIENT_CLOCK_WRONG_SHARE = 0.3;

@@ -5,6 +5,9 @@ import type { CancelTimer, Clock } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
 import { monotonicNowMs } from "./monotonic-clock.ts";
 
+/** Node runs a longer timer after 1 ms. This one fires after 24 days, and its owner sets another. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
 export interface WallClockOptions {
   /** An injected wall-clock offset for tests, in ms. Default: 0. */
   readonly offsetMs?: number;
@@ -25,7 +28,7 @@ export function createWallClock({
     wallNow: () => createWallMs(realTime.wallNowMs() + offsetMs),
     callAt(at: InstantMs, callback: () => void): CancelTimer {
       // Node truncates fractions, so the timer would fire early and need a second run.
-      const timer = realTime.setTimeout(callback, Math.max(0, Math.ceil(at - now())));
+      const timer = realTime.setTimeout(callback, Math.min(TIMER_MS_MAX, Math.max(0, Math.ceil(at - now()))));
       if (!keepsAlive) {
         timer.unref();
       }

@@ -1,13 +1,15 @@
 // A forced failover that got promises and never began its epoch. A promise is permanent, so the nodes that gave one take no part in
-// the old epoch, however healthy they are. Only another forced failover releases them.
+// the old epoch, however healthy they are. Only another forced failover, or a new disk, releases them.
 import type { DatacenterId, Region } from "@kvorum/base";
-import type { ClusterNodeStatus } from "@kvorum/cluster";
+import { type ClusterNodeStatus, findLeader } from "@kvorum/cluster";
 
 export interface UnfinishedFailover {
   readonly epoch: number;
   /** The claimant's region or, if it does not respond, that of a node that promised. */
   readonly toRegion: Region;
   readonly frozen: readonly DatacenterId[];
+  /** The cluster can serve without them, so another forced failover would only risk writes. */
+  readonly isOnlyLeftover: boolean;
 }
 
 /** It cannot tell an interrupted failover from one that is still running. */
@@ -21,7 +23,17 @@ export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): Unf
     return null;
   }
   const { region } = nodes.find(({ datacenter }) => datacenter === latest.runtime?.promisedTo) ?? latest;
-  return { epoch: epochOf(latest), toRegion: region, frozen: frozen.map(({ datacenter }) => datacenter) };
+  const others = nodes.filter((node) => !frozen.includes(node));
+  const leader = findLeader(others);
+  const regionsOf = (some: readonly ClusterNodeStatus[]): number => new Set(some.map((node) => node.region)).size;
+  // Without a lease, the leader may be the one that the operator has declared down.
+  const isOnlyLeftover = leader?.lease?.held === true && 2 * regionsOf(others) > regionsOf(nodes);
+  return {
+    epoch: epochOf(latest),
+    toRegion: region,
+    frozen: frozen.map(({ datacenter }) => datacenter),
+    isOnlyLeftover,
+  };
 }
 
 export function describeUnfinishedFailover({ epoch, frozen }: UnfinishedFailover): string {
@@ -30,9 +42,12 @@ export function describeUnfinishedFailover({ epoch, frozen }: UnfinishedFailover
 
 /** @param needsPrimaryDown there is no region lease, so the operator must make sure that the old primary region is down */
 export function finishFailoverAdvice(
-  { toRegion }: UnfinishedFailover,
+  { toRegion, frozen, isOnlyLeftover }: UnfinishedFailover,
   { needsPrimaryDown, clusterFlag }: { readonly needsPrimaryDown: boolean; readonly clusterFlag: string },
 ): string {
+  if (isOnlyLeftover) {
+    return `the cluster serves without them: unless it is still running, stop ${frozen.join(", ")} together and start each on an empty directory`;
+  }
   const command = `kvorum failover --to ${toRegion} --force`;
   return needsPrimaryDown
     ? `unless it is still running, stop the old primary region and finish it: ${command} --primary-down${clusterFlag}`

@@ -8,7 +8,7 @@ import { STORE_IDENTITY } from "@kvorum/embedded";
 import type { Topology } from "@kvorum/wan";
 import type { BackupHeader } from "./backup-format.ts";
 import { Backup } from "./read-backup.ts";
-import { drawStartIndex, restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
+import { drawRestore, restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
 
 export interface PrepareOptions {
   /** `-`: standard input. */
@@ -53,7 +53,7 @@ export function prepareRestoredStore(options: SourceAndTarget): Promise<BackupHe
   return restoreInto(options, async (backup, directory) => {
     await restoreDatacenter(
       { directory, identity: STORE_IDENTITY },
-      { backup, startIndex: drawStartIndex(backup), isVoter: true, signal: options.signal },
+      { backup, restore: drawRestore(backup), isVoter: true, signal: options.signal },
     );
     return backup.header;
   });

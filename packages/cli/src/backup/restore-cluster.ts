@@ -1,22 +1,8 @@
-// Restores a backup into a new cluster. Every datacenter's data directory is prepared before any starts, as if each had
-// installed the same snapshot. Versionstamps, databases, queues, expiries and the deduplication table are preserved.
-//
-// The cluster continues in the next epoch, at a random index far past the backup. The original cluster and other
-// restores of the backup may use that epoch too, but not those indexes: their versionstamps, bookmarks and nodes are
-// rejected (replica/src/log/lineage.ts).
+// Restores a backup into a new cluster. Every datacenter's data directory is prepared before any starts.
 import { randomInt } from "node:crypto";
-import {
-  createEpoch,
-  createLogIndex,
-  createTerm,
-  type DatacenterId,
-  KvorumError,
-  LOG_INDEX_MAX,
-  type LogIndex,
-} from "@kvorum/base";
+import { createLogIndex, type DatacenterId, LOG_INDEX_MAX } from "@kvorum/base";
 import { type ClusterRecord, pathsOf } from "@kvorum/cluster";
-import { readAppliedState, readClusterState, type StateWriter, writeAppliedState, writeClusterState } from "@kvorum/kv";
-import type { LogBase } from "@kvorum/raft";
+import { type Restore, restoreStores, type StateRow } from "@kvorum/replica";
 import { type LmdbStoresOptions, openLmdbStores } from "@kvorum/storage";
 import { votersOf } from "@kvorum/wan";
 import { RESTORE_SKIP_SHARE } from "../limits.ts";
@@ -35,23 +21,23 @@ export interface RestoreOptions {
  */
 export async function restoreCluster({ backup, record, signal, onProgress }: RestoreOptions): Promise<void> {
   const voters = votersOf(record.topology);
-  const startIndex = drawStartIndex(backup);
+  const restore = drawRestore(backup);
   for (const { datacenter } of record.datacenters) {
     onProgress(datacenter);
     const target = { directory: pathsOf(record, datacenter).data, identity: { cluster: record.id, datacenter } };
-    await restoreDatacenter(target, { backup, startIndex, isVoter: voters.includes(datacenter), signal });
+    await restoreDatacenter(target, { backup, restore, isVoter: voters.includes(datacenter), signal });
   }
 }
 
-/** The random start index of the restored history, chosen once for all nodes. */
-export function drawStartIndex({ header: { index } }: Backup): LogIndex {
+/** Chosen once for all nodes. */
+export function drawRestore({ header: { index } }: Backup): Restore {
   const range = Math.floor((LOG_INDEX_MAX - index) * RESTORE_SKIP_SHARE);
-  return createLogIndex(index + 2 + randomInt(Math.max(1, range)));
+  return { startIndex: createLogIndex(index + 2 + randomInt(Math.max(1, range))), atMs: Date.now() };
 }
 
 interface NodeRestore {
   readonly backup: Backup;
-  readonly startIndex: LogIndex;
+  readonly restore: Restore;
   readonly isVoter: boolean;
   readonly signal: AbortSignal;
 }
@@ -59,35 +45,15 @@ interface NodeRestore {
 /** Fills one new data directory, of a node or an embedded store. @throws as restoreCluster */
 export async function restoreDatacenter(
   target: LmdbStoresOptions,
-  { backup, startIndex, isVoter, signal }: NodeRestore,
+  { backup, restore, isVoter, signal }: NodeRestore,
 ): Promise<void> {
   await using stores = await openLmdbStores(target);
-  const { log, state } = stores;
-  const { epoch, index, term, leaderTimeMs } = backup.header;
-  const base: LogBase = { epoch: createEpoch(epoch + 1), index: startIndex, term, leaderTimeMs };
-  const install = await state.beginInstall();
-  for await (const { rows } of backup.chunks()) {
-    signal.throwIfAborted();
-    install.put(rows);
-  }
-  await install.finish();
-  state.transact((writer) => beginHistory(writer, { epoch, index }, base));
-  await state.checkpoint();
-  await log.reset(base, {
-    // A voter with a log has a term; a learner has none, and treats its log as committed.
-    hardState: { term: isVoter ? term : createTerm(0), vote: null, commitIndex: base.index },
-    lineage: { epoch: base.epoch, promised: null, resetting: false },
-  });
+  await restoreStores(stores, { restore, isVoter, chunks: rowsOf(backup, signal) });
 }
 
-/** Membership comes from the new cluster's topology, not from the backup. */
-function beginHistory(writer: StateWriter, saved: Pick<LogBase, "epoch" | "index">, { epoch, index }: LogBase): void {
-  const { lineage } = readClusterState(writer);
-  const last = lineage.at(-1);
-  if (last === undefined || last.epoch !== saved.epoch) {
-    throw new KvorumError("data_corrupt", `the backup is of epoch ${saved.epoch}, its rows end in ${last?.epoch}`);
+async function* rowsOf(backup: Backup, signal: AbortSignal): AsyncGenerator<readonly StateRow[]> {
+  for await (const { rows } of backup.chunks()) {
+    signal.throwIfAborted();
+    yield rows;
   }
-  const skipped = { epoch, startIndex: createLogIndex(saved.index + 1) };
-  writeClusterState(writer, { lineage: [...lineage, skipped, { epoch, startIndex: index }], configuration: null });
-  writeAppliedState(writer, { ...readAppliedState(writer), position: { epoch, index } });
 }

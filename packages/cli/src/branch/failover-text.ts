@@ -24,7 +24,9 @@ export function formatFailover(failed: Failover, paint: Paint, clusterFlag = "")
 /** A lost region is down before the failover is forced: report that time and the failover's duration separately. */
 function formatPause({ fromRegion, forced, pauseMs, silenceMs }: Failover): string {
   if (pauseMs === null) {
-    return "the write pause was not measured: this token has no write access";
+    return forced
+      ? "no write has been acknowledged yet, or this token has no write access: check kvorum status"
+      : "the write pause was not measured: this token has no write access";
   }
   if (!forced) {
     return `no write was acknowledged for ${Math.round(pauseMs)} ms`;

@@ -1,7 +1,7 @@
 // kvorum branch certificate: what a forced failover lost, queried from the old voters once they are back.
 
 import { EPOCH_MAX } from "@kvorum/base";
-import { certifyLater, mustFindCluster, mustFindDatacenter } from "@kvorum/cluster";
+import { certifyLater, LiveOperator, mustFindCluster, mustFindDatacenter } from "@kvorum/cluster";
 import { Command, Option } from "commander";
 import { certificateDocument } from "../branch/certificate-document.ts";
 import { formatLost } from "../branch/failover-text.ts";
@@ -28,7 +28,9 @@ export function createCertificateCommand(context: CliContext): Command {
       runCommand(context, options, async () => {
         const record = mustFindCluster(context.folder, options.cluster);
         const voters = [...new Set(names)].map((name) => mustFindDatacenter(record, name).datacenter);
-        const { epoch, forkIndex, lost } = await certifyLater(record, { epoch: options.epoch, voters });
+        using operator = new LiveOperator(record);
+        await operator.mustGetStatuses();
+        const { epoch, forkIndex, lost } = await certifyLater(operator, { epoch: options.epoch, voters });
         return {
           document: { epoch, forkIndex, voters, certificate: certificateDocument(lost) },
           text: [`epoch ${epoch} ended after entry ${forkIndex}`, ...formatLost(lost), ""].join("\n"),

@@ -1,9 +1,11 @@
 // kvorum failover: moves the primary region, planned or forced.
 
 import { KvorumError } from "@kvorum/base";
-import { type Failover, LiveCluster, mustFindCluster } from "@kvorum/cluster";
+import { type ClusterNodeStatus, type Failover, findLeader, LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { Command } from "commander";
+import { findMissingVoters } from "../advice/missing-voters.ts";
 import { clusterFlagOf } from "../advice/situation.ts";
+import { findUnfinishedFailover } from "../advice/unfinished-failover.ts";
 import { certificateDocument } from "../branch/certificate-document.ts";
 import { formatFailover } from "../branch/failover-text.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -51,8 +53,14 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
     record.topology.regions.map(({ region }) => region),
   );
   await using cluster = new LiveCluster(record);
-  const { primaryRegion } = await cluster.status();
-  if (primaryRegion === to) {
+  const { primaryRegion, datacenters } = await cluster.status();
+  if (
+    primaryRegion === to &&
+    !needsRepair(
+      datacenters.flatMap(({ node }) => node ?? []),
+      options,
+    )
+  ) {
     throw new KvorumError("invalid_argument", `${to} is already the primary region`);
   }
   const progress = createProgressLine(context.stderr, context.errorPaint);
@@ -63,6 +71,14 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
   } finally {
     progress.clear();
   }
+}
+
+/** Whether a failover to the primary region itself has something to do. */
+function needsRepair(nodes: readonly ClusterNodeStatus[], { force = false }: FailoverOptions): boolean {
+  const leader = findLeader(nodes);
+  return force
+    ? nodes.length > 0 && (leader === undefined || findUnfinishedFailover(nodes) !== null)
+    : leader !== undefined && findMissingVoters(leader, nodes).length > 0;
 }
 
 function report({ paint }: CliContext, { lost, ...failed }: Failover, { cluster }: FailoverOptions): CommandReport {

@@ -53,7 +53,7 @@ async function readBatch(
   range: { readonly start: Uint8Array; readonly end: Uint8Array },
 ): Promise<readonly KvEntry[]> {
   const ranges = [{ ...range, limit: EXPORT_BATCH_RECORDS, reverse: false }];
-  const outcome = await submitter.submit({ kind: "read", ranges, consistency, timeoutMs, database });
+  const outcome = await submitter.submit({ kind: "read", ranges, consistency, timeoutMs, database, withExpiry: true });
   if (outcome.kind === "read") {
     return outcome.ranges[0] ?? [];
   }

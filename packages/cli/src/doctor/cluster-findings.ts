@@ -3,6 +3,7 @@
 import { findLeader } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
 import { CLOCK_TOLERANCE_MS } from "@kvorum/replica";
+import { findMissingVoters } from "../advice/missing-voters.ts";
 import { REGIONS_FOR_PROMISES } from "../advice/situation.ts";
 import {
   describeUnfinishedFailover,
@@ -23,7 +24,21 @@ interface Answers extends Examination {
   readonly clusterFlag: string;
 }
 
-const QUESTIONS = [members, versions, history, failover, leader, lag, peerLinks, clocks, leaderTime, disks, faults];
+const QUESTIONS = [
+  members,
+  versions,
+  history,
+  failover,
+  epochs,
+  leader,
+  voters,
+  lag,
+  peerLinks,
+  clocks,
+  leaderTime,
+  disks,
+  faults,
+];
 
 /** In display order. If the cluster is inaccessible, only the reason. */
 export function clusterFindings(examination: Examination, clusterFlag: string): readonly Finding[] {
@@ -113,6 +128,28 @@ function failover({ statuses, regions, clusterFlag }: Answers): readonly Finding
   return [{ name: "failover", verdict: "bad", detail: describeUnfinishedFailover(unfinished), remedy }];
 }
 
+/** Two forced failovers, or one with a false --primary-down, leave a leader on each side of a partition. */
+function epochs({ statuses }: Answers): readonly Finding[] {
+  const leaders = statuses.filter(({ role }) => role === "leader");
+  if (new Set(leaders.map(({ epoch }) => epoch)).size <= 1) {
+    return [];
+  }
+  const detail = leaders.map(({ datacenter, epoch }) => `${datacenter} leads epoch ${epoch}`).join(", and ");
+  const remedy =
+    "stop the earlier epoch's region, or restore its links: it then keeps what it has written since as a branch";
+  return [{ name: "epochs", verdict: "bad", detail, remedy }];
+}
+
+function voters({ statuses, clusterFlag }: Answers): readonly Finding[] {
+  const leading = findLeader(statuses);
+  const missing = leading !== undefined && leading.epoch > 0 ? findMissingVoters(leading, statuses) : [];
+  if (leading === undefined || missing.length === 0) {
+    return [];
+  }
+  const detail = `${missing.join(", ")} of the primary region has no vote, so the cluster survives the loss of no voter`;
+  return [{ name: "voters", verdict: "bad", detail, remedy: `kvorum failover --to ${leading.region}${clusterFlag}` }];
+}
+
 function leader({ statuses, clusterFlag }: Answers): readonly Finding[] {
   const name = "leader";
   const leading = findLeader(statuses);
@@ -150,7 +187,10 @@ function lagProblems({
       {
         verdict: "bad",
         where,
-        what: `diverged at index ${diverged.index}`,
+        what:
+          diverged.index === 0
+            ? `has the data of ${diverged.own}, which ${diverged.others} has replaced`
+            : `diverged at index ${diverged.index}`,
         remedy: "stop it, set its data directory aside and start it on an empty one",
       },
     ];

@@ -44,7 +44,9 @@ function notesOf(node: ClusterNodeStatus, epoch: number): readonly string[] {
 }
 
 function formatDivergence({ index, own, others }: NonNullable<ClusterNodeStatus["diverged"]>): string {
-  return `diverged at index ${index} (state digest ${own}, the others have ${others}); it has stopped serving: wipe it`;
+  return index === 0
+    ? `has the data of ${own}, which ${others} has replaced; it has stopped serving: wipe it`
+    : `diverged at index ${index} (state digest ${own}, the others have ${others}); it has stopped serving: wipe it`;
 }
 
 function formatCatchUp(catchUp: NonNullable<ClusterNodeStatus["catchUp"]>): string {

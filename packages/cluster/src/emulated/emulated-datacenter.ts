@@ -10,6 +10,7 @@ import {
   parseDatacenterId,
   type Region,
 } from "@kvorum/base";
+import type { Operation, Outcome } from "@kvorum/kv";
 import type { VerdictObserver } from "@kvorum/measurements";
 import type { NodeMeasurements, SentMessages } from "@kvorum/protocol";
 import type {
@@ -22,6 +23,7 @@ import type {
   ReplicaSettings,
   ReplicaStatus,
 } from "@kvorum/replica";
+import { HistoryGate } from "@kvorum/replica";
 import { checkFlushDelay, type MemoryDisk, openMemoryStores, type Stores } from "@kvorum/storage";
 import { clockBehind, Gate } from "@kvorum/transport";
 import type { ClusterListener } from "./cluster-listener.ts";
@@ -191,6 +193,13 @@ export class EmulatedDatacenter {
     return this.#ask((replica) => replica.control(request));
   }
 
+  /** @throws KvorumError unreachable — this node is not serving */
+  submit(operation: Operation): Promise<Outcome> {
+    return this.#ask(
+      (replica) => new Promise((done) => replica.submit(operation, { clientRegion: this.region }, done)),
+    );
+  }
+
   /** Starts a process, unless one runs or the datacenter is lost. Resolves when it listens, or has exited: see `failure`. */
   async start(): Promise<void> {
     if (this.#process !== null || this.#isLost) {
@@ -306,14 +315,20 @@ export class EmulatedDatacenter {
     return this.#offlineStores;
   }
 
-  /** The disk's stores, whether or not a process runs. Dispose of them before starting one. */
-  async borrowStores(): Promise<Pick<Stores, "log" | "state"> & AsyncDisposable> {
-    if (this.#process !== null) {
-      const { log, state } = this.#process.stores;
-      return { log, state, [Symbol.asyncDispose]: async () => undefined };
+  /** Uses the disk's stores, whether or not a process runs. None may start before asynchronous work has ended. */
+  async withStores<T>(work: (stores: Stores) => T | Promise<T>): Promise<T> {
+    const open = this.#process?.stores ?? this.#offlineStores;
+    if (open !== null) {
+      return await work(open);
     }
-    const stores = await this.#disk.open(this.clock);
-    return { log: stores.log, state: stores.state, [Symbol.asyncDispose]: () => this.#disk.crash(stores) };
+    const opening = this.#disk.open(this.clock);
+    const stores = opening instanceof Promise ? await opening : opening;
+    try {
+      const result = work(stores);
+      return result instanceof Promise ? await result : result;
+    } finally {
+      await this.#disk.crash(stores);
+    }
   }
 
   async #ask<T>(question: (replica: Replica) => Promise<T>): Promise<T> {
@@ -328,7 +343,9 @@ export class EmulatedDatacenter {
     const gate = new Gate(settlingClock(time).callSoon);
     const opening = this.#disk.open(clockBehind(gate, settlingClock(time)));
     const stores = opening instanceof Promise ? await opening : opening;
+    const histories = new HistoryGate(stores);
     this.#process = new EmulatedProcess({
+      histories,
       placement,
       settings,
       observer,
@@ -336,7 +353,7 @@ export class EmulatedDatacenter {
       gate,
       stores,
       random: random.stream(`process/${this.#starts}`),
-      transport: network.attach(this.id),
+      transport: network.attach(this.id, histories),
       onFatal: (error) => this.#fail(error),
     });
     await this.#process.open((replica) => {

@@ -2,7 +2,7 @@
 // Messages are ordered per connection, not per link.
 import { createInstantMs, createPrng, type DatacenterId, type InstantMs, type Prng, type Region } from "@kvorum/base";
 import { flowKindOf } from "@kvorum/measurements";
-import type { Clock, PeerMessage, PeerTransport } from "@kvorum/replica";
+import type { Clock, HistoryGate, PeerMessage, PeerTransport } from "@kvorum/replica";
 import { MemoryNetwork, messageBytes } from "@kvorum/transport";
 import {
   type LinkChange,
@@ -56,6 +56,8 @@ export class EmulatedNetwork {
   readonly #random: Prng;
   readonly #regionOf: ReadonlyMap<string, Region>;
   readonly #shippingPaused = new Set<Region>();
+  /** Of each datacenter's latest process. */
+  readonly #histories = new Map<DatacenterId, HistoryGate>();
   #drops: readonly (Links & { readonly share: number })[] = [];
 
   constructor(options: EmulatedNetworkOptions) {
@@ -82,7 +84,8 @@ export class EmulatedNetwork {
   }
 
   /** A process of this datacenter starts. */
-  attach(datacenter: DatacenterId): PeerTransport {
+  attach(datacenter: DatacenterId, histories: HistoryGate): PeerTransport {
+    this.#histories.set(datacenter, histories);
     const { clock, traffic, listener } = this.#options;
     const transport = this.#peers.attach(datacenter);
     return {
@@ -99,7 +102,9 @@ export class EmulatedNetwork {
           if (message.kind !== "part") {
             traffic?.arrived({ kind: flowKindOf(message), from, to: datacenter }, messageBytes(message), clock.now());
           }
-          handler(from, message);
+          if (histories.admits(from, this.#histories.get(from)?.own ?? null)) {
+            handler(from, message);
+          }
         }),
     };
   }

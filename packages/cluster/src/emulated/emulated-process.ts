@@ -2,7 +2,7 @@
 import { KvorumError, mustExist } from "@kvorum/base";
 import { PeerTraffic, type VerdictObserver } from "@kvorum/measurements";
 import { StaleReadLedger } from "@kvorum/measurements/stale-read-ledger";
-import { Replica, type ReplicaOptions } from "@kvorum/replica";
+import { type HistoryGate, Replica, type ReplicaOptions } from "@kvorum/replica";
 import type { Stores } from "@kvorum/storage";
 import { clockBehind, type Gate, OperationIntake, transportBehind } from "@kvorum/transport";
 import { CLUSTER_RAFT_TIMING } from "./limits.ts";
@@ -10,6 +10,7 @@ import { CLUSTER_RAFT_TIMING } from "./limits.ts";
 interface ProcessOptions
   extends Pick<ReplicaOptions, "placement" | "settings" | "onFatal">,
     Pick<ReplicaOptions["ports"], "clock" | "random" | "transport"> {
+  readonly histories: HistoryGate;
   readonly gate: Gate;
   readonly stores: Stores;
   readonly observer: VerdictObserver;
@@ -53,10 +54,18 @@ export class EmulatedProcess {
 
   /** Resolves when the replica is open or the process is dead. */
   open(onOpen: (replica: Replica) => void): Promise<void> {
-    const { placement, settings, observer, gate, stores, random } = this.#options;
+    const { placement, settings, observer, gate, stores, random, histories } = this.#options;
     const clock = clockBehind(gate, this.#options.clock);
     const transport = transportBehind(gate, this.traffic.counting(this.#options.transport));
-    const ports = { clock, random, transport, log: stores.log, state: stores.state, branches: stores.branches };
+    const ports = {
+      clock,
+      random,
+      transport,
+      histories,
+      log: stores.log,
+      state: stores.state,
+      branches: stores.branches,
+    };
     const onFatal = (error: unknown): void => this.#fail(error);
     const options = {
       placement,

@@ -25,6 +25,8 @@ export interface SimClientOptions {
   readonly name: string;
   /** The addresses that it was opened with: preferred among equally near nodes. Default: none. */
   readonly seeds?: readonly DatacenterId[];
+  /** The error of its wall clock. Default: 0. */
+  readonly wallOffsetMs?: number;
   /** The only nodes that accept its connections. Default: all. */
   readonly datacenters?: readonly DatacenterId[] | undefined;
 }
@@ -40,11 +42,12 @@ const CLIENT_ID_BYTES = 16;
 
 export class SimClient extends RemoteSubmitter {
   readonly #context: ClientContext;
+  readonly #wallOffsetMs: number;
   readonly #gate: Gate;
   readonly #connections: readonly SimConnection[];
   #hasLastOperationFailed = false;
 
-  constructor({ region, name, seeds = [], datacenters }: SimClientOptions, context: ClientContext) {
+  constructor({ region, name, seeds = [], datacenters, wallOffsetMs = 0 }: SimClientOptions, context: ClientContext) {
     const { time, network, random, view } = context;
     const gate = new Gate(settlingClock(time).callSoon);
     const process = { name, region, gate, clock: clockBehind(gate, settlingClock(time)) };
@@ -71,6 +74,7 @@ export class SimClient extends RemoteSubmitter {
     const router = Router.fromView({ ...target, clientId, clientRegion: region, connect, clock }, view, reachOf);
     super({ clientId, router, clock, random: () => random.float() });
     this.#context = context;
+    this.#wallOffsetMs = wallOffsetMs;
     this.#gate = gate;
     this.#connections = connections;
   }
@@ -95,7 +99,7 @@ export class SimClient extends RemoteSubmitter {
   }
 
   override wallNowMs(): number {
-    return Math.round(this.#context.time.clock.wallNow());
+    return Math.round(this.#context.time.clock.wallNow() + this.#wallOffsetMs);
   }
 
   /** From now on only these nodes accept its connections; null: all do. */

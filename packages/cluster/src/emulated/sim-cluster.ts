@@ -12,7 +12,7 @@ import {
 import type { Outcome } from "@kvorum/kv";
 import type { VerdictObserver } from "@kvorum/measurements";
 import type { Configuration } from "@kvorum/raft";
-import type { LostWrites, Replica, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
+import type { Replica, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
 import { Kv } from "@kvorum/sdk";
 import { datacentersOf, learnersOf, regionOf, type Topology, votersOf } from "@kvorum/wan";
 import {
@@ -31,21 +31,22 @@ import type { FaultControls, FaultEffect } from "../faults/fault-controls.ts";
 import { type FaultAction, injectFault } from "../faults/faults.ts";
 import { describeCluster } from "../steps/describe-cluster.ts";
 import { findLeader, findNewest } from "../steps/find-leader.ts";
+import { forceFailover } from "../steps/forced-failover.ts";
 import { moveRegion } from "../steps/move-region.ts";
-import { DEFAULT_RUN, type Operator } from "../steps/operator.ts";
+import { DEFAULT_RUN, type FailoverOperator } from "../steps/operator.ts";
 import type { ClusterListener } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import { type ClockSettings, DatacenterClock } from "./datacenter-clock.ts";
 import { EmulatedDatacenter, slowDisksOf } from "./emulated-datacenter.ts";
 import { createEmulatedMemoryDisk, type DiskOptions, type EmulatedDisk } from "./emulated-disk.ts";
 import { EmulatedNetwork } from "./emulated-network.ts";
-import { forceFailover } from "./forced-failover.ts";
 import { CLUSTER_SETTINGS, LEASED_REGIONS_MIN, REGION_LEASE_MS, SIM_EPOCH_MS, START_MS_MAX } from "./limits.ts";
 import { PollActivity } from "./poll-activity.ts";
 import { SimClient, type SimClientOptions } from "./sim-client.ts";
 import { type ConnectionContext, type Served, viewOf } from "./sim-connection.ts";
 import { faultControlsOf } from "./sim-fault-controls.ts";
 import { createNode, createNodeMetrics, type NodeMetrics } from "./sim-node.ts";
+import { createOperator } from "./sim-operator.ts";
 import { timeOf } from "./time-of.ts";
 import type { TrafficObserver } from "./traffic.ts";
 
@@ -96,8 +97,7 @@ export class SimCluster implements Cluster {
   /** In the order of the topology. */
   readonly datacenters: readonly EmulatedDatacenter[];
   readonly nodes: readonly ClusterNode[];
-  /** Reaches every running node without delay. */
-  readonly operator: Operator;
+  readonly operator: FailoverOperator;
   readonly #initialConfiguration: Configuration;
   readonly #members: readonly { readonly datacenter: DatacenterId; readonly region: Region }[];
   readonly #random: Prng;
@@ -126,11 +126,6 @@ export class SimCluster implements Cluster {
       wallMs: () => SIM_EPOCH_MS + time.clock.now(),
       sleepUntil: (atMs, signal) => time.sleepUntil(atMs, signal),
     };
-    this.operator = {
-      clock: this.clock,
-      statuses: async () => this.datacenters.flatMap(({ status }) => status ?? []),
-      ask: (datacenter, request) => this.datacenter(datacenter).control(request),
-    };
     this.#random = createPrng(seed, "cluster");
     this.#initialConfiguration = { voters: votersOf(topology), outgoing: [], learners: learnersOf(topology) };
     this.#members = datacentersOf(topology).map((id) => ({ datacenter: id, region: regionOf(topology, id) }));
@@ -150,6 +145,7 @@ export class SimCluster implements Cluster {
       });
     });
     this.datacenters = datacenters;
+    this.operator = createOperator(this.clock, datacenters, () => time.clock.wallNow());
     this.nodes = datacenters.map((own) => createNode(own, datacenters, () => this.#metricsOf(own.id)));
     const polls = new PollActivity(datacenters);
     this.#clientContext = { time, network, listener, datacenters, polls, served: new WeakMap() };
@@ -259,15 +255,21 @@ export class SimCluster implements Cluster {
 
   readonly failOver = async ({ to, force = false, isPrimaryDown = false }: FailoverRequest): Promise<Failover> => {
     const region = this.regionNamed(to);
-    const { primaryRegion } = await this.status();
-    let lost: LostWrites | null = null;
     if (force) {
-      lost = await forceFailover(region, this.datacenters, { time: this.time, isPrimaryDown });
-    } else {
-      await moveRegion(this.operator, { region, members: this.#members }, DEFAULT_RUN);
+      return await forceFailover(this.operator, { toRegion: region, isPrimaryDown, mayBeServing: true }, DEFAULT_RUN);
     }
+    const { primaryRegion } = await this.status();
+    await moveRegion(this.operator, { region, members: this.#members }, DEFAULT_RUN);
     const { epoch } = await this.status();
-    return { fromRegion: primaryRegion, toRegion: to, forced: force, epoch, pauseMs: null, silenceMs: null, lost };
+    return {
+      fromRegion: primaryRegion,
+      toRegion: to,
+      forced: false,
+      epoch,
+      pauseMs: null,
+      silenceMs: null,
+      lost: null,
+    };
   };
 
   readonly setAdversary = async (boundMs: number | null): Promise<void> => {

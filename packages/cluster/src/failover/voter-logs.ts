@@ -1,19 +1,12 @@
 // Reads the voters' logs after an epoch's fork: from a local data directory that is not in use, else from the node.
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
-import type { EpochTailBatch, Fork } from "@kvorum/protocol";
-import { decodeEntry } from "@kvorum/raft";
+import type { Fork } from "@kvorum/protocol";
 import type { VoterLog } from "@kvorum/replica";
 import type { OfflineLog } from "@kvorum/storage";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import type { ClusterRecord } from "../live/cluster-record.ts";
-
-export interface VoterLogs extends AsyncDisposable {
-  readonly logs: readonly VoterLog[];
-  /** Voters that are in a later epoch and have no branch: they had no such entries, or their disks were replaced. */
-  readonly emptyHanded: readonly DatacenterId[];
-  /** Why some running voters denied the request. */
-  readonly refusal: KvorumError | undefined;
-}
+import { voterLogFromTail } from "../steps/certificate.ts";
+import type { VoterLogs } from "../steps/operator.ts";
 
 /** Those that cannot be read are left out. */
 export async function openVoterLogs(
@@ -23,8 +16,9 @@ export async function openVoterLogs(
 ): Promise<VoterLogs> {
   await using opened = new AsyncDisposableStack();
   const logs: VoterLog[] = [];
-  const emptyHanded: DatacenterId[] = [];
-  for (const datacenter of voters) {
+  const withoutBranch: DatacenterId[] = [];
+  // A former voter may have been removed from the cluster since.
+  for (const { datacenter } of record.datacenters.filter((node) => voters.includes(node.datacenter))) {
     const log = opened.use(await findOfflineLog(record, datacenter));
     // A disk that was offline during an earlier failover has another lineage.
     if (log?.lineage.epoch === fork.epoch) {
@@ -43,27 +37,12 @@ export async function openVoterLogs(
     if (batches.length > 0) {
       logs.push(voterLogFromTail(datacenter, batches, fork));
     } else if (epoch > fork.epoch) {
-      emptyHanded.push(datacenter);
+      withoutBranch.push(datacenter);
     }
   });
   const [refusal] = answers.flatMap((answer) => answer.refusal ?? []);
   const kept = opened.move();
-  return { logs, emptyHanded: emptyHanded.sort(), refusal, [Symbol.asyncDispose]: () => kept.disposeAsync() };
-}
-
-function voterLogFromTail(datacenter: DatacenterId, batches: readonly EpochTailBatch[], { forkIndex }: Fork): VoterLog {
-  const entries = batches.flatMap(({ frames }) => frames.map(decodeEntry));
-  const firstIndex = entries[0]?.index ?? createLogIndex(forkIndex + 1);
-  return {
-    datacenter,
-    commitIndex: createLogIndex(batches[0]?.commitIndex ?? 0),
-    log: {
-      firstIndex,
-      lastIndex: entries.at(-1)?.index ?? forkIndex,
-      termAt: (index) => entries[index - firstIndex]?.term,
-      slice: (from, to) => entries.slice(from - firstIndex, to - firstIndex + 1),
-    },
-  };
+  return { logs, withoutBranch: withoutBranch.sort(), refusal, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
 /** Null if the log is not on this machine, or another process has it open. */

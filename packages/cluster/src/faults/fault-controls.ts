@@ -1,7 +1,7 @@
 // The primitives that faults are built from. A cluster that lacks an optional one refuses the fault kinds that need it.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
-import type { ControlRequest, DesiredConfiguration, LogStore, Replica } from "@kvorum/replica";
+import type { DesiredConfiguration, LogStore, Replica } from "@kvorum/replica";
 import type { LinkChange, WanChange } from "@kvorum/wan";
 
 type Datacenters = readonly DatacenterId[];
@@ -77,12 +77,25 @@ export interface SimulatorControls {
   probe(name: string, detail?: string): void;
   /** Whether the quorum tolerates the loss of this disk now. If so, the checkers expect it. */
   allowDiskLoss(id: DatacenterId): boolean;
-  ask(id: DatacenterId, request: ControlRequest): Promise<unknown>;
+  /** A disk is about to be wiped although the quorum may need it. The checkers expect the loss of what it holds. */
+  excuseDiskLoss(id: DatacenterId): void;
+  /** Runs the forced failover of the command line once. @returns whether an epoch began */
+  forceFailover(attempt: FailoverAttempt): Promise<boolean>;
   /** Runs a planned failover in the background until the returned function is called. */
   startFailover(to: Region): () => void;
   /** Isolates a region until the returned function is called. */
   partition(region: Region): () => void;
   changeConfiguration(change: (current: Configuration) => DesiredConfiguration): Promise<void>;
+}
+
+export interface FailoverAttempt {
+  readonly toRegion: Region;
+  readonly isPrimaryDown: boolean;
+  readonly mayBeServing: boolean;
+  /** The operator cannot reach this region either. */
+  readonly hidden: Region | null;
+  /** The command is interrupted before it claims the epoch. */
+  readonly isInterrupted: boolean;
 }
 
 export interface PrimaryLoss {
@@ -91,8 +104,6 @@ export interface PrimaryLoss {
   isActive: boolean;
   /** A forced failover was requested, whatever its outcome. */
   isClaimed: boolean;
-  /** The operator has not finished its forced failover, which may outlast the loss. */
-  isForcing: boolean;
 }
 
 /** What a forced failover lost, according to its certificate. */

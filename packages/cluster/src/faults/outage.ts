@@ -2,7 +2,6 @@
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { ReplicaStatus } from "@kvorum/replica";
 import { OUTAGE_POLL_MS, OUTAGE_RETRY_MS } from "../limits.ts";
-import { claimCandidates } from "./claim-candidates.ts";
 import type { PrimaryLoss, SimulatorControls, VirtualControls } from "./fault-controls.ts";
 
 export interface Simulation {
@@ -32,87 +31,113 @@ export function setPower(virtual: VirtualControls, ids: readonly DatacenterId[],
   }
 }
 
-/** Nodes that the operator declared down must stay down until all others have left their epoch: those would renew their lease. */
-export function isEpochAgreed(virtual: VirtualControls): boolean {
-  return areRemainingUp(virtual) && new Set(virtual.replicas.map(({ status }) => status.epoch)).size === 1;
-}
-
-function areRemainingUp({ replicas, datacenters }: VirtualControls): boolean {
-  return replicas.length === datacenters.filter(({ isLost }) => !isLost).length;
+/** @returns replaces the disk if it is still corrupt. A forced failover since this call may have made the quorum depend on it. */
+export function replaceIfRotten({ virtual, simulator }: Simulation, id: DatacenterId): () => Promise<void> {
+  const node = virtual.datacenter(id);
+  const latestEpoch = (): number => Math.max(0, ...virtual.replicas.map(({ status }) => status.epoch));
+  const [epoch, losses] = [latestEpoch(), simulator.primaryLosses.length];
+  return async () => {
+    if (node.isRotten) {
+      if (latestEpoch() !== epoch || simulator.primaryLosses.length > losses) {
+        simulator.excuseDiskLoss(id);
+      }
+      await node.wipe();
+      await node.start();
+    }
+  };
 }
 
 export function recordPrimaryLoss({ simulator }: Simulation, { configuration }: ReplicaStatus): PrimaryLoss {
-  const loss = { oldVoters: configuration.voters, isActive: true, isClaimed: false, isForcing: true };
+  const loss = { oldVoters: configuration.voters, isActive: true, isClaimed: false };
   simulator.primaryLosses.push(loss);
   return loss;
 }
 
-interface ForcedFailover {
+interface Recovery {
   readonly from: Region;
   readonly to: Region;
   readonly isPrimaryDown: boolean;
-  /** Whether the cluster commits again without it. */
+  /** `unreachable`: the lost region is also cut off from the operator. `interrupted`: it resumes only after the loss has ended. */
+  readonly mishap?: "unreachable" | "interrupted" | undefined;
+  /** Whether the cluster commits again without a failover. */
   readonly hasRecovered?: () => boolean;
 }
 
+/** Failed attempts after which the operator passes --primary-down: a datacenter that must promise may be gone for good. */
+const ATTEMPTS_WITH_ALL_PROMISES = 2;
+
 /**
- * Retries until the loss ends or the cluster recovers, and afterwards while a failed claim leaves a node frozen by its promise.
- * Never rejects.
+ * The operator forces a failover until one succeeds or the loss ends, and again whenever the cluster cannot recover by itself.
+ * Returns when `isOver`, and the remaining nodes are up and in one epoch. Never rejects.
  */
-export async function forceFailover(
+export async function recoverByForce(
   simulation: Simulation,
   loss: PrimaryLoss,
-  { from, to, isPrimaryDown, hasRecovered = () => false }: ForcedFailover,
+  { from, to, isPrimaryDown, mishap, hasRecovered = () => false }: Recovery,
+  isOver: () => boolean,
 ): Promise<void> {
   const { virtual, simulator } = simulation;
+  let [hasBegun, lateAttempts] = [false, 0];
   for (;;) {
     await simulator.sleep(OUTAGE_RETRY_MS);
-    if ((!loss.isActive || hasRecovered()) && !isAnyFrozen(virtual)) {
-      // A node that is down may return frozen.
-      if (areRemainingUp(virtual)) {
-        break;
-      }
-      continue;
-    }
     // If several regions had voters, the remaining ones may be a quorum.
     const hasLeader = virtual.replicas.some(({ status }) => status.role === "leader" && status.region !== from);
-    // Even then an interrupted claim must be finished: frozen nodes grant that leader no lease.
-    const isNeeded = !(loss.isActive && hasLeader) || isAnyFrozen(virtual);
-    const region = findNewPrimary(virtual, to);
-    const voters = virtual.datacenters.filter((node) => node.region === region).map(({ id }) => id);
-    const responsive = virtual.replicas
-      .map(({ status }) => status)
-      .filter(({ datacenter }) => !virtual.datacenter(datacenter).process?.isPaused);
-    const [claimant] = claimCandidates(responsive, region);
-    if (claimant !== undefined && isNeeded) {
-      loss.isClaimed = true;
-      const [claim] = await Promise.allSettled([
-        simulator.ask(claimant.datacenter, { kind: "begin_epoch", voters, isPrimaryDown }),
-      ]);
-      if (claim.status === "fulfilled") {
-        simulator.probe("forced_failover");
-        break;
+    const isOwed = loss.isActive && !hasBegun && !hasLeader && !hasRecovered();
+    const isInterrupted = mishap === "interrupted" && loss.isActive;
+    if (!isOwed && !needsOperator(virtual)) {
+      if (isOver() && isSettled(virtual)) {
+        return;
       }
+    } else if (!(isInterrupted && loss.isClaimed)) {
+      lateAttempts += isOwed ? 0 : 1;
+      loss.isClaimed = true;
+      const hasSucceeded = await simulator.forceFailover({
+        toRegion: findNewPrimary(virtual, to),
+        isPrimaryDown: isPrimaryDown || lateAttempts > ATTEMPTS_WITH_ALL_PROMISES,
+        mayBeServing: !isOwed,
+        hidden: mishap === "unreachable" && loss.isActive ? from : null,
+        isInterrupted,
+      });
+      hasBegun ||= hasSucceeded;
     }
   }
-  loss.isForcing = false;
 }
 
-/** Whether a forced failover is in progress. Faults that would break its preconditions wait, or are skipped. */
-export function isAnyForcing({ simulator }: Simulation): boolean {
-  return simulator.primaryLosses.some(({ isForcing }) => isForcing);
+/** A node that is down may return with a promise or a later epoch, and a corrupt disk will be replaced. */
+function isSettled({ replicas, datacenters }: VirtualControls): boolean {
+  return (
+    replicas.length === datacenters.filter(({ isLost }) => !isLost).length &&
+    datacenters.every(({ isLost, isRotten }) => isLost || !isRotten) &&
+    new Set(replicas.map(({ status }) => status.epoch)).size === 1 &&
+    replicas.some(({ status }) => status.role === "leader")
+  );
 }
 
-/** The intended region may itself be lost by now. */
-function findNewPrimary({ datacenters }: VirtualControls, to: Region): Region {
-  const remaining = datacenters.filter(({ isLost }) => !isLost).map(({ region }) => region);
-  return remaining.includes(to) ? to : (remaining[0] ?? to);
-}
-
-/** Whether a node has promised an epoch that has not begun. */
-export function isAnyFrozen({ datacenters }: VirtualControls): boolean {
-  return datacenters.some(({ process }) => {
-    const lineage = process?.replica == null ? undefined : process.stores.log.lineage;
-    return lineage?.promised != null && lineage.promised.epoch > lineage.epoch;
+/** A node has promised an epoch that has not begun, or the latest epoch has lost half of its voters or their disks. */
+function needsOperator(virtual: VirtualControls): boolean {
+  const statuses = virtual.replicas.map(({ status }) => status);
+  const epoch = Math.max(...statuses.map((status) => status.epoch));
+  const isUnfinished = virtual.datacenters.some(({ process }) => {
+    return process?.replica != null && (process.stores.log.lineage.promised?.epoch ?? 0) > epoch;
   });
+  const ofEpoch = statuses.filter((status) => status.epoch === epoch);
+  const [newest] = ofEpoch
+    .filter(({ lineage }) => lineage.at(-1)?.epoch === epoch)
+    .sort((a, b) => b.lastIndex - a.lastIndex);
+  if (isUnfinished || newest === undefined) {
+    return statuses.length > 0;
+  }
+  const hasLeader = ofEpoch.some(({ role }) => role === "leader");
+  const isGone = (id: DatacenterId): boolean =>
+    virtual.datacenter(id).isLost || (!hasLeader && statuses.some((it) => it.datacenter === id && it.isRecovering));
+  const { voters, outgoing } = newest.configuration;
+  return [voters, outgoing].some((set) => set.length > 0 && 2 * set.filter(isGone).length >= set.length);
+}
+
+/** The intended region, unless half of it is gone by now. */
+function findNewPrimary({ datacenters }: VirtualControls, to: Region): Region {
+  const usable = [...Map.groupBy(datacenters, ({ region }) => region)]
+    .filter(([, own]) => 2 * own.filter(({ isLost }) => isLost).length < own.length)
+    .map(([region]) => region);
+  return usable.includes(to) ? to : (usable[0] ?? to);
 }

@@ -52,6 +52,8 @@ export class ClusterConnections implements Operator, Disposable {
         return connection.transferLeadership(request.to);
       case "begin_epoch":
         return connection.beginEpoch(request);
+      case "fence":
+        return connection.fence(request.claimant);
       case "add_member":
         throw new KvorumError("internal", "a member is added with its address, not by reconciliation");
     }

@@ -18,12 +18,20 @@ export function findLeader<Status extends RoleResponse>(statuses: readonly Statu
 }
 
 /** The node with the newest configuration: in the latest epoch the leader, else the one with the longest log. */
-export function findNewest<Status extends RoleResponse & Pick<NodeStatus, "lastIndex">>(
+export function findNewest<Status extends RoleResponse & Pick<NodeStatus, "lastIndex"> & { diverged?: object | null }>(
   statuses: readonly Status[],
 ): Status | undefined {
   const leads = ({ role }: Status): number => (role === "leader" ? 1 : 0);
+  const isSound = ({ diverged = null }: Status): number => (diverged === null ? 1 : 0);
   return statuses
-    .toSorted((a, b) => b.epoch - a.epoch || leads(b) - leads(a) || b.term - a.term || b.lastIndex - a.lastIndex)
+    .toSorted(
+      (a, b) =>
+        isSound(b) - isSound(a) ||
+        b.epoch - a.epoch ||
+        leads(b) - leads(a) ||
+        b.term - a.term ||
+        b.lastIndex - a.lastIndex,
+    )
     .at(0);
 }
 

@@ -1,7 +1,8 @@
 // The target of operator steps: a cluster's datacenters, wherever they run, and its clock.
-import type { DatacenterId } from "@kvorum/base";
-import type { LogPosition } from "@kvorum/protocol";
-import type { ControlRequest } from "@kvorum/replica";
+import type { DatacenterId, KvorumError, Region } from "@kvorum/base";
+import type { Operation, Outcome } from "@kvorum/kv";
+import type { Fork, LogPosition } from "@kvorum/protocol";
+import type { ControlRequest, VoterLog } from "@kvorum/replica";
 import type { ClusterClock, ClusterNodeStatus, Run } from "../cluster.ts";
 
 export interface Operator {
@@ -13,6 +14,28 @@ export interface Operator {
    * error
    */
   ask(datacenter: DatacenterId, request: ControlRequest): Promise<LogPosition>;
+}
+
+/** What a forced failover needs besides. */
+export interface FailoverOperator extends Operator {
+  /** Every datacenter of the cluster. */
+  readonly members: readonly { readonly datacenter: DatacenterId; readonly region: Region }[];
+  /** False if a node that does not answer may be serving, on another host. */
+  readonly reachesAllRunning: boolean;
+  /** By the clock of the log's entries. */
+  wallNowMs(): number;
+  /** At one datacenter, without retries. Never rejects: errors become failed outcomes. */
+  submit(datacenter: DatacenterId, operation: Operation): Promise<Outcome>;
+  /** Those that cannot be read are left out. */
+  openVoterLogs(voters: readonly DatacenterId[], fork: Fork): Promise<VoterLogs>;
+}
+
+export interface VoterLogs extends AsyncDisposable {
+  readonly logs: readonly VoterLog[];
+  /** Voters that are in a later epoch and have no branch: they had no such entries, or their disks were replaced. */
+  readonly withoutBranch: readonly DatacenterId[];
+  /** Why some running voters denied the request. */
+  readonly refusal?: KvorumError | undefined;
 }
 
 /** No cancellation and no progress reporting. */

@@ -66,6 +66,8 @@ function describe(request: ControlRequest, datacenter: DatacenterId): string {
       return `${datacenter} transfers leadership to ${request.to}`;
     case "begin_epoch":
       return `${datacenter} begins an epoch`;
+    case "fence":
+      return `${datacenter} leaves its epoch`;
     case "add_member":
       return `${datacenter} adds the member ${request.datacenter}`;
   }

@@ -79,6 +79,7 @@ export class DataBrowser implements DataApi, AsyncDisposable {
     if (current === undefined || versionstampToHex(current.versionstamp) !== seen.versionstamp) {
       return { kind: "conflict" };
     }
+    const { expireAtMs } = current;
     const [before, after] = [tryDecode(current.value), tryDecode(value)?.value];
     const changes =
       before === null
@@ -86,7 +87,7 @@ export class DataBrowser implements DataApi, AsyncDisposable {
         : findTypeChanges({ before: before.value, after });
     return changes.length > 0 && !allowTypeChanges
       ? { kind: "type_changes", changes }
-      : await this.#commit(seen, { kind: "set", key, value });
+      : await this.#commit(seen, { kind: "set", key, value, ...(expireAtMs && { expireAtMs }) });
   }
 
   deleteEntry(seen: EntryVersion): Promise<WriteResult> {
@@ -117,6 +118,7 @@ export class DataBrowser implements DataApi, AsyncDisposable {
     const outcome = await this.#submit(region, {
       kind: "read",
       database,
+      withExpiry: true,
       ranges: [{ ...range, limit, reverse: false }],
       consistency: { level: region === null ? "strong" : "eventual" },
       timeoutMs: DATA_TIMEOUT_MS,

@@ -1,8 +1,8 @@
 // Corrects deadlines when leader time goes back, after a clock that was ahead has been set right.
 //
 // Leases, backoffs, idle timeouts and the cleanup of dropped databases were computed from the wrong time. Each becomes at most as
-// long as if it had started now. Expiries and delays are absolute times that clients chose. They stay, since the client's clock
-// may have been right, unless a message is due later than any delay allows.
+// long as if it had started now. Expiries and delays stay, since it may be the new time that is wrong. Only a message that was
+// already due stays due, if it would otherwise wait longer than any delay allows.
 //
 // It reads all queued messages and the timers of the skipped period in one entry, which is acceptable only because it is rare.
 import { createWallMs, mustExist, type WallMs } from "@kvorum/base";
@@ -28,8 +28,18 @@ interface Owner {
   readonly databaseNumber: number;
 }
 
-/** Precondition: the staged databases are written. @param fromMs the leader time of the previous entry */
-export function rewind(context: RewindContext, fromMs: WallMs): void {
+interface Rewind {
+  /** The leader time of the previous entry. */
+  readonly fromMs: WallMs;
+  readonly clusterVersion: number;
+}
+
+/** Before this cluster version, a message that was not yet due kept only the rest of its delay. */
+const NEVER_EARLY_VERSION = 3;
+
+/** Precondition: the staged databases are written. */
+export function rewind(context: RewindContext, from: Rewind): void {
+  const { fromMs } = from;
   const { writer, databases, nowMs } = context;
   const lastMs = createWallMs(fromMs + EPHEMERAL_IDLE_MS);
   for (const timer of timersBetween(writer, nowMs, lastMs)) {
@@ -44,16 +54,16 @@ export function rewind(context: RewindContext, fromMs: WallMs): void {
     if (usedAtMs > nowMs) {
       databases.use(name).usedAtMs = nowMs;
     }
-    rewindQueue(context, { databaseName: name, databaseNumber: number }, fromMs);
+    rewindQueue(context, { databaseName: name, databaseNumber: number }, from);
   }
 }
 
-function rewindQueue(context: RewindContext, owner: Owner, fromMs: WallMs): void {
+function rewindQueue(context: RewindContext, owner: Owner, from: Rewind): void {
   let last: MessageId | undefined;
   do {
     const batch = statusesAfter(context.writer, owner.databaseNumber, last, QUEUE_SCAN_BATCH_ROWS);
     for (const message of batch) {
-      rewindMessage(context, owner, message, fromMs);
+      rewindMessage(context, owner, message, from);
     }
     last = batch[QUEUE_SCAN_BATCH_ROWS - 1]?.id;
   } while (last !== undefined);
@@ -63,7 +73,7 @@ function rewindMessage(
   { writer, changes, nowMs }: RewindContext,
   owner: Owner,
   { id, status }: { readonly id: MessageId; readonly status: MessageStatus },
-  fromMs: WallMs,
+  from: Rewind,
 ): void {
   const { databaseNumber, databaseName } = owner;
   const { state } = status;
@@ -78,7 +88,7 @@ function rewindMessage(
   }
   const waitMs =
     status.deliveries === 0
-      ? remainingDelayMs(state.dueAtMs, fromMs, nowMs)
+      ? remainingDelayMs(state.dueAtMs, from, nowMs)
       : (mustExist(findMessage(writer, databaseNumber, id), "a message with a status").backoffMs[status.failures - 1] ??
         0);
   const dueAtMs = createWallMs(nowMs + waitMs);
@@ -90,8 +100,8 @@ function rewindMessage(
   }
 }
 
-/** A due time beyond the longest delay, under a clock that was as far ahead, shows that the client had that clock too. */
-function remainingDelayMs(dueAtMs: WallMs, fromMs: WallMs, nowMs: WallMs): number {
-  const isByWrongClock = Math.min(dueAtMs, fromMs) - nowMs > QUEUE_DELAY_MS_MAX;
-  return Math.max(0, dueAtMs - (isByWrongClock ? fromMs : nowMs));
+function remainingDelayMs(dueAtMs: WallMs, { fromMs, clusterVersion }: Rewind, nowMs: WallMs): number {
+  const isBeyondAnyDelay = Math.min(dueAtMs, fromMs) - nowMs > QUEUE_DELAY_MS_MAX;
+  const isMoved = isBeyondAnyDelay && (dueAtMs <= fromMs || clusterVersion < NEVER_EARLY_VERSION);
+  return Math.max(0, dueAtMs - (isMoved ? fromMs : nowMs));
 }

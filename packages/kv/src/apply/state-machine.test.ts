@@ -124,7 +124,7 @@ test("stage: a noop changes only the applied position and the digest", () => {
   expect(applied).toMatchObject({ index: 1, commands: [], writtenKeys: [] });
   expect(machine.applied.index).toBe(1);
   expect(machine.digest).not.toBe("00000000");
-  expect(store.dump().length).toBe(1);
+  expect(store.dump().length).toBe(3); // the position, the cluster, and the start of its history
 });
 
 test("stage: an entry is applied once and in order, or not at all", () => {
@@ -164,7 +164,7 @@ test("stage: entries staged at another position than the machine's cannot be com
   const dropped = store.transact((writer) => machine.stage(writer, [noop(1)]));
   apply(new MemoryState(), machine, [noop(1)]);
   expect(() => dropped.commit()).toThrow("staged after index 0, now at 1");
-  expect(store.dump().length).toBe(1);
+  expect(store.dump().length).toBe(3); // the position, the cluster, and the start of its history
 });
 
 test("stage: a payload that cannot be decoded is an error, and an aborted transaction leaves nothing", () => {

@@ -13,7 +13,7 @@
 import { assert, broken, type Term, type WallMs } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import { decodeCommand } from "../codec/command-codec.ts";
-import { decodePayload } from "../codec/payload-codec.ts";
+import { clusterVersionOf, decodePayload } from "../codec/payload-codec.ts";
 import { DEDUP_CLIENTS_MAX } from "../limits.ts";
 import type { AppliedPosition } from "../operations/command.ts";
 import type { AppliedCommand, AppliedEntry, CommittedEntry } from "../operations/entry.ts";
@@ -116,7 +116,7 @@ export class StateMachine {
     const applied: AppliedEntry[] = [];
     for (const entry of entries) {
       assertFollows(state, entry);
-      cluster = clusterAfter(cluster, entry);
+      cluster = clusterAfter(cluster, entry, state.leaderTimeMs);
       if (entry.leaderTimeMs < state.leaderTimeMs) {
         databases.write(writer); // for `rewind`, which lists them
       }
@@ -161,18 +161,25 @@ function assertFollows(state: AppliedState, entry: CommittedEntry): void {
   }
 }
 
-/** The first entry of an epoch extends the lineage; a configuration entry replaces the configuration. */
-function clusterAfter(cluster: ClusterState, entry: CommittedEntry): ClusterState {
+/**
+ * The first entry of an epoch extends the lineage, and a configuration entry replaces the configuration. The first entry with a
+ * time starts the history, but not in a later epoch: the old primary region may hold another such entry.
+ */
+function clusterAfter(cluster: ClusterState, entry: CommittedEntry, previousTimeMs: WallMs): ClusterState {
   const { lineage } = cluster;
   const current = lineage.at(-1);
   assert(current !== undefined, "a lineage has an epoch");
   const isNewEpoch = entry.epoch > current.epoch;
-  if (!isNewEpoch && entry.kind !== "configuration") {
+  const isStart = previousTimeMs === 0 && entry.leaderTimeMs > 0 && entry.epoch === 0;
+  const version = entry.kind === "commands" ? clusterVersionOf(entry.payload) : cluster.version;
+  if (!isNewEpoch && !isStart && version === cluster.version && entry.kind !== "configuration") {
     return cluster;
   }
   return {
     lineage: isNewEpoch ? [...lineage, { epoch: entry.epoch, startIndex: entry.index }] : lineage,
     configuration: entry.kind === "configuration" ? entry.payload.slice() : cluster.configuration,
+    version,
+    startedAtMs: isStart ? entry.leaderTimeMs : cluster.startedAtMs,
   };
 }
 
@@ -192,7 +199,10 @@ function applyEntry(
   if (entry.kind === "commands") {
     const { epoch, index, leaderTimeMs: nowMs } = entry;
     if (nowMs < previousTimeMs) {
-      rewind({ writer, databases, changes, nowMs }, previousTimeMs);
+      rewind(
+        { writer, databases, changes, nowMs },
+        { fromMs: previousTimeMs, clusterVersion: clusterVersionOf(entry.payload) },
+      );
     }
     for (const [position, bytes] of decodePayload(entry.payload).entries()) {
       const versionstamp = createVersionstamp({ epoch, index, position });

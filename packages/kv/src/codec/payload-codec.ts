@@ -1,20 +1,23 @@
-// The payload of a `commands` entry: the encoded commands in order, u8 version (1) · u32 count · per command u32 length
+// The payload of a `commands` entry: the encoded commands in order, u8 version · u32 count · per command u32 length
 // and its bytes. A command's index in the payload is the position in its versionstamp.
+//
+// The version is the cluster version under which the entry was proposed, or 1 for cluster versions 1 and 2.
 import { assert, ByteReader, ByteWriter } from "@kvorum/base";
 import { COMMANDS_PER_ENTRY_MAX } from "../limits.ts";
 
-const PAYLOAD_VERSION = 1;
+const FIRST_VERSION = 1;
+const LATEST_VERSION = 3;
 const HEADER_BYTES = 5;
 const LENGTH_BYTES = 4;
 
 /** Joins encoded commands, 1 to 65,536 of them, into one payload. */
-export function encodePayload(commands: readonly Uint8Array[]): Uint8Array {
+export function encodePayload(commands: readonly Uint8Array[], clusterVersion = FIRST_VERSION): Uint8Array {
   assert(
     commands.length > 0 && commands.length <= COMMANDS_PER_ENTRY_MAX,
     `an entry holds 1..${COMMANDS_PER_ENTRY_MAX} commands, found ${commands.length}`,
   );
   const payload = new ByteWriter(payloadSizeBytes(commands));
-  payload.uint8(PAYLOAD_VERSION);
+  payload.uint8(clusterVersion < LATEST_VERSION ? FIRST_VERSION : LATEST_VERSION);
   payload.uint32(commands.length);
   for (const command of commands) {
     payload.uint32(command.length);
@@ -30,8 +33,8 @@ export function encodePayload(commands: readonly Uint8Array[]): Uint8Array {
 export function decodePayload(payload: Uint8Array): Uint8Array[] {
   const reader = new ByteReader(payload, { what: "entry payload", code: "data_corrupt" });
   const version = reader.uint8();
-  if (version !== PAYLOAD_VERSION) {
-    reader.fail(`version ${version}, known is ${PAYLOAD_VERSION}`);
+  if (version !== FIRST_VERSION && version !== LATEST_VERSION) {
+    reader.fail(`version ${version}, known are ${FIRST_VERSION} and ${LATEST_VERSION}`);
   }
   const count = reader.uint32();
   if (count === 0 || count > COMMANDS_PER_ENTRY_MAX || count * LENGTH_BYTES > reader.remaining) {
@@ -43,6 +46,10 @@ export function decodePayload(payload: Uint8Array): Uint8Array[] {
   }
   reader.end();
   return commands;
+}
+
+export function clusterVersionOf(payload: Uint8Array): number {
+  return payload[0] ?? FIRST_VERSION;
 }
 
 function payloadSizeBytes(commands: readonly Uint8Array[]): number {

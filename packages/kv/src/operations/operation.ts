@@ -1,5 +1,5 @@
 // Client requests and their outcomes: the same on the session stream, between nodes and in the simulator.
-import type { DatacenterId, Epoch, ErrorCode, LogIndex, Region } from "@kvorum/base";
+import type { DatacenterId, Epoch, ErrorCode, LogIndex, Region, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { AuditMetadata, ClientSource } from "./audit-metadata.ts";
 import type { AtomicWrite, Delivery, QueueStep } from "./command.ts";
@@ -44,6 +44,8 @@ type Asked =
       readonly write: AtomicWrite;
       /** The write as encoded by encodeCommand, if it arrived that way; avoids re-encoding it for the log. */
       readonly command?: Uint8Array;
+      /** Makes the write's expiries and delivery times durations since this time; the leader counts them from its own. */
+      readonly timesFromMs?: WallMs;
       /** The client's remaining timeout, in ms. */
       readonly timeoutMs: number;
     }
@@ -55,6 +57,8 @@ type Asked =
       readonly timeoutMs: number;
       /** Absent or "": the default database. A database that was never written to is empty. */
       readonly database?: string;
+      /** Entries that expire say when. */
+      readonly withExpiry?: true;
       /** Set by a client whose reads are audited. */
       readonly audit?: AuditMetadata;
     }

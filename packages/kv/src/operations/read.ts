@@ -1,4 +1,5 @@
 // The request and result types of a read: keys and values in their stored encoding.
+import type { WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { EncodedValue } from "./command.ts";
 
@@ -16,4 +17,6 @@ export interface KvEntry {
   readonly key: Uint8Array;
   readonly value: EncodedValue;
   readonly versionstamp: Versionstamp;
+  /** Only for a read `withExpiry`. */
+  readonly expireAtMs?: WallMs;
 }

@@ -33,12 +33,18 @@ export interface ClusterState {
   readonly lineage: readonly { readonly epoch: Epoch; readonly startIndex: LogIndex }[];
   /** Payload of the last configuration entry; null before the first. */
   readonly configuration: Uint8Array | null;
+  /** The cluster version of the last commands. */
+  readonly version: number;
+  /** When this history began: the time of the cluster's first commands, or of its restore. Null: not yet, or not recorded. */
+  readonly startedAtMs: WallMs | null;
 }
 
 const STATE_VERSION = 2;
 const CLUSTER_VERSION = 1;
 const APPLIED_KEY = new TextEncoder().encode("applied");
 const CLUSTER_KEY = new TextEncoder().encode("cluster");
+/** u8 version · f64 start, 0: none. A row of its own, which earlier releases ignore. */
+const HISTORY_KEY = new TextEncoder().encode("history");
 const LINEAGE_ROW_BYTES = 8;
 
 /** The position of a store before the first entry is applied. */
@@ -51,6 +57,8 @@ const NOTHING_APPLIED: AppliedState = {
 const FIRST_CLUSTER_STATE: ClusterState = {
   lineage: [{ epoch: createEpoch(0), startIndex: createLogIndex(1) }],
   configuration: null,
+  version: 1,
+  startedAtMs: null,
 };
 
 /** @throws KvorumError data_corrupt — a record that writeAppliedState did not write, or an unknown version */
@@ -73,7 +81,10 @@ export function writeAppliedState(writer: StateWriter, state: AppliedState): voi
 /** @throws KvorumError data_corrupt — a record that writeClusterState did not write, or an unknown version */
 export function readClusterState(reader: StateReader): ClusterState {
   const bytes = reader.get("meta", CLUSTER_KEY);
-  return bytes === undefined ? FIRST_CLUSTER_STATE : decodeClusterState(bytes);
+  const history = reader.get("meta", HISTORY_KEY);
+  return bytes === undefined && history === undefined
+    ? FIRST_CLUSTER_STATE
+    : { ...FIRST_CLUSTER_STATE, ...(bytes && decodeClusterState(bytes)), ...(history && decodeHistory(history)) };
 }
 
 export function writeClusterState(writer: StateWriter, state: ClusterState): void {
@@ -87,6 +98,9 @@ export function writeClusterState(writer: StateWriter, state: ClusterState): voi
   bytes.uint8(state.configuration === null ? 0 : 1);
   bytes.raw(state.configuration ?? new Uint8Array(0));
   writer.put("meta", CLUSTER_KEY, bytes.take());
+  bytes.uint8(state.version);
+  bytes.float64(state.startedAtMs ?? 0);
+  writer.put("meta", HISTORY_KEY, bytes.take());
 }
 
 function decodeAppliedState(bytes: Uint8Array): AppliedState {
@@ -102,7 +116,14 @@ function decodeAppliedState(bytes: Uint8Array): AppliedState {
   return state;
 }
 
-function decodeClusterState(bytes: Uint8Array): ClusterState {
+function decodeHistory(bytes: Uint8Array): Pick<ClusterState, "version" | "startedAtMs"> {
+  const reader = new ByteReader(bytes, { what: "history", code: "data_corrupt" });
+  const [version, startedAtMs] = [reader.uint8(), reader.float64()];
+  reader.end();
+  return { version, startedAtMs: startedAtMs === 0 ? null : createWallMs(startedAtMs) };
+}
+
+function decodeClusterState(bytes: Uint8Array): Pick<ClusterState, "lineage" | "configuration"> {
   const reader = new ByteReader(bytes, { what: "cluster state", code: "data_corrupt" });
   expectVersion(reader, CLUSTER_VERSION);
   const rows = reader.uint16();

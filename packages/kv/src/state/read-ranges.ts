@@ -2,10 +2,10 @@
 import { isSingleKeyRange } from "@kvorum/keyspace";
 import type { KvEntry, ReadRange } from "../operations/read.ts";
 import { findDatabaseNumber } from "./list-databases.ts";
-import { clientKeyOf, decodeRecord, recordKey } from "./record-codec.ts";
+import { clientKeyOf, decodeRecord, recordKey, recordMetadata } from "./record-codec.ts";
 import type { StateReader } from "./state-access.ts";
 
-export type RangesReader = (ranges: readonly ReadRange[], database?: string) => KvEntry[][];
+export type RangesReader = (ranges: readonly ReadRange[], database?: string, withExpiry?: boolean) => KvEntry[][];
 
 /**
  * Reads every range, in request order, from one snapshot. A range returns fewer entries than its limit only if there
@@ -23,7 +23,7 @@ export function readRanges(reader: StateReader, ranges: readonly ReadRange[], da
  */
 export function rangesReader(reader: StateReader): RangesReader {
   const numbers = new Map<string, number | undefined>();
-  return (ranges, database = "") => {
+  return (ranges, database = "", withExpiry = false) => {
     if (!numbers.has(database)) {
       numbers.set(database, findDatabaseNumber(reader, database));
     }
@@ -31,27 +31,33 @@ export function rangesReader(reader: StateReader): RangesReader {
     if (number === undefined) {
       return ranges.map(() => []);
     }
+    const decode = withExpiry ? expiringEntryOf : entryOf;
     return ranges.map((range) =>
-      isSingleKeyRange(range) ? readKey(reader, number, range.start) : readRange(reader, number, range),
+      isSingleKeyRange(range) ? readKey(reader, number, range.start, decode) : readRange(reader, number, range, decode),
     );
   };
 }
 
-function readKey(reader: StateReader, databaseNumber: number, key: Uint8Array): KvEntry[] {
+function readKey(reader: StateReader, databaseNumber: number, key: Uint8Array, decode: typeof entryOf): KvEntry[] {
   const record = reader.get("records", recordKey(databaseNumber, key));
-  return record === undefined ? [] : [entryOf(key, record)];
+  return record === undefined ? [] : [decode(key, record)];
 }
 
-function readRange(reader: StateReader, databaseNumber: number, range: ReadRange): KvEntry[] {
+function readRange(reader: StateReader, databaseNumber: number, range: ReadRange, decode: typeof entryOf): KvEntry[] {
   const start = recordKey(databaseNumber, range.start);
   const end = recordKey(databaseNumber, range.end);
   const { limit, reverse } = range;
   return reader
     .range("records", { start, end, limit, reverse })
-    .map(([key, record]) => entryOf(clientKeyOf(key), record));
+    .map(([key, record]) => decode(clientKeyOf(key), record));
 }
 
 function entryOf(key: Uint8Array, record: Uint8Array): KvEntry {
   const { versionstamp, value } = decodeRecord(record);
   return { key, versionstamp, value };
+}
+
+function expiringEntryOf(key: Uint8Array, record: Uint8Array): KvEntry {
+  const { expireAtMs } = recordMetadata(record);
+  return expireAtMs === null ? entryOf(key, record) : { ...entryOf(key, record), expireAtMs };
 }

@@ -29,8 +29,10 @@ import type { ConfigureWanRequest as _kvorum_v1_ConfigureWanRequest, ConfigureWa
 import type { ConfigureWanResponse as _kvorum_v1_ConfigureWanResponse, ConfigureWanResponse__Output as _kvorum_v1_ConfigureWanResponse__Output } from './kvorum/v1/ConfigureWanResponse.ts';
 import type { ControlResponse as _kvorum_v1_ControlResponse, ControlResponse__Output as _kvorum_v1_ControlResponse__Output } from './kvorum/v1/ControlResponse.ts';
 import type { Divergence as _kvorum_v1_Divergence, Divergence__Output as _kvorum_v1_Divergence__Output } from './kvorum/v1/Divergence.ts';
+import type { EndedEpoch as _kvorum_v1_EndedEpoch, EndedEpoch__Output as _kvorum_v1_EndedEpoch__Output } from './kvorum/v1/EndedEpoch.ts';
 import type { EntryTrace as _kvorum_v1_EntryTrace, EntryTrace__Output as _kvorum_v1_EntryTrace__Output } from './kvorum/v1/EntryTrace.ts';
 import type { EpochTailBatch as _kvorum_v1_EpochTailBatch, EpochTailBatch__Output as _kvorum_v1_EpochTailBatch__Output } from './kvorum/v1/EpochTailBatch.ts';
+import type { FenceRequest as _kvorum_v1_FenceRequest, FenceRequest__Output as _kvorum_v1_FenceRequest__Output } from './kvorum/v1/FenceRequest.ts';
 import type { Figures as _kvorum_v1_Figures, Figures__Output as _kvorum_v1_Figures__Output } from './kvorum/v1/Figures.ts';
 import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest__Output as _kvorum_v1_GetStatusRequest__Output } from './kvorum/v1/GetStatusRequest.ts';
 import type { Histogram as _kvorum_v1_Histogram, Histogram__Output as _kvorum_v1_Histogram__Output } from './kvorum/v1/Histogram.ts';
@@ -115,8 +117,10 @@ export interface ProtoGrpcType {
       ConfigureWanResponse: MessageTypeDefinition<_kvorum_v1_ConfigureWanResponse, _kvorum_v1_ConfigureWanResponse__Output>
       ControlResponse: MessageTypeDefinition<_kvorum_v1_ControlResponse, _kvorum_v1_ControlResponse__Output>
       Divergence: MessageTypeDefinition<_kvorum_v1_Divergence, _kvorum_v1_Divergence__Output>
+      EndedEpoch: MessageTypeDefinition<_kvorum_v1_EndedEpoch, _kvorum_v1_EndedEpoch__Output>
       EntryTrace: MessageTypeDefinition<_kvorum_v1_EntryTrace, _kvorum_v1_EntryTrace__Output>
       EpochTailBatch: MessageTypeDefinition<_kvorum_v1_EpochTailBatch, _kvorum_v1_EpochTailBatch__Output>
+      FenceRequest: MessageTypeDefinition<_kvorum_v1_FenceRequest, _kvorum_v1_FenceRequest__Output>
       Figures: MessageTypeDefinition<_kvorum_v1_Figures, _kvorum_v1_Figures__Output>
       GetStatusRequest: MessageTypeDefinition<_kvorum_v1_GetStatusRequest, _kvorum_v1_GetStatusRequest__Output>
       Histogram: MessageTypeDefinition<_kvorum_v1_Histogram, _kvorum_v1_Histogram__Output>

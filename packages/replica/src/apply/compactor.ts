@@ -34,6 +34,7 @@ export class Compactor {
   #checkpointIndex: LogIndex;
   #checkpointAtMs: InstantMs;
   #isRunning = false;
+  #corruptIndex = 0;
   /** Backoff after a checkpoint failed for lack of space. */
   #retryAtMs = Number.NEGATIVE_INFINITY;
   #checkpointFailures = 0;
@@ -65,21 +66,24 @@ export class Compactor {
     }
     const { log, state, capacity } = this.#options;
     const { firstIndex, lastIndex, sizeBytes } = log;
-    const step = nextCompaction(
-      {
-        firstIndex,
-        lastIndex,
-        sizeBytes,
-        stateBytes: state.usage.inUseBytes,
-        disk: capacity,
-        appliedIndex,
-        acknowledged,
-        now,
-        checkpointIndex: this.#checkpointIndex,
-        checkpointAtMs: this.#checkpointAtMs,
-      },
-      this.#options,
-    );
+    const isCorrupt = this.#corruptIndex >= firstIndex;
+    const step = isCorrupt
+      ? ({ kind: "checkpoint", through: appliedIndex } as const)
+      : nextCompaction(
+          {
+            firstIndex,
+            lastIndex,
+            sizeBytes,
+            stateBytes: state.usage.inUseBytes,
+            disk: capacity,
+            appliedIndex,
+            acknowledged,
+            now,
+            checkpointIndex: this.#checkpointIndex,
+            checkpointAtMs: this.#checkpointAtMs,
+          },
+          this.#options,
+        );
     this.#isCheckpointFailing &&= step.kind === "checkpoint";
     if (step.kind === "compact") {
       this.#run(log.compact(step.through));
@@ -98,8 +102,17 @@ export class Compactor {
     }
   }
 
+  /** The log has a corrupt entry up to this applied index: it is compacted past it at once. */
+  discardCorrupt(index: LogIndex, reason: string): void {
+    if (this.#corruptIndex < this.#options.log.firstIndex) {
+      this.#options.observer.event("log_corrupt", { reason });
+    }
+    this.#corruptIndex = index;
+  }
+
   /** A snapshot replaced the state and the log. An installed snapshot is durable, so it counts as a checkpoint. */
   stateReplaced(baseIndex: LogIndex, now: InstantMs): void {
+    this.#corruptIndex = 0;
     this.#checkpointIndex = createLogIndex(baseIndex);
     this.#checkpointAtMs = now;
   }

@@ -5,7 +5,7 @@ import type { Configuration } from "@kvorum/raft";
 import type { ReplicaObserver } from "../observer.ts";
 
 /** Raise it with every change to peer messages or to the result of applying a command. */
-export const PROTOCOL_VERSION = 2;
+export const PROTOCOL_VERSION = 3;
 /** The version of releases that do not negotiate. */
 export const PROTOCOL_VERSION_MIN = 1;
 
@@ -26,10 +26,13 @@ export class ClusterVersion {
     return this.#current;
   }
 
-  /** For voters, whose heartbeats connect them to every member. A member never reached counts as the oldest release. */
-  update({ voters, outgoing, learners }: Configuration): void {
+  /**
+   * For voters, whose heartbeats connect them to every member.
+   * @param loggedVersion that of the log's last commands, which every member had reached; it stands for those not reached since
+   */
+  update({ voters, outgoing, learners }: Configuration, loggedVersion: number): void {
     const members = [...voters, ...outgoing, ...learners];
-    const version = Math.min(...members.map((member) => this.#findVersion(member) ?? PROTOCOL_VERSION_MIN));
+    const version = Math.min(PROTOCOL_VERSION, ...members.map((member) => this.#findVersion(member) ?? loggedVersion));
     if (version !== this.#current) {
       this.#current = version;
       this.#observer.event("cluster_version", { version });

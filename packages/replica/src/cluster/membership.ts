@@ -40,6 +40,11 @@ export class Membership {
     return this.#configuration;
   }
 
+  /** The cluster version of the last applied commands. */
+  get version(): number {
+    return this.#cluster.version;
+  }
+
   get members(): readonly Member[] {
     return this.#members;
   }

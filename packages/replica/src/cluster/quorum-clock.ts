@@ -1,7 +1,7 @@
-// The wall time that a leader uses for expiry: the latest time that a majority of the voters' clocks have reached.
+// The wall time that a leader uses: the median of the voters' clocks, so one wrong clock, even the leader's, has no effect.
 //
-// So one wrong clock, even the leader's, neither expires keys early nor delays them. Voters report their clocks in
-// heartbeats. A report is late by its transit time, which errs toward expiring later.
+// Voters report their clocks in heartbeats. While one has never reported and the others disagree, the median is known only within
+// a range. Things fall due by its earliest time and durations count from its latest, so nothing is early.
 import { createWallMs, type DatacenterId, type InstantMs, type WallMs } from "@kvorum/base";
 import { CLOCK_REPORT_TTL_MS, CLOCK_TOLERANCE_MS } from "../limits.ts";
 import { type FindPeerVersion, PROTOCOL_VERSION_MIN } from "./cluster-version.ts";
@@ -18,6 +18,9 @@ interface OffsetRange {
   readonly maxMs: number;
 }
 
+/** For the latest time that a majority has reached, and the earliest that a majority has not passed. */
+type Ranges = Readonly<Record<"earliest" | "latest", OffsetRange>>;
+
 const ANY_OFFSET: OffsetRange = { minMs: Number.NEGATIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY };
 
 export class QuorumClock {
@@ -27,7 +30,7 @@ export class QuorumClock {
   #voters: readonly DatacenterId[] = [];
   #comparedAtMs = Number.NEGATIVE_INFINITY;
   /** Null: too few voters have reported. */
-  #range: OffsetRange | null = null;
+  #ranges: Ranges | null = null;
 
   constructor(self: DatacenterId, findVersion: FindPeerVersion) {
     this.#self = self;
@@ -36,12 +39,12 @@ export class QuorumClock {
 
   /** If false, `read` returns the local clock, and nothing may expire by it. */
   get isConfirmed(): boolean {
-    return this.#range !== null;
+    return this.#ranges !== null;
   }
 
   /** Returns the local clock if it is within the tolerance, since it is more precise. */
-  read(ownMs: WallMs, now: InstantMs): WallMs {
-    const { minMs, maxMs } = this.#range ?? ANY_OFFSET;
+  read(ownMs: WallMs, now: InstantMs, end: keyof Ranges = "earliest"): WallMs {
+    const { minMs, maxMs } = this.#ranges?.[end] ?? ANY_OFFSET;
     const majorityMs = Math.min(now + maxMs, Math.max(now + minMs, ownMs));
     return Math.abs(majorityMs - ownMs) <= CLOCK_TOLERANCE_MS ? ownMs : createWallMs(Math.floor(majorityMs));
   }
@@ -52,7 +55,7 @@ export class QuorumClock {
   }
 
   update(voters: readonly DatacenterId[], now: InstantMs): void {
-    if (voters !== this.#voters || this.#range === null || now >= this.#comparedAtMs + CLOCK_TOLERANCE_MS) {
+    if (voters !== this.#voters || this.#ranges === null || now >= this.#comparedAtMs + CLOCK_TOLERANCE_MS) {
       this.#voters = voters;
       this.#compare(now);
     }
@@ -62,22 +65,21 @@ export class QuorumClock {
     const voters = this.#voters;
     this.#comparedAtMs = now;
     const others = voters.filter((voter) => voter !== this.#self);
-    const offsetsMs = others
-      .flatMap((voter) => this.#reports.get(voter) ?? [])
-      .filter(({ heardAtMs }) => now - heardAtMs <= CLOCK_REPORT_TTL_MS)
-      .map(({ offsetMs }) => offsetMs)
-      .sort((a, b) => b - a);
+    const reports = others.flatMap((voter) => this.#reports.get(voter) ?? []);
     const othersNeeded = Math.floor(voters.length / 2);
-    if (offsetsMs.length >= othersNeeded) {
-      const [minMs = ANY_OFFSET.minMs, maxMs = ANY_OFFSET.maxMs] = [
-        offsetsMs[othersNeeded],
-        offsetsMs[othersNeeded - 1],
-      ];
-      // The voters are unknown before the first configuration.
-      this.#range = voters.length === 0 ? null : { minMs, maxMs };
-    } else {
+    if (reports.filter(({ heardAtMs }) => now - heardAtMs <= CLOCK_REPORT_TTL_MS).length < othersNeeded) {
       // Voters of the first protocol version never report.
-      this.#range = others.some((voter) => this.#findVersion(voter) === PROTOCOL_VERSION_MIN) ? ANY_OFFSET : null;
+      const isAnyOld = others.some((voter) => this.#findVersion(voter) === PROTOCOL_VERSION_MIN);
+      this.#ranges = isAnyOld ? { earliest: ANY_OFFSET, latest: ANY_OFFSET } : null;
+      return;
     }
+    // An old report still counts: it can only choose a time between those of the voters that are up.
+    const rising = reports.map(({ offsetMs }) => offsetMs).sort((a, b) => a - b);
+    const falling = rising.toReversed();
+    const rangeOf = (minMs = ANY_OFFSET.minMs, maxMs = ANY_OFFSET.maxMs): OffsetRange => ({ minMs, maxMs });
+    const earliest = rangeOf(falling[othersNeeded], falling[othersNeeded - 1]);
+    const latest = rangeOf(rising[othersNeeded - 1], rising[othersNeeded]);
+    // The voters are unknown before the first configuration.
+    this.#ranges = voters.length === 0 ? null : { earliest, latest };
   }
 }

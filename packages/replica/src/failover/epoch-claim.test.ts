@@ -244,10 +244,31 @@ test("epoch claim: with the primary down, a majority of the local region is stil
 
 test("epoch claim: with the primary down one of two datacenters is no majority, two of three are", () => {
   const members = [...MEMBERS, member("eu-c")];
-  const claim = claimOf({ isPrimaryDown: true, members });
+  const claim = claimOf({ isPrimaryDown: true, isLeaseNeeded: false, members });
   seen(claim, ["eu-a", "eu-c"]);
   claim.step(state(), at(2000));
-  promise(claim, "eu-a", { now: 2000 });
-  promise(claim, "eu-c", { now: 2000, lastIndex: 12 });
+  promise(claim, "eu-a", { epoch: 2, now: 2000 });
+  promise(claim, "eu-c", { epoch: 2, now: 2000, lastIndex: 12 });
   expect(claim.step(state(), at(2000))).toMatchObject({ kind: "catch_up", datacenter: "eu-c", index: 12 });
+});
+
+test("epoch claim: claimants that hear only their own regions never choose the same epoch", () => {
+  for (const highest of [0, 1, 2, 7]) {
+    const chosen = ["us", "eu", "asia"].map((region) => {
+      const claim = claimOf({ self: member(`${region}-a`), isPrimaryDown: true, isLeaseNeeded: false });
+      seen(claim, [`${region}-a`, `${region}-b`], highest);
+      claim.step(state(), at(2000));
+      return claim.tick(at(2000))[0]?.message.epoch;
+    });
+    expect(chosen.map(Number).toSorted((a, b) => a - b)).toEqual([highest + 1, highest + 2, highest + 3]);
+  }
+});
+
+test("epoch claim: with the primary down, an epoch that could get no lease does not begin", () => {
+  const claim = claimOf({ isPrimaryDown: true });
+  seen(claim, ["eu-a", "eu-b"]);
+  expect(claim.step(state(), DEADLINE)).toMatchObject({
+    kind: "refused",
+    message: expect.stringContaining("region lease"),
+  });
 });

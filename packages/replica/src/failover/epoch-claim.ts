@@ -17,14 +17,17 @@
 // (1 + drift): until c + D / (1 + drift) - (p - g) ≥ g + D / (1 + drift) or later, when the leader's lease has expired
 // (region-lease.ts).
 //
-// Two claimants of one epoch need promises from every datacenter of two majorities of regions. Those share a region,
-// which promises each epoch to only one claimant. So an epoch number identifies one history. A claimant that promises a
-// later epoch to another aborts its own claim.
+// Each epoch number belongs to one region, in rotation, and a claim of it needs promises from a majority of that region's
+// datacenters. Two such majorities share a datacenter, which promises each epoch to only one claimant. So an epoch number
+// identifies one history, also if two claimants cannot reach each other. A claimant that promises a later epoch to another aborts
+// its own claim.
 //
-// With the primary declared down (isPrimaryDown), the claimant does not wait for leases, and needs promises only from a
-// majority of its own region's datacenters. The operator then asserts what is proven above: the old primary region is
-// down, stays down until the other regions know of the new epoch, and no other forced failover runs meanwhile. A lease
-// request during the claim shows that the primary is not down, and the claimant waits for the leases after all.
+// With the primary declared down (isPrimaryDown), the claimant does not wait for leases. It needs promises only from a majority of
+// its own region's datacenters, and from those that its leader will need for a lease: an epoch that cannot serve would only discard
+// writes. The operator then asserts what is proven above: the old primary region is down, and stays down until the other regions
+// know of the new epoch. A lease request during the claim shows that the primary is not down, and the claimant waits for the leases
+// after all. If the assertion is false, two epochs may serve until their nodes meet. The higher one then continues, and the other's
+// entries become a branch.
 //
 // The probe is not needed for safety. Promises are permanent, so a claim that fails halfway leaves datacenters without
 // a source; a probe changes nothing.
@@ -38,6 +41,8 @@ import {
   type Epoch,
   type InstantMs,
   type LogIndex,
+  mustExist,
+  type Region,
 } from "@kvorum/base";
 import type { Member } from "../cluster/placement.ts";
 import { EPOCH_ANSWER_WAIT_MS, EPOCH_CLAIM_RETRY_MS } from "../limits.ts";
@@ -122,6 +127,7 @@ export class EpochClaim {
   #lastSentAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #refusal: string | null = null;
   #isLeaderHeard = false;
+  readonly #ignoredLogs = new Set<DatacenterId>();
 
   constructor(options: EpochClaimOptions) {
     assert(
@@ -182,6 +188,10 @@ export class EpochClaim {
     }
   }
 
+  ignoreLogOf(datacenter: DatacenterId): void {
+    this.#ignoredLogs.add(datacenter);
+  }
+
   /** A leader has requested a lease since this claim began. */
   leaderHeard(): void {
     this.#isLeaderHeard = true;
@@ -226,24 +236,44 @@ export class EpochClaim {
     }
   }
 
-  /** Once every required datacenter has answered the probe, claims the epoch after the highest reported. */
+  /** Once every required datacenter has answered the probe, claims the first epoch after the highest reported whose region has. */
   #claimIfAnswered(now: InstantMs): void {
     if (this.#epoch !== null || this.#refusal !== null || this.#missing(now, this.#seen).length > 0) {
       return;
     }
     const highest = Math.max(...this.#seen.values());
-    if (highest >= EPOCH_MAX) {
-      this.#refusal = `epoch ${highest} is the last one that a versionstamp can hold`;
+    let epoch = highest + 1;
+    // The claimant's own region has answered.
+    while (this.#missingOfMajority(this.#regionOwning(epoch), this.#seen).length > 0) {
+      epoch += 1;
+    }
+    if (epoch > EPOCH_MAX) {
+      this.#refusal = `epoch ${EPOCH_MAX} is the last one that a versionstamp can hold`;
       return;
     }
-    this.#epoch = createEpoch(highest + 1);
+    this.#epoch = createEpoch(epoch);
     this.#phaseBeganAtMs = now;
     this.#lastSentAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
   }
 
   /** The required datacenters that have not responded; empty once there are enough responses. */
   #missing(now: InstantMs, answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
-    return this.#options.isPrimaryDown ? this.#missingOfRegion(now, answers) : this.#missingOfRegions(answers);
+    const missing = this.#options.isPrimaryDown ? this.#missingOfRegion(now, answers) : this.#missingOfRegions(answers);
+    return missing.length > 0 || this.#epoch === null
+      ? missing
+      : this.#missingOfMajority(this.#regionOwning(this.#epoch), answers);
+  }
+
+  /** By name, since nodes may list their peers in any order. */
+  #regionOwning(epoch: number): Region {
+    const regions = [...new Set(this.#options.members.map(({ region }) => region))].sort();
+    return mustExist(regions[(epoch - 1) % regions.length], "a region");
+  }
+
+  #missingOfMajority(region: Region, answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
+    const all = this.#options.members.filter((member) => member.region === region).map(({ datacenter }) => datacenter);
+    const missing = all.filter((datacenter) => !answers.has(datacenter));
+    return 2 * missing.length < all.length ? [] : missing;
   }
 
   /**
@@ -263,7 +293,7 @@ export class EpochClaim {
     return [...own, ...others.slice(0, majorityOfRegions(members) - 1).flat()];
   }
 
-  /** Waits up to a timeout for all datacenters; then requires a majority of this region, this datacenter included. */
+  /** Waits up to a timeout for all datacenters; then requires this one, a majority of its region, and the regions for a lease. */
   #missingOfRegion(now: InstantMs, answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
     const { members, self } = this.#options;
     const missing = members.filter(({ datacenter }) => !answers.has(datacenter));
@@ -273,14 +303,17 @@ export class EpochClaim {
         return reachable.map(({ datacenter }) => datacenter);
       }
     }
-    const siblings = members.filter(({ region }) => region === self.region);
-    const missingSiblings = missing.filter(({ region }) => region === self.region);
-    const isEnough = answers.has(self.datacenter) && 2 * missingSiblings.length < siblings.length;
-    return isEnough ? [] : missingSiblings.map(({ datacenter }) => datacenter);
+    const ofRegion = answers.has(self.datacenter) ? this.#missingOfMajority(self.region, answers) : [self.datacenter];
+    const heard = new Set(members.filter(({ datacenter }) => answers.has(datacenter)).map(({ region }) => region));
+    return ofRegion.length > 0 || !this.#options.isLeaseNeeded || heard.size >= majorityOfRegions(members)
+      ? ofRegion
+      : missing.filter(({ region }) => !heard.has(region)).map(({ datacenter }) => datacenter);
   }
 
   #mostAdvanced(): Promised & { readonly datacenter: DatacenterId } {
-    const [first, ...rest] = [...this.#promised].map(([datacenter, promised]) => ({ datacenter, ...promised }));
+    const [first, ...rest] = [...this.#promised]
+      .filter(([datacenter]) => !this.#ignoredLogs.has(datacenter))
+      .map(([datacenter, promised]) => ({ datacenter, ...promised }));
     assert(first !== undefined, "a claim that lacks nothing has a promise");
     return rest.reduce((best, next) => (isBehind(best, next) ? next : best), first);
   }
@@ -309,9 +342,10 @@ export class EpochClaim {
   }
 
   #needed(): string {
-    const { self } = this.#options;
+    const { self, isLeaseNeeded } = this.#options;
+    const forLease = isLeaseNeeded ? ", and for the region lease a datacenter in each of a majority of regions" : "";
     return this.#options.isPrimaryDown
-      ? `with the primary down a majority of ${self.region} is needed`
+      ? `with the primary down a majority of ${self.region} is needed${forLease}`
       : `every datacenter of a majority of regions is needed, ${self.region} among them`;
   }
 }

@@ -3,6 +3,7 @@
 import {
   addMs,
   assertNever,
+  createEpoch,
   createInstantMs,
   type DatacenterId,
   type Epoch,
@@ -10,6 +11,7 @@ import {
   KvorumError,
   type LogIndex,
 } from "@kvorum/base";
+import { isJoint, votersOf } from "@kvorum/raft";
 import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Member } from "../cluster/placement.ts";
@@ -19,6 +21,7 @@ import {
   LEADERLESS_PROBE_AFTER_MS,
   REGION_LEASE_ACQUIRE_MS_MAX,
 } from "../limits.ts";
+import { configurationsIn } from "../log/configurations.ts";
 import { highestEpochOf, isFrozen } from "../log/lineage.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
@@ -58,18 +61,33 @@ export interface EpochView {
   /** The replica's participation state (participation.ts). */
   readonly isSound: boolean;
   readonly isInItsEpoch: boolean;
+  readonly appliedIndex: LogIndex;
   /** The index and epoch of its last committed, durable entry. */
   readonly durableIndex: LogIndex;
   readonly durableEpoch: Epoch;
   readonly now: InstantMs;
 }
 
+/** The epoch that a claim ended, and its voters according to the log at the fork. */
+export interface EndedEpoch {
+  readonly epoch: Epoch;
+  readonly voters: readonly DatacenterId[];
+  /** They are those of several configurations, so a majority of them is no quorum. */
+  readonly wereVotersChanging: boolean;
+}
+
+interface BegunEpoch {
+  readonly epoch: Epoch;
+  readonly forkIndex: LogIndex;
+  readonly ended: EndedEpoch;
+}
+
 interface RunningClaim {
   readonly claim: EpochClaim;
   readonly voters: readonly DatacenterId[];
-  readonly settle: (result: KvorumError | { readonly epoch: Epoch; readonly forkIndex: LogIndex }) => void;
+  readonly settle: (result: KvorumError | BegunEpoch) => void;
   catchUpFrom: DatacenterId | null;
-  begun: { readonly epoch: Epoch; readonly forkIndex: LogIndex } | null;
+  begun: BegunEpoch | null;
 }
 
 export class EpochCoordinator {
@@ -124,6 +142,17 @@ export class EpochCoordinator {
     }
     // After its own claim has failed it has no source; another claim may follow.
     return { source: promised.claimant === this.#options.self.datacenter ? null : promised.claimant };
+  }
+
+  mayTakeFrom(source: DatacenterId, epoch: Epoch): boolean {
+    const bound = this.sourceBound;
+    const isOfUse = epoch === this.#options.log.lineage.epoch || this.#claim !== null;
+    return isOfUse && (bound === null || bound.source === source);
+  }
+
+  /** A source in an earlier epoch has a log that does not continue this one, so a claim cannot use it. */
+  sourceDiverged(source: DatacenterId): void {
+    this.#claim?.claim.ignoreLogOf(source);
   }
 
   get isLeaseNeeded(): boolean {
@@ -215,7 +244,7 @@ export class EpochCoordinator {
   begin(
     request: { readonly voters: readonly DatacenterId[]; readonly isPrimaryDown: boolean },
     now: InstantMs,
-  ): Promise<{ readonly epoch: Epoch; readonly forkIndex: LogIndex }> {
+  ): Promise<BegunEpoch> {
     const { self, membership } = this.#options;
     if (this.#claim !== null) {
       return Promise.reject(
@@ -241,6 +270,14 @@ export class EpochCoordinator {
         result instanceof KvorumError ? reject(result) : resolve(result);
       this.#claim = { claim, voters: request.voters, settle, catchUpFrom: null, begun: null };
     });
+  }
+
+  /** Leaves the current epoch, by a promise of the next. @returns whether that is durable */
+  fence(claimant: DatacenterId): boolean {
+    if (!this.isFrozen) {
+      this.#promise(createEpoch(this.epochMin + 1), claimant);
+    }
+    return !this.#isPromising;
   }
 
   /** Called after a role change. If a claimed epoch has begun, its voters are notified first. */
@@ -343,10 +380,10 @@ export class EpochCoordinator {
       }
     }
     const state = { record: log.lineage, logEpoch: view.durableEpoch, lastIndex: view.durableIndex };
-    this.#follow(running, running.claim.step(state, view.now));
+    this.#follow(running, running.claim.step(state, view.now), view);
   }
 
-  #follow(running: RunningClaim, step: ClaimStep): void {
+  #follow(running: RunningClaim, step: ClaimStep, view: EpochView): void {
     if (step.kind !== this.#lastStep) {
       this.#lastStep = step.kind;
       this.#options.observer.event("epoch_claim", { ...step });
@@ -357,9 +394,21 @@ export class EpochCoordinator {
       running.settle(new KvorumError("epoch_refused", `the epoch cannot begin: ${step.message}`));
     } else if (step.kind === "begin") {
       if (this.#options.want({ kind: "begin", epoch: step.epoch, voters: running.voters })) {
-        running.begun = { epoch: step.epoch, forkIndex: step.forkIndex };
+        running.begun = { epoch: step.epoch, forkIndex: step.forkIndex, ended: this.#endedEpoch(view) };
       }
     }
+  }
+
+  #endedEpoch({ appliedIndex }: EpochView): EndedEpoch {
+    const { log, membership, announcements } = this.#options;
+    const configuration = configurationsIn(log, appliedIndex).at(-1) ?? membership.configuration;
+    // Without an entry of the epoch, only its announcement names its voters.
+    const told = membership.knowsItsEpoch ? [] : (announcements.told?.voters ?? []);
+    return {
+      epoch: log.lineage.epoch,
+      voters: [...new Set([...votersOf(configuration), ...told])],
+      wereVotersChanging: isJoint(configuration) || !membership.knowsItsEpoch,
+    };
   }
 
   #answerLease(from: DatacenterId, request: Extract<ControlMessage, { kind: "lease_request" }>, view: EpochView): void {

@@ -7,6 +7,7 @@ import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
 import type { Applier } from "../apply/applier.ts";
 import type { Compactor } from "../apply/compactor.ts";
 import type { Activity } from "../cluster/activity.ts";
+import type { HistoryGate } from "../cluster/history-gate.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
 import type { EpochCoordinator, EpochView } from "../failover/epoch-coordinator.ts";
@@ -14,7 +15,6 @@ import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
 import { HOUSEKEEPING_INTERVAL_MS } from "../limits.ts";
 import { epochAt } from "../log/lineage.ts";
 import type { ControlHandler } from "../operator/control-handler.ts";
-import type { Clock } from "../ports/clock.ts";
 import type { Router } from "../requests/router.ts";
 import type { Roles } from "../roles/roles.ts";
 import type { CatchUp } from "../shipping/catch-up.ts";
@@ -23,13 +23,13 @@ import type { Shipping } from "../shipping/shipping.ts";
 import type { PeerHeartbeats } from "./peer-heartbeats.ts";
 
 interface HousekeepingOptions {
-  readonly clock: Pick<Clock, "wallNow">;
   readonly membership: Pick<Membership, "lineage">;
-  readonly applier: Pick<Applier, "appliedIndex">;
+  readonly applier: Pick<Applier, "appliedIndex" | "cluster">;
+  readonly histories: Pick<HistoryGate, "learn"> | undefined;
   readonly roles: Pick<Roles, "role" | "isChanging">;
   readonly participation: Pick<Participation, "isSound" | "isInItsEpoch">;
   readonly activity: Activity;
-  readonly epochs: Pick<EpochCoordinator, "tick" | "isFencedForLong">;
+  readonly epochs: Pick<EpochCoordinator, "tick" | "isFencedForLong" | "isFrozen">;
   readonly controls: Pick<ControlHandler, "tick" | "isBusy">;
   readonly catchUp: Pick<CatchUp, "tick" | "isBusy" | "cancel">;
   readonly leaderless: Pick<LeaderlessProbe, "tick" | "isLong">;
@@ -84,6 +84,7 @@ export class Housekeeping {
       isLeaderless: this.#isLeaderless(now),
       isSound: participation.isSound,
       isInItsEpoch: participation.isInItsEpoch,
+      appliedIndex: this.#options.applier.appliedIndex,
       durableIndex,
       durableEpoch: epochAt(membership.lineage, durableIndex),
       now,
@@ -91,11 +92,12 @@ export class Housekeeping {
   }
 
   #tick(now: InstantMs): void {
-    const { clock, roles, epochs, controls, catchUp, leaderless, heartbeats, alarm } = this.#options;
+    const { roles, epochs, controls, catchUp, leaderless, heartbeats, alarm, histories, applier } = this.#options;
     const { role } = roles;
+    histories?.learn(applier.cluster, applier.appliedIndex);
     epochs.tick(this.epochView(now));
-    const isLeaderless = this.#isLeaderless(now);
-    controls.tick({ role, isLeaderless, isChanging: roles.isChanging, wallNowMs: clock.wallNow(), now });
+    const isLeaderless = this.#isLeaderless(now) || epochs.isFrozen;
+    controls.tick({ role, isLeaderless, isChanging: roles.isChanging, now });
     catchUp.tick(now);
     leaderless.tick(role, now);
     heartbeats.tick(role, now);
@@ -103,7 +105,7 @@ export class Housekeeping {
       this.#stopServing();
     }
     if (!roles.isChanging) {
-      const { compactor, applier, shipping } = this.#options;
+      const { compactor, shipping } = this.#options;
       const acknowledged = (): readonly LogIndex[] => [
         ...shipping.acknowledged,
         ...(role.kind === "voter" ? role.followerIndexes : []),

@@ -1,6 +1,6 @@
 // What a leader proposes in an iteration: client commands, takes whose message is due, and sweeps.
 import { createWallMs, type DatacenterId, type InstantMs, type WallMs } from "@kvorum/base";
-import { isLeaseOver, queueReadyAtMs } from "@kvorum/kv";
+import { encodePayload, isLeaseOver, queueReadyAtMs } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
 import type { ClusterVersion } from "../cluster/cluster-version.ts";
 import type { QuorumClock } from "../cluster/quorum-clock.ts";
@@ -54,14 +54,17 @@ export class LeaderWork {
     const { router, state, quorumClock } = this.#options;
     const wallNow = this.#wallNow(now);
     const isBlocked = view.isLeader && this.#findBlockingDisks(role, now) !== null;
-    this.#mayServe = view.mayServe && !isBlocked && quorumClock.isConfirmed;
-    const append: Propose = (payload) => this.#append(role, payload, wallNow, now);
+    const leaderTimeMs = this.#nextLeaderTimeMs(role, wallNow, now);
+    // A sweep or a take at a leader time that is ahead would find things due early.
+    const isTimeKnown = quorumClock.isConfirmed && leaderTimeMs - wallNow <= CLOCK_TOLERANCE_MS;
+    this.#mayServe = view.mayServe && !isBlocked && isTimeKnown;
+    const append: Propose = (commands) => this.#append(role, commands, leaderTimeMs, now);
     if (this.#mayServe) {
       router.takeDue((database) => state.read((reader) => queueReadyAtMs(reader, database)), wallNow);
     }
     router.propose(append, view, now);
     if (view.isLeader) {
-      this.#sweep(role, append, wallNow, now);
+      this.#sweep(role, append, { wallNow, leaderTimeMs }, now);
     } else {
       this.#sweeper.rest();
     }
@@ -72,21 +75,26 @@ export class LeaderWork {
   }
 
   /** Leader time ignores small clock differences, and moves backwards only for a large one that the quorum confirms. */
-  #nextLeaderTimeMs(role: VoterRole, wallNow: WallMs): WallMs {
-    const { quorumClock, clusterVersion } = this.#options;
-    const isAhead = role.leaderTimeMs - wallNow > CLOCK_TOLERANCE_MS;
-    return isAhead && quorumClock.isConfirmed && clusterVersion.current >= REWIND_VERSION
-      ? wallNow
+  #nextLeaderTimeMs(role: VoterRole, wallNow: WallMs, now: InstantMs): WallMs {
+    const { clock, quorumClock, clusterVersion } = this.#options;
+    const mayRewind =
+      role.leaderTimeMs > wallNow && quorumClock.isConfirmed && clusterVersion.current >= REWIND_VERSION;
+    const latestMs = mayRewind ? quorumClock.read(clock.wallNow(), now, "latest") : role.leaderTimeMs;
+    return role.leaderTimeMs - latestMs > CLOCK_TOLERANCE_MS
+      ? latestMs
       : createWallMs(Math.max(wallNow, role.leaderTimeMs));
   }
 
-  #sweep(role: VoterRole, append: Propose, wallNow: WallMs, now: InstantMs): void {
+  #sweep(
+    role: VoterRole,
+    append: Propose,
+    { wallNow, leaderTimeMs }: Record<"wallNow" | "leaderTimeMs", WallMs>,
+    now: InstantMs,
+  ): void {
     const { applier, state } = this.#options;
-    const leaderTimeMs = this.#nextLeaderTimeMs(role, wallNow);
     this.#sweeper.tick(
       {
-        // A sweep at a leader time that is ahead would expire keys early.
-        mayServe: this.#mayServe && leaderTimeMs - wallNow <= CLOCK_TOLERANCE_MS,
+        mayServe: this.#mayServe,
         term: role.term,
         appliedIndex: applier.appliedIndex,
         // Setting the time back needs an entry, even if no client writes.
@@ -110,13 +118,14 @@ export class LeaderWork {
     return null;
   }
 
-  #append(role: VoterRole, payload: Uint8Array, wallNow: WallMs, now: InstantMs): ReturnType<Propose> {
-    const { capacity, router } = this.#options;
+  #append(role: VoterRole, commands: readonly Uint8Array[], leaderTimeMs: WallMs, now: InstantMs): ReturnType<Propose> {
+    const { capacity, router, clusterVersion } = this.#options;
     const full = this.#findBlockingDisks(role, now);
     if (full !== null) {
       return { ok: false, reason: "disk_full", full };
     }
-    const proposal = role.propose(payload, this.#nextLeaderTimeMs(role, wallNow), now);
+    const payload = encodePayload(commands, clusterVersion.current);
+    const proposal = role.propose(payload, leaderTimeMs, now);
     if (proposal.ok) {
       capacity.expect(router.proposedBytes + payload.length);
     }

@@ -6,7 +6,7 @@ import type { DatacenterId, InstantMs } from "@kvorum/base";
 import { votersOf } from "@kvorum/raft";
 import type { Activity } from "../cluster/activity.ts";
 import type { Announcements } from "../cluster/announcements.ts";
-import type { ClusterVersion } from "../cluster/cluster-version.ts";
+import { type ClusterVersion, PROTOCOL_VERSION } from "../cluster/cluster-version.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { QuorumClock } from "../cluster/quorum-clock.ts";
 import type { EpochCoordinator, EpochView } from "../failover/epoch-coordinator.ts";
@@ -23,7 +23,7 @@ import type { FullDiskHandler } from "./full-disk-handler.ts";
 
 interface PeerHeartbeatsOptions {
   readonly self: DatacenterId;
-  readonly membership: Pick<Membership, "members" | "lineage" | "configuration">;
+  readonly membership: Pick<Membership, "members" | "lineage" | "configuration" | "version">;
   readonly announcements: Pick<Announcements, "mayAnnounce" | "heard">;
   readonly alarm: Pick<DivergenceAlarm, "newest" | "stated">;
   readonly epochs: Pick<EpochCoordinator, "receive">;
@@ -71,11 +71,12 @@ export class PeerHeartbeats {
 
   /** Selects the idle or the full heartbeat rate, for the role's own heartbeats too, and sends what is due. */
   tick(role: VoterRole | LearnerRole, now: InstantMs): void {
-    const { activity, shipping, clusterVersion, quorumClock } = this.#options;
+    const { membership, activity, shipping, clusterVersion, quorumClock } = this.#options;
     const isIdle = activity.isIdle(now) && shipping.isIdle;
     role.setIdle(isIdle);
     if (role.kind === "voter") {
-      clusterVersion.update(role.status.configuration);
+      // A cluster without any commands is new, and its members are expected to run this release.
+      clusterVersion.update(role.status.configuration, role.leaderTimeMs === 0 ? PROTOCOL_VERSION : membership.version);
       quorumClock.update(role.status.configuration.voters, now);
       this.#sendDue(role, isIdle, now);
     }

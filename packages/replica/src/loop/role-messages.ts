@@ -6,6 +6,7 @@ import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
 import type { PendingRequests, Purpose } from "../cluster/pending-requests.ts";
+import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
 import { VOTE_REQUEST_HELD_MS_MAX } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
@@ -31,6 +32,7 @@ export interface RoleMessagesOptions {
   readonly transport: Pick<PeerTransport, "send">;
   readonly participation: Participation;
   readonly catchUp: CatchUp;
+  readonly epochs: Pick<EpochCoordinator, "sourceDiverged">;
   readonly leaderless: LeaderlessProbe;
   readonly announcements: Announcements;
   readonly questions: PendingRequests;
@@ -178,10 +180,14 @@ export class RoleMessages {
         if (role.kind === "learner" && currentEpoch(message.lineage) === role.epoch) {
           // Earlier releases could leave a learner with entries of a branch under the epoch that it had joined.
           roles.want({ kind: "rejoin", lineage: message.lineage });
+        } else if (currentEpoch(message.lineage) < role.epoch) {
+          this.#options.epochs.sourceDiverged(from);
         }
         break;
       case "snapshot_offer":
-        if (this.#isWanted(purpose) && !this.#options.capacity.isFull) {
+        if (role.kind === "learner" && this.#options.capacity.isFull) {
+          role.pauseWhileFull();
+        } else if (this.#isWanted(purpose) && !this.#options.capacity.isFull) {
           if (role.kind === "voter" || role.wantsSnapshotFrom(from, now)) {
             const at = { appliedIndex: this.#options.appliedIndex(), isLearner: role.kind === "learner", atMs: now };
             this.#options.catchUp.offered(from, message, at);

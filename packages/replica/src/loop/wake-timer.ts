@@ -17,7 +17,7 @@ export class WakeTimer {
    * costly.
    */
   fireBy(atMs: InstantMs): void {
-    if (this.#armed !== undefined && this.#armed.atMs <= atMs) {
+    if ((this.#armed?.atMs ?? Number.POSITIVE_INFINITY) <= atMs) {
       return;
     }
     this.cancel();

@@ -8,7 +8,6 @@ import {
   KvorumError,
   type Region,
   VOTERS_MAX,
-  type WallMs,
 } from "@kvorum/base";
 import { findConfigurationProblem, isJoint, isVoter } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
@@ -31,7 +30,6 @@ export interface ControlView {
   readonly isLeaderless: boolean;
   /** A role change is in progress: the request must wait. */
   readonly isChanging: boolean;
-  readonly wallNowMs: WallMs;
   readonly now: InstantMs;
 }
 
@@ -106,6 +104,12 @@ export class ControlHandler {
         return this.#transfer(request.to, view);
       case "begin_epoch":
         return this.#beginEpoch(request, view);
+      case "fence": {
+        // A replica that has joined a later epoch meanwhile has left the one that was meant.
+        const { epoch } = view.role;
+        return ({ role }) =>
+          role.epoch > epoch || this.#options.epochs.fence(request.claimant) ? resultOf(role) : null;
+      }
       case "add_member":
         return this.#addMember(request);
       default:
@@ -115,7 +119,7 @@ export class ControlHandler {
 
   #changeConfiguration(
     { voters, learners }: Extract<ControlRequest, { kind: "change_configuration" }>,
-    { role, wallNowMs, now }: ControlView,
+    { role, now }: ControlView,
   ): KvorumError | ((view: ControlView) => Answer | null) {
     const unknown = [...voters, ...learners].filter((id) => this.#options.membership.findRegion(id) === undefined);
     if (unknown.length > 0) {
@@ -130,7 +134,7 @@ export class ControlHandler {
     if (role.kind === "learner") {
       return this.#notLeader(role.leader);
     }
-    const proposal = role.changeConfiguration({ voters, learners }, wallNowMs, now);
+    const proposal = role.changeConfiguration({ voters, learners }, now);
     if (!proposal.ok) {
       return proposal.reason === "not_leader"
         ? this.#notLeader(proposal.leader)
@@ -205,8 +209,8 @@ export class ControlHandler {
     let begun: Answer | null = null;
     let forkResult: ControlResult | null = null;
     epochs.begin(request, now).then(
-      ({ epoch, forkIndex }) => {
-        forkResult = { epoch, index: forkIndex };
+      ({ epoch, forkIndex, ended }) => {
+        forkResult = { epoch, index: forkIndex, ended };
       },
       (error: unknown) => {
         begun = KvorumError.from(error);

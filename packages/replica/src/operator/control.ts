@@ -1,5 +1,6 @@
 // Operator requests to one replica: the building blocks of membership changes and failovers.
 import type { DatacenterId, Epoch, LogIndex, Region } from "@kvorum/base";
+import type { EndedEpoch } from "../failover/epoch-coordinator.ts";
 
 export type ControlRequest =
   /** At the leader: uses joint consensus. Done when the new configuration is committed. */
@@ -23,6 +24,8 @@ export type ControlRequest =
        */
       readonly isPrimaryDown: boolean;
     }
+  /** At a voter of the epoch that `claimant` is about to end: leaves it for good, as with a promise. Done when that is durable. */
+  | { readonly kind: "fence"; readonly claimant: DatacenterId }
   /** Registers a datacenter that was not in the topology when this replica started. */
   | { readonly kind: "add_member"; readonly datacenter: DatacenterId; readonly region: Region };
 
@@ -31,4 +34,6 @@ export interface ControlResult {
   readonly epoch: Epoch;
   /** begin_epoch: the last index that the new epoch has in common with the old one. Otherwise the commit index. */
   readonly index: LogIndex;
+  /** begin_epoch only; absent from earlier releases. */
+  readonly ended?: EndedEpoch;
 }

@@ -12,8 +12,9 @@
 import { assert, createLogIndex, type DatacenterId, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { WrittenKey } from "@kvorum/kv";
-import type { LogReader } from "@kvorum/raft";
+import { isJoint, type LogReader, votersOf } from "@kvorum/raft";
 import { LOST_WRITES_SLICE_BYTES } from "../limits.ts";
+import { configurationsIn } from "../log/configurations.ts";
 import { LostCommits, type LostCommitsOptions } from "./lost-commits.ts";
 
 /**
@@ -34,6 +35,8 @@ export interface LostWritesInput extends LostCommitsOptions {
   readonly forkIndex: LogIndex;
   /** The voters of that epoch. */
   readonly voters: readonly DatacenterId[];
+  /** They are those of several configurations. Also assumed if a log names other voters after the fork. */
+  readonly wereVotersChanging?: boolean;
   /** The logs of the voters whose disks are readable. */
   readonly logs: readonly VoterLog[];
   /** When the primary region failed, or the next epoch began: the age of lost writes is relative to this time. */
@@ -76,8 +79,9 @@ export function lostWrites(given: LostWritesInput): LostWrites {
   if (found === undefined) {
     return nothingFound(input);
   }
-  const reach = reachOf(input, found);
   const newest = withCompactedEntries(found, readable);
+  const isChanging = input.wereVotersChanging === true || namesOtherVoters(newest, input);
+  const reach = isChanging ? reachWithoutQuorum(input, found) : reachOf(input, found);
   const firstIndex = Math.max(input.forkIndex + 1, newest.log.firstIndex);
   // Compacted entries may have written any key, so the state before the first remaining entry is unknown.
   const lost = new LostCommits(firstIndex === input.forkIndex + 1 ? input : {});
@@ -85,12 +89,16 @@ export function lostWrites(given: LostWritesInput): LostWrites {
     const entries = newest.log.slice(createLogIndex(from), reach.possibleIndex, LOST_WRITES_SLICE_BYTES);
     assert(entries.length > 0, `the log of ${newest.datacenter} has entry ${from}`);
     for (const entry of entries) {
-      assert(entry.epoch === input.epoch, `entry ${entry.index} is of epoch ${input.epoch}, found ${entry.epoch}`);
       lost.apply(entry);
     }
     from += entries.length;
   }
-  const uncertainties = uncertaintiesOf(input, { newest, reach, openCommits: lost.openCommits });
+  const uncertainties = [
+    ...(isChanging && input.logs.length < input.voters.length
+      ? ["the voters were changing, so the others may hold more"]
+      : []),
+    ...uncertaintiesOf(input, { newest, reach, openCommits: lost.openCommits }),
+  ];
   return {
     entries: lost.entries,
     commits: lost.versionstamps.length,
@@ -128,6 +136,23 @@ export function estimateLostWrites(heard: {
       `no disk of the old primary region can be read; entries up to ${knownCommitIndex} were known to be committed, ` +
       `${forkIndex} is the last one here, and what was committed in the last ${Math.round(silentMs)} ms is not counted`,
   };
+}
+
+/** The voters of the configurations after the fork, whose logs may hold further commits. */
+export function votersNamedAfter(logs: readonly VoterLog[], forkIndex: LogIndex): readonly DatacenterId[] {
+  return logs.flatMap(({ log }) => configurationsIn(log, forkIndex).flatMap(votersOf));
+}
+
+function namesOtherVoters({ log }: VoterLog, { voters, forkIndex }: LostWritesInput): boolean {
+  return configurationsIn(log, forkIndex).some(
+    (it) => isJoint(it) || it.voters.length !== voters.length || it.voters.some((voter) => !voters.includes(voter)),
+  );
+}
+
+/** With changing voters only a commit index is evidence. */
+function reachWithoutQuorum({ logs, forkIndex }: LostWritesInput, { log }: VoterLog): CommitBounds {
+  const known = logs.map((one) => Math.min(one.commitIndex, one.log.lastIndex, log.lastIndex));
+  return { certainIndex: createLogIndex(Math.max(forkIndex, ...known)), possibleIndex: log.lastIndex };
 }
 
 function newestOf(logs: readonly VoterLog[]): VoterLog | undefined {
@@ -215,7 +240,8 @@ function uncertaintiesOf(
 
 /** No log extends past the fork. The result is exact if a majority of the disks was read. */
 function nothingFound(input: LostWritesInput): LostWrites {
-  const exact = 2 * input.logs.length > input.voters.length;
+  const { logs, voters, wereVotersChanging } = input;
+  const exact = wereVotersChanging ? logs.length === voters.length : 2 * logs.length > voters.length;
   return {
     entries: 0,
     commits: exact ? 0 : null,

@@ -24,7 +24,7 @@ import type { SnapshotProgress } from "../pulling/snapshot-fetch.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 
-/** The index at which this replica's state was first seen to diverge, and the mismatching digests. */
+/** The index at which this replica's state was first seen to diverge, and the mismatching digests. Index 0: two histories. */
 export interface Divergence {
   readonly index: LogIndex;
   /** Digests at that index: this replica's, and another's. */

@@ -1,6 +1,7 @@
 // Quarantined branches: log suffixes abandoned by a forced failover. They are never silently deleted or restored.
-import type { Epoch, LogIndex, WallMs } from "@kvorum/base";
+import { assert, createLogIndex, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
+import { BRANCH_SLICE_BYTES } from "../limits.ts";
 
 export interface Branch {
   /**
@@ -28,4 +29,19 @@ export interface BranchStore {
   save(branch: Branch, entries: readonly Entry[]): Promise<void>;
   /** Entries from..to of a branch, at least one if `from` is present, at most about `bytesMax`. Empty for an unknown branch. */
   entries(id: string, from: LogIndex, bytesMax: number): readonly Entry[];
+}
+
+/** Reads in slices, since a branch may not fit in memory. */
+export function* branchEntries(
+  branches: Pick<BranchStore, "entries">,
+  { id, firstIndex, lastIndex }: Branch,
+): Generator<Entry> {
+  let next = firstIndex;
+  while (next <= lastIndex) {
+    const entries = branches.entries(id, next, BRANCH_SLICE_BYTES);
+    yield* entries;
+    const last = entries.at(-1);
+    assert(last !== undefined, `branch ${id} has its entry ${next} of ${firstIndex}..${lastIndex}`);
+    next = createLogIndex(last.index + 1);
+  }
 }

@@ -1,7 +1,7 @@
 // The leader's command queue (commits, queue steps, database drops). Pending commands become one entry per iteration
 // (group commit); their requests complete when the entry is applied.
-import { type DatacenterId, type LogIndex, mustExist, type Term } from "@kvorum/base";
-import { type CommandResult, encodeCommand, encodePayload, type Operation, type Outcome } from "@kvorum/kv";
+import { type DatacenterId, type LogIndex, mustExist, type Term, type WallMs } from "@kvorum/base";
+import { type CommandResult, encodeCommand, type Operation, type Outcome, withTimesFrom } from "@kvorum/kv";
 import type { Proposal } from "@kvorum/raft";
 import type { ClusterVersion } from "../cluster/cluster-version.ts";
 import {
@@ -30,8 +30,11 @@ interface NoSpace {
   readonly full: readonly DatacenterId[];
 }
 
-/** Appends a payload to the log, or returns why it cannot. */
-export type Propose = (payload: Uint8Array) => Proposal | NoSpace;
+/** The wall time by the voters' clocks, at either end of its range (quorum-clock.ts). */
+export type ReadWallTime = (end: "earliest" | "latest") => WallMs;
+
+/** Appends the commands to the log as one entry, or returns why it cannot. */
+export type Propose = (commands: readonly Uint8Array[]) => Proposal | NoSpace;
 
 /** The results of an applied entry's commands, in order. */
 export interface AppliedCommands {
@@ -56,6 +59,7 @@ const REQUIRED_VERSIONS: Readonly<Record<LoggedOperation["kind"], number>> = { c
 
 export class CommandQueue {
   readonly #clusterVersion: Pick<ClusterVersion, "current">;
+  readonly #readWallTime: ReadWallTime;
   #waiting: Waiting[] = [];
   #waitingBytes = 0;
   /**
@@ -65,7 +69,8 @@ export class CommandQueue {
   readonly #proposed = new Map<LogIndex, Proposed>();
   #proposedBytes = 0;
 
-  constructor(clusterVersion: Pick<ClusterVersion, "current">) {
+  constructor(clusterVersion: Pick<ClusterVersion, "current">, readWallTime: ReadWallTime) {
+    this.#readWallTime = readWallTime;
     this.#clusterVersion = clusterVersion;
   }
 
@@ -93,7 +98,7 @@ export class CommandQueue {
       );
       return;
     }
-    const command = commandOf(operation);
+    const command = commandOf(operation, this.#readWallTime);
     if (
       this.#waitingBytes + command.length > COMMANDS_QUEUED_BYTES_MAX ||
       this.#proposedBytes > REQUESTS_OPEN_BYTES_MAX
@@ -116,8 +121,7 @@ export class CommandQueue {
     this.#dropAnswered();
     while (this.#waiting.length > 0) {
       const group = this.#takeGroup();
-      const payload = encodePayload(group.map((waiting) => waiting.command));
-      const proposal = append(payload);
+      const proposal = append(group.map((waiting) => waiting.command));
       if (!proposal.ok) {
         return proposal.reason === "disk_full"
           ? this.#refuseAll(group, proposal)
@@ -128,8 +132,9 @@ export class CommandQueue {
         request.stage = { kind: "proposed" };
         request.exposed = true;
       }
-      this.#proposedBytes += payload.length - (this.#proposed.get(proposal.index)?.sizeBytes ?? 0);
-      this.#proposed.set(proposal.index, { term: proposal.term, requests, sizeBytes: payload.length });
+      const sizeBytes = group.reduce((sum, { command }) => sum + command.length, 0);
+      this.#proposedBytes += sizeBytes - (this.#proposed.get(proposal.index)?.sizeBytes ?? 0);
+      this.#proposed.set(proposal.index, { term: proposal.term, requests, sizeBytes });
     }
     return [];
   }
@@ -272,9 +277,15 @@ function addsData(operation: Operation): boolean {
   return enqueues.length > 0 || mutations.some(({ kind }) => kind !== "delete");
 }
 
-function commandOf(operation: LoggedOperation): Uint8Array {
+function commandOf(operation: LoggedOperation, readWallTime: ReadWallTime): Uint8Array {
   switch (operation.kind) {
     case "commit":
+      if (operation.timesFromMs !== undefined) {
+        // A message without a delay cannot be early.
+        const resolve = (durationMs: number): number =>
+          readWallTime(durationMs > 0 ? "latest" : "earliest") + durationMs;
+        return encodeCommand({ kind: "write", write: withTimesFrom(operation.write, operation.timesFromMs, resolve) });
+      }
       return operation.command ?? encodeCommand({ kind: "write", write: operation.write });
     case "queue":
       return encodeCommand({ kind: "queue", database: operation.database ?? "", step: operation.step });

@@ -157,7 +157,11 @@ function readOutcome({ operation }: Read, { reader, readRanges, provenance }: So
   try {
     return operation.kind === "list_databases"
       ? { kind: "databases", databases: listDatabases(reader) }
-      : { kind: "read", ranges: readRanges(rangesOf(operation), operation.database), provenance };
+      : {
+          kind: "read",
+          ranges: readRanges(rangesOf(operation), operation.database, "withExpiry" in operation),
+          provenance,
+        };
   } catch (error) {
     // The read stays open, and is retried elsewhere or after the repair.
     if (isStateCorrupt(error)) {

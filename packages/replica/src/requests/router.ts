@@ -18,7 +18,7 @@ import type { ConfirmedRead } from "@kvorum/raft";
 import type { ClusterVersion } from "../cluster/cluster-version.ts";
 import { REQUEST_SWEEP_INTERVAL_MS, REQUESTS_OPEN_BYTES_MAX } from "../limits.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
-import { type AppliedCommands, CommandQueue, type Propose } from "./command-queue.ts";
+import { type AppliedCommands, CommandQueue, type Propose, type ReadWallTime } from "./command-queue.ts";
 import { Forwarder, quietMsMax } from "./forwarder.ts";
 import { type FindReadyAtMs, QueueWaiters } from "./queue-waiters.ts";
 import { type ReadContext, verifyConfirmedRead, verifyLocalRead } from "./read-context.ts";
@@ -39,6 +39,7 @@ export interface LeaderView {
 }
 
 export interface RouterOptions {
+  readonly readWallTime: ReadWallTime;
   readonly clusterVersion: Pick<ClusterVersion, "current">;
   readonly transport: PeerTransport;
   readonly now: InstantMs;
@@ -71,9 +72,9 @@ export class Router {
   #sweepAtMs: InstantMs;
   #sweptAtMs: InstantMs;
 
-  constructor({ clusterVersion, transport, now, operationsOpenMax }: RouterOptions) {
+  constructor({ clusterVersion, readWallTime, transport, now, operationsOpenMax }: RouterOptions) {
     this.#openMax = operationsOpenMax;
-    this.#commands = new CommandQueue(clusterVersion);
+    this.#commands = new CommandQueue(clusterVersion, readWallTime);
     this.#forwarder = new Forwarder(transport, now);
     this.#sweepAtMs = now;
     this.#sweptAtMs = now;

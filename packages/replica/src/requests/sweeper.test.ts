@@ -1,5 +1,5 @@
 import { createInstantMs, createLogIndex, createTerm, createWallMs } from "@kvorum/base";
-import { decodeCommand, decodePayload, QUEUE_LEASE_MS } from "@kvorum/kv";
+import { decodeCommand, decodePayload, encodePayload, QUEUE_LEASE_MS } from "@kvorum/kv";
 import type { Proposal } from "@kvorum/raft";
 import { expect, test } from "vitest";
 import { SWEEP_RETRY_MS } from "../limits.ts";
@@ -23,8 +23,8 @@ const LEASE_OVER: SweeperView = { ...VIEW, endsLeases: () => true };
 function sweeperWithLog() {
   const payloads: Uint8Array[] = [];
   const log = { refusal: null as Proposal | null };
-  const append = (payload: Uint8Array): Proposal =>
-    log.refusal ?? { ok: true, index: createLogIndex(7 + payloads.push(payload)), term: VIEW.term };
+  const append = (commands: readonly Uint8Array[]): Proposal =>
+    log.refusal ?? { ok: true, index: createLogIndex(7 + payloads.push(encodePayload(commands))), term: VIEW.term };
   return { sweeper: new Sweeper(), payloads, append, log };
 }
 

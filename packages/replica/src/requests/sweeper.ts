@@ -8,7 +8,7 @@
 // suspended machine) or a clock step, the leader waits a full lease before it expires any, so that live listeners can
 // renew.
 import { addMs, type InstantMs, type LogIndex, type Term, type WallMs } from "@kvorum/base";
-import { encodeCommand, encodePayload, QUEUE_LEASE_MS } from "@kvorum/kv";
+import { encodeCommand, QUEUE_LEASE_MS } from "@kvorum/kv";
 import { LEADER_PAUSE_MS_MIN, SWEEP_RETRY_MS } from "../limits.ts";
 import type { Propose } from "./command-queue.ts";
 
@@ -25,7 +25,7 @@ export interface SweeperView {
   readonly now: InstantMs;
 }
 
-const SWEEP = encodePayload([encodeCommand({ kind: "sweep" })]);
+const SWEEP = [encodeCommand({ kind: "sweep" })];
 
 export class Sweeper {
   /** The sweep that is proposed but not yet applied; at most one. */

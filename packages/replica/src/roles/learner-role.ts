@@ -35,9 +35,9 @@ export interface LearnerRoleOptions {
   readonly now: InstantMs;
   /**
    * Whether it may accept entries from this source. Once a later epoch is promised, only its catch-up source is
-   * allowed.
+   * allowed, which may not have learned of this epoch.
    */
-  readonly mayTakeFrom: (source: DatacenterId) => boolean;
+  readonly mayTakeFrom: (source: DatacenterId, epoch: Epoch) => boolean;
   /** When the log was last proven complete, by the local clock; NaN if unknown. */
   readonly provenAsOfMs: (now: InstantMs) => InstantMs;
   readonly onAsked: SourceFollowerOptions["onAsked"];
@@ -58,6 +58,7 @@ export class LearnerRole implements CommittedLog {
   readonly #follower: SourceFollower;
   readonly #unwritten: Entry[] = [];
   #writing: LearnerWrite | null = null;
+  #isPaused = false;
   /** Invariant: #durableIndex ≤ #receivedIndex ≤ #commitIndex. */
   #receivedIndex: LogIndex;
   #durableIndex: LogIndex;
@@ -118,7 +119,8 @@ export class LearnerRole implements CommittedLog {
   }
 
   get wakeAtMs(): InstantMs {
-    return this.#follower.wakeAtMs;
+    // Free space starts an iteration.
+    return this.#isPaused ? createInstantMs(Number.POSITIVE_INFINITY) : this.#follower.wakeAtMs;
   }
 
   /** It lacks entries that it knows of, and is not receiving them. */
@@ -139,11 +141,11 @@ export class LearnerRole implements CommittedLog {
 
   /**
    * Accepts entries from a subscribed source. The source checked this log's end against its own epoch's history, so
-   * entries from a source in any other epoch are rejected.
+   * entries from a source in another epoch are rejected, except by a claimant.
    * @returns whether they were accepted
    */
   receive(source: DatacenterId, message: ShippedEntries, now: InstantMs): boolean {
-    const mayTake = message.epoch === this.epoch && this.#options.mayTakeFrom(source);
+    const mayTake = message.epoch <= this.epoch && this.#options.mayTakeFrom(source, message.epoch);
     if (!mayTake || !this.#follower.accepts(source, message, now)) {
       return false;
     }
@@ -184,7 +186,17 @@ export class LearnerRole implements CommittedLog {
     this.#follower.stop();
   }
 
+  /** It needs a snapshot and has no space for one. Each further pull would make a source open one. */
+  pauseWhileFull(): void {
+    this.#isPaused = true;
+    this.#follower.stop();
+  }
+
   tick(now: InstantMs): void {
+    this.#isPaused &&= this.#options.capacity.isFull;
+    if (this.#isPaused) {
+      return;
+    }
     this.#follower.tick({ now, leader: this.#leader, asOfMs: this.#options.provenAsOfMs(now) });
   }
 

@@ -1,14 +1,6 @@
 // The durable steps of a role change, ordered so that a crash between any two is safe. The caller ensures that no other
 // write is in flight or starts meanwhile.
-import {
-  createLogIndex,
-  createTerm,
-  createWallMs,
-  type DatacenterId,
-  type Epoch,
-  type LogIndex,
-  type WallMs,
-} from "@kvorum/base";
+import { createLogIndex, createTerm, type DatacenterId, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";
 import { createEntry, type Entry, encodeConfiguration, type HardState, type LogBase } from "@kvorum/raft";
 import { BRANCH_SLICE_BYTES } from "../limits.ts";
 import { hardStateAt, isMarkedLost, markedLost } from "../log/hard-state.ts";
@@ -102,7 +94,6 @@ export interface EpochBeginning {
   readonly epoch: Epoch;
   readonly voters: readonly DatacenterId[];
   readonly learners: readonly DatacenterId[];
-  readonly wallNowMs: WallMs;
 }
 
 /**
@@ -111,7 +102,7 @@ export interface EpochBeginning {
  */
 export async function beginEpoch(
   { log, writes }: RoleChangeStores,
-  { epoch, voters, learners, wallNowMs }: EpochBeginning,
+  { epoch, voters, learners }: EpochBeginning,
 ): Promise<{ readonly hardState: HardState; readonly startIndex: LogIndex }> {
   const last = log.entryAt(log.lastIndex) ?? log.base;
   const term = createTerm(last.term + 1);
@@ -120,7 +111,7 @@ export async function beginEpoch(
     term,
     index: createLogIndex(log.lastIndex + 1),
     kind: "configuration",
-    leaderTimeMs: createWallMs(Math.max(wallNowMs, last.leaderTimeMs)),
+    leaderTimeMs: last.leaderTimeMs,
     payload: encodeConfiguration({ voters, outgoing: [], learners }),
   });
   const hardState: HardState = { term, vote: null, commitIndex: log.lastIndex };

@@ -2,10 +2,9 @@
 //
 // A change is first requested: the role stops accepting input and its writes drain. The change then runs with exclusive
 // access to log and state, and the replica resumes in its new role.
-import { assert, createLogIndex, type DatacenterId, type Epoch, type InstantMs, type Prng } from "@kvorum/base";
+import { createLogIndex, type DatacenterId, type Epoch, type InstantMs, type Prng } from "@kvorum/base";
 import {
   type Configuration,
-  decodeConfiguration,
   type HardState,
   isVoter,
   type LogBase,
@@ -15,8 +14,8 @@ import {
 import type { Membership } from "../cluster/membership.ts";
 import type { PendingRequests } from "../cluster/pending-requests.ts";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
-import { APPLY_BATCH_BYTES_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
+import { configurationsIn } from "../log/configurations.ts";
 import { hardStateOfVoter } from "../log/hard-state.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
@@ -64,7 +63,7 @@ export interface RolesOptions {
   readonly line: SourceRanking;
   readonly questions: PendingRequests;
   readonly provenAsOfMs: (now: InstantMs) => InstantMs;
-  readonly mayTakeFrom: (source: DatacenterId) => boolean;
+  readonly mayTakeFrom: (source: DatacenterId, epoch: Epoch) => boolean;
   readonly appliedIndex: () => number;
   /** The change was accepted: conflicting work must neither start nor continue. */
   readonly onWanted: (change: RoleChange) => void;
@@ -192,8 +191,7 @@ export class Roles {
     const { self, membership, clock, onEpochEnding } = this.#options;
     onEpochEnding();
     const others = membership.members.map((member) => member.datacenter).filter((member) => !voters.includes(member));
-    const wallNowMs = clock.wallNow();
-    const { hardState } = await beginEpoch(this.#options, { epoch, voters, learners: others, wallNowMs });
+    const { hardState } = await beginEpoch(this.#options, { epoch, voters, learners: others });
     const role = this.#createVoter(hardState);
     // This epoch has no leader yet, so skip the election timeout.
     role.step({ kind: "timeout_now", from: self, to: self, term: hardState.term }, clock.now());
@@ -278,19 +276,8 @@ export function startsAsVoter({
   if (!membership.knowsItsEpoch || wasLearner) {
     return false;
   }
-  if (isVoter(membership.configuration, self)) {
-    return true;
-  }
-  for (let next = Math.max(log.firstIndex, appliedIndex() + 1); next <= log.lastIndex; ) {
-    const entries = log.slice(createLogIndex(next), log.lastIndex, APPLY_BATCH_BYTES_MAX);
-    assert(entries.length > 0, `the log has an entry at ${next}`);
-    const configurations: Configuration[] = entries
-      .filter((entry) => entry.kind === "configuration")
-      .map((entry) => decodeConfiguration(entry.payload));
-    if (configurations.some((configuration) => isVoter(configuration, self))) {
-      return true;
-    }
-    next += entries.length;
-  }
-  return false;
+  return (
+    isVoter(membership.configuration, self) ||
+    configurationsIn(log, appliedIndex()).some((configuration) => isVoter(configuration, self))
+  );
 }

@@ -247,13 +247,9 @@ export class VoterRole implements CommittedLog {
     return this.#raft.readIndex(now);
   }
 
-  /** For an operator's request; Raft rejects it where necessary (raft.ts). */
-  changeConfiguration(
-    change: Pick<Configuration, "voters" | "learners">,
-    leaderTimeMs: WallMs,
-    now: InstantMs,
-  ): Proposal {
-    return this.#raft.changeConfiguration(change, leaderTimeMs, now);
+  /** For an operator's request; Raft rejects it where necessary (raft.ts). Only commands advance leader time. */
+  changeConfiguration(change: Pick<Configuration, "voters" | "learners">, now: InstantMs): Proposal {
+    return this.#raft.changeConfiguration(change, this.leaderTimeMs, now);
   }
 
   transferLeadership(to: DatacenterId, now: InstantMs): ReturnType<Raft["transferLeadership"]> {

@@ -1,6 +1,8 @@
 // The divergence alarm. Voters broadcast their digests, and a replica that a majority of them contradicts raises the
 // alarm permanently. Learners also receive all voters' digests, since their source may have diverged in the same way.
-import { type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
+// A replica whose history is superseded (history-gate.ts) raises it too.
+import { createLogIndex, type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
+import { describeHistory, type HistoryGate } from "../cluster/history-gate.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { Divergence } from "../operator/status.ts";
@@ -11,6 +13,7 @@ export interface DivergenceAlarmOptions {
   readonly self: DatacenterId;
   readonly membership: Membership;
   readonly observer: ReplicaObserver;
+  readonly histories: Pick<HistoryGate, "own" | "successor"> | undefined;
   /** The initial digest; null if nothing was applied. */
   readonly applied: DigestStatement | null;
 }
@@ -38,7 +41,9 @@ export class DivergenceAlarm {
   /** A one-sentence description. Precondition: the replica has diverged. */
   get description(): string {
     const { index, own, others, datacenter } = mustExist(this.#divergence ?? undefined, "a divergence");
-    return `the state of ${this.#options.self} differs from that of ${datacenter} at index ${index}: ${own} against ${others}`;
+    return index === 0
+      ? `${this.#options.self} has the data of ${own}, which ${others} at ${datacenter} has replaced`
+      : `the state of ${this.#options.self} differs from that of ${datacenter} at index ${index}: ${own} against ${others}`;
   }
 
   /** An entry was applied here. */
@@ -61,15 +66,32 @@ export class DivergenceAlarm {
    * @returns whether the alarm was raised just now
    */
   tick(now: InstantMs): boolean {
-    const { membership, observer } = this.#options;
-    const { voters } = membership.configuration;
-    const verdict = this.#watch.verdict(voters, now);
+    this.#divergence = this.#findSuccessor() ?? this.#findContradiction(now);
+    if (this.#divergence !== null) {
+      this.#options.observer.event("diverged", { ...this.#divergence });
+    }
+    return this.#divergence !== null;
+  }
+
+  /** Index 0: the two have no entry in common. */
+  #findSuccessor(): Divergence | null {
+    const { own = null, successor = null } = this.#options.histories ?? {};
+    return (
+      successor && {
+        index: createLogIndex(0),
+        own: describeHistory(own),
+        others: describeHistory(successor.history),
+        datacenter: successor.datacenter,
+      }
+    );
+  }
+
+  #findContradiction(now: InstantMs): Divergence | null {
+    const verdict = this.#watch.verdict(this.#options.membership.configuration.voters, now);
     if (verdict.kind !== "diverged") {
-      return false;
+      return null;
     }
     const { other, datacenter } = mustExist(verdict.others[0], "a contradiction");
-    this.#divergence = { index: verdict.index, own: verdict.own, others: other, datacenter };
-    observer.event("diverged", { ...this.#divergence });
-    return true;
+    return { index: verdict.index, own: verdict.own, others: other, datacenter };
   }
 }

@@ -1,8 +1,9 @@
 // Serves learners: the log to subscribers, and a snapshot to those whose entries were compacted. Serves nothing while
 // this replica is not a valid source.
-import { createLogIndex, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
+import { createLogIndex, type DatacenterId, type InstantMs, KvorumError, type LogIndex } from "@kvorum/base";
 import { isVoter } from "@kvorum/raft";
 import type { Applier } from "../apply/applier.ts";
+import type { Compactor } from "../apply/compactor.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
@@ -29,6 +30,7 @@ export interface ShippingOptions {
   readonly rpo: RpoLedger;
   readonly snapshotChunkBytes: number;
   readonly applier: Applier;
+  readonly compactor: Pick<Compactor, "discardCorrupt">;
   readonly ages: AgeProofs;
   readonly alarm: DivergenceAlarm;
   readonly participation: Participation;
@@ -104,12 +106,28 @@ export class Shipping {
     if (roles().isChanging || ending.isEnding || participation.isFallingBehind || participation.isFetching) {
       this.#entries.stop(this.#refusal);
     } else if (this.#entries.hasLearners) {
-      this.#entries.pump(this.#sourceState(now));
+      this.#pumpEntries(now);
     }
     if (!this.#snapshots.hasWork) {
       this.#snapshots.pump(now);
     } else if (now >= this.#chunksAtMs) {
       this.#sendChunks();
+    }
+  }
+
+  /** A learner reads further back than anything else. An applied entry is in the state, so its loss costs only a snapshot. */
+  #pumpEntries(now: InstantMs): void {
+    const { log, applier, compactor } = this.#options;
+    try {
+      this.#entries.pump(this.#sourceState(now));
+    } catch (error) {
+      const { appliedIndex } = applier;
+      if (!(error instanceof KvorumError && error.code === "data_corrupt") || appliedIndex < log.firstIndex) {
+        throw error;
+      }
+      log.slice(appliedIndex, log.lastIndex, Number.POSITIVE_INFINITY); // throws if the damage is in the entries still needed
+      compactor.discardCorrupt(appliedIndex, error.message);
+      this.#entries.stop("overloaded");
     }
   }
 

@@ -12,15 +12,7 @@ import {
   parseRegion,
   type WallMs,
 } from "@kvorum/base";
-import {
-  type AppliedEntry,
-  type CommandResult,
-  type Consistency,
-  decodePayload,
-  type Operation,
-  type Outcome,
-  type StateReader,
-} from "@kvorum/kv";
+import type { AppliedEntry, CommandResult, Consistency, Operation, Outcome, StateReader } from "@kvorum/kv";
 import { OPERATIONS_OPEN_MAX } from "../limits.ts";
 import type { PeerMessage } from "../ports/peer-transport.ts";
 import type { ReadContext } from "../requests/read-context.ts";
@@ -63,6 +55,7 @@ export class RouterHarness {
       onMessage: () => undefined,
     };
     this.router = new Router({
+      readWallTime: () => createWallMs(this.now),
       clusterVersion: { current: 1 },
       transport,
       now: this.now,
@@ -145,8 +138,8 @@ export class RouterHarness {
     let commands = 0;
     this.router.takeDue(() => readyAtMs, createWallMs(this.now));
     this.router.propose(
-      (payload) => {
-        commands = decodePayload(payload).length;
+      ({ length }) => {
+        commands = length;
         return { ok: true, index: this.nextIndex, term: createTerm(1) };
       },
       this.view,

@@ -229,8 +229,8 @@ export class RemoteSubmitter implements Submitter {
     }
     assert(sequence !== null, "an admitted commit has its sequence");
     const commitId = { clientId: this.clientId, sequence, finishedBelow: this.#sequence.finishedBelow };
-    const commit = { kind: "commit", write: { ...operation.write, commitId }, timeoutMs } as const;
-    return operation.trace === undefined ? commit : { ...commit, trace: operation.trace };
+    const { command: _command, ...commit } = operation;
+    return { ...commit, write: { ...operation.write, commitId }, timeoutMs };
   }
 
   #onOutcome(pending: PendingOperation, outcome: Outcome, target: RemoteDatacenter): void {

@@ -47,6 +47,11 @@ export class CommittedLog {
     return entries.filter((entry) => entry !== undefined);
   }
 
+  /** Those in which an entry was applied. */
+  get epochs(): readonly Epoch[] {
+    return [...this.#seen.keys()];
+  }
+
   /** All inspected entries of an epoch, in log order. */
   ofEpoch(epoch: Epoch): readonly Entry[] {
     return [...(this.#seen.get(epoch)?.values() ?? [])].map(({ entry }) => entry).sort((a, b) => a.index - b.index);

@@ -81,9 +81,9 @@ function drawFailovers(draw: Draw, safetyMs: number): readonly TimedFault[] {
   for (let atMs = FIRST_FAULT_AT_MS, isBack = false; atMs < safetyMs; isBack = !isBack) {
     atMs += Math.round(FAILOVER_GAP_MS_MIN + random.float() * (FAILOVER_GAP_MS_MAX - FAILOVER_GAP_MS_MIN));
     const move = { atMs, durationMs: FAILOVER_GAP_MS_MIN, to: isBack ? topology.primaryRegion : draw.region() };
-    const how = draw.chance(0.5) ? "cut" : "down";
+    const forced = mustExist(faultKind("lose-primary").draw, "draw of lose-primary")(draw);
     faults.push(
-      draw.chance(0.5) ? { ...move, kind: "failover", force: false } : { ...move, kind: "lose-primary", how },
+      draw.chance(0.5) ? { ...move, kind: "failover", force: false } : ({ ...forced, ...move } as TimedFault),
     );
     if (draw.chance(0.5)) {
       faults.push({

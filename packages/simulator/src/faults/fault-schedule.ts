@@ -2,11 +2,15 @@
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import {
   describeFault,
+  type Failover,
+  type FailoverAttempt,
+  type FailoverOperator,
   type FaultAction,
   type FaultControls,
   FaultRunner,
   faultKind,
   findLeader,
+  forceFailover,
   isHealthy,
   memberStatusFrom,
   moveRegion,
@@ -21,19 +25,27 @@ import { RESTART_PAUSE_MS } from "../limits.ts";
 import type { World } from "../world/world.ts";
 import { probeNameOf, type TimedFault } from "./timed-fault.ts";
 
+/** What the checkers are asked and told. */
+export interface FaultObserver {
+  allowDiskLoss(id: DatacenterId): boolean;
+  excuseDiskLoss(id: DatacenterId): void;
+  claimed(claimant: DatacenterId, isPrimaryDown: boolean): void;
+  failedOver(failover: Failover): void;
+}
+
 export class FaultSchedule {
   readonly primaryLosses: PrimaryLoss[] = [];
   /** Faults that were not skipped. */
   injected = 0;
   readonly #world: World;
-  readonly #allowDiskLoss: (id: DatacenterId) => boolean;
+  readonly #observer: FaultObserver;
   readonly #runner: FaultRunner;
   #isOver = false;
 
-  constructor(world: World, allowDiskLoss: (id: DatacenterId) => boolean) {
+  constructor(world: World, observer: FaultObserver) {
     const { topology, clock } = world.cluster;
     this.#world = world;
-    this.#allowDiskLoss = allowDiskLoss;
+    this.#observer = observer;
     this.#runner = new FaultRunner({ topology, clock, faultControls: ({ signal }) => this.#controls(signal) });
   }
 
@@ -78,7 +90,7 @@ export class FaultSchedule {
     } catch (error) {
       // Operator actions may be refused or cancelled; anything else is a bug.
       const isCancelled = error instanceof Error && error.name === "AbortError";
-      if (!isCancelled && KvorumError.from(error).code === "internal") {
+      if (!isCancelled && ["internal", "invariant_broken"].includes(KvorumError.from(error).code)) {
         throw error;
       }
     }
@@ -89,7 +101,7 @@ export class FaultSchedule {
     const controls = this.#controls();
     requireControls(action.kind, controls);
     const lostDisks = losesDisk && "datacenters" in action ? action.datacenters : [];
-    return simulate?.isPossible?.(action, controls) !== false && lostDisks.every(this.#allowDiskLoss);
+    return simulate?.isPossible?.(action, controls) !== false && lostDisks.every(this.#observer.allowDiskLoss);
   }
 
   /** The cluster's controls, with production's operator steps going through `#ask`. */
@@ -110,8 +122,9 @@ export class FaultSchedule {
       failOver: (region) => moveRegion(operator, { region, members }, run).then(() => ({ kind: "done" })),
       simulator: {
         primaryLosses: this.primaryLosses,
-        allowDiskLoss: this.#allowDiskLoss,
-        ask: this.#ask,
+        allowDiskLoss: this.#observer.allowDiskLoss,
+        excuseDiskLoss: this.#observer.excuseDiskLoss,
+        forceFailover: (attempt) => this.#forceFailover(attempt),
         sleep: (durationMs) => this.#sleep(durationMs),
         probe: (name, detail) => this.#probe(name, detail),
         partition: (a) => {
@@ -141,6 +154,39 @@ export class FaultSchedule {
         },
       },
     };
+  }
+
+  async #forceFailover({ hidden, isInterrupted, ...request }: FailoverAttempt): Promise<boolean> {
+    const { operator } = this.#world.cluster;
+    const reached = (id: DatacenterId): boolean => this.#world.cluster.datacenter(id).region !== hidden;
+    const own: FailoverOperator = {
+      ...operator,
+      reachesAllRunning: hidden === null,
+      statuses: async () => (await operator.statuses()).filter(({ datacenter }) => reached(datacenter)),
+      openVoterLogs: (voters, fork) => operator.openVoterLogs(voters.filter(reached), fork),
+      ask: async (id, asked) => {
+        if (asked.kind === "begin_epoch" && isInterrupted) {
+          this.#probe("failover_interrupted");
+          throw new KvorumError("closed", "the operator interrupted the command");
+        }
+        if (asked.kind === "begin_epoch") {
+          this.#observer.claimed(id, asked.isPrimaryDown);
+        }
+        return await this.#ask(id, asked);
+      },
+    };
+    try {
+      this.#observer.failedOver(
+        await forceFailover(own, request, { signal: new AbortController().signal, onProgress: () => {} }),
+      );
+      this.#probe("forced_failover");
+      return true;
+    } catch (error) {
+      if (["internal", "invariant_broken"].includes(KvorumError.from(error).code)) {
+        throw error;
+      }
+      return false;
+    }
   }
 
   readonly #ask: Operator["ask"] = async (id, request) => {

@@ -25,7 +25,7 @@ export function probeNameOf(kind: FaultName): string {
 /** The regions and datacenters that a fault names. */
 export function placesOf(fault: TimedFault): readonly string[] {
   return Object.entries(fault)
-    .filter(([field]) => field !== "kind" && field !== "how")
+    .filter(([field]) => !["kind", "how", "mistake"].includes(field))
     .flatMap(([, value]): unknown => value)
     .filter((value) => typeof value === "string");
 }

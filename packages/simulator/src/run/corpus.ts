@@ -2,6 +2,7 @@
 
 /** Rare situations that a corpus must cover: the simulator's probes, and the replica's events. */
 export const CORPUS_PROBES: readonly string[] = [
+  "beyond_guarantees",
   "branch_quarantined",
   "catch_up_rate_checked",
   "change_voter_done",
@@ -11,6 +12,8 @@ export const CORPUS_PROBES: readonly string[] = [
   "database_dropped",
   "disk_full_begun",
   "epoch_promised",
+  "failover_interrupted",
+  "fault_bandwidth",
   "fault_bit_rot",
   "fault_state_rot",
   "fault_broken_connections",
@@ -57,6 +60,7 @@ export const CORPUS_PROBES: readonly string[] = [
   "read_session",
   "read_strong",
   "record_expired",
+  "restore_checked",
   "role_changed",
   "ship_refused",
   "ship_source",

@@ -1,6 +1,6 @@
 // One run of a plan: the safety phase, in which anything may fail; the liveness phase, in which everything is healed and the
 // cluster must serve and agree; then the final checks.
-import { type DatacenterId, KvorumError } from "@kvorum/base";
+import { createEpoch, createLogIndex, type DatacenterId, EPOCH_MAX, KvorumError, LOG_INDEX_MAX } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import { isHealthy, toleratesDiskLoss } from "@kvorum/cluster";
 import type { EmulatedDatacenter } from "@kvorum/cluster/emulated";
@@ -15,9 +15,11 @@ import { LeaderChecker } from "../checkers/leader-checker.ts";
 import { lostBranch, type VoterStores } from "../checkers/lost-branches.ts";
 import { hasPendingWork } from "../checkers/pending-work.ts";
 import { replay } from "../checkers/replay.ts";
+import { checkRestore } from "../checkers/restored-history.ts";
+import { RivalEpochs } from "../checkers/rival-epochs.ts";
 import { FaultSchedule } from "../faults/fault-schedule.ts";
 import { findForcedFailovers } from "../faults/forced-failovers.ts";
-import { CATCH_UP, INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
+import { CATCH_UP, INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS, RESTORE } from "../limits.ts";
 import type { TraceEvent } from "../trace/trace.ts";
 import type { Violation } from "../trace/violation.ts";
 import { WorkloadRunner } from "../workloads/workload-runner.ts";
@@ -65,6 +67,7 @@ class Run {
   readonly #leaders: LeaderChecker;
   readonly #log: CommittedLog;
   readonly #digests: DigestChecker;
+  readonly #rivals: RivalEpochs;
   readonly #branches = new ExportedBranches();
   /** Reported after those of the history, which name the cause more precisely. */
   #workloadViolations: readonly Violation[] = [];
@@ -73,7 +76,12 @@ class Run {
   constructor(plan: RunPlan) {
     this.#plan = plan;
     this.#world = new World(plan, {
-      sent: (from, _to, message) => this.#leaders.sent(from, message),
+      sent: (from, _to, message) => {
+        this.#leaders.sent(from, message);
+        this.#rivals.observe(from);
+      },
+      requested: (_client, to) => this.#rivals.observe(to),
+      responded: (_client, operation, outcome) => this.#rivals.responded(operation, outcome),
       dying: (id) => this.#inspect(this.#world.cluster.datacenter(id)),
       failed: (id, error) => this.#stopped(id, error),
     });
@@ -81,7 +89,13 @@ class Run {
     this.#leaders = new LeaderChecker(this.#world.probes, onViolation);
     this.#log = new CommittedLog(onViolation);
     this.#digests = new DigestChecker(onViolation);
-    this.#faults = new FaultSchedule(this.#world, (id) => this.#allowDiskLoss(id));
+    this.#rivals = new RivalEpochs(() => this.#world.cluster, onViolation);
+    this.#faults = new FaultSchedule(this.#world, {
+      allowDiskLoss: (id) => this.#allowDiskLoss(id),
+      excuseDiskLoss: (id) => this.#excuseDiskLoss(id),
+      claimed: (claimant, isPrimaryDown) => this.#rivals.claimed(claimant, isPrimaryDown),
+      failedOver: (failover) => this.#rivals.failedOver(failover),
+    });
     this.#workloads = new WorkloadRunner(plan, this.#world);
   }
 
@@ -123,29 +137,48 @@ class Run {
       return "stuck";
     }
     this.#inspectAll();
+    this.#violations.push(...this.#checkHistory(isLive));
+    if (this.#violations.length > 0) {
+      return "wrong";
+    }
+    return isLive ? await this.#checkLastPhase() : "stuck";
+  }
+
+  #checkHistory(isLive: boolean): readonly Violation[] {
+    const { cluster, probes } = this.#world;
+    const lineage = cluster.replicas[0]?.status.lineage ?? [];
+    if (isLive && this.#rivals.isBeyondGuarantees(lineage, this.#log.epochs)) {
+      probes.hit("beyond_guarantees");
+      const disks = cluster.datacenters.map((datacenter) => {
+        const { log, branches } = datacenter.process?.stores ?? datacenter.readDisk();
+        const lostLog = datacenter.isLost ? { epoch: log.lineage.epoch, index: log.lastIndex } : null;
+        return { branches: this.#branches.withExported(datacenter.id, branches), lostLog };
+      });
+      return this.#rivals.checkNoSilentLoss(lineage, disks);
+    }
     const finished = {
       history: this.#workloads.clients.events,
       log: this.#finalLog(),
       state: isLive ? this.#anyState : undefined,
     };
-    this.#violations.push(...checkRun(finished, this.#world.probes), ...this.#workloadViolations);
-    if (this.#violations.length > 0) {
-      return "wrong";
-    }
-    return isLive ? await this.#checkCatchUp() : "stuck";
+    return [...checkRun(finished, probes), ...this.#rivals.checkCertificates(lineage), ...this.#workloadViolations];
   }
 
-  async #checkCatchUp(): Promise<RunOutcome> {
+  /** Some seeds end with a backlog behind a thin link, and some with a restore. */
+  async #checkLastPhase(): Promise<RunOutcome> {
     const { seed, settings } = this.#plan;
-    if (seed % CATCH_UP.seeds !== 0 || settings.logKeptBytesMax < CATCH_UP.logBytesMin) {
-      return "ok";
-    }
-    const slow = await checkCatchUpRate(this.#world);
+    const isCatchUp = seed % CATCH_UP.seeds === 0 && settings.logKeptBytesMax >= CATCH_UP.logBytesMin;
+    const isRestore = seed % RESTORE.seeds === 1 && !this.#world.cluster.datacenters.some(({ isLost }) => isLost);
+    const found = isCatchUp
+      ? await checkCatchUpRate(this.#world)
+      : isRestore
+        ? await checkRestore(this.#world, seed)
+        : [];
     if (this.#isOver) {
       return this.#crashes.length > 0 ? "crashed" : "wrong";
     }
-    this.#violations.push(...slow);
-    return slow.length > 0 ? "stuck" : "ok";
+    this.#violations.push(...found);
+    return found.length === 0 ? "ok" : isCatchUp ? "stuck" : "wrong";
   }
 
   /** Runs a task concurrently; its failure crashes the run. @returns whether it has succeeded by now */
@@ -221,6 +254,7 @@ class Run {
       return;
     }
     process.replica.assertInvariants();
+    this.#rivals.observe(id);
     const { appliedIndex, epoch, stateDigest } = process.replica.status;
     if (!datacenter.isRotten) {
       this.#log.inspect(id, epoch, process.stores.log, appliedIndex);
@@ -256,15 +290,28 @@ class Run {
   }
 
   #allowDiskLoss(id: DatacenterId): boolean {
-    // While an old primary region has not come back its disks hold what no other disk has.
-    const isUnique = this.#faults.hasLostPrimary && !isHealthy(this.#world.cluster);
-    const stores = this.#world.cluster.datacenter(id).process?.stores;
-    if (isUnique || stores === undefined || !toleratesDiskLoss(this.#world.cluster, id)) {
+    const { cluster } = this.#world;
+    // Until a former voter has rejoined, its disk holds what no other region has.
+    const wasVoter = this.#faults.primaryLosses.some(({ oldVoters }) => oldVoters.includes(id));
+    const isUnique = wasVoter && this.#faults.hasLostPrimary && !isHealthy(cluster);
+    const stores = cluster.datacenter(id).process?.stores;
+    if (isUnique || stores === undefined || !toleratesDiskLoss(cluster, id)) {
       return false;
     }
     this.#branches.keep(id, stores.branches);
     this.#log.forget(id);
     return true;
+  }
+
+  #excuseDiskLoss(id: DatacenterId): void {
+    const stores = this.#world.cluster.datacenter(id).process?.stores;
+    if (stores !== undefined) {
+      this.#branches.keep(id, stores.branches);
+    }
+    this.#rivals.wiping(id, {
+      epoch: stores?.log.lineage.epoch ?? createEpoch(EPOCH_MAX),
+      index: stores?.log.lastIndex ?? createLogIndex(LOG_INDEX_MAX),
+    });
   }
 
   /** A process that exits on a disk failure is expected; any other stop crashes the run. */

@@ -7,6 +7,7 @@ import type { Outcome } from "@kvorum/kv";
 import { ClientHistory, type ClientRequest, pick } from "@kvorum/scenario/workloads";
 import { Kv, type KvObserver } from "@kvorum/sdk";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
+import { CLIENT_CLOCK_ERROR_MS_MAX, CLIENT_CLOCK_WRONG_SHARE } from "../limits.ts";
 import type { World } from "../world/world.ts";
 
 /** Of the clients opened during faults, this share reaches one datacenter only, which exercises forwarding and distant replicas. */
@@ -43,7 +44,8 @@ export class ClientPool {
     const { cluster } = this.#world;
     const datacenters =
       !this.#isHealed && random.float() < CONFINED_SHARE ? [pick(random, cluster.datacenters).id] : undefined;
-    const submitter = cluster.connect({ region, name, datacenters });
+    const errorMs = random.float() < CLIENT_CLOCK_WRONG_SHARE ? CLIENT_CLOCK_ERROR_MS_MAX : 0;
+    const submitter = cluster.connect({ region, name, datacenters, wallOffsetMs: errorMs * (2 * random.float() - 1) });
     return this.history.record(request, async (recorder) => {
       const onClose = (): void => {
         this.#open.delete(client);

@@ -34,7 +34,7 @@ export class World {
 
   constructor(
     { seed, topology, clocks, settings }: WorldOptions,
-    checks: Pick<ClusterListener, "sent" | "dying" | "failed">,
+    checks: Pick<ClusterListener, "sent" | "dying" | "failed" | "requested" | "responded">,
   ) {
     this.cluster = new SimCluster({
       seed,
@@ -48,10 +48,12 @@ export class World {
         ...checks,
         received: (from, to, message) => this.record(to, kindOf(message), from),
         requested: (client, to, operation) => {
+          checks.requested?.(client, to, operation);
           this.record(client, operation.kind, to);
           this.#countRetries(operation, { isResponse: false });
         },
         responded: (client, operation, outcome) => {
+          checks.responded?.(client, operation, outcome);
           this.record(client, `${operation.kind}_answer`, outcome.kind === "failed" ? outcome.code : outcome.kind);
           this.#countRetries(operation, { isResponse: true });
         },

@@ -19,6 +19,7 @@ import {
   branchToMessage,
   commitRecordToMessage,
   journalPageToMessage,
+  type LogPosition,
   linkChangeToMessage,
   linkMeasurementToMessage,
   MEASURE_SAMPLES_DEFAULT,
@@ -112,23 +113,29 @@ function auditMethods(admin: AdminHandlers): Pick<AdminServiceHandlers, "StartAu
 
 type ControlMethods = Pick<
   AdminServiceHandlers,
-  "ChangeConfiguration" | "TransferLeadership" | "BeginEpoch" | "AddMember" | "RemoveMember"
+  "ChangeConfiguration" | "TransferLeadership" | "BeginEpoch" | "Fence" | "AddMember" | "RemoveMember"
 >;
 
 function controlMethods(admin: AdminHandlers): ControlMethods {
+  const control = <Request>(handle: (request: Request) => Promise<LogPosition>) =>
+    unary(async (request: Request) => {
+      const { ended, ...position } = await handle(request);
+      return ended === undefined ? position : { ...position, ended: { ...ended, voters: [...ended.voters] } };
+    });
   return {
-    ChangeConfiguration: unary(({ voters, learners }) =>
+    ChangeConfiguration: control(({ voters, learners }) =>
       admin.control({
         kind: "change_configuration",
         voters: voters.map(parseDatacenterId),
         learners: learners.map(parseDatacenterId),
       }),
     ),
-    TransferLeadership: unary(({ to }) => admin.control({ kind: "transfer_leadership", to: parseDatacenterId(to) })),
-    BeginEpoch: unary(({ voters, isPrimaryDown }) =>
+    TransferLeadership: control(({ to }) => admin.control({ kind: "transfer_leadership", to: parseDatacenterId(to) })),
+    BeginEpoch: control(({ voters, isPrimaryDown }) =>
       admin.control({ kind: "begin_epoch", voters: voters.map(parseDatacenterId), isPrimaryDown }),
     ),
-    AddMember: unary(({ datacenter, region, grpcAddress, httpAddress }) =>
+    Fence: control(({ claimant }) => admin.control({ kind: "fence", claimant: parseDatacenterId(claimant) })),
+    AddMember: control(({ datacenter, region, grpcAddress, httpAddress }) =>
       admin.addMember({
         datacenter: parseDatacenterId(datacenter),
         region: parseRegion(region),

@@ -11,6 +11,8 @@ export interface LaneReceiverOptions {
   /** Added to the sender's stamps (peer-clock.ts). Default: 0. */
   readonly clockShiftMs?: number;
   readonly onFrame: (packed: Uint8Array) => void;
+  /** Called before the frame that carries it is delivered. */
+  readonly onHistory: (encoded: Uint8Array) => void;
   readonly onSharedUse: (encoded: Uint8Array) => void;
   /** Called when any part of a frame but the last arrives. */
   readonly onPart: () => void;
@@ -31,11 +33,14 @@ export class LaneReceiver {
     this.#options = options;
   }
 
-  receive({ packed, sentAtMs, unfinished, sharedUse }: PeerFrame): void {
+  receive({ packed, sentAtMs, unfinished, sharedUse, history }: PeerFrame): void {
     const { from, emulatedWan, onPart, clockShiftMs = 0 } = this.#options;
     if (sharedUse !== undefined) {
       this.#options.onSharedUse(sharedUse);
       return;
+    }
+    if (history !== undefined) {
+      this.#options.onHistory(history);
     }
     const incoming = this.#incoming;
     incoming.parts.push(packed);

@@ -4,11 +4,12 @@
 import type { Metadata } from "@grpc/grpc-js";
 import type { InstantMs } from "@kvorum/base";
 import { FRAME_PARTS_KEY, type PeerFrameInput } from "@kvorum/protocol";
-import type { PeerMessage } from "@kvorum/replica";
+import type { History, PeerMessage } from "@kvorum/replica";
 import { encodeSharedUse, type SharedUse } from "../emulated-wan/shared-use.ts";
 import { LANE_QUEUE_BYTES_MAX, LANE_SOCKET_BYTES, PEER_FRAME_BYTES } from "../limits.ts";
 import { PeerFrameWriter } from "../peer-codec/peer-frame.ts";
 import { isNote } from "../peer-codec/trace-note.ts";
+import { encodeHistory } from "./peer-history.ts";
 
 /** The subset of a gRPC stream's writable side that a lane uses. */
 export interface FrameStream {
@@ -20,6 +21,8 @@ export interface LaneSenderOptions {
   readonly nowMs: () => InstantMs;
   /** Called for each message dropped because the queue is full. */
   readonly onDrop: () => void;
+  /** Default: none. */
+  readonly history?: () => History | null;
 }
 
 export class LaneSender {
@@ -36,6 +39,8 @@ export class LaneSender {
   /** Bytes written to the stream but not yet accepted by its socket. */
   #socketBytes = 0;
   #flushScheduled = false;
+  /** What this stream was last told. */
+  #toldHistory: History | null = null;
 
   constructor(options: LaneSenderOptions) {
     this.#options = options;
@@ -79,6 +84,7 @@ export class LaneSender {
     this.#stream = stream;
     this.#takesParts = reported.get(FRAME_PARTS_KEY).length > 0;
     this.#socketBytes = 0;
+    this.#toldHistory = null;
     this.#flush();
   }
 
@@ -104,7 +110,11 @@ export class LaneSender {
       }
       const { packed, unfinished } = next;
       this.#socketBytes += packed.length;
-      stream.write({ packed, unfinished, sentAtMs: this.#options.nowMs() }, () => {
+      const frame = { packed, unfinished, sentAtMs: this.#options.nowMs() };
+      const history = this.#options.history?.() ?? null;
+      const isTold = history === null || history === this.#toldHistory;
+      this.#toldHistory = history;
+      stream.write(isTold ? frame : { ...frame, history: encodeHistory(history) }, () => {
         if (this.#stream === stream) {
           this.#socketBytes -= packed.length;
           this.#flush();

@@ -42,6 +42,7 @@ function receive(frames: readonly PeerFrame[], emulatedWan: Pick<EmulatedWan, "r
   const receiver = new LaneReceiver({
     from: A,
     emulatedWan,
+    onHistory: () => undefined,
     onSharedUse: () => expect.unreachable(),
     onFrame: (packed) => {
       for (const message of decodePeerFrame("forward", packed, { from: A, to: B })) {

@@ -53,7 +53,7 @@ test("new address: a peer that dials in is redialed promptly if the pending dial
     local: DATACENTER,
     address: `127.0.0.1:${port}`,
     nowMs: () => createInstantMs(0),
-    historyId: () => 0,
+    history: () => null,
     access: () => ({}),
     onUnreached: () => {},
     onDrop: () => expect.unreachable(),

@@ -19,7 +19,7 @@ import {
   type PeerFrameInput,
   type ProtocolServices,
 } from "@kvorum/protocol";
-import type { PeerLane, PeerMessage } from "@kvorum/replica";
+import type { History, PeerLane, PeerMessage } from "@kvorum/replica";
 import type { SharedUse } from "../emulated-wan/shared-use.ts";
 import {
   DIAL_TIMEOUT_ALIVE_MS,
@@ -31,7 +31,7 @@ import {
 import type { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 import { setClockOrigin } from "./peer-clock.ts";
-import { advertiseHistory, type HistoryId } from "./peer-history.ts";
+import { advertiseHistory } from "./peer-history.ts";
 import { advertiseVersion } from "./peer-version.ts";
 
 type ReplicationClient = InstanceType<ProtocolServices["Replication"]>;
@@ -42,7 +42,7 @@ export interface PeerConnectionOptions {
   readonly local: DatacenterId;
   /** host:port of the peer */
   readonly address: string;
-  readonly historyId: () => HistoryId;
+  readonly history: () => History | null;
   /** Called at every dial, since certificates are rotated. */
   readonly access: () => DialOptions;
   /** Called when the peer does not accept a stream, if the reason has changed. */
@@ -233,7 +233,7 @@ export class PeerConnection {
     metadata.set(FRAME_PARTS_KEY, "yes");
     setClockOrigin(metadata);
     advertiseVersion(metadata);
-    advertiseHistory(metadata, this.#options.historyId());
+    advertiseHistory(metadata, this.#options.history());
     return metadata;
   }
 

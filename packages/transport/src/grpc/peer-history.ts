@@ -1,27 +1,32 @@
-// A restored cluster on other hosts keeps its cluster id, so peers also compare the id of their history. A node that was not restored
-// with the others, or from another run of `kvorum restore`, would mix two logs.
+// Tells peers the history of this node's data (history-gate.ts of replica): in the first frame of a stream, and whenever it changes.
+// Bytes: f64 id · f64 start, 0: unknown · u8 is live. Release 0.2.0 sends and compares only the id, in a stream's metadata.
 import type { Metadata } from "@grpc/grpc-js";
-import { KvorumError } from "@kvorum/base";
-
-/** Null: the node has no data yet, and may join any history. */
-export type HistoryId = number | null;
+import { ByteReader, ByteWriter } from "@kvorum/base";
+import type { History } from "@kvorum/replica";
 
 const HISTORY_KEY = "kvorum-history";
 const EMPTY = "empty";
-/** The id of a cluster that was never restored. Also assumed for releases that send none. */
-const ORIGINAL = "0";
 
-export function advertiseHistory(metadata: Metadata, own: HistoryId): void {
-  metadata.set(HISTORY_KEY, String(own ?? EMPTY));
+export function advertiseHistory(metadata: Metadata, own: History | null): void {
+  metadata.set(HISTORY_KEY, String(own?.id ?? EMPTY));
 }
 
-/** @throws KvorumError data_mismatch — both nodes have data, of different histories */
-export function assertSameHistory(peerMetadata: Metadata, own: HistoryId): void {
-  const peer = peerMetadata.get(HISTORY_KEY)[0]?.toString() ?? ORIGINAL;
-  if (own !== null && peer !== EMPTY && peer !== String(own)) {
-    throw new KvorumError(
-      "data_mismatch",
-      `the caller has history ${peer} and this node ${own}: their data directories are not from the same restore`,
-    );
-  }
+/** That of a caller, until a frame says more. Releases that send none were never restored. */
+export function advertisedHistoryOf(metadata: Metadata): History | null {
+  const id = metadata.get(HISTORY_KEY)[0]?.toString() ?? "0";
+  return id === EMPTY ? null : { id: Number(id), startedAtMs: null, isLive: false };
+}
+
+export function encodeHistory({ id, startedAtMs, isLive }: History): Uint8Array {
+  const writer = new ByteWriter();
+  writer.float64(id);
+  writer.float64(startedAtMs ?? 0);
+  writer.uint8(isLive ? 1 : 0);
+  return writer.take();
+}
+
+/** @throws KvorumError data_corrupt — malformed */
+export function decodeHistory(bytes: Uint8Array): History {
+  const reader = new ByteReader(bytes, { what: "history of a peer", code: "data_corrupt" });
+  return { id: reader.float64(), startedAtMs: reader.float64() || null, isLive: reader.uint8() === 1 };
 }

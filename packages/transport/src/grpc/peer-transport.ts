@@ -6,6 +6,9 @@ import { peerName, type ServerTls } from "@kvorum/access";
 import { assert, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { FRAME_PARTS_KEY, type PeerFrame, type PeerFrameInput } from "@kvorum/protocol";
 import {
+  describeHistory,
+  type History,
+  type HistoryGate,
   type MessageHandler,
   type PeerLane,
   type PeerMessage,
@@ -19,11 +22,12 @@ import { CLOCK_POLL_INTERVAL_MS, SAME_CLOCK_MS_MAX } from "../limits.ts";
 import { decodePeerFrame } from "../peer-codec/peer-frame.ts";
 import { rowOf } from "../peer-codec/peer-messages.ts";
 import { fromVersion1, toVersion1 } from "../peer-codec/version-1.ts";
+import { toVersion2 } from "../peer-codec/version-2.ts";
 import { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 import { byOwnClock, clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
 import { PeerConnection } from "./peer-connection.ts";
-import { assertSameHistory, type HistoryId } from "./peer-history.ts";
+import { advertisedHistoryOf, decodeHistory } from "./peer-history.ts";
 import { advertiseVersion, negotiateVersion } from "./peer-version.ts";
 
 export type AcceptedLane = ServerDuplexStream<PeerFrame, PeerFrameInput>;
@@ -51,8 +55,8 @@ export interface GrpcPeerTransportOptions {
   readonly nowMs: () => InstantMs;
   /** Absent: plaintext. */
   readonly certificates?: ServerTls["certificates"] | undefined;
-  /** Called for every stream. Absent: a history that was never restored. */
-  readonly historyId?: () => HistoryId;
+  /** Absent: every message is delivered. */
+  readonly histories?: Pick<HistoryGate, "own" | "admits">;
   readonly onUnreached?: (peer: DatacenterId, reason: string) => void;
 }
 
@@ -63,6 +67,8 @@ interface Peer {
   readonly dialed: PeerConnection;
   /** The protocol version negotiated on the latest stream; undefined before the first. */
   version: number | undefined;
+  /** Its last frame was of another history. */
+  isRejected: boolean;
   readonly accepted: Map<PeerLane, { readonly call: AcceptedLane; readonly sender: LaneSender }>;
 }
 
@@ -72,6 +78,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   readonly #onDrop = (): void => {
     this.#droppedMessages += 1;
   };
+  readonly #history = (): History | null => this.#options.histories?.own ?? null;
   #handler: MessageHandler | null = null;
   #droppedMessages = 0;
   #droppedFrames = 0;
@@ -95,19 +102,20 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     this.#handler = handler;
   }
 
-  send(to: DatacenterId, message: PeerMessage): void {
+  send(to: DatacenterId, current: PeerMessage): void {
     const peer = this.#peers.get(to);
     if (peer === undefined || this.#closed || this.#options.emulatedWan.isCut(to)) {
       return;
     }
-    this.#assertEnds(to, message);
+    this.#assertEnds(to, current);
+    const message = (peer.version ?? PROTOCOL_VERSION) < PROTOCOL_VERSION ? toVersion2(current) : current;
     // Without a connection the version is not certain: the peer may be restarting with another release.
     // A token's id is omitted only for a peer known to be older, or a revoked token would pass at every reconnect.
     const needsTokenId =
       message.kind === "forward_request" &&
       message.operation.tokenId !== undefined &&
       peer.version !== PROTOCOL_VERSION_MIN;
-    if (needsTokenId || (peer.version === PROTOCOL_VERSION && peer.dialed.isEstablished)) {
+    if (needsTokenId || ((peer.version ?? 0) > PROTOCOL_VERSION_MIN && peer.dialed.isEstablished)) {
       sendOnLane(peer, message);
     } else {
       for (const translated of toVersion1(message)) {
@@ -123,10 +131,9 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
 
   accept(caller: { readonly cluster: string; readonly datacenter: string }, lane: PeerLane, call: AcceptedLane): void {
     const peer = this.#mustBePeer(caller);
-    assertSameHistory(call.metadata, this.#historyId());
     const before = peer.accepted.get(lane);
-    const sender = new LaneSender({ nowMs: this.#options.nowMs, onDrop: this.#onDrop });
-    const receiver = this.#openReceiver(peer, lane, call.metadata);
+    const sender = new LaneSender({ nowMs: this.#options.nowMs, onDrop: this.#onDrop, history: this.#history });
+    const receiver = this.#openReceiver(peer, lane, call.metadata, advertisedHistoryOf(call.metadata));
     const accepted = { call, sender };
     peer.accepted.set(lane, accepted);
     before?.call.end();
@@ -199,14 +206,11 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }
   }
 
-  #historyId(): HistoryId {
-    return this.#options.historyId === undefined ? 0 : this.#options.historyId();
-  }
-
   #createPeer({ datacenter, address }: PeerAddress): Peer {
     const { cluster, local, nowMs, certificates, onUnreached } = this.#options;
     assert(datacenter !== local, `${local} is not its own peer`);
-    const openReceiver = (lane: PeerLane, reported: Metadata): LaneReceiver => this.#openReceiver(peer, lane, reported);
+    const openReceiver = (lane: PeerLane, reported: Metadata): LaneReceiver =>
+      this.#openReceiver(peer, lane, reported, null);
     const peer: Peer = {
       id: datacenter,
       address,
@@ -214,7 +218,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
         cluster,
         local,
         address,
-        historyId: () => this.#historyId(),
+        history: this.#history,
         nowMs,
         onDrop: this.#onDrop,
         openReceiver,
@@ -223,6 +227,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       }),
       accepted: new Map(),
       version: undefined,
+      isRejected: false,
     };
     return peer;
   }
@@ -241,7 +246,8 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }, CLOCK_POLL_INTERVAL_MS).unref();
   }
 
-  #openReceiver(peer: Peer, lane: PeerLane, reported: Metadata): LaneReceiver {
+  #openReceiver(peer: Peer, lane: PeerLane, reported: Metadata, advertised: History | null): LaneReceiver {
+    let history = advertised;
     peer.version = negotiateVersion(reported);
     const shiftMs = clockShiftMs(reported);
     if (shiftMs !== 0) {
@@ -254,17 +260,29 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     return new LaneReceiver({
       from: peer.id,
       emulatedWan: this.#options.emulatedWan,
-      onFrame: (packed) => this.#deliver(peer, () => read(packed)),
+      onFrame: (packed) => this.#deliver(peer, history, () => read(packed)),
+      onHistory: (encoded) => {
+        history = this.#unlessMalformed(() => decodeHistory(encoded)) ?? history;
+      },
       onSharedUse: (encoded) =>
         this.#unlessMalformed(() => this.#options.emulatedWan.addSharedUse(decodeSharedUse(encoded))),
       clockShiftMs: shiftMs,
-      onPart: () => this.#deliver(peer, () => [{ kind: "part", lane }]),
+      onPart: () => this.#deliver(peer, history, () => [{ kind: "part", lane }]),
     });
   }
 
-  /** Delivers nothing from a removed peer. */
-  #deliver(peer: Peer, read: () => readonly Parameters<MessageHandler>[1][]): void {
+  /** Delivers nothing from a removed peer, or from another history. */
+  #deliver(peer: Peer, history: History | null, read: () => readonly Parameters<MessageHandler>[1][]): void {
     if (this.#closed || this.#peers.get(peer.id) !== peer) {
+      return;
+    }
+    const wasRejected = peer.isRejected;
+    peer.isRejected = this.#options.histories?.admits(peer.id, history) === false;
+    if (peer.isRejected && !wasRejected) {
+      const found = `${describeHistory(history)}, and this node of ${describeHistory(this.#history())}`;
+      this.#options.onUnreached?.(peer.id, `it has the data of ${found}: they are not from the same restore`);
+    }
+    if (peer.isRejected) {
       return;
     }
     const handler = this.#handler;

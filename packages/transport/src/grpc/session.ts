@@ -163,7 +163,7 @@ export class Session {
 
 function decode(frame: SessionFrame): readonly OperationItem[] | KvorumError {
   try {
-    return decodeOperations(frame.packed, frame.traces);
+    return decodeOperations(frame.packed, frame.traces, frame.options);
   } catch (error) {
     return KvorumError.from(error);
   }

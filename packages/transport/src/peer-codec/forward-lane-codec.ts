@@ -1,7 +1,16 @@
 // Encodes forward lane messages: u8 kind, varint id, then the fields in the order written here. Operations and outcomes
 // use the packed form of the session stream.
 import { type ByteReader, type ByteWriter, createEpoch, createLogIndex, parseRegion } from "@kvorum/base";
-import { type PlaceMemory, readOperation, readOutcome, writeOperation, writeOutcome } from "@kvorum/protocol";
+import {
+  findOptions,
+  type PlaceMemory,
+  readOperation,
+  readOptions,
+  readOutcome,
+  writeOperation,
+  writeOptions,
+  writeOutcome,
+} from "@kvorum/protocol";
 import type { ForwardLaneMessage } from "@kvorum/replica";
 import type { Writers } from "./fields.ts";
 import { isNote, NOTE_KINDS, readNote, writeNote } from "./trace-note.ts";
@@ -14,10 +23,17 @@ const PONG = 4;
 const INQUIRY = 16;
 const MISSING = 17;
 const REQUEST_WITH_TOKEN = 18;
+// Since protocol version 3: precedes a request.
+const OPTIONS = 19;
 
 export const forwardWriters: Writers<ForwardLaneMessage> = {
   forward_request(writer, { requestId, clientRegion, operation }) {
     const { tokenId } = operation;
+    const options = findOptions(operation);
+    if (options !== undefined) {
+      writeHead(writer, OPTIONS, requestId);
+      writeOptions(writer, options);
+    }
     writeHead(writer, tokenId === undefined ? REQUEST : REQUEST_WITH_TOKEN, requestId);
     if (tokenId !== undefined) {
       writer.string(tokenId.name);
@@ -66,6 +82,13 @@ export function readForwardMessage(reader: ByteReader, memory: PlaceMemory): For
       };
       const clientRegion = parseRegion(reader.string());
       return { kind: "forward_request", requestId: id, operation: { ...readOperation(reader), tokenId }, clientRegion };
+    }
+    case OPTIONS: {
+      const options = readOptions(reader);
+      const request = readForwardMessage(reader, memory);
+      return request.kind === "forward_request"
+        ? { ...request, operation: { ...request.operation, ...options } }
+        : reader.fail(`options before a message of kind ${request.kind}`);
     }
     case RESPONSE:
       return { kind: "forward_response", requestId: id, outcome: readOutcome(reader, memory) };

@@ -17,4 +17,10 @@ export const bandwidth = defineFault({
   inject: ({ a, b, bytesPerSecond }, { changeLinks }) =>
     changeLinks({ changes: [{ from: a, to: b, bothWays: true, bandwidthBytesPerSecond: bytesPerSecond }] }),
   undo: ({ a, b }) => ({ kind: "heal", a, b }),
+  draw: (draw) => ({
+    kind: kind.value,
+    ...draw.link(),
+    bytesPerSecond: draw.between(BANDWIDTH_BYTES_PER_SECOND_MIN, 100_000),
+  }),
+  simulate: { durationMs: [500, 15_000] },
 });

@@ -1,7 +1,7 @@
 // Flips a bit in the log entry at `share` of the log. The process exits if it reads the entry. Healing replaces the disk.
 import { z } from "zod";
 import { defineFault } from "../fault-kind.ts";
-import { isAnyForcing } from "../outage.ts";
+import { replaceIfRotten } from "../outage.ts";
 import { datacenters } from "../targets.ts";
 
 const kind = z.literal("bit-rot");
@@ -10,10 +10,10 @@ export const bitRot = defineFault({
   action: z.strictObject({ kind, datacenters, share: z.number().min(0).max(1) }),
   needs: ["simulator", "virtual"],
   describe: ({ datacenters }) => `a log entry is corrupt at ${datacenters.join(", ")}`,
-  inject: ({ datacenters, share }, { virtual }, { onHeal }) => {
-    for (const node of datacenters.map((id) => virtual.datacenter(id))) {
+  inject: ({ datacenters, share }, controls, { onHeal }) => {
+    for (const node of datacenters.map((id) => controls.virtual.datacenter(id))) {
       node.rotLog(share);
-      onHeal(() => node.isRotten && node.wipe().then(() => node.start()));
+      onHeal(replaceIfRotten(controls, node.id));
     }
   },
   hasCleanup: true,
@@ -24,6 +24,5 @@ export const bitRot = defineFault({
     datacenters: [draw.datacenter()],
     share: 1 - (draw.between(10, 110) - 10) / 100,
   }),
-  // A forced failover could make the node the only voter before its disk is replaced.
-  simulate: { durationMs: [1_000, 20_000], isPossible: (_, controls) => !isAnyForcing(controls) },
+  simulate: { durationMs: [1_000, 20_000] },
 });

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { isHealthy } from "../cluster-health.ts";
 import { defineFault } from "../fault-kind.ts";
-import { findAnyLeader, isAnyForcing, isAnyFrozen, pollUntil, setPower } from "../outage.ts";
+import { findAnyLeader, pollUntil, setPower } from "../outage.ts";
 import { datacenter } from "../targets.ts";
 
 const kind = z.literal("lose-datacenter");
@@ -13,10 +13,7 @@ export const loseDatacenter = defineFault({
   describe: ({ datacenter }) => `${datacenter} is lost permanently`,
   inject: async ({ datacenter }, controls) => {
     const { virtual, simulator } = controls;
-    // A forced failover has already chosen its voters, and their quorum may need this datacenter.
-    const isFailingOver = (): boolean =>
-      isAnyForcing(controls) || isAnyFrozen(virtual) || simulator.primaryLosses.some(({ isActive }) => isActive);
-    await pollUntil(controls, () => isHealthy(virtual) && !isFailingOver());
+    await pollUntil(controls, () => isHealthy(virtual));
     if (findAnyLeader(virtual) !== undefined && simulator.allowDiskLoss(datacenter)) {
       simulator.probe("lost_for_good", datacenter);
       setPower(virtual, [datacenter], false);

@@ -1,27 +1,20 @@
-// The primary region is partitioned or powered off until the fault is healed. Meanwhile the operator forces a failover.
+// The primary region is partitioned or powered off until the fault is healed. Meanwhile the operator forces a failover. It may
+// declare a partitioned region down, and a region that was down returns whether or not the others have learned of the new epoch.
 import { mustExist } from "@kvorum/base";
 import { z } from "zod";
-import { isHealthy } from "../cluster-health.ts";
-import { defineFault } from "../fault-kind.ts";
-import {
-  findAnyLeader,
-  forceFailover,
-  isAnyForcing,
-  isEpochAgreed,
-  pollUntil,
-  recordPrimaryLoss,
-  setPower,
-  voterRegions,
-} from "../outage.ts";
+import { defineFault, type FaultDraw } from "../fault-kind.ts";
+import { findAnyLeader, recordPrimaryLoss, recoverByForce, setPower, voterRegions } from "../outage.ts";
 import { region } from "../targets.ts";
 
 const kind = z.literal("lose-primary");
+const mistake = z.enum(["declared-down", "unreachable", "interrupted"]).optional();
+const action = z.strictObject({ kind, to: region, how: z.enum(["cut", "down"]), mistake });
 
 export const losePrimary = defineFault({
-  action: z.strictObject({ kind, to: region, how: z.enum(["cut", "down"]) }),
+  action,
   needs: ["simulator", "virtual"],
   describe: ({ to, how }) => `the primary region is ${how === "cut" ? "partitioned" : "down"} and ${to} takes over`,
-  inject: async ({ to, how }, controls, { onHeal }) => {
+  inject: async ({ to, how, mistake }, controls, { onHeal }) => {
     const { virtual } = controls;
     const leader = mustExist(findAnyLeader(virtual), "the leader");
     const from = leader.primaryRegion;
@@ -31,30 +24,31 @@ export const losePrimary = defineFault({
     });
     if (how === "cut") {
       onHeal(controls.simulator.partition(from));
-      await forceFailover(controls, loss, { from, to, isPrimaryDown: false });
     } else {
-      setPower(virtual, loss.oldVoters, false);
-      await forceFailover(controls, loss, { from, to, isPrimaryDown: true });
-      await pollUntil(controls, () => !loss.isActive && isEpochAgreed(virtual));
-      setPower(virtual, loss.oldVoters, true);
+      const powered = loss.oldVoters.filter((id) => !virtual.datacenter(id).isLost);
+      setPower(virtual, powered, false);
+      onHeal(() => setPower(virtual, powered, true));
     }
+    const isPrimaryDown = how === "down" || leader.lease === null || mistake !== undefined;
+    const mishap = mistake === "declared-down" ? undefined : mistake;
+    await recoverByForce(controls, loss, { from, to, isPrimaryDown, mishap }, () => !loss.isActive);
   },
   hasCleanup: true,
-  draw: (draw) => ({
-    kind: kind.value,
-    to: draw.region(),
-    how: draw.chance(0.5) ? ("cut" as const) : ("down" as const),
-  }),
+  draw: (draw) => drawPrimaryLoss(draw),
   simulate: {
     durationMs: [4_000, 30_000],
-    // Without a region lease, a returning primary may serve until it learns of the new epoch.
-    isPossible: ({ to, how }, controls) => {
-      const { virtual, simulator } = controls;
-      const leader = findAnyLeader(virtual);
-      const regions = voterRegions(virtual, leader);
-      const isOnlyLoss =
-        !simulator.primaryLosses.some(({ isActive }) => isActive) && !(how === "down" && isAnyForcing(controls));
-      return leader?.lease != null && isHealthy(virtual) && isOnlyLoss && regions.length === 1 && regions[0] !== to;
+    isPossible: ({ to }, { virtual }) => {
+      const regions = voterRegions(virtual, findAnyLeader(virtual));
+      return regions.length === 1 && regions[0] !== to;
     },
   },
 });
+
+/** Of the partitions, this share has each of the operator's mistakes. */
+const MISTAKE_SHARE = 0.2;
+
+function drawPrimaryLoss(draw: FaultDraw): z.output<typeof action> {
+  const loss = { kind: kind.value, to: draw.region(), how: draw.chance(0.5) ? "cut" : "down" } as const;
+  const made = loss.how === "cut" ? mistake.unwrap().options.find(() => draw.chance(MISTAKE_SHARE)) : undefined;
+  return made === undefined ? loss : { ...loss, mistake: made };
+}

@@ -2,6 +2,7 @@
 // replaces the disk of a node that has not succeeded by then.
 import { z } from "zod";
 import { defineFault } from "../fault-kind.ts";
+import { replaceIfRotten } from "../outage.ts";
 import { datacenters } from "../targets.ts";
 
 const kind = z.literal("state-rot");
@@ -10,10 +11,10 @@ export const stateRot = defineFault({
   action: z.strictObject({ kind, datacenters }),
   needs: ["simulator", "virtual"],
   describe: ({ datacenters }) => `the state and its checkpoint are corrupt at ${datacenters.join(", ")}`,
-  inject: ({ datacenters }, { virtual }, { onHeal }) => {
-    for (const node of datacenters.map((id) => virtual.datacenter(id))) {
+  inject: ({ datacenters }, controls, { onHeal }) => {
+    for (const node of datacenters.map((id) => controls.virtual.datacenter(id))) {
       node.rotState();
-      onHeal(() => node.isRotten && node.wipe().then(() => node.start()));
+      onHeal(replaceIfRotten(controls, node.id));
     }
   },
   hasCleanup: true,

@@ -73,7 +73,7 @@ export function EntryEditor({ context, source, entry: { id, key }, onWritten }: 
             Cancel
           </button>
           <span class="muted" role="status">
-            {status.kind === "committed" ? "Committed." : "Saving removes any expiry."}
+            {status.kind === "committed" ? "Committed." : "Saving keeps any expiry."}
           </span>
           <button
             type="button"

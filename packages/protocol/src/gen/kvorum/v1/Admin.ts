@@ -18,6 +18,7 @@ import type { ConfigureWanRequest as _kvorum_v1_ConfigureWanRequest, ConfigureWa
 import type { ConfigureWanResponse as _kvorum_v1_ConfigureWanResponse, ConfigureWanResponse__Output as _kvorum_v1_ConfigureWanResponse__Output } from '../../kvorum/v1/ConfigureWanResponse.ts';
 import type { ControlResponse as _kvorum_v1_ControlResponse, ControlResponse__Output as _kvorum_v1_ControlResponse__Output } from '../../kvorum/v1/ControlResponse.ts';
 import type { EpochTailBatch as _kvorum_v1_EpochTailBatch, EpochTailBatch__Output as _kvorum_v1_EpochTailBatch__Output } from '../../kvorum/v1/EpochTailBatch.ts';
+import type { FenceRequest as _kvorum_v1_FenceRequest, FenceRequest__Output as _kvorum_v1_FenceRequest__Output } from '../../kvorum/v1/FenceRequest.ts';
 import type { Figures as _kvorum_v1_Figures, Figures__Output as _kvorum_v1_Figures__Output } from '../../kvorum/v1/Figures.ts';
 import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest__Output as _kvorum_v1_GetStatusRequest__Output } from '../../kvorum/v1/GetStatusRequest.ts';
 import type { InspectQueueRequest as _kvorum_v1_InspectQueueRequest, InspectQueueRequest__Output as _kvorum_v1_InspectQueueRequest__Output } from '../../kvorum/v1/InspectQueueRequest.ts';
@@ -107,6 +108,15 @@ export interface AdminClient extends grpc.Client {
   configureWan(argument: _kvorum_v1_ConfigureWanRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_ConfigureWanResponse__Output>): grpc.ClientUnaryCall;
   configureWan(argument: _kvorum_v1_ConfigureWanRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_ConfigureWanResponse__Output>): grpc.ClientUnaryCall;
   configureWan(argument: _kvorum_v1_ConfigureWanRequest, callback: grpc.requestCallback<_kvorum_v1_ConfigureWanResponse__Output>): grpc.ClientUnaryCall;
+  
+  Fence(argument: _kvorum_v1_FenceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_ControlResponse__Output>): grpc.ClientUnaryCall;
+  Fence(argument: _kvorum_v1_FenceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_ControlResponse__Output>): grpc.ClientUnaryCall;
+  Fence(argument: _kvorum_v1_FenceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_ControlResponse__Output>): grpc.ClientUnaryCall;
+  Fence(argument: _kvorum_v1_FenceRequest, callback: grpc.requestCallback<_kvorum_v1_ControlResponse__Output>): grpc.ClientUnaryCall;
+  fence(argument: _kvorum_v1_FenceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_ControlResponse__Output>): grpc.ClientUnaryCall;
+  fence(argument: _kvorum_v1_FenceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_ControlResponse__Output>): grpc.ClientUnaryCall;
+  fence(argument: _kvorum_v1_FenceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_ControlResponse__Output>): grpc.ClientUnaryCall;
+  fence(argument: _kvorum_v1_FenceRequest, callback: grpc.requestCallback<_kvorum_v1_ControlResponse__Output>): grpc.ClientUnaryCall;
   
   GetStatus(argument: _kvorum_v1_GetStatusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_NodeStatus__Output>): grpc.ClientUnaryCall;
   GetStatus(argument: _kvorum_v1_GetStatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_NodeStatus__Output>): grpc.ClientUnaryCall;
@@ -262,6 +272,8 @@ export interface AdminHandlers extends grpc.UntypedServiceImplementation {
   
   ConfigureWan: grpc.handleUnaryCall<_kvorum_v1_ConfigureWanRequest__Output, _kvorum_v1_ConfigureWanResponse>;
   
+  Fence: grpc.handleUnaryCall<_kvorum_v1_FenceRequest__Output, _kvorum_v1_ControlResponse>;
+  
   GetStatus: grpc.handleUnaryCall<_kvorum_v1_GetStatusRequest__Output, _kvorum_v1_NodeStatus>;
   
   InspectQueue: grpc.handleUnaryCall<_kvorum_v1_InspectQueueRequest__Output, _kvorum_v1_InspectQueueResponse>;
@@ -306,6 +318,7 @@ export interface AdminDefinition extends grpc.ServiceDefinition {
   ConfigureAdversary: MethodDefinition<_kvorum_v1_ConfigureAdversaryRequest, _kvorum_v1_ConfigureAdversaryResponse, _kvorum_v1_ConfigureAdversaryRequest__Output, _kvorum_v1_ConfigureAdversaryResponse__Output>
   ConfigureDisk: MethodDefinition<_kvorum_v1_ConfigureDiskRequest, _kvorum_v1_ConfigureDiskResponse, _kvorum_v1_ConfigureDiskRequest__Output, _kvorum_v1_ConfigureDiskResponse__Output>
   ConfigureWan: MethodDefinition<_kvorum_v1_ConfigureWanRequest, _kvorum_v1_ConfigureWanResponse, _kvorum_v1_ConfigureWanRequest__Output, _kvorum_v1_ConfigureWanResponse__Output>
+  Fence: MethodDefinition<_kvorum_v1_FenceRequest, _kvorum_v1_ControlResponse, _kvorum_v1_FenceRequest__Output, _kvorum_v1_ControlResponse__Output>
   GetStatus: MethodDefinition<_kvorum_v1_GetStatusRequest, _kvorum_v1_NodeStatus, _kvorum_v1_GetStatusRequest__Output, _kvorum_v1_NodeStatus__Output>
   InspectQueue: MethodDefinition<_kvorum_v1_InspectQueueRequest, _kvorum_v1_InspectQueueResponse, _kvorum_v1_InspectQueueRequest__Output, _kvorum_v1_InspectQueueResponse__Output>
   ListBranches: MethodDefinition<_kvorum_v1_ListBranchesRequest, _kvorum_v1_ListBranchesResponse, _kvorum_v1_ListBranchesRequest__Output, _kvorum_v1_ListBranchesResponse__Output>

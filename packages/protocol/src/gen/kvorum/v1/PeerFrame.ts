@@ -6,7 +6,9 @@ export interface PeerFrame {
   'sentAtMs'?: (number | string);
   'unfinished'?: (boolean);
   'sharedUse'?: (Buffer | Uint8Array | string);
+  'history'?: (Buffer | Uint8Array | string);
   '_sharedUse'?: "sharedUse";
+  '_history'?: "history";
 }
 
 export interface PeerFrame__Output {
@@ -14,5 +16,7 @@ export interface PeerFrame__Output {
   'sentAtMs': (number);
   'unfinished': (boolean);
   'sharedUse'?: (Buffer);
+  'history'?: (Buffer);
   '_sharedUse'?: "sharedUse";
+  '_history'?: "history";
 }

@@ -1,7 +1,7 @@
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { nodeStatus } from "../testing/node-status.ts";
-import { claimCandidates } from "./claim-candidates.ts";
+import { claimCandidates } from "./forced-failover.ts";
 
 const [A, B, C] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b"), parseDatacenterId("dc-c")];
 const HERE = parseRegion("here");

@@ -1,6 +1,7 @@
 // The state of keys at the end of an epoch, as far as the surviving side can tell: a record older than the failover
 // existed then. Whether a key that is absent now was absent then cannot be known.
 
+import { bytesToHex } from "@kvorum/base";
 import { partsOfVersionstamp, singleKeyRange, type Versionstamp } from "@kvorum/keyspace";
 import type { KvEntry, WrittenKey } from "@kvorum/kv";
 import type { Fork } from "@kvorum/protocol";
@@ -54,5 +55,5 @@ function existedAtFork(versionstamp: Versionstamp, fork: Fork): boolean {
 
 /** A Map key: the key's hex digits, and the database. */
 function nameOf({ database, key }: WrittenKey): string {
-  return `${Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString("hex")} ${database}`;
+  return `${bytesToHex(key)} ${database}`;
 }

@@ -1,11 +1,22 @@
 // This node's entries of an epoch after the fork, for a lost-write certificate. They are in the log until the node
 // learns of the next epoch, then in branches. A voter that promised before learning of it has them in two parts.
-import { createLogIndex } from "@kvorum/base";
-import type { EpochTailBatch, Fork } from "@kvorum/protocol";
+import { createLogIndex, type Epoch, type LogIndex } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
-import type { BranchStore, LogStore, ReplicaStatus } from "@kvorum/replica";
-import { branchEntries } from "./branch-commands.ts";
-import { BRANCH_BATCH_BYTES_MAX } from "./limits.ts";
+import { BRANCH_SLICE_BYTES } from "../limits.ts";
+import { type BranchStore, branchEntries } from "../ports/branch-store.ts";
+import type { LogStore } from "../ports/log-store.ts";
+import type { ReplicaStatus } from "./status.ts";
+
+/** The epoch that ended, and its last index in the surviving lineage. */
+interface Fork {
+  readonly epoch: Epoch;
+  readonly forkIndex: LogIndex;
+}
+
+interface EpochTailBatch {
+  readonly commitIndex: number;
+  readonly frames: readonly Uint8Array[];
+}
 
 export interface TailSources {
   readonly log: Pick<LogStore, "lineage" | "firstIndex" | "lastIndex" | "slice">;
@@ -19,7 +30,10 @@ export interface TailSources {
  */
 export function readEpochTail({ log, branches, status }: TailSources, fork: Fork): readonly EpochTailBatch[] {
   const isOfEpoch = log.lineage.epoch === fork.epoch && log.lastIndex > 0 && !status.isRecovering;
-  const kept = branches.list().filter(({ epoch }) => epoch === fork.epoch);
+  // A branch is named after its last epoch, and may begin in an earlier one.
+  const kept = branches
+    .list()
+    .filter((it) => it.epoch === fork.epoch || (it.epoch > fork.epoch && it.forkIndex <= fork.forkIndex));
   const found = [
     ...kept.flatMap((branch) => [...branchEntries(branches, branch)]),
     ...(isOfEpoch ? logEntries(log, fork) : []),
@@ -34,7 +48,7 @@ export function readEpochTail({ log, branches, status }: TailSources, fork: Fork
 
 function* logEntries(log: TailSources["log"], { forkIndex }: Fork): Generator<Entry> {
   for (let next = Math.max(forkIndex + 1, log.firstIndex); next <= log.lastIndex; ) {
-    const entries = log.slice(createLogIndex(next), log.lastIndex, BRANCH_BATCH_BYTES_MAX);
+    const entries = log.slice(createLogIndex(next), log.lastIndex, BRANCH_SLICE_BYTES);
     yield* entries;
     next += Math.max(1, entries.length);
   }
@@ -61,7 +75,7 @@ function batchesOf(entries: readonly Entry[]): readonly (readonly Uint8Array[])[
   let sizeBytes = 0;
   const batches = [batch];
   for (const { frame } of entries) {
-    if (sizeBytes > 0 && sizeBytes + frame.length > BRANCH_BATCH_BYTES_MAX) {
+    if (sizeBytes > 0 && sizeBytes + frame.length > BRANCH_SLICE_BYTES) {
       batch = [];
       batches.push(batch);
       sizeBytes = 0;

@@ -1,0 +1,249 @@
+// Forced failover from a lost primary region. The target's most advanced datacenter claims the next epoch, after the
+// old region's lease expires. Acknowledged but unshipped writes are lost, and listed in the certificate.
+//
+// Nothing is discarded before the epoch has begun, and from then on the command reports what was lost instead of failing.
+import { createEpoch, createLogIndex, type DatacenterId, KvorumError, type Region, VOTERS_MAX } from "@kvorum/base";
+import type { LogPosition } from "@kvorum/protocol";
+import type { ClusterNodeStatus, Failover, Run } from "../cluster.ts";
+import {
+  CUT_OFF_MS,
+  POLL_INTERVAL_MS,
+  PROBE_INTERVAL_MS,
+  PROBE_TIMEOUT_MS,
+  REGION_LEASE_MS_DEFAULT,
+} from "../limits.ts";
+import { certify } from "./certificate.ts";
+import { findNewest } from "./find-leader.ts";
+import type { FailoverOperator } from "./operator.ts";
+
+export interface ForcedFailoverRequest {
+  readonly toRegion: Region;
+  readonly isPrimaryDown: boolean;
+  /** Proceed even if the target can reach a serving leader, as a test may want to. Default: false. */
+  readonly mayBeServing?: boolean;
+}
+
+/**
+ * Returns when the target region has begun a new epoch and, unless `pauseMs` is null, has acknowledged a write in it.
+ * @throws KvorumError expectation_failed — force is unnecessary, or no datacenter of the target region can lead
+ * @throws KvorumError unreachable — no datacenter responds
+ * @throws KvorumError epoch_refused — datacenters that must promise did not
+ */
+export async function forceFailover(
+  operator: FailoverOperator,
+  request: ForcedFailoverRequest,
+  run: Run,
+): Promise<Required<Failover>> {
+  const { toRegion, isPrimaryDown } = request;
+  const endedAtMs = operator.wallNowMs();
+  const statuses = await statusesOfLostPrimary(operator, request, run);
+  const candidates = claimCandidates(statuses, toRegion);
+  const [claimant] = candidates;
+  if (claimant === undefined) {
+    throw new KvorumError(
+      request.mayBeServing ? "expectation_failed" : "unreachable",
+      `no reachable datacenter of ${toRegion} can become the leader`,
+    );
+  }
+  const claimedAtMs = operator.clock.nowMs();
+  if (isPrimaryDown) {
+    await fenceVoters(operator, { claimant, statuses }, run);
+  }
+  const voters = votersFor(operator, candidates);
+  const begun = await beginEpoch(operator, { claimant, voters, isPrimaryDown }, run);
+  const hasWritten = await writeOnce(operator, claimant.datacenter, run.signal);
+  const pauseMs = hasWritten ? operator.clock.nowMs() - claimedAtMs : null;
+  run.onProgress("reading the disks of the old voters");
+  const before = findNewest(statuses) ?? claimant;
+  const ended = begun.ended ?? {
+    epoch: createEpoch(claimant.epoch),
+    voters: before.configuration.voters,
+    wereVotersChanging: true,
+  };
+  const certificate = await certify(operator, { ...ended, forkIndex: begun.index, claimant, endedAtMs });
+  return {
+    fromRegion: before.primaryRegion,
+    toRegion,
+    forced: true,
+    epoch: begun.epoch,
+    pauseMs,
+    silenceMs: silenceOf(before.primaryRegion, statuses),
+    lost: certificate.lost,
+    ended: { epoch: ended.epoch, voters: certificate.voters },
+  };
+}
+
+/** The nodes' statuses, once it is certain that the primary region is not serving or the target is partitioned from it. */
+async function statusesOfLostPrimary(
+  operator: FailoverOperator,
+  { toRegion, mayBeServing = false }: ForcedFailoverRequest,
+  { signal }: Run,
+): Promise<readonly ClusterNodeStatus[]> {
+  const { clock } = operator;
+  // A more recent partition is not detectable yet.
+  const certainAtMs = clock.nowMs() + CUT_OFF_MS + POLL_INTERVAL_MS;
+  for (;;) {
+    signal.throwIfAborted();
+    const askedAtMs = clock.nowMs();
+    const statuses = await operator.statuses();
+    if (statuses.length === 0) {
+      throw new KvorumError("unreachable", `none of the ${operator.members.length} datacenters answers`);
+    }
+    const serving = statuses.find(isServing);
+    if (mayBeServing || (serving === undefined && operator.reachesAllRunning) || isCutOff(statuses, toRegion)) {
+      return statuses;
+    }
+    if (askedAtMs > certainAtMs) {
+      const leads =
+        serving === undefined
+          ? "the leader is not reachable from here"
+          : `${serving.datacenter} leads in ${serving.region}`;
+      throw new KvorumError(
+        "expectation_failed",
+        `${leads} and ${toRegion} can reach it: move the primary region without data loss with kvorum failover --to ${toRegion}`,
+      );
+    }
+    await clock.sleepUntil(clock.nowMs() + POLL_INTERVAL_MS, signal);
+  }
+}
+
+function isServing({ role, lease, epoch, runtime }: ClusterNodeStatus): boolean {
+  return role === "leader" && (lease === null || lease.held) && (runtime?.promisedEpoch ?? 0) <= epoch;
+}
+
+/** No node in the region has recently received the commit index. */
+function isCutOff(statuses: readonly ClusterNodeStatus[], region: Region): boolean {
+  return statuses
+    .filter((status) => status.region === region)
+    .every(({ freshnessAgeMs }) => freshnessAgeMs === null || freshnessAgeMs > CUT_OFF_MS);
+}
+
+interface Candidate extends Pick<ClusterNodeStatus, "region" | "role" | "epoch" | "lastIndex"> {
+  readonly diverged: object | null;
+  readonly catchUp: { readonly kind: string } | null;
+}
+
+/**
+ * Those of the region that can lead, the most advanced first. A leader there precedes its followers, which refuse to claim: only the
+ * leader knows that it has lost the region lease.
+ */
+export function claimCandidates<Status extends Candidate>(
+  statuses: readonly Status[],
+  region: Region,
+): readonly Status[] {
+  return statuses
+    .filter((status) => status.region === region && status.diverged === null && status.catchUp?.kind !== "snapshot")
+    .toSorted(
+      (a, b) =>
+        b.epoch - a.epoch || Number(b.role === "leader") - Number(a.role === "leader") || b.lastIndex - a.lastIndex,
+    );
+}
+
+/**
+ * All members in the region, so that an absent one votes as soon as it returns. Only the candidates, if those with data would be no
+ * majority: one without data may be a voter that lost its disk, and waits for all others.
+ */
+function votersFor({ members }: FailoverOperator, candidates: readonly ClusterNodeStatus[]): readonly DatacenterId[] {
+  const present = candidates.map(({ datacenter }) => datacenter);
+  const known = candidates.flatMap(({ configuration }) => [...configuration.voters, ...configuration.learners]);
+  const siblings = members.filter(
+    ({ region, datacenter }) => region === candidates[0]?.region && known.includes(datacenter),
+  );
+  const all = [...new Set([...present, ...siblings.map(({ datacenter }) => datacenter)])].slice(0, VOTERS_MAX);
+  const withData = candidates.filter(({ lastIndex }) => lastIndex > 0);
+  return 2 * withData.length > all.length ? all : present.slice(0, VOTERS_MAX);
+}
+
+/** The claimant will not wait for the old primary, so the voters that do answer must stop serving first. */
+async function fenceVoters(
+  operator: FailoverOperator,
+  { claimant, statuses }: { readonly claimant: ClusterNodeStatus; readonly statuses: readonly ClusterNodeStatus[] },
+  { onProgress }: Run,
+): Promise<void> {
+  // Those of its own region become learners for the claim, unless one of them leads.
+  const isLedHere = statuses.some(({ role, region }) => role === "leader" && region === claimant.region);
+  const voters = statuses.filter(
+    ({ role, region, diverged, lastIndex }) =>
+      role !== "learner" && (isLedHere || region !== claimant.region) && diverged === null && lastIndex > 0,
+  );
+  const later = voters.find(({ epoch }) => epoch > claimant.epoch);
+  if (later !== undefined) {
+    const found = `${later.datacenter} is up and votes in epoch ${later.epoch}, which ${claimant.region} has not learned of`;
+    throw new KvorumError("expectation_failed", `begin an epoch in ${claimant.region}: ${found}`, {
+      remedy: `restore the link between them, or stop ${later.region}`,
+    });
+  }
+  for (const { datacenter } of voters) {
+    onProgress(`${datacenter} is up: fencing it`);
+    await operator.ask(datacenter, { kind: "fence", claimant: claimant.datacenter }).catch((error: unknown) => {
+      const found = `${datacenter} is up and could not be fenced: ${KvorumError.from(error).message}`;
+      throw new KvorumError("expectation_failed", `begin an epoch in ${claimant.region}: ${found}`, {
+        cause: error,
+        remedy: `stop ${datacenter}, and run the command again`,
+      });
+    });
+  }
+}
+
+interface Claim {
+  readonly claimant: ClusterNodeStatus;
+  readonly voters: readonly DatacenterId[];
+  readonly isPrimaryDown: boolean;
+}
+
+async function beginEpoch(operator: FailoverOperator, { claimant, ...request }: Claim, run: Run): Promise<LogPosition> {
+  const { datacenter } = claimant;
+  run.onProgress(`${datacenter} claims the next epoch`);
+  const leaseMs = request.isPrimaryDown ? 0 : (claimant.runtime?.regionLeaseMs ?? REGION_LEASE_MS_DEFAULT);
+  const done = new AbortController();
+  void countDown(operator, leaseMs, { ...run, signal: done.signal });
+  try {
+    return await operator.ask(datacenter, { kind: "begin_epoch", ...request });
+  } catch (error) {
+    // The response may be lost, or the first election late.
+    const status = (await operator.statuses()).find((it) => it.datacenter === datacenter);
+    const step = status?.role === "learner" ? undefined : status?.lineage.at(-1);
+    if (step === undefined || step.epoch <= claimant.epoch || !status?.configuration.voters.includes(datacenter)) {
+      throw error;
+    }
+    return { epoch: createEpoch(step.epoch), index: createLogIndex(step.startIndex - 1) };
+  } finally {
+    done.abort();
+  }
+}
+
+const SECOND_MS = 1_000;
+
+async function countDown({ clock }: FailoverOperator, leaseMs: number, { signal, onProgress }: Run): Promise<void> {
+  for (let leftMs = leaseMs - SECOND_MS; !signal.aborted; leftMs -= SECOND_MS) {
+    await clock.sleepUntil(clock.nowMs() + SECOND_MS, signal);
+    if (!signal.aborted) {
+      onProgress(
+        leftMs > 0
+          ? `waiting for the region lease to expire: ${Math.ceil(leftMs / SECOND_MS)} s at most`
+          : "waiting for the other datacenters' promises and missing log entries",
+      );
+    }
+  }
+}
+
+/** Whether an empty write is acknowledged in time. The operator's token may lack the right to write. */
+async function writeOnce(operator: FailoverOperator, datacenter: DatacenterId, signal: AbortSignal): Promise<boolean> {
+  const { clock } = operator;
+  const giveUpAtMs = clock.nowMs() + PROBE_TIMEOUT_MS;
+  const write = { commitId: null, checks: [], mutations: [] };
+  while (clock.nowMs() < giveUpAtMs && !signal.aborted) {
+    const outcome = await operator.submit(datacenter, { kind: "commit", write, timeoutMs: PROBE_TIMEOUT_MS });
+    if (outcome.kind !== "failed" || outcome.code === "permission_denied") {
+      return outcome.kind !== "failed";
+    }
+    await clock.sleepUntil(clock.nowMs() + PROBE_INTERVAL_MS, signal);
+  }
+  return false;
+}
+
+/** How long no other region has heard from this one; null if none ever did. */
+function silenceOf(region: Region, statuses: readonly ClusterNodeStatus[]): number | null {
+  const heard = statuses.filter((status) => status.region !== region).flatMap(({ silenceMs }) => silenceMs ?? []);
+  return heard.length === 0 ? null : Math.min(...heard);
+}

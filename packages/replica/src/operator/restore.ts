@@ -1,0 +1,68 @@
+// Fills a datacenter's empty stores from a backup, as if it had installed a snapshot. Versionstamps, databases, queues, expiries and
+// the deduplication table are preserved.
+//
+// The cluster continues in the next epoch, at a random index far past the backup. The original cluster and other restores of the
+// backup may use that epoch too, but not those indexes: their versionstamps, bookmarks and nodes are rejected (lineage.ts,
+// history-gate.ts).
+import { createEpoch, createLogIndex, createTerm, createWallMs, KvorumError, type LogIndex } from "@kvorum/base";
+import { readAppliedState, readClusterState, type StateWriter, writeAppliedState, writeClusterState } from "@kvorum/kv";
+import type { LogBase } from "@kvorum/raft";
+import { PROTOCOL_VERSION } from "../cluster/cluster-version.ts";
+import type { LogStore } from "../ports/log-store.ts";
+import type { StateRow, StateStore } from "../ports/state-store.ts";
+
+/** The identity of a restored history, chosen once for all its datacenters. */
+export interface Restore {
+  readonly startIndex: LogIndex;
+  readonly atMs: number;
+}
+
+interface RestoredNode {
+  readonly restore: Restore;
+  readonly isVoter: boolean;
+  /** The rows of the backup. */
+  readonly chunks: AsyncIterable<readonly StateRow[]> | Iterable<readonly StateRow[]>;
+}
+
+/** @throws KvorumError data_corrupt — the rows are inconsistent; disk_full, disk_failed */
+export async function restoreStores(
+  { log, state }: { readonly log: LogStore; readonly state: StateStore },
+  { restore, isVoter, chunks }: RestoredNode,
+): Promise<void> {
+  const install = await state.beginInstall();
+  for await (const rows of chunks) {
+    install.put(rows);
+  }
+  await install.finish();
+  const base = state.transact((writer) => beginHistory(writer, restore));
+  await state.checkpoint();
+  await log.reset(base, {
+    // A voter with a log has a term; a learner has none, and treats its log as committed.
+    hardState: { term: isVoter ? base.term : createTerm(0), vote: null, commitIndex: base.index },
+    lineage: { epoch: base.epoch, promised: null, resetting: false },
+  });
+}
+
+/** Membership comes from the new cluster's topology, not from the backup. */
+function beginHistory(writer: StateWriter, { startIndex, atMs }: Restore): LogBase {
+  const applied = readAppliedState(writer);
+  const { lineage, startedAtMs } = readClusterState(writer);
+  const saved = applied.position;
+  if (lineage.at(-1)?.epoch !== saved.epoch) {
+    throw new KvorumError(
+      "data_corrupt",
+      `the backup is of epoch ${saved.epoch}, its rows end in ${lineage.at(-1)?.epoch}`,
+    );
+  }
+  const epoch = createEpoch(saved.epoch + 1);
+  writeClusterState(writer, {
+    lineage: [...lineage, { epoch, startIndex: createLogIndex(saved.index + 1) }, { epoch, startIndex }],
+    configuration: null,
+    version: PROTOCOL_VERSION,
+    // Later than the history that it replaces, whatever this machine's clock says.
+    startedAtMs: createWallMs(Math.max(atMs, (startedAtMs ?? 0) + 1)),
+  });
+  const position = { epoch, index: startIndex };
+  writeAppliedState(writer, { ...applied, position });
+  return { ...position, term: applied.term, leaderTimeMs: applied.leaderTimeMs };
+}
