@@ -134,7 +134,7 @@ test("data view: deletes an undecodable entry, and creates only keys that do not
     ["count", "1", "this key already exists"],
     ["broken", "{", "a value is written in JSON"],
     ["broken", '[{"$u64":"1"}]', "cannot store"],
-    ["broken", "5n", "Saving removes any expiry"],
+    ["broken", "5n", "Saving keeps any expiry"],
   ] as const) {
     await ui.pane("Entry").getByLabel("Key").fill(key);
     await editor().fill(value);

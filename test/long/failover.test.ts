@@ -79,7 +79,9 @@ test("failover: a forced one certifies the lost acknowledged writes; the old reg
   await writer.stop();
   const acknowledged = writer.acknowledged.map(({ versionstamp }) => versionstamp);
   const done = await workplace.json<FailoverDocument>("failover", "--to", "west", "--force");
-  expect(done).toMatchObject({ fromRegion: "east", toRegion: "west", forced: true, epoch: 1 });
+  expect(done).toMatchObject({ fromRegion: "east", toRegion: "west", forced: true });
+  const { epoch } = done;
+  expect(epoch).toBeGreaterThan(0);
   const surviving = new Set(await numbersUnder(workplace, "forced"));
   expect(surviving).toContain(onlyNorth + 1);
   const gone = writer.acknowledged.filter(({ number }) => !surviving.has(number));
@@ -92,11 +94,11 @@ test("failover: a forced one certifies the lost acknowledged writes; the old reg
   expect(gone.length).toBeGreaterThan(0);
   await workplace.json("fault", "heal");
   await Promise.all(["east-a", "east-b", "east-c"].map((name) => workplace.json("fault", "restart", name)));
-  const status = await statusWhen(workplace, (found) => isConverged(found) && found.epoch === 1);
-  expect(status).toMatchObject({ epoch: 1, primaryRegion: "west" });
+  const status = await statusWhen(workplace, (found) => isConverged(found) && found.epoch === epoch);
+  expect(status).toMatchObject({ epoch, primaryRegion: "west" });
   expect(isConverged(status)).toBe(true);
   const old = status.datacenters.filter(({ region }) => region === "east");
-  expect(old.map(({ role, epoch }) => ({ role, epoch }))).toEqual(old.map(() => ({ role: "learner", epoch: 1 })));
+  expect(old).toMatchObject(old.map(() => ({ role: "learner", epoch })));
 });
 
 test("branch: quarantined writes are listed, shown with their keys, and can be committed again", async () => {

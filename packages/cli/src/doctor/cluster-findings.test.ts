@@ -1,4 +1,4 @@
-import { createEpoch, createLogIndex } from "@kvorum/base";
+import { createEpoch, createLogIndex, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import type { NodeStatus } from "@kvorum/protocol";
 import { expect, test } from "vitest";
@@ -92,4 +92,38 @@ test("clusterFindings: a repair, a failing checkpoint, a voter's wrong clock and
   expect(runtime({ isCheckpointFailing: true })).toMatch(/^bad disks: .*no space for a checkpoint/);
   expect(runtime({ leaderTimeMs: 3_600_000 })).toMatch(/^bad leader time: .*3600 s ahead/);
   expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -9_000, errorMs: 6 } })).toMatch(/^bad clocks/);
+});
+
+/** The failures among nodes that are named after their regions. */
+function failures(nodes: Record<string, Partial<NodeStatus>>): string {
+  const datacenters = Object.entries(nodes).map(([name, fields]) => {
+    const place = { datacenter: parseDatacenterId(name), region: parseRegion(name.split("-")[0] ?? "") };
+    const status = nodeStatus({ ...place, role: "learner", lastIndex: createLogIndex(5), runtime: RUNTIME, ...fields });
+    return { datacenter: place.datacenter, probes: [], status };
+  });
+  return clusterFindings({ id: "ours", regions: 3, atMs: 0, datacenters }, "")
+    .filter(({ verdict }) => verdict === "bad")
+    .map(({ name, detail, remedy }) => `${name}: ${detail}; ${remedy}`)
+    .join("\n");
+}
+
+test("clusterFindings: leaders of two epochs fail", () => {
+  const found = failures({ "us-a": { role: "leader" }, "eu-a": { role: "leader", epoch: createEpoch(2) } });
+  expect(found).toMatch(/^epochs: us-a leads epoch 0, and eu-a leads epoch 2/);
+});
+
+test("clusterFindings: a third datacenter of the primary region without a vote fails after a forced failover", () => {
+  const [a, b, c] = [parseDatacenterId("eu-a"), parseDatacenterId("eu-b"), parseDatacenterId("eu-c")];
+  const leader = {
+    role: "leader",
+    epoch: createEpoch(1),
+    configuration: { voters: [a, b], outgoing: [], learners: [c] },
+  } as const;
+  expect(failures({ "eu-a": leader, "eu-b": {}, "eu-c": {} })).toMatch(/^voters: eu-c .*kvorum failover --to eu$/);
+});
+
+test("clusterFindings: one frozen node of a serving cluster needs a new disk, and no forced failover", () => {
+  const leader = { role: "leader", lease: { held: true, expiresInMs: 5_000 } } as const;
+  const found = failures({ "us-a": leader, "asia-a": {}, "eu-a": { runtime: { ...RUNTIME, promisedEpoch: 1 } } });
+  expect(found).toMatch(/^failover: .*stop eu-a .*empty directory$/);
 });
