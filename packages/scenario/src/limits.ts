@@ -81,8 +81,8 @@ export const SATURATION = {
   /** Its backlog grows by this much sending time, in ms, and by this many entries. */
   riseMsMin: 500,
   riseEntriesMin: 20,
-  /** Fewer entries suffice over a period this long, in ms: on a thin link, each takes seconds. */
-  longMs: 10_000,
+  /** Fewer entries suffice over a period this long, in ms: on a thin link, each takes seconds. Most of a ten-second phase. */
+  longMs: 8_000,
   longRiseEntriesMin: 3,
   /** A datacenter's backlog counts if it gets this share of a shared link: far more than heartbeats. */
   ownShareMin: 0.1,
