@@ -1,4 +1,6 @@
 // Reads the voters' logs after an epoch's fork: from a local data directory that is not in use, else from the node.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Fork } from "@kvorum/protocol";
 import type { VoterLog } from "@kvorum/replica";
@@ -45,7 +47,7 @@ export async function openVoterLogs(
   return { logs, withoutBranch: withoutBranch.sort(), refusal, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** Null if the log is not on this machine, or another process has it open. */
+/** Null if the log is not on this machine, another process has it open, or it may be incomplete. */
 async function findOfflineLog(record: ClusterRecord, datacenter: DatacenterId): Promise<OfflineLog | null> {
   const folder = record.site.dataFolderOf(record, datacenter);
   if (folder === null) {
@@ -54,7 +56,13 @@ async function findOfflineLog(record: ClusterRecord, datacenter: DatacenterId): 
   // Loaded on demand: other commands do not need the storage engine.
   const { openLogOffline } = await import("@kvorum/storage");
   try {
-    return await openLogOffline(folder);
+    const log = await openLogOffline(folder);
+    // A voter that has promised the next epoch moves its last entries to a branch, which only the running node can read.
+    if (log.lineage.promised !== null && existsSync(join(folder, "branches"))) {
+      await log.close();
+      return null;
+    }
+    return log;
   } catch (error) {
     // Its certificate is less exact then, and says so; the failover itself is done.
     return ignoreUnreadable(KvorumError.from(error));

@@ -51,7 +51,9 @@ export async function forceFailover(
   }
   const voters = votersFor(operator, candidates);
   const begun = await beginEpoch(operator, { claimant, voters, isPrimaryDown }, run);
-  const hasWritten = await writeOnce(operator, claimant.datacenter, run.signal);
+  // An epoch that has had no leader for that long has lost a voter meanwhile. The operator should learn it now.
+  const isOverdue = begun.ended === undefined && operator.clock.nowMs() - claimedAtMs >= PROBE_TIMEOUT_MS;
+  const hasWritten = !isOverdue && (await writeOnce(operator, claimant.datacenter, run.signal));
   const pauseMs = hasWritten ? operator.clock.nowMs() - claimedAtMs : null;
   run.onProgress("reading the disks of the old voters");
   const before = findNewest(statuses) ?? claimant;

@@ -2,7 +2,7 @@
 //
 // It has two sources. The applied state has the configuration and lineage as of the applied index; the log's own record
 // has the epoch that this replica has joined, which may be ahead of what it has applied.
-import { createLogIndex, type DatacenterId, type LogIndex, type Region } from "@kvorum/base";
+import { createLogIndex, type DatacenterId, KvorumError, type LogIndex, type Region } from "@kvorum/base";
 import type { ClusterState } from "@kvorum/kv";
 import { type Configuration, decodeConfiguration } from "@kvorum/raft";
 import { APPLY_BATCH_BYTES_MAX } from "../limits.ts";
@@ -53,6 +53,18 @@ export class Membership {
   get lineage(): Lineage {
     const applied = this.#cluster.lineage;
     return this.#log.lineage.epoch === currentEpoch(applied) ? applied : this.#lineageOfLog(applied);
+  }
+
+  /** For a status, which must also be available from a replica whose log is corrupt: without the epochs that cannot be read. */
+  get readableLineage(): Lineage {
+    try {
+      return this.lineage;
+    } catch (error) {
+      if (KvorumError.from(error).code !== "data_corrupt") {
+        throw error;
+      }
+      return this.#cluster.lineage;
+    }
   }
 
   /** Whether the lineage reaches the epoch that this replica has joined, so that it may announce where epochs ended. */

@@ -137,7 +137,7 @@ export function describeReplica(
     shipSource: role.kind === "learner" ? role.source : null,
     configuration: role.kind === "voter" ? role.status.configuration : membership.configuration,
     configurationIndex: role.kind === "voter" ? role.status.configurationIndex : applied.index,
-    lineage: membership.lineage,
+    lineage: membership.readableLineage,
     primaryRegion: membership.primaryRegion,
     firstIndex: log.firstIndex,
     logBytes: log.sizeBytes,

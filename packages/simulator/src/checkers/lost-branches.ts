@@ -75,21 +75,32 @@ function voterLogOf(
   stores: VoterStores | undefined,
 ): VoterLog {
   const afterFork = createLogIndex(forkIndex + 1);
-  // A wiped disk reports epoch 0 as well; what it held is in the branches that were exported from it.
-  if (stores !== undefined && stores.log.lastIndex > 0 && stores.log.lineage.epoch === oldEpoch) {
-    const { log } = stores;
-    const firstIndex = createLogIndex(Math.max(afterFork, log.firstIndex));
-    const { lastIndex, hardState } = log;
-    const reader = { firstIndex, lastIndex, termAt: log.termAt.bind(log), slice: log.slice.bind(log) };
-    return { datacenter, commitIndex: hardState.commitIndex, log: reader };
-  }
   // A voter that gave up its voting role for the next epoch kept its entries, starting before the fork.
   const branch = stores?.branches
     .list()
     .filter((candidate) => candidate.epoch === oldEpoch && candidate.lastIndex > forkIndex)
     .toSorted((a, b) => b.lastIndex - a.lastIndex)[0];
-  const firstIndex = createLogIndex(Math.max(afterFork, branch?.firstIndex ?? 0));
-  const entries = branch === undefined ? [] : (stores?.branches.entries(branch.id, firstIndex, BRANCH_BYTES_MAX) ?? []);
+  // A wiped disk reports epoch 0 as well; what it held is in the branches that were exported from it.
+  const log =
+    stores !== undefined && stores.log.lastIndex > 0 && stores.log.lineage.epoch === oldEpoch ? stores.log : undefined;
+  const logStart = createLogIndex(Math.max(afterFork, log?.firstIndex ?? 0));
+  // One that has only promised the next epoch has its committed entries in the log, and the rest in the branch.
+  const isContinued = log !== undefined && log.lineage.promised !== null && branch?.firstIndex === log.lastIndex + 1;
+  if (log !== undefined && !isContinued) {
+    const reader = {
+      firstIndex: logStart,
+      lastIndex: log.lastIndex,
+      termAt: log.termAt.bind(log),
+      slice: log.slice.bind(log),
+    };
+    return { datacenter, commitIndex: log.hardState.commitIndex, log: reader };
+  }
+  const branchStart = createLogIndex(Math.max(afterFork, branch?.firstIndex ?? 0));
+  const entries = [
+    ...(log !== undefined && logStart <= log.lastIndex ? log.slice(logStart, log.lastIndex, BRANCH_BYTES_MAX) : []),
+    ...((branch && stores?.branches.entries(branch.id, branchStart, BRANCH_BYTES_MAX)) ?? []),
+  ];
+  const firstIndex = entries[0]?.index ?? branchStart;
   return {
     datacenter,
     commitIndex: createLogIndex(Math.max(forkIndex, branch?.commitIndex ?? 0)),
