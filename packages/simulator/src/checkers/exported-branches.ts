@@ -21,6 +21,10 @@ export class ExportedBranches {
     this.#kept.set(datacenter, [...(this.#kept.get(datacenter) ?? []), ...branches]);
   }
 
+  wasWiped(datacenter: DatacenterId): boolean {
+    return this.#kept.has(datacenter);
+  }
+
   /** What a datacenter has, and what it had on the disks before. */
   withExported(datacenter: DatacenterId, store: BranchStore): Pick<BranchStore, "list" | "entries"> {
     const kept = this.#kept.get(datacenter) ?? [];

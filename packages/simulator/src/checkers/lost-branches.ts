@@ -18,6 +18,8 @@ export interface LostBranch {
 export interface VoterStores {
   readonly log: LogStore;
   readonly branches: Pick<BranchStore, "list" | "entries">;
+  /** If so, the lack of a branch does not show that it lacked an entry. */
+  readonly wasWiped?: boolean;
 }
 
 const BRANCH_BYTES_MAX = 64 * 1024 * 1024;
@@ -106,7 +108,7 @@ function voterLogOf(
     commitIndex: createLogIndex(Math.max(forkIndex, branch?.commitIndex ?? 0)),
     log: {
       firstIndex,
-      lastIndex: branch?.lastIndex ?? forkIndex,
+      lastIndex: branch?.lastIndex ?? (stores?.wasWiped ? createLogIndex(0) : forkIndex),
       termAt: (index) => entries.find((entry) => entry.index === index)?.term,
       slice: (from, to) => entries.filter(({ index }) => index >= from && index <= to),
     },

@@ -276,7 +276,8 @@ class Run {
     const storesOf = (id: DatacenterId): VoterStores | undefined => {
       const datacenter = this.#world.cluster.datacenter(id);
       const stores = datacenter.isLost ? datacenter.readDisk() : datacenter.process?.stores;
-      return stores && { log: stores.log, branches: this.#branches.withExported(id, stores.branches) };
+      const wasWiped = this.#branches.wasWiped(id);
+      return stores && { log: stores.log, branches: this.#branches.withExported(id, stores.branches), wasWiped };
     };
     const { history } = this.#workloads.clients;
     const compacted = this.#log.between.bind(this.#log);
