@@ -1,4 +1,5 @@
 // Opens a datacenter's stores in its data directory, and closes them together.
+import { fdatasyncSync } from "node:fs";
 import { KvorumError } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
@@ -10,7 +11,7 @@ import type { DataIdentity } from "./folder/data-identity.ts";
 import { LmdbBranchStore } from "./lmdb/branch-store.ts";
 import type { StateOrigin } from "./lmdb/state-folders.ts";
 import { LmdbStateStore } from "./lmdb/state-store.ts";
-import { createQuickFlush, flushOnThread } from "./log-file/flush.ts";
+import { createQuickFlush, type Flush, flushOnThread } from "./log-file/flush.ts";
 import { openLog } from "./log-file/open-log.ts";
 import type { Stores } from "./stores.ts";
 
@@ -42,7 +43,11 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
   const folder = await openDataFolder(options.directory, options.identity);
   const opened = new AsyncDisposableStack();
   try {
-    const flush = options.isAlone === true ? createQuickFlush() : flushOnThread;
+    let chosenFlush = options.isAlone === true ? createQuickFlush() : flushOnThread;
+    const flush: Flush = (descriptor) => chosenFlush(descriptor);
+    const onClosing = (): void => {
+      chosenFlush = async (descriptor) => fdatasyncSync(descriptor);
+    };
     const capacity = new FolderCapacity(volumeOf(options.directory));
     const log = opened.adopt(
       await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush, capacity),
@@ -54,7 +59,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     const branches = opened.adopt(await LmdbBranchStore.open(folder.branchDirectory, capacity), (store) =>
       store.close(),
     );
-    return joinStores(folder, { log, state, branches });
+    return joinStores(folder, { log, state, branches }, onClosing);
   } catch (error) {
     await opened.disposeAsync();
     await folder.putBack();
@@ -68,9 +73,11 @@ interface OpenStores {
   readonly branches: LmdbBranchStore;
 }
 
-function joinStores(folder: DataFolder, stores: OpenStores): LmdbStores {
+/** Closing uses no thread: Deno's close() returns nothing to await, and its test runner reports operations that outlast a test. */
+function joinStores(folder: DataFolder, stores: OpenStores, onClosing: () => void): LmdbStores {
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
+    onClosing();
     closing ??= closeAll(folder, stores);
     return closing;
   };

@@ -1,6 +1,5 @@
 // Opens and closes an LMDB environment with the settings that all stores share.
 import { join } from "node:path";
-import { realTime } from "@kvorum/runtime";
 import type { RootDatabase } from "lmdb";
 import { diskErrorFrom } from "../disk/disk-error.ts";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
@@ -45,10 +44,10 @@ export function openEnvironment(options: EnvironmentOptions): BinaryDatabase {
 }
 
 /**
- * Closes after the current event loop iteration. lmdb-js keeps a read transaction per iteration, and closing in the
- * same one hangs if an older one exists (lmdb-js 3.5.6, measured).
+ * Closes without a timer: Deno's test runner crashes if an environment is open when it ends. lmdb-js keeps a read transaction per
+ * event loop iteration, and closing hangs if an older one exists (lmdb-js 3.5.6, measured), so that one is reset first.
  */
 export async function closeEnvironment(environment: BinaryDatabase): Promise<void> {
-  await new Promise((resolve) => realTime.setTimeout(resolve, 1));
+  environment.resetReadTxn();
   await environment.close();
 }

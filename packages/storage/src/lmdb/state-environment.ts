@@ -264,10 +264,9 @@ export class StateEnvironment {
     }
   }
 
-  async flush(): Promise<void> {
+  async settle(): Promise<void> {
     await this.#background.settle();
     this.commit();
-    await syncFile(join(this.directory, DATA_FILE));
   }
 
   /** Resolves when no snapshot is open any more. */

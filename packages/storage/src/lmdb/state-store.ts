@@ -464,7 +464,8 @@ export class LmdbStateStore implements StateStore {
     await Promise.allSettled([this.#folderWork, this.#install?.abort()]); // their callers get their errors
     try {
       this.#status.assertUsable();
-      await this.#environment.flush();
+      await this.#environment.settle();
+      this.flushSync();
     } catch (error) {
       throw this.#fail(error, "flush the state");
     } finally {
