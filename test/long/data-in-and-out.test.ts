@@ -2,7 +2,7 @@
 // One cluster for all of it, and a second one from its backup.
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { type Kv, type KvKey, openKv } from "@kvorum/sdk";
@@ -328,4 +328,16 @@ test("an embedded store: import, piped backup, restore and export keep its recor
     stderr: expect.stringContaining("no cluster"),
   });
   expect(readdirSync(inFolder("store"))).toEqual(before);
+});
+
+test("an embedded store: export and import keep an expiry, and an idle store can be backed up twice into a directory", async () => {
+  const expireAtMs = Date.now() + 3_600_000;
+  const line = `${JSON.stringify({ key: ["session"], value: 1, expireAtMs })}\n`;
+  expect(await workplace.pipe(line, "import", "--embedded", "sessions")).toMatchObject({ exitCode: 0 });
+  expect((await workplace.run("export", "--embedded", "sessions")).stdout).toContain(`"expireAtMs":${expireAtMs}`);
+  mkdirSync(inFolder("nightly"));
+  for (let i = 0; i < 2; i++) {
+    expect(await workplace.run("backup", "nightly/", "--embedded", "sessions")).toMatchObject({ exitCode: 0 });
+  }
+  expect(readdirSync(inFolder("nightly"))).not.toEqual([]);
 });
