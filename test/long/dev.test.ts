@@ -1,5 +1,5 @@
 // `kvorum dev` with real Deno and Node programs, on the smallest cluster that has a remote region.
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type { Profile } from "@kvorum/profile";
@@ -34,6 +34,49 @@ const FILES = {
       Deno.exit(7);
     };`,
   "worker.ts": `postMessage((await (await Deno.openKv("./old.db")).get(["key"])).value);`,
+  "unchanged.ts": `import { gzipSync } from "node:zlib";
+    const kv = await Deno.openKv();
+    const reused = new Response(null, { status: 204 });
+    const serve = (port, handler) => Deno.serve({ hostname: "127.0.0.1", port, onListen() {} }, handler).addr.port;
+    const compressed = serve(0, () => new Response(gzipSync("page"), { headers: { "content-encoding": "gzip" } }));
+    serve(3917, async ({ url }) => (await kv.get(["a"]), url.endsWith("reused") ? reused : fetch("http://127.0.0.1:" + compressed)));
+    const timing = async () => (await fetch("http://127.0.0.1:3917/reused")).headers.get("server-timing").split("kv;").length - 1;
+    new BroadcastChannel("shared").postMessage(new SharedArrayBuffer(1));
+    const worker = new Worker(import.meta.resolve("./relative.ts"), { type: "module" });
+    const { data } = await new Promise((resolve) => (worker.onmessage = resolve));
+    console.log(await (await fetch("http://localhost:3917/")).text(), await timing(), await timing(), data);
+    Deno.exit();`,
+  "relative.ts": `postMessage((await (await fetch("./topology.json")).json()).name);`,
+  "connections.ts": `const kv = await Deno.openKv();
+    const read = async (count) => { for (let i = 0; i < count; i++) await kv.get(["row", i]); };
+    const jobs = new TransformStream();
+    const writer = jobs.writable.getWriter();
+    (async () => { for await (const done of jobs.readable) done(await read(2)); })();
+    async function* events() { await read(3); yield new TextEncoder().encode("data: 1\\n\\n"); await new Promise(() => {}); }
+    const { addr } = Deno.serve({ hostname: "127.0.0.1", port: 0 }, async (request) => {
+      if (request.url.endsWith("/job")) return new Response(await new Promise((done) => writer.write(done)));
+      await read(1);
+      if (request.url.endsWith("/events")) return new Response(ReadableStream.from(events()), { headers: { "content-type": "text/event-stream" } });
+      const { socket, response } = Deno.upgradeWebSocket(request);
+      socket.onmessage = async () => socket.send(String(await read(4)));
+      return response;
+    });
+    await (await fetch("http://127.0.0.1:" + addr.port + "/events")).body.getReader().read();
+    await fetch("http://127.0.0.1:" + addr.port + "/job");
+    const socket = new WebSocket("ws://127.0.0.1:" + addr.port + "/chat");
+    await new Promise((resolve) => (socket.onopen = resolve));
+    for (const text of ["one", "two"]) await new Promise((resolve) => { socket.onmessage = resolve; socket.send(text); });
+    const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+    const answered = fetch("http://127.0.0.1:" + listener.addr.port + "/older");
+    const event = await Deno.serveHttp(await listener.accept()).nextRequest();
+    await event.respondWith(new Response(await read(5)));
+    await answered;
+    Deno.exit();`,
+  "package.json": JSON.stringify({
+    scripts: { seed: "node seed.mjs npmrc && NODE_OPTIONS=--no-warnings node seed.mjs inline" },
+  }),
+  ".npmrc": "node-options=--max-old-space-size=512",
+  "seed.mjs": `await (await (await import("@deno/kv")).openKv("seed.db")).set([process.argv[2]], 1);`,
   "my server (1).mjs": `import { createServer } from "node:http";
     import { KvU64, openKv } from "@deno/kv";
     import * as kvorum from "kvorum";
@@ -128,12 +171,19 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
 
   const { datacenters } = JSON.parse(readFileSync(join(project.folder, ".kvorum", "dev", "cluster.json"), "utf8"));
   expect(await dev.stop()).toBe(1);
+  expect(readFileSync(join(project.folder, ".kvorum", ".gitignore"), "utf8")).toBe("*\n");
   expect(dev.log).toContain("GET /notes made 11 sequential round trips from europe-west3; --max-round-trips is 10");
   for (const address of [...urls.map((url) => new URL(url).host), `127.0.0.1:${datacenters[0].grpcPort}`]) {
     expect(await isListening(address)).toBe(false);
   }
   const profile: Profile = JSON.parse(readFileSync(join(project.folder, "out", "profile.json"), "utf8"));
-  expect(profile.findings.map(({ kind }) => kind).sort()).toEqual(["missed_own_write", "sequential_reads"]);
+  expect(
+    profile.findings
+      .filter(({ route }) => route.includes("/notes"))
+      .map(({ kind }) => kind)
+      .sort(),
+  ).toEqual(["missed_own_write", "sequential_reads"]);
+  expect(profile.estimates).toContainEqual(expect.objectContaining({ route: "GET /notes", region: "us-east4" }));
   expect(readFileSync(join(project.folder, "out", "profile.html"), "utf8")).toContain("GET /notes");
 
   const again = start("--region", "us-east4");
@@ -145,7 +195,7 @@ test("dev: a task with deno serve --watch shares :memory: and broadcasts, and is
   const dev = serve(DENO, "task", "start");
   const { urls } = await dev.ready();
   expect([await textOf(urls[0]), await textOf(urls[1])]).toEqual(["v1 1", "v1 2"]);
-  await dev.logged(/europe-west3 +\| received v1/);
+  await dev.logged(/(?:all|europe-west3) +\| received v1/);
   writeFileSync(join(shared.folder, "served.ts"), FILES["served.ts"].replaceAll("v1", "v2"));
   await dev.logged(/(?:europe-west3 .*Listening[\s\S]*){2}/);
   expect(await textOf(urls[1])).toBe("v2 1");
@@ -179,8 +229,56 @@ test("dev: one region passes the exit code on, hooks workers, and leaves a SQLit
   expect(readFileSync(join(shared.folder, "old.db"), "utf8")).toBe(SQLITE);
 });
 
+test("dev: responses, broadcasts and workers are as in Deno, and each copy reaches its own server at the named port", async () => {
+  const { exitCode, stdout } = await shared.run(
+    "dev",
+    "--cluster",
+    "cluster",
+    "--no-console",
+    "--",
+    DENO,
+    "run",
+    "-A",
+    "unchanged.ts",
+  );
+  expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringContaining("| page 1 1 two") });
+  expect(stdout).toMatch(/europe-west3 +GET \/ /);
+});
+
+test("dev: event streams, WebSocket messages and Deno.serveHttp have routes, and an unattributed call fails the limit", async () => {
+  const { exitCode, stderr } = await runInEurope(
+    "--out",
+    "out",
+    "--max-round-trips",
+    "9",
+    "--",
+    DENO,
+    "run",
+    "-A",
+    "connections.ts",
+  );
+  expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: expect.stringContaining("cannot tell which request") });
+  const { routes }: Profile = JSON.parse(readFileSync(join(shared.folder, "out", "profile.json"), "utf8"));
+  expect(
+    Object.fromEntries(routes.map(({ route, requests, calls }) => [route.replace(/:\d+/, ""), [requests, calls]])),
+  ).toEqual({
+    // A pause on a busy machine starts another group.
+    "GET /events": [expect.any(Number), 4],
+    "unattributed connections.ts": [expect.any(Number), 2],
+    "GET /chat": [1, 1],
+    "WS /chat": [2, 8],
+    "GET /older": [1, 5],
+  });
+});
+
+test("dev: a script writes to the cluster although .npmrc and its command replace NODE_OPTIONS", async () => {
+  expect(await runInEurope("--", "npm", "run", "seed")).toMatchObject({ exitCode: 0 });
+  expect(existsSync(join(shared.folder, "seed.db"))).toBe(false);
+  expect((await shared.run("export", "--database", "seed.db")).stdout).toMatch(/inline.*\n.*npmrc/);
+});
+
 test.each([
-  [["--", DENO, "run", "script.ts"], 1, "add --allow-net=127.0.0.1"],
+  [["--", "sh", "-c", `${DENO} run script.ts`], 1, "add --allow-net=127.0.0.1"],
   [["--", "env", "-u", "NODE_OPTIONS", DENO, "run", "-A", "script.ts"], 1, "has not opened a database through kvorum"],
   [["--max-round-trips", "3", "--", process.execPath, "-e", "0"], 1, "--max-round-trips checked nothing"],
   [["--", "no-such-program"], 2, "command not found"],

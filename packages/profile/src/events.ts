@@ -7,13 +7,24 @@ export interface HexRange {
   readonly end: string;
 }
 
+/** What caused a call. */
+export interface Origin {
+  /** Unique in the process. */
+  readonly id: number;
+  readonly trigger: ProfiledRequest["kind"];
+  readonly name: string;
+  /** Null: it has no duration of its own, as an event stream or background work, and pauses delimit its groups of calls. */
+  readonly startedAtMs: number | null;
+}
+
 interface RoundTrip
   extends Pick<
     ProfiledCall,
     "callId" | "method" | "database" | "durationMs" | "outcome" | "toPrimary" | "entries" | "valueBytes" | "frames"
   > {
-  /** Null outside a request. */
-  readonly requestId: number | null;
+  readonly origin: Origin;
+  /** The dependency through which the application made the call. */
+  readonly library?: { readonly name: string; readonly method: string } | undefined;
   readonly startedAtMs: number;
   /** Of the commit, or of the state that was read; null when there is none. */
   readonly versionstamp: string | null;
@@ -27,6 +38,8 @@ export interface ReadEvent extends RoundTrip {
   readonly requested: HexRange | null;
   readonly consistency: string;
   readonly servedBy: string | null;
+  /** The latest call of the request whose result its keys may come from; 0: none. */
+  readonly dependsOnCallId: number;
 }
 
 export interface WriteEvent extends RoundTrip {
@@ -36,10 +49,10 @@ export interface WriteEvent extends RoundTrip {
 
 export type CallEvent = ReadEvent | WriteEvent;
 
-/** Follows the events of all its calls. */
-export interface RequestEvent
-  extends Pick<ProfiledRequest, "name" | "status" | "failed" | "startedAtMs" | "durationMs" | "roundTrips"> {
+/** The end of a request. Follows the events of all its calls. */
+export interface RequestEvent extends Pick<ProfiledRequest, "status" | "failed"> {
   readonly kind: "request";
-  readonly requestId: number;
-  readonly trigger: ProfiledRequest["kind"];
+  readonly originId: number;
+  /** Null: the response is an event stream, and further calls follow. */
+  readonly durationMs: number | null;
 }

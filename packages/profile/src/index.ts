@@ -1,4 +1,5 @@
-export type { CallEvent, HexRange, ReadEvent, RequestEvent } from "./events.ts";
+export { BusyTime } from "./busy-time.ts";
+export type { CallEvent, HexRange, Origin, ReadEvent, RequestEvent } from "./events.ts";
 export { RECENT_REQUESTS_MAX } from "./limits.ts";
 export type {
   Finding,
@@ -8,6 +9,7 @@ export type {
   ProfiledCall,
   ProfiledRequest,
   ProfileSource,
+  RouteEstimate,
   RouteSummary,
   Traffic,
 } from "./profile.ts";

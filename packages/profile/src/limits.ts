@@ -23,3 +23,9 @@ export const LOOP_CALLS_MIN = 3;
 
 /** Distinct keys whose accesses are counted, about 150 bytes each. Hot keys appear long before the limit. */
 export const COUNTED_KEYS_MAX = 100_000;
+
+/** Recent requests per route and region whose median is the KV time or the estimate. */
+export const ROUTE_SAMPLES_MAX = 101;
+
+/** Of a key as text. Its middle is left out, since keys differ mostly at their ends. */
+export const KEY_TEXT_LENGTH_MAX = 400;

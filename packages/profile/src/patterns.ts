@@ -1,9 +1,9 @@
 // Replaces the identifiers in keys and paths, so that calls and requests can be grouped: `["note", *]`, `GET /notes/:id`.
 import { hexToBytes } from "@kvorum/base";
 import { decodeLeadingParts, type Key, type KeyPart } from "@kvorum/keyspace";
-import { commonKeyParts, keyPartText, shortKeyText } from "@kvorum/measurements";
+import { commonKeyParts, keyPartText } from "@kvorum/measurements";
 import type { CallEvent } from "./events.ts";
-import { KEY_PATTERNS_MAX } from "./limits.ts";
+import { KEY_PATTERNS_MAX, KEY_TEXT_LENGTH_MAX } from "./limits.ts";
 
 /** Numbers, UUIDs, ULIDs, hashes and e-mail addresses; not `v2` or `oauth2`. */
 const IDENTIFIER = /^\d+$|@|\d.*\d.*\d|^(?=.*\d).{16,}$/;
@@ -39,7 +39,9 @@ export function findKey(event: CallEvent): Key | null {
 }
 
 export function patternText(pattern: Pattern): string {
-  return shortKeyText(`[${pattern.map((part) => (part === null ? "*" : keyPartText(part))).join(", ")}]`);
+  const text = `[${pattern.map((part) => (part === null ? "*" : keyPartText(part))).join(", ")}]`;
+  const half = KEY_TEXT_LENGTH_MAX / 2;
+  return text.length <= KEY_TEXT_LENGTH_MAX ? text : `${text.slice(0, half)}…${text.slice(1 - half)}`;
 }
 
 /** @param variableParts of the request's keys: a path segment that equals one is an identifier too */

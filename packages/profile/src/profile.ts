@@ -9,6 +9,8 @@ export interface Profile {
   readonly regions: readonly string[];
   /** One row per route and region, over the whole run. */
   readonly routes: readonly RouteSummary[];
+  /** For the regions from which a route was not requested. */
+  readonly estimates: readonly RouteEstimate[];
   /** Over the whole run, the slowest first. */
   readonly findings: readonly FindingSummary[];
   readonly traffic: Traffic;
@@ -19,7 +21,7 @@ export interface Profile {
 /** `write` is a set, an enqueue or an atomic commit; `list` is one batch. */
 export type CallKind = "write" | "delete" | "strongRead" | "sessionRead" | "boundedRead" | "eventualRead" | "list";
 
-/** Statistics of all calls but watches, for `kvorum scenario new --from`. */
+/** Statistics of all calls but watches and those of the start-up, for `kvorum scenario new --from`. */
 export interface Traffic {
   /** From the start of the first call to the end of the last. */
   readonly activeMs: number;
@@ -40,8 +42,11 @@ export interface ProfileSource {
 
 export interface ProfiledRequest {
   readonly id: number;
-  /** `background`: consecutive calls outside any handler, as at start-up or in a test. */
-  readonly kind: "http" | "queue" | "cron" | "background";
+  /**
+   * `background`: consecutive calls outside any handler, as at start-up or in a test. `unattributed`: such calls during a request,
+   * which may have waited for them.
+   */
+  readonly kind: "http" | "websocket" | "queue" | "cron" | "background" | "unattributed";
   readonly region: string;
   /** `GET /notes/7`, without the query. */
   readonly name: string;
@@ -54,6 +59,8 @@ export interface ProfiledRequest {
   /** In ms since 1970. */
   readonly startedAtMs: number;
   readonly durationMs: number;
+  /** The part of the duration in which a KV call was in flight. */
+  readonly kvMs: number;
   /** Sequential round trips to the primary region. Concurrent calls count once. */
   readonly roundTrips: number;
   readonly primaryRegion: string;
@@ -100,6 +107,9 @@ export interface ProfiledCall {
 export type FindingKind =
   | "sequential_reads"
   | "sequential_writes"
+  | "repeated_read"
+  | "independent_reads"
+  | "separate_writes"
   | "list_batches"
   | "conflict_retries"
   | "missed_own_write";
@@ -113,6 +123,8 @@ export interface Finding {
   /** Round trips involved, and how long at least one of them was in flight. */
   readonly count: number;
   readonly durationMs: number;
+  /** The part of that time that following the advice would save. */
+  readonly savedMs: number;
 }
 
 /** The slowest occurrence of a finding in a route, and where else it occurred. */
@@ -131,4 +143,14 @@ export interface RouteSummary {
   readonly staleReads: number;
   readonly roundTripsMax: number;
   readonly durationMs: { readonly p50: number; readonly p99: number; readonly max: number };
+  /** The median of recent requests. */
+  readonly kvMs: number;
+}
+
+/** Medians of recent requests in other regions, with this region's round-trip times. */
+export interface RouteEstimate {
+  readonly route: string;
+  readonly region: string;
+  readonly durationMs: number;
+  readonly kvMs: number;
 }

@@ -3,6 +3,7 @@ import { encodeKey, type Key, prefixRange, singleKeyRange } from "@kvorum/keyspa
 import { expect, test } from "vitest";
 import type { CallEvent, ReadEvent, WriteEvent } from "./events.ts";
 import { RECENT_REQUESTS_MAX, ROUTES_MAX } from "./limits.ts";
+import type { ProfiledRequest } from "./profile.ts";
 import { Profiler } from "./profiler.ts";
 
 const stamp = (index: number, position = 0) => `${index}`.padStart(16, "0") + `${position}`.padStart(4, "0");
@@ -10,13 +11,14 @@ let lastCallId = 0;
 
 function roundTrip(startedAtMs: number) {
   const sizes = { durationMs: 10, entries: 1, valueBytes: 1 };
-  return { ...sizes, startedAtMs, callId: ++lastCallId, requestId: 1, database: "", outcome: "ok", toPrimary: true };
+  const origin = { id: 1, trigger: "http", name: "GET /", startedAtMs: 0 } as const;
+  return { ...sizes, startedAtMs, callId: ++lastCallId, origin, database: "", outcome: "ok", toPrimary: true };
 }
 
 function read(key: Key, atMs: number, more: Partial<ReadEvent> = {}): ReadEvent {
   const { start, end } = (more.method === "list" ? prefixRange : singleKeyRange)(encodeKey(key));
   const range = { start: bytesToHex(start), end: bytesToHex(end), entries: 1 };
-  const served = { consistency: "strong", servedBy: "us-a", versionstamp: stamp(5) };
+  const served = { consistency: "strong", servedBy: "us-a", versionstamp: stamp(5), dependsOnCallId: 0 };
   const frames = ["db.ts:1", "app.ts:2"];
   return {
     kind: "read",
@@ -43,20 +45,28 @@ function write(key: Key, atMs: number, more: Partial<WriteEvent> = {}): WriteEve
   };
 }
 
-const create = () => new Profiler({ command: [], regions: ["us", "asia"], nowMs: () => 0 });
+const findRoundTripTimes = (region: string) => ({ primaryMs: region === "us" ? 2 : 202, nearestMs: 1 });
+const create = () => new Profiler({ command: [], regions: ["us", "asia"], nowMs: () => 0, findRoundTripTimes });
 
 function add(
   profiler: Profiler,
   events: CallEvent[],
-  { name = "GET /", region = "asia", differsAtLeader = false } = {},
+  {
+    name = "GET /",
+    region = "asia",
+    differsAtLeader = false,
+    durationMs = 1,
+    trigger = "http" as ProfiledRequest["kind"],
+    startedAtMs = 0,
+  } = {},
 ) {
   const event = {
-    trigger: "http",
+    trigger,
     name,
     status: 200,
     failed: false,
-    startedAtMs: 0,
-    durationMs: 1,
+    startedAtMs,
+    durationMs,
     roundTrips: 2,
   } as const;
   const calls = events.map((call) => ({ event: call, differsAtLeader }));
@@ -75,7 +85,81 @@ test("findings: sequential reads from one line are a loop, with the varying key 
 
 test("findings: concurrent reads, and one helper called from three lines, are no loop", () => {
   expect(findingsOf(NAMES.map((name, i) => read(["user", name], i)))).toEqual([]);
-  expect(findingsOf(NAMES.map((name, i) => read([name], 10 * i, { frames: ["db.ts:1", `app.ts:${i}`] })))).toEqual([]);
+  expect(
+    findingsOf(NAMES.map((name, i) => read([name], 10 * i, { frames: ["db.ts:1", `app.ts:${i}`] }))),
+  ).toMatchObject([
+    {
+      kind: "independent_reads",
+      summary: '3 independent reads in 3 round trips: get ["ada"] strong, then app.ts:1, app.ts:2',
+    },
+  ]);
+});
+
+const at = (line: number) => ({ frames: [`app.ts:${line}`] });
+
+test("findings: a sign-up in straight-line code has a repeated read, independent reads and separate writes", () => {
+  const reads = [["name"], ["mail"], ["invite"], ["name"]].map((key, i) => read(key, 10 * i, at(i)));
+  const writes = [4, 5, 6, 7].map((i) => write([`${i}`], 10 * i, at(i)));
+  expect(findingsOf([...reads, ...writes]).map(({ kind, count, savedMs }) => [kind, count, savedMs])).toEqual([
+    ["separate_writes", 4, 30],
+    ["independent_reads", 3, 20],
+    ["repeated_read", 2, 10],
+  ]);
+});
+
+test("findings: none for a read whose key was read, a read after a write of its key, or one call of a library", () => {
+  const session = read(["session"], 0, at(1));
+  expect(findingsOf([session, read(["user"], 10, { ...at(2), dependsOnCallId: session.callId })])).toEqual([]);
+  expect(findingsOf([read(["a"], 0, at(1)), write(["a"], 10, at(2)), read(["a"], 20, at(3))])).toEqual([]);
+  expect(findingsOf([read(["a"], 0, at(1)), read(["b"], 10, at(1))])).toEqual([]);
+});
+
+test("findings: one key in a loop is a repeated read, for which getMany is no remedy", () => {
+  expect(findingsOf([0, 10, 20, 30].map((atMs) => read(["a"], atMs)))).toMatchObject([
+    { kind: "repeated_read", savedMs: 30, advice: expect.not.stringContaining("getMany") },
+  ]);
+});
+
+test.each([
+  ["kvdex", "use findMany() of kvdex, or an eventual read"],
+  ["constructor", "use Promise.all, or an eventual read"],
+])("findings: a loop through %s names the library's method, with advice that applies to it", (name, advice) => {
+  const library = { name, method: "find" };
+  expect(findingsOf(NAMES.map((user, i) => read([user], 10 * i, { library })))).toMatchObject([
+    { summary: expect.stringContaining(`in find() of ${name}`), advice },
+  ]);
+});
+
+test("findings: unattributed calls have none", () => {
+  const loop = NAMES.map((name, i) => read(["user", name], 10 * i));
+  expect(add(create(), loop, { trigger: "unattributed" }).snapshot()).toMatchObject({ findings: [], estimates: [] });
+});
+
+test("estimates: the critical path gets the other region's round trips, until that region is measured", () => {
+  const local = { consistency: "eventual", toPrimary: false };
+  // Two strong reads and an eventual one together, then a write, then an eventual read, then a write that is not awaited.
+  const calls = [
+    read(["a"], 5),
+    read(["b"], 5),
+    read(["c"], 6, local),
+    write(["d"], 20),
+    read(["e"], 30, local),
+    write(["f"], 45),
+  ];
+  const profiler = add(create(), calls, { region: "us", durationMs: 50 });
+  expect(profiler.snapshot()).toMatchObject({
+    requests: [{ kvMs: 36 }],
+    estimates: [{ route: "GET /", region: "asia", durationMs: 449, kvMs: 435 }],
+  });
+  expect(add(profiler, calls, { region: "asia" }).snapshot().estimates).toEqual([]);
+});
+
+test("Profiler: start-up calls are not traffic, also when they are reported late, but later background calls are", () => {
+  const profiler = add(create(), [write(["seed"], 0)], { trigger: "background" });
+  add(profiler, [read(["a"], 100)], { startedAtMs: 100 });
+  add(profiler, [write(["seed"], 50)], { trigger: "background", startedAtMs: 50 });
+  add(profiler, [write(["job"], 200)], { trigger: "background", startedAtMs: 200 });
+  expect(profiler.snapshot().traffic.regions).toEqual([{ region: "asia", calls: { strongRead: 1, write: 1 } }]);
 });
 
 test("findings: a loop whose caller is only on the first stack keeps that caller", () => {

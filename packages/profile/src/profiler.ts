@@ -1,16 +1,19 @@
 // Builds the profile from finished requests: totals per route and finding for the whole run, details of recent requests.
-import { DurationHistogram } from "@kvorum/measurements";
-import type { CallEvent, RequestEvent } from "./events.ts";
+import { busyMs } from "./critical-path.ts";
+import type { CallEvent } from "./events.ts";
 import { findingsOf } from "./findings.ts";
 import { FINDINGS_MAX, RECENT_CALLS_MAX, RECENT_REQUESTS_MAX, ROUTES_MAX } from "./limits.ts";
 import { findKey, KeyPatterns, patternText, routeOf } from "./patterns.ts";
-import type { FindingSummary, Profile, ProfiledCall, ProfiledRequest, ProfileSource, RouteSummary } from "./profile.ts";
+import type { FindingSummary, Profile, ProfiledCall, ProfiledRequest, ProfileSource } from "./profile.ts";
+import { type FindRoundTripTimes, RouteTotals } from "./route-totals.ts";
 import { TrafficCounter } from "./traffic-counter.ts";
 import { type Staleness, WriteLedger } from "./write-ledger.ts";
 
 export interface ProfilerOptions extends Pick<Profile, "command" | "regions"> {
   /** In ms since 1970. */
   readonly nowMs: () => number;
+  /** Without it, nothing is estimated. */
+  readonly findRoundTripTimes?: FindRoundTripTimes;
 }
 
 export interface CheckedCall {
@@ -20,14 +23,12 @@ export interface CheckedCall {
 }
 
 export interface FinishedRequest extends Pick<ProfiledRequest, "region" | "primaryRegion" | "callsOmitted"> {
-  readonly event: Omit<RequestEvent, "kind" | "requestId">;
+  readonly event: Pick<ProfiledRequest, "name" | "status" | "failed" | "startedAtMs" | "durationMs" | "roundTrips"> & {
+    readonly trigger: ProfiledRequest["kind"];
+  };
   readonly calls: readonly CheckedCall[];
   /** Serves the writes. */
   readonly leader: string | null;
-}
-
-interface RouteTotals extends Omit<RouteSummary, "durationMs"> {
-  readonly durations: DurationHistogram;
 }
 
 const FRESH: Staleness = { stale: false, missedWrite: null };
@@ -38,11 +39,13 @@ export class Profiler implements ProfileSource {
   readonly #options: ProfilerOptions;
   readonly #startedAtMs: number;
   readonly #patterns = new KeyPatterns();
-  readonly #traffic = new TrafficCounter();
-  readonly #totalsByRoute = new Map<string, Map<string, RouteTotals>>();
+  readonly #totalsByRoute = new Map<string, RouteTotals>();
   readonly #findings = new Map<string, FindingSummary>();
   readonly #recent: ProfiledRequest[] = [];
   readonly #listeners = new Set<(request: ProfiledRequest) => void>();
+  #traffic = new TrafficCounter();
+  /** Null before the first request to a handler. */
+  #servingSinceMs: number | null = null;
   #recentCalls = 0;
   #lastId = 0;
 
@@ -55,9 +58,7 @@ export class Profiler implements ProfileSource {
     const request = this.#analyze(finished);
     this.#countRoute(request);
     this.#countFindings(request);
-    for (const { event } of finished.calls) {
-      this.#traffic.add(finished.region, event);
-    }
+    this.#countTraffic(finished);
     this.#recent.push(request);
     this.#recentCalls += request.calls.length;
     while (this.#recent.length > RECENT_REQUESTS_MAX || this.#recentCalls > RECENT_CALLS_MAX) {
@@ -75,19 +76,15 @@ export class Profiler implements ProfileSource {
 
   snapshot(): Profile {
     const { command, regions, nowMs } = this.#options;
-    const routes = [...this.#totalsByRoute.values()]
-      .flatMap((byRegion) => regions.flatMap((region) => byRegion.get(region) ?? []))
-      .map(({ durations, ...totals }) => {
-        const [p50 = 0, p99 = 0, max = 0] = [50, 99, 100].map((percentile) => durations.percentileMs(percentile));
-        return { ...totals, durationMs: { p50, p99, max } };
-      });
+    const totals = [...this.#totalsByRoute.values()];
     return {
       version: 1,
       command,
       startedAtMs: this.#startedAtMs,
       durationMs: nowMs() - this.#startedAtMs,
       regions,
-      routes,
+      routes: totals.flatMap((route) => route.summaries()),
+      estimates: totals.flatMap((route) => route.estimates()),
       findings: [...this.#findings.values()].sort((a, b) => b.durationMs - a.durationMs),
       traffic: this.#traffic.snapshot(),
       requests: [...this.#recent],
@@ -120,27 +117,33 @@ export class Profiler implements ProfileSource {
         ...(isRead && !toPrimary ? this.writes.stalenessOf(call, differsAtLeader) : FRESH),
       };
     });
-    const own = kind === "http" ? routeOf(event.name, variableParts) : event.name;
+    const own = kind === "http" || kind === "websocket" ? routeOf(event.name, variableParts) : event.name;
     const route = this.#totalsByRoute.has(own) || this.#totalsByRoute.size < ROUTES_MAX ? own : `(other ${kind})`;
-    return { id: ++this.#lastId, kind, route, ...event, ...rest, calls, findings: findingsOf(calls) };
+    const withEvents = calls.flatMap((call, i) => (keyed[i] ? { ...call, event: keyed[i].event } : []));
+    // Unattributed calls may belong to several requests, so their order means nothing.
+    const findings = kind === "unattributed" ? [] : findingsOf(withEvents);
+    const kvMs = busyMs(calls, event.durationMs);
+    return { id: ++this.#lastId, kind, route, ...event, ...rest, kvMs, calls, findings };
   }
 
-  #countRoute({ kind, route, region, calls, callsOmitted, roundTrips, durationMs }: ProfiledRequest): void {
-    const byRegion = this.#totalsByRoute.get(route) ?? new Map<string, RouteTotals>();
-    this.#totalsByRoute.set(route, byRegion);
-    const before = byRegion.get(region);
-    const durations = before?.durations ?? new DurationHistogram();
-    durations.record(durationMs);
-    byRegion.set(region, {
-      kind,
-      route,
-      region,
-      requests: durations.count,
-      calls: (before?.calls ?? 0) + calls.length + callsOmitted,
-      staleReads: (before?.staleReads ?? 0) + calls.filter(({ stale }) => stale).length,
-      roundTripsMax: Math.max(before?.roundTripsMax ?? 0, roundTrips),
-      durations,
-    });
+  #countRoute(request: ProfiledRequest): void {
+    const { regions, findRoundTripTimes = () => undefined } = this.#options;
+    const totals = this.#totalsByRoute.get(request.route) ?? new RouteTotals(regions, findRoundTripTimes);
+    this.#totalsByRoute.set(request.route, totals);
+    totals.add(request);
+  }
+
+  /** Background calls before the first handler's are the start-up, unless there are no others, as in a test suite. */
+  #countTraffic({ event: { trigger, startedAtMs }, region, calls }: FinishedRequest): void {
+    if (trigger !== "background" && this.#servingSinceMs === null) {
+      this.#servingSinceMs = startedAtMs;
+      this.#traffic = new TrafficCounter();
+    }
+    if (trigger !== "background" || startedAtMs >= (this.#servingSinceMs ?? startedAtMs)) {
+      for (const { event } of calls) {
+        this.#traffic.add(region, event);
+      }
+    }
   }
 
   #countFindings({ route, region, findings }: ProfiledRequest): void {

@@ -1,7 +1,7 @@
 // One copy of the application: its processes, and what its hook has reported.
 import { createInterface } from "node:readline";
-import type { HookMessage } from "@kvorum/hook/dev-protocol";
-import type { Invocation } from "./deno-serve.ts";
+import type { HookMessage, ListeningMessage, PortTable } from "@kvorum/hook/dev-protocol";
+import type { Invocation } from "./invocation.ts";
 import { READY_SILENCE_MS, START_SILENCE_MS } from "./limits.ts";
 import { ProcessTree } from "./process-tree.ts";
 
@@ -22,20 +22,21 @@ const UNSET_VARIABLES = ["KVORUM_KV_PATH", "DENO_KV_DEFAULT_PATH", "DENO_KV_PATH
 export class Copy {
   readonly region: string;
   readonly tree: ProcessTree;
-  /** Of its first server. */
-  url: string | null = null;
   hasOpenedDatabase = false;
+  readonly #port: number;
+  /** By the port that they named, or else got: a restart replaces the entry. */
+  readonly #servers = new Map<number, ListeningMessage>();
   readonly #listening = Promise.withResolvers<string>();
   readonly #silent = Promise.withResolvers<void>();
   #silenceTimer = setTimeout(this.#silent.resolve, START_SILENCE_MS).unref();
 
   /** @throws KvorumError invalid_argument — the program cannot be started */
   static async start(options: CopyOptions): Promise<Copy> {
-    const { region, invocation, folder, output } = options;
+    const { invocation, folder, output } = options;
     const tree = await ProcessTree.start(invocation.words, {
       cwd: folder,
       env: environmentOf(options),
-      stdio: typeof output === "function" ? ["ignore", "pipe", "pipe"] : [0, output === "terminal" ? 1 : 2, 2],
+      stdio: typeof output === "function" ? "pipe" : [0, output === "terminal" ? 1 : 2, 2],
     });
     for (const name of ["stdout", "stderr"] as const) {
       const input = tree.child[name];
@@ -43,12 +44,31 @@ export class Copy {
         createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY }).on("line", (line) => output(name, line));
       }
     }
-    return new Copy(region, tree);
+    // Watchers such as esbuild's end with their standard input. A terminal's is not read: that would stop a background job.
+    if (tree.child.stdin !== null && !process.stdin.isTTY) {
+      process.stdin.pipe(tree.child.stdin.on("error", () => {})); // the copy need not read it
+    }
+    return new Copy(options, tree);
   }
 
-  private constructor(region: string, tree: ProcessTree) {
+  private constructor({ region, port }: CopyOptions, tree: ProcessTree) {
     this.region = region;
+    this.#port = port;
     this.tree = tree;
+  }
+
+  /** Of the server that a browser should open. */
+  get url(): string | null {
+    const servers = [...this.#servers.values()];
+    const forBrowser = servers.filter(({ isForBrowser }) => isForBrowser);
+    return (forBrowser.find(({ port }) => port === this.#port) ?? forBrowser[0] ?? servers[0])?.url ?? null;
+  }
+
+  get portTable(): PortTable {
+    const servers = [...this.#servers.values()];
+    return Object.fromEntries(
+      servers.flatMap(({ namedPort, port }) => (namedPort === null ? [] : [[namedPort, port]])),
+    );
   }
 
   get listening(): Promise<string> {
@@ -63,9 +83,15 @@ export class Copy {
   observe(message: HookMessage): void {
     this.hasOpenedDatabase ||= message.kind === "open";
     if (message.kind === "listening") {
-      this.url ??= message.url;
+      this.#servers.set(message.namedPort ?? message.port, message);
+    }
+    if (message.kind === "listening" && message.isForBrowser) {
       this.#listening.resolve(message.url);
-    } else if (message.kind === "open" || ("requestId" in message && message.requestId === null)) {
+    } else if (
+      message.kind === "open" ||
+      message.kind === "listening" ||
+      ("origin" in message && message.origin.trigger === "background")
+    ) {
       // Calls outside a handler may be the start-up, such as seeding before the server listens.
       clearTimeout(this.#silenceTimer);
       this.#silenceTimer = setTimeout(this.#silent.resolve, READY_SILENCE_MS).unref();
@@ -73,15 +99,15 @@ export class Copy {
   }
 }
 
-function environmentOf({ region, port, nodeOptions, invocation: { serve } }: CopyOptions): NodeJS.ProcessEnv {
+function environmentOf({ region, port, nodeOptions, invocation }: CopyOptions): NodeJS.ProcessEnv {
   return {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !UNSET_VARIABLES.includes(name))),
     NODE_OPTIONS: [nodeOptions, process.env.NODE_OPTIONS].filter(Boolean).join(" "),
     DENO_REGION: region,
-    PORT: `${port}`,
+    // An API that reads it would leave the port that the frontend forwards to.
+    ...(!invocation.hasSeparateFrontend && { PORT: `${port}` }),
     // Wherever the hook is missing, Deno's own openKv then refuses a local database.
     DENO_KV_REQUIRES_DISTRIBUTED_DATABASE: "error",
-    ...(serve && { DENO_AUTO_SERVE: "1" }),
-    ...(serve?.host && { DENO_SERVE_ADDRESS: `tcp:${serve.host}:${port}` }),
+    ...invocation.environment,
   };
 }

@@ -18,10 +18,10 @@ export const DRAIN_TIMEOUT_MS = 1_000;
 /** Calls listed per request; further ones are only counted. */
 export const REQUEST_CALLS_MAX = 1_000;
 
-/** Calls outside a handler form one group while the pauses between them are shorter than this. */
-export const BACKGROUND_GAP_MS = 100;
+/** Calls of background work or of an event stream form one group while the pauses between them are shorter than this. */
+export const GROUP_GAP_MS = 100;
 /** How long such a group waits for its next call to finish: several of the longest round trips. */
-export const BACKGROUND_WAIT_MS = 1_000;
+export const GROUP_WAIT_MS = 1_000;
 
 /** Reads that are compared with the leader at the same time; the staleness of further ones is unknown. */
 export const LEADER_READS_MAX = 64;
@@ -37,3 +37,7 @@ export const WRITE_REPORT_MS = 500;
 
 /** Requests printed per second. A load test would otherwise be slowed down by the terminal. */
 export const REQUEST_LINES_PER_SECOND_MAX = 50;
+
+/** How long a copy's line of output waits for the same line from the other copies, and how many lines wait at most. */
+export const LINE_WAIT_MS = 1_000;
+export const WAITING_LINES_MAX = 500;

@@ -1,6 +1,7 @@
 // The cluster that `kvorum dev` starts when none is named. Its data stays for the next run.
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { writeFile } from "node:fs/promises";
+import { basename, dirname, join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { type ClusterRecord, killNow, launchCluster, removeCluster, removePointers } from "@kvorum/cluster";
 import type { Topology } from "@kvorum/wan";
@@ -35,6 +36,9 @@ export async function startManagedCluster(
       onProgress: (message) => progress.show(message, null),
       onRecord: (started) => onKillable(() => killNow(started)),
     });
+    if (basename(dirname(record.folder)) === ".kvorum") {
+      await writeFile(join(dirname(record.folder), ".gitignore"), "*\n", { flag: "wx" }).catch(() => {}); // one exists
+    }
     const stop = async (): Promise<void> => {
       await removeCluster(record, { keep: true });
       await removePointers(context.folder, record.id);

@@ -4,7 +4,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/cluster";
-import type { HookConfig } from "@kvorum/hook/dev-protocol";
+import { type HookConfig, nodeOptionsOf } from "@kvorum/hook/dev-protocol";
 
 const BUNDLE = "dev-preload.cjs";
 const NODE_MAJOR_MIN = 22;
@@ -30,6 +30,5 @@ exports.installDevHook(${JSON.stringify(config)});
 })();
 `;
   await writeFile(config.preloadPath, source, { mode: 0o600 });
-  // NODE_OPTIONS has the same quoting as JSON for spaces, quotes and backslashes.
-  return `--require ${JSON.stringify(config.preloadPath)}`;
+  return nodeOptionsOf(config.preloadPath);
 }

@@ -5,7 +5,7 @@ import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 
 export function formatRequest(request: ProfiledRequest, paint: Paint): string {
-  const { name, status, failed, durationMs, roundTrips, primaryRegion, calls, findings } = request;
+  const { name, status, failed, durationMs, kvMs, roundTrips, primaryRegion, calls, findings } = request;
   const staleReads = calls.filter(({ stale }) => stale).length;
   const errors = new Set(
     calls.map(({ outcome }) => outcome).filter((code) => code !== "ok" && code !== "check_failed"),
@@ -14,7 +14,7 @@ export function formatRequest(request: ProfiledRequest, paint: Paint): string {
   const parts = [
     paint.strong(name),
     failed ? paint.bad("error") : status,
-    formatDuration(durationMs),
+    `${formatDuration(durationMs)} (KV ${formatDuration(kvMs)})`,
     roundTrips === 0 ? "served by the nearest replica" : `${trips} to ${primaryRegion}`,
     staleReads > 0 && paint.warning(counted(staleReads, "stale read")),
     ...[...errors].map(paint.bad),
@@ -23,20 +23,30 @@ export function formatRequest(request: ProfiledRequest, paint: Paint): string {
 }
 
 /** The table of routes by region, then each route's findings. */
-export function formatSummary({ routes, findings }: Profile, paint: Paint): string {
+export function formatSummary({ routes, estimates, findings }: Profile, paint: Paint): string {
   const left = ["route", "region"].map((title) => ({ title, align: "left" }) as const);
-  const right = ["requests", "p50", "p99", "round trips", "stale reads"].map(
+  const right = ["requests", "p50", "p99", "in KV", "round trips", "stale reads"].map(
     (title) => ({ title, align: "right" }) as const,
   );
-  const rows = routes.map(({ route, region, requests, durationMs, roundTripsMax, staleReads }, i) => [
-    route === routes[i - 1]?.route ? "" : route,
-    region,
-    `${requests}`,
-    formatDuration(durationMs.p50),
-    formatDuration(durationMs.p99),
-    `${roundTripsMax}`,
-    `${staleReads}`,
-  ]);
+  const rows = [...Map.groupBy(routes, ({ route }) => route)].flatMap(([route, summaries]) => {
+    const measured = summaries.map(
+      ({ region, requests, durationMs: { p50, p99 }, kvMs, roundTripsMax, staleReads }) => [
+        ...[region, `${requests}`, ...[p50, p99, kvMs].map(formatDuration), `${roundTripsMax}`, `${staleReads}`],
+      ],
+    );
+    const estimated = estimates
+      .filter((estimate) => estimate.route === route)
+      .map(({ region, durationMs, kvMs }) => [
+        region,
+        "estimate",
+        `~${formatDuration(durationMs)}`,
+        "",
+        `~${formatDuration(kvMs)}`,
+        "",
+        "",
+      ]);
+    return [...measured, ...estimated].map((cells, i) => [i === 0 ? route : "", ...cells]);
+  });
   const sections = [...Map.groupBy(findings, ({ route }) => route)].map(
     ([route, ofRoute]) =>
       `\n${paint.strong(route)}\n${ofRoute.map((finding) => formatFinding(finding, paint)).join("")}`,
@@ -51,14 +61,16 @@ export function roundTripViolations(routes: readonly RouteSummary[], limit: numb
   }
   const handlers = routes.filter(({ kind }) => kind !== "background");
   return (handlers.length > 0 ? handlers : routes)
-    .filter(({ roundTripsMax }) => roundTripsMax > limit)
-    .map(({ route, region, roundTripsMax }) => {
-      return `${route} made ${counted(roundTripsMax, "sequential round trip")} from ${region}; --max-round-trips is ${limit}`;
+    .filter(({ kind, roundTripsMax }) => roundTripsMax > (kind === "unattributed" ? 0 : limit))
+    .map(({ kind, route, region, roundTripsMax }) => {
+      const reason = kind === "unattributed" ? "cannot tell which request waited for that" : `is ${limit}`;
+      return `${route} made ${counted(roundTripsMax, "sequential round trip")} from ${region}; --max-round-trips ${reason}`;
     });
 }
 
-function formatFinding({ summary, durationMs, frames, advice }: Finding, paint: Paint): string {
-  const parts = [paint.warning(summary), formatDuration(durationMs), frames.join(" < "), paint.faint(advice)];
+function formatFinding({ summary, durationMs, savedMs, frames, advice }: Finding, paint: Paint): string {
+  const fix = savedMs >= 1 ? `${advice} (saves ${formatDuration(savedMs)})` : advice;
+  const parts = [paint.warning(summary), formatDuration(durationMs), frames.join(" < "), paint.faint(fix)];
   return `    ${parts.filter(Boolean).join("  ")}\n`;
 }
 

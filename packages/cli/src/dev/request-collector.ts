@@ -1,9 +1,9 @@
 // Assembles the events of one process into finished requests for the profiler.
 import { setTimeout as delay } from "node:timers/promises";
-import { type CallEvent, type RequestEvent, RoundTripCounter } from "@kvorum/profile";
-import type { CheckedCall, FinishedRequest, Profiler } from "@kvorum/profile/profiler";
+import { type CallEvent, type Origin, type RequestEvent, RoundTripCounter } from "@kvorum/profile";
+import type { CheckedCall, Profiler } from "@kvorum/profile/profiler";
 import type { LeaderClient } from "./leader-client.ts";
-import { BACKGROUND_GAP_MS, BACKGROUND_WAIT_MS, REQUEST_CALLS_MAX, WRITE_REPORT_MS } from "./limits.ts";
+import { GROUP_GAP_MS, GROUP_WAIT_MS, REQUEST_CALLS_MAX, WRITE_REPORT_MS } from "./limits.ts";
 
 export interface CollectorParts {
   readonly region: string;
@@ -11,91 +11,82 @@ export interface CollectorParts {
   readonly leader: Pick<LeaderClient, "leadership" | "differsFrom">;
 }
 
-interface Calls {
+/** The calls of a request, or consecutive calls of an origin without a duration of its own. */
+interface Group {
+  readonly origin: Origin;
   readonly listed: Promise<CheckedCall>[];
-  omitted: number;
-}
-
-/** Consecutive calls outside any handler. */
-interface Background {
-  readonly calls: Calls;
-  readonly name: string;
   readonly roundTrips: RoundTripCounter;
-  readonly timer: NodeJS.Timeout;
+  omitted: number;
   startedAtMs: number;
   endedAtMs: number;
+  /** Ends a group that no event will end. */
+  timer?: NodeJS.Timeout;
 }
 
 export class RequestCollector {
   readonly #parts: CollectorParts;
-  readonly #callsByRequest = new Map<number, Calls>();
+  readonly #groups = new Map<number, Group>();
   readonly #finishing = new Set<Promise<void>>();
-  #background: Background | undefined;
 
   constructor(parts: CollectorParts) {
     this.#parts = parts;
   }
 
   addCall(event: CallEvent): void {
+    const { origin, startedAtMs, durationMs, toPrimary } = event;
     if (event.kind === "write") {
       this.#parts.profiler.writes.add(this.#parts.region, event);
     }
-    const calls = event.requestId === null ? this.#extendBackground(event) : this.#callsOf(event.requestId);
-    if (calls.listed.length < REQUEST_CALLS_MAX) {
-      calls.listed.push(this.#check(event));
+    const previous = this.#groups.get(origin.id);
+    // A WebSocket message has an origin of its own, however long its handler pauses.
+    if (previous?.timer && origin.trigger !== "websocket" && startedAtMs - previous.endedAtMs > GROUP_GAP_MS) {
+      this.#finish(previous);
+    }
+    const group = this.#groups.get(origin.id) ?? {
+      ...{ origin, listed: [], roundTrips: new RoundTripCounter(), omitted: 0 },
+      ...{ startedAtMs: origin.startedAtMs ?? startedAtMs, endedAtMs: startedAtMs },
+    };
+    this.#groups.set(origin.id, group);
+    group.startedAtMs = Math.min(group.startedAtMs, startedAtMs);
+    group.endedAtMs = startedAtMs + durationMs;
+    if (toPrimary) {
+      group.roundTrips.add(event);
+    }
+    if (group.listed.length < REQUEST_CALLS_MAX) {
+      group.listed.push(this.#check(event));
     } else {
-      calls.omitted++;
+      group.omitted++;
+    }
+    if (origin.startedAtMs === null) {
+      this.#finishWhenIdle(group);
     }
   }
 
-  endRequest({ kind: _, requestId, ...event }: RequestEvent): void {
-    this.#finish(event, this.#callsOf(requestId));
-    this.#callsByRequest.delete(requestId);
+  endRequest({ originId, status, failed, durationMs }: RequestEvent): void {
+    const group = this.#groups.get(originId);
+    if (group !== undefined) {
+      durationMs === null ? this.#finishWhenIdle(group) : this.#finish(group, { status, failed, durationMs });
+    }
   }
 
   endBackground(): void {
-    if (this.#background !== undefined) {
-      const { calls, name, roundTrips, timer, startedAtMs, endedAtMs } = this.#background;
-      this.#background = undefined;
-      clearTimeout(timer);
-      const timing = { startedAtMs, durationMs: endedAtMs - startedAtMs, roundTrips: roundTrips.count };
-      this.#finish({ trigger: "background", name, status: null, failed: false, ...timing }, calls);
+    for (const group of this.#groups.values()) {
+      if (group.origin.trigger === "background") {
+        this.#finish(group);
+      }
     }
   }
 
-  /** Resolves when the profiler has every request that ended. */
+  /** Resolves when the profiler has every request, also those that the end of the process cut short. */
   async close(): Promise<void> {
-    this.endBackground();
+    for (const group of this.#groups.values()) {
+      this.#finish(group);
+    }
     await Promise.all(this.#finishing);
   }
 
-  #callsOf(requestId: number): Calls {
-    const calls = this.#callsByRequest.get(requestId) ?? { listed: [], omitted: 0 };
-    this.#callsByRequest.set(requestId, calls);
-    return calls;
-  }
-
-  #extendBackground(event: CallEvent): Calls {
-    const { startedAtMs, durationMs, frames, toPrimary } = event;
-    if (this.#background !== undefined && startedAtMs - this.#background.endedAtMs > BACKGROUND_GAP_MS) {
-      this.endBackground();
-    }
-    this.#background ??= {
-      calls: { listed: [], omitted: 0 },
-      name: `background ${frames.at(-1) ?? "calls"}`,
-      roundTrips: new RoundTripCounter(),
-      timer: setTimeout(() => this.endBackground(), BACKGROUND_WAIT_MS),
-      startedAtMs,
-      endedAtMs: startedAtMs,
-    };
-    const background = this.#background;
-    background.timer.refresh();
-    background.startedAtMs = Math.min(background.startedAtMs, startedAtMs);
-    background.endedAtMs = startedAtMs + durationMs;
-    if (toPrimary) {
-      background.roundTrips.add(event);
-    }
-    return background.calls;
+  #finishWhenIdle(group: Group): void {
+    group.timer = group.timer?.refresh() ?? setTimeout(() => this.#finish(group), GROUP_WAIT_MS);
   }
 
   async #check(event: CallEvent): Promise<CheckedCall> {
@@ -108,7 +99,14 @@ export class RequestCollector {
     return { event, differsAtLeader };
   }
 
-  #finish(event: FinishedRequest["event"], { listed, omitted }: Calls): void {
+  #finish(group: Group, end?: Pick<RequestEvent, "status" | "failed"> & { readonly durationMs: number }): void {
+    const { origin, listed, omitted, roundTrips, startedAtMs, endedAtMs, timer } = group;
+    clearTimeout(timer);
+    this.#groups.delete(origin.id);
+    const event = {
+      ...{ trigger: origin.trigger, name: origin.name, startedAtMs, roundTrips: roundTrips.count },
+      ...(end ?? { status: null, failed: false, durationMs: endedAtMs - startedAtMs }),
+    };
     const { region, profiler, leader } = this.#parts;
     const finishing = Promise.all([Promise.all(listed), leader.leadership()]).then(([calls, leadership]) => {
       this.#finishing.delete(finishing);

@@ -2,6 +2,7 @@
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import {
+  addressesOf,
   type ClusterRecord,
   loadTopology,
   mustFindCluster,
@@ -23,10 +24,11 @@ import { mustBeRegion } from "../input/region-argument.ts";
 import { writeOutputFile } from "../output/output-file.ts";
 import type { Copy } from "./application-copy.ts";
 import { choosePorts } from "./choose-ports.ts";
-import { withoutDenoServe } from "./deno-serve.ts";
+import { planInvocation } from "./invocation.ts";
 import { FIRST_PORT_DEFAULT } from "./limits.ts";
 import { startManagedCluster } from "./managed-cluster.ts";
 import { formatSummary, roundTripViolations } from "./profile-text.ts";
+import { roundTripTimesOf } from "./round-trip-times.ts";
 import { Supervisor } from "./supervisor.ts";
 import { Terminal } from "./terminal.ts";
 
@@ -57,7 +59,7 @@ interface Running extends DevRun {
 }
 
 const NOT_CONNECTED = `the application has not opened a database through kvorum.
-  If it should have: the hook needs Deno 2.9 or Node 22, an inherited NODE_OPTIONS, and \`deno serve\` as the command or its task`;
+  If it should have: the hook needs Deno 2.9 or Node 22, an inherited NODE_OPTIONS, and \`deno serve\` as the command or in its tasks`;
 
 /** @returns the exit code */
 export async function runDev(run: DevRun): Promise<number> {
@@ -70,9 +72,10 @@ export async function runDev(run: DevRun): Promise<number> {
   if (out !== undefined) {
     requireOutputFolder(resolve(folder, out));
   }
-  const invocation = withoutDenoServe(command, folder);
+  const clusterHosts = addressesOf(named?.datacenters ?? []).map((address) => address.replace(/^.*=|:\d+$/g, ""));
+  const invocation = planInvocation(command, folder, ["127.0.0.1", ...clusterHosts]);
   const isExact = options.port !== undefined;
-  const first = options.port ?? invocation.serve?.port ?? FIRST_PORT_DEFAULT;
+  const first = options.port ?? invocation.servePort ?? FIRST_PORT_DEFAULT;
   const ports = await choosePorts(regions.length, { first, isExact });
   const terminal = new Terminal(context, { json, regions });
 
@@ -93,7 +96,12 @@ export async function runDev(run: DevRun): Promise<number> {
     return own.record;
   };
   const record = named ?? (await startCluster());
-  const profiler = new Profiler({ command, regions, nowMs: Date.now });
+  const profiler = new Profiler({
+    command,
+    regions,
+    nowMs: Date.now,
+    findRoundTripTimes: await roundTripTimesOf(record),
+  });
   profiler.subscribe((request) => terminal.request(request));
   const hasConsole = options.console && (open || isPageWanted());
   const consoleUrl = hasConsole ? opened.use(await showCluster(context, record, null, profiler)).url : null;
@@ -163,6 +171,7 @@ async function announce(
   { context, options, record, copies, terminal, consoleUrl }: Running,
   isAlive: boolean,
 ): Promise<void> {
+  terminal.flush();
   const regions = copies.map(({ region, url }) => ({ region, url }));
   const lines = [
     ...regions.map(({ region, url }) => terminal.labelled(region, url ?? "no HTTP server so far")),

@@ -1,5 +1,5 @@
 // Runs the copies of an application against a cluster, and feeds their requests to the profiler.
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { addressesOf, type ClusterRecord, LiveCluster } from "@kvorum/cluster";
@@ -10,8 +10,8 @@ import { openSubmitter, PRELOAD_SUFFIX } from "@kvorum/sdk";
 import { Copy, type CopyOptions } from "./application-copy.ts";
 import { BroadcastRelay } from "./broadcast-relay.ts";
 import { Databases, MEMORY_PREFIX } from "./databases.ts";
-import type { Invocation } from "./deno-serve.ts";
 import { HookServer } from "./hook-server.ts";
+import type { Invocation } from "./invocation.ts";
 import { LeaderClient } from "./leader-client.ts";
 import { CLUSTER_TIMEOUT_MS } from "./limits.ts";
 import { readPreloadBundle, writePreload } from "./preload-files.ts";
@@ -36,6 +36,7 @@ export class Supervisor implements AsyncDisposable {
   readonly copies: Copy[] = [];
   readonly #options: SupervisorOptions;
   readonly #opened = new AsyncDisposableStack();
+  #temporaryFolder = "";
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
@@ -43,10 +44,10 @@ export class Supervisor implements AsyncDisposable {
 
   /** @throws KvorumError unreachable — the cluster; invalid_argument — the command cannot be started */
   async start(): Promise<void> {
-    const { folder, invocation, record, regions, ports, overridesPort } = this.#options;
-    const temporaryFolder = mkdtempSync(join(tmpdir(), "kvorum-dev-"));
-    this.#opened.defer(() => rmSync(temporaryFolder, { recursive: true, force: true }));
-    const bundle = await readPreloadBundle(temporaryFolder);
+    const { folder, invocation, record, regions, ports, overridesPort, terminal } = this.#options;
+    this.#temporaryFolder = mkdtempSync(join(tmpdir(), "kvorum-dev-"));
+    this.#opened.defer(() => rmSync(this.#temporaryFolder, { recursive: true, force: true }));
+    const bundle = await readPreloadBundle(this.#temporaryFolder);
     // With certificates as PEM, so that the application need not read files.
     const cluster = {
       addresses: addressesOf(record.datacenters),
@@ -57,13 +58,18 @@ export class Supervisor implements AsyncDisposable {
     const cronRegion = regions.find((region) => region === record.topology.primaryRegion) ?? regions[0];
     this.#opened.defer(async () => {
       await Promise.all(this.copies.map(({ tree }) => tree.stop()));
+      terminal.flush();
     });
     for (const [i, region] of regions.entries()) {
       const port = ports[i] ?? 0;
       const nodeOptions = await writePreload(bundle, {
         ...{ ...cluster, region, supervisorPort, port, overridesPort },
         token: server.createToken(region),
-        preloadPath: join(temporaryFolder, `${region}${PRELOAD_SUFFIX}`),
+        copyPorts: ports,
+        hasSeparateFrontend: invocation.hasSeparateFrontend,
+        portTablePath: this.#portTablePath(region),
+        dataFolder: record.folder,
+        preloadPath: join(this.#temporaryFolder, `${region}${PRELOAD_SUFFIX}`),
         runsCron: region === cronRegion,
       });
       this.copies.push(
@@ -91,9 +97,30 @@ export class Supervisor implements AsyncDisposable {
     // In its own cluster also those of earlier runs that were killed.
     this.#opened.defer(() => leader.dropDatabases(ownsCluster ? MEMORY_PREFIX : databases.memoryPrefix));
     const relay = new BroadcastRelay(this.#opened.use(new LiveCluster(record)));
-    const onMessage = (region: string, message: HookMessage): void =>
+    const onMessage = (region: string, message: HookMessage): void => {
       this.copies.find((copy) => copy.region === region)?.observe(message);
+      if (message.kind === "listening") {
+        this.#writePortTables();
+      }
+    };
     return this.#opened.use(new HookServer({ profiler, leader, databases, relay, onMessage }));
+  }
+
+  /** Until a copy's own server listens, its connections are refused instead of reaching another copy's. */
+  #writePortTables(): void {
+    const named = this.copies.flatMap(({ portTable }) => Object.keys(portTable));
+    for (const { region, portTable } of this.copies) {
+      const path = this.#portTablePath(region);
+      writeFileSync(
+        `${path}.new`,
+        JSON.stringify({ ...Object.fromEntries(named.map((port) => [port, 0])), ...portTable }),
+      );
+      renameSync(`${path}.new`, path);
+    }
+  }
+
+  #portTablePath(region: string): string {
+    return join(this.#temporaryFolder, `${region}.ports.json`);
   }
 
   #outputOf(region: string): CopyOptions["output"] {

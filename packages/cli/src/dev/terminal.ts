@@ -6,6 +6,7 @@ import type { Paint } from "../output/paint.ts";
 import type { TextSink } from "../output/sink.ts";
 import { REQUEST_LINES_PER_SECOND_MAX } from "./limits.ts";
 import { formatRequest } from "./profile-text.ts";
+import { type OutputLine, SharedLines } from "./shared-lines.ts";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences begin with one
 const ESCAPE_SEQUENCE = /\x1b(?:\[[0-9;?]*[A-Za-z]|c)/g;
@@ -15,6 +16,7 @@ export class Terminal {
   readonly paint: Paint;
   readonly #context: CliContext;
   readonly #labelWidth: number;
+  readonly #lines: SharedLines;
   #requestsThisSecond = 0;
 
   constructor(context: CliContext, { json, regions }: { readonly json: boolean; readonly regions: readonly string[] }) {
@@ -22,6 +24,7 @@ export class Terminal {
     this.out = json ? context.stderr : context.stdout;
     this.paint = json ? context.errorPaint : context.paint;
     this.#labelWidth = Math.max("console".length, ...regions.map(({ length }) => length));
+    this.#lines = new SharedLines(regions.length, (label, line) => this.#printLine(label, line));
   }
 
   labelled(label: string, text: string): string {
@@ -29,14 +32,17 @@ export class Terminal {
   }
 
   note(text: string): void {
+    this.flush();
     this.#context.stderr.write(`${this.#context.errorPaint.warning(`kvorum: ${text}`)}\n`);
   }
 
-  applicationLine(region: string, stream: "stdout" | "stderr", line: string): void {
-    const sink = stream === "stdout" ? this.out : this.#context.stderr;
-    // Only colours pass: a watcher that clears the screen would erase the other copies' output.
-    const text = line.replace(ESCAPE_SEQUENCE, (sequence) => (sink.isTty && sequence.endsWith("m") ? sequence : ""));
-    sink.write("\n", { before: this.labelled(region, `| ${text}`) });
+  applicationLine(region: string, stream: OutputLine["stream"], text: string): void {
+    this.#lines.add(region, { stream, text });
+  }
+
+  /** Prints the lines of the application that still wait for other copies. */
+  flush(): void {
+    this.#lines.flush();
   }
 
   request(request: ProfiledRequest): void {
@@ -47,8 +53,16 @@ export class Terminal {
       setTimeout(() => this.#endSecond(), 1_000).unref();
     }
     if (this.#requestsThisSecond <= REQUEST_LINES_PER_SECOND_MAX) {
+      this.flush();
       this.out.write(this.labelled(request.region, formatRequest(request, this.paint)));
     }
+  }
+
+  #printLine(label: string, { stream, text: line }: OutputLine): void {
+    const sink = stream === "stdout" ? this.out : this.#context.stderr;
+    // Only colours pass: a watcher that clears the screen would erase the other copies' output.
+    const text = line.replace(ESCAPE_SEQUENCE, (sequence) => (sink.isTty && sequence.endsWith("m") ? sequence : ""));
+    sink.write("\n", { before: this.labelled(label, `| ${text}`) });
   }
 
   #endSecond(): void {

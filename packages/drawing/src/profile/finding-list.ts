@@ -7,6 +7,9 @@ import { framesText } from "./labels.ts";
 const TITLES: Readonly<Record<FindingKind, string>> = {
   sequential_reads: "Sequential reads",
   sequential_writes: "Sequential writes",
+  repeated_read: "Repeated read",
+  independent_reads: "Independent reads",
+  separate_writes: "Separate writes",
   list_batches: "List in batches",
   conflict_retries: "Conflict retries",
   missed_own_write: "Missed own write",
@@ -20,16 +23,16 @@ export interface FindingListOptions {
 
 export function FindingList({ findings, renderRoute }: FindingListOptions): Markup {
   if (findings.length === 0) {
-    return markup`<p class="empty">No sequential calls in loops, lists in batches, conflict retries or missed writes.</p>`;
+    return markup`<p class="empty">No avoidable round trips or missed writes.</p>`;
   }
   const items = findings.map((finding) => {
-    const { kind, route, frames, summary, advice, durationMs, occurrences, regions } = finding;
+    const { kind, route, frames, summary, advice, savedMs, occurrences, regions } = finding;
     const isStale = kind === "missed_own_write";
     return markup`<li>
 <p class="finding-head">
 <span class="tag ${isStale ? "danger" : "warning"}">${TITLES[kind]}</span>
 <code>${framesText(frames)}</code>
-${isStale ? null : markup`<span>${formatMs(durationMs)}</span>`}
+${isStale ? null : markup`<span>the fix saves ${formatMs(savedMs)}</span>`}
 </p>
 <p><code>${summary}</code></p>
 <p class="muted">${renderRoute?.(finding) ?? route} · <span title=${regions.join(", ")}>${formatCount(occurrences, "time")}</span> · ${advice}</p>

@@ -38,7 +38,7 @@ ${requests === 0 ? markup`<p>No request made a KV call, so nothing was checked.<
 function sections(profile: Profile): Markup {
   const colors = profile.regions.map((region) => ({ region, datacenters: [] }));
   const requests = profile.requests
-    .toSorted((a, b) => b.durationMs - a.durationMs)
+    .toSorted((a, b) => b.kvMs - a.kvMs)
     .map(
       (request, i) => markup`<details open=${i === 0}>
 <summary>${RequestLine({ request, colors })}</summary>
@@ -50,5 +50,5 @@ ${ScrollArea({ name: `Calls of request ${request.id}`, children: Waterfall({ req
 ${ScrollArea({ name: "Routes", children: RouteTable({ profile, colors }) })}
 </section>
 <section class="pane"><header><h2>Findings</h2></header>${FindingList(profile)}</section>
-<section class="pane"><header><h2>Recent requests</h2><span class="muted">slowest first</span></header>${requests}</section>`;
+<section class="pane"><header><h2>Recent requests</h2><span class="muted">most KV time first</span></header>${requests}</section>`;
 }

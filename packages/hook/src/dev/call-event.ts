@@ -3,10 +3,11 @@ import { bytesToHex } from "@kvorum/base";
 import { singleKeyRange, versionstampToHex } from "@kvorum/keyspace";
 import { isForLeader, type KvEntry, type Operation, type Outcome, type ReadRange } from "@kvorum/kv";
 import type { CallEvent, ReadEvent } from "@kvorum/profile";
+import type { KnownValues } from "./known-values.ts";
 
 export type ProfiledOperation = Extract<Operation, { kind: "read" | "watch" | "commit" }>;
 
-type CallFields = Pick<CallEvent, "requestId" | "callId" | "method" | "frames" | "startedAtMs" | "durationMs">;
+type CallFields = Pick<CallEvent, "origin" | "callId" | "method" | "frames" | "library" | "startedAtMs" | "durationMs">;
 
 /** Not the long polls of watches and queue listeners, which wait on purpose. */
 export function isProfiled(operation: Operation): operation is ProfiledOperation {
@@ -15,7 +16,13 @@ export function isProfiled(operation: Operation): operation is ProfiledOperation
   );
 }
 
-export function callEventOf(operation: ProfiledOperation, outcome: Outcome, call: CallFields): CallEvent {
+/** @param known what the request had read before, which the outcome is added to */
+export function callEventOf(
+  operation: ProfiledOperation,
+  outcome: Outcome,
+  call: CallFields,
+  known: KnownValues | undefined,
+): CallEvent {
   const result = outcome.kind === "failed" ? outcome.code : outcome.kind === "check_failed" ? outcome.kind : "ok";
   if (operation.kind === "commit") {
     const { mutations, enqueues = [], database = "" } = operation.write;
@@ -50,6 +57,8 @@ export function callEventOf(operation: ProfiledOperation, outcome: Outcome, call
     ranges: answer === undefined ? [] : ranges.map((range, i) => coveredRange(range, answer.ranges[i] ?? [])),
     entries: entries.length,
     valueBytes: sumOf(entries, ({ value }) => value.data.length),
+    // Without a request's earlier results, it may depend on any call.
+    dependsOnCallId: known?.addRead(call.callId, ranges, entries) ?? call.callId,
     servedBy: answer?.provenance.datacenter ?? null,
     versionstamp: answer === undefined ? null : versionstampToHex(answer.provenance.versionstamp),
   };

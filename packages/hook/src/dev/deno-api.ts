@@ -2,20 +2,34 @@
 
 export interface ServeOptions {
   readonly port?: number;
+  readonly hostname?: string | null;
   readonly cert?: string;
   readonly path?: string;
   readonly handler?: ServeHandler;
 }
 
-export type ServeHandler = (request: Request, info: unknown) => Response | Promise<Response>;
+/** `completed` settles when the last byte of the response is sent, or the client is gone. */
+export type ServeHandler = (
+  request: Request,
+  info: { readonly completed: Promise<void> },
+) => Response | Promise<Response>;
 
-interface HttpServer {
+export interface Listener {
   readonly addr: { readonly hostname?: string; readonly port?: number };
-  readonly finished: Promise<void>;
+}
+
+export interface RequestEventOfConnection {
+  readonly request: Request;
+  respondWith(response: Response | Promise<Response>): Promise<void>;
 }
 
 export interface DenoApi {
-  serve(first?: ServeOptions | ServeHandler, second?: ServeHandler): HttpServer;
+  serve(first?: ServeOptions | ServeHandler, second?: ServeHandler): Listener;
+  listen(options: ServeOptions): Listener;
+  listenTls(options: ServeOptions): Listener;
+  serveHttp?(connection: unknown): { nextRequest(): Promise<RequestEventOfConnection | null> };
+  upgradeWebSocket(request: Request, options?: unknown): { readonly socket: EventTarget };
+  watchFs(...parameters: unknown[]): { next(): Promise<IteratorResult<{ readonly paths: readonly string[] }>> };
   cron?(name: string, ...rest: unknown[]): Promise<void>;
   readonly test?: { beforeEach?(callback: () => void): void };
   readonly permissions: { querySync(descriptor: object): { readonly state: string } };
@@ -31,4 +45,13 @@ export function isPermitted(descriptor: { readonly name: string; host?: string; 
 /** Works for accessors too, which many of Deno's properties are. */
 export function replaceProperty(target: object, name: string, value: unknown): void {
   Object.defineProperty(target, name, { value, configurable: true, writable: true });
+}
+
+/** Changes the arguments of a function or a class, and nothing else about it. */
+export function mapArguments(target: object, name: string, map: (parameters: unknown[]) => unknown[]): void {
+  const handler: ProxyHandler<() => unknown> = {
+    apply: (native, self, parameters) => Reflect.apply(native, self, map(parameters)),
+    construct: (native, parameters, subclass) => Reflect.construct(native, map(parameters), subclass),
+  };
+  replaceProperty(target, name, new Proxy(Reflect.get(target, name), handler));
 }

@@ -20,8 +20,12 @@ export function patchBroadcastChannel(link: SupervisorLink): void {
 
     override postMessage(message: unknown): void {
       super.postMessage(message);
-      const base64 = Buffer.from(v8Serializer.serialize(message)).toString("base64");
-      link.send({ kind: "broadcast", channel: this.name, base64 });
+      try {
+        const base64 = Buffer.from(v8Serializer.serialize(message)).toString("base64");
+        link.send({ kind: "broadcast", channel: this.name, base64 });
+      } catch {
+        // Shared memory and blobs cannot leave the process.
+      }
     }
 
     override close(): void {

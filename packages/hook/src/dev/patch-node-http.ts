@@ -1,80 +1,144 @@
-// Gives the servers of node:http and node:https the copy's port, and records their requests.
+// Gives the servers of node:http and node:https the copy's ports, and records their requests and WebSocket messages.
+import type { EventEmitter } from "node:events";
 import http, { type IncomingMessage, type ServerResponse } from "node:http";
 import https from "node:https";
 import type { Server } from "node:net";
 import { replaceProperty } from "./deno-api.ts";
 import type { HookParts } from "./hook-parts.ts";
 import type { RecordedRequest, RequestRecorder } from "./request-recorder.ts";
-import { serverUrl } from "./server-ports.ts";
+import type { ServerPorts } from "./server-ports.ts";
+
+interface Binding {
+  readonly named: number;
+  /** Ports that are still to be tried. */
+  readonly candidates: number[];
+  readonly listenOn: (port: number) => void;
+}
+
+const bindings = new WeakMap<Server, Binding>();
 
 export function patchNodeHttp(parts: HookParts): void {
   for (const { prototype } of [http.Server, https.Server]) {
-    patchListen(prototype, parts);
-    patchEmit(prototype, parts.recorder);
+    patchListen(prototype, parts.ports);
+    patchEmit(prototype, parts);
   }
 }
 
-function patchListen(prototype: Server, { link, ports }: HookParts): void {
+function patchListen(prototype: Server, ports: ServerPorts): void {
   const { listen } = prototype;
-  replaceProperty(prototype, "listen", function (this: Server, ...parameters: unknown[]): Server {
-    const [first, ...rest] = parameters;
+  replaceProperty(prototype, "listen", function (this: Server, first: unknown, ...rest: unknown[]): Server {
     const isOptions = typeof first === "object" && first !== null;
-    const requested = String(isOptions ? Reflect.get(first, "port") : first);
-    // Otherwise a socket path, a handle, or no port, which means any.
-    if (/^\d+$/.test(requested)) {
-      const port = ports.claim(Number(requested));
-      parameters = [isOptions ? { ...first, port } : port, ...rest];
-      this.once("close", () => ports.release(port));
+    const named = String(isOptions ? Reflect.get(first, "port") : first);
+    // A socket path, a handle, or no port, which means any.
+    if (!/^\d+$/.test(named)) {
+      bindings.delete(this);
+      return Reflect.apply(listen, this, [first, ...rest]);
     }
-    this.once("listening", () => {
-      const address = this.address();
-      if (typeof address === "object" && address !== null) {
-        const url = serverUrl({ isTls: this instanceof https.Server, host: address.address, port: address.port });
-        link.send({ kind: "listening", url });
-      }
-    });
-    return Reflect.apply(listen, this, parameters);
+    const listenWith = (port: number, others: unknown[]): Server =>
+      Reflect.apply(listen, this, [isOptions ? { ...first, port } : port, ...others]);
+    const [port = 0, ...candidates] = ports.candidates(Number(named));
+    const withoutCallback = rest.filter((given) => typeof given !== "function");
+    bindings.set(this, { named: Number(named), candidates, listenOn: (next) => listenWith(next, withoutCallback) });
+    return listenWith(port, rest);
   });
 }
 
-function patchEmit(prototype: Server, recorder: RequestRecorder): void {
+function patchEmit(prototype: Server, { recorder, ports }: HookParts): void {
   const { emit } = prototype;
   replaceProperty(prototype, "emit", function (this: Server, ...parameters: [string, IncomingMessage, ServerResponse]) {
     const [event, request, response] = parameters;
     const dispatch = (): boolean => Reflect.apply(emit, this, parameters);
-    if (event !== "request") {
-      return dispatch();
+    const binding = bindings.get(this);
+    switch (event) {
+      case "error": {
+        const next = Object(request).code === "EADDRINUSE" ? binding?.candidates.shift() : undefined;
+        return next === undefined ? dispatch() : (binding?.listenOn(next) ?? true);
+      }
+      case "listening": {
+        const address = this.address();
+        if (typeof address === "object" && address !== null) {
+          ports.announce(binding?.named, {
+            isTls: this instanceof https.Server,
+            host: address.address,
+            port: address.port,
+          });
+        }
+        return dispatch();
+      }
+      case "request":
+        return recorder.run(recordRequest(recorder, request, response), dispatch);
+      case "upgrade": {
+        const name = `WS ${pathOf(request)}`;
+        emitWithin(recorder, request.socket, () => recorder.begin("websocket", name));
+        return recorder.run(recorder.begin("websocket", name), dispatch);
+      }
+      default:
+        return dispatch();
     }
-    return recorder.begin("http", `${request.method} ${request.url?.split("?")[0]}`, (recording) => {
-      // The body's events come from the socket, outside the request's async context.
-      const emitOfRequest = request.emit;
-      replaceProperty(request, "emit", (...given: unknown[]) =>
-        recorder.resume(recording, () => Reflect.apply(emitOfRequest, request, given)),
-      );
-      addServerTiming(response, recording);
-      response.once("close", () => {
-        recorder.end(recording, { status: response.headersSent ? response.statusCode : null, failed: false });
-      });
-      return dispatch();
-    });
   });
 }
 
-/** Every way to send the headers goes through writeHead(). */
-function addServerTiming(response: ServerResponse, { timing }: RecordedRequest): void {
+function pathOf({ url = "" }: IncomingMessage): string {
+  return url.split("?")[0] ?? "";
+}
+
+/** For events that come from a socket, outside any request's async context. */
+function emitWithin(recorder: RequestRecorder, emitter: EventEmitter, recordingOf: () => RecordedRequest): void {
+  const { emit } = emitter;
+  replaceProperty(emitter, "emit", (...given: unknown[]) =>
+    recorder.run(recordingOf(), () => Reflect.apply(emit, emitter, given)),
+  );
+}
+
+function recordRequest(recorder: RequestRecorder, request: IncomingMessage, response: ServerResponse): RecordedRequest {
+  const recording = recorder.begin("http", `${request.method} ${pathOf(request)}`);
+  emitWithin(recorder, request, () => recording);
+  emitWithin(recorder, response, () => recording);
+  // A framework such as Oak passes requests through a queue, which loses the async context. It reads each before handling it.
+  for (const name of ["url", "method", "headers"] as const) {
+    let value: unknown = request[name];
+    const get = (): unknown => {
+      recorder.adopt(recording);
+      return value;
+    };
+    const set = (changed: unknown): void => {
+      value = changed;
+    };
+    Object.defineProperty(request, name, { get, set, configurable: true, enumerable: name !== "headers" });
+  }
+  response.once("close", () => {
+    recorder.end(recording, { status: response.headersSent ? response.statusCode : null, failed: false });
+  });
+  // Every way to send the headers goes through writeHead().
   const { writeHead } = response;
   replaceProperty(response, "writeHead", (...parameters: unknown[]) => {
-    const header = timing.header();
-    const headers = parameters.at(-1);
-    if (header !== undefined && !response.headersSent) {
-      if (Array.isArray(headers) && response.getHeaderNames().length === 0) {
-        // After a setHeader(), Node would merge a raw list and lose repeated names such as set-cookie.
-        const pair = ["server-timing", header];
-        parameters = [...parameters.slice(0, -1), [...headers, ...(Array.isArray(headers[0]) ? [pair] : pair)]];
-      } else {
-        response.appendHeader("server-timing", header);
-      }
+    const timing = response.headersSent ? undefined : recording.timing.header();
+    const result = Reflect.apply(writeHead, response, timing ? withTiming(response, parameters, timing) : parameters);
+    const given = Object.entries(Object(parameters.at(-1))).flat(2);
+    if ([response.getHeader("content-type"), ...given].some((text) => String(text).startsWith("text/event-stream"))) {
+      recorder.continueAsStream(recording, response.statusCode);
     }
-    return Reflect.apply(writeHead, response, parameters);
+    return result;
   });
+  return recording;
+}
+
+/** After a setHeader(), Node would merge the headers given to writeHead(), and lose repeated names such as set-cookie. */
+function withTiming(response: ServerResponse, parameters: readonly unknown[], timing: string): readonly unknown[] {
+  const headers = parameters.at(-1);
+  if (
+    typeof headers !== "object" ||
+    headers === null ||
+    (Array.isArray(headers) && response.getHeaderNames().length > 0)
+  ) {
+    response.appendHeader("server-timing", timing);
+    return parameters;
+  }
+  if (Array.isArray(headers)) {
+    const pair = ["server-timing", timing];
+    return parameters.with(-1, [...headers, ...(Array.isArray(headers[0]) ? [pair] : pair)]);
+  }
+  const name = Object.keys(headers).find((given) => given.toLowerCase() === "server-timing") ?? "server-timing";
+  const own = Reflect.get(headers, name) ?? response.getHeader(name) ?? [];
+  return parameters.with(-1, { ...headers, [name]: [own, timing].flat() });
 }

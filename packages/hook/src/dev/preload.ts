@@ -9,14 +9,19 @@ import { deno } from "./deno-api.ts";
 import type { HookParts } from "./hook-parts.ts";
 import { CALL_TIMEOUT_MS, CONNECT_TIMEOUT_MS } from "./limits.ts";
 import { patchBroadcastChannel } from "./patch-broadcast-channel.ts";
+import { patchChildProcesses } from "./patch-child-processes.ts";
+import { patchConnections } from "./patch-connections.ts";
 import { patchDenoCron } from "./patch-deno-cron.ts";
 import { patchDenoKvPackage } from "./patch-deno-kv-package.ts";
-import { patchDenoServe } from "./patch-deno-serve.ts";
+import { patchDenoServers } from "./patch-deno-servers.ts";
 import { patchDenoWorker } from "./patch-deno-worker.ts";
+import { patchDevServers } from "./patch-dev-servers.ts";
+import { patchFileWatchers } from "./patch-file-watchers.ts";
 import { patchNodeHttp } from "./patch-node-http.ts";
 import type { HookConfig, Store } from "./protocol.ts";
 import { RequestRecorder } from "./request-recorder.ts";
 import { ServerPorts } from "./server-ports.ts";
+import { installSourceMaps } from "./source-maps.ts";
 import { SupervisorLink } from "./supervisor-link.ts";
 
 type OpenStore = (store: Store, database?: string) => Promise<Omit<KvParts, "consistency" | "timeoutMs">>;
@@ -24,20 +29,29 @@ type OpenStore = (store: Store, database?: string) => Promise<Omit<KvParts, "con
 export function installDevHook(config: HookConfig): void {
   const link = new SupervisorLink(config);
   const recorder = new RequestRecorder((event) => link.send(event));
-  const parts: HookParts = { config, link, recorder, ports: new ServerPorts(config) };
+  const ports = new ServerPorts(config, (message) => link.send(message));
+  const parts: HookParts = { config, link, recorder, ports };
   const openStore = createOpenStore(parts);
   const openPath = async (path: string | undefined): Promise<Kv> =>
     new Kv({ ...(await openStore(storeOfPath(path))), consistency: "strong", timeoutMs: CALL_TIMEOUT_MS });
 
   redirectStores((target, database) => openStore(storeOfTarget(target), database));
   patchNodeHttp(parts);
+  patchFileWatchers(config.dataFolder);
+  installSourceMaps();
+  if (config.overridesPort) {
+    patchConnections(ports);
+  }
+  if (config.copyPorts.length > 1) {
+    patchDevServers(config);
+  }
   if (deno === undefined) {
-    process.setSourceMapsEnabled(true);
+    patchChildProcesses(config.preloadPath);
     patchDenoKvPackage(openPath);
     return;
   }
   installOpenKv(openPath);
-  patchDenoServe(deno, parts);
+  patchDenoServers(deno, parts);
   patchDenoCron(deno, parts);
   patchDenoWorker(config.preloadPath);
   patchBroadcastChannel(link);

@@ -16,7 +16,34 @@ export interface HookConfig {
   readonly port: number;
   /** Whether `port` also replaces a port that the application names. */
   readonly overridesPort: boolean;
+  /** Ports that the copies are given. The first copy alone may use other ports as they are named. */
+  readonly copyPorts: readonly number[];
+  /** Whether `port` is reserved for a frontend's development server, which runs beside another server. */
+  readonly hasSeparateFrontend: boolean;
+  /** A file of PortTable, which the supervisor keeps current. */
+  readonly portTablePath: string;
+  /** The cluster's files, which the application's watchers should not see. */
+  readonly dataFolder: string;
   readonly runsCron: boolean;
+}
+
+/** The port that a copy's server got, by the port that it named; 0: only other copies have started it so far. */
+export type PortTable = Readonly<Record<number, number>>;
+
+/** Development servers that the browser is meant to open, and that forward to an API. */
+export const FRONTEND_TOOLS = "vite|astro|next|nuxt|nuxi|webpack|webpack-dev-server|react-scripts|ng|parcel";
+
+/** Symbol.for() of this is a global with the `hostname` and `port` of a rewritten `deno serve`. */
+export const SERVE_ADDRESS = "kvorum.serveAddress";
+
+export interface ListeningMessage {
+  readonly kind: "listening";
+  readonly url: string;
+  readonly port: number;
+  /** Null: the application named none. */
+  readonly namedPort: number | null;
+  /** False for an API behind a separate frontend. */
+  readonly isForBrowser: boolean;
 }
 
 export type Store =
@@ -37,7 +64,7 @@ export type HookMessage =
   | { readonly kind: "hello"; readonly token: string }
   /** Answered by `opened`, in order. `database` is the option of kvorum's own openKv(). */
   | { readonly kind: "open"; readonly store: Store; readonly database: string }
-  | { readonly kind: "listening"; readonly url: string }
+  | ListeningMessage
   /** Separates the calls of two tests. */
   | { readonly kind: "test_started" }
   | BroadcastMessage
@@ -45,3 +72,16 @@ export type HookMessage =
   | RequestEvent;
 
 export type SupervisorMessage = { readonly kind: "opened"; readonly database: string } | BroadcastMessage;
+
+/** NODE_OPTIONS has the same quoting as JSON for spaces, quotes and backslashes. */
+export function nodeOptionsOf(preloadPath: string): string {
+  return `--require ${JSON.stringify(preloadPath)}`;
+}
+
+/** Makes a shell command add to NODE_OPTIONS where it would replace them. */
+export function keepingNodeOptions(command: string): string {
+  return command.replace(
+    /(?<=^|[\s;&|(])NODE_OPTIONS=(?!\S*\$\{?NODE_OPTIONS)/g,
+    () => 'NODE_OPTIONS="$NODE_OPTIONS "',
+  );
+}

@@ -10,11 +10,11 @@ function createRecorder() {
   const events: (CallEvent | RequestEvent)[] = [];
   const recorder = new RequestRecorder((event) => events.push(event));
   const get = (frame: string, answered: Promise<unknown> = Promise.resolve()): Promise<Outcome> =>
-    recorder.roundTrip(READ, { method: "get", frames: () => [frame] }, () => answered.then(() => FAILED));
+    recorder.roundTrip(READ, { method: "get", site: () => ({ frames: [frame] }) }, () => answered.then(() => FAILED));
   return { events, recorder, get };
 }
 
-test("recorder: interleaved requests keep their own calls, and concurrent calls are one round trip", async () => {
+test("recorder: interleaved requests keep their own calls", async () => {
   const { events, recorder, get } = createRecorder();
   await Promise.all(
     Array.from({ length: 300 }, (_, i) =>
@@ -24,14 +24,40 @@ test("recorder: interleaved requests keep their own calls, and concurrent calls 
       }),
     ),
   );
-  const requests = events.filter((event) => event.kind === "request");
-  expect(requests).toHaveLength(300);
-  for (const { requestId, name, roundTrips } of requests) {
-    const frames = events.flatMap((event) =>
-      event.kind === "read" && event.requestId === requestId ? event.frames : [],
-    );
-    expect({ frames, roundTrips }).toEqual({ frames: [name, name, name], roundTrips: 2 });
-  }
+  expect(events.filter((event) => event.kind === "request")).toHaveLength(300);
+  const calls = events.filter((event) => event.kind === "read");
+  expect(calls).toHaveLength(900);
+  expect(calls.map(({ origin }) => origin.name)).toEqual(calls.flatMap(({ frames }) => frames));
+});
+
+const summaryOf = (event: CallEvent | RequestEvent) => (event.kind === "request" ? "end" : event.origin.name);
+
+test("recorder: a call that a request may wait for is unattributed, unless its line also runs without requests", async () => {
+  const { events, recorder, get } = createRecorder();
+  await get("timer.ts:1");
+  const request = recorder.begin("http", "GET /");
+  await get("timer.ts:1");
+  await get("queue.ts:2");
+  const outlasting = get("test.ts:3");
+  recorder.end(request, { status: 200, failed: false });
+  await outlasting;
+  expect(events.map(summaryOf)).toEqual([
+    "background timer.ts:1",
+    "background timer.ts:1",
+    "unattributed queue.ts:2",
+    "background test.ts:3",
+  ]);
+});
+
+test("recorder: a loop adopts each request that it takes up, but a handler keeps its own", async () => {
+  const { events, recorder, get } = createRecorder();
+  const [first, second] = [recorder.begin("http", "first"), recorder.begin("http", "second")];
+  const handle = (request: typeof first) => {
+    recorder.adopt(request);
+    return get("app.ts:1");
+  };
+  await Promise.all([handle(first), handle(second), recorder.run(first, () => handle(second))]);
+  expect(events.map(summaryOf)).toEqual(["first", "second", "first"]);
 });
 
 test("recorder: a request is reported after a call that it did not await, and later calls belong to none", async () => {
@@ -44,20 +70,17 @@ test("recorder: a request is reported after a call that it did not await, and la
   expect(events).toEqual([]);
   answer.resolve();
   await calls;
-  expect(events.map(({ kind, requestId }) => [kind, requestId])).toEqual([
-    ["read", 1],
-    ["request", 1],
-    ["read", null],
-  ]);
+  expect(events.map(summaryOf)).toEqual(["job", "end", "background second"]);
 });
 
 test("recorder: Server-Timing is a valid header of bounded size, whatever the files are called", async () => {
   const { recorder, get } = createRecorder();
-  const header = await recorder.begin("http", "GET /", async ({ timing }) => {
+  const request = recorder.begin("http", "GET /");
+  const header = await recorder.run(request, async () => {
     for (let line = 0; line < 100; line++) {
       await get(`笔记\n"\\.ts:${line}`);
     }
-    return timing.header() ?? "";
+    return request.timing.header() ?? "";
   });
   expect(new Headers({ header }).get("header")).toContain(String.raw`desc="1 x get strong ???\"\\.ts:0"`);
   expect(header).toContain("100 sequential round trips");

@@ -1,27 +1,42 @@
-// Attributes the SDK's round trips to the HTTP request, queue message or cron run that caused them, and reports both.
+// Attributes the SDK's round trips to the HTTP request, WebSocket message, queue message or cron run that caused them, and reports both.
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Operation, Outcome } from "@kvorum/kv";
-import type { CallEvent, RequestEvent } from "@kvorum/profile";
+import type { CallEvent, Origin, RequestEvent } from "@kvorum/profile";
 import { realTime } from "@kvorum/runtime";
 import type { KvCall, KvObserver, SendOperation } from "@kvorum/sdk";
 import { callEventOf, isProfiled } from "./call-event.ts";
-import { CLOCK_DRIFT_MS_MAX } from "./limits.ts";
+import { KnownValues } from "./known-values.ts";
+import { BACKGROUND_SITES_MAX, CLOCK_DRIFT_MS_MAX } from "./limits.ts";
 import { ServerTiming } from "./server-timing.ts";
 
 type Result = Pick<RequestEvent, "status" | "failed">;
 
-export interface RecordedRequest extends Pick<RequestEvent, "requestId" | "trigger" | "name" | "startedAtMs"> {
+export interface RecordedRequest {
+  origin: Origin;
   readonly timing: ServerTiming;
+  readonly known: KnownValues;
   callsInFlight: number;
-  /** Set when the handler has finished. Calls that begin later belong to no request. */
-  result: (Result & { readonly durationMs: number }) | null;
+  /** Set when the response is complete. Calls that begin later belong to no request. */
+  end: RequestEvent | null;
 }
+
+interface Context {
+  readonly request: RecordedRequest;
+  /** Entered by adopt(), in a loop that serves other requests too. */
+  readonly isShared: boolean;
+}
+
+const BACKGROUND_ID = -1;
+const UNATTRIBUTED_ID = -2;
 
 export class RequestRecorder implements KvObserver {
   readonly needsFrames = true;
   readonly #report: (event: CallEvent | RequestEvent) => void;
-  readonly #current = new AsyncLocalStorage<RecordedRequest>();
+  readonly #current = new AsyncLocalStorage<Context>();
   readonly #callIds = new WeakMap<KvCall, number>();
+  /** The origins of HTTP requests that await their response, oldest first. */
+  readonly #unanswered = new Set<number>();
+  readonly #backgroundSites = new Set<string>();
   #lastId = 0;
   #originMs = 0;
 
@@ -29,66 +44,87 @@ export class RequestRecorder implements KvObserver {
     this.#report = report;
   }
 
-  /** Calls made by `handle`, also asynchronously, belong to a new request until end(). */
-  begin<T>(trigger: RequestEvent["trigger"], name: string, handle: (request: RecordedRequest) => T): T {
-    const request: RecordedRequest = {
-      requestId: ++this.#lastId,
-      trigger,
-      name,
-      startedAtMs: this.#nowMs(),
-      timing: new ServerTiming(),
-      callsInFlight: 0,
-      result: null,
-    };
-    return this.resume(request, () => handle(request));
+  /** A WebSocket message has no end that could be observed, and needs no end(). */
+  begin(trigger: Origin["trigger"], name: string): RecordedRequest {
+    const origin = { id: ++this.#lastId, trigger, name, startedAtMs: trigger === "websocket" ? null : this.#nowMs() };
+    if (trigger === "http") {
+      this.#unanswered.add(origin.id);
+    }
+    return { origin, timing: new ServerTiming(), known: new KnownValues(), callsInFlight: 0, end: null };
   }
 
-  resume<T>(request: RecordedRequest, work: () => T): T {
-    return this.#current.run(request, work);
+  /** Calls made by `work`, also asynchronously, belong to the request. */
+  run<T>(request: RecordedRequest, work: () => T): T {
+    return this.#current.run({ request, isShared: false }, work);
+  }
+
+  /** As run(), for the rest of the caller and of its callers. */
+  enter(request: RecordedRequest): void {
+    this.#current.enterWith({ request, isShared: false });
+  }
+
+  /** For code that has begun to handle a request outside its async context, as after taking it from a queue. */
+  adopt(request: RecordedRequest): void {
+    const context = this.#current.getStore();
+    const isInHandler = context !== undefined && !context.isShared && context.request.end === null;
+    if (!isInHandler && context?.request !== request && this.#unanswered.has(request.origin.id)) {
+      this.#current.enterWith({ request, isShared: true });
+    }
+  }
+
+  /** The response is an event stream: its calls keep the route, but the connection's lifetime is not their duration. */
+  continueAsStream(request: RecordedRequest, status: number): void {
+    const { id: originId } = request.origin;
+    request.origin = { ...request.origin, startedAtMs: null };
+    this.#unanswered.delete(originId);
+    this.#report({ kind: "request", originId, status, failed: false, durationMs: null });
   }
 
   end(request: RecordedRequest, result: Result): void {
-    if (request.result === null) {
-      request.result = { ...result, durationMs: this.#nowMs() - request.startedAtMs };
+    const { id: originId, startedAtMs } = request.origin;
+    this.#unanswered.delete(originId);
+    if (request.end === null) {
+      const durationMs = startedAtMs === null ? null : this.#nowMs() - startedAtMs;
+      request.end = { kind: "request", originId, ...result, durationMs };
       this.#reportIfComplete(request);
     }
   }
 
   /** Records a handler that has no response. */
-  record(trigger: RequestEvent["trigger"], name: string, handle: () => unknown): Promise<unknown> {
-    return this.begin(trigger, name, async (request) => {
-      let failed = true;
-      try {
-        const value = await handle();
-        failed = false;
-        return value;
-      } finally {
-        this.end(request, { status: null, failed });
-      }
-    });
+  async record(trigger: Origin["trigger"], name: string, handle: () => unknown): Promise<unknown> {
+    const request = this.begin(trigger, name);
+    let failed = true;
+    try {
+      const value = await this.run(request, handle);
+      failed = false;
+      return value;
+    } finally {
+      this.end(request, { status: null, failed });
+    }
   }
 
   message(call: KvCall, handle: () => unknown): unknown {
-    return this.record("queue", `queue ${call.frames()[0] ?? "message"}`, handle);
+    return this.record("queue", `queue ${call.site().frames[0] ?? "message"}`, handle);
   }
 
   async roundTrip(operation: Operation, call: KvCall, send: SendOperation): Promise<Outcome> {
     if (!isProfiled(operation)) {
       return await send(operation);
     }
-    const current = this.#current.getStore();
-    const request = current?.result === null ? current : undefined;
+    const current = this.#current.getStore()?.request;
+    const request = current?.end === null ? current : undefined;
     const callId = this.#callIds.get(call) ?? ++this.#lastId;
     this.#callIds.set(call, callId);
     if (request !== undefined) {
       request.callsInFlight++;
     }
-    const startedAtMs = this.#nowMs();
+    const [startedAtMs, lastIdAtStart] = [this.#nowMs(), this.#lastId];
     const outcome = await send(operation);
     const durationMs = this.#nowMs() - startedAtMs;
-    const requestId = request?.requestId ?? null;
-    const fields = { requestId, callId, method: call.method, frames: call.frames(), startedAtMs, durationMs };
-    const event = callEventOf(operation, outcome, fields);
+    const site = call.site();
+    const origin = request?.origin ?? this.#originWithoutRequest(site.frames, lastIdAtStart);
+    const fields = { origin, callId, method: call.method, ...site, startedAtMs, durationMs };
+    const event = callEventOf(operation, outcome, fields, request?.known);
     this.#report(event);
     if (request !== undefined) {
       request.callsInFlight--;
@@ -98,9 +134,22 @@ export class RequestRecorder implements KvObserver {
     return outcome;
   }
 
-  #reportIfComplete({ timing, callsInFlight, result, ...identity }: RecordedRequest): void {
-    if (result !== null && callsInFlight === 0 && timing.calls > 0) {
-      this.#report({ kind: "request", ...identity, ...result, roundTrips: timing.roundTrips });
+  /** A request that was unanswered during the whole call may have waited for it, unless that line also runs without requests. */
+  #originWithoutRequest(frames: readonly string[], lastIdAtStart: number): Origin {
+    const [oldestId = Number.POSITIVE_INFINITY] = this.#unanswered;
+    const [site, line = "calls"] = [frames.join(), frames.at(-1)];
+    if (oldestId <= lastIdAtStart && !this.#backgroundSites.has(site)) {
+      return { id: UNATTRIBUTED_ID, trigger: "unattributed", name: `unattributed ${line}`, startedAtMs: null };
+    }
+    if (this.#backgroundSites.size < BACKGROUND_SITES_MAX) {
+      this.#backgroundSites.add(site);
+    }
+    return { id: BACKGROUND_ID, trigger: "background", name: `background ${line}`, startedAtMs: null };
+  }
+
+  #reportIfComplete({ timing, callsInFlight, end }: RecordedRequest): void {
+    if (end !== null && callsInFlight === 0 && timing.calls > 0) {
+      this.#report(end);
     }
   }
 

@@ -1,28 +1,11 @@
 // Sums up a request's KV calls for the Server-Timing header, in bounded memory.
-import { type CallEvent, RoundTripCounter } from "@kvorum/profile";
+import { BusyTime, type CallEvent, RoundTripCounter } from "@kvorum/profile";
 import { TIMING_SITES_MAX, TIMING_TEXT_LENGTH_MAX } from "./limits.ts";
-
-/** How long at least one call was in flight. */
-class BusyTime {
-  calls = 0;
-  durationMs = 0;
-  #endedAtMs = Number.NEGATIVE_INFINITY;
-
-  add({ startedAtMs, durationMs }: CallEvent): void {
-    this.calls++;
-    this.durationMs += Math.max(0, startedAtMs + durationMs - Math.max(startedAtMs, this.#endedAtMs));
-    this.#endedAtMs = startedAtMs + durationMs;
-  }
-}
 
 export class ServerTiming {
   readonly #roundTrips = new RoundTripCounter();
   readonly #total = new BusyTime();
   readonly #sites = new Map<string, BusyTime>();
-
-  get roundTrips(): number {
-    return this.#roundTrips.count;
-  }
 
   get calls(): number {
     return this.#total.calls;
@@ -46,7 +29,8 @@ export class ServerTiming {
     if (this.calls === 0) {
       return undefined;
     }
-    const trips = `${this.roundTrips} sequential round trip${this.roundTrips === 1 ? "" : "s"} to the primary region`;
+    const { count } = this.#roundTrips;
+    const trips = `${count} sequential round trip${count === 1 ? "" : "s"} to the primary region`;
     const sites = [...this.#sites].map(([site, time], i) => metric(`kv-${i + 1}`, time, `${time.calls} x ${site}`));
     return [metric("kv", this.#total, `KV: ${trips}`), ...sites].join(", ");
   }

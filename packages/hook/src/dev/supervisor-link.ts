@@ -42,10 +42,10 @@ export class SupervisorLink {
 
   /**
    * Most messages are written at once, because the program may exit without another tick. The reads of a request are batched:
-   * they are of no use without the request's own event, which follows.
+   * the request's own event follows them.
    */
   send(message: HookMessage): void {
-    if (message.kind !== "read" || message.requestId === null) {
+    if (message.kind !== "read" || message.origin.startedAtMs === null) {
       this.#unsent += lineOf(message);
       this.#flush();
       return;

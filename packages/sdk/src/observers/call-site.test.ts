@@ -1,12 +1,14 @@
 import { expect, test } from "vitest";
-import { applicationFrames } from "./call-site.ts";
+import { callSiteOf } from "./call-site.ts";
 
-function framesOf(...frames: readonly string[]) {
+const framesOf = (...frames: readonly string[]) => siteOf(...frames).frames;
+
+function siteOf(...frames: readonly string[]) {
   const stack = ["Error", ...frames.map((frame) => `    at ${frame}`)].join("\n");
-  return applicationFrames(stack, { isOwn: (path) => path.startsWith("/kvorum/"), workingDirectory: "/app" });
+  return callSiteOf(stack, { isOwn: (path) => path.startsWith("/kvorum/"), workingDirectory: "/app" });
 }
 
-test("applicationFrames: the first two lines outside kvorum, the runtime and dependencies", () => {
+test("callSiteOf: the first two lines outside kvorum, the runtime and dependencies", () => {
   const frames = framesOf(
     "Kv.get (file:///kvorum/sdk/src/kv.ts:101:5)",
     "Collection.find (https://jsr.io/@a/orm/1.0.0/mod.ts:3:1)",
@@ -31,11 +33,20 @@ test.for([
   ["file:///app/..hidden.ts?t=17:4:1", "..hidden.ts:4"],
   ["run (file:///elsewhere/worker.ts:4:2)", "/elsewhere/worker.ts:4"],
   ["poll (https://jsr.io/@a/jobs/1.0.0/mod.ts:4:1)", "https://jsr.io/@a/jobs/1.0.0/mod.ts:4"],
-] as const)("applicationFrames: %s is %s", ([frame, expected], { skip }) => {
+] as const)("callSiteOf: %s is %s", ([frame, expected], { skip }) => {
   skip(process.platform === "win32" && frame.includes("file:"), "a file URL of Windows needs a drive");
   expect(framesOf(frame)).toEqual([expected]);
 });
 
-test("applicationFrames: a stack of the runtime alone has none", () => {
+test("callSiteOf: a stack of the runtime alone has none", () => {
   expect(framesOf("new Promise (<anonymous>)", "node:internal/main/run_main_module:33:47")).toEqual([]);
+});
+
+test.each([
+  ["async Collection.find (https://jsr.io/@olli/kvdex/3.1.4/src/collection.ts:3:1)", { name: "kvdex", method: "find" }],
+  ["get (/app/node_modules/.pnpm/a@1/node_modules/@b/orm/index.js:3:1)", { name: "orm", method: "get" }],
+  ["/home/ada/.cache/deno/npm/registry.npmjs.org/orm/1.0.0/index.js:3:1", { name: "orm", method: "" }],
+  ["load (/app/db.js:3:1)", undefined],
+])("callSiteOf: the library of %s", (frame, library) => {
+  expect(siteOf(frame, "/app/main.js:1:1", "/app/node_modules/hono/a.js:1:1").library).toEqual(library);
 });

@@ -13,41 +13,67 @@ export interface StackContext {
 }
 
 /** `at name (place:line:column)` or `at place:line:column`. A place may itself contain spaces and parentheses. */
-const FRAME = /^\s+at (?:async )?(?:.*? \((?<named>.+):(?<namedLine>\d+):\d+\)|(?<bare>.+):(?<bareLine>\d+):\d+)$/;
+const FRAME =
+  /^\s+at (?:async )?(?:(?<callee>.*?) \((?<named>.+):(?<namedLine>\d+):\d+\)|(?<bare>.+):(?<bareLine>\d+):\d+)$/;
 const RUNTIME = /^(?:node:|ext:|native$|eval at |<anonymous>)/;
 const DEPENDENCY = /^https?:|[\\/](?:node_modules|deno[\\/]npm|vendor[\\/](?:jsr\.io|deno\.land))[\\/]/;
+/** The name of a package without its scope, in the path or URL of one of its files. */
+const PACKAGE =
+  /.*(?:node_modules|jsr\.io|deno\.land\/x|esm\.sh|npm[\\/][^\\/]+)[\\/](?:@[^\\/]+[\\/])?(?<name>[^\\/@]+)/;
 const OWN_FILE = /^(?<packages>.*[\\/]packages[\\/])(?:sdk[\\/]src|kvorum[\\/]dist)[\\/]/;
 
-/** The preload of `kvorum dev` is a second copy of kvorum in the process. */
-export const PRELOAD_SUFFIX = ".kvorum-preload.cjs";
+/** The preload of `kvorum dev` is a second copy of kvorum in the process. Coverage tools leave out a file named like a test. */
+export const PRELOAD_SUFFIX = ".kvorum-preload.test.cjs";
 
-const framesByStack = new Map<string, readonly string[]>();
+/** Under this global, `kvorum dev` provides a function that applies the source maps that the runtime does not apply to a stack. */
+export const MAP_STACK: symbol = Symbol.for("kvorum.mapStack");
+
+export interface CallSite {
+  /** The innermost application frames, such as `src/cart.ts:42`; those of a dependency when the stack shows no others. */
+  readonly frames: readonly string[];
+  /** The dependency that the application called, such as `find` of `kvdex`. The method is empty if it has no name. */
+  readonly library?: { readonly name: string; readonly method: string };
+}
+
+interface Frame {
+  readonly path: string;
+  readonly line: string;
+  readonly callee: string;
+}
+
+const sitesByStack = new Map<string, CallSite>();
 const isApplicationByPlace = new Map<string, boolean>();
 let context: StackContext | undefined;
 
 /**
  * Captures the stack below `boundary`. Formatting costs ten times as much as capturing, so it is left to the returned function.
  */
-export function captureFrames(boundary: (...parameters: never[]) => unknown): () => readonly string[] {
+export function captureCallSite(boundary: (...parameters: never[]) => unknown): () => CallSite {
   const holder: { stack?: unknown } = {};
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = CALL_SITE_FRAMES_MAX;
   Error.captureStackTrace(holder, boundary);
   Error.stackTraceLimit = stackTraceLimit;
-  return () => cachedFrames("deno" in process.versions ? formatRelevantFrames(holder) : String(holder.stack));
+  let site: CallSite | undefined;
+  return () => {
+    site ??= cachedSite("deno" in process.versions ? formatRelevantFrames(holder) : String(holder.stack));
+    return site;
+  };
 }
 
-/** The innermost application frames, such as `src/cart.ts:42`; those of a dependency when the stack shows no others. */
-export function applicationFrames(stack: string, { isOwn, workingDirectory }: StackContext): readonly string[] {
+export function callSiteOf(stack: string, { isOwn, workingDirectory }: StackContext): CallSite {
   const outside = parseStack(stack).filter(({ path }) => !isOwn(path));
   const application = outside.filter(({ path }) => !DEPENDENCY.test(path));
   const texts = (application.length > 0 ? application : outside).map(
     ({ path, line }) => `${displayPath(path, workingDirectory)}:${line}`,
   );
-  return [...new Set(texts)].slice(0, APPLICATION_FRAMES_MAX);
+  const frames = [...new Set(texts)].slice(0, APPLICATION_FRAMES_MAX);
+  const called = application[0] && outside[outside.indexOf(application[0]) - 1];
+  const name = called && PACKAGE.exec(called.path)?.groups?.name;
+  return called && name ? { frames, library: { name, method: /[\w$]*$/.exec(called.callee)?.[0] ?? "" } } : { frames };
 }
 
-/** Deno takes about 20 µs to format a frame, so only those that applicationFrames() can return are formatted. */
+/** Deno takes about 20 µs to format a frame, so only those that callSiteOf() can return are formatted. */
 function formatRelevantFrames(holder: { readonly stack?: unknown }): string {
   context ??= processContext();
   const { prepareStackTrace } = Error;
@@ -60,20 +86,22 @@ function formatRelevantFrames(holder: { readonly stack?: unknown }): string {
 }
 
 function formatCallSites(_: Error, sites: readonly NodeJS.CallSite[]): string {
-  const lines = new Set<string>();
-  for (const site of sites) {
+  const lines = new Map<string, string>();
+  let called = "";
+  for (const [i, site] of sites.entries()) {
     // The script's name is cheap; the file name and line go through the source map.
-    if (isApplication(site.getScriptNameOrSourceURL())) {
-      const file = site.getFileName();
-      if (
-        isApplication(file) &&
-        lines.add(`    at frame (${file}:${site.getLineNumber()}:0)`).size === APPLICATION_FRAMES_MAX
-      ) {
+    const script = site.getScriptNameOrSourceURL();
+    const file = isApplication(script) ? (site.getFileName() ?? script) : null;
+    if (isApplication(file)) {
+      const previous = lines.size === 0 ? sites[i - 1] : undefined;
+      called ||= DEPENDENCY.test(previous?.getScriptNameOrSourceURL() ?? "") ? `    at ${previous}` : "";
+      const place = `${file}:${site.getLineNumber()}`;
+      if (lines.set(place, `    at frame (${place}:${site.getColumnNumber()})`).size === APPLICATION_FRAMES_MAX) {
         break;
       }
     }
   }
-  return (lines.size > 0 ? [...lines] : sites.map((site) => `    at ${site}`)).join("\n");
+  return (lines.size > 0 ? [called, ...lines.values()] : sites.map((site) => `    at ${site}`)).join("\n");
 }
 
 function isApplication(place: string | null | undefined): boolean {
@@ -90,17 +118,18 @@ function isApplication(place: string | null | undefined): boolean {
   return result;
 }
 
-function cachedFrames(stack: string): readonly string[] {
-  let frames = framesByStack.get(stack);
-  if (frames === undefined) {
-    if (framesByStack.size >= CALL_SITES_CACHED_MAX) {
-      framesByStack.clear();
+function cachedSite(generated: string): CallSite {
+  const stack: string = Reflect.get(globalThis, MAP_STACK)?.(generated) ?? generated;
+  let site = sitesByStack.get(stack);
+  if (site === undefined) {
+    if (sitesByStack.size >= CALL_SITES_CACHED_MAX) {
+      sitesByStack.clear();
     }
     context ??= processContext();
-    frames = applicationFrames(stack, context);
-    framesByStack.set(stack, frames);
+    site = callSiteOf(stack, context);
+    sitesByStack.set(stack, site);
   }
-  return frames;
+  return site;
 }
 
 /** This file's location comes from a stack as well: a CommonJS bundle has no import.meta. */
@@ -113,10 +142,13 @@ function processContext(): StackContext {
   };
 }
 
-function parseStack(stack: string): readonly { readonly path: string; readonly line: string }[] {
+function parseStack(stack: string): readonly Frame[] {
   return stack.split("\n").flatMap((text) => {
-    const { named, namedLine, bare: place = named, bareLine: line = namedLine } = FRAME.exec(text)?.groups ?? {};
-    return place === undefined || line === undefined || RUNTIME.test(place) ? [] : [{ path: pathOf(place), line }];
+    const groups = FRAME.exec(text)?.groups ?? {};
+    const { callee = "", named, namedLine, bare: place = named, bareLine: line = namedLine } = groups;
+    return place === undefined || line === undefined || RUNTIME.test(place)
+      ? []
+      : [{ path: pathOf(place), line, callee }];
   });
 }
 

@@ -1,5 +1,6 @@
 // The one interface through which tracing, the audit and the request profile see a client's round trips.
 import type { Operation, Outcome } from "@kvorum/kv";
+import type { CallSite } from "./call-site.ts";
 
 export type KvMethod =
   | "get"
@@ -17,8 +18,8 @@ export type KvMethod =
 /** One call of the API. The round trips of a list, a watch or a queue listener share one object. */
 export interface KvCall {
   readonly method: KvMethod;
-  /** The innermost application frames as `file:line`. Formatted on first use; empty unless an observer needs frames. */
-  frames(): readonly string[];
+  /** Formatted on first use; without frames unless an observer needs them. */
+  site(): CallSite;
 }
 
 export type SendOperation = (operation: Operation) => Promise<Outcome>;

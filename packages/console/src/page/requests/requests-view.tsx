@@ -57,7 +57,8 @@ function ProfilePanes({ api, profile, colors }: PanesProps & { readonly profile:
   const [selected, select] = useState<RequestOverview | null>(null);
   const [frozen, freeze] = useState<readonly RequestOverview[] | null>(null);
   const requests = filterRequests(frozen ?? profile.requests, filter).reverse();
-  const shown = selected ?? requests.toSorted((a, b) => b.durationMs - a.durationMs)[0];
+  // By KV time: the slowest request is often the one that waited for a compiler.
+  const shown = selected ?? requests.toSorted((a, b) => b.kvMs - a.kvMs)[0];
   const applyFilter = (change: Partial<RequestFilter>): void => {
     setFilter({ ...filter, ...change });
     select(null);

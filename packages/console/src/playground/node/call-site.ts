@@ -1,6 +1,7 @@
 // Call sites of the SDK: the playground does not record them.
 export const PRELOAD_SUFFIX = "";
+export const MAP_STACK: symbol = Symbol();
 
-export function captureFrames(): () => readonly string[] {
-  return () => [];
+export function captureCallSite(): () => { readonly frames: readonly string[] } {
+  return () => ({ frames: [] });
 }

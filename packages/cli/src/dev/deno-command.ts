@@ -1,0 +1,99 @@
+// Changes one `deno` command so that the hook can work in it: it must reach the cluster, and `deno serve` ignores preloads.
+import { basename } from "node:path";
+import { SERVE_ADDRESS } from "@kvorum/hook/dev-protocol";
+import type { Project } from "./project-tasks.ts";
+
+export interface DenoCommand {
+  readonly words: readonly string[];
+  /** Of a `deno serve`, which now is a `deno run` that needs DENO_AUTO_SERVE. */
+  readonly serve?: { readonly hostname: string; readonly port: number | undefined };
+}
+
+export interface CommandContext {
+  readonly project: Project | undefined;
+  /** Of the supervisor and the cluster. */
+  readonly hosts: readonly string[];
+  /** Makes text part of a word. */
+  readonly quote: (text: string) => string;
+}
+
+const SCRIPT = /^["']?(?:[^-].*\.[cm]?[jt]sx?|(?:jsr|npm|https?):.*)["']?$/;
+const FLAG_WITH_SCRIPT = /^--(?:preload|require|import)$/;
+const ANY_HOST = /^(?:--allow-all|--allow-net|-[A-Z]*[AN][A-Z]*)$/;
+const HOST_LIST = /^(?:--allow-net|-[A-Z]*N)=(?<hosts>.*)$/;
+const PERMISSION_SET = /^(?:-P|--permission-set)(?:=["']?(?<name>[^"']*)["']?)?$/;
+const LOCAL_ADDRESS = /^(?<host>|localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):/;
+
+/** The position of a subcommand of `deno`; -1: there is none. */
+export function findSubcommand(words: readonly string[], name: RegExp): number {
+  return words.findIndex(
+    (word, i) => name.test(word) && /^deno(?:\.exe|\.cmd|@.*)?$/.test(basename(words[i - 1] ?? "")),
+  );
+}
+
+export function rewriteDenoCommand(words: readonly string[], context: CommandContext): DenoCommand {
+  const at = findSubcommand(words, /^(?:run|serve|test|bench)$/);
+  const takesScript = words[at] === "run" || words[at] === "serve";
+  const endAt = words.findIndex(
+    (word, i) =>
+      i > at && (takesScript ? SCRIPT.test(word) && !FLAG_WITH_SCRIPT.test(words[i - 1] ?? "") : word === "--"),
+  );
+  // `deno run NAME` runs a task.
+  if (at < 0 || (endAt < 0 && words[at] === "run")) {
+    return { words };
+  }
+  const [head, tail] = [words.slice(0, at), endAt < 0 ? [] : words.slice(endAt)];
+  const flags = words.slice(at + 1, words.length - tail.length);
+  if (words[at] !== "serve") {
+    return { words: [...words.slice(0, at + 1), ...withHosts(flags, context), ...tail] };
+  }
+  const { serve, others } = takeAddress(flags);
+  const source = `globalThis[Symbol.for("${SERVE_ADDRESS}")]=${JSON.stringify(serve)}`;
+  const preload = context.quote(`--preload=data:text/javascript;base64,${btoa(source)}`);
+  // `deno serve` may listen without a permission.
+  const hosts = [...context.hosts, serve.hostname.includes(":") ? `[${serve.hostname}]` : serve.hostname];
+  return { words: [...head, "run", preload, ...withHosts(others, { ...context, hosts }), ...tail], serve };
+}
+
+function takeAddress(
+  flags: readonly string[],
+): Required<Pick<DenoCommand, "serve">> & { readonly others: readonly string[] } {
+  const [rest, others] = [[...flags], [] as string[]];
+  const address: Record<string, string | undefined> = {};
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [, name, value] = /^--(host|port)(?:=(.*))?$/.exec(word) ?? [];
+    if (name !== undefined) {
+      address[name] = (value ?? rest.shift())?.replace(/["']/g, "");
+    } else if (word !== "--parallel" && word !== "--open") {
+      others.push(word);
+    }
+  }
+  const { host = "0.0.0.0", port } = address;
+  // A variable is expanded only later. Loopback is the safe guess.
+  return { serve: { hostname: host.includes("$") ? "127.0.0.1" : host, port: Number(port) || undefined }, others };
+}
+
+/** Also allows every port of a local address, since a copy listens on another port than the one that is named. */
+function withHosts(flags: readonly string[], { project, hosts, quote }: CommandContext): readonly string[] {
+  const listAt = flags.findIndex((flag) => HOST_LIST.test(flag));
+  const setName = flags.map((flag) => PERMISSION_SET.exec(flag)).find(Boolean);
+  const ofSet = listAt < 0 && setName ? project?.netOfSet(setName.groups?.name ?? "default") : undefined;
+  if (ofSet === true || flags.some((flag) => ANY_HOST.test(flag))) {
+    return flags;
+  }
+  const allowed =
+    HOST_LIST.exec(flags[listAt] ?? "")
+      ?.groups?.hosts?.replace(/["']/g, "")
+      .split(",") ??
+    (ofSet || []);
+  const local = allowed.flatMap((address) => LOCAL_ADDRESS.exec(address)?.groups?.host ?? []);
+  const added = [...new Set([...hosts, ...local.map((host) => host || "0.0.0.0")])].filter(
+    (host) => !allowed.includes(host),
+  );
+  if (added.length === 0) {
+    return flags;
+  }
+  return listAt < 0
+    ? [quote(`--allow-net=${[...allowed, ...added].join(",")}`), ...flags]
+    : flags.with(listAt, flags[listAt] + quote(`,${added.join(",")}`));
+}

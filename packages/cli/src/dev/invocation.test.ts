@@ -1,0 +1,64 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { planInvocation } from "./invocation.ts";
+
+function planOf(command: string, files: Record<string, object | string> = {}) {
+  const folder = mkdtempSync(join(tmpdir(), "kvorum-task-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "src"));
+  for (const [name, content] of Object.entries(files)) {
+    writeFileSync(join(folder, name), typeof content === "string" ? content : JSON.stringify(content));
+  }
+  const plan = planInvocation(command.split(" "), join(folder, "src"), ["127.0.0.1"]);
+  return {
+    ...plan,
+    text: plan.words
+      .join(" ")
+      .replace(folder, "DIR")
+      .replace(/ '?--preload=data:\S+/g, ""),
+  };
+}
+
+test.each([
+  ["deno serve -A --port 3000 --parallel main.ts --port 1", "deno run -A main.ts --port 1", 3000],
+  ["npx deno serve -RN --port=81 --preload a.ts main.tsx", "npx deno run -RN --preload a.ts main.tsx", 81],
+  ["deno serve --host ::1 main.ts", "deno run --allow-net=127.0.0.1,[::1] main.ts", undefined],
+  ["deno serve -P main.ts", "deno run --allow-net=a.com,127.0.0.1,0.0.0.0 -P main.ts", undefined],
+  ["deno run -P=wide main.ts", "deno run -P=wide main.ts", undefined],
+  ["deno run -N=:80,a.com:1 main.ts -N", "deno run -N=:80,a.com:1,127.0.0.1,0.0.0.0 main.ts -N", undefined],
+  ["deno test a_test.ts -A", "deno test a_test.ts -A", undefined],
+  ["deno run -A main.ts serve", "deno run -A main.ts serve", undefined],
+  ["deno run start", "deno run start", undefined],
+])("invocation: %s runs as %s", (given, text, servePort) => {
+  const permissions = { default: { net: { allow: ["a.com"] } }, wide: { all: true } };
+  expect(planOf(given, { "deno.json": { permissions } })).toMatchObject({ text, servePort });
+});
+
+test("invocation: a task is found above the directory, in JSON with comments, and runs each dependency once", () => {
+  const start = `{ "command": "A=http://b deno serve -A 'my app.ts' 2>&1", "dependencies": ["css", "js", "clean"] }`;
+  const others = `"css": { "command": "a", "dependencies": ["clean"] }, "js": "b", "clean": "c"`;
+  const files = { "deno.jsonc": `\uFEFF{ // tasks\r\n"tasks": { "start": ${start}, /* */ ${others}, } }` };
+  expect(planOf("deno task -q start x;", files).text).toBe(
+    "deno task -q --cwd DIR --eval (c) && deno task -q --eval '(a) & (b)' && (DENO_AUTO_SERVE=1 A=http://b deno run -A 'my app.ts' 2>&1 'x;')",
+  );
+  expect(planOf("deno task css", files).text).toBe("deno task css");
+});
+
+test("invocation: a script keeps its pre and post scripts, and nested tasks and NODE_OPTIONS keep the hook", () => {
+  const scripts = { prestart: "a", start: "deno task api", poststart: "b", api: "NODE_OPTIONS=-x node a.js" };
+  expect(planOf("deno task start 1", { "package.json": { scripts } }).words.at(-1)).toBe(
+    `(deno task prestart && deno task -q --eval '(NODE_OPTIONS="$NODE_OPTIONS "-x node a.js)' 1 && deno task poststart)`,
+  );
+});
+
+test.each([
+  [{ dev: 'concurrently "npm:dev:*"', "dev:web": "vite", "dev:api": "tsx watch api.ts" }, true],
+  [{ dev: "node api.js & vite --host" }, true],
+  [{ dev: "vite dev", start: "node build" }, false],
+  [{ dev: "vite build && node server.js" }, false],
+  [{ dev: "deno run -A npm:vite@7" }, false],
+])("invocation: whether %j has a separate frontend", (scripts, hasSeparateFrontend) => {
+  expect(planOf("npm run dev", { "package.json": { scripts } })).toMatchObject({ hasSeparateFrontend });
+});
