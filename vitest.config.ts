@@ -6,6 +6,7 @@
 //   compared with the emulated WAN (`npm run test:distance` runs it alone).
 // - `npm run test:browser`: `browser` looks at pages in a real one.
 // - `npm run test:package`: `package` installs kvorum into empty projects, as its users do.
+// - `npm run test:frameworks`: `frameworks` runs `kvorum dev` on real frameworks from npm.
 // - `npm run test:windows`: `windows` runs the packed package on Windows' Node under Wine.
 // - `npm run test:docker`: `docker` needs real containers.
 // - `npm run test:hosts`: `hosts` runs seven datacenters in network namespaces, with TLS and real delays.
@@ -121,7 +122,7 @@ export default defineConfig({
         include: ["test/**/*.test.ts", ...SLOW_PROCESSES],
         exclude: [
           ...QUICK_INTEGRATION,
-          "test/{tidy,mutants,docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows}/**",
+          "test/{tidy,mutants,docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows,frameworks}/**",
         ],
         ...sharedModules,
         ...processWorkers,
@@ -138,6 +139,7 @@ export default defineConfig({
       }),
       onBuiltPackage("browser", {}),
       onBuiltPackage("package", { fileParallelism: false, testTimeout: longTestTimeoutMs }),
+      onBuiltPackage("frameworks", { testTimeout: longTestTimeoutMs }),
       onBuiltPackage("windows", { testTimeout: simulationTestTimeoutMs, hookTimeout: simulationTestTimeoutMs }),
       onBuiltPackage("docker", {
         globalSetup: ["test/support/build-kvorum.ts", "test/docker/support/build-image.ts"],

@@ -1,0 +1,189 @@
+// One small application per framework. Each serves /loop, /stream and /clean from the same module, and the ones with a browser
+// client also a page that says "first edition".
+
+export interface Application {
+  readonly name: string;
+  readonly dependencies: Readonly<Record<string, string>>;
+  /** PORT and API_PORT stand for free ports, also in the files. */
+  readonly command: string;
+  readonly files: Readonly<Record<string, string>>;
+  /** The file of the page. */
+  readonly page?: string;
+  /** Whether the default CI run includes it. */
+  readonly isSample?: true;
+}
+
+/** Its types make the compiled lines differ from these. */
+export const SHOP = `interface Store {
+  get(key: (string | number)[]): Promise<{ value: unknown }>;
+  getMany(keys: (string | number)[][]): Promise<{ value: unknown }[]>;
+}
+
+type Page = string | ReadableStream<Uint8Array>;
+
+export async function render(kv: Store, path: string): Promise<Page> {
+  if (path.endsWith("/stream")) {
+    await kv.get(["session"]);
+    return stream(kv);
+  }
+  return path.endsWith("/loop") ? await loop(kv) : JSON.stringify((await kv.getMany([["book", 1], ["book", 2]])).length);
+}
+
+export async function respond(kv: Store, request: Request): Promise<Response> {
+  return new Response(await render(kv, request.url), { headers: { "content-type": "text/html" } });
+}
+
+async function loop(kv: Store): Promise<string> {
+  const books: unknown[] = [];
+  for (const id of [1, 2, 3, 4]) {
+    books.push((await kv.get(["book", id])).value);
+  }
+  return JSON.stringify(books);
+}
+
+function stream(kv: Store): Page {
+  let row = 0;
+  const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
+    const { value } = await kv.get(["order", ++row]);
+    controller.enqueue(new TextEncoder().encode("<p>" + value));
+    if (row === 5) controller.close();
+  };
+  return new ReadableStream({ pull }, { highWaterMark: 0 });
+}
+`;
+
+const DENO_KV = 'const kv = await Deno.openKv(":memory:");';
+const NODE_KV = 'import { openKv } from "@deno/kv";\nconst kv = await openKv(":memory:");';
+const KV_PACKAGE = { "@deno/kv": "0.14.0" };
+const VITE = { vite: "8.4.4" };
+
+export const APPLICATIONS: readonly Application[] = [
+  {
+    name: "Hono",
+    isSample: true,
+    dependencies: { hono: "5.0.6" },
+    command: "deno run -A main.ts",
+    files: {
+      "main.ts": `import { Hono } from "hono";
+        import { respond } from "./shop.ts";
+        ${DENO_KV}
+        Deno.serve({ hostname: "127.0.0.1", port: PORT }, new Hono().get("/:page", (c) => respond(kv, c.req.raw)).fetch);`,
+    },
+  },
+  {
+    name: "Oak",
+    isSample: true,
+    dependencies: { "@oakserver/oak": "14.1.0" },
+    command: "deno run -A main.ts",
+    files: {
+      "main.ts": `import { Application, Router } from "@oakserver/oak";
+        import { render } from "./shop.ts";
+        ${DENO_KV}
+        const router = new Router().get("/:page", async ({ request, response }) => {
+          response.body = await render(kv, request.url.pathname);
+        });
+        await new Application().use(router.routes()).listen({ hostname: "127.0.0.1", port: PORT });`,
+    },
+  },
+  {
+    name: "Express",
+    dependencies: { express: "5.3.0", ...KV_PACKAGE },
+    command: "node main.ts",
+    files: {
+      "main.ts": `import { Readable } from "node:stream";
+        import express from "express";
+        import { render } from "./shop.ts";
+        ${NODE_KV}
+        express().get("/:page", async (request, response) => {
+          const page = await render(kv, request.path);
+          typeof page === "string" ? response.send(page) : Readable.fromWeb(page).pipe(response);
+        }).listen(PORT, "127.0.0.1");`,
+    },
+  },
+  {
+    name: "deno serve",
+    dependencies: {},
+    command: "deno serve --host 127.0.0.1 --port PORT main.ts",
+    files: {
+      "main.ts": `import { respond } from "./shop.ts";
+        ${DENO_KV}
+        export default { fetch: (request: Request) => respond(kv, request) };`,
+    },
+  },
+  {
+    name: "Vite with a separate API",
+    dependencies: VITE,
+    command: "deno task dev",
+    page: "index.html",
+    files: {
+      "deno.json": JSON.stringify({
+        unstable: ["kv"],
+        tasks: {
+          api: "deno run --allow-net=127.0.0.1:API_PORT api.ts",
+          web: "vite",
+          dev: { dependencies: ["api", "web"] },
+        },
+      }),
+      "vite.config.js": `const proxy = { "^/(loop|stream|clean)": "http://127.0.0.1:API_PORT" };
+        export default { server: { host: "127.0.0.1", port: PORT, proxy } };`,
+      "index.html": "<p>first edition</p>",
+      "api.ts": `import { respond } from "./shop.ts";
+        ${DENO_KV}
+        Deno.serve({ hostname: "127.0.0.1", port: API_PORT }, (request) => respond(kv, request));`,
+    },
+  },
+  {
+    name: "SvelteKit",
+    dependencies: { "@sveltejs/kit": "3.5.3", "@sveltejs/vite-plugin-svelte": "7.4.0", svelte: "5.63.0", ...VITE },
+    command: "deno run -A npm:vite dev --host 127.0.0.1 --port PORT",
+    page: "src/routes/+page.svelte",
+    files: {
+      "vite.config.js": `import { sveltekit } from "@sveltejs/kit/vite";
+        export default { plugins: [sveltekit()], server: { fs: { allow: ["."] } } };`,
+      "src/app.html": "<html><head>%sveltekit.head%</head><body><div>%sveltekit.body%</div></body></html>",
+      "src/routes/+page.svelte": "<p>first edition</p>",
+      "src/routes/[page]/+server.ts": `import { respond } from "../../../shop.ts";
+        ${DENO_KV}
+        export const GET = ({ request }) => respond(kv, request);`,
+    },
+  },
+  {
+    name: "Astro",
+    dependencies: { astro: "7.5.3", ...KV_PACKAGE },
+    command: "npx astro dev --host 127.0.0.1 --port PORT",
+    page: "src/pages/index.astro",
+    files: {
+      "astro.config.js": 'export default { output: "server", devToolbar: { enabled: false } };',
+      "src/pages/index.astro": "<html><head></head><body><p>first edition</p></body></html>",
+      "src/pages/[page].ts": `import { respond } from "../../shop.ts";
+        ${NODE_KV}
+        export const GET = ({ request }) => respond(kv, request);`,
+    },
+  },
+  {
+    name: "Next",
+    dependencies: { next: "16.5.3", react: "19.3.1", "react-dom": "19.3.1", ...KV_PACKAGE },
+    command: "npx next dev --hostname 127.0.0.1 --port PORT",
+    page: "app/page.js",
+    files: {
+      "next.config.js": 'export default { serverExternalPackages: ["@deno/kv"] };',
+      "app/layout.js": "export default function Layout({ children }) { return <html><body>{children}</body></html>; }",
+      "app/page.js": "export default function Page() { return <p>first edition</p>; }",
+      "app/[page]/route.js": `import { respond } from "../../shop.ts";
+        ${NODE_KV}
+        export const GET = (request) => respond(kv, request);`,
+    },
+  },
+  {
+    name: "Nitro",
+    dependencies: { nitropack: "2.14.0", ...KV_PACKAGE },
+    command: "npx nitro dev --host 127.0.0.1 --port PORT",
+    files: {
+      "nitro.config.js": 'export default { compatibilityDate: "2026-01-01" };',
+      "routes/[page].ts": `import { openKv } from "@deno/kv";
+        import { render } from "../shop.ts";
+        const opened = openKv(":memory:");
+        export default defineEventHandler(async (event) => await render(await opened, event.path));`,
+    },
+  },
+];
