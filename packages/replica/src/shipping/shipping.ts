@@ -183,9 +183,9 @@ export class Shipping {
     if (membership.knowsItsEpoch && pull.epoch < role.epoch) {
       return { kind: "elsewhere", lineage, isPart: place.kind === "on" };
     }
-    // A claimant of an earlier release names the epoch that it claims.
-    const isOfEpoch = pull.epoch === role.epoch || participation.part.kind === "frozen";
-    if (!membership.knowsItsEpoch || !isOfEpoch || !participation.isSourceFor(learner)) {
+    // A claimant needs what was promised to it, also from a log without an entry of the epoch that this replica last joined.
+    const isOfUse = participation.part.kind === "frozen" || (membership.knowsItsEpoch && pull.epoch === role.epoch);
+    if (!isOfUse || !participation.isSourceFor(learner)) {
       return { kind: "refuse", reason: this.#refusal };
     }
     switch (place.kind) {

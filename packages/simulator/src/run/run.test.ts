@@ -217,6 +217,7 @@ test.each([
   ["a replica reports its status while an entry of an epoch that it has not applied is corrupt", 10_024],
   ["a write is certified as lost when fenced voters have quarantined it and are then lost", 10_481],
   ["a lost write is known although one of its two copies was on a disk that was wiped", 20_773],
+  ["a claimant fetches the log of a replica whose own epoch ended before its first commit", 30_577],
 ])("run: %s (seed %i)", async (_, seed) => {
   expect(describeFailure(await run(drawRunPlan({ seed, safetyMs: 60_000 })))).toBeNull();
 });
