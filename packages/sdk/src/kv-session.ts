@@ -13,7 +13,7 @@ import {
 import type { GatheredWrite } from "./atomic-operation.ts";
 import { BadResource, checkingArguments, errorFromOutcome } from "./deno-errors.ts";
 import type { KvCommitError, KvCommitResult, KvConsistencyLevel, KvReadOptions, KvWriteOptions } from "./kv-types.ts";
-import { type CallSite, captureCallSite } from "./observers/call-site.ts";
+import { captureCallSite } from "./observers/call-site.ts";
 import type { KvCall, KvMethod, KvObserver } from "./observers/observer.ts";
 import { type KvAudit, SessionAudit } from "./observers/session-audit.ts";
 import { TRACING } from "./observers/tracing.ts";
@@ -40,7 +40,7 @@ export interface KvSessionParts {
 
 export type ReadOutcome = Extract<Outcome, { kind: "read" }>;
 
-const noSite = (): CallSite => ({ frames: [] });
+const noFrames = (): readonly string[] => [];
 
 export class KvSession {
   readonly submitter: Submitter;
@@ -112,7 +112,11 @@ export class KvSession {
 
   /** Must run synchronously within the application's call, while its frames are on the stack. */
   beginCall(method: KvMethod): KvCall {
-    return { method, site: this.#needsFrames ? captureCallSite(this.beginCall) : noSite };
+    if (!this.#needsFrames) {
+      return { method, frames: noFrames };
+    }
+    const site = captureCallSite(this.beginCall);
+    return { method, frames: () => site().frames, library: () => site().library };
   }
 
   read(call: KvCall, ranges: readonly ReadRange[], options: KvReadOptions | undefined): Promise<ReadOutcome> {

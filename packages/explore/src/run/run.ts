@@ -382,7 +382,7 @@ export class Run {
     const live = this.#liveActors();
     const reasons = (live.length > 0 ? live : [this.#main]).map((actor) => {
       const watch = [...this.gateway.polls].find((poll) => poll.actor === actor);
-      const site = watch?.call?.site().frames[0];
+      const site = watch?.call?.frames()[0];
       return watch === undefined
         ? `${actor.id} waits for a promise that did not settle within ${this.options.waits.stuckAfterMs} ms`
         : `${actor.id} waits in ${watch.call?.method ?? "watch"}()${site === undefined ? "" : ` at ${site}`}`;

@@ -82,5 +82,5 @@ export function follow(schedule: Schedule): Chooser {
 
 /** The application's `file:line`, in a run that captured call sites; otherwise "". */
 export function siteOf({ task: { action } }: Step): string {
-  return (action.kind === "call" ? action.call?.site().frames[0] : undefined) ?? "";
+  return (action.kind === "call" ? action.call?.frames()[0] : undefined) ?? "";
 }

@@ -104,7 +104,7 @@ export class RequestRecorder implements KvObserver {
   }
 
   message(call: KvCall, handle: () => unknown): unknown {
-    return this.record("queue", `queue ${call.site().frames[0] ?? "message"}`, handle);
+    return this.record("queue", `queue ${call.frames()[0] ?? "message"}`, handle);
   }
 
   async roundTrip(operation: Operation, call: KvCall, send: SendOperation): Promise<Outcome> {
@@ -121,7 +121,7 @@ export class RequestRecorder implements KvObserver {
     const [startedAtMs, lastIdAtStart] = [this.#nowMs(), this.#lastId];
     const outcome = await send(operation);
     const durationMs = this.#nowMs() - startedAtMs;
-    const site = call.site();
+    const site = { frames: call.frames(), library: call.library?.() };
     const origin = request?.origin ?? this.#originWithoutRequest(site.frames, lastIdAtStart);
     const fields = { origin, callId, method: call.method, ...site, startedAtMs, durationMs };
     const event = callEventOf(operation, outcome, fields, request?.known);

@@ -18,8 +18,10 @@ export type KvMethod =
 /** One call of the API. The round trips of a list, a watch or a queue listener share one object. */
 export interface KvCall {
   readonly method: KvMethod;
-  /** Formatted on first use; without frames unless an observer needs them. */
-  site(): CallSite;
+  /** The innermost application frames as `file:line`. Formatted on first use; empty unless an observer needs frames. */
+  frames(): readonly string[];
+  /** The dependency through which the application made the call, if its frames are known. */
+  library?(): CallSite["library"];
 }
 
 export type SendOperation = (operation: Operation) => Promise<Outcome>;

@@ -56,7 +56,7 @@ export class SessionAudit implements KvObserver {
   #annotation(call: KvCall): AuditMetadata {
     const { submitter, clientName } = this.#options;
     const { clientId, acknowledged = [] } = submitter;
-    const callSite = (call.site().frames[0] ?? "").slice(-AUDIT_CALL_SITE_LENGTH_MAX);
+    const callSite = (call.frames()[0] ?? "").slice(-AUDIT_CALL_SITE_LENGTH_MAX);
     return { clientId, clientName, callSite, acknowledged, seen: this.#seen };
   }
 }

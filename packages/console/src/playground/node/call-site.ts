@@ -2,6 +2,6 @@
 export const PRELOAD_SUFFIX = "";
 export const MAP_STACK: symbol = Symbol();
 
-export function captureCallSite(): () => { readonly frames: readonly string[] } {
+export function captureCallSite(): () => { readonly frames: readonly string[]; readonly library?: undefined } {
   return () => ({ frames: [] });
 }
