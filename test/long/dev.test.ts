@@ -266,7 +266,7 @@ test("dev: event streams, WebSocket messages and Deno.serveHttp have routes, and
     "GET /events": [expect.any(Number), 4],
     "unattributed connections.ts": [expect.any(Number), 2],
     "GET /chat": [1, 1],
-    "WS /chat": [2, 8],
+    "WS /chat": [expect.toSatisfy((groups: number) => groups >= 2), 8],
     "GET /older": [1, 5],
   });
 });

@@ -46,7 +46,7 @@ export class Copy {
     }
     // Watchers such as esbuild's end with their standard input. A terminal's is not read: that would stop a background job.
     if (tree.child.stdin !== null && !process.stdin.isTTY) {
-      process.stdin.pipe(tree.child.stdin.on("error", () => {})); // the copy need not read it
+      process.stdin.setMaxListeners(0).pipe(tree.child.stdin.on("error", () => {})); // the copy need not read it
     }
     return new Copy(options, tree);
   }

@@ -16,6 +16,7 @@ interface Group {
   readonly origin: Origin;
   readonly listed: Promise<CheckedCall>[];
   readonly roundTrips: RoundTripCounter;
+  readonly lines: Set<string | undefined>;
   omitted: number;
   startedAtMs: number;
   endedAtMs: number;
@@ -34,21 +35,24 @@ export class RequestCollector {
 
   addCall(event: CallEvent): void {
     const { origin, startedAtMs, durationMs, toPrimary } = event;
+    const line = event.frames[0];
     if (event.kind === "write") {
       this.#parts.profiler.writes.add(this.#parts.region, event);
     }
     const previous = this.#groups.get(origin.id);
-    // A WebSocket message has an origin of its own, however long its handler pauses.
-    if (previous?.timer && origin.trigger !== "websocket" && startedAtMs - previous.endedAtMs > GROUP_GAP_MS) {
+    // A connection's handler may pause between its steps. Only a line that runs again after a pause is polling.
+    const isNewStep = !previous?.lines.has(line) && (origin.trigger === "http" || origin.trigger === "websocket");
+    if (previous?.timer && !isNewStep && startedAtMs - previous.endedAtMs > GROUP_GAP_MS) {
       this.#finish(previous);
     }
     const group = this.#groups.get(origin.id) ?? {
-      ...{ origin, listed: [], roundTrips: new RoundTripCounter(), omitted: 0 },
+      ...{ origin, listed: [], roundTrips: new RoundTripCounter(), lines: new Set<typeof line>(), omitted: 0 },
       ...{ startedAtMs: origin.startedAtMs ?? startedAtMs, endedAtMs: startedAtMs },
     };
     this.#groups.set(origin.id, group);
     group.startedAtMs = Math.min(group.startedAtMs, startedAtMs);
     group.endedAtMs = startedAtMs + durationMs;
+    group.lines.add(line);
     if (toPrimary) {
       group.roundTrips.add(event);
     }
