@@ -66,7 +66,7 @@ function withAdversary({ workloads, ...plan }: RunPlan): RunPlan {
   return { ...plan, workloads: readers, adversaryBoundMs: 1_000 };
 }
 
-test.each([3, 4, 5, 11])(
+test.each([3, 5, 8, 11])(
   "run: seed %i violates no guarantee while an adversary holds eventual reads back (replay: withAdversary of this file)",
   async (seed) => {
     const result = await run(withAdversary(planOf(seed)));
