@@ -1,5 +1,5 @@
 // The totals of one route: measured in the regions that requested it, and estimated for the others.
-import { DurationHistogram } from "@kvorum/measurements";
+import { DurationHistogram, medianOf } from "@kvorum/measurements";
 import { durationWith } from "./critical-path.ts";
 import { ROUTE_SAMPLES_MAX } from "./limits.ts";
 import type { ProfiledRequest, RouteEstimate, RouteSummary } from "./profile.ts";
@@ -53,12 +53,15 @@ export class RouteTotals {
       .flatMap((region) => this.#measured.get(region) ?? [])
       .map(({ durations, kvTimes, ...totals }) => {
         const [p50 = 0, p99 = 0, max = 0] = [50, 99, 100].map((percentile) => durations.percentileMs(percentile));
-        return { ...totals, durationMs: { p50, p99, max }, kvMs: Math.min(p50, median(kvTimes, (ms) => ms) ?? 0) };
+        return { ...totals, durationMs: { p50, p99, max }, kvMs: Math.min(p50, medianOf(kvTimes) ?? 0) };
       });
   }
 
   estimates(): readonly RouteEstimate[] {
-    return [...this.#estimated.values()].flatMap((recent) => median(recent, ({ durationMs }) => durationMs) ?? []);
+    return [...this.#estimated.values()].flatMap((recent) => {
+      const medianMs = medianOf(recent.map(({ durationMs }) => durationMs));
+      return recent.find(({ durationMs }) => durationMs === medianMs) ?? [];
+    });
   }
 
   #estimate(request: ProfiledRequest, region: string): RouteEstimate | undefined {
@@ -78,8 +81,4 @@ export class RouteTotals {
 
 function withRecent<T>(earlier: readonly T[] | undefined, sample: T): readonly T[] {
   return [...(earlier ?? []), sample].slice(-ROUTE_SAMPLES_MAX);
-}
-
-function median<T>(samples: readonly T[], valueOfSample: (sample: T) => number): T | undefined {
-  return samples.toSorted((a, b) => valueOfSample(a) - valueOfSample(b))[Math.ceil(samples.length / 2) - 1];
 }
