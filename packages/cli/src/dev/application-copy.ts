@@ -44,10 +44,6 @@ export class Copy {
         createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY }).on("line", (line) => output(name, line));
       }
     }
-    // Watchers such as esbuild's end with their standard input. A terminal's is not read: that would stop a background job.
-    if (tree.child.stdin !== null && !process.stdin.isTTY) {
-      process.stdin.setMaxListeners(0).pipe(tree.child.stdin.on("error", () => {})); // the copy need not read it
-    }
     return new Copy(options, tree);
   }
 

@@ -116,6 +116,7 @@ function withParameters(name: string, command: string, parameters: readonly stri
   return command && [command.slice(0, endAt), ...parameters].join(" ") + command.slice(endAt);
 }
 
+/** Not shellWord(): the shell of `deno task` rejects a quote that is escaped with a backslash. */
 function quote(text: string): string {
   return /^[\w.,:=/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'"'"'`)}'`;
 }

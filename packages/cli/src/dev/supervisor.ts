@@ -76,6 +76,19 @@ export class Supervisor implements AsyncDisposable {
         await Copy.start({ region, invocation, folder, port, nodeOptions, output: this.#outputOf(region) }),
       );
     }
+    this.#shareInput();
+  }
+
+  /**
+   * Watchers such as esbuild's end with their standard input. It is read once all copies exist, so that each gets all of it. A
+   * terminal's is not read: that would stop a background job.
+   */
+  #shareInput(): void {
+    for (const { tree } of this.copies) {
+      if (tree.child.stdin !== null && !process.stdin.isTTY) {
+        process.stdin.setMaxListeners(0).pipe(tree.child.stdin.on("error", () => {})); // the copy need not read it
+      }
+    }
   }
 
   kill(): void {
