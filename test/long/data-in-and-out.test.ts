@@ -339,5 +339,5 @@ test("an embedded store: export and import keep an expiry, and an idle store can
   for (let i = 0; i < 2; i++) {
     expect(await workplace.run("backup", "nightly/", "--embedded", "sessions")).toMatchObject({ exitCode: 0 });
   }
-  expect(readdirSync(inFolder("nightly"))).not.toEqual([]);
+  expect(readdirSync(inFolder("nightly")).filter((name) => name.endsWith(".backup"))).toHaveLength(2);
 });

@@ -1,4 +1,5 @@
 // `kvorum dev` with real Deno and Node programs, on the smallest cluster that has a remote region.
+import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -23,10 +24,12 @@ const FILES = {
       await kv.atomic().sum(["visits"], 1n).commit();
       return new Response("v1 " + (await kv.get(["visits"])).value);
     } };`,
-  "suite_test.ts": `for (const name of ["one", "two"]) Deno.test({ name, sanitizeOps: true, sanitizeResources: true }, async () => {
+  "counter.ts": "export const FIRST = 1;",
+  "suite_test.ts": `import { FIRST } from "./counter.ts";
+    for (const name of ["one", "two"]) Deno.test({ name, sanitizeOps: true, sanitizeResources: true }, async () => {
       using kv = await Deno.openKv(":memory:");
       if ((await kv.get(["key"])).value !== null) throw new Error("the database is not new");
-      await kv.set(["key"], 1);
+      await kv.set(["key"], FIRST);
     });`,
   "script.ts": `await (await Deno.openKv("old.db")).set(["key"], "from the script");
     new Worker(import.meta.resolve("./worker.ts"), { type: "module" }).onmessage = ({ data }) => {
@@ -46,6 +49,22 @@ const FILES = {
     const { data } = await new Promise((resolve) => (worker.onmessage = resolve));
     console.log(await (await fetch("http://localhost:3917/")).text(), await timing(), await timing(), data);
     Deno.exit();`,
+  "watching.mjs": `import { watch, writeFileSync } from "node:fs";
+    import { text } from "node:stream/consumers";
+    const kv = await (await import("@deno/kv")).openKv();
+    const [input, changed] = [await text(process.stdin), []];
+    const marker = "marker-" + process.env.DENO_REGION;
+    watch(".", { recursive: true }, (_, name) => {
+      if (name.startsWith("cluster")) changed.push(name);
+      if (name === marker) process.stdout.write(input + " saw " + changed.length + "\\n", () => process.exit());
+    });
+    await kv.set(["watched"], 1);
+    writeFileSync(marker, "");`,
+  "closing.js": `import "./node_modules/kvorum/packages/kvorum/dist/register.js";
+    for (let i = 0; i < 10; i++) Deno.test({ name: "store " + i, sanitizeOps: true, sanitizeResources: true }, async () => {
+      using kv = await Deno.openKv("closing-" + i);
+      await kv.set(["key"], i);
+    });`,
   "relative.ts": `postMessage((await (await fetch("./topology.json")).json()).name);`,
   "connections.ts": `const kv = await Deno.openKv();
     const read = async (count) => { for (let i = 0; i < count; i++) await kv.get(["row", i]); };
@@ -214,9 +233,20 @@ test("dev: a Node server gets the cluster from @deno/kv and kvorum, and exits wh
   await expect.poll(() => isListening(new URL(urls[1] ?? "").host), { timeout: 30_000 }).toBe(false);
 });
 
-test("dev: a test suite passes with Deno's sanitizers, and the limit applies to each test", async () => {
-  const { exitCode, stdout } = await runInEurope("--max-round-trips", "2", "--", DENO, "test", "-A", "--no-check");
+test("dev: a test suite passes with Deno's sanitizers, the limit applies to each test, and coverage omits the hook", async () => {
+  const { exitCode, stdout } = await runInEurope(
+    "--max-round-trips",
+    "2",
+    "--",
+    DENO,
+    "test",
+    "-A",
+    "--no-check",
+    "--coverage",
+  );
   expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringContaining("2 passed") });
+  expect(stdout).toContain("counter.ts");
+  expect(stdout).not.toContain("preload");
 });
 
 test("dev: one region passes the exit code on, hooks workers, and leaves a SQLite file alone", async () => {
@@ -269,6 +299,28 @@ test("dev: event streams, WebSocket messages and Deno.serveHttp have routes, and
     "WS /chat": [expect.toSatisfy((groups: number) => groups >= 2), 8],
     "GET /older": [1, 5],
   });
+});
+
+test("dev: every copy gets standard input, and its watchers do not see the cluster's files", async () => {
+  const { stdout } = await shared.pipe(
+    "typed",
+    "dev",
+    "--cluster",
+    "cluster",
+    "--no-console",
+    "--",
+    process.execPath,
+    "watching.mjs",
+  );
+  expect(stdout).toMatch(/^all +\| typed saw 0$|(?:typed saw 0[\s\S]*){2}/m);
+});
+
+test("register: a test that closes a store on disk passes Deno's sanitizers", () => {
+  const { status, stdout } = spawnSync(DENO, ["test", "-A", "--no-check", "closing.js"], {
+    cwd: shared.folder,
+    encoding: "utf8",
+  });
+  expect({ status, stdout }).toEqual({ status: 0, stdout: expect.stringContaining("10 passed") });
 });
 
 test("dev: a script writes to the cluster although .npmrc and its command replace NODE_OPTIONS", async () => {
