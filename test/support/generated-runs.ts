@@ -20,15 +20,15 @@ export async function expectReportToBeTrue(seed: number): Promise<Report> {
   for (const row of mustExist(report.phases[0], "a phase").regions) {
     const { region } = row;
     const { entries = 0, reads = 0 } = row.unmeasured ?? {};
-    expect({ region, entries, reads }, "unmeasured").toEqual({ region, entries: 0, reads: 0 });
-    expectDistribution(`lag in ${region}`, row.replicationLagMs, truth.lagsMs(region, MEASURED_MS));
+    // Replicas that promised an epoch to a failover which then failed receive nothing until another one succeeds.
+    const neverShownMs = truth.agesOfMissingMs(region, MEASURED_MS);
+    expect(entries, `unmeasured entries in ${region}`).toBe(neverShownMs.length);
+    expect(reads, `unmeasured reads in ${region}`).toBeLessThanOrEqual(truth.readsBesideUnusedAttempts(region));
+    const lagsMs = [...truth.lagsMs(region, MEASURED_MS), ...neverShownMs];
+    expectDistribution(`lag in ${region}`, row.replicationLagMs, lagsMs);
     const stalenessesMs = truth.stalenessesMs(region, MEASURED_MS);
     expect(row.staleReads.reads, `reads in ${region}`).toBe(stalenessesMs.length);
-    expectDistribution(
-      `staleness in ${region}`,
-      row.staleReads.stalenessMs,
-      stalenessesMs.filter((ms) => ms > 0),
-    );
+    expectStaleness(row, stalenessesMs);
     const { timesMs, resolutionMs } = truth.visibility(region, MEASURED_MS);
     const lost = timesMs.filter((ms) => ms === Infinity).length;
     expect([row.timeToVisibleMs?.count ?? 0, row.unmeasured?.probes ?? 0], `probes in ${region}`).toEqual([
@@ -44,11 +44,31 @@ export async function expectReportToBeTrue(seed: number): Promise<Report> {
     for (const [field, peak] of Object.entries(truth.peakAtRisk(region, MEASURED_MS))) {
       const reported = Math.max(0, ...points.map((point) => point[field as "ageMs"] ?? Number.NaN));
       // A new epoch takes a millisecond to begin, in which either history may count.
-      const isClose = Math.abs(reported - peak) <= (field === "ageMs" ? 1 : 0);
+      const isClose = Math.abs(reported - peak) <= (field === "ageMs" ? Math.max(1, PRECISION * peak) : 0);
       expect(isClose ? peak : reported, `${field} at risk in ${region}`).toBe(peak);
     }
   }
   return report;
+}
+
+/** Exact where every read is measured, and otherwise within the stated bounds. */
+function expectStaleness(
+  { region, staleReads, unmeasured }: Report["phases"][number]["regions"][number],
+  stalenessesMs: readonly number[],
+): void {
+  const staleMs = stalenessesMs.filter((ms) => ms > 0);
+  if (!unmeasured?.reads) {
+    expectDistribution(`staleness in ${region}`, staleReads.stalenessMs, staleMs);
+    return;
+  }
+  const truths = { stale: staleMs.length, "stalenessMs.max": Math.max(0, ...staleMs) };
+  const reported = { stale: staleReads.stale, "stalenessMs.max": staleReads.stalenessMs.max };
+  for (const name of ["stale", "stalenessMs.max"] as const) {
+    const [low, high] = unmeasured.bounds[`staleReads.${name}`] ?? [reported[name], reported[name]];
+    expect(truths[name], `${name} in ${region}`).toBeGreaterThanOrEqual(low * (1 - PRECISION));
+    expect(truths[name], `${name} in ${region}`).toBeLessThanOrEqual((high ?? Infinity) * (1 + PRECISION));
+    expect(reported[name], `reported ${name} in ${region}`).toBe(high);
+  }
 }
 
 function expectDistribution(

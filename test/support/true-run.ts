@@ -8,6 +8,9 @@ import type { ReplicaSettings } from "@kvorum/replica";
 import { loadScenario, type Report, runScenario } from "@kvorum/scenario";
 import type { Topology } from "@kvorum/wan";
 
+/** A read that was answered sooner had one attempt. */
+const ATTEMPT_MS_MIN = 1_000;
+
 type Lineage = readonly { readonly epoch: number; readonly startIndex: number }[];
 
 interface State {
@@ -63,12 +66,14 @@ export async function runWithTruth(
       truth.originMs = cluster.clock.nowMs() - stage.nowMs();
     },
   });
+  truth.endMs = cluster.clock.nowMs();
   return { report, truth };
 }
 
 /** Times in arguments are since the start of the load. */
 export class Truth {
   originMs = 0;
+  endMs = 0;
   readonly #states = new Map<string, State[]>();
   readonly #regions = new Map<string, string>();
   /** In the order of their commits. */
@@ -86,6 +91,18 @@ export class Truth {
         const first = states.find((state) => has(state, state.applied, entry));
         return first?.isLearner ? Math.max(0, first.atMs - entry.commitAtMs) : [];
       }),
+    );
+  }
+
+  /** Of each such entry that the final history has and a datacenter of the region never showed: its age at the end. */
+  agesOfMissingMs(region: string, untilMs: number): number[] {
+    const entries = this.#historyOf(this.#newestBefore(Infinity)?.epoch ?? 0).filter(
+      ({ commitAtMs, leaderRegion }) => this.#isWithin(commitAtMs, untilMs) && leaderRegion !== region,
+    );
+    return this.#statesIn(region).flatMap((states) =>
+      entries.flatMap((entry) =>
+        states.some((state) => has(state, state.applied, entry)) ? [] : this.endMs - entry.commitAtMs,
+      ),
     );
   }
 
@@ -171,6 +188,17 @@ export class Truth {
       }
     }
     return peak;
+  }
+
+  /** The region's reads that were in flight with an attempt whose response went unused: only they can be taken for another. */
+  readsBesideUnusedAttempts(region: string): number {
+    const reads = this.#calls.filter(({ client, operation }) => client.region === region && operation.kind === "read");
+    const retried = reads.filter(
+      ({ sentAtMs, answeredAtMs, outcome }) => outcome.kind !== "read" || answeredAtMs - sentAtMs > ATTEMPT_MS_MIN,
+    );
+    return reads.filter((read) =>
+      retried.some((it) => it.sentAtMs < read.answeredAtMs && read.sentAtMs < it.answeredAtMs),
+    ).length;
   }
 
   requested(operation: Operation): void {

@@ -54,12 +54,17 @@ export class RegionTallies {
   #countReads(reads: readonly EventualRead[]): void {
     const missed = new MissedVersions(this.#record.history);
     const replicas = new Map(this.#record.replicas.map((replica) => [replica.datacenter, replica]));
-    for (const read of reads) {
+    const servedAtsMs = reads.map((read) =>
+      replicas.get(read.datacenter)?.takeRead(read.fingerprint, read.sentAtMs, read.answeredAtMs),
+    );
+    for (const [i, read] of reads.entries()) {
       const { sentAtMs, answeredAtMs } = read;
-      const servedAtMs = replicas.get(read.datacenter)?.takeRead(read.fingerprint, sentAtMs, answeredAtMs);
+      const servedAtMs = servedAtsMs[i];
+      // Several attempts of a retried read may have been served, and the response does not say which one it belongs to.
+      const others = replicas.get(read.datacenter)?.unusedReads(read.fingerprint, sentAtMs, answeredAtMs) ?? [];
       const [least, most] = [
-        missed.atLeast(read, servedAtMs ?? sentAtMs),
-        missed.atMost(read, servedAtMs ?? answeredAtMs),
+        missed.atLeast(read, Math.min(servedAtMs ?? sentAtMs, others[0] ?? Infinity)),
+        missed.atMost(read, Math.max(servedAtMs ?? answeredAtMs, others.at(-1) ?? -Infinity)),
       ];
       for (const tally of this.#at(read.region, servedAtMs ?? answeredAtMs)) {
         tally.reads += 1;

@@ -105,4 +105,12 @@ export class ReplicaRecord {
     isTaken[i] = true;
     return atMs[i];
   }
+
+  /** When it served such reads during this time whose responses no client used. Call once all reads are taken. */
+  unusedReads(fingerprint: number, fromMs: number, toMs: number): readonly number[] {
+    const { atMs = [], isTaken = [] } = this.#reads.get(fingerprint) ?? {};
+    const from = countBefore(atMs, (servedAtMs) => servedAtMs < fromMs);
+    const to = countBefore(atMs, (servedAtMs) => servedAtMs <= toMs);
+    return atMs.slice(from, to).filter((_, i) => !isTaken[from + i]);
+  }
 }
