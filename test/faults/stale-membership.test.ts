@@ -29,8 +29,10 @@ test("membership: a voter that missed its removal learns of it, though the entry
   const [away = ""] = removed;
   cluster.crash(away);
   const learners = [...removed, ...europe, ...asia];
-  await cluster.control(leader, { kind: "change_configuration", voters: [leader], learners });
+  const { index } = await cluster.control(leader, { kind: "change_configuration", voters: [leader], learners });
   await forceCompaction(cluster, leader);
+  const peers = [leader, ...learners].filter((id) => id !== away);
+  expect(peers.filter((id) => cluster.statusOf(id).firstIndex <= index)).toEqual([]);
   cluster.start(away);
   await expectConverged(cluster, removed);
 });
@@ -64,7 +66,7 @@ async function startCluster() {
 }
 
 async function forceCompaction(cluster: ReplicaCluster, leader: string): Promise<void> {
-  for (let i = 0; i < 30; i++) {
+  for (let i = 0; i < 90; i++) {
     await cluster.outcomeOf(leader, setOperation("filler", "x".repeat(200)));
     await cluster.clock.advance(100);
   }
