@@ -55,12 +55,12 @@ export class Membership {
     return this.#log.lineage.epoch === currentEpoch(applied) ? applied : this.#lineageOfLog(applied);
   }
 
-  /** For a status, which must also be available from a replica whose log is corrupt: without the epochs that cannot be read. */
+  /** For a status, which must also be available from a replica whose log has failed: without the epochs that cannot be read. */
   get readableLineage(): Lineage {
     try {
       return this.lineage;
     } catch (error) {
-      if (KvorumError.from(error).code !== "data_corrupt") {
+      if (!["data_corrupt", "disk_full", "disk_failed"].includes(KvorumError.from(error).code)) {
         throw error;
       }
       return this.#cluster.lineage;

@@ -195,6 +195,28 @@ test("epoch claim: it is aborted when another claimant has the promise", () => {
   });
 });
 
+test("epoch claim: it continues against a rival for the same epoch while the other regions suffice", () => {
+  const claim = claimOf();
+  seen(claim, EU_AND_ASIA);
+  const epoch = createEpoch(1);
+  const refusal = { kind: "epoch_refused", lastIndex: createLogIndex(1), epoch, claimId: CLAIM_ID } as const;
+  claim.refused(id("us-a"), { ...refusal, promised: epoch }, at(0));
+  for (const datacenter of EU_AND_ASIA) {
+    promise(claim, datacenter);
+  }
+  expect(claim.step(state(), at(0)).kind).toBe("begin");
+});
+
+test("epoch claim: it is aborted when the claimant has joined a later epoch", () => {
+  const claim = claimOf();
+  seen(claim, EU_AND_ASIA);
+  for (const datacenter of EU_AND_ASIA) {
+    promise(claim, datacenter);
+  }
+  const joined = { ...state(), record: { ...state().record, epoch: createEpoch(2) } };
+  expect(claim.step(joined, at(0))).toMatchObject({ kind: "refused", message: expect.stringContaining("epoch 2") });
+});
+
 test("epoch claim: a claimant that promises a later epoch aborts its own claim", () => {
   const claim = claimOf();
   seen(claim, EU_AND_ASIA);

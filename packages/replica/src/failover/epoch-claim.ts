@@ -20,7 +20,8 @@
 // Each epoch number belongs to one region, in rotation, and a claim of it needs promises from a majority of that region's
 // datacenters. Two such majorities share a datacenter, which promises each epoch to only one claimant. So an epoch number
 // identifies one history, also if two claimants cannot reach each other. A claimant that promises a later epoch to another aborts
-// its own claim.
+// its own claim. Claimants of the same epoch continue while they can still win: if each gave way to the other, retries in step would
+// never end.
 //
 // With the primary declared down (isPrimaryDown), the claimant does not wait for leases. It needs promises only from a majority of
 // its own region's datacenters, and from those that its leader will need for a lease: an epoch that cannot serve would only discard
@@ -127,6 +128,8 @@ export class EpochClaim {
   #lastSentAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #refusal: string | null = null;
   #isLeaderHeard = false;
+  /** Those that have promised the claimed epoch to another claimant. */
+  readonly #rivalPromises = new Set<DatacenterId>();
   readonly #ignoredLogs = new Set<DatacenterId>();
 
   constructor(options: EpochClaimOptions) {
@@ -184,8 +187,17 @@ export class EpochClaim {
       this.#seen.set(from, refusal.promised);
       this.#claimIfAnswered(now);
     } else if (refusal.epoch === this.#epoch) {
-      this.#refusal ??= `${from} has promised epoch ${refusal.promised} to another claimant, or is in it`;
+      this.#rivalPromises.add(from);
+      if (refusal.promised !== this.#epoch || !this.#canWin()) {
+        this.#refusal ??= `${from} has promised epoch ${refusal.promised} to another claimant, or is in it`;
+      }
     }
+  }
+
+  /** Whether the datacenters that answered the probe and have not refused are enough. */
+  #canWin(): boolean {
+    const open = [...this.#seen, ...this.#promised].filter(([datacenter]) => !this.#rivalPromises.has(datacenter));
+    return this.#missing(createInstantMs(Number.POSITIVE_INFINITY), new Map<DatacenterId, unknown>(open)).length === 0;
   }
 
   ignoreLogOf(datacenter: DatacenterId): void {
@@ -231,7 +243,7 @@ export class EpochClaim {
 
   /** The epoch that the operator saw fail has already ended, and the next one's primary may be healthy. */
   #refuseIfEnded(epoch: Epoch): void {
-    if (this.#epoch === null && epoch > this.#options.ends) {
+    if (this.#epoch === null ? epoch > this.#options.ends : epoch >= this.#epoch) {
       this.#refusal ??= `epoch ${epoch} has begun meanwhile, so epoch ${this.#options.ends} has already ended; check the status`;
     }
   }
