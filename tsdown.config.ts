@@ -131,6 +131,13 @@ const devPreload = defineConfig({
   outputOptions: { codeSplitting: false },
 });
 
+/** The same for a replay. */
+const replayPreload = defineConfig({
+  ...devPreload,
+  name: "replay-preload",
+  entry: { "replay-preload": "packages/explore/src/replay/install-replay.ts" },
+});
+
 /** The process of `kvorum races`, also one file: Deno resolves imports by the application's manifest, which lacks our libraries. */
 const racesProcess = defineConfig({
   name: "races-process",
@@ -145,4 +152,4 @@ const racesProcess = defineConfig({
   outputOptions: { codeSplitting: false },
 });
 
-export default [published, nodeProcess, devPreload, racesProcess];
+export default [published, nodeProcess, devPreload, replayPreload, racesProcess];

@@ -1,5 +1,5 @@
-// One small application per framework. Each serves /loop, /stream and /clean from the same module, and the ones with a browser
-// client also a page that says "first edition".
+// One small application per framework. Each serves /loop, /stream and /clean, and the racy /vote with its corrected twin /tally,
+// from the same module. Those with a browser client also serve a page that says "first edition".
 
 export interface Application {
   readonly name: string;
@@ -17,11 +17,18 @@ export interface Application {
 export const SHOP = `interface Store {
   get(key: (string | number)[]): Promise<{ value: unknown }>;
   getMany(keys: (string | number)[][]): Promise<{ value: unknown }[]>;
+  set(key: string[], value: unknown): Promise<unknown>;
+  atomic(): any;
 }
 
 type Page = string | ReadableStream<Uint8Array>;
 
-export async function render(kv: Store, path: string): Promise<Page> {
+export async function render(kv: Store, path: string, body = ""): Promise<Page> {
+  if (body !== "") {
+    const { option } = JSON.parse(body);
+    const votes = path.endsWith("/vote") ? await vote(kv, option) : await tally(kv, option);
+    return "<p>" + votes + " votes, receipt " + crypto.randomUUID() + " of " + new Date().toISOString();
+  }
   if (path.endsWith("/stream")) {
     await kv.get(["session"]);
     return stream(kv);
@@ -30,7 +37,19 @@ export async function render(kv: Store, path: string): Promise<Page> {
 }
 
 export async function respond(kv: Store, request: Request): Promise<Response> {
-  return new Response(await render(kv, request.url), { headers: { "content-type": "text/html" } });
+  return new Response(await render(kv, request.url, await request.text()), { headers: { "content-type": "text/html" } });
+}
+
+async function vote(kv: Store, option: string): Promise<number> {
+  const votes = Number((await kv.get(["votes", option])).value) + 1;
+  await kv.set(["votes", option], votes);
+  return votes;
+}
+
+async function tally(kv: Store, option: string): Promise<number> {
+  const entry = await kv.get(["tally", option]);
+  const { ok } = await kv.atomic().check(entry).set(["tally", option], Number(entry.value) + 1).commit();
+  return ok ? Number(entry.value) + 1 : await tally(kv, option);
 }
 
 async function loop(kv: Store): Promise<string> {
@@ -67,7 +86,7 @@ export const APPLICATIONS: readonly Application[] = [
       "main.ts": `import { Hono } from "hono";
         import { respond } from "./shop.ts";
         ${DENO_KV}
-        Deno.serve({ hostname: "127.0.0.1", port: PORT }, new Hono().get("/:page", (c) => respond(kv, c.req.raw)).fetch);`,
+        Deno.serve({ hostname: "127.0.0.1", port: PORT }, new Hono().all("/:page", (c) => respond(kv, c.req.raw)).fetch);`,
     },
   },
   {
@@ -79,8 +98,8 @@ export const APPLICATIONS: readonly Application[] = [
       "main.ts": `import { Application, Router } from "@oakserver/oak";
         import { render } from "./shop.ts";
         ${DENO_KV}
-        const router = new Router().get("/:page", async ({ request, response }) => {
-          response.body = await render(kv, request.url.pathname);
+        const router = new Router().all("/:page", async ({ request, response }) => {
+          response.body = await render(kv, request.url.pathname, request.hasBody ? await request.body.text() : "");
         });
         await new Application().use(router.routes()).listen({ hostname: "127.0.0.1", port: PORT });`,
     },
@@ -94,8 +113,8 @@ export const APPLICATIONS: readonly Application[] = [
         import express from "express";
         import { render } from "./shop.ts";
         ${NODE_KV}
-        express().get("/:page", async (request, response) => {
-          const page = await render(kv, request.path);
+        express().use(express.text({ type: "*/*" })).all("/:page", async (request, response) => {
+          const page = await render(kv, request.path, request.body);
           typeof page === "string" ? response.send(page) : Readable.fromWeb(page).pipe(response);
         }).listen(PORT, "127.0.0.1");`,
     },
@@ -124,7 +143,7 @@ export const APPLICATIONS: readonly Application[] = [
           dev: { dependencies: ["api", "web"] },
         },
       }),
-      "vite.config.js": `const proxy = { "^/(loop|stream|clean)": "http://127.0.0.1:API_PORT" };
+      "vite.config.js": `const proxy = { "^/(loop|stream|clean|vote|tally)": "http://127.0.0.1:API_PORT" };
         export default { server: { host: "127.0.0.1", port: PORT, proxy } };`,
       "index.html": "<p>first edition</p>",
       "api.ts": `import { respond } from "./shop.ts";
@@ -144,7 +163,8 @@ export const APPLICATIONS: readonly Application[] = [
       "src/routes/+page.svelte": "<p>first edition</p>",
       "src/routes/[page]/+server.ts": `import { respond } from "../../../shop.ts";
         ${DENO_KV}
-        export const GET = ({ request }) => respond(kv, request);`,
+        export const GET = ({ request }) => respond(kv, request);
+        export const POST = GET;`,
     },
   },
   {
@@ -157,7 +177,8 @@ export const APPLICATIONS: readonly Application[] = [
       "src/pages/index.astro": "<html><head></head><body><p>first edition</p></body></html>",
       "src/pages/[page].ts": `import { respond } from "../../shop.ts";
         ${NODE_KV}
-        export const GET = ({ request }) => respond(kv, request);`,
+        export const GET = ({ request }) => respond(kv, request);
+        export const POST = GET;`,
     },
   },
   {
@@ -171,7 +192,8 @@ export const APPLICATIONS: readonly Application[] = [
       "app/page.js": "export default function Page() { return <p>first edition</p>; }",
       "app/[page]/route.js": `import { respond } from "../../shop.ts";
         ${NODE_KV}
-        export const GET = (request) => respond(kv, request);`,
+        export const GET = (request) => respond(kv, request);
+        export const POST = GET;`,
     },
   },
   {
@@ -183,7 +205,7 @@ export const APPLICATIONS: readonly Application[] = [
       "routes/[page].ts": `import { openKv } from "@deno/kv";
         import { render } from "../shop.ts";
         const opened = openKv(":memory:");
-        export default defineEventHandler(async (event) => await render(await opened, event.path));`,
+        export default defineEventHandler(async (event) => await render(await opened, event.path, event.method === "POST" ? await readRawBody(event) : ""));`,
     },
   },
 ];

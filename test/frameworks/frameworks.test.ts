@@ -1,4 +1,4 @@
-// `kvorum dev` on real frameworks from npm, compared with the same applications without it.
+// `kvorum dev` on real frameworks from npm, compared with the same applications without it, and `kvorum races` on its recording.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -94,9 +94,18 @@ async function expectHotReload(url: string, file: string): Promise<void> {
   await page.getByText("second edition").waitFor(START);
 }
 
+async function expectOneRace(workplace: Workplace): Promise<void> {
+  const { exitCode, stdout } = await workplace.run("races", "--json");
+  expect(JSON.parse(stdout)).toMatchObject({
+    findings: [{ cause: "lost-update", site: lineOf("await kv.set("), pairs: [["POST /vote", "POST /vote"]] }],
+    ...{ pairs: 2, exhaustivePairs: 2, notChecked: [] },
+  });
+  expect(exitCode).toBe(1);
+}
+
 for (const application of APPLICATIONS) {
   const { name, page, isSample } = application;
-  test(`frameworks: ${name} responds as without kvorum, and its profile is true`, {
+  test(`frameworks: ${name} responds as without kvorum, its profile is true, and its race is found`, {
     tags: isSample ? [] : ["full"],
   }, async ({ skip }) => {
     skip(process.platform === "win32", "the baseline is stopped through its process group");
@@ -112,13 +121,17 @@ for (const application of APPLICATIONS) {
     if (page !== undefined) {
       await expectHotReload(europe, join(workplace.folder, page));
     }
-    await dev.logged(/GET \/stream/);
+    for (const path of ["/vote", "/tally"]) {
+      const request = { method: "POST", headers: { "content-type": "application/json" }, body: '{"option":"tea"}' };
+      expect(await (await fetch(europe + path, request)).text()).toMatch(/^<p>1 votes/);
+    }
+    await dev.logged(/POST \/tally/);
     expect(await dev.stop()).toBe(0);
 
     const { routes, findings }: Profile = JSON.parse(
       readFileSync(join(workplace.folder, "out", "profile.json"), "utf8"),
     );
-    const isPlanted = ({ route }: { route: string }) => !route.includes("favicon");
+    const isPlanted = ({ route }: { route: string }) => route.startsWith("GET") && !route.includes("favicon");
     expect(
       routes
         .filter(isPlanted)
@@ -129,5 +142,6 @@ for (const application of APPLICATIONS) {
       `GET /loop sequential_reads ${lineOf('["book", id]')}`,
       `GET /stream sequential_reads ${lineOf('["order"')}`,
     ]);
+    await expectOneRace(workplace);
   });
 }

@@ -229,7 +229,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "explore",
       "kvorum",
     ],
-    libraries: ["@bomb.sh/tab", "@peculiar/x509", "cli-table3", "commander", "reflect-metadata", "zod"],
+    libraries: ["@bomb.sh/tab", "@peculiar/x509", "cli-table3", "commander", "reflect-metadata", "tsx", "zod"],
     kind: "runtime",
   },
   testcontainers: {
@@ -286,6 +286,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
     "dev",
     "shell",
     "races",
+    "application",
     "sweep",
     "scenario",
     "simulation",
@@ -305,7 +306,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   ],
   cluster: ["emulated", "processes", "containers", "hosts", "failover", "live", "steps", "faults", "files"],
   console: ["page", "playground", "server", "data", "controller", "protocol"],
-  explore: ["races", "search", "report", "run", "model"],
+  explore: ["replay", "races", "search", "report", "run", "model"],
   simulator: ["shrink", "run", "checkers", "workloads", "faults", "world", "trace"],
 };
 

@@ -15,6 +15,7 @@ export { FindingList } from "./profile/finding-list.ts";
 export { type RegionColors, RegionLabel, RequestLine } from "./profile/labels.ts";
 export { RouteTable } from "./profile/route-table.ts";
 export { Waterfall } from "./profile/waterfall.ts";
+export { RaceFindings, type RaceView } from "./races/race-findings.ts";
 export { type ColoredRegion, datacenterClass, regionClass } from "./region-color.ts";
 export { ScrollArea, type ScrollAreaOptions } from "./scroll-area.ts";
 export type { SpaceTime, SpaceTimeStep, SpaceTimeWhat } from "./space-time.ts";

@@ -4,6 +4,10 @@
 export const RUNS_DEFAULT = 1_000;
 /** Per pair of actions: ten actions are 55 pairs. */
 export const PAIR_RUNS_DEFAULT = 200;
+/** A pair with fewer schedules has not been checked: the serial orders come first, and then the likeliest races. */
+export const PAIR_RUNS_MIN = 8;
+/** Repetitions of the serial orders when their outcomes depend on values that a run does not control. */
+export const UNCONTROLLED_REPEATS = 8;
 /** Enumeration gets the first runs to itself, because most races need one deviation. After that it alternates with random runs. */
 export const ENUMERATION_FIRST_RUNS = 100;
 /** Schedules that wait to be run, about 100 bytes each. */
@@ -42,6 +46,10 @@ export const IMMEDIATES_PER_BATCH = 8;
 
 /** Where virtual time starts: fixed, so that a replay sees the same dates. */
 export const START_WALL_MS = Date.UTC(2026, 0, 1, 12);
+/** How far a repetition moves the clock, to find the results that depend on it. */
+export const CLOCK_SHIFT_MS = 86_400_000;
+/** The same in a replay: enough to change a time in seconds, and too little to expire a recorded session. */
+export const REPLAY_CLOCK_SHIFT_MS = 2_003;
 /** How long a call may stay in flight while timers fire. Longer timeouts and leases do not expire during one call. */
 export const CALL_DELAY_MS_MAX = 1_000;
 /** How long a late expiry is postponed. */
@@ -50,6 +58,17 @@ export const EXPIRY_DELAY_MS = 60_000;
 export const QUEUE_DRAIN_MS = 120_000;
 /** Commits that a failover may lose. */
 export const LOST_COMMITS_MAX = 3;
+
+/** Pairs of recorded requests per pair of routes. Further ones take the same path through the code. */
+export const PAIRS_PER_ROUTES_MAX = 2;
+/** Of the commits that recreate recorded data: within the limits of one commit's keys and mutations. */
+export const RECORDED_BATCH_BYTES_MAX = 80_000;
+export const RECORDED_BATCH_MUTATIONS_MAX = 500;
+/** A shorter secret also occurs by chance, as part of other text. */
+export const SECRET_CHARS_MIN = 5;
+/** Real time without progress after which a replayed request waits for another one: this, plus a multiple of its time alone. */
+export const REPLAY_STUCK_AFTER_MS_MIN = 3_000;
+export const REPLAY_STUCK_FACTOR = 5;
 
 /** Rows of a printed schedule, and characters of a value in it. */
 export const TRACE_ROWS_MAX = 60;

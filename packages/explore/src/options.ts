@@ -15,7 +15,10 @@ export interface CommonOptions {
 }
 
 /** @throws KvorumError invalid_argument */
-export function validateOptions(options: CommonOptions, otherNames: readonly string[]): void {
+export function validateOptions(
+  options: CommonOptions & { readonly timeMs?: number | undefined },
+  otherNames: readonly string[],
+): void {
   const names = ["runs", "seed", "stuckAfterMs", ...otherNames];
   const unknown = Object.keys(options).find((name) => !names.includes(name));
   if (unknown !== undefined) {
@@ -25,6 +28,7 @@ export function validateOptions(options: CommonOptions, otherNames: readonly str
     ["runs", 1],
     ["seed", 0],
     ["stuckAfterMs", 1],
+    ["timeMs", 1],
   ] as const) {
     const value = options[name];
     if (value !== undefined && !(Number.isSafeInteger(value) && value >= min)) {

@@ -54,7 +54,7 @@ export class Profiler implements ProfileSource {
     this.#startedAtMs = options.nowMs();
   }
 
-  add(finished: FinishedRequest): void {
+  add(finished: FinishedRequest): ProfiledRequest {
     const request = this.#analyze(finished);
     this.#countRoute(request);
     this.#countFindings(request);
@@ -67,6 +67,7 @@ export class Profiler implements ProfileSource {
     for (const listener of this.#listeners) {
       listener(request);
     }
+    return request;
   }
 
   subscribe(listener: (request: ProfiledRequest) => void): () => void {

@@ -30,6 +30,8 @@ export function createDevCommand(context: CliContext): Command {
       "exit with 1 if a request makes more sequential round trips to the primary region",
       integerBetween(0, Number.MAX_SAFE_INTEGER),
     )
+    .option("--races", "at exit, search the recorded requests for races, and exit with 1 if there is one")
+    .addOption(new Option("--no-record", "do not record requests for kvorum races").conflicts("races"))
     .option("--open", "open the console in the browser")
     .addOption(new Option("--no-console", "do not serve the console").conflicts("open"))
     .addOption(jsonOption())

@@ -1,22 +1,30 @@
-// kvorum races: runs every pair of an application's actions, and reports outcomes that no serial order gives.
+// kvorum races: runs pairs of an application's requests or actions, and reports outcomes that no serial order gives.
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
+import { wholeMsBetween } from "../input/duration-argument.ts";
 import { collect, examplesText, integerBetween, jsonOption } from "../input/options.ts";
 import type { RacesOptions } from "../races/report-races.ts";
 
 const FILE_HELP = `
-The file exports the actions, and optionally a setup that runs before every schedule:
+Without a file it replays the requests that kvorum dev recorded here, with no outside effects, and runs races.ts if there is one.
+
+A file exports the actions, and optionally a setup that runs before every schedule:
   import * as db from "./db.ts";
   export const setup = () => db.createUser("ada");
   export const actions = { pay: () => db.markPaid("ada"), signIn: () => db.newSession("ada") };
 
-Deno.openKv() opens a store in memory. Other effects, such as fetch(), are real and happen in every run.
-Exit code 1 means that a race was found.`;
+There, Deno.openKv() opens a store in memory. Other effects, such as fetch(), are real and happen in every run.
+Exit code 1 means that a race was found, or that nothing could be checked.`;
 
 export function createRacesCommand(context: CliContext): Command {
   return new Command("races")
-    .description("find races in an application: run every pair of its actions under many schedules")
-    .argument("[file]", "a module that exports `actions`", "races.ts")
+    .description("find races in an application: run pairs of its recorded requests or its actions under many schedules")
+    .argument("[file]", "a module that exports `actions`, or a recording (.json)")
+    .option(
+      "--time <duration>",
+      "the time that the pairs share (default: 60s for a recording)",
+      wholeMsBetween(1_000, 86_400_000),
+    )
     .option("--runs <number>", "maximum number of schedules per pair (default: 200)", integerBetween(1, 100_000_000))
     .option("--seed <number>", "seed of the random schedules (default: 1)", integerBetween(0, Number.MAX_SAFE_INTEGER))
     .option("--accept <id>", "accept a known finding; may be repeated", collect)
@@ -26,10 +34,21 @@ export function createRacesCommand(context: CliContext): Command {
         "node",
       ]),
     )
+    .addOption(
+      new Option("--emit-test [file]", "write the races of a recording as regression tests").preset("races.test.mjs"),
+    )
+    .option("--out <dir>", "write races.json, and races.html with the interleavings drawn")
     .addOption(jsonOption())
     .addHelpText("after", FILE_HELP)
-    .addHelpText("after", examplesText("kvorum races races.ts", "kvorum races races.ts --runs 2000 --json"))
-    .action(async (file: string, options: RacesOptions) => {
+    .addHelpText(
+      "after",
+      examplesText(
+        "kvorum races",
+        "kvorum races --time 5m --out races --emit-test",
+        "kvorum races races.ts --runs 2000 --json",
+      ),
+    )
+    .action(async (file: string | undefined, options: RacesOptions) => {
       const { reportRaces } = await import("../races/report-races.ts");
       await reportRaces(context, file, options);
     });

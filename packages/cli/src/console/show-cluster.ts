@@ -16,7 +16,7 @@ export async function showCluster(
   context: CliContext,
   record: ClusterRecord,
   port: number | null,
-  profile?: ConsoleOptions["profile"],
+  application?: Pick<ConsoleOptions, "profile" | "races">,
 ): Promise<ShownCluster> {
   // It depends on the scenario runner; loaded on demand so that other commands start faster.
   const { startConsole } = await import("@kvorum/console/server");
@@ -25,7 +25,7 @@ export async function showCluster(
   if (record.site.kind === "hosts") {
     await cluster.status(); // report a rejected token as an error, not as a page with all nodes down
   }
-  const { url } = opened.use(await startConsole({ cluster, port, profile, onMessage: pageMessages(context) }));
+  const { url } = opened.use(await startConsole({ cluster, port, ...application, onMessage: pageMessages(context) }));
   const parts = opened.move();
   return { url, [Symbol.asyncDispose]: () => parts.disposeAsync() };
 }

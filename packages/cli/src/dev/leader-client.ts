@@ -1,7 +1,7 @@
 // The supervisor's own client. It has no region, so the emulated WAN does not delay it.
-import { hexToBytes } from "@kvorum/base";
-import { versionstampToHex } from "@kvorum/keyspace";
-import type { Outcome, ReadRange } from "@kvorum/kv";
+import { hexToBytes, KvorumError, successorOf } from "@kvorum/base";
+import { LIST_BATCH_ENTRIES_DEFAULT, prefixRange, versionstampToHex } from "@kvorum/keyspace";
+import type { KvEntry, Outcome, ReadRange } from "@kvorum/kv";
 import { logPositionOf, type ReadEvent } from "@kvorum/profile";
 import type { Submitter } from "@kvorum/sdk";
 import { cached } from "./cached.ts";
@@ -52,6 +52,26 @@ export class LeaderClient {
         entries.length !== ranges[i]?.entries ||
         entries.some((entry) => logPositionOf(versionstampToHex(entry.versionstamp)) > logPositionOf(versionstamp)),
     );
+  }
+
+  /** @throws KvorumError — a read failed */
+  async *entriesOf(database: string): AsyncGenerator<KvEntry> {
+    let { start, end } = prefixRange(new Uint8Array());
+    for (;;) {
+      const ranges = [{ start, end, limit: LIST_BATCH_ENTRIES_DEFAULT, reverse: false }];
+      const read = { kind: "read", database, ranges, consistency: { level: "strong" }, withExpiry: true } as const;
+      const outcome = await this.#submitter.submit({ ...read, timeoutMs: CLUSTER_TIMEOUT_MS });
+      if (outcome.kind === "failed") {
+        throw new KvorumError(outcome.code, outcome.message);
+      }
+      const entries = outcome.kind === "read" ? outcome.ranges.flat() : [];
+      yield* entries;
+      const last = entries[LIST_BATCH_ENTRIES_DEFAULT - 1];
+      if (last === undefined) {
+        return;
+      }
+      start = successorOf(last.key);
+    }
   }
 
   /** Best effort: a cluster without a leader keeps them. */

@@ -3,18 +3,6 @@
 /** Deno's default port. The copies take the free ports from here on. */
 export const FIRST_PORT_DEFAULT = 8000;
 
-/** A copy without a server counts as ready this long after its last start-up call: it may be a queue worker. */
-export const READY_SILENCE_MS = 10_000;
-
-/** The same for a copy that has reported nothing yet: it may be downloading or type-checking its modules. */
-export const START_SILENCE_MS = 60_000;
-
-/** From SIGINT to SIGKILL. */
-export const STOP_TIMEOUT_MS = 3_000;
-
-/** For the last output and events of a process that has exited. */
-export const DRAIN_TIMEOUT_MS = 1_000;
-
 /** Calls listed per request; further ones are only counted. */
 export const REQUEST_CALLS_MAX = 1_000;
 
@@ -41,3 +29,13 @@ export const REQUEST_LINES_PER_SECOND_MAX = 50;
 /** How long a copy's line of output waits for the same line from the other copies, and how many lines wait at most. */
 export const LINE_WAIT_MS = 1_000;
 export const WAITING_LINES_MAX = 500;
+
+/** Of the data in a recording, as base64. Past it no further request is recorded. */
+export const RECORDED_DATA_BYTES_MAX: number = 48 * 1024 * 1024;
+/** The part of it for what the databases held when they were opened. Beyond it, only entries that a request read are recorded. */
+export const RECORDED_BASE_BYTES_MAX: number = 12 * 1024 * 1024;
+/** Of the requests in a recording with their fetches, and of the fetches outside requests. */
+export const RECORDED_HTTP_BYTES_MAX: number = 32 * 1024 * 1024;
+/** Per route and status: the first half of them, and the latest. */
+export const RECORDED_REQUESTS_PER_ROUTE_MAX = 6;
+export const RECORDED_REQUESTS_MAX = 1_000;

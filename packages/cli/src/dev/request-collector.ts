@@ -1,14 +1,17 @@
 // Assembles the events of one process into finished requests for the profiler.
 import { setTimeout as delay } from "node:timers/promises";
+import type { SavedHttp } from "@kvorum/hook/recording";
 import { type CallEvent, type Origin, type RequestEvent, RoundTripCounter } from "@kvorum/profile";
 import type { CheckedCall, Profiler } from "@kvorum/profile/profiler";
 import type { LeaderClient } from "./leader-client.ts";
 import { GROUP_GAP_MS, GROUP_WAIT_MS, REQUEST_CALLS_MAX, WRITE_REPORT_MS } from "./limits.ts";
+import type { SessionRecorder } from "./session-recorder.ts";
 
 export interface CollectorParts {
   readonly region: string;
   readonly profiler: Profiler;
   readonly leader: Pick<LeaderClient, "leadership" | "differsFrom">;
+  readonly recorder?: Pick<SessionRecorder, "addRequest"> | undefined;
 }
 
 /** The calls of a request, or consecutive calls of an origin without a duration of its own. */
@@ -22,6 +25,7 @@ interface Group {
   endedAtMs: number;
   /** Ends a group that no event will end. */
   timer?: NodeJS.Timeout;
+  http?: SavedHttp;
 }
 
 export class RequestCollector {
@@ -66,6 +70,13 @@ export class RequestCollector {
     }
   }
 
+  addHttp(originId: number, http: SavedHttp): void {
+    const group = this.#groups.get(originId);
+    if (group !== undefined) {
+      group.http = http;
+    }
+  }
+
   endRequest({ originId, status, failed, durationMs }: RequestEvent): void {
     const group = this.#groups.get(originId);
     if (group !== undefined) {
@@ -104,17 +115,23 @@ export class RequestCollector {
   }
 
   #finish(group: Group, end?: Pick<RequestEvent, "status" | "failed"> & { readonly durationMs: number }): void {
-    const { origin, listed, omitted, roundTrips, startedAtMs, endedAtMs, timer } = group;
+    const { origin, listed, omitted, roundTrips, startedAtMs, endedAtMs, timer, http } = group;
     clearTimeout(timer);
     this.#groups.delete(origin.id);
     const event = {
       ...{ trigger: origin.trigger, name: origin.name, startedAtMs, roundTrips: roundTrips.count },
       ...(end ?? { status: null, failed: false, durationMs: endedAtMs - startedAtMs }),
     };
-    const { region, profiler, leader } = this.#parts;
+    const { region, profiler, leader, recorder } = this.#parts;
     const finishing = Promise.all([Promise.all(listed), leader.leadership()]).then(([calls, leadership]) => {
       this.#finishing.delete(finishing);
-      profiler.add({ region, event, calls, callsOmitted: omitted, ...leadership });
+      const { route, status } = profiler.add({ region, event, calls, callsOmitted: omitted, ...leadership });
+      if (http !== undefined && status !== null) {
+        recorder?.addRequest(
+          { ...http, route, status, atMs: startedAtMs },
+          calls.map((call) => call.event),
+        );
+      }
     });
     this.#finishing.add(finishing);
   }

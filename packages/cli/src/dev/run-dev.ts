@@ -1,6 +1,7 @@
 // `kvorum dev` from start to end: check the arguments, start the cluster and the copies, wait, stop them, report.
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { KvorumError } from "@kvorum/base";
 import {
   addressesOf,
   type ClusterRecord,
@@ -12,23 +13,28 @@ import {
   writeFailure,
 } from "@kvorum/cluster";
 import { renderProfilePage } from "@kvorum/drawing/profile-page";
+import type { Recording } from "@kvorum/hook/recording";
 import type { Profile } from "@kvorum/profile";
 import { Profiler } from "@kvorum/profile/profiler";
 import { clientRegionsOf, type Topology } from "@kvorum/wan";
+import type { Copy } from "../application/application-copy.ts";
+import { choosePorts } from "../application/choose-ports.ts";
+import { Databases } from "../application/databases.ts";
+import { planInvocation } from "../application/invocation.ts";
 import { isPageWanted, openAddress } from "../console/console-address.ts";
 import { showCluster } from "../console/show-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
-import { type OutputOptions, writeReport } from "../frame/run-command.ts";
+import { type OutputOptions, reportError, writeReport } from "../frame/run-command.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
 import { writeOutputFile } from "../output/output-file.ts";
-import type { Copy } from "./application-copy.ts";
-import { choosePorts } from "./choose-ports.ts";
-import { planInvocation } from "./invocation.ts";
+import { writeRecording } from "../races/recording-file.ts";
+import { ConsoleRaces, reportFinalRaces } from "./dev-races.ts";
 import { FIRST_PORT_DEFAULT } from "./limits.ts";
-import { startManagedCluster } from "./managed-cluster.ts";
+import { type ManagedCluster, startManagedCluster } from "./managed-cluster.ts";
 import { formatSummary, roundTripViolations } from "./profile-text.ts";
 import { roundTripTimesOf } from "./round-trip-times.ts";
+import { SessionRecorder } from "./session-recorder.ts";
 import { Supervisor } from "./supervisor.ts";
 import { Terminal } from "./terminal.ts";
 
@@ -42,6 +48,8 @@ export interface DevOptions extends OutputOptions {
   readonly maxRoundTrips?: number;
   readonly console: boolean;
   readonly open?: boolean;
+  readonly record: boolean;
+  readonly races?: boolean;
 }
 
 export interface DevRun {
@@ -82,20 +90,7 @@ export async function runDev(run: DevRun): Promise<number> {
   await using opened = new AsyncDisposableStack();
   const killers: (() => void)[] = [];
   interruption.setLastResort(() => killers.map((kill) => kill()));
-  const startCluster = async (): Promise<ClusterRecord> => {
-    const { signal } = interruption;
-    const onKillable = (kill: () => void): unknown => killers.push(kill);
-    const own = opened.use(
-      await startManagedCluster(context, { topology, dataFolder: options.data, signal, onKillable }),
-    );
-    if (own.isNew) {
-      terminal.note(
-        `the cluster in ${options.data} starts empty. To copy existing data: kvorum import --from-deno FILE`,
-      );
-    }
-    return own.record;
-  };
-  const record = named ?? (await startCluster());
+  const record = named ?? opened.use(await startOwnCluster(run, { topology, terminal, killers })).record;
   const profiler = new Profiler({
     command,
     regions,
@@ -103,11 +98,15 @@ export async function runDev(run: DevRun): Promise<number> {
     findRoundTripTimes: await roundTripTimesOf(record),
   });
   profiler.subscribe((request) => terminal.request(request));
+  const databases = new Databases(folder, (text) => terminal.note(text));
+  const session = { command, region: regions[0] ?? "", memoryPrefix: databases.memoryPrefix, startedAtMs: Date.now() };
+  const recorder = options.record ? new SessionRecorder(session) : undefined;
+  const application = { profile: profiler, races: recorder && opened.use(new ConsoleRaces(folder, recorder)) };
   const hasConsole = options.console && (open || isPageWanted());
-  const consoleUrl = hasConsole ? opened.use(await showCluster(context, record, null, profiler)).url : null;
+  const consoleUrl = hasConsole ? opened.use(await showCluster(context, record, null, application)).url : null;
   const supervisor = opened.use(
     new Supervisor({
-      ...{ folder, invocation, record, regions, ports, json, profiler, terminal },
+      ...{ folder, invocation, record, regions, ports, json, profiler, terminal, databases, recorder },
       ownsCluster: named === undefined,
       overridesPort: isExact || regions.length > 1,
     }),
@@ -120,7 +119,49 @@ export async function runDev(run: DevRun): Promise<number> {
     terminal.note(NOT_CONNECTED);
   }
   const hasPassed = await reportProfile(run, terminal, profiler.snapshot());
-  return exitCode || (hasPassed ? 0 : 1);
+  const isRaceFree = recorder === undefined || (await finishRecording(run, terminal, await recorder.snapshot()));
+  return exitCode || (hasPassed && isRaceFree ? 0 : 1);
+}
+
+async function startOwnCluster(
+  { context, options, interruption }: DevRun,
+  { topology, terminal, killers }: { topology: Topology; terminal: Terminal; killers: (() => void)[] },
+): Promise<ManagedCluster> {
+  const onKillable = (kill: () => void): unknown => killers.push(kill);
+  const own = await startManagedCluster(context, {
+    topology,
+    dataFolder: options.data,
+    signal: interruption.signal,
+    onKillable,
+  });
+  if (own.isNew) {
+    terminal.note(`the cluster in ${options.data} starts empty. To copy existing data: kvorum import --from-deno FILE`);
+  }
+  return own;
+}
+
+/** @returns whether --races passed */
+async function finishRecording(
+  { context, options, interruption }: DevRun,
+  terminal: Terminal,
+  recording: Recording,
+): Promise<boolean> {
+  await writeRecording(context.folder, recording).catch((error) =>
+    terminal.note(`the recording was not saved: ${KvorumError.from(error).message}`),
+  );
+  if (options.races) {
+    // If Ctrl-C ended the command, the next one ends this process.
+    const { signal } = interruption.signal.aborted ? new AbortController() : interruption;
+    return await reportFinalRaces(context, { terminal, recording, out: options.out, signal }).catch((error) => {
+      signal.throwIfAborted();
+      reportError(context, { json: false, error: KvorumError.from(error) });
+      return false;
+    });
+  }
+  if (recording.requests.some(({ writes }) => writes.length > 0)) {
+    terminal.out.write("\nTo search these requests for races: kvorum races\n");
+  }
+  return true;
 }
 
 function selectRegions(topology: Topology, names: readonly string[] | undefined): readonly string[] {

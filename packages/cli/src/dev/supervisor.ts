@@ -1,20 +1,22 @@
 // Runs the copies of an application against a cluster, and feeds their requests to the profiler.
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { addressesOf, type ClusterRecord, LiveCluster } from "@kvorum/cluster";
-import type { HookConfig, HookMessage } from "@kvorum/hook/dev-protocol";
+import type { DevHookConfig, HookMessage } from "@kvorum/hook/dev-protocol";
 import type { Profiler } from "@kvorum/profile/profiler";
 import { completeAccess } from "@kvorum/protocol/client";
 import { openSubmitter, PRELOAD_SUFFIX } from "@kvorum/sdk";
-import { Copy, type CopyOptions } from "./application-copy.ts";
+import { Copy, type CopyOptions } from "../application/application-copy.ts";
+import { type Databases, MEMORY_PREFIX } from "../application/databases.ts";
+import { HookServer } from "../application/hook-server.ts";
+import type { Invocation } from "../application/invocation.ts";
+import { readPreloadBundle, writePortTable, writePreload } from "../application/preload-files.ts";
 import { BroadcastRelay } from "./broadcast-relay.ts";
-import { Databases, MEMORY_PREFIX } from "./databases.ts";
-import { HookServer } from "./hook-server.ts";
-import type { Invocation } from "./invocation.ts";
+import { HookConnections } from "./hook-connections.ts";
 import { LeaderClient } from "./leader-client.ts";
 import { CLUSTER_TIMEOUT_MS } from "./limits.ts";
-import { readPreloadBundle, writePreload } from "./preload-files.ts";
+import type { SessionRecorder } from "./session-recorder.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface SupervisorOptions {
@@ -29,6 +31,8 @@ export interface SupervisorOptions {
   readonly json: boolean;
   readonly profiler: Profiler;
   readonly terminal: Terminal;
+  readonly databases: Databases;
+  readonly recorder: SessionRecorder | undefined;
 }
 
 /** Disposing of it stops the copies and completes the profile. */
@@ -47,7 +51,7 @@ export class Supervisor implements AsyncDisposable {
     const { folder, invocation, record, regions, ports, overridesPort, terminal } = this.#options;
     this.#temporaryFolder = mkdtempSync(join(tmpdir(), "kvorum-dev-"));
     this.#opened.defer(() => rmSync(this.#temporaryFolder, { recursive: true, force: true }));
-    const bundle = await readPreloadBundle(this.#temporaryFolder);
+    const bundle = await readPreloadBundle("dev-preload", this.#temporaryFolder);
     // With certificates as PEM, so that the application need not read files.
     const cluster = {
       addresses: addressesOf(record.datacenters),
@@ -62,7 +66,7 @@ export class Supervisor implements AsyncDisposable {
     });
     for (const [i, region] of regions.entries()) {
       const port = ports[i] ?? 0;
-      const nodeOptions = await writePreload(bundle, {
+      const nodeOptions = await writePreload<DevHookConfig>(bundle, {
         ...{ ...cluster, region, supervisorPort, port, overridesPort },
         token: server.createToken(region),
         copyPorts: ports,
@@ -71,6 +75,7 @@ export class Supervisor implements AsyncDisposable {
         dataFolder: record.folder,
         preloadPath: join(this.#temporaryFolder, `${region}${PRELOAD_SUFFIX}`),
         runsCron: region === cronRegion,
+        isRecording: this.#options.recorder !== undefined,
       });
       this.copies.push(
         await Copy.start({ region, invocation, folder, port, nodeOptions, output: this.#outputOf(region) }),
@@ -101,12 +106,11 @@ export class Supervisor implements AsyncDisposable {
     return this.#opened.disposeAsync();
   }
 
-  async #openServer({ addresses, access }: Pick<HookConfig, "addresses" | "access">): Promise<HookServer> {
-    const { folder, record, ownsCluster, profiler, terminal } = this.#options;
+  async #openServer({ addresses, access }: Pick<DevHookConfig, "addresses" | "access">): Promise<HookServer> {
+    const { record, ownsCluster, profiler, databases, recorder } = this.#options;
     const submitter = await openSubmitter(addresses, { ...access, timeoutMs: CLUSTER_TIMEOUT_MS });
     this.#opened.defer(() => submitter.close());
     const leader = new LeaderClient(submitter, record.topology.primaryRegion);
-    const databases = new Databases(folder, (text) => terminal.note(text));
     // In its own cluster also those of earlier runs that were killed.
     this.#opened.defer(() => leader.dropDatabases(ownsCluster ? MEMORY_PREFIX : databases.memoryPrefix));
     const relay = new BroadcastRelay(this.#opened.use(new LiveCluster(record)));
@@ -116,19 +120,18 @@ export class Supervisor implements AsyncDisposable {
         this.#writePortTables();
       }
     };
-    return this.#opened.use(new HookServer({ profiler, leader, databases, relay, onMessage }));
+    const connections = new HookConnections({ profiler, leader, databases, relay, recorder, onMessage });
+    return this.#opened.use(new HookServer((region, send) => connections.connect(region, send)));
   }
 
   /** Until a copy's own server listens, its connections are refused instead of reaching another copy's. */
   #writePortTables(): void {
     const named = this.copies.flatMap(({ portTable }) => Object.keys(portTable));
     for (const { region, portTable } of this.copies) {
-      const path = this.#portTablePath(region);
-      writeFileSync(
-        `${path}.new`,
-        JSON.stringify({ ...Object.fromEntries(named.map((port) => [port, 0])), ...portTable }),
-      );
-      renameSync(`${path}.new`, path);
+      writePortTable(this.#portTablePath(region), {
+        ...Object.fromEntries(named.map((port) => [port, 0])),
+        ...portTable,
+      });
     }
   }
 

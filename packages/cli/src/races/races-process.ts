@@ -1,9 +1,9 @@
 // Runs a races file, under Deno or Node.
 import process from "node:process";
 import { KvorumError } from "@kvorum/base";
-import { findRacesInFile, formatRaceReport, type RaceProgress } from "@kvorum/explore";
+import { findRacesInFile, type RaceProgress, type SearchMessage } from "@kvorum/explore";
 import { RACES_PROGRESS_INTERVAL_MS } from "../limits.ts";
-import { MESSAGE_PREFIX, type RacesMessage, type RacesRequest } from "./messages.ts";
+import { type FileRequest, MESSAGE_PREFIX } from "./messages.ts";
 
 const nowMs = performance.now.bind(performance);
 let reportedNames: readonly string[] | undefined;
@@ -17,11 +17,11 @@ process.on("unhandledRejection", () => undefined);
 process.stdout.on("error", () => process.exit(1));
 void check().then((message) => send(message, () => process.exit(0)));
 
-async function check(): Promise<RacesMessage> {
+async function check(): Promise<SearchMessage> {
   try {
-    const { file, ...options }: RacesRequest = JSON.parse(process.argv.at(-1) ?? "");
+    const { file, ...options }: FileRequest = JSON.parse(process.argv.at(-1) ?? "");
     const report = await findRacesInFile(file, { ...options, onProgress });
-    return { kind: "report", report, text: formatRaceReport(report) };
+    return { kind: "result", report, cases: [] };
   } catch (error) {
     const { code, message, remedy } = KvorumError.from(error);
     return { kind: "error", code, message, remedy };
@@ -36,6 +36,6 @@ function onProgress(progress: RaceProgress): void {
   }
 }
 
-function send(message: RacesMessage, onSent?: () => void): void {
+function send(message: SearchMessage, onSent?: () => void): void {
   process.stdout.write(`\n${MESSAGE_PREFIX}${JSON.stringify(message)}\n`, onSent);
 }

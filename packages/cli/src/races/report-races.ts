@@ -1,147 +1,142 @@
-// Starts the process that runs a races file, shows its progress and prints its report.
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { createInterface } from "node:readline";
+// `kvorum races` from start to end: choose what to search, show the progress, and report.
+import { existsSync, statSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import type { RaceProgress } from "@kvorum/explore";
+import { requireOutputFolder } from "@kvorum/cluster";
+import { formatRaceReport, mergeRaceReports, type RaceProgress, type SearchResult } from "@kvorum/explore/reports";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { RACES_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX } from "../limits.ts";
-import { createProgressLine } from "../output/progress-line.ts";
-import { MESSAGE_PREFIX, type RacesMessage, type RacesRequest } from "./messages.ts";
-import { chooseRuntimes, commandOf, programFor, type Runtime } from "./runtimes.ts";
+import { writeOutputFile } from "../output/output-file.ts";
+import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
+import { regressionTestsOf } from "./emit-test.ts";
+import { writeRacePage } from "./race-page.ts";
+import { RECORDING_PATH, readRecording } from "./recording-file.ts";
+import type { Runtime } from "./runtimes.ts";
+import { searchFile, type Timeouts } from "./search-file.ts";
+import { searchRecording } from "./search-recording.ts";
 
 export interface RacesOptions extends OutputOptions {
   readonly runs?: number;
   readonly seed?: number;
+  /** In ms. */
+  readonly time?: number;
   readonly accept?: readonly string[];
   readonly runtime?: Runtime;
+  readonly emitTest?: string;
+  readonly out?: string;
 }
 
-/** How long the process may be silent before it is killed. */
-export interface Timeouts {
-  readonly loadMs: number;
-  readonly runMs: number;
+/** Absolute paths; at least one. */
+interface Sources {
+  readonly recording: string | undefined;
+  readonly actions: string | undefined;
 }
 
-interface Job {
-  readonly timeouts: Timeouts;
-  readonly request: RacesRequest;
-  readonly folder: string;
-  readonly temporaryFolder: string;
-  readonly signal: AbortSignal;
-  readonly onProgress: (progress: RaceProgress) => void;
-}
-
-type Result = Exclude<RacesMessage, { kind: "progress" }>;
-
-/** Loading may include downloads. The process ends that itself after a minute, unless a module is in a synchronous loop. */
-const TIMEOUTS: Timeouts = { loadMs: 3 * RACES_SILENCE_MS_MAX, runMs: RACES_SILENCE_MS_MAX };
+const ACTIONS_PATH = "races.ts";
 
 export async function reportRaces(
   context: CliContext,
-  path: string,
+  path: string | undefined,
   options: RacesOptions,
-  timeouts: Timeouts = TIMEOUTS,
+  timeouts?: Timeouts,
 ): Promise<void> {
   using interruption = new Interruption();
-  const line = context.stderr.isTty ? createProgressLine(context.stderr, context.errorPaint) : undefined;
   await runCommand(context, { ...options, interruption }, async () => {
-    const file = resolve(context.folder, path);
-    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) {
-      throw new KvorumError("invalid_argument", `races: there is no file ${path}`, {
-        remedy: "write one that exports `actions`: kvorum races --help shows an example",
-      });
-    }
-    const { runs, seed, accept = [], runtime } = options;
-    const temporaryFolder = mkdtempSync(join(tmpdir(), "kvorum-races-"));
+    const { folder } = context;
+    const sources = findSources(folder, path);
+    assertWritable(folder, sources, options);
+    const { runs, seed, time: timeMs, accept = [], runtime } = options;
+    const line = createProgressLine(context.stderr, context.errorPaint);
+    const job = { folder, request: { runs, seed, timeMs, accept }, signal: interruption.signal };
+    const onProgress = (progress: RaceProgress): void => showProgress(line, progress);
     try {
-      return await tryRuntimes(runtime === undefined ? chooseRuntimes(file) : [runtime], {
-        request: { file, runs, seed, accept },
-        timeouts,
-        folder: context.folder,
-        temporaryFolder,
-        signal: interruption.signal,
-        onProgress: ({ names, pairsDone, pairs }) => line?.show(names.join(" + "), pairsDone / pairs),
-      });
+      const recording = sources.recording === undefined ? undefined : await readRecording(sources.recording);
+      // A session without requests says nothing about a project that has a file of actions.
+      const isSkipped = recording === undefined || (recording.requests.length === 0 && sources.actions !== undefined);
+      const replayed = isSkipped ? undefined : await searchRecording({ ...job, recording, onProgress });
+      const fileJob = { ...job, runtime, timeouts, onProgress: context.stderr.isTty ? onProgress : () => {} };
+      const listed = sources.actions === undefined ? undefined : await searchFile(sources.actions, fileJob);
+      const reports = [replayed, listed].flatMap((result) => result?.report ?? []);
+      const result = { report: mergeRaceReports(reports, accept), cases: replayed?.cases ?? [] };
+      return await writeResult(folder, result, options, listed?.runtime);
     } finally {
-      line?.clear();
-      rmSync(temporaryFolder, { recursive: true, force: true });
+      line.clear();
     }
   });
 }
 
-async function tryRuntimes(runtimes: readonly Runtime[], job: Job): Promise<CommandReport> {
-  const problems: string[] = [];
-  for (const runtime of runtimes) {
-    const result = await runUnder(runtime, job);
-    if (result.kind === "report") {
-      return { document: { ...result.report, runtime }, text: result.text, exitCode: result.report.ok ? 0 : 1 };
-    }
-    if (result.code !== "invalid_config") {
-      throw new KvorumError(result.code, result.message, { remedy: result.remedy });
-    }
-    problems.push(`  ${runtime}: ${result.message}`);
-  }
-  throw new KvorumError("invalid_config", `races: cannot load ${job.request.file}\n${problems.join("\n")}`, {
-    remedy: "correct the file, or install the runtime that it needs",
-  });
+export function showProgress(line: ProgressLine, { names, pairsDone, pairs }: RaceProgress): void {
+  const step = names.length === 1 ? "running each alone" : `pair ${pairsDone + 1} of ${pairs}: ${names.join(" + ")}`;
+  line.show(step, pairs === 0 ? null : pairsDone / pairs);
 }
 
-async function runUnder(runtime: Runtime, job: Job): Promise<Result> {
-  const { request, timeouts, folder, signal, onProgress } = job;
-  const program = await programFor(runtime, job.temporaryFolder);
-  const [executable, ...words] = commandOf(runtime, request.file);
-  const child = spawn(executable, [...words, program, JSON.stringify(request)], {
-    cwd: folder,
-    // With that variable, openKv() would open the cluster that it names.
-    env: { ...process.env, KVORUM_KV_PATH: undefined, NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1" },
-    stdio: ["ignore", "pipe", "pipe"],
-    signal,
-    killSignal: "SIGKILL",
-  });
-  let result: Result | undefined;
-  let running: string | undefined;
-  let stderr = "";
-  const killAfter = (timeoutMs: number): NodeJS.Timeout =>
-    setTimeout(() => {
-      const message = `${running ?? "an import"} did not yield for ${timeoutMs / 1_000} s`;
-      result ??= { kind: "error", code: "invalid_argument", message, remedy: "look for a loop that awaits no I/O" };
-      child.kill("SIGKILL");
-    }, timeoutMs);
-  let watchdog = killAfter(timeouts.loadMs);
-  child.stderr.setEncoding("utf8").on("data", (text: string) => {
-    stderr = (stderr + text).slice(-RACES_STDERR_CHARS_MAX);
-  });
-  createInterface(child.stdout).on("line", (text) => {
-    const message: RacesMessage | null = text.startsWith(MESSAGE_PREFIX)
-      ? JSON.parse(text.slice(MESSAGE_PREFIX.length))
-      : null;
-    if (message?.kind === "progress") {
-      running = message.progress.names.join(" + ");
-      clearTimeout(watchdog);
-      watchdog = killAfter(timeouts.runMs);
-      onProgress(message.progress);
-    } else if (message !== null) {
-      result = message;
-    }
-  });
-  try {
-    const [exitCode, signalName] = await once(child, "close");
-    signal.throwIfAborted();
-    const message = `the process ended with ${signalName ?? `exit code ${exitCode}`} in ${running ?? "an import"}\n${stderr}`;
-    const code = running === undefined ? "invalid_config" : "invalid_argument";
-    return result ?? { kind: "error", code, message: message.trim(), remedy: "an action must not end the process" };
-  } catch (error) {
-    if (Reflect.get(Object(error), "code") !== "ENOENT") {
-      throw error;
-    }
-    return { kind: "error", code: "invalid_config", message: "not installed, or not on the PATH", remedy: "" };
-  } finally {
-    clearTimeout(watchdog);
+/** Without a path both are searched: neither a new recording nor an old file may hide the other's races. */
+function findSources(folder: string, path: string | undefined): Sources {
+  const fileAt = (name: string): string | undefined =>
+    statSync(resolve(folder, name), { throwIfNoEntry: false })?.isFile() ? resolve(folder, name) : undefined;
+  const [recording, actions] =
+    path === undefined
+      ? [RECORDING_PATH, ACTIONS_PATH].map(fileAt)
+      : path.endsWith(".json")
+        ? [fileAt(path)]
+        : [undefined, fileAt(path)];
+  if (recording === undefined && actions === undefined) {
+    const found =
+      path === undefined ? `there is no recording here, and no file ${ACTIONS_PATH}` : `there is no file ${path}`;
+    throw new KvorumError("invalid_argument", `races: ${found}`, {
+      remedy:
+        "run kvorum dev in this directory and use the application, or write a file that exports `actions`: see --help",
+    });
   }
+  return { recording, actions };
+}
+
+function assertWritable(folder: string, { recording }: Sources, { out, emitTest }: RacesOptions): void {
+  if (out !== undefined) {
+    requireOutputFolder(resolve(folder, out));
+  }
+  if (emitTest === undefined) {
+    return;
+  }
+  if (recording === undefined) {
+    throw new KvorumError("invalid_argument", "races: --emit-test needs recorded requests", {
+      remedy: "to test a file of actions, pass it to findRaces() of kvorum/testing",
+    });
+  }
+  if (existsSync(resolve(folder, emitTest))) {
+    throw new KvorumError("invalid_argument", `races: ${emitTest} exists, and may hold the tests of earlier races`, {
+      remedy: "give --emit-test the name of a new file",
+    });
+  }
+  requireOutputFolder(dirname(resolve(folder, emitTest)));
+}
+
+async function writeResult(
+  folder: string,
+  result: SearchResult,
+  { out, emitTest }: RacesOptions,
+  runtime: Runtime | undefined,
+): Promise<CommandReport> {
+  const { report } = result;
+  const written: string[] = [];
+  if (out !== undefined) {
+    await writeRacePage(resolve(folder, out), report);
+    written.push(`wrote ${join(out, "races.json")} and ${join(out, "races.html")}\n`);
+  }
+  const testPath = resolve(folder, emitTest ?? "");
+  const tests = emitTest === undefined ? undefined : regressionTestsOf(result, testPath, folder);
+  if (tests !== undefined) {
+    await mkdir(dirname(testPath), { recursive: true });
+    await writeOutputFile(testPath, tests, { isPrivate: true });
+    written.push(
+      `wrote ${emitTest}. It holds the requests' cookies and passwords: commit it only if they are a test account's\n`,
+    );
+  }
+  return {
+    document: { ...report, runtime },
+    text: formatRaceReport(report) + written.join(""),
+    exitCode: report.ok ? 0 : 1,
+  };
 }

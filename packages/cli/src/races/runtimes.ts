@@ -1,13 +1,18 @@
 // Which runtime a races file needs, and the command that starts it.
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/cluster";
+import { flagsOfTasks } from "./task-flags.ts";
 
 export type Runtime = "deno" | "node";
 
 const BUNDLE = "races-process.mjs";
+/** Node 22 to 25 have it. */
+const TRANSFORM_TYPES = "--experimental-transform-types";
 
 /** The likelier one first. The other is tried if the file does not load, since a Deno project needs no manifest. */
 export function chooseRuntimes(file: string): readonly Runtime[] {
@@ -22,16 +27,39 @@ export function chooseRuntimes(file: string): readonly Runtime[] {
   return ["node", "deno"];
 }
 
-/** The executable and its options. */
-export function commandOf(runtime: Runtime, file: string): readonly [string, ...string[]] {
-  if (runtime === "node") {
-    return [process.execPath, "--experimental-transform-types", "--enable-source-maps", "--no-warnings"];
-  }
+export interface RuntimeCommand {
+  readonly executable: string;
+  readonly words: readonly string[];
+  readonly environment?: NodeJS.ProcessEnv;
+}
+
+/** To be tried in this order, while the file does not load. */
+export function commandsOf(runtime: Runtime, file: string): readonly RuntimeCommand[] {
   const folders = ancestorsOf(file);
+  const flags = flagsOfTasks(runtime, dirname(file));
+  if (runtime === "node") {
+    const words = [...flags, "--enable-source-maps", "--no-warnings"];
+    const tsconfig = folders.map((folder) => join(folder, "tsconfig.json")).find(existsSync);
+    const loader = pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;
+    return [
+      {
+        executable: process.execPath,
+        words: [...words, "--import", loader],
+        environment: { TSX_TSCONFIG_PATH: tsconfig },
+      },
+      // Without "type": "module", tsx takes a file for CommonJS and refuses a top-level await. Node looks at its syntax.
+      {
+        executable: process.execPath,
+        words: [...words, ...[TRANSFORM_TYPES].filter((it) => process.allowedNodeEnvironmentFlags.has(it))],
+      },
+    ];
+  }
   const installed = folders.map((folder) => join(folder, "node_modules", "deno", "deno")).find(existsSync);
   // Deno would look for the configuration beside the main module, which is kvorum's.
   const config = folders.map(findDenoConfigIn).find((path) => path !== undefined);
-  return [installed ?? "deno", "run", "--allow-all", "--quiet", ...(config === undefined ? [] : ["--config", config])];
+  const hasConfig = config === undefined || flags.some((flag) => flag.startsWith("--config="));
+  const words = ["run", "--allow-all", "--quiet", ...flags, ...(hasConfig ? [] : ["--config", config])];
+  return [{ executable: installed ?? "deno", words }];
 }
 
 /** The published package includes a bundle. In a clone, Node runs the sources, and Deno a bundle built into `temporaryFolder`. */

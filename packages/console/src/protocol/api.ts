@@ -1,4 +1,5 @@
 // The request/response API behind the Requests and Data views: `POST /api/<name>`, JSON both ways. Errors are plain text.
+import type { RaceView } from "@kvorum/drawing";
 import type { DatabaseInfo, PendingMessage, QueueContents } from "@kvorum/kv";
 import type { Profile, ProfiledRequest } from "@kvorum/profile";
 
@@ -7,7 +8,17 @@ export interface ProfileApi {
   getProfile(input: object): ProfileOverview | null;
   /** Null: it is no longer among the recent requests. */
   getRequest(input: { readonly id: number }): ProfiledRequest | null;
+  /** Null: requests are not recorded. */
+  getRaces(input: object): RaceSearch | null;
+  /** Starts a search, unless one is running. */
+  findRaces(input: object): null;
 }
+
+export type RaceSearch =
+  | { readonly kind: "idle" }
+  | { readonly kind: "running"; readonly step: string }
+  | { readonly kind: "done"; readonly view: RaceView }
+  | { readonly kind: "failed"; readonly message: string };
 
 export interface DataApi {
   listDatabases(input: object): Promise<readonly DatabaseInfo[]>;

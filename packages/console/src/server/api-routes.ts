@@ -3,7 +3,7 @@ import type { ProfileSource } from "@kvorum/profile";
 import type { Hono } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import { z } from "zod";
-import type { ApiInput, ApiName, ApiOutput, DataApi } from "../protocol/api.ts";
+import type { ApiInput, ApiName, ApiOutput, DataApi, RaceSearch } from "../protocol/api.ts";
 import { API_BODY_BYTES_MAX } from "./limits.ts";
 import { parseBody } from "./parse-body.ts";
 
@@ -25,6 +25,16 @@ export function addProfileRoutes(app: Hono, profile: Pick<ProfileSource, "snapsh
     z.object({ id: z.number() }),
     (input) => profile?.snapshot().requests.find((request) => request.id === input.id) ?? null,
   );
+}
+
+export interface RaceSource {
+  readonly search: RaceSearch;
+  start(): void;
+}
+
+export function addRaceRoutes(app: Hono, races: RaceSource | undefined): void {
+  addRoute(app, "getRaces", z.object(), () => races?.search ?? null);
+  addRoute(app, "findRaces", z.object(), () => races?.start() ?? null);
 }
 
 export function addDataRoutes(app: Hono, data: DataApi): void {

@@ -8,7 +8,7 @@ import { bodyLimit } from "hono/body-limit";
 import { ClusterController } from "../controller/cluster-controller.ts";
 import { DataBrowser } from "../data/data-browser.ts";
 import type { Update } from "../protocol/update.ts";
-import { addDataRoutes, addProfileRoutes } from "./api-routes.ts";
+import { addDataRoutes, addProfileRoutes, addRaceRoutes, type RaceSource } from "./api-routes.ts";
 import { parseCommand } from "./command-schema.ts";
 import { COMMAND_BYTES_MAX, TOKEN_BYTES } from "./limits.ts";
 import { listenOnLoopback } from "./loopback-server.ts";
@@ -24,6 +24,7 @@ export interface ConsoleOptions extends PageOptions {
   readonly port: number | null;
   /** With it the console opens on the Requests view. */
   readonly profile?: ProfileSource | undefined;
+  readonly races?: RaceSource | undefined;
 }
 
 export interface RunningConsole extends AsyncDisposable {
@@ -56,6 +57,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   });
   addCommandRoute(app, controller);
   addProfileRoutes(app, options.profile);
+  addRaceRoutes(app, options.races);
   // The Data view connects to the nodes itself, so it needs real ones.
   const data = cluster instanceof LiveCluster ? new DataBrowser(cluster) : null;
   if (data !== null) {

@@ -1,14 +1,12 @@
-// A request profile as one HTML file, for `kvorum dev --out`. It runs no script and loads nothing.
+// A request profile as one HTML file, for `kvorum dev --out`.
 import type { Profile } from "@kvorum/profile";
-import { Fragment, h } from "preact";
-import { renderToString } from "preact-render-to-string";
 import { type Markup, markup } from "../markup.ts";
 import { formatCount, formatMs } from "../number-format.ts";
 import { ScrollArea } from "../scroll-area.ts";
-import { DRAWING_STYLE, PROFILE_STYLE, STATIC_PAGE_POLICY } from "../style/style.ts";
 import { FindingList } from "./finding-list.ts";
 import { RequestLine } from "./labels.ts";
 import { RouteTable } from "./route-table.ts";
+import { renderStaticPage } from "./static-page.ts";
 import { Waterfall } from "./waterfall.ts";
 
 const UTC_TIME = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "long", timeZone: "UTC" });
@@ -16,23 +14,14 @@ const UTC_TIME = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeSty
 export function renderProfilePage(profile: Profile): string {
   const command = profile.command.join(" ");
   const requests = profile.routes.reduce((sum, route) => sum + route.requests, 0);
-  const style = h(Fragment, null, h("style", { dangerouslySetInnerHTML: { __html: DRAWING_STYLE + PROFILE_STYLE } }));
-  return `<!doctype html>${renderToString(markup`<html lang="en">
-<head>
-<meta charset="utf-8"/>
-<meta http-equiv="Content-Security-Policy" content=${STATIC_PAGE_POLICY}/>
-<meta name="viewport" content="width=device-width, initial-scale=1"/>
-<title>${command} · kvorum dev</title>
-${style}
-</head>
-<body><main class="profile-page">
-<header>
+  return renderStaticPage(
+    `${command} · kvorum dev`,
+    markup`<header>
 <h1>Request profile</h1>
 <p class="muted"><code>${command}</code> · ${formatCount(requests, "request")} in ${formatMs(profile.durationMs)} · ${UTC_TIME.format(profile.startedAtMs)}</p>
 </header>
-${requests === 0 ? markup`<p>No request made a KV call, so nothing was checked.</p>` : sections(profile)}
-</main></body>
-</html>`)}\n`;
+${requests === 0 ? markup`<p>No request made a KV call, so nothing was checked.</p>` : sections(profile)}`,
+  );
 }
 
 function sections(profile: Profile): Markup {

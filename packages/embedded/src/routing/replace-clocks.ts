@@ -1,10 +1,13 @@
 // Puts the global clocks and timers on virtual time.
 import { promisify } from "node:util";
-import type { ApplicationTimers } from "./application-timers.ts";
+import type { ApplicationTimers, Timer } from "./application-timers.ts";
 import { replaceProperties } from "./replace-properties.ts";
 
 export interface ApplicationClock {
-  readonly timers: ApplicationTimers;
+  /** A timer that it does not start is a real one. */
+  readonly timers: Pick<ApplicationTimers, "clear"> & {
+    start(...parameters: Parameters<ApplicationTimers["start"]>): Timer | undefined;
+  };
   /** For Date. */
   wallNowMs(): number;
   /** For performance.now(). */

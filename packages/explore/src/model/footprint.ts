@@ -54,6 +54,11 @@ export function conflicts(one: Footprint, other: Footprint): boolean {
   );
 }
 
+/** All the keys of a footprint. */
+export function spansOf({ reads, writes }: Footprint): readonly Span[] {
+  return [...reads, ...writes.map(spanOf)];
+}
+
 function spanOf(key: string): Span {
   return [key, `${key}\0`];
 }

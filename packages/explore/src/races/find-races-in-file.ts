@@ -23,6 +23,11 @@ export async function findRacesInFile(
   redirectStores(async (_, database) => ({ ...followingParts(), database }));
   return await withRunner(async (execute) => {
     pinOpenKv();
+    // A job would run at a real time, and Deno has the function only with a flag.
+    Object.defineProperty(Reflect.get(globalThis, "Deno"), "cron", {
+      value: () => new Promise(() => {}),
+      configurable: true,
+    });
     let loaded: { spec: RaceSpec; prefix: readonly Snapshot[] } | undefined;
     const { failure } = await execute(
       async (run) => {

@@ -1,15 +1,14 @@
 // findRaces(): runs every pair of an application's actions, and reports outcomes that no serial order gives.
 import { KvorumError } from "@kvorum/base";
 import type { Kv } from "@kvorum/sdk";
-import { PAIR_RUNS_DEFAULT } from "../limits.ts";
 import type { Snapshot } from "../model/log.ts";
 import { type CommonOptions, createWaits, describeFailure, functionsOf, invalid, validateOptions } from "../options.ts";
-import type { Run } from "../run/run.ts";
 import { type Execute, openKvIn, withRunner } from "../run/runner.ts";
 import { follow } from "../run/trace.ts";
-import { type Anomaly, checkPair, type Reference, type RunActions, serialOutcomes } from "./check-pair.ts";
-import { type ActionResult, type Outcome, outcomeOf } from "./outcome.ts";
-import type { Finding, RaceReport } from "./race-report.ts";
+import { checkPairs } from "./check-pairs.ts";
+import type { RaceReport } from "./race-report.ts";
+import { createRunActions, type RaceAction, type RunActions } from "./run-actions.ts";
+import { TimeBudget } from "./time-budget.ts";
 
 /** What a races file exports. */
 export interface RaceSpec<Fixture = unknown> {
@@ -21,6 +20,8 @@ export interface RaceSpec<Fixture = unknown> {
 }
 
 export interface FindRacesOptions extends CommonOptions {
+  /** The time that the pairs share. Default: no limit. */
+  readonly timeMs?: number | undefined;
   /** Called before each run. */
   readonly onProgress?: ((progress: RaceProgress) => void) | undefined;
 }
@@ -50,8 +51,13 @@ export async function findRacesWith<Fixture>(
   options: FindRacesOptions,
   prefix: readonly Snapshot[] | undefined,
 ): Promise<RaceReport> {
-  validateOptions(options, ["onProgress"]);
-  const names = functionsOf(spec?.actions, "`actions`").map(([name]) => name);
+  validateOptions(options, ["onProgress", "timeMs"]);
+  const actions = functionsOf(spec?.actions, "`actions`").map(
+    ([name]): RaceAction => ({
+      name,
+      perform: (run, fixture) => spec.actions[name]?.(openKvIn(run), fixture as Fixture),
+    }),
+  );
   const { setup, accept = [] } = spec;
   if (setup !== undefined && typeof setup !== "function") {
     throw invalid("`setup` must be a function");
@@ -59,110 +65,36 @@ export async function findRacesWith<Fixture>(
   if (!Array.isArray(accept) || accept.some((id) => typeof id !== "string")) {
     throw invalid('`accept` must be a list of ids, such as ["lost-update:pay:users"]');
   }
-  const pairs = names.flatMap((name, i) => names.slice(i).map((other) => [name, other]));
-  const searchOptions = { runs: options.runs ?? PAIR_RUNS_DEFAULT, seed: options.seed ?? 1 };
+  const pairs = actions.flatMap((action, i) => actions.slice(i).map((other) => [action, other]));
   let pairsDone = 0;
-  const runnerFor = (running: readonly string[]): RunActions => {
-    const shared = { waits: createWaits(options), faults: [], prefix };
-    return (...[selected, runOptions]) => {
-      options.onProgress?.({ names: running, pairsDone, pairs: pairs.length });
-      return runActions((body) => execute(body, { ...shared, ...runOptions }), spec, selected, runOptions.mode);
-    };
-  };
-  const warnings = await inspectActions(names, runnerFor);
-  const alone = new Map<string, readonly Reference[]>();
-  for (const name of names) {
-    alone.set(name, await serialOutcomes(runnerFor([name]), [name], { ...searchOptions, runs: PAIR_RUNS_DEFAULT }));
-  }
-  const found: { anomaly: Anomaly; pair: readonly string[] }[] = [];
-  let [runs, exhaustivePairs] = [0, 0];
-  for (const pair of pairs) {
-    const { anomalies, coverage } = await checkPair({
-      runActions: runnerFor(pair),
-      names: pair,
-      alone: pair.map((name) => alone.get(name) ?? []),
-      options: searchOptions,
+  const runnerFor = (running: readonly RaceAction[]): RunActions => {
+    const names = running.map(({ name }) => name);
+    return createRunActions(execute, {
+      prefix,
+      waits: createWaits(options),
+      setup: (run) => setup?.(openKvIn(run)),
+      onRun: () => options.onProgress?.({ names, pairsDone, pairs: pairs.length }),
     });
-    found.push(...anomalies.map((anomaly) => ({ anomaly, pair })));
-    runs += coverage.runs;
-    exhaustivePairs += coverage.isExhaustive ? 1 : 0;
-    pairsDone++;
-  }
-  const findings = groupByCause(found, accept);
-  const unused = accept.filter((id) => !findings.some(({ ids }) => ids.includes(id)));
-  warnings.push(...unused.map((id) => `the accepted id ${JSON.stringify(id)} matches no finding`));
-  const ok = findings.every(({ kind, isAccepted }) => kind !== "race" || isAccepted);
-  return { ok, findings, pairs: pairs.length, exhaustivePairs, runs, warnings };
-}
-
-async function runActions<Fixture>(
-  execute: (body: (run: Run) => unknown) => ReturnType<Execute>,
-  { setup, actions }: RaceSpec<Fixture>,
-  names: readonly string[],
-  mode: Parameters<RunActions>[1]["mode"],
-): ReturnType<RunActions> {
-  let outcome: Outcome | undefined;
-  let actors: readonly string[] | undefined;
-  const trace = await execute(async (run) => {
-    [outcome, actors] = [undefined, undefined];
-    const fixture = (await setup?.(openKvIn(run))) as Fixture;
-    await run.together([], "default"); // handles the messages that setup enqueued
-    const setupIndex = run.store.log.newest.index;
-    const results: ActionResult[] = [];
-    const finished = run.together(
-      names.map((name, i) => [
-        name,
-        async () => {
-          results[i] = await resultOf(() => actions[name]?.(openKvIn(run), fixture));
-        },
-      ]),
-      mode,
-    );
-    actors = run.actorIds;
-    await finished;
-    outcome = outcomeOf(results, run.store.log, setupIndex);
-  });
-  if (actors === undefined) {
-    const cause = trace.failure?.kind === "error" ? trace.failure.error : undefined;
-    throw new KvorumError("invalid_argument", `setup failed: ${trace.failure && describeFailure(trace.failure)}`, {
-      remedy: "setup runs before every schedule, on an empty store",
-      cause,
-    });
-  }
-  const firstActionStep = trace.steps.findIndex(({ task }) => actors?.includes(task.actor));
-  return { ...trace, outcome, actors, firstActionStep };
-}
-
-async function resultOf(action: () => unknown): Promise<ActionResult> {
-  try {
-    const value = await action();
-    const isResponse = typeof Response === "function" && value instanceof Response;
-    return { verb: "returned", value: isResponse ? await contentOf(value) : value };
-  } catch (error) {
-    return { verb: "threw", value: error };
-  }
-}
-
-async function contentOf(response: Response): Promise<unknown> {
-  const text = response.bodyUsed ? "" : await response.text();
-  const isJson = text !== "" && response.headers.get("content-type")?.includes("json");
-  const location = response.headers.get("location");
-  return {
-    status: response.status,
-    body: isJson ? JSON.parse(text) : text,
-    ...(location === null ? {} : { location }),
   };
+  const budget = new TimeBudget(options.timeMs ?? Number.POSITIVE_INFINITY);
+  const warnings = await inspectActions(actions, runnerFor);
+  const report = await checkPairs(
+    pairs.map((pair) => ({ actions: pair, runActions: runnerFor(pair), cost: 1 })),
+    { ...options, accept, budget, onPairDone: () => pairsDone++ },
+  );
+  return { ...report, warnings: [...warnings, ...report.warnings] };
 }
 
 /** An action that throws or makes no call would pass without having been examined. */
 async function inspectActions(
-  names: readonly string[],
-  runnerFor: (names: readonly string[]) => RunActions,
+  actions: readonly RaceAction[],
+  runnerFor: (actions: readonly RaceAction[]) => RunActions,
 ): Promise<string[]> {
   const warnings: string[] = [];
   let idleActions = 0;
-  for (const name of names) {
-    const run = await runnerFor([name])([name], { mode: "serial", createChooser: () => follow([]) });
+  for (const action of actions) {
+    const { name } = action;
+    const run = await runnerFor([action])([action], { mode: "serial", createChooser: () => follow([]) });
     const result = run.outcome?.results[0];
     const isIdle = run.failure === null && !run.steps.some(({ task }) => task.action.kind === "call");
     idleActions += isIdle ? 1 : 0;
@@ -172,29 +104,10 @@ async function inspectActions(
       warnings.push(`${name} makes no KV call`);
     }
   }
-  if (idleActions === names.length) {
+  if (idleActions === actions.length) {
     throw new KvorumError("invalid_argument", `nothing was examined: ${warnings.join("; ")}`, {
       remedy: "actions must use Deno.openKv(), or the `kv` that they are passed",
     });
   }
   return warnings;
-}
-
-function groupByCause(
-  found: readonly { anomaly: Anomaly; pair: readonly string[] }[],
-  accept: readonly string[],
-): readonly Finding[] {
-  const groups = Map.groupBy(found, ({ anomaly: { kind, cause, site, id } }) =>
-    [kind, cause, site || id, accept.includes(id)].join(" "),
-  );
-  const findings = [...groups.values()].flatMap((group): Finding[] => {
-    if (group[0] === undefined) {
-      return [];
-    }
-    const { id, ...example } = group[0].anomaly;
-    const pairs = [...new Set(group.map(({ pair }) => pair))];
-    const ids = [...new Set(group.map(({ anomaly }) => anomaly.id))];
-    return [{ ...example, pairs, ids, isAccepted: accept.includes(id) }];
-  });
-  return findings.sort((a, b) => Number(b.kind === "race") - Number(a.kind === "race"));
 }

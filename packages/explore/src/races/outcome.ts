@@ -6,7 +6,7 @@ import { equalBytes } from "@kvorum/base";
 import { singleKeyRange } from "@kvorum/keyspace";
 import { readRanges, type WrittenKey } from "@kvorum/kv";
 import type { Log, Snapshot } from "../model/log.ts";
-import { decodeStored, formatValue, type MapLeaf, partsOfKey } from "../report/format-value.ts";
+import { decodeStored, formatValue, type MapLeaf, partsOfKey, Words } from "../report/format-value.ts";
 
 export interface ActionResult {
   readonly verb: "returned" | "threw";
@@ -32,10 +32,23 @@ export interface OutcomeText {
   readonly data: readonly string[];
 }
 
-const VERSIONSTAMP = /\b0000[0-9a-f]{16}\b/g;
-const NUMBER_OR_DATE = /^(?:-?[\d.e+-]+n?|"\d{4}-\d\d-\d\dT[\d:.]+Z"|"\d{10}(?:\d{3})?")$/;
+export interface ResponseText {
+  readonly status: number;
+  readonly text: string;
+  /** Its content type. */
+  readonly type: string | null;
+  readonly location: string | null;
+}
 
-export function outcomeOf(results: readonly ActionResult[], log: Log, setupIndex: number): Outcome {
+const VERSIONSTAMP = /\b0000[0-9a-f]{16}\b/g;
+/** Volatile values that may be equal by chance: numbers, dates, and the words of a page. */
+const NOT_AN_ID = /^(?:`.*|-?[\d.e+-]+n?|"\d{4}-\d\d-\d\dT[\d:.]+Z"|"\d{10}(?:\d{3})?")$/;
+
+export function outcomeOf(
+  results: readonly ActionResult[],
+  log: Log,
+  { prefixIndex, setupIndex }: { readonly prefixIndex: number; readonly setupIndex: number },
+): Outcome {
   const [before, after] = [log.at(setupIndex), log.newest];
   const later = log.snapshots.slice(setupIndex + 1);
   const written = new Map(later.flatMap((snapshot) => snapshot.written).map((key) => [key.id, key]));
@@ -56,13 +69,26 @@ export function outcomeOf(results: readonly ActionResult[], log: Log, setupIndex
     .map(({ payload }): Change => ({ kind: "enqueued", value: decodeStored({ encoding: "v8", data: payload }) }));
   const initialValues = (): unknown[] =>
     log.snapshots
-      .slice(0, setupIndex + 1)
+      .slice(prefixIndex + 1, setupIndex + 1)
       .flatMap((snapshot) => snapshot.written)
       .map((key) => {
         const value = valueAt(before, key);
         return [partsOfKey(key.key), value && decodeStored(value)];
       });
   return { results, changes: [...records, ...messages], initialValues };
+}
+
+/** The parts of an HTTP response that are compared. Other headers mostly hold dates, lengths and new cookies. */
+export function responseValue({ status, text, type, location }: ResponseText): object {
+  return { status, body: bodyValue(text, type), ...(location === null ? {} : { location: new Words(location) }) };
+}
+
+function bodyValue(text: string, type: string | null): unknown {
+  try {
+    return type?.includes("json") ? JSON.parse(text) : new Words(text);
+  } catch {
+    return new Words(text);
+  }
 }
 
 export function formatOutcome({ results, changes }: Outcome, mapLeaf: MapLeaf = (text) => text): OutcomeText {
@@ -74,7 +100,7 @@ export function formatOutcome({ results, changes }: Outcome, mapLeaf: MapLeaf = 
 }
 
 /** Masked ids are numbered, so that one id used twice still differs from two ids. */
-export function maskOutcome(outcome: Outcome, perturbed: Outcome): OutcomeText {
+export function maskOutcome(outcome: Outcome, perturbed: Outcome, isOrdered: boolean): OutcomeText {
   const stable = new Set<string>();
   formatOutcome(perturbed, collectInto(stable));
   const initial = new Set<string>();
@@ -82,16 +108,37 @@ export function maskOutcome(outcome: Outcome, perturbed: Outcome): OutcomeText {
   const masks = new Map([...initial].map((text, i) => [text, `<initial ${i}>`]));
   const isVolatile = (text: string): boolean => !stable.has(text);
   const anonymous: MapLeaf = (text) => (isVolatile(text) ? (masks.get(text) ?? "<varies>") : text);
-  const changes = outcome.changes
-    .map((change) => ({ change, text: formatChange(change, anonymous) }))
-    .sort((a, b) => (a.text < b.text ? -1 : Number(a.text > b.text)))
-    .map(({ change }) => change);
-  return formatOutcome({ ...outcome, changes }, (text) => {
-    if (isVolatile(text) && !masks.has(text) && !NUMBER_OR_DATE.test(text)) {
+  const arranged = <T extends object>(part: T): T =>
+    isOrdered || !("value" in part) ? part : { ...part, value: withoutOrder(part.value, anonymous) };
+  const changes = sortedBy(outcome.changes.map(arranged), (change) => formatChange(change, anonymous));
+  return formatOutcome({ ...outcome, results: outcome.results.map(arranged), changes }, (text) => {
+    if (isVolatile(text) && !masks.has(text) && !NOT_AN_ID.test(text)) {
       masks.set(text, `<id ${masks.size - initial.size + 1}>`);
     }
     return anonymous(text);
   });
+}
+
+/** Sorts every list, object and text by what is left of its parts once they are masked. */
+function withoutOrder(value: unknown, leaf: MapLeaf, parents: readonly unknown[] = []): unknown {
+  const inner = (part: unknown): unknown =>
+    parents.includes(part) ? "<cycle>" : withoutOrder(part, leaf, [...parents, value]);
+  const sorted = <T>(parts: readonly T[]): T[] => sortedBy(parts, (part) => formatValue(part, leaf));
+  if (value instanceof Words) {
+    return sorted(value.split());
+  }
+  if (Array.isArray(value) || value instanceof Set || value instanceof Map) {
+    return sorted([...value].map(inner));
+  }
+  const isPlain = typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+  return isPlain ? Object.fromEntries(sorted(Object.entries(value).map(([name, part]) => [name, inner(part)]))) : value;
+}
+
+function sortedBy<T>(items: readonly T[], textOf: (item: T) => string): T[] {
+  return items
+    .map((item) => ({ item, text: textOf(item) }))
+    .sort((a, b) => (a.text < b.text ? -1 : Number(a.text > b.text)))
+    .map(({ item }) => item);
 }
 
 function formatChange(change: Change, leaf: MapLeaf): string {

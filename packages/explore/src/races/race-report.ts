@@ -1,4 +1,5 @@
 // The result of findRaces(), which is also the JSON of `kvorum races`, and its text.
+import { mustExist } from "@kvorum/base";
 import type { Cause } from "../report/diagnose.ts";
 import { formatRows, type TraceRow } from "../report/format-trace.ts";
 import { plural } from "../search/search.ts";
@@ -28,15 +29,25 @@ export interface Finding {
   readonly isAccepted: boolean;
 }
 
+export interface NotChecked {
+  /** Of a pair, or of one request. */
+  readonly names: readonly string[];
+  readonly reason: string;
+}
+
 export interface RaceReport {
-  /** No race was found, apart from accepted ones. */
+  /** Some pair was checked, and no race was found apart from accepted ones. */
   readonly ok: boolean;
   readonly findings: readonly Finding[];
+  /** Those that were checked. */
   readonly pairs: number;
   /** Pairs of which every schedule was run. */
   readonly exhaustivePairs: number;
   readonly runs: number;
+  readonly notChecked: readonly NotChecked[];
   readonly warnings: readonly string[];
+  /** How many recorded requests were replayed. Absent in a report about a file's actions alone. */
+  readonly requests?: number;
 }
 
 const HEADINGS: Readonly<Record<FindingKind, string>> = {
@@ -46,7 +57,64 @@ const HEADINGS: Readonly<Record<FindingKind, string>> = {
 };
 const PAIRS_SHOWN_MAX = 6;
 
-export function formatRaceReport({ findings, pairs, exhaustivePairs, runs, warnings }: RaceReport): string {
+export function isPassing(findings: readonly Finding[], pairs: number): boolean {
+  return pairs > 0 && findings.every(({ kind, isAccepted }) => kind !== "race" || isAccepted);
+}
+
+export function unusedIdWarnings(accept: readonly string[], findings: readonly Finding[]): string[] {
+  const unused = accept.filter((id) => !findings.some(({ ids }) => ids.includes(id)));
+  return unused.map((id) => `the accepted id ${JSON.stringify(id)} matches no finding`);
+}
+
+/** Findings with one cause at one line become one. @param accept the ids that all the searches were given */
+export function mergeRaceReports(reports: readonly RaceReport[], accept: readonly string[]): RaceReport {
+  const groups = Map.groupBy(
+    reports.flatMap(({ findings }) => findings),
+    ({ kind, cause, site, ids, isAccepted }) => [kind, cause, site || ids, isAccepted].join(" "),
+  );
+  const findings = [...groups.values()]
+    .map((group) => ({
+      ...mustExist(group[0], "a finding"),
+      pairs: group.flatMap(({ pairs }) => pairs),
+      ids: [...new Set(group.flatMap(({ ids }) => ids))],
+    }))
+    .sort((a, b) => Number(b.kind === "race") - Number(a.kind === "race"));
+  const sum = (field: "pairs" | "exhaustivePairs" | "runs" | "requests"): number =>
+    reports.reduce((total, report) => total + (report[field] ?? 0), 0);
+  const outdated = unusedIdWarnings(accept, []);
+  const warnings = new Set(reports.flatMap((report) => report.warnings).filter((text) => !outdated.includes(text)));
+  return {
+    ok: isPassing(findings, sum("pairs")),
+    findings,
+    ...{ pairs: sum("pairs"), exhaustivePairs: sum("exhaustivePairs"), runs: sum("runs") },
+    notChecked: reports.flatMap(({ notChecked }) => notChecked),
+    warnings: [...warnings, ...unusedIdWarnings(accept, findings)],
+    ...(reports.some(({ requests }) => requests !== undefined) && { requests: sum("requests") }),
+  };
+}
+
+export function formatRaceReport(report: RaceReport): string {
+  const { findings, notChecked, warnings } = report;
+  const paragraphs = [
+    ...findings.filter(({ isAccepted }) => !isAccepted).map((it) => formatFinding(it, report)),
+    [...new Set(notChecked.map(({ names, reason }) => `Not checked: ${names.join(" + ")}: ${reason}`))].join("\n"),
+    ...warnings.map((warning) => `Warning: ${warning}`),
+    summaryOfRaceReport(report),
+  ];
+  return `${paragraphs.filter(Boolean).join("\n\n")}\n`;
+}
+
+export function summaryOfRaceReport({
+  findings,
+  pairs,
+  exhaustivePairs,
+  runs,
+  notChecked,
+  requests,
+}: RaceReport): string {
+  if (pairs === 0 && findings.length === 0) {
+    return "Nothing was checked.";
+  }
   const open = findings.filter(({ isAccepted }) => !isAccepted);
   const count = (kind: FindingKind): number => open.filter((finding) => finding.kind === kind).length;
   const accepted = findings.length - open.length;
@@ -57,22 +125,13 @@ export function formatRaceReport({ findings, pairs, exhaustivePairs, runs, warni
     ...(accepted > 0 ? [`${accepted} accepted`] : []),
   ];
   const reach = exhaustivePairs === pairs ? "exhaustive" : `exhaustive for ${plural(exhaustivePairs, "pair")}`;
-  const summary = `${totals.join(", ")} in ${plural(pairs, "pair")} of actions (${plural(runs, "schedule")}, ${reach}).`;
-  return `${[...open.map(formatFinding), ...warnings.map((warning) => `Warning: ${warning}`), summary].join("\n\n")}\n`;
+  const subject = `${plural(pairs, "pair")} of ${requests === undefined ? "actions" : "requests"}`;
+  const rest = notChecked.length === 0 ? "" : `; ${notChecked.length} not checked`;
+  return `${totals.join(", ")} in ${subject} (${plural(runs, "schedule")}, ${reach})${rest}.`;
 }
 
-function formatFinding({
-  kind,
-  cause,
-  site,
-  explanation,
-  fix,
-  pairs,
-  schedule,
-  observed,
-  serial,
-  ids,
-}: Finding): string {
+function formatFinding(finding: Finding, report: RaceReport): string {
+  const { kind, explanation, fix, pairs, schedule, observed, serial, ids } = finding;
   const more = pairs.length > PAIRS_SHOWN_MAX ? `, and ${pairs.length - PAIRS_SHOWN_MAX} more` : "";
   const labelled = (label: string, lines: readonly string[]): string[] =>
     lines.map((line, i) => `${(i === 0 ? label : "").padEnd(10)}${line}`);
@@ -91,6 +150,10 @@ function formatFinding({
     ...labelled("fix", [fix]),
     ...labelled("accept", [ids.map((id) => JSON.stringify(id)).join(", ")]),
   ];
+  return [headingOf(finding, report), ...body.map((line) => `  ${line}`.trimEnd())].join("\n");
+}
+
+export function headingOf({ kind, cause, site, pairs }: Finding, { requests }: RaceReport): string {
   const heading = `${HEADINGS[kind]}${kind === "race" ? `: ${cause}` : ""}${site === "" ? "" : ` at ${site}`}`;
-  return [heading, ...body.map((line) => `  ${line}`.trimEnd())].join("\n");
+  return requests === undefined ? heading : `${heading}, between ${pairs[0]?.join(" and ")}`;
 }

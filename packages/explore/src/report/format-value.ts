@@ -6,14 +6,48 @@ import { v8Serializer } from "@kvorum/sdk";
 /** Maps the text of a primitive, a date, a byte array or a property name. */
 export type MapLeaf = (text: string) => string;
 
-export function formatValue(value: unknown, leaf: MapLeaf = (text) => text, parents: readonly unknown[] = []): string {
+const WORD = /[\p{L}\p{N}_.:+-]+/gu;
+
+/** Text, such as a page, in which each word is a leaf in backquotes: masking one id does not mask the rest. */
+export class Words {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+
+  split(): readonly Words[] {
+    return (this.text.match(WORD) ?? []).map((word) => new Words(word));
+  }
+}
+
+let hide: ((value: unknown) => unknown) | undefined;
+
+/** Values that `work` formats pass through `hideValue` first, before any of their text is shortened. */
+export function withHiddenValues<T>(hideValue: typeof hide, work: () => T): T {
+  hide = hideValue;
+  try {
+    return work();
+  } finally {
+    hide = undefined;
+  }
+}
+
+export function formatValue(value: unknown, leaf: MapLeaf = (text) => text): string {
+  return formatPart(hide === undefined ? value : hide(value), leaf, []);
+}
+
+function formatPart(value: unknown, leaf: MapLeaf, parents: readonly unknown[]): string {
   if (typeof value !== "object" || value === null) {
     return leaf(formatPrimitive(value));
   }
   if (parents.includes(value)) {
     return "<cycle>";
   }
-  const format = (inner: unknown): string => formatValue(inner, leaf, [...parents, value]);
+  const format = (inner: unknown): string => formatPart(inner, leaf, [...parents, value]);
+  if (value instanceof Words) {
+    return JSON.stringify(value.text.replace(WORD, (word) => leaf(`\`${word}\``).replaceAll("`", "")));
+  }
   if (value instanceof Date) {
     return leaf(JSON.stringify(value));
   }

@@ -3,6 +3,7 @@
 // Known work (crypto.subtle, world.step) is tracked, and completes in the order in which it began. Other work, such as a file read or
 // scrypt, looks like an actor that is blocked on another one. It is recognised when the actor continues without any step having
 // caused that. The position is remembered, the run is repeated, and from then on the scheduler waits there.
+// An HTTP request does such work at most positions, so in a replay the scheduler waits unless it has learned not to.
 import { realTime } from "@kvorum/runtime";
 import { IMMEDIATES_PER_BATCH, STUCK_AGAIN_AFTER_MS } from "../limits.ts";
 import type { Actor } from "./actor.ts";
@@ -26,6 +27,7 @@ export class EventLoop {
   /** The run depended on real timing, and must be repeated. */
   hasLearned = false;
   readonly #waits: RealWaits;
+  readonly #isWaitExpected: (actor: Actor) => boolean;
   readonly #tracked: TrackedWork[] = [];
   /** True while the promise reactions to a step are running. */
   #isReacting = true;
@@ -55,14 +57,16 @@ export class EventLoop {
     this.#resume = undefined;
   };
 
-  constructor(waits: RealWaits) {
+  /** @param isWaitExpected whether an actor without a task, at an unknown position, is doing real work */
+  constructor(waits: RealWaits, isWaitExpected: (actor: Actor) => boolean) {
+    this.#isWaitExpected = isWaitExpected;
     this.#waits = waits;
   }
 
   /** Call when an actor does something that the scheduler can see. */
   onProgress(actor: Actor, event: string): void {
     const isUncaused = !this.#isReacting && actor.pending === 0 && actor.role !== "module" && actor.role !== "atomic";
-    if (isUncaused && !this.#waits.positions.has(actor.position)) {
+    if (isUncaused && !this.#waits.positions.has(actor.position) && !this.#isWaitExpected(actor)) {
       this.#waits.positions.set(actor.position, true);
       this.hasLearned = true;
     }
@@ -104,7 +108,7 @@ export class EventLoop {
         work.deliver();
         continue;
       }
-      const busy = positions.size === 0 ? undefined : actors.find((actor) => this.#isInRealWait(actor));
+      const busy = actors.find((actor) => this.#isInRealWait(actor));
       if (busy === undefined) {
         return true;
       }
@@ -127,7 +131,12 @@ export class EventLoop {
   }
 
   #isInRealWait(actor: Actor): boolean {
-    return actor.status === "running" && actor.pending === 0 && this.#waits.positions.get(actor.position) === true;
+    if (actor.status !== "running" || actor.pending > 0) {
+      return false;
+    }
+    const { positions } = this.#waits;
+    const known = positions.size === 0 ? undefined : positions.get(actor.position);
+    return known ?? ((actor.role === "actor" || actor.role === "handler") && this.#isWaitExpected(actor));
   }
 
   /** A tick that a microtask requests runs once the microtask queue is empty, and before any I/O callback. */
@@ -143,10 +152,13 @@ export class EventLoop {
     this.#isReacting = false;
     const { promise, resolve } = Promise.withResolvers<boolean>();
     // After a pause of the process, completed I/O is delivered before the timeout counts.
-    const timer = realTime.setTimeout(() => realTime.setImmediate(() => resolve(false)), timeoutMs);
+    const onTimeout = (): unknown => realTime.setImmediate(() => resolve(false));
+    const timer = Number.isFinite(timeoutMs) ? realTime.setTimeout(onTimeout, timeoutMs) : undefined;
     this.#wake = () => isDone() && resolve(true);
     const result = await promise;
-    realTime.clearTimeout(timer);
+    if (timer !== undefined) {
+      realTime.clearTimeout(timer);
+    }
     this.#wake = undefined;
     return result;
   }

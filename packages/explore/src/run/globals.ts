@@ -3,8 +3,10 @@ import nodeCrypto, { randomUUID } from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import type { Prng } from "@kvorum/base";
 import { type ApplicationClock, ApplicationTimers, replaceClocks, replaceProperties } from "@kvorum/embedded/routing";
+import { isCalledByApplication } from "@kvorum/sdk";
 import { START_WALL_MS } from "../limits.ts";
-import { type Context, context, type Run } from "./run.ts";
+import { replaceNodeClocks } from "./node-clocks.ts";
+import { type Context, currentContext, type Run } from "./run.ts";
 
 /** Changes ids and codes, but hardly ever a jitter or a branch. */
 const RANDOM_PERTURBATION = 1.234_567e-5;
@@ -12,8 +14,14 @@ const RANDOM_PERTURBATION = 1.234_567e-5;
 const replacements = new WeakSet<object>();
 const timersByRun = new WeakMap<Run, ApplicationTimers>();
 
+/** Deno fixes the named exports of a built-in module at its first import, so call this before the application is loaded. */
+export function prepareGlobals(): void {
+  replaceNodeClocks(findClock);
+}
+
 export function replaceGlobals(ended: AbortSignal): void {
   replaceClocks(findClock, ended);
+  prepareGlobals();
   replaceInActors(Math, "random", ended, ({ run, actor }) => {
     const value = actor.random("math").float() + actor.random("math").float() / 2 ** 32;
     return run.options.isPerturbed ? (value + RANDOM_PERTURBATION) % 1 : value;
@@ -44,20 +52,29 @@ export function replaceGlobals(ended: AbortSignal): void {
 }
 
 function findCaller(): Context | undefined {
-  const caller = context.getStore();
+  const caller = currentContext();
   return caller?.actor.role === "atomic" ? undefined : caller;
 }
 
 function findClock(): ApplicationClock | undefined {
   const caller = findCaller();
-  if (caller === undefined) {
+  if (caller === undefined || (caller.run.options.isReplay && caller.run.isOver)) {
     return undefined;
   }
   const { run, actor } = caller;
   const wallNowMs = (): number => run.store.nowMs + actor.aheadMs;
   const timers = timersByRun.get(run) ?? new ApplicationTimers((delayMs, callback) => run.setTimer(delayMs, callback));
   timersByRun.set(run, timers);
-  return { timers, wallNowMs, nowMs: () => wallNowMs() - START_WALL_MS };
+  const nowMs = (): number => wallNowMs() - START_WALL_MS;
+  return { timers: run.options.isReplay ? applicationTimersOnly(timers) : timers, wallNowMs, nowMs };
+}
+
+/** A framework's timers guard real I/O, such as a compilation, which virtual time would overtake. */
+function applicationTimersOnly(timers: ApplicationTimers): ApplicationClock["timers"] {
+  return {
+    start: (...parameters) => (isCalledByApplication() ? timers.start(...parameters) : undefined),
+    clear: (id) => timers.clear(id),
+  };
 }
 
 function replaceInActors(

@@ -3,7 +3,14 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { KvorumError } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvCall } from "@kvorum/sdk";
-import { IMMEDIATE_CALLS_MAX, QUEUE_DRAIN_MS, START_WALL_MS, STEPS_MAX } from "../limits.ts";
+import {
+  CLOCK_SHIFT_MS,
+  IMMEDIATE_CALLS_MAX,
+  QUEUE_DRAIN_MS,
+  REPLAY_CLOCK_SHIFT_MS,
+  START_WALL_MS,
+  STEPS_MAX,
+} from "../limits.ts";
 import { EXTERNAL_FOOTPRINT, NO_FOOTPRINT } from "../model/footprint.ts";
 import { Log, type Snapshot } from "../model/log.ts";
 import type { SnapshotCache } from "../model/snapshot-cache.ts";
@@ -25,6 +32,8 @@ export interface RunOptions {
   readonly hasCallSites?: boolean | undefined;
   /** Shifts the clock and the random values, to find out which results depend on them. */
   readonly isPerturbed?: boolean | undefined;
+  /** The actors are recorded HTTP requests to a real server in this thread. */
+  readonly isReplay?: boolean | undefined;
 }
 
 export interface Context {
@@ -46,10 +55,20 @@ interface Group {
   finishedAtMs: number | null;
 }
 
-const DAY_MS = 86_400_000;
-
 /** Undefined in code that no run has started. */
 export const context = new AsyncLocalStorage<Context | undefined>();
+
+let findRequestContext: (() => Context | undefined) | undefined;
+
+/** For a replay: a server handles a request outside the async context of the actor that sent it. */
+export function attributeRequests(find: () => Context | undefined): void {
+  findRequestContext = find;
+}
+
+export function currentContext(): Context | undefined {
+  const own = context.getStore();
+  return own?.actor.role === "handler" ? own : (findRequestContext?.() ?? own);
+}
 
 /** Rejects the delivery of a message whose handler has crashed. */
 class InjectedCrash extends Error {}
@@ -78,11 +97,12 @@ export class Run {
   constructor(options: RunOptions) {
     this.options = options;
     const log = new Log(options.prefix, options.cache);
-    this.#startedAtMs = Math.max(START_WALL_MS, log.newest.atMs) + (options.isPerturbed ? DAY_MS : 0);
+    const shiftMs = options.isReplay ? REPLAY_CLOCK_SHIFT_MS : CLOCK_SHIFT_MS;
+    this.#startedAtMs = Math.max(START_WALL_MS, log.newest.atMs) + (options.isPerturbed ? shiftMs : 0);
     this.store = new Store(log, this.#startedAtMs);
     this.#scheduler = new Scheduler(this.store, options.chooser);
     this.gateway = new Gateway(this.store, this.#scheduler, options.faults);
-    this.eventLoop = new EventLoop(options.waits);
+    this.eventLoop = new EventLoop(options.waits, (actor) => options.isReplay === true && this.#hasNoTimer(actor));
     this.#main = this.#addActor("main", "main");
     this.#module = this.#addActor("module", "module");
   }
@@ -136,6 +156,11 @@ export class Run {
     return new Promise((answer) => {
       const actor = this.#caller("call");
       if (actor === undefined) {
+        return;
+      }
+      // A server's background work runs on real time, so it would make the runs differ.
+      const isBackground = this.options.isReplay && actor === this.#module && this.#group !== null;
+      if (isBackground && (operation.kind === "read" || operation.kind === "commit")) {
         return;
       }
       const isMain = actor === this.#main || actor === this.#module;
@@ -246,6 +271,10 @@ export class Run {
       this.#end(this.#actorFailure ?? { kind: "endless", message });
     }
     return true;
+  }
+
+  #hasNoTimer(actor: Actor): boolean {
+    return !this.#timers.some((timer) => timer.actor === actor);
   }
 
   #liveActors(): readonly Actor[] {
@@ -360,7 +389,7 @@ export class Run {
 
   /** Undefined if the caller must not continue: it has crashed, or its run is over. */
   #caller(event: string): Actor | undefined {
-    const { run, actor } = context.getStore() ?? { run: this, actor: this.#module };
+    const { run, actor } = currentContext() ?? { run: this, actor: this.#module };
     if (run !== this || this.isOver || actor.status === "crashed") {
       return undefined;
     }
@@ -368,9 +397,9 @@ export class Run {
     return actor;
   }
 
-  /** Ids appear in replay tokens, so they have no punctuation. */
+  /** Ids appear in the tokens of explore(), so they have no punctuation there. */
   #addActor(name: string, role: Role): Actor {
-    const base = name.replace(/[^\p{L}\p{N}_-]/gu, "_");
+    const base = this.options.isReplay ? name : name.replace(/[^\p{L}\p{N}_-]/gu, "_");
     const namesakes = this.#actors.filter(({ id }) => id === base || id.startsWith(`${base}#`)).length;
     const rank = role === "actor" ? this.#actors.filter((actor) => actor.role === role && actor.isLive).length : 0;
     const actor = new Actor(namesakes === 0 ? base : `${base}#${namesakes + 1}`, role, rank);

@@ -71,12 +71,21 @@ export function followingParts(): Pick<KvParts, "submitter" | "observer"> {
 
 async function execute(
   body: Body,
-  { createChooser, faults, waits, prefix, hasCallSites, isPerturbed }: Parameters<Execute>[1],
+  { createChooser, faults, waits, prefix, hasCallSites, isPerturbed, isReplay }: Parameters<Execute>[1],
   setRoute: ReturnType<typeof interceptOpenKv>,
   cache: SnapshotCache<Snapshot>,
 ): Promise<Trace> {
   for (let attempt = 1; ; attempt++) {
-    const run = new Run({ chooser: createChooser(), faults, waits, cache, prefix, hasCallSites, isPerturbed });
+    const run = new Run({
+      chooser: createChooser(),
+      faults,
+      waits,
+      cache,
+      prefix,
+      hasCallSites,
+      isPerturbed,
+      isReplay,
+    });
     const ended = new AbortController();
     setRoute({ open: (database) => openKvIn(run, database), ended: ended.signal });
     currentRun = run;

@@ -42,6 +42,11 @@ export function isPermitted(descriptor: { readonly name: string; host?: string; 
   return deno === undefined || deno.permissions.querySync(descriptor).state === "granted";
 }
 
+/** Identifies a thread of the application in another run of the same command. */
+export function programName(): string {
+  return (process.argv[1] ?? "").split(/[\\/]/).at(-1) ?? "";
+}
+
 /** Works for accessors too, which many of Deno's properties are. */
 export function replaceProperty(target: object, name: string, value: unknown): void {
   Object.defineProperty(target, name, { value, configurable: true, writable: true });

@@ -24,3 +24,10 @@ export const KNOWN_BYTES_MAX: number = 64 * 1024;
 
 /** Call sites that are remembered as background work. */
 export const BACKGROUND_SITES_MAX = 1_000;
+
+/** Of a recorded request's body, and of a fetched response's. A request with more is not replayed. */
+export const RECORDED_BODY_BYTES_MAX: number = 1024 * 1024;
+/** Outbound fetches that are recorded per request. */
+export const RECORDED_FETCHES_MAX = 32;
+/** Entries that are remembered as recorded. Past it they are sent again, and the supervisor drops them. */
+export const REPORTED_ENTRIES_MAX = 50_000;

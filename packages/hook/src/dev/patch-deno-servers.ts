@@ -1,9 +1,8 @@
 // Gives Deno's servers the copy's ports, and records their requests and WebSocket messages.
 import { type DenoApi, type Listener, replaceProperty, type ServeHandler, type ServeOptions } from "./deno-api.ts";
-import type { HookParts } from "./hook-parts.ts";
+import type { HookParts, ReceivedRequest } from "./hook-parts.ts";
 import { SERVE_ADDRESS } from "./protocol.ts";
 import type { RecordedRequest, RequestRecorder } from "./request-recorder.ts";
-import type { ServerPorts } from "./server-ports.ts";
 
 const SWITCHING_PROTOCOLS = 101;
 
@@ -11,13 +10,14 @@ const recordings = new WeakMap<Request, RecordedRequest>();
 /** The application's own Server-Timing header of a Response, which it may return again. */
 const ownTimings = new WeakMap<Response, string | null>();
 
-export function patchDenoServers(deno: DenoApi, { recorder, ports }: HookParts): void {
+export function patchDenoServers(deno: DenoApi, parts: HookParts): void {
+  const { recorder } = parts;
   const nativeServe = deno.serve;
   const serve: DenoApi["serve"] = (first, second) => {
     const options = withServeAddress(typeof first === "function" ? {} : (first ?? {}));
     const handler = typeof first === "function" ? first : (second ?? options.handler);
     return typeof handler === "function"
-      ? listenOnOwnPort(ports, options, (changed) => nativeServe(changed, recorded(recorder, handler)))
+      ? listenOnOwnPort(parts, options, true, (changed) => nativeServe(changed, recorded(parts, handler)))
       : nativeServe(first, second); // throws Deno's error
   };
   replaceProperty(deno, "serve", serve);
@@ -25,10 +25,10 @@ export function patchDenoServers(deno: DenoApi, { recorder, ports }: HookParts):
     const listen = deno[name];
     // Port 0 is how a program looks for a free port.
     replaceProperty(deno, name, (options: ServeOptions) =>
-      options?.port ? listenOnOwnPort(ports, options, listen) : listen(options),
+      options?.port ? listenOnOwnPort(parts, options, false, listen) : listen(options),
     );
   }
-  patchServeHttp(deno, recorder);
+  patchServeHttp(deno, parts);
   patchUpgrade(deno, recorder);
   patchRequestGetters(recorder);
 }
@@ -41,33 +41,56 @@ function withServeAddress(options: ServeOptions): ServeOptions {
 }
 
 function listenOnOwnPort(
-  ports: ServerPorts,
+  { ports, http }: HookParts,
   options: ServeOptions,
+  isHttp: boolean,
   listen: (options: ServeOptions) => Listener,
 ): Listener {
   if (options.path !== undefined) {
-    return listen(options);
+    const listener = listen(options);
+    http?.listening?.({ path: options.path }, isHttp);
+    return listener;
   }
   const named = options.port === undefined ? undefined : Number(options.port);
   const listener = ports.bind(named, (port) => listen({ ...options, port }));
   const { hostname: host = "localhost", port = 0 } = listener.addr;
-  ports.announce(named, { isTls: options.cert !== undefined, host, port });
+  const bound = { isTls: options.cert !== undefined, host, port };
+  ports.announce(named, bound);
+  http?.listening?.(bound, isHttp);
   return listener;
 }
 
-function begin(recorder: RequestRecorder, request: Request): RecordedRequest {
+/** Undefined if the application may not handle the request. */
+function begin({ recorder, http }: HookParts, request: Request): RecordedRequest | undefined {
   const recording = recorder.begin("http", `${request.method} ${pathOf(request)}`);
+  const isAllowed = http?.received(recording, receivedOf(request)) ?? true;
   recordings.set(request, recording);
-  return recording;
+  return isAllowed ? recording : undefined;
+}
+
+function receivedOf(request: Request): ReceivedRequest {
+  const { method, url, headers } = request;
+  const [, host = "", path = ""] = /^[^/]*\/\/([^/]*)(.*)/.exec(url) ?? [];
+  return {
+    method,
+    path,
+    // HTTP/2 has no Host header.
+    headers: [...headers, ...(headers.has("host") ? [] : [["host", host] as const])],
+    copyBodyTo: (body) => void (["GET", "HEAD"].includes(method) || body.copyFrom(request)),
+  };
 }
 
 function pathOf({ url }: Request): string {
   return url.replace(/^[^/]*\/\/[^/]*|\?.*/g, "");
 }
 
-function recorded(recorder: RequestRecorder, handler: ServeHandler): ServeHandler {
+function recorded(parts: HookParts, handler: ServeHandler): ServeHandler {
+  const { recorder } = parts;
   return (request, info) => {
-    const recording = begin(recorder, request);
+    const recording = begin(parts, request);
+    if (recording === undefined) {
+      return new Promise(() => {});
+    }
     // Not run(): Deno reads a streamed body after the handler has returned, in its own async context.
     recorder.enter(recording);
     return respond(recorder, recording, () => handler(request, info), info.completed);
@@ -121,7 +144,8 @@ function withServerTiming(response: Response, timing: string | undefined): Respo
   }
 }
 
-function patchServeHttp(deno: DenoApi, recorder: RequestRecorder): void {
+function patchServeHttp(deno: DenoApi, parts: HookParts): void {
+  const { recorder } = parts;
   const { serveHttp } = deno;
   if (serveHttp === undefined) {
     return;
@@ -134,7 +158,10 @@ function patchServeHttp(deno: DenoApi, recorder: RequestRecorder): void {
       if (event === null) {
         return null;
       }
-      const recording = begin(recorder, event.request);
+      const recording = begin(parts, event.request);
+      if (recording === undefined) {
+        return await new Promise(() => {});
+      }
       const respondWith: typeof event.respondWith = (response) => {
         const sent = Promise.withResolvers<void>();
         const timed = respond(recorder, recording, () => response, sent.promise);

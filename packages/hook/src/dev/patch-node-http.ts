@@ -3,8 +3,8 @@ import type { EventEmitter } from "node:events";
 import http, { type IncomingMessage, type ServerResponse } from "node:http";
 import https from "node:https";
 import type { Server } from "node:net";
-import { replaceProperty } from "./deno-api.ts";
-import type { HookParts } from "./hook-parts.ts";
+import { mapArguments, replaceProperty } from "./deno-api.ts";
+import type { HookParts, ReceivedRequest } from "./hook-parts.ts";
 import type { RecordedRequest, RequestRecorder } from "./request-recorder.ts";
 import type { ServerPorts } from "./server-ports.ts";
 
@@ -43,7 +43,7 @@ function patchListen(prototype: Server, ports: ServerPorts): void {
   });
 }
 
-function patchEmit(prototype: Server, { recorder, ports }: HookParts): void {
+function patchEmit(prototype: Server, { recorder, ports, http: observer }: HookParts): void {
   const { emit } = prototype;
   replaceProperty(prototype, "emit", function (this: Server, ...parameters: [string, IncomingMessage, ServerResponse]) {
     const [event, request, response] = parameters;
@@ -56,17 +56,20 @@ function patchEmit(prototype: Server, { recorder, ports }: HookParts): void {
       }
       case "listening": {
         const address = this.address();
-        if (typeof address === "object" && address !== null) {
-          ports.announce(binding?.named, {
-            isTls: this instanceof https.Server,
-            host: address.address,
-            port: address.port,
-          });
+        if (typeof address === "string") {
+          observer?.listening?.({ path: address }, true);
+        } else if (address !== null) {
+          const bound = { isTls: this instanceof https.Server, host: address.address, port: address.port };
+          ports.announce(binding?.named, bound);
+          observer?.listening?.(bound, true);
         }
         return dispatch();
       }
-      case "request":
-        return recorder.run(recordRequest(recorder, request, response), dispatch);
+      case "request": {
+        const received = observer && receivedOf(request);
+        const recording = recordRequest(recorder, request, response);
+        return (received && observer?.received(recording, received) === false) || recorder.run(recording, dispatch);
+      }
       case "upgrade": {
         const name = `WS ${pathOf(request)}`;
         emitWithin(recorder, request.socket, () => recorder.begin("websocket", name));
@@ -80,6 +83,17 @@ function patchEmit(prototype: Server, { recorder, ports }: HookParts): void {
 
 function pathOf({ url = "" }: IncomingMessage): string {
   return url.split("?")[0] ?? "";
+}
+
+function receivedOf(request: IncomingMessage): ReceivedRequest {
+  const { method = "GET", url: path = "/", rawHeaders } = request;
+  const headers = rawHeaders.flatMap((name, i) => (i % 2 === 0 ? [[name, rawHeaders[i + 1] ?? ""] as const] : []));
+  const copyBodyTo: ReceivedRequest["copyBodyTo"] = (body) =>
+    mapArguments(request, "push", ([chunk, ...rest]) => {
+      body.add(chunk instanceof Uint8Array ? chunk : new Uint8Array());
+      return [chunk, ...rest];
+    });
+  return { method, path, headers, copyBodyTo };
 }
 
 /** For events that come from a socket, outside any request's async context. */

@@ -2,12 +2,11 @@
 
 import type { CallEvent, RequestEvent } from "@kvorum/profile";
 import type { ClientAccess } from "@kvorum/protocol/client";
+import type { Recording, SavedChange, SavedFetch, SavedHttp } from "./recording.ts";
 
 /** Written into the preload, because a Deno program may lack permission to read the environment. */
 export interface HookConfig {
   readonly region: string;
-  readonly addresses: readonly string[];
-  readonly access: ClientAccess;
   readonly supervisorPort: number;
   /** Identifies this copy of the application to the supervisor. */
   readonly token: string;
@@ -25,6 +24,12 @@ export interface HookConfig {
   /** The cluster's files, which the application's watchers should not see. */
   readonly dataFolder: string;
   readonly runsCron: boolean;
+}
+
+export interface DevHookConfig extends HookConfig {
+  readonly addresses: readonly string[];
+  readonly access: ClientAccess;
+  readonly isRecording: boolean;
 }
 
 /** The port that a copy's server got, by the port that it named; 0: only other copies have started it so far. */
@@ -59,6 +64,13 @@ export interface BroadcastMessage {
   readonly base64: string;
 }
 
+export type RecordingMessage =
+  /** Precedes the end of its request. */
+  | { readonly kind: "saved_http"; readonly originId: number; readonly http: SavedHttp }
+  | { readonly kind: "saved_changes"; readonly changes: readonly SavedChange[] }
+  /** Outside any request. */
+  | { readonly kind: "saved_fetch"; readonly fetch: SavedFetch };
+
 export type HookMessage =
   /** The first message of a connection. */
   | { readonly kind: "hello"; readonly token: string }
@@ -67,11 +79,19 @@ export type HookMessage =
   | ListeningMessage
   /** Separates the calls of two tests. */
   | { readonly kind: "test_started" }
+  /** In a replay. Answered by `recording`, in order. */
+  | { readonly kind: "get_recording" }
+  /** From the search in that program's thread. */
+  | { readonly kind: "races"; readonly program: string; readonly message: unknown }
+  | RecordingMessage
   | BroadcastMessage
   | CallEvent
   | RequestEvent;
 
-export type SupervisorMessage = { readonly kind: "opened"; readonly database: string } | BroadcastMessage;
+export type SupervisorMessage =
+  | { readonly kind: "opened"; readonly database: string }
+  | { readonly kind: "recording"; readonly recording: Recording }
+  | BroadcastMessage;
 
 /** NODE_OPTIONS has the same quoting as JSON for spaces, quotes and backslashes. */
 export function nodeOptionsOf(preloadPath: string): string {

@@ -26,12 +26,15 @@ interface Context {
   readonly isShared: boolean;
 }
 
+/** @param finished with the last event of a request that made calls */
+type Report = (event: CallEvent | RequestEvent, finished?: RecordedRequest) => void;
+
 const BACKGROUND_ID = -1;
 const UNATTRIBUTED_ID = -2;
 
 export class RequestRecorder implements KvObserver {
   readonly needsFrames = true;
-  readonly #report: (event: CallEvent | RequestEvent) => void;
+  readonly #report: Report;
   readonly #current = new AsyncLocalStorage<Context>();
   readonly #callIds = new WeakMap<KvCall, number>();
   /** The origins of HTTP requests that await their response, oldest first. */
@@ -40,8 +43,13 @@ export class RequestRecorder implements KvObserver {
   #lastId = 0;
   #originMs = 0;
 
-  constructor(report: (event: CallEvent | RequestEvent) => void) {
+  constructor(report: Report) {
     this.#report = report;
+  }
+
+  /** The request that the calling code belongs to, which may have ended. */
+  get current(): RecordedRequest | undefined {
+    return this.#current.getStore()?.request;
   }
 
   /** A WebSocket message has no end that could be observed, and needs no end(). */
@@ -111,7 +119,7 @@ export class RequestRecorder implements KvObserver {
     if (!isProfiled(operation)) {
       return await send(operation);
     }
-    const current = this.#current.getStore()?.request;
+    const { current } = this;
     const request = current?.end === null ? current : undefined;
     const callId = this.#callIds.get(call) ?? ++this.#lastId;
     this.#callIds.set(call, callId);
@@ -147,9 +155,10 @@ export class RequestRecorder implements KvObserver {
     return { id: BACKGROUND_ID, trigger: "background", name: `background ${line}`, startedAtMs: null };
   }
 
-  #reportIfComplete({ timing, callsInFlight, end }: RecordedRequest): void {
+  #reportIfComplete(request: RecordedRequest): void {
+    const { timing, callsInFlight, end } = request;
     if (end !== null && callsInFlight === 0 && timing.calls > 0) {
-      this.#report(end);
+      this.#report(end, request);
     }
   }
 

@@ -51,9 +51,7 @@ export class ServerPorts {
   }
 
   announce(named: number | undefined, { isTls, host, port }: BoundServer): void {
-    if (named) {
-      this.#own.set(named, port);
-    }
+    this.#own.set(named || port, port);
     const name = WILDCARDS.includes(host) ? "localhost" : /^[^[].*:|^:/.test(host) ? `[${host}]` : host;
     const url = `${isTls ? "https" : "http"}://${name}:${port}`;
     this.#report({ kind: "listening", url, port, namedPort: named || null, isForBrowser: this.#isForBrowser });
@@ -63,6 +61,12 @@ export class ServerPorts {
   redirect(host: string | undefined, port: number): number | undefined {
     const actual = LOCAL_HOST.test(host ?? "") ? (this.#own.get(port) ?? this.#readTable()[port]) : undefined;
     return actual === port ? undefined : actual;
+  }
+
+  /** Whether the address is that of one of this copy's servers, or of the supervisor. */
+  isOwn(host: string | undefined, port: number): boolean {
+    const isKnown = (): boolean => [...this.#own.values(), ...Object.values(this.#readTable())].includes(port);
+    return LOCAL_HOST.test(host ?? "") && port > 0 && (port === this.#config.supervisorPort || isKnown());
   }
 
   get #isForBrowser(): boolean {

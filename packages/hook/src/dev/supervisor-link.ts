@@ -7,13 +7,14 @@ import { realTime } from "@kvorum/runtime";
 import { isPermitted } from "./deno-api.ts";
 import { BACKLOG_BYTES_MAX, BATCH_DELAY_MS } from "./limits.ts";
 import type { BroadcastMessage, HookConfig, HookMessage, Store, SupervisorMessage } from "./protocol.ts";
+import type { Recording } from "./recording.ts";
 
 const HOST = "127.0.0.1";
 
 export class SupervisorLink {
   onBroadcast: (message: BroadcastMessage) => void = () => {};
   readonly #config: HookConfig;
-  readonly #pendingOpens: ((database: string) => void)[] = [];
+  readonly #pendingReplies: ((reply: SupervisorMessage) => void)[] = [];
   #socket: Socket | undefined;
   #unsent = "";
 
@@ -27,6 +28,14 @@ export class SupervisorLink {
 
   /** @throws KvorumError invalid_argument — Deno denies the connection */
   async resolveDatabase(store: Store, database: string): Promise<string> {
+    return (await this.#ask<"opened">({ kind: "open", store, database })).database;
+  }
+
+  async askForRecording(): Promise<Recording> {
+    return (await this.#ask<"recording">({ kind: "get_recording" })).recording;
+  }
+
+  async #ask<Kind>(message: HookMessage): Promise<Extract<SupervisorMessage, { kind: Kind }>> {
     const socket = this.open();
     if (socket === undefined) {
       throw new KvorumError(
@@ -34,10 +43,10 @@ export class SupervisorLink {
         `kvorum dev cannot reach its cluster: add --allow-net=${HOST} to the deno command`,
       );
     }
-    const { promise, resolve } = Promise.withResolvers<string>();
-    this.#pendingOpens.push(resolve);
-    socket.ref().write(lineOf({ kind: "open", store, database }));
-    return await promise;
+    const { promise, resolve } = Promise.withResolvers<SupervisorMessage>();
+    this.#pendingReplies.push(resolve);
+    socket.ref().write(lineOf(message));
+    return (await promise) as Extract<SupervisorMessage, { kind: Kind }>;
   }
 
   /**
@@ -88,8 +97,8 @@ export class SupervisorLink {
       this.onBroadcast(message);
       return;
     }
-    this.#pendingOpens.shift()?.(message.database);
-    if (this.#pendingOpens.length === 0) {
+    this.#pendingReplies.shift()?.(message);
+    if (this.#pendingReplies.length === 0) {
       this.#socket?.unref();
     }
   }

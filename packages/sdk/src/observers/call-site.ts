@@ -61,6 +61,14 @@ export function captureCallSite(boundary: (...parameters: never[]) => unknown): 
   };
 }
 
+/** Whether the innermost caller outside kvorum is the application's own code, and not a dependency. */
+export function isCalledByApplication(): boolean {
+  context ??= processContext();
+  const { isOwn } = context;
+  const caller = parseStack(String(new Error("caller").stack)).find(({ path }) => !isOwn(path));
+  return caller !== undefined && !DEPENDENCY.test(caller.path);
+}
+
 export function callSiteOf(stack: string, { isOwn, workingDirectory }: StackContext): CallSite {
   const outside = parseStack(stack).filter(({ path }) => !isOwn(path));
   const application = outside.filter(({ path }) => !DEPENDENCY.test(path));

@@ -14,6 +14,7 @@ import type { ApiClient } from "../api/api-client.ts";
 import { type QueryContext, useQuery } from "../api/use-query.ts";
 import { Alert, Pane } from "../shell/pane.tsx";
 import { filterRequests, type RequestFilter } from "./filter-requests.ts";
+import { RacesPane } from "./races-pane.tsx";
 
 export function RequestsView({ context, colors: clusterColors }: RegionColors & { readonly context: QueryContext }) {
   const { data: profile, error } = useQuery(context, "getProfile", {});
@@ -43,6 +44,7 @@ export function RequestsView({ context, colors: clusterColors }: RegionColors & 
           </p>
         </div>
       )}
+      {profile && profile.routes.length > 0 && <RacesPane context={context} />}
       {profile && profile.routes.length > 0 && <ProfilePanes api={context.api} profile={profile} colors={colors} />}
     </>
   );

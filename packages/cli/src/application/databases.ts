@@ -12,13 +12,18 @@ export const MEMORY_PREFIX = "dev-memory:";
 const READABLE_LENGTH_MAX = 48;
 
 export class Databases {
-  readonly memoryPrefix: string = `${MEMORY_PREFIX}${randomBytes(4).toString("hex")}:`;
+  readonly memoryPrefix: string;
   readonly #folder: string;
   readonly #onNote: (text: string) => void;
   readonly #memoryOpens = new Map<string, number>();
   readonly #noted = new Set<string>();
 
-  constructor(folder: string, onNote: (text: string) => void) {
+  constructor(
+    folder: string,
+    onNote: (text: string) => void,
+    memoryPrefix = `${MEMORY_PREFIX}${randomBytes(4).toString("hex")}:`,
+  ) {
+    this.memoryPrefix = memoryPrefix;
     this.#folder = folder;
     this.#onNote = onNote;
   }

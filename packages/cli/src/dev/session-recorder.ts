@@ -1,0 +1,137 @@
+// Collects the recording of one run of `kvorum dev`, within its limits.
+import { KvorumError } from "@kvorum/base";
+import {
+  RECORDING_VERSION,
+  type Recording,
+  type SavedChange,
+  type SavedFetch,
+  type SavedRequest,
+} from "@kvorum/hook/recording";
+import { changeOfEntry } from "@kvorum/hook/saved-changes";
+import type { KvEntry } from "@kvorum/kv";
+import type { CallEvent } from "@kvorum/profile";
+import {
+  RECORDED_BASE_BYTES_MAX,
+  RECORDED_DATA_BYTES_MAX,
+  RECORDED_HTTP_BYTES_MAX,
+  RECORDED_REQUESTS_MAX,
+  RECORDED_REQUESTS_PER_ROUTE_MAX,
+} from "./limits.ts";
+
+type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued">;
+
+export class SessionRecorder {
+  readonly #session: Pick<Recording, "command" | "region" | "memoryPrefix" | "startedAtMs">;
+  readonly #changes = new Map<string, SavedChange>();
+  readonly #requestsByRoute = new Map<string, SavedRequest[]>();
+  readonly #fetches = new Map<string, SavedFetch>();
+  /** Each resolves when the database's entries are recorded. */
+  readonly #databases = new Map<string, Promise<void>>();
+  readonly #warnings = new Set<string>();
+  readonly #bytes = { base: 0, data: 0, requests: 0, fetches: 0 };
+  #requests = 0;
+
+  constructor(session: Pick<Recording, "command" | "region" | "memoryPrefix" | "startedAtMs">) {
+    this.#session = session;
+  }
+
+  /** A replay may take another branch than its request did, and read entries that no request has read. */
+  addDatabase(name: string, entries: AsyncIterable<KvEntry>): void {
+    if (!this.#databases.has(name)) {
+      this.#databases.set(name, this.#addEntries(name, entries));
+    }
+  }
+
+  addChanges(changes: readonly SavedChange[]): void {
+    for (const change of changes) {
+      const id = `${change.versionstamp} ${change.source} ${change.command}`;
+      if (this.#bytes.data <= RECORDED_DATA_BYTES_MAX && !this.#changes.has(id)) {
+        this.#changes.set(id, change);
+        this.#bytes.data += id.length;
+      }
+    }
+  }
+
+  /** A later one for the same URL replaces it: its body may have been read since. */
+  addFetch(fetch: SavedFetch): void {
+    const id = `${fetch.method} ${fetch.url}`;
+    const grownBytes = sizeOf(fetch) - sizeOf(this.#fetches.get(id));
+    if (this.#bytes.fetches + grownBytes <= RECORDED_HTTP_BYTES_MAX) {
+      this.#fetches.set(id, fetch);
+      this.#bytes.fetches += grownBytes;
+    }
+  }
+
+  addRequest(received: Omit<SavedRequest, keyof Accesses | "before">, calls: readonly CallEvent[]): void {
+    // Just before its first commit; a request that retried has seen that data last.
+    const answered = calls.filter(({ versionstamp }) => versionstamp !== null);
+    const before = (answered.find(({ kind }) => kind === "write") ?? answered.at(-1))?.versionstamp;
+    const request = {
+      ...received,
+      ...accessesOf(calls),
+      before: before ?? [...this.#changes.values()].at(-1)?.versionstamp ?? "",
+    };
+    const key = `${request.route} ${request.status} ${request.writes.length > 0}`;
+    const kept = this.#requestsByRoute.get(key) ?? [];
+    const replaced =
+      kept.length < RECORDED_REQUESTS_PER_ROUTE_MAX ? undefined : kept[RECORDED_REQUESTS_PER_ROUTE_MAX / 2];
+    const grownBytes = sizeOf(request) - sizeOf(replaced);
+    const isFull =
+      this.#bytes.data > RECORDED_DATA_BYTES_MAX ||
+      this.#bytes.requests + grownBytes > RECORDED_HTTP_BYTES_MAX ||
+      (replaced === undefined && this.#requests >= RECORDED_REQUESTS_MAX);
+    if (isFull) {
+      this.#warnings.add("the recording reached its size limit, so later requests are missing");
+      return;
+    }
+    this.#requestsByRoute.set(key, [...kept.filter((other) => other !== replaced), request]);
+    this.#requests += replaced === undefined ? 1 : 0;
+    this.#bytes.requests += grownBytes;
+  }
+
+  async snapshot(): Promise<Recording> {
+    await Promise.all(this.#databases.values());
+    return {
+      version: RECORDING_VERSION,
+      ...this.#session,
+      changes: [...this.#changes.values()],
+      requests: [...this.#requestsByRoute.values()].flat().sort((a, b) => a.atMs - b.atMs),
+      fetches: [...this.#fetches.values()],
+      warnings: [...this.#warnings],
+    };
+  }
+
+  async #addEntries(database: string, entries: AsyncIterable<KvEntry>): Promise<void> {
+    const lacking = "the recording has only some of the earlier data, besides what its requests read";
+    try {
+      for await (const entry of entries) {
+        const change = changeOfEntry(database, entry);
+        this.#bytes.base += change.command.length;
+        if (this.#bytes.base > RECORDED_BASE_BYTES_MAX) {
+          this.#warnings.add(`${lacking}: the database is too large`);
+          return;
+        }
+        this.addChanges([change]);
+      }
+    } catch (error) {
+      this.#warnings.add(`${lacking}: ${KvorumError.from(error).message}`);
+    }
+  }
+}
+
+function accessesOf(calls: readonly CallEvent[]): Accesses {
+  const commits = calls.flatMap((call) => (call.kind === "write" ? call : []));
+  return {
+    reads: calls.flatMap(({ database, ...call }) =>
+      call.kind === "read"
+        ? call.ranges.map(({ start, end }) => [`${database}\0${start}`, `${database}\0${end}`] as const)
+        : [],
+    ),
+    writes: commits.flatMap(({ database, keys }) => keys.map((key) => `${database}\0${key}`)),
+    hasEnqueued: commits.some(({ entries, keys }) => entries > keys.length),
+  };
+}
+
+function sizeOf(part: object | undefined): number {
+  return part === undefined ? 0 : JSON.stringify(part).length;
+}

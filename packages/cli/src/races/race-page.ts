@@ -1,0 +1,30 @@
+// A race report as the console and `--out` show it.
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import { writeFailure } from "@kvorum/cluster";
+import { type RaceView, renderRacePage } from "@kvorum/drawing/race-page";
+import { headingOf, type RaceReport, summaryOfRaceReport } from "@kvorum/explore/reports";
+import { writeOutputFile } from "../output/output-file.ts";
+
+export function raceViewOf(report: RaceReport): RaceView {
+  const open = report.findings.filter(({ isAccepted }) => !isAccepted);
+  return {
+    summary: summaryOfRaceReport(report),
+    findings: open.map((finding) => ({
+      ...finding,
+      heading: headingOf(finding, report),
+      isRace: finding.kind === "race",
+    })),
+    notChecked: [...new Set(report.notChecked.map(({ names, reason }) => `${names.join(" + ")}: ${reason}`))],
+    warnings: report.warnings,
+  };
+}
+
+/** Writes races.html and races.json. */
+export async function writeRacePage(folder: string, report: RaceReport): Promise<void> {
+  await mkdir(folder, { recursive: true }).catch((cause) => {
+    throw writeFailure(folder, cause);
+  });
+  await writeOutputFile(join(folder, "races.json"), `${JSON.stringify(report)}\n`);
+  await writeOutputFile(join(folder, "races.html"), renderRacePage(raceViewOf(report)));
+}

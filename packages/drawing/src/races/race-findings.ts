@@ -1,0 +1,68 @@
+// The result of a search for races. Each interleaving has a lifeline per request, and time runs downwards.
+import { type Markup, markup } from "../markup.ts";
+import { ScrollArea } from "../scroll-area.ts";
+
+export interface RaceView {
+  readonly summary: string;
+  readonly findings: readonly RaceFinding[];
+  readonly notChecked: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+export interface RaceFinding {
+  readonly heading: string;
+  /** Otherwise the data is intact. */
+  readonly isRace: boolean;
+  /** Of the call to change. */
+  readonly site: string;
+  readonly explanation: string;
+  readonly fix: string;
+  readonly schedule: readonly { readonly actor: string; readonly lines: readonly string[]; readonly site: string }[];
+  readonly observed: readonly string[];
+  readonly serial: readonly string[];
+}
+
+export function RaceFindings({ view }: { readonly view: RaceView }): Markup {
+  const notes = [
+    ...view.notChecked.map((text) => ["not checked", text]),
+    ...view.warnings.map((text) => ["warning", text]),
+  ];
+  return markup`<p class="race-summary" role="status">${view.summary}</p>
+<ul class="finding-list">
+${view.findings.map(findingItem)}
+${notes.map(([tag = "", text = ""]) => markup`<li><span class="tag warning">${tag}</span> ${text}</li>`)}
+</ul>`;
+}
+
+function findingItem(finding: RaceFinding, i: number): Markup {
+  const { heading, isRace, explanation, fix, observed, serial } = finding;
+  const outcome = (label: string, lines: readonly string[]): Markup | null =>
+    lines.length === 0 ? null : markup`<dt>${label}</dt><dd>${codeLines(lines)}</dd>`;
+  return markup`<li>
+<p class="finding-head"><span class="tag ${isRace ? "danger" : "warning"}">${isRace ? "race" : "data intact"}</span><span>${heading}</span></p>
+<p>${explanation}</p>
+${ScrollArea({ name: `Interleaving of finding ${i + 1}`, children: interleaving(finding) })}
+<dl class="race-outcomes">${outcome("Observed", observed)}${outcome("One at a time", serial)}<dt>Fix</dt><dd>${fix}</dd></dl>
+</li>`;
+}
+
+function interleaving({ schedule, site }: RaceFinding): Markup {
+  const actors = [...new Set(schedule.map(({ actor }) => actor))];
+  const faultyAt = schedule.findLastIndex((row) => row.site === site);
+  const rows = schedule.map((row, i) => {
+    const cells = actors.map((actor) =>
+      actor === row.actor ? markup`<td class="race-call">${codeLines(row.lines)}</td>` : markup`<td></td>`,
+    );
+    const place = markup`<code>${row.site}</code>${i === faultyAt ? markup` <strong>change this</strong>` : null}`;
+    return markup`<tr class=${i === faultyAt ? "race-faulty" : null}><th scope="row">${i + 1}</th>${cells}<td>${place}</td></tr>`;
+  });
+  const heads = actors.map((actor) => markup`<th scope="col">${actor}</th>`);
+  return markup`<table class="race-schedule">
+<thead><tr><th scope="col">step</th>${heads}<th scope="col">line</th></tr></thead>
+<tbody>${rows}</tbody>
+</table>`;
+}
+
+function codeLines(lines: readonly string[]): readonly Markup[] {
+  return lines.map((line) => markup`<code>${line}</code>`);
+}

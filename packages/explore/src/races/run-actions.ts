@@ -1,0 +1,94 @@
+// Runs some of an application's actions together, after its setup, and collects what they left behind.
+import { KvorumError } from "@kvorum/base";
+import { describeFailure } from "../options.ts";
+import type { Run, RunOptions } from "../run/run.ts";
+import type { Execute } from "../run/runner.ts";
+import type { Mode } from "../run/scheduler.ts";
+import type { Chooser, Trace } from "../run/trace.ts";
+import { type ActionResult, type Outcome, outcomeOf, responseValue } from "./outcome.ts";
+
+export interface RaceAction {
+  readonly name: string;
+  readonly perform: (run: Run, fixture: unknown) => unknown;
+}
+
+export interface ActionsRun extends Trace {
+  /** Undefined if the run failed. */
+  readonly outcome: Outcome | undefined;
+  /** The actor of each action. */
+  readonly actors: readonly string[];
+  /** Earlier steps belong to setup. */
+  readonly firstActionStep: number;
+}
+
+export type RunActions = (
+  actions: readonly RaceAction[],
+  options: {
+    readonly mode: Mode;
+    readonly createChooser: () => Chooser;
+    readonly hasCallSites?: boolean;
+    readonly isPerturbed?: boolean;
+  },
+) => Promise<ActionsRun>;
+
+export interface ActionsOptions extends Pick<RunOptions, "prefix" | "waits" | "isReplay"> {
+  /** Its result is the actions' fixture. */
+  readonly setup?: (run: Run) => unknown;
+  /** Called before each run. */
+  readonly onRun: () => void;
+}
+
+export function createRunActions(execute: Execute, { setup, onRun, ...shared }: ActionsOptions): RunActions {
+  return async (actions, { mode, ...options }) => {
+    onRun();
+    let outcome: Outcome | undefined;
+    let actors: readonly string[] | undefined;
+    const body = async (run: Run): Promise<void> => {
+      [outcome, actors] = [undefined, undefined];
+      const { log } = run.store;
+      const prefixIndex = log.newest.index;
+      const fixture = await setup?.(run);
+      await run.together([], "default"); // handles the messages that setup enqueued
+      const setupIndex = log.newest.index;
+      const results: ActionResult[] = [];
+      const finished = run.together(
+        actions.map(({ name, perform }, i) => [
+          name,
+          async () => {
+            results[i] = await resultOf(() => perform(run, fixture));
+          },
+        ]),
+        mode,
+      );
+      actors = run.actorIds;
+      await finished;
+      outcome = outcomeOf(results, log, { prefixIndex, setupIndex });
+    };
+    const trace = await execute(body, { ...shared, ...options, faults: [] });
+    if (actors === undefined) {
+      const cause = trace.failure?.kind === "error" ? trace.failure.error : undefined;
+      throw new KvorumError("invalid_argument", `setup failed: ${trace.failure && describeFailure(trace.failure)}`, {
+        remedy: "setup runs before every schedule, on an empty store",
+        cause,
+      });
+    }
+    const firstActionStep = trace.steps.findIndex(({ task }) => actors?.includes(task.actor));
+    return { ...trace, outcome, actors, firstActionStep };
+  };
+}
+
+async function resultOf(action: () => unknown): Promise<ActionResult> {
+  try {
+    const value = await action();
+    const isResponse = typeof Response === "function" && value instanceof Response;
+    return { verb: "returned", value: isResponse ? await contentOf(value) : value };
+  } catch (error) {
+    return { verb: "threw", value: error };
+  }
+}
+
+async function contentOf(response: Response): Promise<unknown> {
+  const { status, headers } = response;
+  const text = response.bodyUsed ? "" : await response.text();
+  return responseValue({ status, text, type: headers.get("content-type"), location: headers.get("location") });
+}

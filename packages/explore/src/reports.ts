@@ -1,0 +1,13 @@
+// For the process that starts a search and shows its result.
+export type { RaceProgress } from "./races/find-races.ts";
+export {
+  formatRaceReport,
+  headingOf,
+  mergeRaceReports,
+  type RaceReport,
+  summaryOfRaceReport,
+} from "./races/race-report.ts";
+export type { RaceCase, SearchMessage, SearchRequest, SearchResult } from "./races/search-messages.ts";
+export { pairsOf } from "./replay/choose-pairs.ts";
+export type { ReplayHookConfig } from "./replay/install-replay.ts";
+export { Secrets } from "./replay/secrets.ts";

@@ -1,0 +1,67 @@
+// What `kvorum dev` records and `kvorum races` replays. Bytes are base64. Versionstamps and keys are hex, which sorts as they do.
+
+export const RECORDING_VERSION = 1;
+
+export type Header = readonly [name: string, value: string];
+
+export interface SavedFetch {
+  readonly method: string;
+  readonly url: string;
+  /** Null: the fetch failed. */
+  readonly status: number | null;
+  readonly headers: readonly Header[];
+  /** Null: too large to record. */
+  readonly body: string | null;
+}
+
+/** A request as the server that made its KV calls received it. */
+export interface SavedHttp {
+  /** The main module of that server's thread. */
+  readonly program: string;
+  readonly method: string;
+  /** With the query. */
+  readonly path: string;
+  readonly headers: readonly Header[];
+  /** Null: too large to record. */
+  readonly body: string | null;
+  readonly fetches: readonly SavedFetch[];
+}
+
+export interface SavedRequest extends SavedHttp {
+  /** Such as `POST /notes/:id/like`. */
+  readonly route: string;
+  readonly status: number;
+  /** Since 1970. */
+  readonly atMs: number;
+  /** It ran on the changes with versionstamps below this one. */
+  readonly before: string;
+  /** A key is its database, a NUL and its hex. The end of a range is excluded. */
+  readonly reads: readonly (readonly [start: string, end: string])[];
+  readonly writes: readonly string[];
+  readonly hasEnqueued: boolean;
+}
+
+export interface SavedChange {
+  readonly versionstamp: string;
+  /** An entry that was read says less than the commit that wrote it, and is used only if that is missing. */
+  readonly source: "commit" | "read";
+  /** A write command without checks. */
+  readonly command: string;
+}
+
+export interface Recording {
+  readonly version: typeof RECORDING_VERSION;
+  readonly command: readonly string[];
+  readonly region: string;
+  /** Of the names that ":memory:" databases got. */
+  readonly memoryPrefix: string;
+  readonly startedAtMs: number;
+  readonly changes: readonly SavedChange[];
+  readonly requests: readonly SavedRequest[];
+  /** Those outside any request, such as at start-up. */
+  readonly fetches: readonly SavedFetch[];
+  /** What the recording lacks because of its limits. */
+  readonly warnings: readonly string[];
+  /** In a regression test: all its requests, one or two, are the only pair. */
+  readonly isOnePair?: boolean | undefined;
+}

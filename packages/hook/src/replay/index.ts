@@ -1,0 +1,2 @@
+export { type ReplayedResponse, ReplayHost } from "./replay-host.ts";
+export type { ServerClient } from "./send-request.ts";

@@ -1,0 +1,140 @@
+// One thread of an application that `kvorum races` has started: its servers take only replayed requests, and nothing leaves it.
+
+import { programName } from "../dev/deno-api.ts";
+import type { HttpObserver, ReceivedRequest, ServerAddress } from "../dev/hook-parts.ts";
+import { installPatches, type OpenDatabase } from "../dev/install-patches.ts";
+import { type FetchTarget, interceptFetch } from "../dev/intercept-fetch.ts";
+import type { HookConfig } from "../dev/protocol.ts";
+import type { Recording, SavedFetch, SavedHttp } from "../dev/recording.ts";
+import { type RecordedRequest, RequestRecorder } from "../dev/request-recorder.ts";
+import { ServerPorts } from "../dev/server-ports.ts";
+import { SupervisorLink } from "../dev/supervisor-link.ts";
+import { pinOpenKv } from "../install-open-kv.ts";
+import { isolate } from "./isolate.ts";
+import { findSavedFetch, responseOf } from "./recorded-fetch.ts";
+import { REPLAY_HEADER, type ReceivedResponse, ServerClient } from "./send-request.ts";
+
+export interface ReplayHostOptions {
+  readonly openDatabase: OpenDatabase;
+  readonly onListening: () => void;
+  /** Called in the async context of the code that caused it. */
+  readonly onRefused: (effect: string) => void;
+}
+
+export interface ReplayedResponse extends ReceivedResponse {
+  /** The fetches other than GET that the request made. Doing one twice, such as a payment, may be a race's only effect. */
+  readonly sent: readonly string[];
+}
+
+interface Exchange<Caller> {
+  readonly caller: Caller | undefined;
+  /** The least recently used first. */
+  readonly fetches: SavedFetch[];
+  readonly sent: string[];
+}
+
+export class ReplayHost<Caller> implements HttpObserver {
+  readonly program: string = programName();
+  /** In the order in which they began to listen, HTTP servers first. */
+  readonly servers: ServerClient[] = [];
+  readonly #options: ReplayHostOptions;
+  readonly #link: SupervisorLink;
+  readonly #ports: ServerPorts;
+  readonly #recorder = new RequestRecorder(() => {});
+  readonly #exchangesBySender = new Map<string, Exchange<Caller>>();
+  readonly #exchanges = new WeakMap<RecordedRequest, Exchange<Caller>>();
+  #httpServers = 0;
+  #recording: Promise<Recording> | undefined;
+  #fetches: readonly SavedFetch[] | undefined;
+
+  constructor(config: HookConfig, options: ReplayHostOptions) {
+    this.#options = options;
+    const link = new SupervisorLink(config);
+    const ports = new ServerPorts(config, (message) => link.send(message));
+    [this.#link, this.#ports] = [link, ports];
+    // First, so that it sees the addresses that the other patches have redirected.
+    isolate({
+      isOwn: (host, port) => ports.isOwn(host, port),
+      isInRequest: () => this.#exchange !== undefined,
+      refuse: (effect) => this.#refuse(effect),
+    });
+    installPatches({ config, link, recorder: this.#recorder, ports, http: this }, options.openDatabase);
+    pinOpenKv();
+    interceptFetch((target, send) => this.#fetch(target, send));
+  }
+
+  /** The sender of the request that the calling code handles. */
+  get caller(): Caller | undefined {
+    return this.#exchange?.caller;
+  }
+
+  recording(): Promise<Recording> {
+    this.#recording ??= this.#link.askForRecording().then((recording) => {
+      this.#fetches = [...recording.fetches, ...recording.requests.flatMap(({ fetches }) => fetches)];
+      return recording;
+    });
+    return this.#recording;
+  }
+
+  report(message: unknown): void {
+    this.#link.send({ kind: "races", program: this.program, message });
+  }
+
+  /** @param sender distinguishes the requests that are in flight together. The application sees it, so it repeats between runs. */
+  async send(
+    server: ServerClient,
+    http: SavedHttp,
+    sender: string,
+    caller: Caller | undefined,
+  ): Promise<ReplayedResponse> {
+    const exchange = { caller, fetches: [...http.fetches], sent: [] };
+    this.#exchangesBySender.set(sender, exchange);
+    return { ...(await server.send(http, sender)), sent: exchange.sent };
+  }
+
+  received(request: RecordedRequest, { headers }: ReceivedRequest): boolean {
+    const sender = headers.find(([name]) => name.toLowerCase() === REPLAY_HEADER)?.[1];
+    const exchange = sender === undefined ? undefined : this.#exchangesBySender.get(sender);
+    if (exchange !== undefined) {
+      this.#exchanges.set(request, exchange);
+    }
+    return sender !== undefined;
+  }
+
+  listening(address: ServerAddress, isHttp: boolean): void {
+    this.servers.splice(isHttp ? this.#httpServers++ : this.servers.length, 0, new ServerClient(address));
+    this.#options.onListening();
+  }
+
+  get #exchange(): Exchange<Caller> | undefined {
+    const request = this.#recorder.current;
+    return request && this.#exchanges.get(request);
+  }
+
+  async #fetch(target: FetchTarget, send: () => Promise<Response>): Promise<Response> {
+    const { method, url } = target;
+    const exchange = this.#exchange;
+    const port = Number(url.port);
+    const isOwn = this.#ports.isOwn(url.hostname, this.#ports.redirect(url.hostname, port) ?? port);
+    if (isOwn && exchange === undefined) {
+      return await send();
+    }
+    if (this.#fetches === undefined) {
+      await this.recording();
+    }
+    const saved = findSavedFetch(target, exchange?.fetches ?? [], this.#fetches ?? []);
+    const effect = `${method} ${url.origin}${url.pathname}`;
+    if (saved === undefined || saved.body === null) {
+      throw this.#refuse(`${effect}, ${saved ? "whose response was too large to record" : "which was not recorded"}`);
+    }
+    const at = exchange?.fetches.indexOf(saved) ?? -1;
+    exchange?.fetches.push(...(at < 0 ? [] : exchange.fetches.splice(at, 1)));
+    exchange?.sent.push(...(["GET", "HEAD"].includes(method) ? [] : [effect]));
+    return responseOf(saved, url);
+  }
+
+  #refuse(effect: string): Error {
+    this.#options.onRefused(effect);
+    return Object.assign(new Error(`kvorum races refused ${effect}`), { code: "ECONNREFUSED" });
+  }
+}
