@@ -81,8 +81,11 @@ export class LeaderlessProbe {
     }
   }
 
-  /** Scans the committed entries of a probe response for this voter's removal. */
+  /** Scans the committed entries of a probe response for this voter's removal. A voter with a leader ends the probe. */
   learn(from: DatacenterId, message: ShippedEntries, role: VoterRole): void {
+    if (role.leader !== null && message.epoch === role.epoch) {
+      this.#options.questions.close(message.subscription);
+    }
     const [first] = message.entries;
     const last = message.entries.at(-1);
     const isOfUse = message.epoch === role.epoch && role.leader === null;

@@ -158,8 +158,8 @@ export class RoleMessages {
     const { roles, announcements, questions } = this.#options;
     const { role } = roles;
     const purpose = questions.purposeOf(from, message);
-    if (purpose === null && message.kind === "ship_entries" && message.entries.length > 0) {
-      // The first stop was lost, as in a partition. The source would keep filling the link.
+    if (purpose === null && message.kind === "ship_entries") {
+      // A probe has ended, or the first stop was lost, as in a partition. The source would keep filling the link.
       this.#options.transport.send(from, { kind: "ship_stop", subscription: message.subscription });
     }
     if (purpose === null || roles.isChanging) {

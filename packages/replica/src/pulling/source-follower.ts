@@ -54,6 +54,8 @@ export interface SourceList {
   readonly voters: readonly DatacenterId[];
   /** Those of this region that may relay to it. */
   readonly relays: readonly DatacenterId[];
+  /** The learners of this region. */
+  readonly siblings: readonly DatacenterId[];
 }
 
 /** Where the learner's log ends. */
@@ -102,6 +104,7 @@ export class SourceFollower {
   #hasLostSource = false;
   #voters: readonly DatacenterId[] = [];
   #relays: readonly DatacenterId[] = [];
+  #siblings: readonly DatacenterId[] = [];
   readonly #timeout = new ProgressTimeout();
   /** Until then it pulls only from its relays; null unless it needs a snapshot. */
   #awaitsRelayUntilMs: InstantMs | null = null;
@@ -250,10 +253,11 @@ export class SourceFollower {
       return;
     }
     this.#wakeAtMs = addMs(now, SHIP_HEARTBEAT_INTERVAL_MS);
-    const { byPreference, voters, relays } = this.#options.sources(view.leader);
+    const { byPreference, voters, relays, siblings } = this.#options.sources(view.leader);
     const sources = now < (this.#awaitsRelayUntilMs ?? now) && relays.length > 0 ? relays : byPreference;
     this.#voters = voters;
     this.#relays = relays;
+    this.#siblings = siblings;
     this.#leaveSilentSources(view, voters);
     this.#repeatUnansweredPulls(now);
     if (this.#active === null) {
@@ -274,10 +278,10 @@ export class SourceFollower {
     this.#wakeAtMs = addMs(this.#wakeAtMs, isIdle ? SHIP_HEARTBEAT_IDLE_INTERVAL_MS : 0);
   }
 
-  /** While a voter delivers a backlog, only a relay may replace it: another voter would send what is in flight over the same link. */
+  /** While a backlog arrives over the WAN, only a relay may take over: another source would resend what is in flight. */
   #candidates(sources: readonly DatacenterId[], { source, announcedIndex }: Subscription): readonly DatacenterId[] {
     const hasBacklog = announcedIndex > this.#options.position().receivedIndex;
-    return hasBacklog && this.#voters.includes(source) && sources.includes(source)
+    return hasBacklog && !this.#siblings.includes(source) && sources.includes(source)
       ? [...this.#relays, source]
       : sources;
   }

@@ -28,15 +28,16 @@ export class SourcePlan {
   list(leader: DatacenterId | null): SourceList {
     const { self, membership, epochs, leaderless, announcements } = this.#options;
     const { told, laterAt } = announcements;
+    const { siblings } = membership;
     const voters = [...new Set([...(told?.voters ?? []), ...membership.configuration.voters])];
     const bound = epochs.sourceBound;
     if (bound !== null) {
       const only = bound.source === null ? [] : [bound.source];
-      return { byPreference: only, voters: [...voters, ...only], relays: [] };
+      return { byPreference: only, voters: [...voters, ...only], siblings, relays: [] };
     }
     const byPreference = sourcesByPreference({
       self,
-      siblings: membership.siblings,
+      siblings,
       voters,
       leader,
       members: membership.members.map((member) => member.datacenter),
@@ -44,7 +45,7 @@ export class SourcePlan {
     const isEpochNew = told !== null && currentEpoch(membership.lineage) < told.epoch;
     const hint = laterAt ?? leaderless.removalSource ?? (isEpochNew ? told.by : null);
     return hint === null || hint === self
-      ? { byPreference, voters, relays: relaysOf(self, membership.siblings) }
-      : { byPreference: [...new Set([hint, ...byPreference])], voters: [...voters, hint], relays: [] };
+      ? { byPreference, voters, siblings, relays: relaysOf(self, siblings) }
+      : { byPreference: [...new Set([hint, ...byPreference])], voters: [...voters, hint], siblings, relays: [] };
   }
 }

@@ -46,6 +46,8 @@ export async function checkCatchUpRate({ cluster, time, timeline, probes }: Worl
   const link = { from: region, to: null, bothWays: true };
   const everyMs = (1e3 * CATCH_UP.valueBytes) / CATCH_UP.demandBytesPerSecond;
   cluster.network.change({ changes: [{ ...link, partitioned: true }] });
+  // A connection can still be waiting for a retransmission from the faults of the run, for many seconds.
+  cluster.network.breakConnections(link);
   await writeFor(CATCH_UP.backlogWrites * CATCH_UP.burstEveryMs, CATCH_UP.burstEveryMs);
   await writeFor(CATCH_UP.cutMs, everyMs);
   cluster.network.change({
