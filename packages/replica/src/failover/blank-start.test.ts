@@ -64,3 +64,15 @@ test("blank start: without a region lease there are no promises to wait for", ()
   answer(start, "us-b", 17);
   expect(start.outcome(AT_START)?.kind).toBe("existing");
 });
+
+test("blank start: the response to a claim that shows an existing cluster also restores the promise", () => {
+  const start = startOf({ self: "eu-a", isLeaseNeeded: false });
+  start.answered(parseDatacenterId("us-b"), {
+    kind: "epoch_refused",
+    epoch: createEpoch(0),
+    claimId: RECOVERY_CLAIM_ID + 1,
+    promised: createEpoch(2),
+    lastIndex: createLogIndex(17),
+  });
+  expect(start.outcome(AT_START)).toMatchObject({ kind: "existing", record: { promised: { epoch: 2 } } });
+});

@@ -58,10 +58,13 @@ export class EpochRecovery {
   }
 
   answered(from: DatacenterId, answer: Extract<ControlMessage, { readonly kind: "epoch_refused" }>): void {
-    if (answer.claimId !== RECOVERY_CLAIM_ID || from === this.#self) {
+    if (from === this.#self) {
       return;
     }
-    this.#answered.add(from);
+    if (answer.claimId === RECOVERY_CLAIM_ID) {
+      this.#answered.add(from);
+    }
+    // Also from the response to a claim, which can end a blank start.
     if (answer.promised > (this.#highest?.epoch ?? 0)) {
       this.#highest = { epoch: answer.promised, from };
     }
