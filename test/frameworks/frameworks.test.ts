@@ -14,6 +14,8 @@ import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
 import { APPLICATIONS, type Application, SHOP } from "./applications.ts";
 
 const BROWSER = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
+/** Fixes the versions of indirect dependencies. */
+const PUBLISHED_BEFORE = "2026-12-27T00:00:00Z";
 const PATHS = ["/loop", "/stream", "/clean"];
 /** A framework compiles a route at its first request. */
 const START = { timeout: 30_000, interval: 200 };
@@ -48,7 +50,10 @@ async function install({ dependencies, files, command }: Application) {
     writeFileSync(join(workplace.folder, name), withPorts(text));
   }
   const flags = ["--no-audit", "--no-fund", "--prefer-offline", "--ignore-scripts", "--loglevel=error"];
-  const npm = spawn("npm", ["install", ...flags], { cwd: workplace.folder, stdio: ["ignore", "ignore", "inherit"] });
+  const npm = spawn("npm", ["install", `--before=${PUBLISHED_BEFORE}`, ...flags], {
+    cwd: workplace.folder,
+    stdio: ["ignore", "ignore", "inherit"],
+  });
   expect(await once(npm, "exit")).toEqual([0, null]);
   return { workplace, words: withPorts(command).split(" "), url: `http://127.0.0.1:${port}` };
 }

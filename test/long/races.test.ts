@@ -63,6 +63,52 @@ test.each([
   expect(await project.run("races")).toEqual({ exitCode: 2, stdout: "", stderr: expect.stringMatching(reason) });
 });
 
+const HIT = "async (kv) => void (await kv.set(KEY, ((await kv.get(KEY)).value ?? 0) + 1))";
+
+test.for([
+  {
+    name: "tsconfig paths and .js for .ts, under Node",
+    files: {
+      "package.json": '{ "type": "module" }',
+      "tsconfig.json": '{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }',
+      "keys.ts": 'export { KEY } from "./key.js";',
+    },
+  },
+  {
+    name: "the import map and environment file of its task, under Deno",
+    files: {
+      "deno.json": '{ "tasks": { "start": "deno run -A --env-file=.env.local --import-map map.json main.ts" } }',
+      "map.json": '{ "imports": { "@/keys": "./keys.ts" } }',
+      ".env.local": "PREFIX=hits",
+      "keys.ts": 'export const KEY = [Deno.env.get("PREFIX")];',
+    },
+  },
+])("races: loads a project with $name", async ({ files }) => {
+  await using project = projectWith(`import { KEY } from "@/keys"; export const actions = { hit: ${HIT} };`);
+  for (const [name, text] of Object.entries({ "key.ts": 'export const KEY = ["hits"];', ...files })) {
+    writeFileSync(join(project.folder, name), text);
+  }
+  expect((await project.run("races")).stdout).toContain('"lost-update:hit:hits"');
+});
+
+test.for(["node", "deno"])("races: pooled ids and the timers of Node are no race, under %s", async (runtime) => {
+  await using project = projectWith(`
+    import { randomFillSync } from "node:crypto";
+    import { performance } from "node:perf_hooks";
+    import { setTimeout } from "node:timers/promises";
+    const pool = randomFillSync(Buffer.alloc(1 << 20));
+    let used = 0;
+    export const actions = {
+      post: async (kv) => {
+        const id = pool.toString("base64url", used, (used += 16));
+        await setTimeout(10_000);
+        await kv.atomic().set(["posts", id], performance.now()).sum(["total"], 1n).commit();
+        return id;
+      },
+    };`);
+  expect((await project.run("races", "--runtime", runtime)).stdout).toMatch(/^No races in 1 pair/);
+});
+
 test("races: Ctrl-C ends an action that never yields", async () => {
   await using project = projectWith(`
     import { writeFileSync } from "node:fs";

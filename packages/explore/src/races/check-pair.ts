@@ -1,7 +1,7 @@
 // Compares the outcomes of two concurrent actions with those of their serial orders.
 import { PAIR_ANOMALIES_MAX } from "../limits.ts";
 import { describeFailure } from "../options.ts";
-import { abandonedCommit, diagnose } from "../report/diagnose.ts";
+import { abandonedCommit, diagnose, refineWithSerialRuns } from "../report/diagnose.ts";
 import { rowsOf, shorten } from "../report/format-trace.ts";
 import { partsOfKey, withHiddenValues } from "../report/format-value.ts";
 import { siteOf } from "../run/trace.ts";
@@ -11,7 +11,11 @@ import type { Finding, FindingKind } from "./race-report.ts";
 import type { ActionsRun } from "./run-actions.ts";
 import { exactText, keyOf, programOf, SerialOutcomes, type Subject } from "./serial-outcomes.ts";
 
-export type Anomaly = Omit<Finding, "pairs" | "ids" | "isAccepted"> & { readonly id: string };
+export type Anomaly = Omit<Finding, "pairs" | "ids" | "isAccepted"> & {
+  readonly id: string;
+  /** Its id in release 0.2, which accept lists may have. */
+  readonly releasedId: string;
+};
 
 export interface PairListener {
   readonly onAnomaly: (anomaly: Anomaly) => void;
@@ -103,7 +107,11 @@ function describe(
   serial: readonly ActionsRun[],
   { actions, hide }: Subject,
 ): Anomaly {
-  const diagnosis = (kind === "conflict" ? abandonedCommit(run.steps) : undefined) ?? diagnose(run.steps);
+  const ofSchedule = (kind === "conflict" ? abandonedCommit(run.steps) : undefined) ?? diagnose(run.steps);
+  const diagnosis = refineWithSerialRuns(
+    ofSchedule,
+    serial.map(({ steps, firstActionStep }) => steps.slice(firstActionStep)),
+  );
   const { step, key, fix } = diagnosis;
   const cause = run.failure === null ? diagnosis.cause : "stuck";
   const linesOf = ({ results, data }: OutcomeText): string[] => [
@@ -117,6 +125,10 @@ function describe(
     .sort((a, b) => a.observed.length + a.serial.length - b.observed.length - b.serial.length);
   const action = actions[run.actors.indexOf(step?.task.actor ?? "")]?.name ?? "handler";
   const prefix = key === undefined ? undefined : partsOfKey(key)[0];
+  const idOf = (name: string): string =>
+    [kind === "conflict" ? kind : name, action, ...(typeof prefix === "string" ? [hide?.(prefix) ?? prefix] : [])].join(
+      ":",
+    );
   return {
     kind,
     cause,
@@ -126,11 +138,8 @@ function describe(
     schedule: rowsOf(run.steps.slice(run.firstActionStep)),
     observed: run.failure === null ? excerpt(closest?.observed, closest?.serial) : [],
     serial: run.failure === null ? excerpt(closest?.serial, closest?.observed) : [],
-    id: [
-      kind === "conflict" ? kind : cause,
-      action,
-      ...(typeof prefix === "string" ? [hide?.(prefix) ?? prefix] : []),
-    ].join(":"),
+    id: idOf(cause),
+    releasedId: idOf(run.failure === null ? ofSchedule.cause : cause),
   };
 }
 

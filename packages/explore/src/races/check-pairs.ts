@@ -32,7 +32,8 @@ export async function checkPairs(pairs: readonly Pair[], options: PairsOptions):
     const shouldHurry = budget.share(pair.cost / pairs.slice(i).reduce((sum, { cost }) => sum + cost, 0));
     const foundBefore = found.length;
     const hasEnough = (runs: number): boolean => runs >= Math.min(PAIR_RUNS_MIN, runsMax) || found.length > foundBefore;
-    const onAnomaly = (anomaly: Anomaly): void => {
+    const onAnomaly = (given: Anomaly): void => {
+      const anomaly = accept.includes(given.releasedId) ? { ...given, id: given.releasedId } : given;
       found.push({ anomaly, pair: names });
       pair.onAnomaly?.(anomaly);
     };
@@ -71,7 +72,7 @@ function groupByCause(
     if (group[0] === undefined) {
       return [];
     }
-    const { id, ...example } = group[0].anomaly;
+    const { id, releasedId, ...example } = group[0].anomaly;
     const pairs = [...new Map(group.map(({ pair }) => [pair.join("\n"), pair])).values()];
     const ids = [...new Set(group.map(({ anomaly }) => anomaly.id))];
     return [{ ...example, pairs, ids, isAccepted: accept.includes(id) }];

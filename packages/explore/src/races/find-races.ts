@@ -5,9 +5,11 @@ import type { Snapshot } from "../model/log.ts";
 import { type CommonOptions, createWaits, describeFailure, functionsOf, invalid, validateOptions } from "../options.ts";
 import { type Execute, openKvIn, withRunner } from "../run/runner.ts";
 import { follow } from "../run/trace.ts";
+import { runTwice } from "../search/search.ts";
 import { checkPairs } from "./check-pairs.ts";
 import type { RaceReport } from "./race-report.ts";
 import { createRunActions, type RaceAction, type RunActions } from "./run-actions.ts";
+import { programOf } from "./serial-outcomes.ts";
 import { TimeBudget } from "./time-budget.ts";
 
 /** What a races file exports. */
@@ -94,7 +96,10 @@ async function inspectActions(
   let idleActions = 0;
   for (const action of actions) {
     const { name } = action;
-    const run = await runnerFor([action])([action], { mode: "serial", createChooser: () => follow([]) });
+    const alone = programOf({ runActions: runnerFor([action]), actions: [action] }, "serial");
+    const run = await alone(() => follow([]), false);
+    // After the run that fills caches.
+    await runTwice(alone, []);
     const result = run.outcome?.results[0];
     const isIdle = run.failure === null && !run.steps.some(({ task }) => task.action.kind === "call");
     idleActions += isIdle ? 1 : 0;

@@ -101,7 +101,10 @@ export class SerialOutcomes {
   }
 }
 
-export function programOf({ runActions, actions }: Subject, mode: Mode): Program<ActionsRun> {
+export function programOf(
+  { runActions, actions }: Pick<Subject, "runActions" | "actions">,
+  mode: Mode,
+): Program<ActionsRun> {
   return (createChooser, hasCallSites) => runActions(actions, { mode, createChooser, hasCallSites });
 }
 

@@ -92,6 +92,26 @@ export function diagnose(allSteps: readonly Step[]): Diagnosis {
   };
 }
 
+/** A key that two actors created was a lost update if, one at a time, the second changes what the first wrote, as for a counter. */
+export function refineWithSerialRuns(diagnosis: Diagnosis, serialRuns: readonly (readonly Step[])[]): Diagnosis {
+  const { cause, key, step } = diagnosis;
+  if (cause !== "double-create" || key === undefined) {
+    return diagnosis;
+  }
+  const isUpdatedIn = (steps: readonly Step[]): boolean => {
+    const sets = steps.flatMap((other) =>
+      mutationsOf(other).flatMap(({ mutation }) =>
+        mutation.kind === "set" && keyId("", mutation.key) === keyId("", key)
+          ? { actor: other.task.actor, value: keyId("", mutation.value.data) }
+          : [],
+      ),
+    );
+    return sets.some((set, i) => i > 0 && set.actor !== sets[i - 1]?.actor && set.value !== sets[i - 1]?.value);
+  };
+  const explanation = `${step?.task.actor} found ${formatKey(key)} absent, and overwrote what was written there since.`;
+  return serialRuns.some(isUpdatedIn) ? { ...diagnosis, cause: "lost-update", explanation } : diagnosis;
+}
+
 /** A failed check after which its actor committed nothing. */
 export function abandonedCommit(steps: readonly Step[]): Diagnosis | undefined {
   const step = steps.findLast(

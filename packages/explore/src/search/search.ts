@@ -91,7 +91,8 @@ export async function shrink<Result extends Trace>(
   return repeated;
 }
 
-async function runTwice<Result extends Trace>(program: Program<Result>, schedule: Schedule): Promise<Result> {
+/** @throws KvorumError invalid_argument — the two runs make different calls */
+export async function runTwice<Result extends Trace>(program: Program<Result>, schedule: Schedule): Promise<Result> {
   const first = await program(() => follow(schedule), true);
   assertSameCalls(first, await program(() => follow(schedule), true));
   return first;

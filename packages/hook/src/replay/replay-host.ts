@@ -1,6 +1,6 @@
 // One thread of an application that `kvorum races` has started: its servers take only replayed requests, and nothing leaves it.
 
-import { programName } from "../dev/deno-api.ts";
+import { deno, programName } from "../dev/deno-api.ts";
 import type { HttpObserver, ReceivedRequest, ServerAddress } from "../dev/hook-parts.ts";
 import { installPatches, type OpenDatabase } from "../dev/install-patches.ts";
 import { type FetchTarget, interceptFetch } from "../dev/intercept-fetch.ts";
@@ -34,7 +34,6 @@ interface Exchange<Caller> {
 }
 
 export class ReplayHost<Caller> implements HttpObserver {
-  readonly program: string = programName();
   /** In the order in which they began to listen, HTTP servers first. */
   readonly servers: ServerClient[] = [];
   readonly #options: ReplayHostOptions;
@@ -59,8 +58,16 @@ export class ReplayHost<Caller> implements HttpObserver {
       refuse: (effect) => this.#refuse(effect),
     });
     installPatches({ config, link, recorder: this.#recorder, ports, http: this }, options.openDatabase);
-    pinOpenKv();
+    // In Node, only an import of kvorum/register defines Deno.openKv.
+    if (deno !== undefined) {
+      pinOpenKv();
+    }
     interceptFetch((target, send) => this.#fetch(target, send));
+  }
+
+  /** In a worker thread it is unknown until the entry point has been loaded. */
+  get program(): string {
+    return programName();
   }
 
   /** The sender of the request that the calling code handles. */

@@ -5,3 +5,7 @@ export const MAP_STACK: symbol = Symbol();
 export function captureCallSite(): () => { readonly frames: readonly string[]; readonly library?: undefined } {
   return () => ({ frames: [] });
 }
+
+export function isCalledByApplication(): boolean {
+  return false;
+}
