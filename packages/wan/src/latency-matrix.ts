@@ -3,13 +3,15 @@
 // A place is a datacenter, or a region representing its clients. The most specific setting wins: two datacenters, then
 // a datacenter and a region, then two regions, then the matrix.
 import { KvorumError } from "@kvorum/base";
+import type { LossModel } from "./link-model.ts";
 import { findMeasuredRttMs, pairKey } from "./region-rtt.ts";
 import { placeSuggestion } from "./suggest-place.ts";
-import { clientRegionsOf, type Topology } from "./topology.ts";
+import { clientRegionsOf, type LinkOverride, type Topology } from "./topology.ts";
 
 export interface LinkSettings {
   readonly rttMs: number;
   readonly lossPercent: number;
+  readonly lossModel: LossModel | undefined;
   readonly bandwidthBytesPerSecond: number;
   /** The places between which the topology gives that bandwidth, in the order of the ends; null if it is this link's own. */
   readonly sharedBetween: readonly [string, string] | null;
@@ -31,7 +33,7 @@ export interface LatencyMatrix {
 }
 
 /** The settings that a topology can override per pair. */
-type GivenSetting = "rttMs" | "lossPercent" | "bandwidthBytesPerSecond";
+type GivenSetting = Exclude<keyof LinkOverride, "a" | "b">;
 
 export function createLatencyMatrix(topology: Topology): LatencyMatrix {
   const regions = regionsByPlace(topology);
@@ -48,7 +50,11 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
     ] as const;
     return specificFirst.find((pair) => overrides.get(pairKey(...pair))?.[setting] !== undefined);
   };
-  const findGiven = (setting: GivenSetting, a: string, b: string): number | undefined => {
+  const findGiven = <Setting extends GivenSetting>(
+    setting: Setting,
+    a: string,
+    b: string,
+  ): LinkOverride[Setting] | undefined => {
     const pair = findGiving(setting, a, b);
     return pair && overrides.get(pairKey(...pair))?.[setting];
   };
@@ -62,6 +68,7 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
       return {
         rttMs,
         lossPercent: findGiven("lossPercent", a, b) ?? topology.profile.lossPercent,
+        lossModel: findGiven("lossModel", a, b) ?? topology.profile.lossModel,
         // One TCP stream has a window's worth in flight per round trip.
         bandwidthBytesPerSecond:
           findGiven("bandwidthBytesPerSecond", a, b) ?? topology.profile.streamWindowBytes / (rttMs / 1e3),

@@ -110,3 +110,23 @@ test("transmit: a response waits for the service time minus the actual processin
   });
   expect(arrivals).toEqual([150, 146, 144, 144]);
 });
+
+const LOSSY: LinkConditions = { ...STEADY, oneWayMs: 110, lossPercent: 1, bandwidthBytesPerSecond: 2_000_000 };
+
+test.for([
+  // 1,460 B / 0.22 s × √(3/2) / √0.01
+  { conditions: LOSSY, bytesPerSecond: 81_279 },
+  { conditions: { ...LOSSY, lossPercent: 4 }, bytesPerSecond: 40_639 },
+  { conditions: { ...LOSSY, bandwidthBytesPerSecond: 50_000 }, bytesPerSecond: 50_000 },
+  { conditions: { ...LOSSY, lossModel: "retransmit" as const }, bytesPerSecond: 2_000_000 },
+])("transmit: a lossy link carries $bytesPerSecond B/s", ({ conditions, bytesPerSecond }) => {
+  const link = linkWith(conditions);
+  const arrivals = Array.from({ length: 10_000 }, () => deliverAtMs(link, 0, { sizeBytes: 20_000 }));
+  expect(200e6 / (Math.max(...arrivals) / 1e3) / bytesPerSecond).toBeCloseTo(1, 1);
+  expect(link.load(0).bandwidthBytesPerSecond).toBe(bytesPerSecond);
+});
+
+test("transmit: loss does not slow a message that fits in the window", () => {
+  const transmission = linkWith(LOSSY).transmit({ sentAtMs: 0, sizeBytes: 10_000 }, createLinkFlow());
+  expect(transmission).toMatchObject({ leftAtMs: 5 });
+});

@@ -3,10 +3,13 @@
 // A message queues for finite bandwidth, then takes the one-way delay: half the RTT, with small log-normal jitter and
 // rare spikes of 10-20 ms. Packet loss adds retransmission delay, as in TCP, so a flow is never reordered or
 // duplicated. A cut link drops everything. Connections send through a SendBuffer, which keeps the queue short.
-// Not modelled: a sender that slows down on loss.
+// Loss also limits throughput, by the Mathis formula. Not modelled: slow start.
 import { broken, type Prng } from "@kvorum/base";
-import { RETRANSMISSIONS_MAX } from "./limits.ts";
+import { BANDWIDTH_BYTES_PER_SECOND_MIN, RETRANSMISSIONS_MAX } from "./limits.ts";
 import { LinkQueue } from "./link-queue.ts";
+
+/** `tcp`: a sender slows down on loss, as with Reno or CUBIC. `retransmit`: it only resends, about as with BBR. */
+export type LossModel = "tcp" | "retransmit";
 
 /** The current conditions of a directed link. */
 export interface LinkConditions {
@@ -20,6 +23,8 @@ export interface LinkConditions {
   readonly spikeProbability: number;
   /** Share of packets lost, 0..100. */
   readonly lossPercent: number;
+  /** Default: tcp. */
+  readonly lossModel?: LossModel | undefined;
   /** Infinity: messages take no time to send. */
   readonly bandwidthBytesPerSecond: number;
   /** The links that name the same queue share the bandwidth. Null: this link has it to itself. */
@@ -83,6 +88,9 @@ const PACKET_BYTES = 1_460;
 /** Linux's lower bound of the retransmission timeout (tcp_rto_min). */
 const RETRANSMISSION_MS_MIN = 200;
 
+/** A sender's average window is this over the root of the loss rate, in packets (Mathis et al., 1997). */
+const MATHIS_FACTOR = Math.sqrt(3 / 2);
+
 /** A flow on which nothing has been sent. */
 export function createLinkFlow(): LinkFlow {
   return { lastDeliverAtMs: Number.NEGATIVE_INFINITY };
@@ -95,7 +103,11 @@ export class LinkModel {
   #losses: Prng;
   readonly #sharedQueueOf: LinkModelOptions["sharedQueueOf"];
   readonly #ownQueue = new LinkQueue();
+  /** That of the bottleneck. */
   #queue: LinkQueue = this.#ownQueue;
+  /** Set while loss allows less than the bandwidth. It is then the bottleneck, and messages pass both queues. */
+  #lossLimit: { readonly bytesPerSecond: number; readonly bandwidthQueue: LinkQueue } | null = null;
+  readonly #lossQueue = new LinkQueue();
   /** Makes the busy time continuous when the link changes to another queue. */
   #busyOffsetMs = 0;
   /** Total bytes accepted so far, including those still queued. */
@@ -124,7 +136,7 @@ export class LinkModel {
   }
 
   load(nowMs: number): LinkLoad {
-    const { bandwidthBytesPerSecond } = this.#conditions;
+    const bandwidthBytesPerSecond = this.#lossLimit?.bytesPerSecond ?? this.#conditions.bandwidthBytesPerSecond;
     const unsentBytes = this.#queued.reduce(
       (sum, { sizeBytes, sendingMs, leftAtMs }) =>
         sum + sizeBytes * Math.min(1, Math.max(0, leftAtMs - nowMs) / sendingMs),
@@ -141,7 +153,10 @@ export class LinkModel {
   /** Sets the conditions for later messages. In-flight messages keep their arrival times. */
   change(conditions: LinkConditions): void {
     const { sharedQueue } = conditions;
-    const queue = (sharedQueue === null ? undefined : this.#sharedQueueOf?.(sharedQueue)) ?? this.#ownQueue;
+    const bandwidthQueue = (sharedQueue === null ? undefined : this.#sharedQueueOf?.(sharedQueue)) ?? this.#ownQueue;
+    const bytesPerSecond = lossLimitedBytesPerSecond(conditions);
+    this.#lossLimit = bytesPerSecond < conditions.bandwidthBytesPerSecond ? { bytesPerSecond, bandwidthQueue } : null;
+    const queue = this.#lossLimit === null ? bandwidthQueue : this.#lossQueue;
     this.#busyOffsetMs += this.#queue.busyMs(Number.MAX_VALUE) - queue.busyMs(Number.MAX_VALUE);
     this.#queue = queue;
     this.#conditions = conditions;
@@ -181,8 +196,17 @@ export class LinkModel {
 
   /** @returns when the message has left the queue */
   #enqueue({ sentAtMs, sizeBytes }: LinkMessage): number {
-    const sendingMs = (sizeBytes / this.#conditions.bandwidthBytesPerSecond) * 1e3;
-    const leftAtMs = this.#queue.enqueue(sentAtMs, sendingMs);
+    const { bandwidthBytesPerSecond, oneWayMs } = this.#conditions;
+    const sendingMs = (sizeBytes / bandwidthBytesPerSecond) * 1e3;
+    const limit = this.#lossLimit;
+    const leftAtMs =
+      limit === null
+        ? this.#queue.enqueue(sentAtMs, sendingMs)
+        : Math.max(
+            limit.bandwidthQueue.enqueue(sentAtMs, sendingMs),
+            // What the window holds, a round trip's worth, leaves at once.
+            this.#queue.enqueue(sentAtMs, (sizeBytes / limit.bytesPerSecond) * 1e3) - 2 * oneWayMs,
+          );
     this.#acceptedBytes += sizeBytes;
     while ((this.#queued[0]?.leftAtMs ?? Number.POSITIVE_INFINITY) <= sentAtMs) {
       this.#queued.shift();
@@ -231,4 +255,12 @@ export class LinkModel {
     }
     return lostMs;
   }
+}
+
+function lossLimitedBytesPerSecond({ lossPercent, lossModel = "tcp", oneWayMs }: LinkConditions): number {
+  if (lossModel !== "tcp" || lossPercent === 0 || oneWayMs === 0) {
+    return Number.POSITIVE_INFINITY;
+  }
+  const windowBytes = (PACKET_BYTES * MATHIS_FACTOR) / Math.sqrt(lossPercent / 100);
+  return Math.max(BANDWIDTH_BYTES_PER_SECOND_MIN, Math.round(windowBytes / ((2 * oneWayMs) / 1e3)));
 }

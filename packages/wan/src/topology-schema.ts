@@ -16,6 +16,12 @@ const name = z
   .regex(/^[a-z][a-z0-9-]{0,62}$/, "a name is 1-63 lower-case letters, digits and hyphens, letter first");
 const rttMs = z.number().min(0).max(RTT_MS_MAX);
 const lossPercent = z.number().min(0).max(100);
+const lossModel = z
+  .enum(["tcp", "retransmit"])
+  .exactOptional()
+  .describe(
+    "tcp, the default: loss limits throughput by the Mathis formula. retransmit: it only delays, about as with BBR.",
+  );
 
 const placement = z.strictObject({
   region: name.describe("Geographic area; one of the measured regions, unless links define its round-trip times."),
@@ -31,6 +37,7 @@ const link = z.strictObject({
   b: name.describe("A region or a datacenter; the same region as a for the links inside it."),
   rttMs: rttMs.exactOptional().describe("Round-trip time; each direction takes half."),
   lossPercent: lossPercent.exactOptional(),
+  lossModel,
   bandwidthBytesPerSecond: z
     .number()
     .min(BANDWIDTH_BYTES_PER_SECOND_MIN)
@@ -60,6 +67,7 @@ const profile = z.strictObject({
     .default(0.0005)
     .describe("Probability that a one-way delay between regions is 10-20 ms longer."),
   lossPercent: lossPercent.default(0).describe("Packet loss on all links. The presets have no measured value for it."),
+  lossModel,
   streamWindowBytes: z
     .number()
     .min(BANDWIDTH_BYTES_PER_SECOND_MIN)

@@ -1,6 +1,8 @@
 // A topology: the datacenters, their regions, and the settings of the links between them.
-// It is JSON-serializable: the command line parses it once and passes it to every node.
+// It is JSON-serializable: the command line parses it once and passes it to every node. Nodes of earlier releases refuse
+// unknown fields, so a new field is absent unless the file has it.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import type { LossModel } from "./link-model.ts";
 
 export interface RegionPlacement {
   readonly region: Region;
@@ -14,6 +16,7 @@ export interface LinkOverride {
   readonly b: string;
   readonly rttMs?: number;
   readonly lossPercent?: number;
+  readonly lossModel?: LossModel;
   readonly bandwidthBytesPerSecond?: number;
 }
 
@@ -30,6 +33,7 @@ export interface LinkProfile {
   readonly spikeProbability: number;
   /** Share of packets lost, 0..100. */
   readonly lossPercent: number;
+  readonly lossModel?: LossModel;
   /** Maximum bytes in flight per TCP stream. A link's bandwidth defaults to window / RTT. */
   readonly streamWindowBytes: number;
 }

@@ -194,6 +194,7 @@ function undisturbedConditions(
     serviceTimeMs: isAnswer ? profile.serviceTimeMs : 0,
     spikeProbability: settings.withinRegion ? 0 : profile.spikeProbability,
     lossPercent: settings.lossPercent,
+    lossModel: settings.lossModel,
     bandwidthBytesPerSecond: settings.bandwidthBytesPerSecond,
     sharedQueue: settings.sharedBetween && sharedQueueName(...settings.sharedBetween),
     partitioned: false,
