@@ -54,6 +54,9 @@ export const FLUSH_MS_MAX = 10_000;
 export const REGION_LEASE_MS_DEFAULT = 10_000;
 /** Poll interval during a region move: well below the write pause being measured. */
 export const MOVE_POLL_INTERVAL_MS = 30;
+/** Without a new step, the interval grows to this share of the time since the last one, and up to an election timeout. */
+export const MOVE_POLL_BACKOFF_SHARE = 0.25;
+export const MOVE_POLL_INTERVAL_MS_MAX = 1_000;
 /** A move that has not ended by then will not: the slowest step is a snapshot of a voter-to-be. */
 export const MOVE_TIMEOUT_MS = 120_000;
 /** How often a probe writes while the primary region moves: the resolution of the pause. */

@@ -148,6 +148,8 @@ export const PROBE_RATE_PER_SECOND_MAX = 20;
 
 /** Between two progress reports, in ms: four a second is smooth enough and costs nothing. */
 export const PROGRESS_INTERVAL_MS = 250;
+/** Progress reports of a long run on virtual time, where a quarter of a second passes in milliseconds. */
+export const PROGRESS_REPORTS_SIM = 200;
 /** Points of a drawn CDF: one per percent. */
 export const CDF_POINTS = 100;
 

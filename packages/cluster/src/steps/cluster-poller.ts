@@ -37,7 +37,7 @@ export class ClusterPoller {
     const answered = new AbortController();
     const timeout = clock.sleepUntil(clock.nowMs() + POLL_TIMEOUT_MS, answered.signal).then(() => null);
     const answers = await Promise.all(nodes.map((node) => Promise.race([this.#ask(node), timeout])));
-    answered.abort();
+    answered.abort(null); // without a reason, it would create an error with a stack
     return summarizeStatus(
       answers.filter((status) => status !== null),
       { topology, atMs: clock.nowMs() },

@@ -3,7 +3,12 @@
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ControlRequest, Move } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
-import { MOVE_POLL_INTERVAL_MS, MOVE_TIMEOUT_MS } from "../limits.ts";
+import {
+  MOVE_POLL_BACKOFF_SHARE,
+  MOVE_POLL_INTERVAL_MS,
+  MOVE_POLL_INTERVAL_MS_MAX,
+  MOVE_TIMEOUT_MS,
+} from "../limits.ts";
 import type { Operator } from "./operator.ts";
 
 /** The next step; includes the moves of @kvorum/replica. */
@@ -26,6 +31,8 @@ export async function reconcile(
   const { clock } = operator;
   const giveUpAtMs = clock.nowMs() + MOVE_TIMEOUT_MS;
   let last = "nothing was started";
+  const seen = new Set<string>();
+  let progressAtMs = clock.nowMs();
   while (clock.nowMs() < giveUpAtMs) {
     signal.throwIfAborted();
     const move = next(await operator.statuses());
@@ -43,7 +50,11 @@ export async function reconcile(
         onProgress(last);
         await askWithRetries(operator, move.datacenter, move.request);
     }
-    await clock.sleepUntil(clock.nowMs() + MOVE_POLL_INTERVAL_MS, signal);
+    const nowMs = clock.nowMs();
+    progressAtMs = seen.has(last) ? progressAtMs : nowMs;
+    seen.add(last);
+    const intervalMs = Math.max(MOVE_POLL_INTERVAL_MS, MOVE_POLL_BACKOFF_SHARE * (nowMs - progressAtMs));
+    await clock.sleepUntil(nowMs + Math.min(intervalMs, MOVE_POLL_INTERVAL_MS_MAX), signal);
   }
   throw new KvorumError("deadline_exceeded", `not done within ${MOVE_TIMEOUT_MS} ms; the last step was: ${last}`);
 }

@@ -35,6 +35,8 @@ export class Sweeper {
   #listenedAtMs = Number.NEGATIVE_INFINITY;
   /** Before this, listeners have not had time to renew their leases. */
   #mayEndLeasesAtMs = Number.POSITIVE_INFINITY;
+  /** Until then a sweep is taken to end leases: finding out reads the timers. */
+  #checkLeasesAtMs = Number.NEGATIVE_INFINITY;
 
   /** When the next tick is due; infinite if there is nothing to sweep, or until the sweep in flight is applied. */
   get wakeAtMs(): number {
@@ -64,8 +66,9 @@ export class Sweeper {
       this.#wakeAtMs = addMs(now, sweepDueAtMs - wallNow);
       return;
     }
-    if (now < this.#mayEndLeasesAtMs && view.endsLeases()) {
-      this.#wakeAtMs = Math.min(this.#mayEndLeasesAtMs, addMs(now, SWEEP_RETRY_MS));
+    if (now < this.#mayEndLeasesAtMs && (now < this.#checkLeasesAtMs || view.endsLeases())) {
+      this.#checkLeasesAtMs = now < this.#checkLeasesAtMs ? this.#checkLeasesAtMs : addMs(now, SWEEP_RETRY_MS);
+      this.#wakeAtMs = Math.min(this.#mayEndLeasesAtMs, this.#checkLeasesAtMs);
       return;
     }
     const proposal = append(SWEEP);

@@ -9,6 +9,8 @@ interface Bucket {
   succeeded: number;
   failed: number;
   readonly durationsMs: Record<DrawnKind, number[]>;
+  /** Undefined after a change. Progress reports ask for all points many times. */
+  point: ClientPoint | undefined;
 }
 
 export class ClientSeries {
@@ -34,11 +36,19 @@ export class ClientSeries {
 
   /** In the order of time; buckets in which nothing was due are left out. */
   get points(): readonly ClientPoint[] {
-    return [...this.#buckets].sort(([a], [b]) => a - b).map(([number, bucket]) => this.#pointOf(number, bucket));
+    return [...this.#buckets]
+      .sort(([a], [b]) => a - b)
+      .map(([number, bucket]) => {
+        bucket.point ??= this.#pointOf(number, bucket);
+        return bucket.point;
+      });
   }
 
   #pointOf(number: number, { succeeded, failed, durationsMs }: Bucket): ClientPoint {
     const { write, strongRead, eventualRead } = durationsMs;
+    for (const values of [write, strongRead, eventualRead]) {
+      values.sort((a, b) => a - b);
+    }
     return {
       atMs: number * this.#bucketMs,
       succeeded,
@@ -56,17 +66,17 @@ export class ClientSeries {
     const number = Math.max(0, Math.floor(atMs / this.#bucketMs));
     const bucket = this.#buckets.get(number) ?? createBucket();
     this.#buckets.set(number, bucket);
+    bucket.point = undefined;
     return bucket;
   }
 }
 
 function createBucket(): Bucket {
-  return { succeeded: 0, failed: 0, durationsMs: { write: [], strongRead: [], eventualRead: [] } };
+  return { succeeded: 0, failed: 0, point: undefined, durationsMs: { write: [], strongRead: [], eventualRead: [] } };
 }
 
 /** The quantile of the sorted values, rounded to a microsecond; null if there are none. */
-function quantileOf(values: readonly number[], fraction: number): number | null {
-  const sorted = values.toSorted((a, b) => a - b);
+function quantileOf(sorted: readonly number[], fraction: number): number | null {
   const found = sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))];
   return found === undefined ? null : Math.round(found * 1_000) / 1_000;
 }

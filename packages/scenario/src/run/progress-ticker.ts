@@ -1,12 +1,12 @@
 // Turns the steps of a run into a monotonic progress fraction, reported a few times a second.
 
 import type { ClusterClock } from "@kvorum/cluster";
-import { PROGRESS_INTERVAL_MS } from "../limits.ts";
 import type { Progress, RunStep } from "./progress.ts";
 
 export interface ProgressTickerOptions {
   /** Of the load. */
   readonly totalMs: number;
+  readonly everyMs: number;
   readonly clock: ClusterClock;
   /** The results so far. */
   readonly snapshot: () => Omit<Progress, "step" | "fraction">;
@@ -48,10 +48,10 @@ export class ProgressTicker {
 
   /** Reports progress until `stop`. */
   async run(): Promise<void> {
-    const { clock } = this.#options;
+    const { clock, everyMs } = this.#options;
     const { signal } = this.#stopped;
     while (!signal.aborted) {
-      await clock.sleepUntil(clock.nowMs() + PROGRESS_INTERVAL_MS, signal);
+      await clock.sleepUntil(clock.nowMs() + everyMs, signal);
       if (!signal.aborted) {
         this.#tell();
       }

@@ -3,7 +3,7 @@
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
-import { AUDIT_EXAMPLES_MAX, IN_FLIGHT_MAX } from "../limits.ts";
+import { AUDIT_EXAMPLES_MAX, IN_FLIGHT_MAX, PROGRESS_INTERVAL_MS, PROGRESS_REPORTS_SIM } from "../limits.ts";
 import { ClusterSampler } from "../measurements/cluster-sampler.ts";
 import { CommitHistory } from "../measurements/commit-history.ts";
 import { JournalReader } from "../measurements/journal-reader.ts";
@@ -364,6 +364,10 @@ class Run {
   #createTicker(): ProgressTicker {
     return new ProgressTicker({
       totalMs: this.#plan.totalMs,
+      everyMs: Math.max(
+        PROGRESS_INTERVAL_MS,
+        this.#cluster.mode === "sim" ? this.#plan.totalMs / PROGRESS_REPORTS_SIM : 0,
+      ),
       clock: this.#cluster.clock,
       snapshot: () => ({
         phase: this.#currentPhase(),
