@@ -139,7 +139,7 @@ function isCausedByStop(error: unknown): boolean {
 function createDataParts(wiring: Wiring): DataParts {
   const { self, membership, clock, log, state, transport, capacity, observer, now, requestTick, onFatal } = wiring;
   const { findPeerVersion = () => PROTOCOL_VERSION, readObserver = null, placement } = wiring;
-  const { logKeptBytesMax, checkpointIntervalMsMin, operationsOpenMax } = wiring.settings;
+  const { logKeptBytesMax, checkpointIntervalMsMin, checkpointCheapBytes, operationsOpenMax } = wiring.settings;
   const { region } = placement;
   const commitTimes = new CommitTimes();
   const applier = new Applier(state);
@@ -149,7 +149,7 @@ function createDataParts(wiring: Wiring): DataParts {
   const readWallTime: ReadWallTime = (end) => quorumClock.read(clock.wallNow(), clock.now(), end);
   const router = new Router({ transport, clusterVersion, readWallTime, operationsOpenMax, now });
   const disk = new FullDiskHandler({ self, membership, observer, capacity, router, requestIteration: requestTick });
-  const limits = { logKeptBytesMax, checkpointIntervalMsMin };
+  const limits = { logKeptBytesMax, checkpointIntervalMsMin, checkpointCheapBytes };
   return {
     commitTimes,
     applier,
@@ -205,12 +205,22 @@ function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
 function createReplicationParts(
   wiring: Wiring,
   { applier, compactor, alarm, ending, commitTimes, rpo, adversary, router }: DataParts,
-  { epochs, questions }: EpochParts,
+  { epochs, line, questions }: EpochParts,
 ): ReplicationParts {
   const { membership, clock, log, state, transport, capacity, observer, readObserver = null, leaderView } = wiring;
   const { getRoles: roles, want, requestTick: onPersisted, onFatal, settings } = wiring;
   const ages = new AgeProofs({ applier, epochs: () => epochs, roles });
-  const catchUp = new CatchUp({ state, capacity, transport, observer, questions, want, onPersisted, onFatal });
+  const catchUp = new CatchUp({
+    state,
+    capacity,
+    transport,
+    observer,
+    questions,
+    line,
+    want,
+    onPersisted,
+    onFatal,
+  });
   const participation = new Participation({ log, capacity, alarm, epochs, catchUp, ending, roles });
   const shipping = new Shipping({
     clock,

@@ -26,7 +26,7 @@ interface PeerHeartbeatsOptions {
   readonly membership: Pick<Membership, "members" | "lineage" | "configuration" | "version">;
   readonly announcements: Pick<Announcements, "mayAnnounce" | "heard">;
   readonly alarm: Pick<DivergenceAlarm, "newest" | "stated">;
-  readonly epochs: Pick<EpochCoordinator, "receive">;
+  readonly epochs: Pick<EpochCoordinator, "receive" | "isFrozen">;
   readonly disk: Pick<FullDiskHandler, "heardFull">;
   readonly roles: Pick<Roles, "role">;
   readonly shipping: Pick<Shipping, "isIdle">;
@@ -60,7 +60,8 @@ export class PeerHeartbeats {
     }
     if (digest !== null) {
       announcements.heard(from, digest.epoch, view.now);
-      if (digest.epoch === roles.role.epoch) {
+      // A claimant, which is frozen, may have fetched the state of another epoch.
+      if (digest.epoch === roles.role.epoch && !epochs.isFrozen) {
         alarm.stated(from, digest.statement, view.now);
       }
     }

@@ -40,3 +40,12 @@ test("SourceRanking: a source that is no longer eligible yields to any other", (
   line.failed(A, at(0));
   expect(line.better([A], B, at(1))).toBe(A);
 });
+
+test("source ranking: the source of a snapshot comes first and is not replaced, until it has responded", () => {
+  const [leader, follower] = [parseDatacenterId("leader"), parseDatacenterId("follower")];
+  const [sources, now, ranking] = [[leader, follower], createInstantMs(0), new SourceRanking()];
+  ranking.sentSnapshot(follower);
+  expect([ranking.first(sources), ranking.better(sources, follower, now)]).toEqual([follower, undefined]);
+  ranking.answered(follower);
+  expect([ranking.first(sources), ranking.better(sources, follower, now)]).toEqual([leader, leader]);
+});

@@ -6,13 +6,21 @@ import { SHIP_SUSPECT_MS } from "../limits.ts";
 export class SourceRanking {
   /** In order of failure. */
   readonly #failedAtMs = new Map<DatacenterId, InstantMs>();
+  /** Until it has responded or failed. */
+  #snapshotSource: DatacenterId | null = null;
+
+  /** It comes first, since only it has retained the entries that follow its snapshot. */
+  sentSnapshot(source: DatacenterId): void {
+    this.#snapshotSource = source;
+  }
 
   failed(source: DatacenterId, now: InstantMs): void {
-    this.#failedAtMs.delete(source);
+    this.answered(source);
     this.#failedAtMs.set(source, now);
   }
 
   answered(source: DatacenterId): void {
+    this.#snapshotSource = source === this.#snapshotSource ? null : this.#snapshotSource;
     this.#failedAtMs.delete(source);
   }
 
@@ -20,6 +28,7 @@ export class SourceRanking {
   first(byPreference: readonly DatacenterId[]): DatacenterId | undefined {
     const failures = [...this.#failedAtMs.keys()];
     return (
+      byPreference.find((source) => source === this.#snapshotSource) ??
       byPreference.find((source) => !this.#failedAtMs.has(source)) ??
       failures.find((source) => byPreference.includes(source))
     );
@@ -34,7 +43,7 @@ export class SourceRanking {
     if (rank === -1) {
       return this.first(byPreference);
     }
-    return byPreference.slice(0, rank).find((source) => {
+    return byPreference.slice(0, current === this.#snapshotSource ? 0 : rank).find((source) => {
       const failedAtMs = this.#failedAtMs.get(source);
       return failedAtMs === undefined || now >= addMs(failedAtMs, SHIP_SUSPECT_MS);
     });

@@ -8,6 +8,7 @@ import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { PeerTransport, ShipLaneMessage, SnapshotManifest } from "../ports/peer-transport.ts";
 import type { StateInstall, StateStore } from "../ports/state-store.ts";
 import { SnapshotFetch, type SnapshotProgress } from "../pulling/snapshot-fetch.ts";
+import type { SourceRanking } from "../pulling/source-ranking.ts";
 import type { RoleChange } from "../roles/roles.ts";
 
 export interface CatchUpOptions {
@@ -20,6 +21,7 @@ export interface CatchUpOptions {
   readonly onPersisted: () => void;
   readonly onFatal: (error: unknown) => void;
   readonly questions: PendingRequests;
+  readonly line: Pick<SourceRanking, "sentSnapshot">;
 }
 
 interface Opening {
@@ -144,6 +146,7 @@ export class CatchUp {
         return;
       case "received":
         if (this.#options.want({ kind: "install", base: state.base, install })) {
+          this.#options.line.sentSnapshot(transfer.source);
           this.#progress = { kind: "idle" };
         } else {
           this.#abort(install);

@@ -255,12 +255,14 @@ class Run {
     }
     process.replica.assertInvariants();
     this.#rivals.observe(id);
-    const { appliedIndex, epoch, stateDigest } = process.replica.status;
+    const { appliedIndex, epoch, lineage, stateDigest } = process.replica.status;
     if (!datacenter.isRotten) {
       this.#log.inspect(id, epoch, process.stores.log, appliedIndex);
     }
     if (appliedIndex > 0) {
-      this.#digests.stated(id, { epoch, index: appliedIndex }, stateDigest);
+      // Not its role's epoch: a claimant may have fetched the state of another.
+      const appliedEpoch = lineage.findLast(({ startIndex }) => startIndex <= appliedIndex)?.epoch ?? 0;
+      this.#digests.stated(id, { epoch: appliedEpoch, index: appliedIndex }, stateDigest);
     }
   }
 
