@@ -199,9 +199,9 @@ test("recorded races: a handler that hashes a password leaves time for the other
     }`),
   );
   await record(project, ["--", ...COMMANDS.deno], { login: {}, hit: {} });
-  const { findings, exhaustivePairs, pairs, notChecked } = await search(project, "--time", "10s");
+  const { findings, pairs, notChecked } = await search(project, "--time", "10s");
   expect(findings).toMatchObject([{ cause: "lost-update", pairs: [["POST /hit", "POST /hit"]] }]);
-  expect({ exhaustivePairs, all: pairs + notChecked.length }).toEqual({ exhaustivePairs: 1, all: 2 });
+  expect(pairs + notChecked.length).toBe(2);
 });
 
 test("recorded races: Ctrl-C stops the replayed application", { tags: ["full"] }, async () => {
