@@ -6,19 +6,23 @@ import { expect, test } from "vitest";
 import { libraryFiles } from "../../packages/cli/src/scenario/find-scenario.ts";
 import { loadScenarioFile } from "../../packages/cli/src/scenario/load-scenario-file.ts";
 
-const FILES = libraryFiles().map((path) => ({ path, file: basename(path) }));
+/** A day of virtual time takes minutes. */
+const LONG = { tags: ["full"], timeout: 1_800_000 };
 
-test.for(FILES)("scenarios: $file meets its expectations", async ({ path, file }) => {
+for (const path of libraryFiles()) {
   const { scenario, play, topology } = await loadScenarioFile(path);
-  const { seed, regionLeaseMs, operationsOpenMax } = scenario;
-  await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax });
-  const report = await runScenario({
-    scenario,
-    cluster,
-    ...(play === null ? {} : { play }),
-    command: `npx kvorum run scenarios/${file} --on sim --seed ${seed}`,
-    version: "test",
+  const { seed, regionLeaseMs, operationsOpenMax, scale, phases } = scenario;
+  const options = phases.some(({ durationMs }) => durationMs >= 3_600_000) ? LONG : {};
+  test(`scenarios: ${basename(path)} meets its expectations`, options, async () => {
+    await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax, scale });
+    const report = await runScenario({
+      scenario,
+      cluster,
+      ...(play === null ? {} : { play }),
+      command: "",
+      version: "test",
+    });
+    expect(report.checks.filter((check) => !check.ok || (scale > 1 && check.notJudged))).toEqual([]);
+    expect(isReportOk(report)).toBe(true);
   });
-  expect(report.checks.filter(({ ok }) => !ok)).toEqual([]);
-  expect(isReportOk(report)).toBe(true);
-});
+}

@@ -107,7 +107,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "sdk",
       "runtime",
     ],
-    libraries: ["zod"],
+    libraries: ["papaparse", "zod"],
     kind: "runtime",
   },
   embedded: {

@@ -1,4 +1,6 @@
+export { measureDisk } from "./baselines/fdatasync.ts";
 export type { BenchReport, BenchRow } from "./bench-row.ts";
+export { measureClosedLoop } from "./closed-loop.ts";
 export { runEmbeddedBench } from "./embedded/run-embedded-bench.ts";
 export { growthReport } from "./growth/growth-curve.ts";
 export { growthPage } from "./growth/growth-page.ts";

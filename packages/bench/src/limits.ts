@@ -89,3 +89,6 @@ assert(
   IN_FLIGHT_LEVELS.every((level) => level < ECHO_OPERATIONS_PER_MESSAGE || level % ECHO_OPERATIONS_PER_MESSAGE === 0),
   "a level is a whole number of messages",
 );
+
+/** An append whose time is that of its data, not of its flush. */
+export const LARGE_APPEND_BYTES = 1024 * 1024;

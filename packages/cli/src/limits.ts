@@ -156,3 +156,22 @@ export const SCENARIO_SEEDS_MAX = 2_000;
 export const JSON_VALUES_MAX = 2_000_000;
 /** A report.json of 64 datacenters and 16 phases has about 20 MB. */
 export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
+
+/** The measurements of `kvorum fidelity --calibrate`. */
+export const CALIBRATION = {
+  /** Enough operations for batches to reach their full size. */
+  inFlight: 512,
+  largeInFlight: 32,
+  smallBytes: 100,
+  largeBytes: 16_000,
+  keys: 1_000,
+  /** Until the JIT has compiled the hot path. */
+  warmUpMs: 3_000,
+  windowMs: 4_000,
+  diskWindowMs: 500,
+  /** A small machine may stall for seconds under this load. */
+  timeoutMs: 30_000,
+} as const;
+
+/** Of `sweep --replicas`: with two datacenters each and the voters, a cluster that still simulates in minutes. */
+export const REPLICA_REGIONS_MAX = 12;

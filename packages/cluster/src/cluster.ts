@@ -15,6 +15,8 @@ export interface Cluster extends AsyncDisposable {
   readonly topology: Topology;
   readonly clock: ClusterClock;
   readonly nodes: readonly ClusterNode[];
+  /** Of a simulated cluster that was created for a scaled run. From `begin` on, each operation is charged `factor` times. */
+  readonly scale?: { readonly factor: number; readonly begin: () => void } | undefined;
   /** The status of all datacenters; an unresponsive one is reported as down. */
   status(): Promise<ClusterStatus>;
   /** The active link faults. */
@@ -72,7 +74,12 @@ export interface ClusterNode extends Pick<AdminConnection, NodeCall> {
   measureLinks(options: { readonly samples: number; readonly timeoutMs: number }): Promise<readonly LinkMeasurement[]>;
   /** The quarantined branches that this datacenter stores. */
   listBranches(): Promise<readonly BranchInfo[]>;
+  /** Only a simulated node with a machine profile has it. */
+  readonly machineLoad?: (() => MachineLoad) | undefined;
 }
+
+/** The total time that each was busy, in ms. That of a disk is the time for its data, since flushes are shared. */
+export type MachineLoad = Readonly<Record<"cpu" | "disk", number>>;
 
 export interface DatacenterStatus {
   readonly datacenter: DatacenterId;

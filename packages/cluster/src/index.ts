@@ -52,7 +52,7 @@ export { provideBuildTool } from "./files/build-tool.ts";
 export { assertBackup, assertReplaceable, assertText, FILE_BEGINNING_BYTES, isGzip } from "./files/file-kind.ts";
 export { listForeignFiles } from "./files/foreign-files.ts";
 export { KVORUM_FOLDER } from "./files/kvorum-folder.ts";
-export { loadTopology, TOPOLOGY_DEFAULT } from "./files/load-topology.ts";
+export { loadTopology, TOPOLOGY_DEFAULT, topologyFilesIn } from "./files/load-topology.ts";
 export { requireOutputFolder } from "./files/output-folder.ts";
 export { readTextFile, STDIN_PATHS } from "./files/text-file.ts";
 export { noSuchPlace, writeFailure } from "./files/write-failure.ts";

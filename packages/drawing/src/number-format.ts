@@ -2,6 +2,11 @@
 
 /** A duration with its unit: 0.42 ms, 3.1 ms, 121 ms, 12.3 s. */
 export function formatMs(durationMs: number): string {
+  if (durationMs >= 600_000) {
+    return durationMs >= 7_200_000
+      ? `${formatNumber(durationMs / 3_600_000)} h`
+      : `${formatNumber(durationMs / 60_000)} min`;
+  }
   return durationMs >= 10_000 ? `${formatNumber(durationMs / 1_000)} s` : `${formatNumber(durationMs)} ms`;
 }
 
@@ -32,5 +37,5 @@ export function formatCount(count: number, noun: string): string {
 
 /** Time since the start of a run: 9.13 s. */
 export function formatMoment(atMs: number): string {
-  return `${(atMs / 1_000).toFixed(2)} s`;
+  return atMs >= 600_000 ? formatMs(atMs) : `${(atMs / 1_000).toFixed(2)} s`;
 }

@@ -6,10 +6,10 @@ const REGIONS = [
   { region: "tokyo", datacenters: [] },
 ];
 
-test("regionClass: each region has its own colour, and the ninth wraps around", () => {
+test("regionClass: each of 32 regions has its own colour", () => {
   expect([regionClass(REGIONS, "virginia"), regionClass(REGIONS, "tokyo")]).toEqual(["series-1", "series-2"]);
-  const many = Array.from({ length: 9 }, (_, i) => ({ region: String(i), datacenters: [] }));
-  expect(regionClass(many, "8")).toBe("series-1");
+  const many = Array.from({ length: 32 }, (_, i) => ({ region: String(i), datacenters: [] }));
+  expect(new Set(many.map(({ region }) => regionClass(many, region))).size).toBe(32);
 });
 
 test("datacenterClass: siblings share a colour and differ in their lines", () => {

@@ -7,15 +7,20 @@ export interface ColoredRegion {
   readonly datacenters: readonly string[];
 }
 
-/** Colours that style.css defines; further regions start over. */
+/** Colours that style.css defines. Further regions repeat them in other shades. */
 const REGION_COLORS = 8;
+const SHADES = 4;
 /** Line styles that style.css defines; the first is solid. */
 const LINE_STYLES = 4;
 
 /** The class that gives a region its colour. @param regions all regions, always in the same order */
 export function regionClass(regions: readonly ColoredRegion[], region: string): string {
-  const position = regions.findIndex((one) => one.region === region);
-  return `series-${(Math.max(0, position) % REGION_COLORS) + 1}`;
+  const position = Math.max(
+    0,
+    regions.findIndex((one) => one.region === region),
+  );
+  const shade = Math.floor(position / REGION_COLORS) % SHADES;
+  return `series-${(position % REGION_COLORS) + 1}${shade === 0 ? "" : ` shade-${shade}`}`;
 }
 
 /** The class of a datacenter's lines: its region's colour, with its own line style. */

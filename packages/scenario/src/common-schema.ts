@@ -1,5 +1,5 @@
 // Schemas shared by many parts of a scenario file: durations, names, places.
-import { DURATION_PATTERN, findDurationMs } from "@kvorum/base";
+import { DURATION_PATTERN, findDurationMs, formatDuration } from "@kvorum/base";
 import { z } from "zod";
 import { DURATION_MS_MAX } from "./limits.ts";
 
@@ -10,7 +10,7 @@ export const durationText = z
   .string(DURATION_RULE)
   .regex(DURATION_PATTERN, DURATION_RULE)
   .transform((text) => findDurationMs(text) ?? 0)
-  .refine((durationMs) => durationMs <= DURATION_MS_MAX, `a duration is at most ${DURATION_MS_MAX / 60_000}m`);
+  .refine((durationMs) => durationMs <= DURATION_MS_MAX, `a duration is at most ${formatDuration(DURATION_MS_MAX)}`);
 
 /** A duration above zero. */
 export const positiveDurationText = durationText.refine(

@@ -18,10 +18,10 @@ export { type TwoSampleDistance, twoSampleDistance } from "./report/two-sample-d
 export { type ReportPaths, writeReport } from "./report/write-report.ts";
 export { defineScenario, loadScenario, type PlayedScenario } from "./run/load-scenario.ts";
 export type { LiveRegion, Progress, RunStep } from "./run/progress.ts";
-export { type RunOptions, runScenario } from "./run/run-scenario.ts";
+export { type RunOptions, requireScale, runScenario } from "./run/run-scenario.ts";
 export type { Stage } from "./run/stage.ts";
 export type { ScenarioInput } from "./schema/scenario-fields.ts";
-export { findRegionProblems } from "./schema/scenario-regions.ts";
+export { findRegionProblems, withClientsOf } from "./schema/scenario-regions.ts";
 export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";
 export { type FailedSeed, type SeedRange, type SeedSummary, summarizeSeeds } from "./seeds/summarize-seeds.ts";
 export { describeCondition } from "./timeline/condition.ts";

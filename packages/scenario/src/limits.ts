@@ -1,15 +1,32 @@
 // Every bound of a scenario and of its run, with unit and reason.
 import { assert } from "@kvorum/base";
 
-/** Longest measured time or warm-up, in ms: an hour. */
-export const DURATION_MS_MAX = 3_600_000;
-/**
- * Operations per second of one workload, including its phase's load factor: about the most that one event loop can
- * start on schedule.
- */
-export const RATE_PER_SECOND_MAX = 20_000;
-/** Operations that one scenario may plan: every acknowledged versionstamp is kept until the log has been compared. */
-export const OPERATIONS_MAX = 2_000_000;
+/** Longest run, in ms: a week. */
+export const DURATION_MS_MAX = 7 * 24 * 3_600_000;
+/** Operations per second of one workload, including its phase's load factor: far more than one leader can serve. */
+export const RATE_PER_SECOND_MAX = 1_000_000;
+/** A scenario within all of these runs every operation. */
+export const UNSCALED = {
+  durationMsMax: 3_600_000,
+  /** Of one workload: about the most that one event loop can start on schedule. */
+  ratePerSecondMax: 20_000,
+  /** Every acknowledged versionstamp is kept until the log has been compared. */
+  operationsMax: 2_000_000,
+  /** Every simulated datacenter holds them in memory. */
+  preloadedBytesMax: 16 * 1024 * 1024,
+  /** Of one workload: the zipf table has 8 bytes a key. */
+  keysMax: 1_000_000,
+} as const;
+/** The operations that a scaled run simulates: enough for a precision of 1%, and few enough for 1 GB of memory. */
+export const SCALED_OPERATIONS = { perSecond: 4, min: 20_000, max: 100_000 } as const;
+/** With more, the default log retention would hold fewer than 3 kB. */
+export const SCALE_MAX = 100_000;
+/** A run's samples are further apart, in proportion, from this duration on, in ms: so their number is bounded. */
+export const FULLY_SAMPLED_MS_MAX = 1_800_000;
+/** Per second, about the most that a real leader served in docs/reference/benchmark.md. */
+export const PLAUSIBLE_OPERATIONS_PER_SECOND = 15_000;
+/** A leader's CPU or disk is saturated when it is busy for this share of at least this time, in ms. */
+export const MACHINE_SATURATION = { busyShare: 0.98, durationMsMin: 2_000 } as const;
 /** SDK clients of one workload: each holds a stream and two timers. */
 export const CLIENTS_PER_WORKLOAD_MAX = 64;
 export const WORKLOADS_MAX = 32;
@@ -21,6 +38,8 @@ export const FAULT_REPEATS_MAX = 100;
 export const RANDOM_FAULTS_MAX = 50;
 /** Points of a ramp. */
 export const RAMP_POINTS_MAX = 100;
+/** How often a ramp may repeat in a run: every minute of a week. */
+export const RAMP_REPEATS_MAX = 10_080;
 /** Accounts of a bank: its snapshot is one read of them all, and the store reads ten keys at a time. */
 export const BANK_ACCOUNTS_MAX = 10;
 /** Entries of a page. */
@@ -39,8 +58,8 @@ export const PRELOAD_BATCH_BYTES_MAX = 400_000;
 export const FINAL_CHECK_MS_MAX = 30_000;
 export const FINAL_CHECK_POLL_MS = 50;
 export const EXPECTATIONS_MAX = 100;
-/** Keys of one workload: the zipf table has 8 bytes a key. */
-export const KEY_COUNT_MAX = 1_000_000;
+/** Keys of one workload: 100 GB with values of 100 bytes. */
+export const KEY_COUNT_MAX = 1_000_000_000;
 /** A value's size in bytes: Deno KV's own limit. */
 export const VALUE_SIZE_BYTES_MAX = 65_536;
 
@@ -134,8 +153,10 @@ export const SPOOL_CHUNK_CHARS = 128 * 1024;
 export const SPOOL_MEMORY_CHUNKS_MAX = 32;
 /** Between two reads of the log during a run: the 64 KiB logs of a chaos run last several times as long. */
 export const MONITOR_INTERVAL_MS = 250;
-/** Compacted entries are skipped if no other node has supplied them within this time. */
-export const LOG_TAIL_STALL_MS_MAX = 4 * MONITOR_INTERVAL_MS;
+/** The same in a long run: a log is compacted at most every five seconds. */
+export const MONITOR_INTERVAL_MS_MAX = 2_500;
+/** Compacted entries are skipped if no other node has supplied them within this many of those intervals. */
+export const LOG_TAIL_STALL_INTERVALS_MAX = 4;
 /** Later violations mostly follow from the first. */
 export const REPORTED_VIOLATIONS_MAX = 10;
 
@@ -245,3 +266,7 @@ export const FIND_SCAN_POINTS = 6;
 export const FIND_PRECISION = 0.03;
 /** Ends a search whose boundary is at zero, where no relative precision is reached. */
 export const FIND_BISECTIONS_MAX = 10;
+/** Sets of regions of one size from which the next size is grown: all of them, for up to four replicas among 13 regions. */
+export const PLACEMENTS_KEPT_MAX = 3_000;
+/** The best by arithmetic that are simulated. */
+export const PLACEMENTS_SIMULATED = 5;

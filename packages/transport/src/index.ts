@@ -19,11 +19,12 @@ export {
 } from "./grpc/peer-transport.ts";
 export type { TokenHandlers } from "./grpc/token-service.ts";
 export { HeldMessages } from "./held-messages.ts";
+export { PEER_FRAME_BYTES } from "./limits.ts";
 export { MemoryNetwork, type MemoryNetworkOptions } from "./memory/memory-network.ts";
 export { messageBytes } from "./memory/message-bytes.ts";
 export { monotonicNowMs } from "./monotonic-clock.ts";
 export { OperationIntake } from "./operation-intake.ts";
-export { operationBytes, outcomeBytes } from "./peer-codec/content-bytes.ts";
+export { dataBytes, operationBytes, outcomeBytes } from "./peer-codec/content-bytes.ts";
 export { isNote, messageOfNote, type TraceNote } from "./peer-codec/trace-note.ts";
 export { clockBehind, Gate, transportBehind } from "./virtual-time/gate.ts";
 export { VIRTUAL_WALL_START_AT_MS } from "./virtual-time/limits.ts";

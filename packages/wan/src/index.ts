@@ -1,4 +1,4 @@
-export type { ConfigProblem } from "./config-problem.ts";
+export { type ConfigProblem, configError } from "./config-problem.ts";
 export { createLatencyMatrix, type LatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
 export { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "./limits.ts";
 export type { LinkChange, WanChange } from "./link-change.ts";
@@ -10,11 +10,13 @@ export {
   LinkModel,
   type Transmission,
 } from "./link-model.ts";
+export { LinkQueue } from "./link-queue.ts";
 export { nearestName } from "./nearest-name.ts";
-export { checkTopology, createTopology, parseTopology } from "./parse-topology.ts";
+export { checkTopology, createTopology, parseTopology, type TopologyFiles } from "./parse-topology.ts";
 export { PRESET_NAMES } from "./preset-files.ts";
 export { findPreset } from "./presets.ts";
-export { findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
+export { CLOUD_REGIONS, findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
+export { ESTIMATE_ERROR_PERCENT } from "./region-rtt.ts";
 export { schemaProblems } from "./schema-problems.ts";
 export { SendBuffer } from "./send-buffer.ts";
 export { placeSuggestion } from "./suggest-place.ts";
@@ -30,8 +32,8 @@ export {
   type Topology,
   votersOf,
 } from "./topology.ts";
-export { withDatacenter, withoutDatacenter } from "./topology-change.ts";
+export { withClientRegions, withDatacenter, withoutDatacenter } from "./topology-change.ts";
 export { findVotersProblem } from "./topology-problems.ts";
-export { type TopologyInput, topologySchema } from "./topology-schema.ts";
+export { type Machine, machineSchema, type TopologyInput, topologySchema } from "./topology-schema.ts";
 export { type LinkCounters, WanModel, type WanModelOptions } from "./wan-model.ts";
 export { parseYamlFile, type YamlFile } from "./yaml-file.ts";

@@ -1,15 +1,17 @@
 // The baseline link settings for every pair of places in a topology.
 //
 // A place is a datacenter, or a region representing its clients. The most specific setting wins: two datacenters, then
-// a datacenter and a region, then two regions, then the matrix.
+// a datacenter and a region, then two regions, then the measured table, then an estimate from distance.
 import { KvorumError } from "@kvorum/base";
 import type { LossModel } from "./link-model.ts";
-import { findMeasuredRttMs, pairKey } from "./region-rtt.ts";
+import { estimateRttMs, findMeasuredRttMs, pairKey } from "./region-rtt.ts";
 import { placeSuggestion } from "./suggest-place.ts";
 import { clientRegionsOf, type LinkOverride, type Topology } from "./topology.ts";
 
 export interface LinkSettings {
   readonly rttMs: number;
+  /** The round-trip time is estimated from distance. */
+  readonly isEstimated: boolean;
   readonly lossPercent: number;
   readonly lossModel: LossModel | undefined;
   readonly bandwidthBytesPerSecond: number;
@@ -21,7 +23,7 @@ export interface LinkSettings {
 
 export interface LatencyMatrix {
   /**
-   * The round-trip time between two places, in ms; undefined if neither the topology nor the measured table has it.
+   * The round-trip time between two places, in ms; undefined for a custom region for which the topology gives none.
    * @throws KvorumError invalid_argument — an unknown place
    */
   findRttMs(a: string, b: string): number | undefined;
@@ -58,15 +60,18 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
     const pair = findGiving(setting, a, b);
     return pair && overrides.get(pairKey(...pair))?.[setting];
   };
-  const findRttMs = (a: string, b: string): number | undefined =>
+  const findKnownRttMs = (a: string, b: string): number | undefined =>
     findGiven("rttMs", a, b) ??
     (isWithinRegion(a, b) ? topology.intraRegionRttMs : findMeasuredRttMs(mustFindRegion(a), mustFindRegion(b)));
+  const findRttMs = (a: string, b: string): number | undefined =>
+    findKnownRttMs(a, b) ?? estimateRttMs(mustFindRegion(a), mustFindRegion(b));
   return {
     findRttMs,
     settings: (a, b) => {
       const rttMs = mustHaveRtt(topology, { a, b, rttMs: findRttMs(a, b) });
       return {
         rttMs,
+        isEstimated: findKnownRttMs(a, b) === undefined,
         lossPercent: findGiven("lossPercent", a, b) ?? topology.profile.lossPercent,
         lossModel: findGiven("lossModel", a, b) ?? topology.profile.lossModel,
         // One TCP stream has a window's worth in flight per round trip.
@@ -87,7 +92,7 @@ function mustHaveRtt(
   if (rttMs === undefined) {
     throw new KvorumError(
       "invalid_argument",
-      `topology ${topology.name} gives no rttMs between ${a} and ${b}, and the measured table has none`,
+      `topology ${topology.name} gives no rttMs between ${a} and ${b}, and one of them is no cloud region`,
     );
   }
   return rttMs;

@@ -6,6 +6,9 @@ export const RTT_MS_MAX = 60_000;
 /** A datacenter's maximum service time. A second would be a fault, and faults are injected separately. */
 export const SERVICE_TIME_MS_MAX = 1_000;
 
+/** A process that takes longer to start would miss the timeouts of the faults that restart it. */
+export const START_MS_MAX = 20_000;
+
 /** One full packet per second. A slower link would take hours to send a frame. */
 export const BANDWIDTH_BYTES_PER_SECOND_MIN = 1_500;
 

@@ -1,13 +1,21 @@
 // Parses a topology from a file, or from the equivalent JSON.
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import { type ConfigProblem, configError } from "./config-problem.ts";
+import { CLIENT_REGIONS_MAX } from "./limits.ts";
 import { PRESET_FILES } from "./preset-files.ts";
-import { findMeasuredRttMs, MEASURED_REGIONS } from "./region-rtt.ts";
+import { estimateRttMs, MEASURED_REGIONS, pairKey } from "./region-rtt.ts";
 import { schemaProblems } from "./schema-problems.ts";
-import type { Topology } from "./topology.ts";
+import type { LinkOverride, Topology } from "./topology.ts";
 import { findFileProblems, findTopologyProblems } from "./topology-problems.ts";
-import { extendingTopologySchema, type TopologyFile, topologySchema } from "./topology-schema.ts";
+import { extendingTopologySchema, type Machine, type TopologyFile, topologySchema } from "./topology-schema.ts";
 import { parseYamlFile } from "./yaml-file.ts";
+
+/** Reads the files that a topology names. Each throws a KvorumError that names its file. */
+export interface TopologyFiles {
+  /** @param regions those that the topology names, for labels such as "Frankfurt" */
+  readLatencies(name: string, regions: readonly string[]): readonly Required<Pick<LinkOverride, "a" | "b" | "rttMs">>[];
+  readMachine(name: string): Machine;
+}
 
 /** A topology, or the problems that make the value invalid. */
 export type TopologyFindings =
@@ -19,9 +27,12 @@ export type TopologyFindings =
  * @param yamlText YAML 1.2, a superset of JSON
  * @throws KvorumError invalid_config — `fileName:line:column: ` and the first problem; all in `details.problems`
  */
-export function parseTopology(yamlText: string, { fileName }: { readonly fileName: string }): Topology {
+export function parseTopology(
+  yamlText: string,
+  { fileName, files }: { readonly fileName: string; readonly files?: TopologyFiles },
+): Topology {
   const file = parseYamlFile(yamlText, fileName);
-  const findings = checkTopology(file.value);
+  const findings = checkTopology(file.value, files);
   if (findings.ok) {
     return findings.topology;
   }
@@ -33,8 +44,11 @@ export function parseTopology(yamlText: string, { fileName }: { readonly fileNam
  * @param source the value's origin, for error messages
  * @throws KvorumError invalid_config — `source path: ` and the first problem; all in `details.problems`
  */
-export function createTopology(value: unknown, { source }: { readonly source: string }): Topology {
-  const findings = checkTopology(value);
+export function createTopology(
+  value: unknown,
+  { source, files }: { readonly source: string; readonly files?: TopologyFiles },
+): Topology {
+  const findings = checkTopology(value, files);
   if (findings.ok) {
     return findings.topology;
   }
@@ -46,15 +60,18 @@ export function createTopology(value: unknown, { source }: { readonly source: st
 /**
  * Validates a value as a topology. Problems carry their path in the value, so that an enclosing file can locate them.
  */
-export function checkTopology(value: unknown): TopologyFindings {
-  return isExtending(value) ? checkExtending(value) : checkWhole(value, value);
+export function checkTopology(value: unknown, files?: TopologyFiles): TopologyFindings {
+  return isExtending(value) ? checkExtending(value, files) : checkWhole(value, value, files);
 }
 
 function isExtending(value: unknown): value is { readonly extends: unknown; readonly profile?: unknown } {
   return typeof value === "object" && value !== null && Object.hasOwn(value, "extends");
 }
 
-function checkExtending(value: { readonly extends: unknown; readonly profile?: unknown }): TopologyFindings {
+function checkExtending(
+  value: { readonly extends: unknown; readonly profile?: unknown },
+  files: TopologyFiles | undefined,
+): TopologyFindings {
   const parsed = extendingTopologySchema.safeParse(value);
   if (!parsed.success) {
     return { ok: false, problems: schemaProblems(parsed.error.issues, value) };
@@ -62,42 +79,80 @@ function checkExtending(value: { readonly extends: unknown; readonly profile?: u
   const preset = PRESET_FILES.get(parsed.data.extends);
   // Not the parsed value, whose defaults would override settings that the file leaves to the preset.
   const { extends: _name, ...given } = value;
-  return checkWhole({ ...preset, ...given, profile: Object.assign({}, preset?.profile, given.profile) }, value);
+  return checkWhole({ ...preset, ...given, profile: Object.assign({}, preset?.profile, given.profile) }, value, files);
 }
 
 /** `written`: the file's own contents, in which problems are located. */
-function checkWhole(value: unknown, written: unknown): TopologyFindings {
+function checkWhole(value: unknown, written: unknown, files: TopologyFiles | undefined): TopologyFindings {
   const parsed = topologySchema.safeParse(value);
   if (!parsed.success) {
     return { ok: false, problems: schemaProblems(parsed.error.issues, written) };
   }
-  const fileProblems = findFileProblems(parsed.data);
+  const [unread] = (["latencies", "machine"] as const).filter((field) => typeof parsed.data[field] === "string");
+  if (files === undefined && unread !== undefined) {
+    const message = `${unread} names a file, which only a command such as kvorum run reads: give its contents here`;
+    return { ok: false, problems: [{ path: [unread], at: "value", message }] };
+  }
+  const file = withLatencies(parsed.data, files);
+  const fileProblems = findFileProblems(file);
   if (fileProblems.length > 0) {
     return { ok: false, problems: fileProblems };
   }
-  const topology = topologyFromFile(parsed.data);
+  const topology = topologyFromFile(file, files);
   const problems = findTopologyProblems(topology);
   return problems.length > 0 ? { ok: false, problems } : { ok: true, topology };
 }
 
-function topologyFromFile(file: TopologyFile): Topology {
-  const regions = file.regions.map(({ region, datacenters }) => ({
-    region: parseRegion(region),
-    datacenters: datacenters.map(parseDatacenterId),
-  }));
+/** The matrix becomes links, and its other regions become client regions unless the file lists those. */
+function withLatencies({ latencies, ...file }: TopologyFile, files: TopologyFiles | undefined): TopologyFile {
+  if (latencies === undefined || files === undefined) {
+    return file;
+  }
+  const placed = file.regions.map(({ region }) => region);
+  const matrix = files.readLatencies(latencies, [...placed, ...(file.clientRegions ?? [])]);
+  const listed = new Set(matrix.map(({ a, b }) => pairKey(a, b)));
+  const clientRegions =
+    file.clientRegions ??
+    reachableRegions(
+      [...new Set([...matrix.flatMap(({ a, b }) => [a, b]), ...MEASURED_REGIONS])],
+      file.regions,
+      listed,
+    ).slice(0, CLIENT_REGIONS_MAX);
+  const names = new Set([...placed, ...clientRegions]);
+  const links = new Map<string, TopologyFile["links"][number]>();
+  for (const link of matrix.filter(({ a, b }) => names.has(a) && names.has(b))) {
+    links.set(pairKey(link.a, link.b), link);
+  }
+  const own = file.links.map((link) => {
+    const fromMatrix = links.get(pairKey(link.a, link.b));
+    links.delete(pairKey(link.a, link.b));
+    return { ...fromMatrix, ...link };
+  });
+  return { ...file, clientRegions, links: [...own, ...links.values()] };
+}
+
+function topologyFromFile({ machine, ...file }: TopologyFile, files: TopologyFiles | undefined): Topology {
+  const resolved = typeof machine === "string" ? files?.readMachine(machine) : machine;
   return {
     ...file,
+    ...(resolved && { machine: resolved }),
     primaryRegion: parseRegion(file.primaryRegion),
-    regions,
-    clientRegions: file.clientRegions?.map(parseRegion) ?? reachableRegions(regions),
+    regions: file.regions.map(({ region, datacenters }) => ({
+      region: parseRegion(region),
+      datacenters: datacenters.map(parseDatacenterId),
+    })),
+    clientRegions: (file.clientRegions ?? reachableRegions(MEASURED_REGIONS, file.regions, new Set())).map(parseRegion),
   };
 }
 
-/** The measured regions that can reach every region with datacenters, and whose names are not in use. */
-function reachableRegions(placements: Topology["regions"]): Topology["clientRegions"] {
-  const taken = new Set<string>(placements.flatMap(({ region, datacenters }) => [region, ...datacenters]));
-  return MEASURED_REGIONS.filter(
-    (candidate) =>
-      !taken.has(candidate) && placements.every(({ region }) => findMeasuredRttMs(candidate, region) !== undefined),
-  );
+/** The candidates that can reach every region with datacenters, and whose names are not in use. */
+function reachableRegions(
+  candidates: readonly string[],
+  placements: TopologyFile["regions"],
+  listedPairs: ReadonlySet<string>,
+): string[] {
+  const taken = new Set(placements.flatMap(({ region, datacenters }) => [region, ...datacenters]));
+  const isKnown = (a: string, b: string): boolean =>
+    listedPairs.has(pairKey(a, b)) || estimateRttMs(a, b) !== undefined;
+  return candidates.filter((name) => !taken.has(name) && placements.every(({ region }) => isKnown(name, region)));
 }

@@ -1,21 +1,12 @@
 import { expect, test } from "vitest";
 import { createLatencyMatrix } from "./latency-matrix.ts";
+import { createTopology } from "./parse-topology.ts";
 import { findPreset } from "./presets.ts";
-import { findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
-import { MEASURED_REGIONS } from "./region-rtt.ts";
+import { CLOUD_REGIONS, distanceKm, findRegionPlace, placeOf } from "./region-places.ts";
+import { ESTIMATE_ERROR_PERCENT, estimateRttMs, findMeasuredRttMs, MEASURED_REGIONS } from "./region-rtt.ts";
 
 /** The speed of light in optical fibre, in km per ms. */
 const KM_PER_MS = 200;
-const EARTH_RADIUS_KM = 6_371;
-
-function distanceKm(a: RegionPlace, b: RegionPlace): number {
-  const radians = (degrees: number): number => (degrees * Math.PI) / 180;
-  const [north, south] = [radians(a.latitude), radians(b.latitude)];
-  const turn = radians(a.longitude - b.longitude);
-  return (
-    EARTH_RADIUS_KM * Math.acos(Math.sin(north) * Math.sin(south) + Math.cos(north) * Math.cos(south) * Math.cos(turn))
-  );
-}
 
 test("region places: every measured region has one, and a custom region keeps its name", () => {
   for (const region of MEASURED_REGIONS) {
@@ -36,4 +27,38 @@ test("region places: no measured round trip is faster than light", () => {
       }
     }
   }
+});
+
+test("region places: the stated error of an estimate is that over the measured table", () => {
+  const errors = MEASURED_REGIONS.flatMap((a) =>
+    MEASURED_REGIONS.filter((b) => b > a).map((b) =>
+      Math.abs(Number(estimateRttMs(a, b)) / Number(findMeasuredRttMs(a, b)) - 1),
+    ),
+  ).sort((a, b) => a - b);
+  const [median, p90, max] = [39, 70, 77].map((rank) => Math.round(100 * Number(errors[rank])));
+  expect(errors).toHaveLength(78);
+  expect({ median, p90, max }).toEqual(ESTIMATE_ERROR_PERCENT);
+});
+
+test("region places: regions of any cloud need no links, and estimates are marked", () => {
+  const regions = CLOUD_REGIONS.slice(-28).concat("us-east-1", "westeurope");
+  const { settings } = createLatencyMatrix(
+    createTopology(
+      {
+        name: "many",
+        primaryRegion: "us-east-1",
+        regions: regions.map((region) => ({ region, datacenters: [`${region}-a`] })),
+      },
+      { source: "test" },
+    ),
+  );
+  expect(settings("us-east-1", "westeurope")).toMatchObject({
+    rttMs: findMeasuredRttMs("us-east4", "europe-west4"),
+    isEstimated: false,
+  });
+  // Sydney and Auckland are 2,160 km apart.
+  expect(settings("australia-southeast1", "newzealandnorth")).toMatchObject({
+    rttMs: expect.closeTo(36.6, 0),
+    isEstimated: true,
+  });
 });

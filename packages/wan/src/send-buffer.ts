@@ -9,6 +9,8 @@ export interface SendBufferOptions {
   readonly callAt: (atMs: number, callback: () => void) => void;
   /** Once it is true, the waiting messages are dropped. */
   readonly isClosed?: () => boolean;
+  /** Multiplies its capacity, where one message stands for many. Default: 1. */
+  readonly scale?: number;
 }
 
 interface Waiting {
@@ -39,7 +41,7 @@ export class SendBuffer {
   send(message: LinkMessage, onTransmitted: Waiting["onTransmitted"]): void {
     if (this.#first === null && this.#mayTransmit(message.sentAtMs)) {
       onTransmitted(this.#transmit(message));
-    } else if (this.#waitingBytes > SEND_BUFFER_BYTES_MAX) {
+    } else if (this.#waitingBytes > SEND_BUFFER_BYTES_MAX * (this.#options.scale ?? 1)) {
       onTransmitted({ kind: "dropped", reason: "buffer_full" });
     } else {
       const waiting = { message, onTransmitted, queue: this.#options.link.queue, next: null };

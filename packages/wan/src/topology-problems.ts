@@ -4,6 +4,8 @@ import type { ConfigPath, ConfigProblem } from "./config-problem.ts";
 import { createLatencyMatrix } from "./latency-matrix.ts";
 import { DATACENTERS_MAX } from "./limits.ts";
 import { linksOf } from "./link-effect.ts";
+import { nearestName } from "./nearest-name.ts";
+import { CLOUD_REGIONS } from "./region-places.ts";
 import { pairKey } from "./region-rtt.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 import type { TopologyFile } from "./topology-schema.ts";
@@ -124,7 +126,14 @@ function findMissingRoundTrips(topology: Topology): readonly ConfigProblem[] {
       later < topology.regions.length
         ? ["regions", later, "region"]
         : ["clientRegions", later - topology.regions.length];
-    const message = `no rttMs between ${regions[earlier]} and ${regions[later]} is known: give it under links`;
+    const message = `no rttMs between ${regions[earlier]} and ${regions[later]} is known: give it under links${suggestCloudRegion([regions[earlier], regions[later]])}`;
     return problem(path, message);
   });
+}
+
+function suggestCloudRegion(names: readonly (string | undefined)[]): string {
+  const [meant] = names.flatMap((name = "") =>
+    CLOUD_REGIONS.includes(name) ? [] : (nearestName(name, CLOUD_REGIONS) ?? []),
+  );
+  return meant === undefined ? "" : `, or did you mean ${meant}?`;
 }

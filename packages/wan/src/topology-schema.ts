@@ -7,6 +7,7 @@ import {
   LINK_OVERRIDES_MAX,
   RTT_MS_MAX,
   SERVICE_TIME_MS_MAX,
+  START_MS_MAX,
 } from "./limits.ts";
 import { PRESET_NAMES } from "./preset-files.ts";
 
@@ -24,7 +25,9 @@ const lossModel = z
   );
 
 const placement = z.strictObject({
-  region: name.describe("Geographic area; one of the measured regions, unless links define its round-trip times."),
+  region: name.describe(
+    "A region of Google Cloud, AWS or Azure, or any name for which links or latencies give round-trip times.",
+  ),
   datacenters: z
     .array(name)
     .min(1)
@@ -75,6 +78,25 @@ const profile = z.strictObject({
     .describe("Maximum bytes in flight per TCP stream: bandwidth = window / RTT."),
 });
 
+const serviceMs = z.number().min(0).max(SERVICE_TIME_MS_MAX);
+const bytesPerSecond = z.number().min(BANDWIDTH_BYTES_PER_SECOND_MIN);
+
+export const machineSchema = z.strictObject({
+  writeCpuMs: serviceMs.describe("CPU time of a write at the node that receives it."),
+  readCpuMs: serviceMs.describe("CPU time of a read."),
+  cpuBytesPerSecond: bytesPerSecond.describe(
+    "The rate at which a node processes keys and values, from clients or peers.",
+  ),
+  flushMs: serviceMs.describe("Duration of a flush of the log, without its data."),
+  diskBytesPerSecond: bytesPerSecond.describe("The rate at which the log is written."),
+  wakeUpMs: serviceMs.default(0).describe("Mean delay until an idle process handles a message or a completed flush."),
+  clientMs: serviceMs.default(0).describe("Mean time that a client takes for an operation."),
+  startMs: z.number().min(0).max(START_MS_MAX).default(0).describe("Time that a process takes to start."),
+});
+
+/** The service times of a datacenter on virtual time. */
+export type Machine = Readonly<z.output<typeof machineSchema>>;
+
 /**
  * A topology file. Defaults: jitter from the measured grid (ten pings spread by 0.3 ms at the median, and by 8 ms or
  * more in 1% of cases, or one spike per thousand round trips), a 3.6 MB stream window measured on one cloud, and no
@@ -88,10 +110,22 @@ export const topologySchema = z.strictObject({
     .array(name)
     .max(CLIENT_REGIONS_MAX)
     .optional()
-    .describe("Regions that have clients but no datacenter. Default: every measured region that can reach all others."),
+    .describe(
+      "Regions that have clients but no datacenter. Default: the measured regions and those of latencies, if they can reach all others.",
+    ),
   intraRegionRttMs: rttMs.default(1).describe("Round-trip time within a region, for datacenters and clients."),
   links: z.array(link).max(LINK_OVERRIDES_MAX).default([]).describe("Overrides of the measured link properties."),
+  latencies: z
+    .string()
+    .exactOptional()
+    .describe("A CSV file, relative to this one, with a matrix of round-trip times in ms. Links override it."),
   profile: profile.prefault({}),
+  machine: z
+    .union([z.string(), machineSchema])
+    .exactOptional()
+    .describe(
+      "On virtual time: the service times of each datacenter, or the file that kvorum fidelity --calibrate wrote. Default: none.",
+    ),
 });
 
 /** A topology file that extends a preset. Its fields replace the preset's; the profile is merged per setting. */

@@ -3,6 +3,7 @@
 // unknown fields, so a new field is absent unless the file has it.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { LossModel } from "./link-model.ts";
+import type { Machine } from "./topology-schema.ts";
 
 export interface RegionPlacement {
   readonly region: Region;
@@ -49,6 +50,7 @@ export interface Topology {
   readonly intraRegionRttMs: number;
   readonly links: readonly LinkOverride[];
   readonly profile: LinkProfile;
+  readonly machine?: Machine;
 }
 
 /** All datacenters, region by region as listed. */

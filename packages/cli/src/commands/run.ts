@@ -43,7 +43,7 @@ export function createRunCommand(context: CliContext): Command {
       examplesText(
         "kvorum run replication-lag --seed 7",
         "kvorum run leader-crash --on sim --seeds 1..20",
-        "kvorum run scenarios/*.yaml --on sim --seeds 1..3",
+        "kvorum run bank region-loss --on sim --seeds 1..3",
       ),
     )
     .action((names: readonly string[], options: RunOptions) => run(context, names, options));

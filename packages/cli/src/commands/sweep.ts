@@ -1,7 +1,8 @@
 // kvorum sweep: a scenario over many values of its settings.
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { collect, examplesText, jsonOption, seedsOption } from "../input/options.ts";
+import { collect, examplesText, integerBetween, jsonOption, seedsOption } from "../input/options.ts";
+import { REPLICA_REGIONS_MAX } from "../limits.ts";
 import type { SweepOptions } from "../sweep/sweep-command.ts";
 
 const PATHS_TEXT = `
@@ -11,7 +12,7 @@ A path names a field of the scenario file or its topology:
 
 export function createSweepCommand(context: CliContext): Command {
   return new Command("sweep")
-    .description("run a scenario over many values of its settings: curves, breaking points, primary placement")
+    .description("run a scenario over many values of its settings: curves, breaking points, placement of regions")
     .argument("<scenario>", "a file in YAML or TypeScript, or the name of one in scenarios/")
     .option("--vary <path=values>", "a list a,b,c, a range LOW..HIGH or LOW..HIGH:STEP; twice for a grid", collect)
     .addOption(
@@ -21,6 +22,14 @@ export function createSweepCommand(context: CliContext): Command {
       ]),
     )
     .option("--placement [regions]", "rank primary regions a,b,c (default: those with datacenters or clients)")
+    .addOption(
+      new Option(
+        "--replicas <number>",
+        "with --placement: rank sets of a primary and this many replica regions (default candidates: all of the topology)",
+      )
+        .argParser(integerBetween(0, REPLICA_REGIONS_MAX))
+        .conflicts(["vary", "find"]),
+    )
     .addOption(seedsOption("the seeds of each point, A..B (default: three on sim, one on live)"))
     .addOption(
       new Option("--on <clock>", "sim: virtual time, on all cores; live: processes, one run at a time")
@@ -36,6 +45,7 @@ export function createSweepCommand(context: CliContext): Command {
         "kvorum sweep thin-link --vary workloads.0.ratePerSecond=25,50,90,110",
         "kvorum sweep thin-link --find workloads.0.ratePerSecond=25..150",
         "kvorum sweep replication-lag --placement",
+        "kvorum sweep southern-users --placement --replicas 2",
       ),
     )
     .action(async (name: string, options: SweepOptions) => {

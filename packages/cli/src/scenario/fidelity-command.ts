@@ -2,7 +2,7 @@
 // the simulation is.
 
 import { join, relative, resolve } from "node:path";
-import { requireOutputFolder } from "@kvorum/cluster";
+import { requireOutputFolder, topologyFilesIn } from "@kvorum/cluster";
 import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
@@ -19,6 +19,8 @@ export interface FidelityOptions extends OutputOptions {
   readonly seed?: number | undefined;
   readonly out?: string | undefined;
   readonly command: string;
+  /** A machine profile's file, relative to the working directory. */
+  readonly machine?: string | undefined;
   /** Exit code 1 when a simulated metric is outside its tolerance. */
   readonly failOnDifference?: boolean | undefined;
 }
@@ -26,7 +28,9 @@ export interface FidelityOptions extends OutputOptions {
 export async function runFidelityCommand(context: CliContext, options: FidelityOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const loaded = await loadScenarioFile(options.file);
+    const written = await loadScenarioFile(options.file);
+    const machine = options.machine && topologyFilesIn(context.folder).readMachine(options.machine);
+    const loaded = machine ? { ...written, topology: { ...written.topology, machine } } : written;
     const out = resolve(context.folder, options.out ?? `reports/${loaded.scenario.name}-fidelity`);
     requireOutputFolder(out);
     const view = createRunView(context);

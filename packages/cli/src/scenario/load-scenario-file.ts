@@ -2,8 +2,8 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, extname, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { loadTopology, readTextFile } from "@kvorum/cluster";
-import { findRegionProblems, loadScenario, type PlayedScenario, type Scenario } from "@kvorum/scenario";
+import { loadTopology, readTextFile, topologyFilesIn } from "@kvorum/cluster";
+import { findRegionProblems, loadScenario, type PlayedScenario, type Scenario, withClientsOf } from "@kvorum/scenario";
 import { applySettings, type Settings } from "@kvorum/scenario/sweep";
 import {
   type ConfigProblem,
@@ -67,7 +67,7 @@ function loadYaml(file: string): LoadedScenario {
   const fail = (problems: readonly ConfigProblem[]): never => {
     throw yaml.errorOf(problems);
   };
-  const topology = topologyOfYaml(file, scenario, fail);
+  const topology = withClientsOf(scenario, topologyOfYaml(file, scenario, fail));
   const problems = findRegionProblems(scenario, topology);
   return problems.length > 0 ? fail(problems) : { file, scenario, input: yaml.value, play: null, topology, text };
 }
@@ -80,7 +80,7 @@ function topologyOfYaml(
   if (typeof topology === "string") {
     return topologyNamed(file, topology, (message) => fail([{ path: ["topology"], at: "value", message }]));
   }
-  const found = checkTopology(topology);
+  const found = checkTopology(topology, topologyFilesIn(dirname(file)));
   return found.ok
     ? found.topology
     : fail(found.problems.map((problem) => ({ ...problem, path: ["topology", ...problem.path] })));
@@ -101,12 +101,16 @@ function topologyNamed(file: string, name: string, fail: (message: string) => ne
 
 async function loadModule(file: string): Promise<LoadedScenario> {
   const { scenario, input, play } = playedFrom(await importModule(file), file);
-  const topology =
+  const named =
     typeof scenario.topology === "string"
       ? topologyNamed(file, scenario.topology, (message) => {
           throw new KvorumError("invalid_config", `${shownPath(file)}: topology: ${message}`);
         })
-      : createTopology(scenario.topology, { source: `${shownPath(file)} topology` });
+      : createTopology(scenario.topology, {
+          source: `${shownPath(file)} topology`,
+          files: topologyFilesIn(dirname(file)),
+        });
+  const topology = withClientsOf(scenario, named);
   const [problem] = findRegionProblems(scenario, topology);
   if (problem !== undefined) {
     throw new KvorumError("invalid_config", `${shownPath(file)}: ${problem.path.join(".")}: ${problem.message}`);

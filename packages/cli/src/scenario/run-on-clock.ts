@@ -2,7 +2,7 @@
 import type { HistoryEvent } from "@kvorum/checker";
 import { LiveCluster, mustFindCluster, type NodeSettings, readClusterStatus, TemporaryCluster } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/cluster/emulated";
-import { type Progress, type Report, runScenario, type Scenario } from "@kvorum/scenario";
+import { type Progress, type Report, requireScale, runScenario, type Scenario } from "@kvorum/scenario";
 import { isPageWanted } from "../console/console-address.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { Interruption } from "../frame/interruption.ts";
@@ -33,12 +33,14 @@ export async function runOnSim(run: ClockedRun): Promise<Report> {
     seed: run.seed ?? scenario.seed,
     regionLeaseMs: scenario.regionLeaseMs,
     operationsOpenMax: scenario.operationsOpenMax,
+    scale: scenario.scale,
   });
   return await runScenario({ ...runOptions(run), cluster });
 }
 
 /** Runs on an existing cluster, or on a temporary one. */
 export async function runLive(context: CliContext, run: ClockedRun, named: string | undefined): Promise<Report> {
+  requireScale(run.loaded.scenario, 1);
   if (named !== undefined) {
     const record = mustFindCluster(context.folder, named);
     const { primaryRegion } = await readClusterStatus(record);

@@ -31,8 +31,9 @@ export function workloadText(workload: Workload): string {
   return `${rateText(workload)} from ${who}${when}: ${WORKLOAD_KINDS[workload.kind].describe(workload)}`;
 }
 
-function rateText({ ratePerSecond, ramp = [] }: Workload): string {
-  return `${ratePerSecond ?? ramp.map((point) => point.ratePerSecond).join(" → ")} a second`;
+function rateText({ ratePerSecond, ramp = [], rampRepeatsEvery }: Workload): string {
+  const period = rampRepeatsEvery === undefined ? "" : `, repeated every ${durationText(rampRepeatsEvery)},`;
+  return `${ratePerSecond ?? ramp.map((point) => point.ratePerSecond).join(" → ")} a second${period}`;
 }
 
 export function stepText(step: TimelineStep): string {

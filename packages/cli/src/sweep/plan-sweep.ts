@@ -2,15 +2,19 @@
 import { KvorumError } from "@kvorum/base";
 import {
   mustFindSetting,
+  PLACEMENT_PATH,
+  PLACEMENTS_SIMULATED,
   PRIMARY_REGION_PATH,
   parseRange,
   parseValues,
+  rankPlacements,
   type SettingRange,
   type Settings,
   SWEEP_POINTS_MAX,
   type Sweep,
   spreadOver,
 } from "@kvorum/scenario/sweep";
+import { clientRegionsOf, placeSuggestion, withClientRegions } from "@kvorum/wan";
 import { type LoadedScenario, withSettings } from "../scenario/load-scenario-file.ts";
 
 export interface SweepQuestion {
@@ -18,14 +22,24 @@ export interface SweepQuestion {
   readonly find?: string;
   /** True: the default candidates. */
   readonly placement?: string | true;
+  /** With `placement`: the number of replica regions. */
+  readonly replicas?: number;
 }
 
 export type SweepPlan =
-  | { readonly kind: "grid"; readonly settings: Sweep["settings"]; readonly points: readonly Settings[] }
+  | {
+      readonly kind: "grid";
+      readonly settings: Sweep["settings"];
+      readonly points: readonly Settings[];
+      readonly placement?: Sweep["placement"];
+    }
   | { readonly kind: "find"; readonly path: string; readonly range: SettingRange };
 
 /** @throws KvorumError invalid_argument */
-export function planSweep(loaded: LoadedScenario, { vary = [], find, placement }: SweepQuestion): SweepPlan {
+export function planSweep(loaded: LoadedScenario, { vary = [], find, placement, replicas }: SweepQuestion): SweepPlan {
+  if (replicas !== undefined) {
+    return planPlacements(loaded, placement, replicas);
+  }
   if (find !== undefined) {
     const { path, text, isInteger } = parseAssignment(loaded, find);
     const range = parseRange(text, { isInteger });
@@ -50,6 +64,41 @@ export function planSweep(loaded: LoadedScenario, { vary = [], find, placement }
     withSettings(loaded, point);
   }
   return { kind: "grid", settings, points };
+}
+
+function planPlacements(loaded: LoadedScenario, placement: SweepQuestion["placement"], replicas: number): SweepPlan {
+  const refuse = (message: string): never => {
+    throw new KvorumError("invalid_argument", message);
+  };
+  const { scenario } = loaded;
+  const listed = typeof placement === "string" ? parseValues(placement, { isInteger: false }).map(String) : undefined;
+  const topology = withClientRegions(loaded.topology, listed ?? []);
+  const known: readonly string[] = clientRegionsOf(topology);
+  const candidates = [...new Set(listed ?? known)];
+  const unknown = candidates.find((name) => !known.includes(name));
+  if (placement === undefined) {
+    refuse("--replicas needs --placement");
+  } else if (unknown !== undefined) {
+    refuse(`topology ${topology.name} has no region "${unknown}"; ${placeSuggestion(unknown, known)}`);
+  } else if (replicas >= candidates.length) {
+    refuse(
+      `--replicas is at most ${candidates.length - 1} with ${candidates.length} candidate regions, found ${replicas}`,
+    );
+  } else if (scenario.workloads.length === 0) {
+    refuse(`scenario ${scenario.name} has no workloads, whose traffic would decide the placement`);
+  }
+  const { ranked, ...ranking } = rankPlacements(scenario, topology, { candidates, replicas });
+  const values = ranked.slice(0, PLACEMENTS_SIMULATED).map(({ regions }) => regions.join("+"));
+  const points = values.map((value) => ({ [PLACEMENT_PATH]: value }));
+  for (const point of points) {
+    withSettings(loaded, point);
+  }
+  return {
+    kind: "grid",
+    settings: [{ path: PLACEMENT_PATH, values }],
+    points,
+    placement: { ...ranking, sets: ranked.length, candidates },
+  };
 }
 
 function requireGrid(settings: Sweep["settings"]): void {

@@ -61,6 +61,7 @@ export async function runSweepCommand(context: CliContext, name: string, options
         scenario: scenario.name,
         title: scenario.title ?? scenario.name,
         ...{ mode: on, command, settings, seeds, ...outcome },
+        ...(plan.kind === "grid" && plan.placement !== undefined && { placement: plan.placement }),
         wallMs: Math.round(performance.now() - startedAtMs),
         points: orderPoints(settings, runner.finished),
       };
@@ -147,12 +148,13 @@ function describe({ folder, paint }: CliContext, sweep: Sweep, out: string): Com
   };
 }
 
-function commandOf(name: string, { vary = [], find, placement, seeds, on }: SweepOptions): string {
+function commandOf(name: string, { vary = [], find, placement, replicas, seeds, on }: SweepOptions): string {
   const words = [
     name,
     ...vary.flatMap((assignment) => ["--vary", assignment]),
     ...(find === undefined ? [] : ["--find", find]),
     ...(placement === undefined ? [] : ["--placement", ...(placement === true ? [] : [placement])]),
+    ...(replicas === undefined ? [] : ["--replicas", `${replicas}`]),
     ...(seeds === undefined ? [] : ["--seeds", `${seeds.first}..${seeds.last}`]),
     ...(on === "live" ? ["--on", on] : []),
   ];

@@ -30,6 +30,7 @@ import type { ClusterListener } from "./cluster-listener.ts";
 import { type ClusterTime, settlingClock } from "./cluster-time.ts";
 import type { DatacenterClock } from "./datacenter-clock.ts";
 import type { DiskOptions, EmulatedDisk } from "./emulated-disk.ts";
+import type { EmulatedMachine } from "./emulated-machine.ts";
 import type { EmulatedNetwork } from "./emulated-network.ts";
 import { EmulatedProcess } from "./emulated-process.ts";
 import { CLOSE_MS, DRAIN_MS_MAX } from "./limits.ts";
@@ -40,6 +41,7 @@ export interface EmulatedDatacenterOptions {
   readonly time: ClusterTime;
   readonly network: EmulatedNetwork;
   readonly clock: DatacenterClock;
+  readonly machine: EmulatedMachine | undefined;
   readonly listener: ClusterListener;
   readonly createDisk: (failWrites: DiskOptions["failWrites"]) => EmulatedDisk;
   readonly random: Prng;
@@ -56,6 +58,8 @@ export class EmulatedDatacenter {
   readonly id: DatacenterId;
   readonly region: Region;
   readonly clock: DatacenterClock;
+  /** Undefined: its CPU and disk are unlimited. */
+  readonly machine: EmulatedMachine | undefined;
   readonly #options: EmulatedDatacenterOptions;
   readonly #disk: EmulatedDisk;
   #process: EmulatedProcess | null = null;
@@ -77,6 +81,7 @@ export class EmulatedDatacenter {
     this.id = options.placement.datacenter;
     this.region = options.placement.region;
     this.clock = options.clock;
+    this.machine = options.machine;
     this.#options = options;
     this.#disk = options.createDisk(() => {
       this.#hasWriteFailed ||= this.#failsWrites;
@@ -205,7 +210,13 @@ export class EmulatedDatacenter {
     if (this.#process !== null || this.#isLost) {
       return;
     }
-    this.#starts += 1;
+    const start = ++this.#starts;
+    if (this.machine !== undefined) {
+      await this.#options.time.advance(this.machine.startMs);
+      if (start !== this.#starts || this.#isLost) {
+        return;
+      }
+    }
     this.#startedAtMs = this.#options.time.clock.now();
     this.#failure = null;
     this.#hasWriteFailed = false;
@@ -344,6 +355,7 @@ export class EmulatedDatacenter {
     const opening = this.#disk.open(clockBehind(gate, settlingClock(time)));
     const stores = opening instanceof Promise ? await opening : opening;
     const histories = new HistoryGate(stores);
+    const transport = network.attach(this.id, histories);
     this.#process = new EmulatedProcess({
       histories,
       placement,
@@ -353,7 +365,7 @@ export class EmulatedDatacenter {
       gate,
       stores,
       random: random.stream(`process/${this.#starts}`),
-      transport: network.attach(this.id, histories),
+      transport: this.machine?.receiving(transport) ?? transport,
       onFatal: (error) => this.#fail(error),
     });
     await this.#process.open((replica) => {

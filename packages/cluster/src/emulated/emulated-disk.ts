@@ -3,6 +3,7 @@ import { addMs, type DatacenterId, type Prng } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 import { createMemoryDisk, type MemoryDisk, openMemoryStores, type Stores, type WriteFailure } from "@kvorum/storage";
 import type { ClusterTime } from "./cluster-time.ts";
+import type { EmulatedMachine } from "./emulated-machine.ts";
 import { FLUSH_MS } from "./limits.ts";
 
 export interface EmulatedDisk {
@@ -26,13 +27,21 @@ export interface DiskOptions {
   readonly time: ClusterTime;
   /** Flush times vary uniformly by this share in both directions. */
   readonly flushJitterShare: number;
+  readonly machine?: EmulatedMachine | undefined;
   readonly failWrites: () => WriteFailure | null;
 }
 
-export function createEmulatedMemoryDisk({ random, time, flushJitterShare, failWrites }: DiskOptions): EmulatedDisk {
+export function createEmulatedMemoryDisk({
+  random,
+  time,
+  flushJitterShare,
+  machine,
+  failWrites,
+}: DiskOptions): EmulatedDisk {
   let { clock } = time;
-  let flushMs = FLUSH_MS;
-  const completeFlush = (done: () => void): void => {
+  let flushDelayMs = 0;
+  const completeFlush = (done: () => void, logBytes: number): void => {
+    const flushMs = (machine?.flushMs(logBytes) ?? FLUSH_MS) + flushDelayMs;
     clock.callAt(addMs(clock.now(), flushMs * (1 + flushJitterShare * (2 * random.float() - 1))), done);
   };
   const memory = createMemoryDisk({ random: random.stream("crash"), completeFlush, failWrites });
@@ -43,7 +52,7 @@ export function createEmulatedMemoryDisk({ random, time, flushJitterShare, failW
       return openMemoryStores(memory, clock);
     },
     setFlushDelayMs: (delayMs) => {
-      flushMs = FLUSH_MS + delayMs;
+      flushDelayMs = delayMs;
     },
     crash: async () => memory.crash(),
     wipe: async () => memory.wipe(),

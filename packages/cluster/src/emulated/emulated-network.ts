@@ -1,9 +1,17 @@
 // The network of a simulated cluster: the WAN model between datacenters, and between clients and datacenters.
 // Messages are ordered per connection, not per link.
-import { createInstantMs, createPrng, type DatacenterId, type InstantMs, type Prng, type Region } from "@kvorum/base";
+import {
+  addMs,
+  createInstantMs,
+  createPrng,
+  type DatacenterId,
+  type InstantMs,
+  type Prng,
+  type Region,
+} from "@kvorum/base";
 import { flowKindOf } from "@kvorum/measurements";
 import type { Clock, HistoryGate, PeerMessage, PeerTransport } from "@kvorum/replica";
-import { MemoryNetwork, messageBytes } from "@kvorum/transport";
+import { dataBytes, MemoryNetwork, messageBytes, PEER_FRAME_BYTES } from "@kvorum/transport";
 import {
   type LinkChange,
   type LinkCounters,
@@ -15,7 +23,7 @@ import {
   WanModel,
 } from "@kvorum/wan";
 import type { ClusterListener } from "./cluster-listener.ts";
-import { CLIENT_MESSAGE_BYTES } from "./limits.ts";
+import { CLIENT_MESSAGE_BYTES, SCALED_PART_MS } from "./limits.ts";
 import type { TrafficObserver } from "./traffic.ts";
 
 /** The messages that advance a learner. */
@@ -27,6 +35,8 @@ interface EmulatedNetworkOptions {
   readonly clock: Clock;
   readonly traffic: TrafficObserver | undefined;
   readonly listener: ClusterListener;
+  /** The operations that one stands for: once the load has begun, and now. */
+  readonly scale: { readonly factor: number; readonly current: () => number };
 }
 
 /** Each end is a datacenter or a region; `to: null` is everything outside of `from`. */
@@ -38,6 +48,8 @@ interface Links {
 /** One direction of a connection. */
 export interface Path extends LinkEnds {
   readonly buffer: SendBuffer;
+  /** In a scaled run: carries the bytes of the operations that a client's message stands for, without delaying it. */
+  readonly scaledLoad: SendBuffer | null;
 }
 
 export interface ClientMessage {
@@ -47,6 +59,8 @@ export interface ClientMessage {
   readonly contentBytes?: number;
   /** Of a response: how long ago its request arrived. */
   readonly workedMs?: number;
+  /** Of a response: how long its client takes for it. Default: 0. */
+  readonly clientMs?: number | undefined;
 }
 
 export class EmulatedNetwork {
@@ -61,7 +75,7 @@ export class EmulatedNetwork {
   #drops: readonly (Links & { readonly share: number })[] = [];
 
   constructor(options: EmulatedNetworkOptions) {
-    const { topology, seed, clock, traffic } = options;
+    const { topology, seed, clock, traffic, scale } = options;
     this.#options = options;
     this.#wan = new WanModel({ topology, seed, enabled: true });
     this.#random = createPrng(seed, "network");
@@ -70,6 +84,12 @@ export class EmulatedNetwork {
     );
     this.#peers = new MemoryNetwork({
       clock,
+      ...(scale.factor > 1 && {
+        sizesOf: (message, from, to) => ({
+          sizeBytes: messageBytes(message) + (scale.current() - 1) * dataBytes(message),
+          partBytesMax: this.#scaledPartBytes({ from, to }),
+        }),
+      }),
       openPath: ({ from, to, isClosed }) => {
         const path = this.openPath({ from, to }, isClosed);
         return (message, sizeBytes, onSent) => {
@@ -116,13 +136,18 @@ export class EmulatedNetwork {
 
   /** @throws KvorumError invalid_argument — the topology has no such link */
   openPath(ends: LinkEnds, isClosed: () => boolean): Path {
-    const { clock } = this.#options;
+    const { clock, scale } = this.#options;
     const callAt = (atMs: number, callback: () => void): void => void clock.callAt(createInstantMs(atMs), callback);
-    return { ...ends, buffer: new SendBuffer({ link: this.#wan.link(ends), callAt, isClosed }) };
+    const options = { link: this.#wan.link(ends), callAt, isClosed, scale: scale.factor };
+    return { ...ends, buffer: new SendBuffer(options), scaledLoad: scale.factor > 1 ? new SendBuffer(options) : null };
   }
 
   /** Between a client and a datacenter; the message may never arrive. */
-  sendClient(path: Path, { kind, workedMs, contentBytes = 0 }: ClientMessage, onArrival: () => void): void {
+  sendClient(
+    path: Path,
+    { kind, workedMs, clientMs = 0, contentBytes = 0 }: ClientMessage,
+    onArrival: () => void,
+  ): void {
     const { clock, traffic } = this.#options;
     const sentAtMs = clock.now();
     const sizeBytes = CLIENT_MESSAGE_BYTES + contentBytes;
@@ -132,7 +157,7 @@ export class EmulatedNetwork {
         traffic?.sent(reported, sentAtMs, arrivesAtMs);
       }
       if (arrivesAtMs !== null) {
-        clock.callAt(arrivesAtMs, () => {
+        clock.callAt(addMs(arrivesAtMs, clientMs), () => {
           if (reported !== null) {
             traffic?.arrived(reported, sizeBytes, clock.now());
           }
@@ -140,6 +165,12 @@ export class EmulatedNetwork {
         });
       }
     });
+    if (kind !== undefined && path.scaledLoad !== null) {
+      const partBytesMax = this.#scaledPartBytes(path);
+      for (let restBytes = (this.#options.scale.current() - 1) * sizeBytes; restBytes > 0; restBytes -= partBytesMax) {
+        path.scaledLoad.send({ sentAtMs, sizeBytes: Math.min(restBytes, partBytesMax) }, () => {});
+      }
+    }
   }
 
   /** @throws KvorumError invalid_argument — an unknown place */
@@ -204,6 +235,11 @@ export class EmulatedNetwork {
       );
       onSent(transmission.kind === "arrives" && !isDropped ? createInstantMs(transmission.deliverAtMs) : null);
     });
+  }
+
+  #scaledPartBytes(ends: LinkEnds): number {
+    const { bandwidthBytesPerSecond } = this.#wan.link(ends).conditions;
+    return Math.max(PEER_FRAME_BYTES, Math.round((bandwidthBytesPerSecond * SCALED_PART_MS) / 1e3));
   }
 
   #matchesEitherWay(links: Links, a: string, b: string): boolean {

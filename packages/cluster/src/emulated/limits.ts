@@ -46,3 +46,8 @@ export const LOOK_INTERVAL_MS = 5;
 
 /** How long a cluster may take to have a leader and to serve everywhere, in ms: several elections. */
 export const START_MS_MAX = 60_000;
+
+/** A CPU with this much work waiting rejects operations, in ms: about what a real node's 20,000 open operations take. */
+export const CPU_BACKLOG_MS_MAX = 2_000;
+/** In a scaled run, one part of a message takes at least this long on its link, in ms. Smaller parts would only add events. */
+export const SCALED_PART_MS = 20;

@@ -12,7 +12,7 @@ import {
 import type { Outcome } from "@kvorum/kv";
 import type { VerdictObserver } from "@kvorum/measurements";
 import type { Configuration } from "@kvorum/raft";
-import type { Replica, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
+import { CHECKPOINT_CHEAP_BYTES, type Replica, type ReplicaSettings, type ReplicaStatus } from "@kvorum/replica";
 import { Kv } from "@kvorum/sdk";
 import { datacentersOf, learnersOf, regionOf, type Topology, votersOf } from "@kvorum/wan";
 import {
@@ -39,6 +39,7 @@ import type { ClusterTime } from "./cluster-time.ts";
 import { type ClockSettings, DatacenterClock } from "./datacenter-clock.ts";
 import { EmulatedDatacenter, slowDisksOf } from "./emulated-datacenter.ts";
 import { createEmulatedMemoryDisk, type DiskOptions, type EmulatedDisk } from "./emulated-disk.ts";
+import { EmulatedMachine } from "./emulated-machine.ts";
 import { EmulatedNetwork } from "./emulated-network.ts";
 import { CLUSTER_SETTINGS, LEASED_REGIONS_MIN, REGION_LEASE_MS, SIM_EPOCH_MS, START_MS_MAX } from "./limits.ts";
 import { PollActivity } from "./poll-activity.ts";
@@ -58,6 +59,8 @@ export interface SimClusterOptions {
   readonly regionLeaseMs?: number | null | undefined;
   /** Client operations that a datacenter holds unanswered. Default: as in production. */
   readonly operationsOpenMax?: number | null;
+  /** The operations that one stands for, on links, CPUs and disks and in log retention. Default: 1. */
+  readonly scale?: number | undefined;
   /** Overrides any other setting. */
   readonly settings?: Partial<ReplicaSettings> | undefined;
   /** Default: virtual. */
@@ -98,6 +101,7 @@ export class SimCluster implements Cluster {
   readonly datacenters: readonly EmulatedDatacenter[];
   readonly nodes: readonly ClusterNode[];
   readonly operator: FailoverOperator;
+  readonly scale: Cluster["scale"];
   readonly #initialConfiguration: Configuration;
   readonly #members: readonly { readonly datacenter: DatacenterId; readonly region: Region }[];
   readonly #random: Prng;
@@ -108,16 +112,18 @@ export class SimCluster implements Cluster {
   #closing: Promise<void> | undefined;
 
   constructor(options: SimClusterOptions) {
-    const {
-      topology,
-      seed,
-      traffic,
-      listener = {},
-      createDisk = createEmulatedMemoryDisk,
-      flushJitterShare = 0,
-    } = options;
+    const { topology, seed, traffic, listener = {}, scale: factor = 1 } = options;
+    const { createDisk = createEmulatedMemoryDisk, flushJitterShare = 0 } = options;
     const time = timeOf(options.time);
-    const network = new EmulatedNetwork({ topology, seed, clock: time.clock, traffic, listener });
+    let hasScaleBegun = false;
+    const scale = { factor, current: () => (hasScaleBegun ? factor : 1) };
+    this.scale = {
+      factor,
+      begin: () => {
+        hasScaleBegun = true;
+      },
+    };
+    const network = new EmulatedNetwork({ topology, seed, clock: time.clock, traffic, listener, scale });
     this.topology = topology;
     this.time = time;
     this.network = network;
@@ -131,17 +137,22 @@ export class SimCluster implements Cluster {
     this.#members = datacentersOf(topology).map((id) => ({ datacenter: id, region: regionOf(topology, id) }));
     const datacenters = this.#members.map(({ datacenter, region }) => {
       const random = this.#random.stream(datacenter);
-      const disk = { cluster: `emulated-${topology.name}`, datacenter, time, flushJitterShare };
+      const machine =
+        topology.machine &&
+        new EmulatedMachine({
+          machine: topology.machine,
+          clock: time.clock,
+          random: random.stream("machine"),
+          scale: scale.current,
+        });
+      const disk = { cluster: `emulated-${topology.name}`, datacenter, time, flushJitterShare, machine };
       return new EmulatedDatacenter({
         placement: { datacenter, region, members: this.#members, configuration: this.#initialConfiguration },
         settings: settingsOf(options),
         clock: new DatacenterClock(time.clock, options.clocks?.[datacenter]),
         observer: options.observerOf?.(datacenter) ?? this.#metricsOf(datacenter).observer,
         createDisk: (failWrites) => createDisk({ ...disk, random: random.stream("disk"), failWrites }),
-        time,
-        network,
-        random,
-        listener,
+        ...{ time, network, machine, random, listener },
       });
     });
     this.datacenters = datacenters;
@@ -313,11 +324,20 @@ export class SimCluster implements Cluster {
   }
 }
 
-function settingsOf({ topology, regionLeaseMs, operationsOpenMax, settings }: SimClusterOptions): ReplicaSettings {
+function settingsOf({
+  topology,
+  regionLeaseMs,
+  operationsOpenMax,
+  scale = 1,
+  settings,
+}: SimClusterOptions): ReplicaSettings {
   return {
     ...CLUSTER_SETTINGS,
     regionLeaseMs: regionLeaseMs ?? (topology.regions.length >= LEASED_REGIONS_MIN ? REGION_LEASE_MS : 0),
     operationsOpenMax: operationsOpenMax ?? CLUSTER_SETTINGS.operationsOpenMax,
+    logKeptBytesMax: Math.ceil(CLUSTER_SETTINGS.logKeptBytesMax / scale),
+    checkpointCheapBytes: CHECKPOINT_CHEAP_BYTES / scale,
+    snapshotChunkBytes: Math.ceil(CLUSTER_SETTINGS.snapshotChunkBytes / scale),
     ...settings,
   };
 }

@@ -154,24 +154,30 @@ export class SimConnection implements KvConnection {
     }
     const { time, listener, served } = this.#context;
     const { process, gateway } = stream.server;
+    const { machine } = this.#datacenter;
     const arrivedAtMs = time.clock.now();
     const respond = (outcome: Outcome): void => {
       const atMs = time.clock.now();
+      const contentBytes = outcomeBytes({ outcome });
+      const clientMs = machine?.respond(contentBytes);
       served.set(outcome, { datacenter: this.address, atMs });
-      this.#toStream(
-        stream,
-        { kind: "answer", contentBytes: outcomeBytes({ outcome }), workedMs: atMs - arrivedAtMs },
-        () => {
-          listener.responded?.(this.#client.name, operation, outcome);
-          stream.events.onOutcomes([{ requestId, outcome }]);
-        },
-      );
+      this.#toStream(stream, { kind: "answer", contentBytes, workedMs: atMs - arrivedAtMs, clientMs }, () => {
+        listener.responded?.(this.#client.name, operation, outcome);
+        stream.events.onOutcomes([{ requestId, outcome }]);
+      });
     };
     const context = { clientRegion: this.#client.region, source: "sdk" } as const;
     // The inner gate drops what a replica responds while it is being killed.
-    process.gate.enter(() =>
-      gateway.submit(operation, context, (outcome) => process.gate.enter(() => respond(outcome))),
-    );
+    const submit = (): void =>
+      process.gate.enter(() =>
+        gateway.submit(operation, context, (outcome) => process.gate.enter(() => respond(outcome))),
+      );
+    if (machine === undefined) {
+      submit();
+    } else if (!machine.accept(operation, submit)) {
+      const message = `${this.address} has too many operations waiting for its CPU`;
+      process.gate.enter(() => respond({ kind: "failed", code: "resource_exhausted", message, leader: null }));
+    }
   }
 
   #accept(stream: Stream): Stream["server"] {

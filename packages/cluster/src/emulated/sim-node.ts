@@ -51,10 +51,12 @@ export function createNode(
     }
     return status;
   };
+  const { machine } = observed;
   const unjudged = (): number => observed.status?.readsUnjudged ?? 0;
   return {
     datacenter,
     region,
+    machineLoad: machine && (() => machine.load),
     status: async () => ({ ...mustAnswer(), uptimeMs: observed.uptimeMs }),
     takeFigures: async (options) => {
       mustAnswer();

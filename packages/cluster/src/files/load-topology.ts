@@ -1,8 +1,19 @@
 // --topology: the name of a preset, or a YAML file.
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { findPreset, nearestName, PRESET_NAMES, parseTopology, type Topology } from "@kvorum/wan";
+import {
+  findPreset,
+  machineSchema,
+  nearestName,
+  PRESET_NAMES,
+  parseTopology,
+  parseYamlFile,
+  schemaProblems,
+  type Topology,
+  type TopologyFiles,
+} from "@kvorum/wan";
+import { parseLatencyCsv } from "./latency-csv.ts";
 import { readTextFile } from "./text-file.ts";
 
 export const TOPOLOGY_DEFAULT = "deploy";
@@ -26,5 +37,20 @@ export function loadTopology(folder: string, nameOrFile: string): Topology {
       `topology ${nameOrFile} is neither a preset (${PRESET_NAMES.join(", ")}) nor a file${meant}`,
     );
   }
-  return parseTopology(readTextFile(file, nameOrFile), { fileName: nameOrFile });
+  return parseTopology(readTextFile(file, nameOrFile), { fileName: nameOrFile, files: topologyFilesIn(dirname(file)) });
+}
+
+export function topologyFilesIn(folder: string): TopologyFiles {
+  const read = (name: string): string => readTextFile(resolve(folder, name), name);
+  return {
+    readLatencies: (name, regions) => parseLatencyCsv(read(name), name, regions),
+    readMachine: (name) => {
+      const file = parseYamlFile(read(name), name);
+      const parsed = machineSchema.safeParse(file.value);
+      if (!parsed.success) {
+        throw file.errorOf(schemaProblems(parsed.error.issues, file.value));
+      }
+      return parsed.data;
+    },
+  };
 }

@@ -3,21 +3,24 @@ import type { DatacenterId } from "@kvorum/base";
 import { type Cluster, ClusterPoller, type PolledCluster, type PolledStatus } from "@kvorum/cluster";
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../limits.ts";
 import type { ReplicaPoint, Series } from "../report/series-schema.ts";
-import type { RunPlan } from "../schema/run-plan.ts";
+import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
+import { MachineUsage } from "./machine-usage.ts";
 import { WorstPoints } from "./worst-points.ts";
 
 export interface ClusterSamplerOptions {
-  readonly cluster: PolledCluster & Pick<Cluster, "mode">;
+  readonly cluster: PolledCluster & Pick<Cluster, "mode" | "scale">;
   readonly plan: RunPlan;
 }
 
 export class ClusterSampler {
+  readonly machines: MachineUsage;
   readonly #options: ClusterSamplerOptions;
   readonly #statusPoller: ClusterPoller;
   readonly #replicas = new Map<DatacenterId, WorstPoints<ReplicaPoint>>();
 
   constructor(options: ClusterSamplerOptions) {
     this.#options = options;
+    this.machines = new MachineUsage(options.cluster.nodes, options.plan);
     this.#statusPoller = new ClusterPoller(options.cluster);
     for (const { datacenter } of options.cluster.nodes) {
       this.#replicas.set(datacenter, new WorstPoints(options.plan, worstReplica));
@@ -31,7 +34,7 @@ export class ClusterSampler {
   /** Samples until the signal. Never rejects. @param originAtMs the points count from here, by the cluster's clock */
   async run(originAtMs: number, signal: AbortSignal): Promise<void> {
     const { clock, mode } = this.#options.cluster;
-    const everyMs = mode === "live" ? SAMPLE_MS_LIVE : SAMPLE_MS_SIM;
+    const everyMs = intervalIn(this.#options.plan, mode === "live" ? SAMPLE_MS_LIVE : SAMPLE_MS_SIM);
     while (!signal.aborted) {
       const startedAtMs = clock.nowMs();
       // Rounded, or a floating-point error puts a sample on a boundary into the interval before it.
@@ -42,8 +45,13 @@ export class ClusterSampler {
 
   #note(polled: PolledStatus, atMs: number): void {
     for (const [datacenter, series] of this.#replicas) {
-      series.note(replicaPoint(polled, datacenter, atMs));
+      const point = replicaPoint(polled, datacenter, atMs);
+      series.note({
+        ...point,
+        lagEntries: point.lagEntries && point.lagEntries * (this.#options.cluster.scale?.factor ?? 1),
+      });
     }
+    this.machines.sample(atMs, polled.leader?.datacenter);
   }
 }
 

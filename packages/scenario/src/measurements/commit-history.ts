@@ -2,8 +2,8 @@
 // journals have gaps, a commit time is bounded by its neighbors and by what the entry's client saw.
 import type { Region } from "@kvorum/base";
 import type { ClusterNodeStatus } from "@kvorum/cluster";
+import { countBefore } from "../count-before.ts";
 import { type Acknowledgement, epochOf, indexOf } from "../recording/acknowledged-writes.ts";
-import { countBefore } from "./count-before.ts";
 import type { JournalReader, LoggedEntry } from "./journal-reader.ts";
 import type { Position } from "./replica-record.ts";
 

@@ -2,7 +2,7 @@
 import type { Region } from "@kvorum/base";
 import { SAMPLE_MS_SIM } from "../limits.ts";
 import type { ExposurePoint, Series } from "../report/series-schema.ts";
-import type { RunPlan } from "../schema/run-plan.ts";
+import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import type { RunRecord } from "./run-record.ts";
 import { WorstPoints } from "./worst-points.ts";
 
@@ -14,7 +14,8 @@ const BEFORE_END_MS = 0.001;
 /** Per region, during the load and while it was not the primary. */
 export function exposureSeriesOf(record: RunRecord, plan: RunPlan): Series["exposure"] {
   const { originAtMs, loadEndMs } = record;
-  const ticks = Array.from({ length: (loadEndMs - originAtMs) / SAMPLE_MS_SIM + 1 }, (_, i) => i * SAMPLE_MS_SIM);
+  const everyMs = intervalIn(plan, SAMPLE_MS_SIM);
+  const ticks = Array.from({ length: (loadEndMs - originAtMs) / everyMs + 1 }, (_, i) => i * everyMs);
   const phaseEnds = plan.phases.map(({ fromMs, durationMs }) => fromMs + durationMs - BEFORE_END_MS);
   const times = [...ticks, ...phaseEnds].map((ms) => originAtMs + ms).filter((atMs) => atMs <= loadEndMs);
   return [...new Set(record.replicas.map(({ region }) => region))].flatMap((region) => {
@@ -57,7 +58,7 @@ function peakTimesOf(
   return [...flushes, ...history.epochStartsMs.filter((atMs) => fromMs < atMs && atMs < toMs), toMs];
 }
 
-function exposureBefore({ history, replicas }: RunRecord, region: Region, atMs: number): Exposure | null {
+function exposureBefore({ history, replicas, scale }: RunRecord, region: Region, atMs: number): Exposure | null {
   if (history.primaryRegionAt(atMs) === region) {
     return null;
   }
@@ -69,8 +70,8 @@ function exposureBefore({ history, replicas }: RunRecord, region: Region, atMs: 
       // An emptied disk also lacks what was committed before the run.
       const earlier = history.base.index - position.index;
       return earlier > 0
-        ? { entries: entries + earlier, bytes: null, ageMs: null }
-        : { entries, bytes, ageMs: roundMs(ageMs) };
+        ? { entries: scale * (entries + earlier), bytes: null, ageMs: null }
+        : { entries: scale * entries, bytes, ageMs: roundMs(ageMs) };
     })
     .reduce((a, b) => (b.entries < a.entries ? b : a));
 }

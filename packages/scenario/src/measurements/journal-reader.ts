@@ -2,7 +2,7 @@
 import type { Region } from "@kvorum/base";
 import type { Cluster, ClusterNode } from "@kvorum/cluster";
 import type { JournalCursor, JournalEntry, JournalPage } from "@kvorum/protocol";
-import { JOURNAL_FLUSH_MS_MAX, JOURNAL_INTERVAL_MS, JOURNAL_TIMEOUT_MS } from "../limits.ts";
+import { JOURNAL_FLUSH_MS_MAX, JOURNAL_TIMEOUT_MS } from "../limits.ts";
 import { keyTextOf } from "../recording/eventual-reads.ts";
 import type { LinkTrafficLog } from "./link-traffic.ts";
 import { isBefore, type Position, ReplicaRecord } from "./replica-record.ts";
@@ -28,11 +28,13 @@ export class JournalReader {
   /** By epoch, then by index. */
   readonly entries = new Map<number, Map<number, LoggedEntry>>();
   readonly #clock: Cluster["clock"];
+  readonly #scale: number;
   readonly #links: LinkTrafficLog;
   readonly #sources: readonly Source[];
   #base: Position = { epoch: 0, index: 0 };
 
-  constructor({ nodes, clock }: Pick<Cluster, "nodes" | "clock">, links: LinkTrafficLog) {
+  constructor({ nodes, clock, scale }: Pick<Cluster, "nodes" | "clock" | "scale">, links: LinkTrafficLog) {
+    this.#scale = scale?.factor ?? 1;
     this.#clock = clock;
     this.#links = links;
     this.#sources = nodes.map((node) => ({ node, record: new ReplicaRecord(node), cursor: null, reading: null }));
@@ -55,11 +57,11 @@ export class JournalReader {
   }
 
   /** Reads until the signal. Never rejects. */
-  async run(signal: AbortSignal): Promise<void> {
+  async run(intervalMs: number, signal: AbortSignal): Promise<void> {
     await Promise.all(
       this.#sources.map(async (source) => {
         while (!signal.aborted) {
-          await this.#clock.sleepUntil(this.#clock.nowMs() + JOURNAL_INTERVAL_MS, signal);
+          await this.#clock.sleepUntil(this.#clock.nowMs() + intervalMs, signal);
           await this.#read(source);
         }
       }),
@@ -107,7 +109,12 @@ export class JournalReader {
 
   #addEntry({ epoch, index, commitAtMs, sizeBytes, role, keys }: JournalEntry, region: Region): void {
     const ofEpoch = this.entries.get(epoch) ?? new Map<number, LoggedEntry>();
-    const entry = ofEpoch.get(index) ?? { commitAtMs: Infinity, sizeBytes, keys: null, leaderRegion: null };
+    const entry = ofEpoch.get(index) ?? {
+      commitAtMs: Infinity,
+      sizeBytes: sizeBytes * this.#scale,
+      keys: null,
+      leaderRegion: null,
+    };
     this.entries.set(epoch, ofEpoch.set(index, entry));
     entry.commitAtMs = commitAtMs < entry.commitAtMs ? commitAtMs : entry.commitAtMs;
     entry.keys ??= role === "learner" ? null : keys.map(keyTextOf);

@@ -6,6 +6,9 @@ import { peakExposureOf, roundMs } from "./exposure.ts";
 import type { ReplicaRecord } from "./replica-record.ts";
 import type { RunRecord } from "./run-record.ts";
 
+/** On virtual time a wiped replica is empty in the instant in which its fault ends. Covers rounding, in ms. */
+const SAME_INSTANT_MS = 0.001;
+
 /** @param rttMs the configured round trip between two regions */
 export function recoveriesOf(
   record: RunRecord,
@@ -41,7 +44,7 @@ export function recoveriesOf(
 
 /** The first time from `fromMs` on at which the oldest entry that it lacks is no older than `normalMs`; Infinity if there is none. */
 function findCaughtUp({ history, endMs }: RunRecord, replica: ReplicaRecord, fromMs: number, normalMs: number): number {
-  if (history.backlogOf(replica.positionBefore("applied", fromMs), fromMs).ageMs <= normalMs) {
+  if (history.backlogOf(replica.positionBefore("applied", fromMs + SAME_INSTANT_MS), fromMs).ageMs <= normalMs) {
     return fromMs;
   }
   const steps = replica.stepsBetween("applied", fromMs, endMs);

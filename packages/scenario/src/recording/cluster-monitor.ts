@@ -2,7 +2,7 @@
 // process was running.
 import type { ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
-import { LOG_TAIL_STALL_MS_MAX, MONITOR_INTERVAL_MS } from "../limits.ts";
+import { LOG_TAIL_STALL_INTERVALS_MAX } from "../limits.ts";
 import { isAbandoned } from "./abandoned-branches.ts";
 import { type FinalLog, indexOf, type LoggedCommit } from "./acknowledged-writes.ts";
 import { Spool } from "./spool.ts";
@@ -14,6 +14,7 @@ interface Interval {
 
 export class ClusterMonitor {
   readonly #clock: ClusterClock;
+  readonly #intervalMs: number;
   readonly #commits = new Spool<LoggedCommit>();
   /** Entries that were compacted before they were read. */
   readonly #gaps: { readonly fromIndex: number; readonly toIndex: number }[] = [];
@@ -23,8 +24,9 @@ export class ClusterMonitor {
   #epoch = 0;
   #readAtMs = 0;
 
-  constructor(clock: ClusterClock) {
+  constructor(clock: ClusterClock, intervalMs: number) {
     this.#clock = clock;
+    this.#intervalMs = intervalMs;
   }
 
   /** Never rejects. @param start the most advanced node before the run's first write */
@@ -35,7 +37,7 @@ export class ClusterMonitor {
       nodes.map(async (node) => {
         while (!signal.aborted) {
           await this.#poll(node).catch(() => {}); // the scenario may have stopped the node
-          await this.#clock.sleepUntil(this.#clock.nowMs() + MONITOR_INTERVAL_MS, signal);
+          await this.#clock.sleepUntil(this.#clock.nowMs() + this.#intervalMs, signal);
         }
       }),
     );
@@ -91,8 +93,8 @@ export class ClusterMonitor {
     const isLeader = status.role === "leader";
     const isDue =
       status.firstIndex <= this.#nextIndex
-        ? isLeader || stalledMs > MONITOR_INTERVAL_MS
-        : isLeader && stalledMs > LOG_TAIL_STALL_MS_MAX;
+        ? isLeader || stalledMs > this.#intervalMs
+        : isLeader && stalledMs > LOG_TAIL_STALL_INTERVALS_MAX * this.#intervalMs;
     if (isDue && status.lineage.at(-1)?.epoch === this.#epoch && status.appliedIndex >= this.#nextIndex) {
       await this.#tail(node);
     }

@@ -9,6 +9,7 @@ import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } fro
 import {
   durabilityLine,
   failoverLine,
+  notesOf,
   outageLine,
   recoveryLines,
   regionSentence,
@@ -25,6 +26,7 @@ export function renderMarkdown(report: Report): string {
   const sections = [
     `## ${isReportOk(report) ? "✅" : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
     escapeText(saturationWarning(report)),
+    ...notesOf(report).map(escapeText),
     escapeText(report.description),
     report.aborted ? "The run was stopped early; its results are partial." : "",
     metricsTable(report),

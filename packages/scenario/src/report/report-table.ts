@@ -12,6 +12,7 @@ import {
   busiestLinkLine,
   durabilityLine,
   failoverLine,
+  notesOf,
   outageLine,
   recoveryLines,
   regionSentence,
@@ -50,6 +51,7 @@ export function formatReportTable(report: Report, options: ReportTableOptions): 
   const warning = saturationWarning(report);
   const sections = [
     warning === "" ? [] : wrap(warning, columns).map((line) => paint("red", line)),
+    notesOf(report).flatMap((note) => wrap(note, columns).map((line) => paint("yellow", line))),
     [
       ...metricsTables(report.regions, paint),
       paint("dim", "p50 / p99 in ms; stale reads as a share of the eventual reads"),

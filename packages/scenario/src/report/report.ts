@@ -23,10 +23,28 @@ const trafficFields = {
 const linkTrafficSchema = z.strictObject({ from: z.string(), to: z.string(), ...trafficFields });
 export type LinkTraffic = Readonly<z.output<typeof linkTrafficSchema>>;
 
+const resourceSchema = z.enum(["cpu", "disk"]);
+
+const machineRowSchema = z
+  .strictObject({
+    datacenter: z.string(),
+    resource: resourceSchema,
+    utilizationPercent: trafficFields.utilizationPercent,
+  })
+  .readonly();
+export type MachineRow = z.output<typeof machineRowSchema>;
+
 /** A period in which demand exceeded a link's capacity, with its traffic then. Earlier releases do not give the times. */
 const saturationSchema = linkTrafficSchema
   .omit({ bytes: true })
-  .extend({ phase: z.string(), fromMs: ms.optional(), toMs: ms.optional(), lagGrowthMsPerSecond: z.number() })
+  .extend({
+    phase: z.string(),
+    fromMs: ms.optional(),
+    toMs: ms.optional(),
+    lagGrowthMsPerSecond: z.number(),
+    /** Set if it is not a link that is full, but a part of the datacenter that `from` and `to` name. */
+    resource: resourceSchema.optional(),
+  })
   .readonly();
 export type Saturation = z.output<typeof saturationSchema>;
 
@@ -35,6 +53,8 @@ const linkSchema = z
     from: z.string(),
     to: z.string(),
     configuredRttMs: ms,
+    /** Set if that is estimated from distance. */
+    isEstimated: z.literal(true).optional(),
     /** The median; null if there was no response. */
     measuredRttMs: ms.nullable(),
     /** For a low-bandwidth link: the transmission time that a round trip may add. */
@@ -144,6 +164,10 @@ export const reportSchema = z
     aborted: z.boolean(),
     /** Set if the machine was busy: why this run's latencies are unreliable. */
     busy: z.string().optional(),
+    /** Set if one simulated operation stands for this many. */
+    scale: countOf.optional(),
+    /** What limits the meaning of the results; absent if nothing does. */
+    warnings: z.array(z.string()).readonly().optional(),
     versions: z.strictObject({ kvorum: z.string(), node: z.string() }).readonly(),
     /** The command that reproduces this run. */
     command: z.string(),
@@ -151,6 +175,8 @@ export const reportSchema = z
     links: z.array(linkSchema).readonly(),
     /** Empty: no link was overloaded in a recorded phase. Absent from the reports of earlier releases. */
     saturation: z.array(saturationSchema).readonly().optional(),
+    /** Of the recorded phases, in a simulated run with a machine profile. */
+    machines: z.array(machineRowSchema).readonly().optional(),
     regions: z.array(regionSchema).readonly(),
     phases: z.array(phaseSchema).readonly(),
     /** Append to durable in two datacenters, at the leaders. */

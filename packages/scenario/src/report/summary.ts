@@ -8,6 +8,8 @@ import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
 import type { FailoverRow, Outage, Recovery, StaleGroup, WorkloadRow } from "./trace-schema.ts";
 
+const RESOURCES = { cpu: "CPU", disk: "disk" } as const;
+
 /** One line: whether the run did what its scenario expects. */
 export function verdictOf({ checks }: Report): string {
   const failed = checks.filter((check) => outcomeOf(check) === "failed").length;
@@ -33,13 +35,20 @@ export function saturationWarning({ saturation = [], phases }: Report): string {
   const isLasting = toMs === undefined || phase === undefined || toMs >= phase.toMs - SATURATION.pauseMsMax;
   const inPhase = phases.filter(({ recorded }) => recorded).length > 1 ? ` in phase ${worst.phase}` : "";
   const when = isLasting ? inPhase : ` from ${formatMoment(fromMs ?? 0)} to ${formatMoment(toMs)}`;
-  const links = new Set(others.map(({ from, to }) => `${from} → ${to}`));
-  links.delete(`${worst.from} → ${worst.to}`);
+  const links = new Set(others.map(nameOf));
+  links.delete(nameOf(worst));
   const more = links.size === 0 ? "" : ` Also full: ${[...links].join(", ")}.`;
-  return `No steady state${when}: ${saturationText(worst)}.${more} A longer ${isLasting ? "run" : "overload"} would report more lag.`;
+  return `No steady state${when}: ${saturationText(worst)}.${more} A longer ${isLasting ? "run" : "overload"} would report ${worst.resource === undefined ? "more lag" : "worse results"}.`;
 }
 
-export function saturationText({ from, to, lagGrowthMsPerSecond, bytesPerSecond }: Saturation): string {
+function nameOf({ from, to, resource }: Saturation): string {
+  return resource === undefined ? `${from} → ${to}` : `the ${RESOURCES[resource]} of ${from}`;
+}
+
+export function saturationText({ from, to, resource, lagGrowthMsPerSecond, bytesPerSecond }: Saturation): string {
+  if (resource !== undefined) {
+    return `operations queue or fail, and the ${RESOURCES[resource]} of ${from} is full`;
+  }
   return `lag grows by ${formatNumber(lagGrowthMsPerSecond)} ms per second, and the link ${from} → ${to} is full at ${formatBytes(bytesPerSecond)}/s`;
 }
 
@@ -50,6 +59,27 @@ export function busiestLinkLine({ links }: Report): string {
   return link === undefined || utilizationPercent === undefined
     ? ""
     : `busiest ${link.from} → ${link.to}: ${formatPercent(utilizationPercent, 100)} utilized, ${formatBytes(bytesPerSecond)}/s, ${formatBytes(bytes)} in all`;
+}
+
+/** The busiest of the links, CPUs and disks, and of each other kind; empty without a machine profile. */
+function bottleneckLine({ links, machines = [] }: Report): string {
+  const all = [
+    ...machines.map((row) => ({ ...row, name: `the ${RESOURCES[row.resource]} of ${row.datacenter}` })),
+    ...links.map(({ from, to, utilizationPercent = 0 }) => ({
+      resource: "link",
+      name: `the link ${from} → ${to}`,
+      utilizationPercent,
+    })),
+  ].toSorted((a, b) => b.utilizationPercent - a.utilizationPercent);
+  const [first, ...others] = all
+    .filter(({ resource }, i) => all.findIndex((other) => other.resource === resource) === i)
+    .map(({ name, utilizationPercent }) => `${name}, ${formatPercent(utilizationPercent, 100)}`);
+  return machines.length === 0 ? "" : `The bottleneck is ${first} utilized. Next: ${others.join("; ")}.`;
+}
+
+/** Precede the results, after the warning about saturation. */
+export function notesOf(report: Report): readonly string[] {
+  return [...(report.warnings ?? []), bottleneckLine(report)].filter((line) => line !== "");
 }
 
 /** Summarizes this region's client results against the primary region; empty if nothing was measured there. */

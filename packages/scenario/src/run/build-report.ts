@@ -22,6 +22,7 @@ import type { Scenario } from "../schema/scenario-schema.ts";
 import { eventsOf, outagesFrom } from "../traces/outages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
 import type { Findings } from "./findings.ts";
+import { warningsOf } from "./warnings.ts";
 
 /** What the report takes from the run's options. */
 export interface ReportSubject {
@@ -36,6 +37,8 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   const matrix = createLatencyMatrix(cluster.topology);
   const rttMs = (a: string, b: string): number => matrix.settings(a, b).rttMs;
   const measured = metricsOf(subject, findings, rttMs);
+  const warnings = warningsOf(scenario, cluster.topology, findings);
+  const machines = findings.samples.machines.rows;
   return {
     schemaVersion: 1,
     scenario: scenario.name,
@@ -47,6 +50,9 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     startedAt: findings.startedAt.toISOString(),
     aborted: findings.aborted,
     ...(findings.busy === null ? {} : { busy: findings.busy }),
+    ...(scenario.scale > 1 && { scale: scenario.scale }),
+    ...(warnings.length > 0 && { warnings }),
+    ...(machines.length > 0 && { machines }),
     versions: { kvorum: subject.version, node: versions.node },
     command: subject.command,
     ...measured,
@@ -105,8 +111,8 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rtt
   const durability = durabilityOf(findings);
   return {
     topology: topologyOf(cluster.topology, findings),
-    links: linkRows(findings),
-    saturation: findSaturation(record, findings.traffic.links, plan.phases),
+    links: linkRows(findings, cluster.topology),
+    saturation: [...findSaturation(record, findings.traffic.links, plan.phases), ...samples.machines.saturation],
     regions,
     phases: phaseRows(findings, tallies),
     quorumMs: quorumOf(recordedWindowsOf(findings)).distribution(),
@@ -141,10 +147,12 @@ function recordedWindowsOf(findings: Findings): readonly NodeMeasurements[] {
   return findings.windows.filter(({ phase }) => recorded.includes(phase)).flatMap(({ measurements }) => measurements);
 }
 
-function linkRows(findings: Findings): Report["links"] {
+function linkRows(findings: Findings, topology: Topology): Report["links"] {
+  const { settings } = createLatencyMatrix(topology);
   const traffic = findings.traffic.trafficIn(recordedPhasesOf(findings));
   return findings.links.map((link) => ({
     ...link,
+    ...(settings(link.from, link.to).isEstimated && { isEstimated: true as const }),
     ...traffic.find(({ from, to }) => from === link.from && to === link.to),
   }));
 }

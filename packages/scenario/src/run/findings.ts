@@ -42,7 +42,7 @@ export interface Findings {
   readonly availability: readonly AvailabilitySample[] | null;
   readonly faults: readonly FaultRow[];
   readonly failovers: readonly FailoverRow[];
-  readonly samples: Pick<ClusterSampler, "replicas">;
+  readonly samples: Pick<ClusterSampler, "replicas" | "machines">;
   readonly spaceTimeTraces: Traces;
   readonly notes: StageNotes;
 }

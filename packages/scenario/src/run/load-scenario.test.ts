@@ -15,6 +15,7 @@ test("loadScenario: a minimal file gets every default", () => {
     topology: "deploy",
     seed: 1,
     regionLeaseMs: null,
+    scale: 1,
     operationsOpenMax: null,
     adversaryMs: null,
     phases: [{ name: "measure", kind: "measure", durationMs: 10_000, load: 1, recorded: true }],

@@ -9,6 +9,7 @@ import type { ClientHistory } from "../recording/client-history.ts";
 import { EventualReads } from "../recording/eventual-reads.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { workloadNamesOf } from "../schema/checked-scenario.ts";
+import { scaledWorkload } from "../schema/scale.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { ClientRequest, WorkloadContext, WorkloadDriver } from "../workload/workload-driver.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
@@ -46,7 +47,11 @@ export class Participants {
     const names = workloadNamesOf(scenario);
     this.drivers = scenario.workloads.map((workload, i) => {
       const name = names[i] ?? workload.kind;
-      return WORKLOAD_KINDS[workload.kind].createDriver(workload, name, this.#contextFor(`workload-${i}`));
+      return WORKLOAD_KINDS[workload.kind].createDriver(
+        scaledWorkload(workload, scenario.scale),
+        name,
+        this.#contextFor(`workload-${i}`),
+      );
     });
     const { timeToVisible, availability } = scenario.probes;
     const context = this.#contextFor("probe");

@@ -3,6 +3,7 @@
 import { KvorumError } from "@kvorum/base";
 import type { ClusterClock, ClusterNode } from "@kvorum/cluster";
 import { QUIESCE_LOADS_MAX, QUIESCE_POLL_MS, QUIESCE_TIMEOUT_MS } from "../limits.ts";
+import { intervalIn } from "../schema/run-plan.ts";
 import { statusOf } from "./node-status.ts";
 
 export interface QuiesceOptions {
@@ -38,7 +39,7 @@ export async function quiesce(options: QuiesceOptions): Promise<QuiesceResult> {
     ) {
       return { ok: false, reason: `after ${Math.round(tookMs)} ms ${reason}` };
     }
-    await clock.sleepUntil(clock.nowMs() + QUIESCE_POLL_MS, never);
+    await clock.sleepUntil(clock.nowMs() + intervalIn({ totalMs: options.loadMs }, QUIESCE_POLL_MS), never);
   }
 }
 

@@ -3,7 +3,16 @@
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
-import { AUDIT_EXAMPLES_MAX, IN_FLIGHT_MAX, PROGRESS_INTERVAL_MS, PROGRESS_REPORTS_SIM } from "../limits.ts";
+import {
+  AUDIT_EXAMPLES_MAX,
+  IN_FLIGHT_MAX,
+  JOURNAL_INTERVAL_MS,
+  MONITOR_INTERVAL_MS,
+  MONITOR_INTERVAL_MS_MAX,
+  PROGRESS_INTERVAL_MS,
+  PROGRESS_REPORTS_SIM,
+  UNSCALED,
+} from "../limits.ts";
 import { ClusterSampler } from "../measurements/cluster-sampler.ts";
 import { CommitHistory } from "../measurements/commit-history.ts";
 import { JournalReader } from "../measurements/journal-reader.ts";
@@ -15,7 +24,7 @@ import { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
 import { measureLinks, remeasureLinks } from "../report/links.ts";
 import type { Report } from "../report/report.ts";
-import { planRun, type RunPlan } from "../schema/run-plan.ts";
+import { intervalIn, planRun, type RunPlan } from "../schema/run-plan.ts";
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { Timeline } from "../timeline/timeline.ts";
@@ -59,11 +68,20 @@ export interface RunOptions {
  */
 export async function runScenario(options: RunOptions): Promise<Report> {
   checkScenarioRegions(options.scenario, options.cluster.topology);
+  requireScale(options.scenario, options.cluster.scale?.factor ?? 1);
   const run = new Run(options);
   return await run.execute();
 }
 
 /** The state of one run. */
+/** @throws KvorumError invalid_argument — the scenario needs a cluster with another scale */
+export function requireScale({ name, scale }: Scenario, clusterScale: number): void {
+  if (scale !== clusterScale) {
+    const message = `scenario ${name} is scaled by ${scale}, which needs a simulated cluster that was created for it`;
+    throw new KvorumError("invalid_argument", message, { remedy: "run it with: kvorum run FILE --on sim" });
+  }
+}
+
 class Run {
   readonly #options: RunOptions;
   readonly #cluster: Cluster;
@@ -90,11 +108,12 @@ class Run {
     this.#options = options;
     this.#cluster = options.cluster;
     this.#consistency = new ConsistencyCheck(this.#cluster.clock, onHistoryEvent);
-    this.#monitor = new ClusterMonitor(this.#cluster.clock);
     this.#seed = options.seed ?? scenario.seed;
     const given = options.signal === undefined ? [] : [options.signal];
     this.#signal = AbortSignal.any([...given, this.#broken.signal]);
     this.#plan = planRun(scenario);
+    const monitorIntervalMs = Math.min(intervalIn(this.#plan, MONITOR_INTERVAL_MS), MONITOR_INTERVAL_MS_MAX);
+    this.#monitor = new ClusterMonitor(this.#cluster.clock, monitorIntervalMs);
     this.#recorder = new RunRecorder(this.#plan);
     this.#windows = new MeasurementWindows(this.#cluster.nodes);
     const shared = {
@@ -198,9 +217,14 @@ class Run {
     const over = new AbortController();
     const fromMs = clock.nowMs();
     await this.#journals.open({ epoch: start.epoch, index: start.appliedIndex });
-    const background = [this.#monitor.run(nodes, start, over.signal), this.#journals.run(over.signal)];
+    const background = [
+      this.#monitor.run(nodes, start, over.signal),
+      this.#journals.run(intervalIn(this.#plan, JOURNAL_INTERVAL_MS), over.signal),
+    ];
     try {
       await this.#participants.prepare();
+      await this.#replicatePreload();
+      this.#cluster.scale?.begin();
       await this.#load();
       const loadEndMs = clock.nowMs();
       this.#ticker.enter("rest");
@@ -222,11 +246,34 @@ class Run {
         drivers.map((driver) => driver.finish((versionstamp) => isAbandoned(end.lineage, versionstamp))),
       );
       const { originAtMs } = this.#recorder;
-      const record: RunRecord = { history, replicas: this.#journals.replicas, originAtMs, loadEndMs, endMs };
+      const record: RunRecord = {
+        history,
+        replicas: this.#journals.replicas,
+        originAtMs,
+        loadEndMs,
+        endMs,
+        scale: this.#options.scenario.scale,
+      };
       return { unrest, record };
     } finally {
       over.abort();
       await Promise.all([...background, this.#participants.visibility?.finish()]);
+    }
+  }
+
+  /** @throws KvorumError deadline_exceeded */
+  async #replicatePreload(): Promise<void> {
+    if (this.#options.scenario.workloads.some((workload) => workload.kind === "kv" && workload.preload)) {
+      const { nodes, clock } = this.#cluster;
+      const result = await quiesce({
+        nodes,
+        clock,
+        throughIndex: this.#participants.writes.lastIndex,
+        loadMs: UNSCALED.durationMsMax,
+      });
+      if (!result.ok) {
+        throw new KvorumError("deadline_exceeded", `the preloaded data was not replicated: ${result.reason}`);
+      }
     }
   }
 

@@ -1,5 +1,5 @@
 // The start of each phase of a run, and the resolution of its series.
-import { SERIES_BUCKET_MS_MIN, SERIES_POINTS_MAX } from "../limits.ts";
+import { FULLY_SAMPLED_MS_MAX, SERIES_BUCKET_MS_MIN, SERIES_POINTS_MAX } from "../limits.ts";
 import type { ScenarioPhase } from "./phases.ts";
 
 /** A phase, and when it begins, in ms since the start of the load. */
@@ -24,6 +24,11 @@ export function planRun(scenario: { readonly phases: readonly ScenarioPhase[] })
     return { ...phase, fromMs };
   });
   return { phases, totalMs, bucketMs: bucketMsFor(totalMs / (SERIES_POINTS_MAX - phases.length)) };
+}
+
+/** An interval between samples, stretched for a long run. */
+export function intervalIn({ totalMs }: Pick<RunPlan, "totalMs">, intervalMs: number): number {
+  return intervalMs * Math.max(1, Math.floor(totalMs / FULLY_SAMPLED_MS_MAX));
 }
 
 /** 1, 2 or 5 times a power of ten. */

@@ -19,13 +19,13 @@ test.for([
   ["no time at all", MINIMAL.replace("10s", "0s"), "x.yaml:2:11: duration: a duration must be longer than 0s"],
   [
     "more operations than a run can account for",
-    MINIMAL.replace("ratePerSecond: 10", "ratePerSecond: 20000").replace("10s", "30m"),
-    "x.yaml:4:3: workloads: rates and durations plan 36000000 operations, the limit is 2000000",
+    MINIMAL.replace("ratePerSecond: 10", "ratePerSecond: 20000").replace("10s", "30m\nscale: 1"),
+    "x.yaml:3:8: scale: its 36,000,000 operations need a scale of 18",
   ],
   [
     "a load that makes a rate too high",
-    MINIMAL.replace("duration: 10s", "phases: [{ name: rush, duration: 1s, load: 1000 }]").replace("10\n", "100\n"),
-    "x.yaml:4:5: workloads[0]: 100000 operations per second with the load of its phase, the limit is 20000",
+    MINIMAL.replace("duration: 10s", "phases: [{ name: rush, duration: 1s, load: 1000 }]").replace("10\n", "2000\n"),
+    "x.yaml:4:5: workloads[0]: 2000000 operations per second with the load of its phase, the limit is 1000000",
   ],
   [
     "a level beside a mix that has its own",

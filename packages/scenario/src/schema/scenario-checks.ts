@@ -1,11 +1,13 @@
 // Cross-field validation of a scenario. Each problem is reported at its field.
+import { formatDuration } from "@kvorum/base";
 import type { z } from "zod";
-import { DURATION_MS_MAX, OPERATIONS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
+import { DURATION_MS_MAX, RAMP_REPEATS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { type CheckedScenario, type ReportProblem, requireOneOf, workloadNamesOf } from "./checked-scenario.ts";
 import { checkExpectation } from "./expectation-checks.ts";
 import { phasesOf } from "./phases.ts";
 import { planRun } from "./run-plan.ts";
+import { checkScale } from "./scale.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 import { checkTimeline } from "./timeline-checks.ts";
 
@@ -16,7 +18,10 @@ export function checkScenario(scenario: ScenarioFields, context: z.RefinementCtx
   checkLength(checked, reportProblem);
   checkPhases(checked, reportProblem);
   checkWork(checked, reportProblem);
-  checkRates(checked, reportProblem);
+  if (checkRamps(checked, reportProblem)) {
+    checkRates(checked, reportProblem);
+    checkScale(checked, reportProblem);
+  }
   checkTimeline(checked, reportProblem);
   for (const [index, expectation] of scenario.expectations.entries()) {
     checkExpectation(expectation, checked, (path, message) => reportProblem(["expectations", index, ...path], message));
@@ -32,7 +37,10 @@ function checkLength({ scenario, plan }: CheckedScenario, reportProblem: ReportP
     );
   }
   if (plan.totalMs > DURATION_MS_MAX) {
-    reportProblem([], `a scenario takes at most ${DURATION_MS_MAX / 60_000}m, found ${plan.totalMs / 60_000}m`);
+    reportProblem(
+      [],
+      `a scenario takes at most ${formatDuration(DURATION_MS_MAX)}, found ${formatDuration(plan.totalMs)}`,
+    );
   }
 }
 
@@ -72,11 +80,22 @@ function checkRates({ scenario, plan }: CheckedScenario, reportProblem: ReportPr
       reportProblem(["workloads", index], `${found}, the limit is ${RATE_PER_SECOND_MAX}`);
     }
   }
-  const planned = expected.reduce((sum, { count }) => sum + count, 0);
-  if (planned > OPERATIONS_MAX) {
-    reportProblem(
-      ["workloads"],
-      `rates and durations plan ${Math.round(planned)} operations, the limit is ${OPERATIONS_MAX}`,
-    );
+}
+
+/** @returns whether they are valid */
+function checkRamps({ scenario, plan }: CheckedScenario, reportProblem: ReportProblem): boolean {
+  const problems = scenario.workloads.flatMap(({ ramp, rampRepeatsEvery: periodMs }, index) => {
+    if (periodMs === undefined) {
+      return [];
+    }
+    const problem =
+      (ramp?.at(-1)?.atMs ?? periodMs) >= periodMs
+        ? "it needs a ramp whose last point is before the end of the period"
+        : plan.totalMs / periodMs > RAMP_REPEATS_MAX && `a ramp repeats at most ${RAMP_REPEATS_MAX} times`;
+    return problem ? [{ index, problem }] : [];
+  });
+  for (const { index, problem } of problems) {
+    reportProblem(["workloads", index, "rampRepeatsEvery"], problem);
   }
+  return problems.length === 0;
 }

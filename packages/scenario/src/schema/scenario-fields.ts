@@ -10,6 +10,7 @@ import {
   EXPECTATIONS_MAX,
   PHASES_MAX,
   PROBE_RATE_PER_SECOND_MAX,
+  SCALE_MAX,
   TIMELINE_STEPS_MAX,
   WORKLOADS_MAX,
 } from "../limits.ts";
@@ -90,6 +91,14 @@ export const scenarioFields = z.strictObject({
     .refine((boundMs) => boundMs <= STALENESS_MS_MAX, `the adversary's bound is at most ${STALENESS_MS_MAX / 1000}s`)
     .optional()
     .describe("eventual reads return the oldest state allowed, up to this old"),
+  scale: z
+    .int()
+    .min(1)
+    .max(SCALE_MAX)
+    .optional()
+    .describe(
+      "on virtual time, one simulated operation stands for this many; default: 1, unless the run is long or large",
+    ),
   warmup: durationText.prefault("0s").describe("load before anything is recorded"),
   duration: positiveDurationText.optional().describe("measured time; instead of phases"),
   phases: z

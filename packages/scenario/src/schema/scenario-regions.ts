@@ -8,6 +8,7 @@ import {
   findVotersProblem,
   nearestName,
   type Topology,
+  withClientRegions,
 } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { RECOVERY_METRICS } from "../report/metrics.ts";
@@ -34,6 +35,14 @@ export function checkScenarioRegions(scenario: Scenario, topology: Topology): vo
     const lines = problems.map(({ message }) => message).join("\n");
     throw new KvorumError("invalid_config", `scenario ${scenario.name}: ${lines}`);
   }
+}
+
+/** A scenario's clients may be in any cloud region. */
+export function withClientsOf(scenario: Scenario, topology: Topology): Topology {
+  return withClientRegions(
+    topology,
+    clientRegionsIn(scenario).map(({ name }) => name),
+  );
 }
 
 /** One problem per name that the topology does not have, placed by its path in the file. */

@@ -2,6 +2,8 @@
 import { z } from "zod";
 import { addFigureAlias } from "../expectation/expectation-schema.ts";
 import { phasesOf } from "./phases.ts";
+import { planRun } from "./run-plan.ts";
+import { scaleOf } from "./scale.ts";
 import { checkScenario } from "./scenario-checks.ts";
 import { type ScenarioFields, scenarioFields } from "./scenario-fields.ts";
 
@@ -31,11 +33,13 @@ export function scenarioJsonSchema(): Readonly<Record<string, unknown>> {
 
 function scenarioFrom(fields: ScenarioFields) {
   const { duration, warmup, regionLease, operationsOpenMax, adversary, ...rest } = fields;
+  const phases = phasesOf(fields);
   return {
     ...rest,
     regionLeaseMs: regionLease ?? null,
     operationsOpenMax: operationsOpenMax ?? null,
     adversaryMs: adversary ?? null,
-    phases: phasesOf(fields),
+    phases,
+    scale: scaleOf({ scenario: fields, plan: planRun({ phases }) }),
   };
 }

@@ -37,7 +37,7 @@ test.each([
   ["bandwidth", 1, "did you mean topology.links.us-east4:europe-west3.bandwidthBytesPerSecond?"],
   ["topology.links.us-east:asia-southeast1.rtt", 1, "did you mean topology.links.us-east4:asia-southeast1.rttMs?"],
   ["seed", 1, "use --seeds"],
-  ["workloads.0.ratePerSecond", 1e6, "20000"],
+  ["workloads.0.ratePerSecond", 1e7, "1000000"],
   ["workloads.0.arrivals", "poison", "did you mean poisson?"],
   ["workloads.0.clientRegion", "us-east44", "did you mean us-east4?"],
   ["topology.primaryRegion", "europe-wst3", "did you mean europe-west3"],

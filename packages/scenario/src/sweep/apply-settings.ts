@@ -9,14 +9,18 @@ import {
   schemaProblems,
   type Topology,
   votersOf,
+  withClientRegions,
   withDatacenter,
 } from "@kvorum/wan";
-import { findRegionProblems } from "../schema/scenario-regions.ts";
+import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import { playedScenarioSchema, type Scenario, scenarioSchema } from "../schema/scenario-schema.ts";
 import { LINK_PATH, mustFindSetting, type ScenarioSource } from "./setting-paths.ts";
 import type { Settings, SettingValue } from "./setting-values.ts";
 
 export const PRIMARY_REGION_PATH = "topology.primaryRegion";
+/** Its value names the primary region and the replica regions, joined by +. Only --replicas sets it. */
+export const PLACEMENT_PATH = "regions";
+const LETTERS = "abcdefghijklmnopqrstuvwxyz";
 
 /**
  * @param loadTopology resolves a value of the setting `topology`
@@ -30,11 +34,17 @@ export function applySettings(
   const refuse = (problems: readonly Pick<ConfigProblem, "message">[]): never => {
     throw new KvorumError("invalid_argument", `${settingsText(settings)}: ${problems[0]?.message}`);
   };
-  const { topology: name, [PRIMARY_REGION_PATH]: primary, ...others } = settings;
+  const { topology: name, [PRIMARY_REGION_PATH]: primary, [PLACEMENT_PATH]: regions, ...others } = settings;
   const named = name === undefined ? source.topology : loadTopology(String(name));
-  const placed = primary === undefined ? named : withPrimaryRegion(named, String(primary), refuse);
+  const moved =
+    primary === undefined
+      ? named
+      : withPrimaryRegion(withClientRegions(named, [String(primary)]), String(primary), refuse);
+  const placed = regions === undefined ? moved : withRegions(moved, String(regions).split("+"));
+  // Expectations are written for one set of regions.
+  const replaced = { topology: placed, ...(regions !== undefined && { expectations: [] }) };
   // The JSON round trip also separates YAML aliases, so that a path changes one place only.
-  const document = JSON.parse(JSON.stringify(Object.assign({}, source.input, { topology: placed })));
+  const document = JSON.parse(JSON.stringify(Object.assign({}, source.input, replaced)));
   for (const [path, value] of Object.entries(others)) {
     for (const target of mustFindSetting({ ...source, topology: placed }, path).targets) {
       setAt(document, target, value);
@@ -42,9 +52,10 @@ export function applySettings(
     setLink(document.topology.links, path, value);
   }
   const found = checkTopology(document.topology);
-  const topology = found.ok ? found.topology : refuse(found.problems);
+  const checked = found.ok ? found.topology : refuse(found.problems);
   const parsed = (source.isPlayed ? playedScenarioSchema : scenarioSchema).safeParse(document);
   const scenario = parsed.success ? parsed.data : refuse(schemaProblems(parsed.error.issues, document));
+  const topology = withClientsOf(scenario, checked);
   const problems = findRegionProblems(scenario, topology);
   return problems.length > 0 ? refuse(problems) : { scenario, topology };
 }
@@ -68,13 +79,33 @@ function withPrimaryRegion(
   const region = parseRegion(name);
   const taken: readonly string[] = datacentersOf(topology);
   const present = topology.regions.find((placement) => placement.region === region)?.datacenters.length ?? 0;
-  const added = [..."abcdefghijklmnopqrstuvwxyz"]
+  const added = [...LETTERS]
     .map((letter) => `${region}-${letter}`)
     .filter((datacenter) => !taken.includes(datacenter))
     .slice(0, Math.max(0, votersOf(topology).length - present))
     .map(parseDatacenterId);
   const grown = added.reduce((before, datacenter) => withDatacenter(before, { datacenter, region }), topology);
   return { ...grown, primaryRegion: region };
+}
+
+/** The primary region has as many datacenters as before, and each other one as many as the first replica region had. */
+function withRegions(topology: Topology, names: readonly string[]): Topology {
+  const [primaryRegion = topology.primaryRegion, ...replicas] = names.map(parseRegion);
+  const replicaCount =
+    topology.regions.find(({ region }) => region !== topology.primaryRegion)?.datacenters.length ?? 1;
+  const regions = [primaryRegion, ...replicas].map((region) => ({
+    region,
+    datacenters: [...LETTERS]
+      .slice(0, region === primaryRegion ? votersOf(topology).length : replicaCount)
+      .map((letter) => parseDatacenterId(`${region}-${letter}`)),
+  }));
+  const clientRegions = clientRegionsOf(topology).filter((region) => !names.includes(region));
+  const places = new Set<string>([
+    ...clientRegions,
+    ...regions.flatMap(({ region, datacenters }) => [region, ...datacenters]),
+  ]);
+  const links = topology.links.filter(({ a, b }) => places.has(a) && places.has(b) && (a !== b || names.includes(a)));
+  return { ...topology, primaryRegion, regions, clientRegions, links };
 }
 
 function setAt(parent: object, [step = "", ...rest]: readonly string[], value: SettingValue): void {

@@ -30,7 +30,7 @@ interface JsonSchema {
 
 /** `topology.links.A:B.FIELD` addresses a link whether or not the topology lists it. */
 export const LINK_PATH: RegExp = /^topology\.links\.([^.:]+):([^.:]+)\.(.+)$/;
-const LINK_FIELDS = ["rttMs", "lossPercent", "bandwidthBytesPerSecond"];
+const LINK_FIELDS = ["rttMs", "lossPercent", "lossModel", "bandwidthBytesPerSecond"];
 /** They change no result; a sweep sets the seed itself. */
 const NOT_SETTINGS = /^(name|title|description|seed|clocks|topology\.(name|clientRegions))(\.|$)/;
 

@@ -1,8 +1,11 @@
 // The pictures of a sweep: curves over one setting, heat maps over two, and bars for a ranking.
 import { CurveChart, type CurveSeries, formatNumber, HeatMap, type Markup, markup, regionClass } from "@kvorum/drawing";
+import { placeOf } from "@kvorum/wan";
+import { regionMap } from "../report/html/map-section.ts";
 import { REGION_METRICS } from "../report/metrics.ts";
+import { PLACEMENT_PATH } from "./apply-settings.ts";
 import { isLogarithmic, magnitudeOf } from "./setting-values.ts";
-import { isPlacement, type Sweep } from "./sweep.ts";
+import { isPlacement, regionsText, type Sweep } from "./sweep.ts";
 import { PERCENTILES } from "./sweep-metrics.ts";
 import { findMetric } from "./sweep-point.ts";
 import { estimateText, shownMetrics } from "./sweep-table.ts";
@@ -21,7 +24,7 @@ interface Chart {
   }[];
 }
 
-const RANKING_METRICS = ["weightedLatencyMs.p50", "replicationLagMs.p50", "atRisk.ageMs"];
+const RANKING_METRICS = ["weightedLatencyMs.p50", "replicationLagMs.p50", "atRisk.ageMs", "shipped.kilobytesPerSecond"];
 
 export function sweepCharts(sweep: Sweep): readonly Markup[] {
   const [first, second] = sweep.settings;
@@ -32,7 +35,7 @@ export function sweepCharts(sweep: Sweep): readonly Markup[] {
     return heatMaps(sweep, first, second);
   }
   return isPlacement(sweep)
-    ? [ranking(sweep, first)]
+    ? [...winnerMap(sweep), ranking(sweep, first), ...gains(sweep)]
     : chartsOf(sweep).flatMap((chart) => curves(sweep, first, chart) ?? []);
 }
 
@@ -139,7 +142,31 @@ function ranking(sweep: Sweep, { path }: Axis): Markup {
         ? markup`<td>–</td>`
         : markup`<td><span class="meter series-${i === 0 ? 1 : 8}" style="--share:${mean / longest}"></span>${formatNumber(mean)} ${unit}</td>`;
     });
-    return markup`<tr><th scope="row">${String(point.values[path])}</th>${bars}</tr>`;
+    return markup`<tr><th scope="row">${sweep.placement ? String(point.values[path]).split("+").map(placeOf).join(" + ") : String(point.values[path])}</th>${bars}</tr>`;
   });
-  return markup`<figure class="ranking scroll"><table><thead><tr><th>primary region</th>${metrics.map(({ heading }) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${rows}</tbody></table></figure>`;
+  return markup`<figure class="ranking scroll"><table><thead><tr><th>${sweep.placement ? "primary + replicas" : "primary region"}</th>${metrics.map(({ heading }) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${rows}</tbody></table></figure>`;
+}
+
+function winnerMap({ placement, points: [best] }: Sweep): readonly Markup[] {
+  if (placement === undefined || best === undefined) {
+    return [];
+  }
+  const placed = String(best.values[PLACEMENT_PATH]).split("+");
+  const regions = best.regions.map(({ region }) => ({ region, datacenters: placed.includes(region) ? [region] : [] }));
+  const map = regionMap(regions, placed[0] ?? "", placeOf);
+  return [
+    markup`<figure class="ranking"><figcaption><strong>the best placement</strong>: ringed, the primary region; filled, replicas; hollow, clients only</figcaption>${map}</figure>`,
+  ];
+}
+
+function gains({ placement }: Sweep): readonly Markup[] {
+  const rows = (placement?.bestBySize ?? []).map(({ regions, latencyMs }, replicas, all) => {
+    const gainMs = (all[replicas - 1]?.latencyMs ?? Number.NaN) - latencyMs;
+    return markup`<tr><th scope="row">${replicas}</th><td><span class="meter series-1" style="--share:${latencyMs / (all[0]?.latencyMs ?? 1)}"></span>${formatNumber(latencyMs)} ms</td><td class="narrow">${replicas === 0 ? "" : `${formatNumber(gainMs)} ms`}</td><td class="wide">${regionsText(regions, placeOf)}</td></tr>`;
+  });
+  return rows.length === 0
+    ? []
+    : [
+        markup`<figure class="ranking scroll"><table><thead><tr><th>replica regions</th><th>calculated latency</th><th>gain</th><th>best set</th></tr></thead><tbody>${rows}</tbody></table></figure>`,
+      ];
 }

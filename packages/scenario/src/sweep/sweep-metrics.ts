@@ -23,7 +23,7 @@ export interface ClusterMetric {
   readonly name: string;
   /** In tables. */
   readonly heading: string;
-  readonly unit: "ms" | "%" | "entries" | "count";
+  readonly unit: "ms" | "%" | "entries" | "count" | "kB/s";
   readonly meaning: string;
   readonly of: (report: Report) => number | null;
 }
@@ -75,6 +75,23 @@ export const CLUSTER_METRICS: readonly ClusterMetric[] = [
     meaning: "utilization of the busiest link between datacenters",
     of: ({ links }) => largest(links.map(({ utilizationPercent }) => utilizationPercent ?? null)),
   },
+  {
+    name: "shipped.kilobytesPerSecond",
+    heading: "shipped",
+    unit: "kB/s",
+    meaning: "traffic between the datacenters of different regions",
+    of: shippedKilobytesPerSecond,
+  },
+  ...(["cpu", "disk"] as const).map(
+    (resource): ClusterMetric => ({
+      name: `${resource}.utilizationPercent`,
+      heading: `busiest ${resource === "cpu" ? "CPU" : resource}`,
+      unit: "%",
+      meaning: "utilization in the datacenter where it is highest",
+      of: ({ machines = [] }) =>
+        largest(machines.map((row) => (row.resource === resource ? row.utilizationPercent : null))),
+    }),
+  ),
   {
     name: "atRisk.ageMs",
     heading: "data at risk",
@@ -145,6 +162,14 @@ export function metricsOf(report: Report): readonly RunMetric[] {
 
 function measured(region: string, name: string, value: number | null): readonly RunMetric[] {
   return value === null ? [] : [{ region, name, value }];
+}
+
+function shippedKilobytesPerSecond({ links, topology }: Report): number {
+  const regionOf = new Map(
+    topology.regions.flatMap(({ region, datacenters }) => datacenters.map(({ datacenter }) => [datacenter, region])),
+  );
+  const between = links.filter(({ from, to }) => regionOf.get(from) !== regionOf.get(to));
+  return between.reduce((sum, { bytesPerSecond = 0 }) => sum + bytesPerSecond, 0) / 1e3;
 }
 
 function weightedLatencyMs({ regions }: Report, percentile: Percentile): number | null {

@@ -15,7 +15,10 @@ const SWEEP_STYLE = `
 tr.saturated :is(th, td) { color: var(--bad); }
 .charts .ranking { grid-column: 1 / -1; }
 .ranking :is(th, td) { text-align: left; }
-.ranking td { width: 27%; min-width: 11rem; }
+.ranking td { width: 20%; min-width: 11rem; }
+.ranking td.narrow { width: auto; min-width: 0; }
+.ranking td.wide { width: 55%; white-space: normal; }
+.ranking .map { max-width: 52rem; }
 .meter { display: inline-block; width: calc(var(--share) * (100% - 4.5rem)); height: 0.85rem; margin-right: 0.5rem; vertical-align: -0.1rem; border-radius: 0 0.2rem 0.2rem 0; background: var(--series); print-color-adjust: exact; }
 ul.note { margin-top: 1rem; padding-left: 1.2rem; }`;
 
@@ -43,7 +46,7 @@ ${style}
 <div class="charts">${sweepCharts(sweep)}</div>
 <section><h2>Points</h2>${ScrollArea({ name: "Points", children: table(sweep) })}
 <ul class="note">${sweepColumns(sweep).flatMap(({ heading, meaning }) => (meaning === undefined ? [] : markup`<li>${heading}: ${meaning}</li>`))}
-<li>saturated: a link is full and lag keeps growing, so the lag shown depends on the length of the run</li></ul>
+<li>saturated: a link, a CPU or a disk is full, so the results depend on the length of the run</li></ul>
 </section>
 <section><h2>Reproduce this sweep</h2><pre>${command}</pre></section>
 </main></body>

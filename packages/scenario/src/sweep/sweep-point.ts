@@ -31,6 +31,7 @@ export interface SweepPoint {
   readonly saturation: readonly Saturation[];
   readonly regions: readonly RegionRow[];
   readonly links: readonly LinkRow[];
+  readonly warnings: readonly string[];
 }
 
 /** Student's t for a two-sided 95%, from one degree of freedom on. */
@@ -44,7 +45,13 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
   const typical = reports
     .filter((report) => isSaturated(report) === saturated)
     .toSorted((a, b) => lagMsOf(a) - lagMsOf(b));
-  const { seed, saturation = [], regions, links } = mustExist(typical[Math.floor((typical.length - 1) / 2)], "a run");
+  const {
+    seed,
+    saturation = [],
+    regions,
+    links,
+    warnings = [],
+  } = mustExist(typical[Math.floor((typical.length - 1) / 2)], "a run");
   const failed = reports.flatMap((report) =>
     report.checks.filter(({ ok }) => !ok).map((check) => ({ ...check, seed: report.seed })),
   );
@@ -69,6 +76,7 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
     saturation,
     regions,
     links,
+    warnings,
   };
 }
 

@@ -14,16 +14,20 @@ export interface SweepColumn {
 }
 
 /** The metrics of the whole cluster that are above zero at some point. */
-export function shownMetrics({ points }: Sweep): readonly ClusterMetric[] {
-  return CLUSTER_METRICS.filter(({ name }) =>
-    points.some((point) => (findMetric(point, name)?.mean ?? 0) > 0 || isUnboundedAt(point, name)),
+export function shownMetrics({ points, placement }: Sweep): readonly ClusterMetric[] {
+  return CLUSTER_METRICS.filter(({ name }) => placement !== undefined || !name.startsWith("shipped.")).filter(
+    ({ name }) => points.some((point) => (findMetric(point, name)?.mean ?? 0) > 0 || isUnboundedAt(point, name)),
   );
 }
 
 export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
   const placement = isPlacement(sweep);
   const omitted = placement
-    ? ["replicationLagMs.p99", "link.utilizationPercent"]
+    ? [
+        "replicationLagMs.p99",
+        "link.utilizationPercent",
+        ...(sweep.placement ? ["weightedLatencyMs.p99", "atRisk.entries"] : []),
+      ]
     : ["weightedLatencyMs.p99", "atRisk.entries", "recovery.peakExposure.entries"];
   const lastSteps = new Set(sweep.settings.map(({ path }) => path.split(".").at(-1)));
   const settings = sweep.settings.map(

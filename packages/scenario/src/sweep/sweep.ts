@@ -4,8 +4,9 @@ import { formatCount, formatMs } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { checkTitle } from "../report/check-title.ts";
 import { saturationText } from "../report/summary.ts";
-import { PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
+import { PLACEMENT_PATH, PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
 import type { Boundary } from "./find-boundary.ts";
+import type { PlacementRanking } from "./rank-placements.ts";
 import { magnitudeOf, type SettingValue } from "./setting-values.ts";
 import { CLUSTER_METRICS } from "./sweep-metrics.ts";
 import { findMetric, isUnboundedAt, type SweepPoint } from "./sweep-point.ts";
@@ -27,12 +28,17 @@ export interface Sweep {
   readonly points: readonly SweepPoint[];
   /** Set if a search completed. */
   readonly boundary: Boundary | null;
+  /** Of a sweep over sets of regions: what was calculated before the best were simulated. */
+  readonly placement?: Omit<PlacementRanking, "ranked"> & {
+    readonly sets: number;
+    readonly candidates: readonly string[];
+  };
 }
 
 const RANKED_BY = "weightedLatencyMs.p50";
 
 export function isPlacement({ settings }: Pick<Sweep, "settings">): boolean {
-  return settings.length === 1 && settings[0]?.path === PRIMARY_REGION_PATH;
+  return settings.length === 1 && [PRIMARY_REGION_PATH, PLACEMENT_PATH].includes(settings[0]?.path ?? "");
 }
 
 /** A saturated candidate ranks below every other: its latency is low only because replication does not hold up writes. */
@@ -54,9 +60,11 @@ export function findingsOf(sweep: Sweep): readonly string[] {
     ...(complete ? [] : ["The sweep stopped early; only finished points are shown."]),
     ...(boundary === null ? [] : boundaryLines(sweep, boundary)),
     ...(isPlacement(sweep) ? placementLines(points) : []),
+    ...gainLines(sweep),
     ...(boundary === null ? saturationLines(points) : []),
     ...(boundary === null && !isPlacement(sweep) ? failureLines(points) : []),
     ...unboundedLines(points),
+    ...warningLines(points),
     ...(busy === null ? [] : [`Timings may be inflated: ${busy}.`]),
   ];
 }
@@ -89,8 +97,10 @@ function boundaryLines({ settings, points }: Sweep, boundary: Boundary): readonl
 function placementLines([best, second]: readonly SweepPoint[]): readonly string[] {
   const describe = (point: SweepPoint | undefined): string | null => {
     const latencyMs = point && findMetric(point, RANKED_BY)?.mean;
-    const region = String(point?.values[PRIMARY_REGION_PATH]);
-    const place = placeOf(region) === region ? region : `${region} (${placeOf(region)})`;
+    const regions = String(point?.values[PLACEMENT_PATH] ?? point?.values[PRIMARY_REGION_PATH]).split("+");
+    const place = regionsText(regions, (region) =>
+      placeOf(region) === region ? region : `${region} (${placeOf(region)})`,
+    );
     return latencyMs === undefined ? null : `${place} at ${formatMs(latencyMs)}`;
   };
   const [winner, next] = [describe(best), describe(second)];
@@ -99,9 +109,40 @@ function placementLines([best, second]: readonly SweepPoint[]): readonly string[
   return winner === null
     ? []
     : [
-        `Best primary region by traffic-weighted latency: ${winner}.`,
+        `Best ${best?.values[PLACEMENT_PATH] === undefined ? "primary region" : "placement"} by traffic-weighted latency: ${winner}.`,
         ...(next === null ? [] : [`Next: ${next}${overlap}.`]),
       ];
+}
+
+export function regionsText(
+  [primary = "", ...replicas]: readonly string[],
+  nameOf: (region: string) => string,
+): string {
+  return replicas.length === 0
+    ? nameOf(primary)
+    : `primary ${nameOf(primary)}, replicas in ${replicas.map(nameOf).join(", ")}`;
+}
+
+function gainLines({ placement, points }: Sweep): readonly string[] {
+  if (placement === undefined) {
+    return [];
+  }
+  const { sets, candidates, isExhaustive, bestBySize } = placement;
+  const steps = bestBySize.map(({ latencyMs }, replicas) => `${replicas}: ${formatMs(latencyMs)}`);
+  return [
+    `The best ${points.length} were simulated, of ${isExhaustive ? "all " : ""}${formatCount(sets, "set")} that were calculated from ${formatCount(candidates.length, "region")}.`,
+    `Calculated latency by the number of replica regions: ${steps.join("; ")}.`,
+  ];
+}
+
+/** Each kind of warning once, from the first point that has it. */
+function warningLines(points: readonly SweepPoint[]): readonly string[] {
+  const all = points.flatMap((point) => point.warnings.map((warning) => ({ point, warning })));
+  return [...Map.groupBy(all, ({ warning }) => warning.split(/[\d:]/)[0]).values()].flatMap(([first, ...others]) =>
+    first === undefined
+      ? []
+      : `${others.length + 1 < points.length ? `At ${settingsText(first.point.values)}: ` : ""}${first.warning}`,
+  );
 }
 
 function saturationLines(points: readonly SweepPoint[]): readonly string[] {

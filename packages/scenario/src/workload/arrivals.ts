@@ -4,6 +4,7 @@
 // found by inverting its integral, which is exact: in a Poisson process of any rate, the integral between two arrivals
 // is exponential with mean one, and with fixed arrivals it is one.
 import type { Prng } from "@kvorum/base";
+import { countBefore } from "../count-before.ts";
 import type { RampPoint } from "./load-schema.ts";
 
 /** A part of the load, by ms since its start. */
@@ -19,6 +20,8 @@ export interface ArrivalRate {
   /** Exactly one of the two is set. */
   readonly ratePerSecond?: number | undefined;
   readonly ramp?: readonly RampPoint[] | undefined;
+  /** In ms; longer than the time of the ramp's last point. */
+  readonly rampRepeatsEvery?: number | undefined;
   /** poisson: exponential gaps, as independent users make them. fixed: equal gaps after a random first one. */
   readonly arrivals: "poisson" | "fixed";
   /** The phases that have arrivals; all if undefined. */
@@ -52,7 +55,7 @@ export function expectedArrivals(
   const pieces = phases.flatMap((phase) => piecesOf(rate, phase));
   return {
     count: pieces.reduce((sum, piece) => sum + areaOf(piece), 0),
-    perSecondMax: Math.max(0, ...pieces.map(({ fromRate, toRate }) => 1_000 * Math.max(fromRate, toRate))),
+    perSecondMax: pieces.reduce((max, { fromRate, toRate }) => Math.max(max, 1_000 * fromRate, 1_000 * toRate), 0),
   };
 }
 
@@ -69,22 +72,35 @@ function piecesOf(rate: ArrivalRate, phase: LoadPhase): readonly Piece[] {
     return [];
   }
   const endMs = phase.fromMs + phase.durationMs;
-  const bends = (rate.ramp ?? []).map(({ atMs }) => atMs).filter((atMs) => atMs > phase.fromMs && atMs < endMs);
+  const ramp = pointsAround(rate, phase);
+  const bends = ramp.map(({ atMs }) => atMs).filter((atMs) => atMs > phase.fromMs && atMs < endMs);
   const borders = [phase.fromMs, ...bends, endMs];
-  const rateAt = (atMs: number): number => (perSecondAt(rate, atMs) * phase.load) / 1_000;
+  const rateAt = (atMs: number): number => (perSecondAt(ramp, atMs) * phase.load) / 1_000;
   return borders.slice(1).map((toMs, i) => {
     const fromMs = borders[i] ?? toMs;
     return { fromMs, toMs, fromRate: rateAt(fromMs), toRate: rateAt(toMs) };
   });
 }
 
-/** Constant before the first point and after the last. */
-function perSecondAt({ ratePerSecond = 0, ramp }: ArrivalRate, atMs: number): number {
-  if (ramp === undefined) {
-    return ratePerSecond;
+/** With the repetitions that the phase needs. A constant rate is one point. */
+function pointsAround(
+  { ratePerSecond = 0, ramp, rampRepeatsEvery }: ArrivalRate,
+  phase: LoadPhase,
+): readonly RampPoint[] {
+  if (ramp === undefined || rampRepeatsEvery === undefined) {
+    return ramp ?? [{ atMs: 0, ratePerSecond }];
   }
-  const before = ramp.findLast((point) => point.atMs <= atMs);
-  const after = ramp.find((point) => point.atMs > atMs);
+  const first = Math.floor(phase.fromMs / rampRepeatsEvery) - 1;
+  const last = Math.ceil((phase.fromMs + phase.durationMs) / rampRepeatsEvery);
+  return Array.from({ length: last - first + 1 }, (_, i) => (first + i) * rampRepeatsEvery).flatMap((startMs) =>
+    ramp.map((point) => ({ ...point, atMs: startMs + point.atMs })),
+  );
+}
+
+/** Constant before the first point and after the last. */
+function perSecondAt(ramp: readonly RampPoint[], atMs: number): number {
+  const passed = countBefore(ramp, (point) => point.atMs <= atMs);
+  const [before, after] = [ramp[passed - 1], ramp[passed]];
   if (before === undefined || after === undefined) {
     return (before ?? after)?.ratePerSecond ?? 0;
   }

@@ -1,6 +1,6 @@
 // The fields common to all workloads: their clients, region, active phases, and a constant or ramped rate.
 import { z } from "zod";
-import { durationText, nameText, regionText } from "../common-schema.ts";
+import { durationText, nameText, positiveDurationText, regionText } from "../common-schema.ts";
 import { CLIENTS_PER_WORKLOAD_MAX, RAMP_POINTS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
 
 const ramp = z
@@ -40,6 +40,9 @@ export const loadFields = {
   ramp: ramp
     .optional()
     .describe("a changing rate, instead of ratePerSecond; constant before the first point and after the last"),
+  rampRepeatsEvery: positiveDurationText
+    .optional()
+    .describe("the ramp's period, such as 24h; the rate goes from its last point to the next period's first"),
   arrivals: z
     .enum(["poisson", "fixed"])
     .default("poisson")

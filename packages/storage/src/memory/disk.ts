@@ -11,7 +11,7 @@ export interface MemoryDiskOptions {
   /** Decides how much of an in-flight flush survives a crash. */
   readonly random: Prng;
   /** Calls `done` once a flush that begins now is complete: later, or never. By default in a microtask. */
-  readonly completeFlush?: (done: () => void) => void;
+  readonly completeFlush?: (done: () => void, logBytes: number) => void;
   /** Called before every log append to inject a failure, which stops that log store. By default no append fails. */
   readonly failWrites?: () => WriteFailure | null;
 }
@@ -38,7 +38,7 @@ export interface DiskSession {
   /** @throws KvorumError closed — the disk crashed under this process */
   assertAlive(): void;
   /** Calls back when a flush that begins now is complete; never after a crash. */
-  flush(done: () => void): void;
+  flush(done: () => void, logBytes?: number): void;
   /** Whether the write that follows fails. */
   nextWriteFailure(): WriteFailure | null;
   end(): void;
@@ -47,7 +47,7 @@ export interface DiskSession {
 export class MemoryDisk {
   readonly volume: MemoryVolume = new MemoryVolume(() => this.#log.sizeBytes + sizeBytesOf(this.#state.current));
   readonly #random: Prng;
-  readonly #completeFlush: (done: () => void) => void;
+  readonly #completeFlush: (done: () => void, logBytes: number) => void;
   readonly #failWrites: () => WriteFailure | null;
   readonly #counters: DiskCounters = {
     appends: 0,
@@ -122,13 +122,13 @@ export class MemoryDisk {
           throw new KvorumError("closed", "the disk crashed, or its stores were closed: what was opened on it is dead");
         }
       },
-      flush: (done) => {
+      flush: (done, logBytes = 0) => {
         this.#counters.flushes += 1;
         this.#completeFlush(() => {
           if (this.#session === session) {
             done();
           }
-        });
+        }, logBytes);
       },
       nextWriteFailure: this.#failWrites,
       end: () => {

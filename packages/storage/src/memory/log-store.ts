@@ -139,7 +139,7 @@ export class MemoryLogStore implements LogStore {
         this.#file.flush();
         this.#lastIndex = this.#file.lastIndex;
         resolve();
-      });
+      }, bytes);
     });
   }
 

@@ -20,10 +20,14 @@ export interface TreeRange {
 export class OrderedTree {
   static readonly empty: OrderedTree = new OrderedTree(
     new BTree<Bytes, Bytes>(undefined, compareBytes, TREE_NODE_ITEMS_MAX),
+    0,
   );
+  /** Of its keys and values. */
+  readonly sizeBytes: number;
   readonly #tree: Tree;
 
-  private constructor(tree: Tree) {
+  private constructor(tree: Tree, sizeBytes: number) {
+    this.sizeBytes = sizeBytes;
     this.#tree = tree;
   }
 
@@ -39,13 +43,18 @@ export class OrderedTree {
   with(key: Bytes, value: Bytes): OrderedTree {
     const tree = this.#tree.clone();
     tree.set(key, value, true);
-    return new OrderedTree(tree);
+    return new OrderedTree(tree, this.#bytesWithout(key) + key.length + value.length);
   }
 
   /** The tree without `key`; the same tree if the key is absent. */
   without(key: Bytes): OrderedTree {
     const tree = this.#tree.clone();
-    return tree.delete(key) ? new OrderedTree(tree) : this;
+    return tree.delete(key) ? new OrderedTree(tree, this.#bytesWithout(key)) : this;
+  }
+
+  #bytesWithout(key: Bytes): number {
+    const value = this.#tree.get(key);
+    return this.sizeBytes - (value === undefined ? 0 : key.length + value.length);
   }
 
   /** At most `limit` pairs of [start, end), from the end when `reverse`. */

@@ -43,7 +43,8 @@ export class MemoryStateStore implements StateStore {
   }
 
   get usage(): StateUsage {
-    const sizeBytes = sizeBytesOf(this.#file.current);
+    // With the values, since log retention follows the state's size.
+    const sizeBytes = Object.values(this.#file.current).reduce((sum, tree) => sum + tree.sizeBytes, 0);
     return { sizeBytes, inUseBytes: sizeBytes };
   }
 

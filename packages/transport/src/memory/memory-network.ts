@@ -33,6 +33,13 @@ export interface MemoryNetworkOptions {
   readonly clock: Pick<Clock, "now" | "callAt">;
   /** Called for each direction of a new connection. */
   readonly openPath: (ends: PathEnds) => SendOnPath;
+  /** A message's size, and that of the parts in which it is sent. Default: as over gRPC. */
+  readonly sizesOf?: (message: PeerMessage, from: DatacenterId, to: DatacenterId) => MessageSizes;
+}
+
+export interface MessageSizes {
+  readonly sizeBytes: number;
+  readonly partBytesMax: number;
 }
 
 /** Whether a fault affects the connection from `dialer` to `acceptor`. */
@@ -158,10 +165,13 @@ export class MemoryNetwork {
       return;
     }
     const path = isBack ? connection.back : connection.there;
-    const sizeBytes = messageBytes(message);
+    const { sizeBytes, partBytesMax } = this.#options.sizesOf?.(message, sender.id, to) ?? {
+      sizeBytes: messageBytes(message),
+      partBytesMax: PEER_FRAME_BYTES,
+    };
     let isInFlight = true;
-    for (let sentBytes = 0; sentBytes < sizeBytes && isInFlight; sentBytes += PEER_FRAME_BYTES) {
-      const partBytes = Math.min(PEER_FRAME_BYTES, sizeBytes - sentBytes);
+    for (let sentBytes = 0; sentBytes < sizeBytes && isInFlight; sentBytes += partBytesMax) {
+      const partBytes = Math.min(partBytesMax, sizeBytes - sentBytes);
       const arriving = sentBytes + partBytes === sizeBytes ? message : ({ kind: "part", lane } as const);
       path.send(message, partBytes, (arrivesAtMs) => {
         isInFlight &&= arrivesAtMs !== null && this.#schedule(stream, path, arriving, arrivesAtMs);

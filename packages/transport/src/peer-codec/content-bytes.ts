@@ -36,6 +36,24 @@ export function shippedBytes({ entries, commitAtMs, leader }: Extract<PeerMessag
   return framesBytes(entries) + instantsBytes({ commitAtMs }) + 2 * INSTANT_BYTES + (leader?.length ?? 0);
 }
 
+/** The part of a message that grows with the number of operations: entries, rows, keys and values. */
+export function dataBytes(message: PeerMessage): number {
+  switch (message.kind) {
+    case "raft":
+      return appendedBytes(message);
+    case "ship_entries":
+      return framesBytes(message.entries) + instantsBytes(message);
+    case "snapshot_chunk":
+      return rowsBytes(message);
+    case "forward_request":
+      return operationBytes(message);
+    case "forward_response":
+      return outcomeBytes(message);
+    default:
+      return 0;
+  }
+}
+
 export function instantsBytes({ commitAtMs }: { readonly commitAtMs: readonly InstantMs[] }): number {
   return INSTANT_BYTES * commitAtMs.length;
 }

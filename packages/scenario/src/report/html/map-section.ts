@@ -27,7 +27,15 @@ const APART = 24;
 
 export function mapSection(report: Report): Markup {
   const { primaryRegion } = report.topology;
-  const regions = coloredRegions(report);
+  return markup`<p class="note">${placeOf(primaryRegion)} is the primary region. Filled: datacenters, with the configured round trip to it; hollow: regions with clients only.</p>
+${regionMap(coloredRegions(report), primaryRegion, (region) => labelOf(report, region))}`;
+}
+
+export function regionMap(
+  regions: readonly ColoredRegion[],
+  primaryRegion: string,
+  textOf: (region: string) => string,
+): Markup {
   const { frame, regions: placed } = layOutMap(
     regions.map(({ region }) => region),
     APART,
@@ -40,12 +48,11 @@ export function mapSection(report: Report): Markup {
         : row.datacenters.length > 1
           ? RING_RADIUS + DOT_RADIUS
           : DOT_RADIUS;
-    return point === undefined ? [] : [{ ...row, ...point, radius, text: labelOf(report, row.region) }];
+    return point === undefined ? [] : [{ ...row, ...point, radius, text: textOf(row.region) }];
   });
   const primary = placed.get(primaryRegion);
   const replicated = points.filter(({ region, datacenters }) => region !== primaryRegion && datacenters.length > 0);
-  return markup`<p class="note">${placeOf(primaryRegion)} is the primary region. Filled: datacenters, with the configured round trip to it; hollow: regions with clients only.</p>
-<svg class="map" viewBox="${frame.left} ${frame.top} ${frame.width} ${frame.height}" role="img" aria-label="Map: ${points.map(({ text }) => text).join(", ")}">
+  return markup`<svg class="map" viewBox="${frame.left} ${frame.top} ${frame.width} ${frame.height}" role="img" aria-label="Map: ${points.map(({ text }) => text).join(", ")}">
 ${Land()}
 ${primary === undefined ? null : replicated.map((to) => markup`<path class="way" d="${arcBetween(primary, to).path}"/>`)}
 ${points.map((point) => markup`<g class="${regionClass(regions, point.region)}">${regionMark(point, point.region === primaryRegion)}</g>`)}

@@ -3,7 +3,7 @@
 import { formatMs, type Markup, markup } from "@kvorum/drawing";
 import { checkTitle } from "../check-title.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "../report.ts";
-import { saturationWarning, verdictOf } from "../summary.ts";
+import { notesOf, saturationWarning, verdictOf } from "../summary.ts";
 import { metricValue } from "./metric.ts";
 
 /** The visible and screen-reader labels of each outcome, in display order. */
@@ -23,6 +23,7 @@ export function headerSection(report: Report): Markup {
 <p class="eyebrow">kvorum scenario report</p>
 <h1>${report.title}</h1>
 ${warning === "" ? null : markup`<p class="warning">${warning}</p>`}
+${notesOf(report).map((note) => markup`<p class="note">${note}</p>`)}
 <p class="verdict ${ok ? "good" : "bad"}"><span aria-hidden="true">${ok ? "✓" : "✗"}</span> ${verdictOf(report)}</p>
 ${report.aborted ? markup`<p class="note">The run was stopped early; its results are partial.</p>` : null}
 <p class="lede">${report.description}</p>

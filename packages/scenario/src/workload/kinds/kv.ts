@@ -38,6 +38,10 @@ const kvSchema = z
     readConsistency: levelSchema.optional().describe("consistency level of a ycsb workload's reads; default: eventual"),
     keys: keysSchema,
     valueSizeBytes: valueSizeSchema.default(100),
+    preload: z
+      .boolean()
+      .default(false)
+      .describe("every key is written and replicated before the load; a ycsb workload otherwise writes up to 10,000"),
     maxStaleness: maxStalenessSchema,
     listLimit: z.int().min(1).max(LIST_LIMIT_MAX).default(20).describe("entries of a page"),
     listConsistency: levelSchema.default("eventual"),
@@ -207,7 +211,8 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
       for (let key = first; key < Math.min(first + keysPerWrite, this.#preloadedKeys); key++) {
         write.set(this.#keyOf(key), this.#valueFor({ valueSizeBytes }));
       }
-      await this.#acknowledge(client, () => write.commit());
+      // With a scaled log retention, these entries may be compacted before the run could verify them.
+      await (this.workload.preload ? write.commit() : this.#acknowledge(client, () => write.commit()));
     }
   }
 
@@ -230,5 +235,8 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
 
 function preloadedKeysOf(workload: KvWorkload): number {
   const withinBytes = Math.floor(PRELOADED_BYTES_MAX / (sizesFrom(workload.valueSizeBytes).max + 1));
+  if (workload.preload) {
+    return workload.keys.count;
+  }
   return workload.ycsb === undefined ? 0 : Math.min(workload.keys.count, PRELOADED_KEYS_MAX, withinBytes);
 }

@@ -1,0 +1,48 @@
+// kvorum fidelity --calibrate: writes this machine's profile.
+import { mkdir } from "node:fs/promises";
+import { join, relative, resolve } from "node:path";
+import { loadTopology, requireOutputFolder, TOPOLOGY_DEFAULT, writeFailure } from "@kvorum/cluster";
+import type { CliContext } from "../frame/cli-context.ts";
+import { Interruption } from "../frame/interruption.ts";
+import { type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { writeOutputFile } from "../output/output-file.ts";
+import { calibrateMachine } from "./calibrate-machine.ts";
+import { loadScenarioFile } from "./load-scenario-file.ts";
+import { createRunView } from "./run-view.ts";
+
+interface CalibrateOptions extends OutputOptions {
+  /** Absolute path of a scenario whose topology is measured. */
+  readonly file: string | undefined;
+  readonly out?: string | undefined;
+}
+
+export async function runCalibrateCommand(context: CliContext, options: CalibrateOptions): Promise<void> {
+  using interruption = new Interruption();
+  await runCommand(context, { ...options, interruption }, async () => {
+    const { folder } = context;
+    const topology =
+      options.file === undefined
+        ? loadTopology(folder, TOPOLOGY_DEFAULT)
+        : (await loadScenarioFile(options.file)).topology;
+    const out = resolve(folder, options.out ?? ".");
+    requireOutputFolder(out);
+    const view = createRunView(context);
+    const { machine, busy } = await calibrateMachine({ topology, interruption, onMessage: view.message }).finally(
+      view.clear,
+    );
+    const lines = Object.entries(machine)
+      .map(([name, value]) => `${name}: ${value}\n`)
+      .join("");
+    const file = join(out, "machine.yaml");
+    await mkdir(out, { recursive: true }).catch((cause: unknown) => Promise.reject(writeFailure(out, cause)));
+    await writeOutputFile(
+      file,
+      `# Measured by kvorum fidelity --calibrate, with all of topology ${topology.name} on one machine.\n${lines}`,
+    );
+    const warning = busy === undefined ? "" : `${busy}: the measurements are unreliable\n`;
+    return {
+      document: { file, machine, busy },
+      text: `${lines}\n${warning}Name it in a topology: machine: ${relative(folder, file)}\n`,
+    };
+  });
+}

@@ -1,0 +1,48 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createLatencyMatrix } from "@kvorum/wan";
+import { expect, onTestFinished, test } from "vitest";
+import { parseLatencyCsv } from "./latency-csv.ts";
+import { loadTopology } from "./load-topology.ts";
+
+const EXPECTED = ["head-office sa-east-1 200", "head-office us-east4 88.5", "sa-east-1 us-east4 120"];
+
+test.for([
+  ["a full matrix", ",us-east4,head-office,sa-east-1\nus-east4,0,88,120\nhead-office,89,0,200\nsa-east-1,120,200,0\n"],
+  [
+    "semicolons, decimal commas, a title and units",
+    "sep=;\nRTT, measured in May, 2026;;;\n\n;Virginia;Head office;São Paulo\nVirginia;-;88,5 ms;120\u00a0ms\nHead office;;-;200ms\n;;;\n",
+  ],
+  [
+    "the lower triangle, with an empty first column",
+    ',from / to,us-east4 (Virginia),Head Office\n,us-east4,,\n,Head Office,"88,5",\n,South America (São Paulo) sa-east-1,120,200\n',
+  ],
+  ["tabs", "\tus-east4\thead-office\nhead-office\t88.5\nsa-east-1\t120\t200\nSource: our probes\n"],
+] as const)("latency CSV: reads %s", ([, text]) => {
+  const links = parseLatencyCsv(text, "rtt.csv", ["sa-east-1"]);
+  expect(links.map(({ a, b, rttMs }) => `${[a, b].sort().join(" ")} ${rttMs}`).sort()).toEqual(EXPECTED);
+});
+
+test.for([
+  ["a,b\nc,d\n", /row 1, column 1: expected a row of region names/],
+  [",a,b\nc,10,slow\n", /row 2, column 3: expected a time in ms, found "slow"/],
+  [";a;b\nc;10,5;1.200\n", /row 2, column 3: "1.200" is ambiguous/],
+  [",a,b\nc,10,0\n", /row 2, column 3: a round-trip time is above 0/],
+  [",a,a\nc,10,20\n", /from c to a is given twice/],
+  [",a\nc,10,20\n", /row 1, column 3: expected the name of a region/],
+] as const)("latency CSV: refuses %j", ([text, message]) => {
+  expect(() => parseLatencyCsv(text, "rtt.csv", [])).toThrow(message);
+});
+
+test("latency CSV: a topology names it, its links override it, and its other regions can have clients", () => {
+  const folder = mkdtempSync(join(tmpdir(), "kvorum-test-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const csv = "\ufeff;Virginia;Frankfurt;Singapore\r\nFrankfurt;70;;\r\nSingapore;180;140\r\nOffice;5;60;170\r\n";
+  writeFileSync(join(folder, "rtt.csv"), Buffer.from(csv, "utf16le"));
+  const links = "[{ a: europe-west3, b: us-east4, lossPercent: 1 }, { a: us-east4, b: asia-southeast1, rttMs: 190 }]";
+  writeFileSync(join(folder, "ours.yaml"), `{ extends: deploy, latencies: rtt.csv, links: ${links} }`);
+  const { settings } = createLatencyMatrix(loadTopology(folder, "ours.yaml"));
+  expect(settings("us-east4", "europe-west3")).toMatchObject({ rttMs: 70, lossPercent: 1 });
+  expect(["us-east4", "office"].map((from) => settings(from, "asia-southeast1-a").rttMs)).toEqual([190, 170]);
+});

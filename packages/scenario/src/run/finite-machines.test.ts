@@ -1,0 +1,62 @@
+import { expect, test } from "vitest";
+import { formatReportTable } from "../report/report-table.ts";
+import { runText } from "../testing/run-text.ts";
+
+/** 1,000 writes of no bytes a second, or 10 MB/s of CPU, or 1 MB/s of disk. */
+const MACHINE = { writeCpuMs: 1, readCpuMs: 0.5, cpuBytesPerSecond: 1e7, flushMs: 0.3, diskBytesPerSecond: 1e6 };
+const ONE = { name: "one", primaryRegion: "here", regions: [{ region: "here", datacenters: ["here-a"] }] };
+
+async function run(
+  ratePerSecond: number,
+  valueSizeBytes: number,
+  { scale = 20, machine = MACHINE as typeof MACHINE | null } = {},
+) {
+  const workload = { clientRegion: "here", ratePerSecond, valueSizeBytes, mix: { write: 100 }, keys: { count: 100 } };
+  const text = JSON.stringify({ name: "load", duration: "5s", scale, workloads: [workload] });
+  const report = await runText(text, { ...ONE, ...(machine && { machine }) });
+  const percentOf = (resource: string) => report.machines?.find((row) => row.resource === resource)?.utilizationPercent;
+  return { report, percentOf, text: formatReportTable(report, { color: false, width: 300, details: false }) };
+}
+
+test("machine: utilization is the rate times the service time, and the report names the bottleneck", async () => {
+  const { report, percentOf, text } = await run(400, 1_000);
+  // 400 × (1 ms + 1 kB / 10 MB/s), and 400 × 1.15 kB / 1 MB/s.
+  expect(Math.abs(Number(percentOf("cpu")) - 44)).toBeLessThan(2);
+  expect(Math.abs(Number(percentOf("disk")) - 46)).toBeLessThan(2);
+  expect(report.saturation).toEqual([]);
+  expect(text).toMatch(/The bottleneck is the \w+ of here-a, 4\d\.\d% utilized/);
+});
+
+test.for([
+  { resource: "cpu", ratePerSecond: 1_100, sizeBytes: 0, name: "CPU" },
+  { resource: "disk", ratePerSecond: 120, sizeBytes: 10_000, name: "disk" },
+])(
+  "machine: more than the $name can do is reported as saturation",
+  async ({ resource, ratePerSecond, sizeBytes, name }) => {
+    const { report, text } = await run(ratePerSecond, sizeBytes, { scale: 4 });
+    expect(report.saturation).toMatchObject([{ resource, from: "here-a" }]);
+    expect(text).toContain(`No steady state: operations queue or fail, and the ${name} of here-a is full.`);
+  },
+);
+
+test("machine: random arrivals wait for the CPU as in an M/D/1 queue", async () => {
+  const machine = { ...MACHINE, writeCpuMs: 4, flushMs: 0, cpuBytesPerSecond: 1e12, diskBytesPerSecond: 1e12 };
+  const meanMs = async (ratePerSecond: number) => {
+    const points = (await run(ratePerSecond, 0, { scale: 1, machine })).report.regions[0]?.cdf.writeMs ?? [];
+    return points.reduce((sum, [ms, share], i) => sum + ms * (share - (points[i - 1]?.[1] ?? 0)), 0);
+  };
+  // The mean wait is ρ / (2 (1 − ρ)) service times: 3 ms at 60%, and 0.1 ms at 4%.
+  expect(Math.abs((await meanMs(150)) - (await meanMs(10)) - 2.9)).toBeLessThan(1);
+});
+
+test("machine: without one, a rate that no leader serves gets a warning", async () => {
+  const { report } = await run(100_000, 0, { scale: 10_000, machine: null });
+  expect(report.warnings?.[1]).toMatch(/^The leader gets up to 100,000 operations per second/);
+});
+
+test("machine: a restarted process is unavailable while it starts", async () => {
+  const text = `{ name: restart, duration: 8s, probes: { availability: {} }, timeline: [{ at: 1s, fault: { kind: restart, target: here-a } }] }`;
+  const outageMs = async (startMs: number) =>
+    (await runText(text, { ...ONE, machine: { ...MACHINE, startMs } })).outages[0]?.rtoMs;
+  expect(Math.abs(Number(await outageMs(4_000)) - Number(await outageMs(2_000)) - 2_000)).toBeLessThan(600);
+});

@@ -1,0 +1,67 @@
+// What a reader must know about a run's model before using its results.
+import { formatMs } from "@kvorum/drawing";
+import { createLatencyMatrix, ESTIMATE_ERROR_PERCENT, type Topology } from "@kvorum/wan";
+import { PLAUSIBLE_OPERATIONS_PER_SECOND } from "../limits.ts";
+import type { RunPlan } from "../schema/run-plan.ts";
+import type { Scenario } from "../schema/scenario-schema.ts";
+import { expectedArrivals } from "../workload/arrivals.ts";
+import { primaryRoundTripsOf } from "../workload/primary-round-trips.ts";
+
+export function warningsOf(
+  scenario: Scenario,
+  topology: Topology,
+  { plan, mode }: { readonly plan: RunPlan; readonly mode: "live" | "sim" },
+): readonly string[] {
+  return [
+    ...(scenario.scale > 1 ? [scaleWarning(scenario.scale)] : []),
+    ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
+    ...estimateWarnings(scenario, topology),
+  ];
+}
+
+function scaleWarning(scale: number): string {
+  return (
+    `Scaled run: one simulated operation stands for ${scale.toLocaleString("en-US")}. Peak lag, catch-up, data at risk, traffic and saturation are at full size. ` +
+    "Latencies, a low lag and stale reads are too high, and operations are counted as simulated."
+  );
+}
+
+function rateWarnings({ workloads }: Scenario, { phases }: RunPlan): readonly string[] {
+  const peaks = phases.map((phase) =>
+    workloads.reduce(
+      (sum, it) => sum + expectedArrivals(it, [phase]).perSecondMax * primaryRoundTripsOf(it).toPrimary,
+      0,
+    ),
+  );
+  const peak = Math.round(Math.max(...peaks));
+  return peak <= PLAUSIBLE_OPERATIONS_PER_SECOND
+    ? []
+    : [
+        `The leader gets up to ${peak.toLocaleString("en-US")} operations per second, and a real one serves about ${PLAUSIBLE_OPERATIONS_PER_SECOND.toLocaleString("en-US")}. ` +
+          "Its CPU and disk are unlimited here: give the topology the machine that kvorum fidelity --calibrate measures.",
+      ];
+}
+
+/** Of the links that carry the load: from the primary region, and from clients to their nearest region. */
+function estimateWarnings({ workloads }: Scenario, topology: Topology): readonly string[] {
+  const { settings } = createLatencyMatrix(topology);
+  const placed = topology.regions.map(({ region }) => region);
+  const clients = workloads.map(({ clientRegion }) => clientRegion);
+  const nearest = (from: string): string =>
+    placed.reduce((a, b) => (settings(from, b).rttMs < settings(from, a).rttMs ? b : a));
+  const pairs = [
+    ...[...placed, ...clients].map((to) => [topology.primaryRegion, to] as const),
+    ...clients.map((to) => [nearest(to), to] as const),
+  ];
+  const estimated = new Set(
+    pairs
+      .filter(([a, b]) => settings(a, b).isEstimated)
+      .map(([a, b]) => `${a} to ${b} ${formatMs(settings(a, b).rttMs)}`),
+  );
+  const { median, max } = ESTIMATE_ERROR_PERCENT;
+  return estimated.size === 0
+    ? []
+    : [
+        `Round trips estimated from distance, typically off by ${median}% and at most by ${max}% on measured links: ${[...estimated].join(", ")}.`,
+      ];
+}

@@ -1,0 +1,47 @@
+import { createLatencyMatrix, findPreset } from "@kvorum/wan";
+import { expect, test } from "vitest";
+import { loadScenario } from "../run/load-scenario.ts";
+import { runText } from "../testing/run-text.ts";
+import { applySettings, PLACEMENT_PATH } from "./apply-settings.ts";
+import { rankPlacements } from "./rank-placements.ts";
+import { metricsOf } from "./sweep-metrics.ts";
+
+const RATES = { "southamerica-east1": 40, "australia-southeast1": 20, "asia-south1": 30 };
+const INPUT = {
+  name: "users",
+  duration: "4s",
+  workloads: Object.entries(RATES).map(([clientRegion, ratePerSecond]) => ({
+    ...{ clientRegion, ratePerSecond, arrivals: "fixed" },
+    ...{ mix: { write: 20, eventualRead: 80 }, keys: { count: 10 } },
+  })),
+};
+const topology = findPreset("deploy") ?? expect.unreachable();
+const candidates = [...topology.regions.map(({ region }) => region), ...topology.clientRegions];
+const rank = (replicas: number) =>
+  rankPlacements(loadScenario(JSON.stringify(INPUT)), topology, { candidates, replicas });
+
+test("placement: the best set is that of a search through all", () => {
+  const { settings } = createLatencyMatrix(topology);
+  const latencyMs = (regions: string[]) =>
+    Object.entries(RATES).reduce((sum, [client, rate]) => {
+      const rtts = regions.map((region) => settings(client, region).rttMs);
+      return sum + (rate / 90) * (0.2 * Number(rtts[0]) + 0.8 * Math.min(...rtts));
+    }, 0);
+  const all = candidates.flatMap((a) =>
+    candidates.flatMap((b) => candidates.filter((c) => b < c && a !== b && a !== c).map((c) => [a, b, c])),
+  );
+  const { ranked, bestBySize, isExhaustive } = rank(2);
+  expect([ranked.length, isExhaustive]).toEqual([all.length, true]);
+  expect(ranked[0]?.latencyMs).toBeCloseTo(Math.min(...all.map(latencyMs)), 2);
+  expect(bestBySize.map(({ regions }) => regions.length)).toEqual([1, 2, 3, 4]);
+});
+
+test("placement: the simulated latency of the best set is the calculated one", async () => {
+  const [best] = rank(1).ranked;
+  const settings = { [PLACEMENT_PATH]: best?.regions.join("+") ?? "" };
+  const placed = applySettings({ input: INPUT, topology, isPlayed: false }, settings, () => topology).topology;
+  expect(placed.regions.map(({ datacenters }) => datacenters.length)).toEqual([3, 2]);
+  const metrics = metricsOf(await runText(JSON.stringify(INPUT), JSON.parse(JSON.stringify(placed))));
+  const simulatedMs = metrics.find(({ name }) => name === "weightedLatencyMs.p50")?.value;
+  expect(Math.abs(Number(simulatedMs) / Number(best?.latencyMs) - 1)).toBeLessThan(0.1);
+});

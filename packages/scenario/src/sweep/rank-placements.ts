@@ -1,0 +1,95 @@
+// Ranks sets of a primary region and replica regions by the latency that round-trip times alone imply, so that only the best few need
+// to be simulated. Sets are grown by one region at a time, and the best of each size are kept.
+import { createLatencyMatrix, type Topology } from "@kvorum/wan";
+import { PLACEMENTS_KEPT_MAX } from "../limits.ts";
+import { planRun } from "../schema/run-plan.ts";
+import type { Scenario } from "../schema/scenario-schema.ts";
+import { expectedArrivals } from "../workload/arrivals.ts";
+import { primaryRoundTripsOf } from "../workload/primary-round-trips.ts";
+
+export interface Placement {
+  /** The primary region first. */
+  readonly regions: readonly string[];
+  /** The mean round-trip time of an operation. */
+  readonly latencyMs: number;
+}
+
+export interface PlacementRanking {
+  /** Of the requested size, the best first. */
+  readonly ranked: readonly Placement[];
+  /** The best with 0, 1, 2 … replica regions, up to one more than requested. */
+  readonly bestBySize: readonly Placement[];
+  /** Whether every set was calculated. */
+  readonly isExhaustive: boolean;
+}
+
+interface Candidate extends Placement {
+  /** Decides between equal latencies: the nearest replica bounds the data at risk. */
+  readonly nearestReplicaMs: number;
+}
+
+/** Precondition: `topology` has a round-trip time between all candidates and clients, and there are more candidates than replicas. */
+export function rankPlacements(
+  scenario: Scenario,
+  topology: Topology,
+  { candidates, replicas }: { readonly candidates: readonly string[]; readonly replicas: number },
+): PlacementRanking {
+  const evaluate = createEvaluator(scenario, topology, candidates);
+  const bySize: (readonly Candidate[])[] = [];
+  let sets = candidates.map((primary) => [primary]);
+  let isExhaustive = true;
+  while (sets.length > 0 && bySize.length <= replicas + 1) {
+    const ranked = sets
+      .map(evaluate)
+      .sort((a, b) => a.latencyMs - b.latencyMs || a.nearestReplicaMs - b.nearestReplicaMs);
+    bySize.push(ranked);
+    isExhaustive &&= ranked.length <= PLACEMENTS_KEPT_MAX || bySize.length > replicas;
+    const grown = ranked
+      .slice(0, PLACEMENTS_KEPT_MAX)
+      .flatMap(({ regions: [primary = "", ...others] }) =>
+        candidates
+          .filter((it) => it !== primary && !others.includes(it))
+          .map((added) => [primary, ...[...others, added].sort()]),
+      );
+    sets = bySize.length > replicas + 1 ? [] : [...new Map(grown.map((regions) => [regions.join(), regions])).values()];
+  }
+  const plain = ({ regions, latencyMs }: Placement): Placement => ({ regions, latencyMs });
+  return {
+    ranked: (bySize[replicas] ?? []).map(plain),
+    bestBySize: bySize.flatMap((ranked) => ranked.slice(0, 1).map(plain)),
+    isExhaustive,
+  };
+}
+
+function createEvaluator(
+  scenario: Scenario,
+  topology: Topology,
+  candidates: readonly string[],
+): (regions: readonly string[]) => Candidate {
+  const matrix = createLatencyMatrix(topology);
+  const rttsFrom = (from: string): ReadonlyMap<string, number> =>
+    new Map(candidates.map((to) => [to, matrix.settings(from, to).rttMs]));
+  const between = new Map(candidates.map((from) => [from, rttsFrom(from)]));
+  const recorded = planRun(scenario).phases.filter((phase) => phase.recorded);
+  const loads = scenario.workloads.map((workload) => ({
+    ...primaryRoundTripsOf(workload),
+    count: expectedArrivals(workload, recorded).count,
+    rtts: rttsFrom(workload.clientRegion),
+  }));
+  const total = loads.reduce((sum, { count }) => sum + count, 0);
+  const nearestMs = (rtts: ReadonlyMap<string, number> | undefined, regions: readonly string[]): number =>
+    regions.reduce((least, region) => Math.min(least, rtts?.get(region) ?? least), Number.MAX_VALUE);
+  return (regions) => {
+    const [primary = "", ...others] = regions;
+    const sumMs = loads.reduce(
+      (sum, { count, toPrimary, toNearest, rtts }) =>
+        sum + count * (toPrimary * nearestMs(rtts, [primary]) + toNearest * nearestMs(rtts, regions)),
+      0,
+    );
+    return {
+      regions,
+      latencyMs: Math.round((1e3 * sumMs) / total) / 1e3,
+      nearestReplicaMs: nearestMs(between.get(primary), others),
+    };
+  };
+}
