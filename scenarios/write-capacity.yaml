@@ -4,7 +4,7 @@
 #
 # The machine below is a small one. For your own, run `kvorum fidelity --calibrate`, and replace it with `machine: machine.yaml`.
 # Then find the rate at which writes no longer fit:
-#       kvorum sweep write-capacity --seeds 1..1 --find workloads.0.ratePerSecond=2000..40000
+#       kvorum sweep write-capacity --seeds 1..1 --find workloads.0.ratePerSecond=5000..20000
 name: write-capacity
 title: How many writes fit
 description: >-

@@ -4,7 +4,8 @@ import { ERROR_CODES } from "../../packages/base/src/errors.ts";
 import { OVERRIDES, settingsSchema, variableOf } from "../../packages/node/src/config.ts";
 import { SETTING_DESCRIPTIONS } from "../../packages/node/src/config-help.ts";
 import { scenarioJsonSchema } from "../../packages/scenario/src/schema/scenario-schema.ts";
-import { MEASURED_REGIONS } from "../../packages/wan/src/region-rtt.ts";
+import { CLOUD_REGIONS, findRegionPlace, placeOf } from "../../packages/wan/src/region-places.ts";
+import { ESTIMATE_ERROR_PERCENT, MEASURED_REGIONS } from "../../packages/wan/src/region-rtt.ts";
 import { extendingTopologySchema, topologySchema } from "../../packages/wan/src/topology-schema.ts";
 import { apiPage } from "./api-page.ts";
 import { cliPage } from "./cli-page.ts";
@@ -108,6 +109,7 @@ function scenarioPage(): string {
 }
 
 function topologyPage(): string {
+  const { median, p90, max } = ESTIMATE_ERROR_PERCENT;
   const whole = inputSchemaOf(topologySchema);
   const preset = inputSchemaOf(extendingTopologySchema).properties?.extends ?? {};
   return page("Topology file", [
@@ -116,9 +118,24 @@ function topologyPage(): string {
       "replaces the preset's as a whole.",
     ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),
     "## Measured regions",
-    "Round-trip times between these regions are built in. Define any other region, or a pair that is missing, under `links`.",
-    `${MEASURED_REGIONS.map(code).join(", ")}.`,
+    "Round-trip times between these places are built in, as medians over the clouds there, from Skyplane's ping grid of 2022 (Apache-2.0).",
+    placeTable(MEASURED_REGIONS),
+    "## Other regions",
+    "A round-trip time to one of these is estimated from distance, as 4 ms plus 1.51 ms per 100 km, and reports say so. Over the 78 measured " +
+      `links the estimate is off by ${median}% at the median, ${p90}% at the 90th percentile, and ${max}% at worst. It is too low where cables ` +
+      "take a detour, as between Europe and Asia. For any other name, give round-trip times under `links` or `latencies`.",
+    placeTable(
+      CLOUD_REGIONS.filter((region) => !MEASURED_REGIONS.some((measured) => placeOf(measured) === placeOf(region))),
+    ),
   ]);
+}
+
+function placeTable(regions: readonly string[]): string {
+  const places = [...new Set(regions.flatMap((region) => findRegionPlace(region) ?? []))];
+  return table(
+    ["Place", "Regions"],
+    places.map((place) => [place.name, place.regions.map(code).join(", ")]),
+  );
 }
 
 function inputSchemaOf(schema: z.ZodType): Schema {

@@ -18,7 +18,7 @@ export const UNSCALED = {
   keysMax: 1_000_000,
 } as const;
 /** The operations that a scaled run simulates: enough for a precision of 1%, and few enough for 1 GB of memory. */
-export const SCALED_OPERATIONS = { perSecond: 4, min: 20_000, max: 100_000 } as const;
+export const SCALED_OPERATIONS = { perSecond: 4, min: 20_000, max: 50_000 } as const;
 /** With more, the default log retention would hold fewer than 3 kB. */
 export const SCALE_MAX = 100_000;
 /** A run's samples are further apart, in proportion, from this duration on, in ms: so their number is bounded. */

@@ -62,12 +62,13 @@ function scaleOf(kind: TimeChartOptions["scale"], values: readonly number[]): Sc
 }
 
 function timeTicks(endMs: number): readonly Markup[] {
-  const ticks = ticksTo(endMs / 1_000).filter((second) => second * 1_000 <= endMs);
+  const [unit, unitMs] = endMs >= 10_800_000 ? ["h", 3_600_000] : endMs >= 600_000 ? ["min", 60_000] : ["s", 1_000];
+  const ticks = ticksTo(endMs / unitMs).filter((tick) => tick * unitMs <= endMs);
   const foot = PLOT.height - PLOT.bottom;
-  return ticks.map((second, i) => {
-    const x = xOf((second * 1_000) / endMs);
+  return ticks.map((tick, i) => {
+    const x = xOf((tick * unitMs) / endMs);
     return markup`<line class="grid" x1="${x}" x2="${x}" y1="${foot}" y2="${foot + 4}"/>
-<text class="tick" x="${x}" y="${foot + 22}" text-anchor="${x > PLOT.width - PLOT.left ? "end" : "middle"}">${i === ticks.length - 1 ? `${second} s` : second}</text>`;
+<text class="tick" x="${x}" y="${foot + 22}" text-anchor="${x > PLOT.width - PLOT.left ? "end" : "middle"}">${i === ticks.length - 1 ? `${tick} ${unit}` : tick}</text>`;
   });
 }
 

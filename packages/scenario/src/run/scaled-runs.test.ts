@@ -57,7 +57,7 @@ test("scale: a wiped replica needs the time that the full size of the preloaded 
 
 test.for([
   [{ duration: "1h" }, {}, 1],
-  [{ duration: "24h" }, {}, 44],
+  [{ duration: "24h" }, {}, 87],
   [{ duration: "7d" }, { ratePerSecond: 0.01 }, 1],
   [{ duration: "1s" }, { ratePerSecond: 100_000 }, 5],
   [{ duration: "1s" }, { keys: { count: 500_000 }, preload: true }, 302],

@@ -22,7 +22,7 @@ export function warningsOf(
 function scaleWarning(scale: number): string {
   return (
     `Scaled run: one simulated operation stands for ${scale.toLocaleString("en-US")}. Peak lag, catch-up, data at risk, traffic and saturation are at full size. ` +
-    "Latencies, a low lag and stale reads are too high, and operations are counted as simulated."
+    "Latencies, a low lag and stale reads are distorted, and operations are counted as simulated."
   );
 }
 

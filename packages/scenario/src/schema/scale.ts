@@ -6,7 +6,7 @@ import { sizesFrom } from "../workload/value-sizes.ts";
 import type { Workload } from "../workload/workload-schema.ts";
 import type { CheckedScenario, ReportProblem } from "./checked-scenario.ts";
 
-/** Expectations may name these. Scaling makes latencies and a low lag higher, and counts of operations lower. */
+/** Expectations may name these. Scaling distorts latencies and counts of operations. It makes a low lag higher. */
 const KEPT_METRIC =
   /^(catchUpMs|recovery\.|rpoExposure\.|link\.|saturation\.|durability\.(lost|datacenters)|failover\.|(ship|durable|replication)LagMs$|operations\.failedPercent)/;
 /** What a stored key takes beside its value, in bytes. */

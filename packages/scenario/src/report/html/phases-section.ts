@@ -9,7 +9,7 @@ export function phasesSection(report: Report): Markup | null {
   if (report.phases.filter(({ recorded }) => recorded).length < 2) {
     return null;
   }
-  return markup`<p class="note">Milliseconds, p50 and p99. A read is checked for staleness once later entries arrive, and counts in the phase in which it is checked. A datacenter that is killed during a phase loses its measurements of that phase.</p>
+  return markup`<p class="note">Milliseconds, p50 and p99. Lag counts in the phase of the commit, and a stale read in the phase of the read.</p>
 ${report.phases.map((phase, i) => phaseTable(report, phase, i))}`;
 }
 

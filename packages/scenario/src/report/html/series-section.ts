@@ -39,7 +39,7 @@ export function seriesSection(report: Report): Markup | null {
     return null;
   }
   const frame = { endMs: endOfRunMs(report), bands: faultBands(report) };
-  return markup`<p class="note">Seconds since the load began. ${report.faults.length === 0 ? "There were no faults." : "Shaded bands are faults, numbered as in this list:"}</p>
+  return markup`<p class="note">Time since the load began. ${report.faults.length === 0 ? "There were no faults." : "Shaded bands are faults, numbered as in this list:"}</p>
 ${faultList(report)}
 <div class="charts">${charts.map((chart) => chartFigure(chart, frame))}</div>`;
 }
