@@ -5,7 +5,6 @@ export type { Member, Placement } from "./cluster/placement.ts";
 export type { RegionExposure } from "./cluster/rpo-ledger.ts";
 export {
   ADVERSARY_BOUND_MS_MAX,
-  CHECKPOINT_CHEAP_BYTES,
   CHECKPOINT_INTERVAL_MS_MIN,
   CLOCK_TOLERANCE_MS,
   LEADERSHIP_TRANSFER_MS_MAX,

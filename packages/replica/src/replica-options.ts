@@ -35,8 +35,8 @@ export interface ReplicaSettings {
   readonly logKeptBytesMax: number;
   /** Checkpoints of the state start at least this far apart, in ms, unless the log is past its bound. */
   readonly checkpointIntervalMsMin: number;
-  /** A state up to this size is checkpointed however little log that frees. Default: CHECKPOINT_CHEAP_BYTES. */
-  readonly checkpointCheapBytes?: number | undefined;
+  /** The bytes that one byte stands for in a scaled simulation. It divides the sizes that count as small. Default: 1. */
+  readonly scale?: number | undefined;
   /** The approximate size of a snapshot chunk. */
   readonly snapshotChunkBytes: number;
 }

@@ -139,7 +139,7 @@ function isCausedByStop(error: unknown): boolean {
 function createDataParts(wiring: Wiring): DataParts {
   const { self, membership, clock, log, state, transport, capacity, observer, now, requestTick, onFatal } = wiring;
   const { findPeerVersion = () => PROTOCOL_VERSION, readObserver = null, placement } = wiring;
-  const { logKeptBytesMax, checkpointIntervalMsMin, checkpointCheapBytes, operationsOpenMax } = wiring.settings;
+  const { logKeptBytesMax, checkpointIntervalMsMin, scale, operationsOpenMax } = wiring.settings;
   const { region } = placement;
   const commitTimes = new CommitTimes();
   const applier = new Applier(state);
@@ -149,7 +149,7 @@ function createDataParts(wiring: Wiring): DataParts {
   const readWallTime: ReadWallTime = (end) => quorumClock.read(clock.wallNow(), clock.now(), end);
   const router = new Router({ transport, clusterVersion, readWallTime, operationsOpenMax, now });
   const disk = new FullDiskHandler({ self, membership, observer, capacity, router, requestIteration: requestTick });
-  const limits = { logKeptBytesMax, checkpointIntervalMsMin, checkpointCheapBytes };
+  const limits = { logKeptBytesMax, checkpointIntervalMsMin, scale };
   return {
     commitTimes,
     applier,
@@ -231,6 +231,7 @@ function createReplicationParts(
     commitTimes,
     rpo,
     snapshotChunkBytes: settings.snapshotChunkBytes,
+    scale: settings.scale,
     applier,
     compactor,
     ages,

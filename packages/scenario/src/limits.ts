@@ -19,6 +19,8 @@ export const UNSCALED = {
 } as const;
 /** The operations that a scaled run simulates: enough for a precision of 1%, and few enough for 1 GB of memory. */
 export const SCALED_OPERATIONS = { perSecond: 4, min: 20_000, max: 50_000 } as const;
+/** A scaled run with a coarser step gets a warning, in ms: a week's operations are 12 s apart. */
+export const SCALED_STEP_MS_MAX = 15_000;
 /** With more, the default log retention would hold fewer than 3 kB. */
 export const SCALE_MAX = 100_000;
 /** A run's samples are further apart, in proportion, from this duration on, in ms: so their number is bounded. */

@@ -1,6 +1,7 @@
 // Human-readable descriptions of a scenario's parts.
 
 import { labelPlannedFault, type PlannedFault } from "@kvorum/cluster";
+import { formatMs } from "@kvorum/drawing";
 import { describeCondition, formatExpectation, type Scenario, WORKLOAD_KINDS } from "@kvorum/scenario";
 import { counted } from "../output/counted.ts";
 
@@ -8,8 +9,12 @@ type Workload = Scenario["workloads"][number];
 type TimelineStep = Scenario["timeline"][number];
 
 const SECOND_MS = 1_000;
+const HOUR_MS = 3_600_000;
 
 export function durationText(durationMs: number): string {
+  if (durationMs >= HOUR_MS) {
+    return formatMs(durationMs);
+  }
   return durationMs < SECOND_MS ? `${durationMs} ms` : `${durationMs / SECOND_MS} s`;
 }
 

@@ -14,7 +14,7 @@ import {
   type Sweep,
   spreadOver,
 } from "@kvorum/scenario/sweep";
-import { clientRegionsOf, placeSuggestion, withClientRegions } from "@kvorum/wan";
+import { CLOUD_REGIONS, clientRegionsOf, nearestName, placeSuggestion, withClientRegions } from "@kvorum/wan";
 import { type LoadedScenario, withSettings } from "../scenario/load-scenario-file.ts";
 
 export interface SweepQuestion {
@@ -79,7 +79,9 @@ function planPlacements(loaded: LoadedScenario, placement: SweepQuestion["placem
   if (placement === undefined) {
     refuse("--replicas needs --placement");
   } else if (unknown !== undefined) {
-    refuse(`topology ${topology.name} has no region "${unknown}"; ${placeSuggestion(unknown, known)}`);
+    refuse(
+      `topology ${topology.name} has no region "${unknown}"; ${placeSuggestion(unknown, nearestName(unknown, CLOUD_REGIONS) === undefined ? known : [...known, ...CLOUD_REGIONS])}`,
+    );
   } else if (replicas >= candidates.length) {
     refuse(
       `--replicas is at most ${candidates.length - 1} with ${candidates.length} candidate regions, found ${replicas}`,

@@ -12,7 +12,7 @@ import {
 import type { Outcome } from "@kvorum/kv";
 import type { VerdictObserver } from "@kvorum/measurements";
 import type { Configuration } from "@kvorum/raft";
-import { CHECKPOINT_CHEAP_BYTES, type Replica, type ReplicaSettings, type ReplicaStatus } from "@kvorum/replica";
+import type { Replica, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
 import { Kv } from "@kvorum/sdk";
 import { datacentersOf, learnersOf, regionOf, type Topology, votersOf } from "@kvorum/wan";
 import {
@@ -336,7 +336,7 @@ function settingsOf({
     regionLeaseMs: regionLeaseMs ?? (topology.regions.length >= LEASED_REGIONS_MIN ? REGION_LEASE_MS : 0),
     operationsOpenMax: operationsOpenMax ?? CLUSTER_SETTINGS.operationsOpenMax,
     logKeptBytesMax: Math.ceil(CLUSTER_SETTINGS.logKeptBytesMax / scale),
-    checkpointCheapBytes: CHECKPOINT_CHEAP_BYTES / scale,
+    scale,
     snapshotChunkBytes: Math.ceil(CLUSTER_SETTINGS.snapshotChunkBytes / scale),
     ...settings,
   };

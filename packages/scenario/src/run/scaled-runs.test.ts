@@ -46,6 +46,16 @@ test("scale: an overload is that of the unscaled run, and the report says that i
   expect(scaled).toMatchObject({ scale: 10, warnings: [expect.stringContaining("stands for 10.")] });
 });
 
+test("scale: a write that takes seconds on its link still crosses it once for a region of two datacenters", async () => {
+  const regions = [PAIR.regions[0] ?? expect.unreachable(), { region: "east", datacenters: ["east-a", "east-b"] }];
+  const { links, saturation } = await runText(textOf({ duration: "120s", scale: 500 }), { ...PAIR, regions });
+  expectWithinATenth(
+    links.reduce((sum, { from, bytes = 0 }) => sum + (from === "west-a" ? bytes : 0), 0),
+    120 * 50 * 10_000,
+  );
+  expect(saturation).toEqual([]);
+});
+
 test("scale: a wiped replica needs the time that the full size of the preloaded data takes", async () => {
   const topology = { ...PAIR, links: [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 20_000_000 }] };
   const timeline = [{ at: "1s", fault: { kind: "wipe", target: "east-a" } }];

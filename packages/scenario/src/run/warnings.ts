@@ -1,11 +1,12 @@
 // What a reader must know about a run's model before using its results.
 import { formatMs } from "@kvorum/drawing";
 import { createLatencyMatrix, ESTIMATE_ERROR_PERCENT, type Topology } from "@kvorum/wan";
-import { PLAUSIBLE_OPERATIONS_PER_SECOND } from "../limits.ts";
+import { PLAUSIBLE_OPERATIONS_PER_SECOND, SCALED_STEP_MS_MAX } from "../limits.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { primaryRoundTripsOf } from "../workload/primary-round-trips.ts";
+import { sizesFrom } from "../workload/value-sizes.ts";
 
 export function warningsOf(
   scenario: Scenario,
@@ -13,7 +14,7 @@ export function warningsOf(
   { plan, mode }: { readonly plan: RunPlan; readonly mode: "live" | "sim" },
 ): readonly string[] {
   return [
-    ...(scenario.scale > 1 ? [scaleWarning(scenario.scale)] : []),
+    ...(scenario.scale > 1 ? [scaleWarning(scenario.scale), ...coarseScaleWarnings(scenario, topology, plan)] : []),
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
     ...estimateWarnings(scenario, topology),
   ];
@@ -24,6 +25,27 @@ function scaleWarning(scale: number): string {
     `Scaled run: one simulated operation stands for ${scale.toLocaleString("en-US")}. Peak lag, catch-up, data at risk, traffic and saturation are at full size. ` +
     "Latencies, a low lag and stale reads are distorted, and operations are counted as simulated."
   );
+}
+
+function coarseScaleWarnings({ workloads, scale }: Scenario, topology: Topology, plan: RunPlan): readonly string[] {
+  const { settings } = createLatencyMatrix(topology);
+  const bytesPerSecond = Math.min(
+    ...topology.regions.map(({ region }) => settings(topology.primaryRegion, region).bandwidthBytesPerSecond),
+  );
+  const sizeBytes = Math.max(...workloads.map((it) => (it.kind === "kv" ? sizesFrom(it.valueSizeBytes).max : 0)));
+  const sendingMs = (1e3 * scale * sizeBytes) / bytesPerSecond;
+  const apartMs =
+    (plan.totalMs * scale) / workloads.reduce((sum, it) => sum + expectedArrivals(it, plan.phases).count, 0);
+  return [
+    ...(apartMs > SCALED_STEP_MS_MAX
+      ? [`Simulated operations are ${formatMs(apartMs)} apart, so lag may be too low by that much.`]
+      : []),
+    ...(sendingMs > SCALED_STEP_MS_MAX
+      ? [
+          `One simulated write takes ${formatMs(sendingMs)} on the slowest link, so the results are unreliable: use less data or a shorter run.`,
+        ]
+      : []),
+  ];
 }
 
 function rateWarnings({ workloads }: Scenario, { phases }: RunPlan): readonly string[] {
