@@ -4,7 +4,15 @@ import { createLogIndex, createWallMs, type DatacenterId, type Epoch, type LogIn
 import type { LogBranch } from "@kvorum/checker";
 import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
 import type { Entry } from "@kvorum/raft";
-import { type BranchStore, type KeyAtFork, type LogStore, lostWrites, type VoterLog } from "@kvorum/replica";
+import {
+  type Branch,
+  type BranchStore,
+  branchEntries,
+  type KeyAtFork,
+  type LogStore,
+  lostWrites,
+  type VoterLog,
+} from "@kvorum/replica";
 import type { ForcedFailover } from "../faults/forced-failovers.ts";
 import { findRecord, type Replay, replay } from "./replay.ts";
 
@@ -80,7 +88,8 @@ function voterLogOf(
   // A voter that gave up its voting role for the next epoch kept its entries, starting before the fork.
   const branch = stores?.branches
     .list()
-    .filter((candidate) => candidate.epoch === oldEpoch && candidate.lastIndex > forkIndex)
+    .flatMap((candidate) => partOfEpoch(stores.branches, candidate, oldEpoch) ?? [])
+    .filter((candidate) => candidate.lastIndex > forkIndex)
     .toSorted((a, b) => b.lastIndex - a.lastIndex)[0];
   // A wiped disk reports epoch 0 as well; what it held is in the branches that were exported from it.
   const log =
@@ -100,7 +109,9 @@ function voterLogOf(
   const branchStart = createLogIndex(Math.max(afterFork, branch?.firstIndex ?? 0));
   const entries = [
     ...(log !== undefined && logStart <= log.lastIndex ? log.slice(logStart, log.lastIndex, BRANCH_BYTES_MAX) : []),
-    ...((branch && stores?.branches.entries(branch.id, branchStart, BRANCH_BYTES_MAX)) ?? []),
+    ...((branch && stores?.branches.entries(branch.id, branchStart, BRANCH_BYTES_MAX)) ?? []).filter(
+      ({ epoch }) => epoch <= oldEpoch,
+    ),
   ];
   const firstIndex = entries[0]?.index ?? branchStart;
   return {
@@ -113,6 +124,17 @@ function voterLogOf(
       slice: (from, to) => entries.filter(({ index }) => index >= from && index <= to),
     },
   };
+}
+
+/** A branch of a later epoch, which was begun and discarded, may start with entries of this one. */
+function partOfEpoch(store: VoterStores["branches"], branch: Branch, epoch: Epoch): Branch | undefined {
+  if (branch.epoch <= epoch) {
+    return branch.epoch === epoch ? branch : undefined;
+  }
+  const last = [...branchEntries(store, branch)].findLast((entry) => entry.epoch === epoch);
+  return (
+    last && { ...branch, lastIndex: last.index, commitIndex: createLogIndex(Math.min(branch.commitIndex, last.index)) }
+  );
 }
 
 function sliceOf({ log }: VoterLog): readonly Entry[] {

@@ -219,6 +219,7 @@ test.each([
   ["a lost write is known although one of its two copies was on a disk that was wiped", 20_773],
   ["a claimant fetches the log of a replica whose own epoch ended before its first commit", 30_577],
   ["probes and abandoned subscriptions leave a thin link to the backlog", 53_940],
+  ["lost writes are found in the branch of a later epoch that was begun and discarded", 80_569],
 ])("run: %s (seed %i)", async (_, seed) => {
   expect(describeFailure(await run(drawRunPlan({ seed, safetyMs: 60_000 })))).toBeNull();
 });
