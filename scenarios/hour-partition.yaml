@@ -15,6 +15,8 @@ topology:
   extends: deploy
   links:
     - { a: us-east4, b: asia-southeast1, bandwidthBytesPerSecond: 10000000 }
+    # After a partition a replica may fetch its backlog from any region.
+    - { a: europe-west3, b: asia-southeast1, bandwidthBytesPerSecond: 10000000 }
 phases:
   - { name: before, duration: 1m }
   - { name: cut, duration: 1h }

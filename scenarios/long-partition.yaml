@@ -17,6 +17,8 @@ topology:
   extends: deploy
   links:
     - { a: us-east4, b: asia-southeast1, bandwidthBytesPerSecond: 400000 }
+    # After a partition a replica may fetch its backlog from any region.
+    - { a: europe-west3, b: asia-southeast1, bandwidthBytesPerSecond: 400000 }
 phases:
   - { name: before, duration: 2s }
   - { name: cut, duration: 20s }
