@@ -161,13 +161,14 @@ export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
 export const CALIBRATION = {
   /** Enough operations for batches to reach their full size. */
   inFlight: 512,
-  largeInFlight: 32,
   smallBytes: 100,
-  largeBytes: 16_000,
+  largeBytes: 2_000,
   keys: 1_000,
   /** Until the JIT has compiled the hot path. */
-  warmUpMs: 3_000,
-  windowMs: 4_000,
+  warmUpMs: 8_000,
+  /** The fastest of these windows counts: other work on the machine only slows one down. */
+  windows: 3,
+  windowMs: 2_000,
   diskWindowMs: 500,
   /** A small machine may stall for seconds under this load. */
   timeoutMs: 30_000,

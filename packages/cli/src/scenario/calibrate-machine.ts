@@ -128,18 +128,25 @@ async function measureCpu(
     name: "calibration",
     timeoutMs: CALIBRATION.timeoutMs,
   });
-  const costMs = async (inFlight: number, operation: (number: number) => Promise<unknown>): Promise<number> => {
-    await measureClosedLoop({ inFlight, durationMs: CALIBRATION.warmUpMs, operation });
-    signal.throwIfAborted();
-    return 1e3 / (await measureClosedLoop({ inFlight, durationMs: CALIBRATION.windowMs, operation })).perSecond;
+  const { inFlight, smallBytes, largeBytes, windows, windowMs, warmUpMs } = CALIBRATION;
+  const costMs = async (operation: (number: number) => Promise<unknown>): Promise<number> => {
+    let perSecond = 0;
+    for (let window = 0; window < windows; window++) {
+      signal.throwIfAborted();
+      perSecond = Math.max(
+        perSecond,
+        (await measureClosedLoop({ inFlight, durationMs: windowMs, operation })).perSecond,
+      );
+    }
+    return 1e3 / perSecond;
   };
   const keyOf = (number: number): [string, number] => ["calibration", number % CALIBRATION.keys];
   const writing = (sizeBytes: number) => (number: number) => kv.set(keyOf(number), new Uint8Array(sizeBytes));
-  const { inFlight, smallBytes, largeBytes } = CALIBRATION;
-  const smallMs = await costMs(inFlight, writing(smallBytes));
-  const readMs = await costMs(inFlight, (number) => kv.get(keyOf(number)));
-  const largeMs = await costMs(CALIBRATION.largeInFlight, writing(largeBytes));
-  const byteMs = Math.max(largeMs - smallMs, largeMs / 2) / (largeBytes - smallBytes);
-  const fixedMs = (totalMs: number): number => Math.max(0, totalMs - smallBytes * byteMs);
+  await measureClosedLoop({ inFlight, durationMs: warmUpMs, operation: writing(smallBytes) });
+  const smallMs = await costMs(writing(smallBytes));
+  const readMs = await costMs((number) => kv.get(keyOf(number)));
+  const largeMs = await costMs(writing(largeBytes));
+  const byteMs = Math.max(largeMs - smallMs, largeMs / 10) / (largeBytes - smallBytes);
+  const fixedMs = (totalMs: number): number => Math.max(totalMs / 2, totalMs - smallBytes * byteMs);
   return { writeCpuMs: fixedMs(smallMs), readCpuMs: fixedMs(readMs), cpuBytesPerSecond: 1e3 / byteMs };
 }
