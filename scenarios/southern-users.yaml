@@ -22,6 +22,20 @@ workloads:
   - { <<: *users, clientRegion: australia-southeast1, ratePerSecond: 20 }
   - { <<: *users, clientRegion: asia-south1, ratePerSecond: 30 }
 expectations:
-  - { metric: eventualReadMs, region: southamerica-east1, percentile: p50, timesRttTo: us-east4, above: 0.95, below: 1.1 }
-  - { metric: eventualReadMs, region: asia-south1, percentile: p50, timesRttTo: asia-southeast1, above: 0.95, below: 1.1 }
+  - {
+      metric: eventualReadMs,
+      region: southamerica-east1,
+      percentile: p50,
+      timesRttTo: us-east4,
+      above: 0.95,
+      below: 1.1,
+    }
+  - {
+      metric: eventualReadMs,
+      region: asia-south1,
+      percentile: p50,
+      timesRttTo: asia-southeast1,
+      above: 0.95,
+      below: 1.1,
+    }
   - { metric: durability.lost, equals: 0 }

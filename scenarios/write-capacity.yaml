@@ -4,7 +4,7 @@
 #
 # The machine below is a small one. For your own, run `kvorum fidelity --calibrate`, and replace it with `machine: machine.yaml`.
 # Then find the rate at which writes no longer fit:
-#       kvorum sweep write-capacity --seeds 1..1 --find workloads.0.ratePerSecond=5000..20000
+#       kvorum sweep write-capacity --seeds 1..1 --find workloads.0.ratePerSecond=2000..40000
 name: write-capacity
 title: How many writes fit
 description: >-
@@ -12,7 +12,8 @@ description: >-
 clocks: [sim]
 topology:
   extends: deploy
-  machine: { writeCpuMs: 0.06, readCpuMs: 0.04, cpuBytesPerSecond: 30000000, flushMs: 0.3, diskBytesPerSecond: 200000000 }
+  machine:
+    { writeCpuMs: 0.06, readCpuMs: 0.04, cpuBytesPerSecond: 30000000, flushMs: 0.3, diskBytesPerSecond: 200000000 }
 scale: 50
 warmup: 1s
 duration: 10s
