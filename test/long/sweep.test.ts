@@ -72,7 +72,7 @@ test("sweep: --placement ranks the region of the clients first", async () => {
 
 test("sweep: one wrong value is refused before anything runs", async () => {
   await using workplace = createWorkplace();
-  const { exitCode, stderr } = await workplace.run("sweep", "pair", "--vary", `${RATE}=5,1e6`);
+  const { exitCode, stderr } = await workplace.run("sweep", "pair", "--vary", `${RATE}=5,-1`);
   expect([exitCode, stderr.includes("running"), existsSync(join(workplace.folder, "reports"))]).toEqual([
     2,
     false,
