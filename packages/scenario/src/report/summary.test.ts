@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { SAMPLE_REPORT, SINGAPORE, VIRGINIA } from "../testing/sample-report.ts";
 import { leaveUnchecked, type Report } from "./report.ts";
 import { formatReportTable } from "./report-table.ts";
-import { durabilityLine, regionSentence, verdictOf } from "./summary.ts";
+import { busiestLinkLine, durabilityLine, regionSentence, verdictOf } from "./summary.ts";
 
 const NOTHING = { count: 0, min: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
 
@@ -43,4 +43,13 @@ test("verdictOf: inconclusive checks are reported with their reason, next to pas
 test("durabilityLine: without an acknowledged write it reports no replica count", () => {
   const durability = { acknowledged: 0, lost: 0, lostUncertified: 0, datacentersDurableAtAckMin: 0 };
   expect(durabilityLine({ ...SAMPLE_REPORT, durability })).toBe("no write of a workload or a probe was acknowledged");
+});
+
+test("busiestLinkLine: of the pairs that share a link, names the one that carried the most", () => {
+  const shared = { to: "far-a", configuredRttMs: 200, measuredRttMs: 200, utilizationPercent: 13 };
+  const links = [
+    { ...shared, from: "here-a", bytes: 1_000, bytesPerSecond: 10 },
+    { ...shared, from: "here-c", bytes: 50_000, bytesPerSecond: 500 },
+  ];
+  expect(busiestLinkLine({ ...SAMPLE_REPORT, links } as unknown as Report)).toContain("busiest here-c → far-a");
 });

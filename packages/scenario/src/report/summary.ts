@@ -52,9 +52,16 @@ export function saturationText({ from, to, resource, lagGrowthMsPerSecond, bytes
   return `lag grows by ${formatNumber(lagGrowthMsPerSecond)} ms per second, and the link ${from} → ${to} is full at ${formatBytes(bytesPerSecond)}/s`;
 }
 
+/** Datacenter pairs that share a link between regions have the same utilization, so their bytes decide. */
+function busiestFirst(links: Report["links"]): Report["links"] {
+  return links.toSorted(
+    (a, b) => (b.utilizationPercent ?? 0) - (a.utilizationPercent ?? 0) || (b.bytes ?? 0) - (a.bytes ?? 0),
+  );
+}
+
 /** The link with the highest utilization; empty when no traffic was counted. */
 export function busiestLinkLine({ links }: Report): string {
-  const [link] = links.toSorted((a, b) => (b.utilizationPercent ?? 0) - (a.utilizationPercent ?? 0));
+  const [link] = busiestFirst(links);
   const { utilizationPercent, bytes = 0, bytesPerSecond = 0 } = link ?? {};
   return link === undefined || utilizationPercent === undefined
     ? ""
@@ -65,7 +72,7 @@ export function busiestLinkLine({ links }: Report): string {
 function bottleneckLine({ links, machines = [] }: Report): string {
   const all = [
     ...machines.map((row) => ({ ...row, name: `the ${RESOURCES[row.resource]} of ${row.datacenter}` })),
-    ...links.map(({ from, to, utilizationPercent = 0 }) => ({
+    ...busiestFirst(links).map(({ from, to, utilizationPercent = 0 }) => ({
       resource: "link",
       name: `the link ${from} → ${to}`,
       utilizationPercent,
