@@ -101,7 +101,9 @@ export class LessonRunner {
     this.#runTime();
     healCluster(this.#model);
     this.#model.act({ kind: "watch", key: this.lesson.key });
-    await this.#until((scene) => isHealthy(scene), HEALING_MS_MAX);
+    // The scene at hand may be from before a failover that has just ended.
+    const earlier = this.#model.scene.peek();
+    await this.#until((scene) => scene !== earlier && isHealthy(scene), HEALING_MS_MAX);
     const world = this.#model.world.peek();
     const scene = this.#model.scene.peek();
     const cast = world === null || scene === null ? null : lessonRegionsOf(world.topology, scene.primaryRegion);
