@@ -1,21 +1,24 @@
 import { expect, test } from "vitest";
-import { createQuickFlush } from "./flush.ts";
+import { FlushPlacement } from "./flush.ts";
 
-test("quick flush: a disk that becomes slow blocks the event loop once, and flushes inline again when it recovers", async () => {
-  const durationsMs = [0.2, 0.2, 30, 30, 0.2, 0.2];
-  const places: string[] = [];
+function placesOf(durationsMs: readonly number[], pauseMs: number): string[] {
+  const placement = new FlushPlacement();
   let nowMs = 0;
-  const take = (place: string): void => {
-    nowMs += durationsMs[places.length] ?? 0;
-    places.push(place);
-  };
-  const flush = createQuickFlush({
-    inPlace: () => take("loop"),
-    onThread: async () => take("thread"),
-    nowMs: () => nowMs,
+  return durationsMs.map((durationMs) => {
+    const place = placement.isOnLoop(nowMs) ? "loop" : "thread";
+    placement.record(nowMs, durationMs);
+    nowMs += durationMs + pauseMs;
+    return place;
   });
-  while (places.length < durationsMs.length) {
-    await flush(0);
-  }
-  expect(places).toEqual(["thread", "loop", "loop", "thread", "thread", "loop"]);
+}
+
+test("flush placement: a disk that becomes slow blocks the event loop once, and is flushed there again when it has recovered", () => {
+  expect(placesOf([0.2, 0.2, 30, 30, 0.2, 0.2], 100)).toEqual(["thread", "loop", "loop", "thread", "thread", "loop"]);
+});
+
+test("flush placement: a disk that stalls at every other flush blocks the event loop for a fifth of the time at most", () => {
+  const durationsMs = Array.from({ length: 1_000 }, (_, i) => (i % 2 === 0 ? 0.2 : 500));
+  const blocked = placesOf(durationsMs, 0).filter((place, i) => place === "loop" && durationsMs[i] === 500);
+  expect(blocked.length).toBeGreaterThan(0);
+  expect(blocked.length).toBeLessThanOrEqual(100);
 });

@@ -2,6 +2,7 @@
 import { KvorumError } from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
 import type { LogContents } from "./log-contents.ts";
+import { readWithCopies } from "./tail-copies.ts";
 
 interface EntryRange {
   readonly from: number;
@@ -33,7 +34,7 @@ export function readEntries(contents: LogContents, from: number, to: number): re
     const { segment, lastIndex } = contents.runOf(start);
     const end = Math.min(to, lastIndex);
     const [first, last] = [contents.places.at(start), contents.places.at(end)];
-    const bytes = segment.file.read(first.offset, last.offset + last.lengthBytes - first.offset);
+    const bytes = readWithCopies(segment.file, segment.copies, first.offset, last.offset + last.lengthBytes);
     for (let index = start; index <= end; index++) {
       const { offset, lengthBytes } = contents.places.at(index);
       const frameStart = offset - first.offset;

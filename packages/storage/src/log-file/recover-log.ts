@@ -7,20 +7,15 @@ import { decodeLogChange, type FramePlace } from "./log-change.ts";
 import { LogContents, type PlacedEntry } from "./log-contents.ts";
 import type { LogFolder } from "./log-folder.ts";
 import { firstGroupOf, segmentHeaderOf } from "./segment.ts";
-import { applyTailCopies, flushedEndOffsetOf, type TailCopy } from "./tail-copies.ts";
+import { applyTailCopies, flushedEndOffsetOf } from "./tail-copies.ts";
 
 /** The maximum size of a file whose header was not yet flushed, in bytes. A longer file was in use, so it must be readable. */
 const BEGINNING_BYTES_MAX = 1_024;
 
-interface LogEnd extends GroupStart {
-  /** To be written to the last file before it is read. */
-  readonly repairs: readonly TailCopy[];
-}
-
 export interface RecoveredLog {
   readonly contents: LogContents;
   /** The position of the next group in the last file. */
-  readonly next: LogEnd;
+  readonly next: GroupStart;
   /** Files that are not part of the log: one that was created but never used, or ones whose removal was interrupted. */
   readonly leftovers: readonly string[];
 }
@@ -30,7 +25,7 @@ export function recoverLog(folder: LogFolder): RecoveredLog {
   const names = folder.names().filter((name) => firstGroupOf(name) !== undefined);
   const leftovers: string[] = [];
   let contents = new LogContents();
-  let next: LogEnd = { number: 1, offset: 0, repairs: [] };
+  let next: GroupStart = { number: 1, offset: 0 };
   try {
     for (const name of names) {
       const number = firstGroupOf(name) ?? next.number;
@@ -39,7 +34,7 @@ export function recoverLog(folder: LogFolder): RecoveredLog {
         leftovers.push(...contents.segments.map((segment) => segment.name));
         closeFiles(contents);
         contents = new LogContents();
-        next = { number, offset: 0, repairs: [] };
+        next = { number, offset: 0 };
       }
       const found = recoverFile(contents, folder, { name, number, isLast: name === names.at(-1) });
       leftovers.push(...(found === null ? [name] : []));
@@ -67,7 +62,11 @@ interface NumberedFile {
 }
 
 /** @returns the end of the file's groups; null if it has none */
-function recoverFile(contents: LogContents, folder: LogFolder, { name, number, isLast }: NumberedFile): LogEnd | null {
+function recoverFile(
+  contents: LogContents,
+  folder: LogFolder,
+  { name, number, isLast }: NumberedFile,
+): GroupStart | null {
   const file = folder.open(name);
   const stored = file.read(0, file.sizeBytes);
   const header = segmentHeaderOf(stored);
@@ -90,6 +89,7 @@ function recoverFile(contents: LogContents, folder: LogFolder, { name, number, i
     mark: header.mark,
     hasSlots: header.hasSlots,
     firstIndex: contents.terms.lastIndex + 1,
+    copies: repairs,
   });
   for (const group of found.groups) {
     try {
@@ -105,7 +105,7 @@ function recoverFile(contents: LogContents, folder: LogFolder, { name, number, i
       );
     }
   }
-  return { number: number + found.groups.length, offset: found.endOffset, repairs };
+  return { number: number + found.groups.length, offset: found.endOffset };
 }
 
 function takeGroup(contents: LogContents, { body, bodyOffset }: Group): void {

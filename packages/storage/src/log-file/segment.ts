@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { concatBytes } from "@kvorum/base";
 import { MARK_BYTES } from "./group.ts";
 import type { LogFile } from "./log-folder.ts";
-import { SLOTS_END_OFFSET } from "./tail-copies.ts";
+import { SLOTS_END_OFFSET, type TailCopy } from "./tail-copies.ts";
 
 const MAGIC = new TextEncoder().encode("kvorumlog");
 const VERSION = 2;
@@ -21,6 +21,8 @@ export interface Segment {
   readonly hasSlots: boolean;
   /** The first index that is read from this segment; its entries end where the next segment's begin. */
   firstIndex: number;
+  /** Parts of the file that are right only in its slots. */
+  copies: readonly TailCopy[];
 }
 
 export function segmentName(groupNumber: number): string {
