@@ -31,6 +31,10 @@ export class Journal implements JournalWriter {
     this.#openedAtMs = now();
   }
 
+  get isFollowed(): boolean {
+    return this.#records !== null && this.#bytesMax === JOURNAL_BYTES_MAX;
+  }
+
   step(kind: JournalStepKind, { epoch, index }: AppliedPosition, at: Pick<JournalStep, "isLearner" | "atMs">): void {
     const step = { kind, epoch, index, atMs: at.atMs, isLearner: at.isLearner };
     if (kind === "flushed" || kind === "applied") {

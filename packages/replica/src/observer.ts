@@ -56,6 +56,8 @@ export type JournalStepKind = "received" | "flushed" | "applied" | "snapshot";
 
 /** Receives the raw events from which a scenario computes lag, staleness and data at risk across all replicas. */
 export interface JournalWriter {
+  /** Whether a client is reading it. */
+  readonly isFollowed: boolean;
   /** The position may go back, after a restart or a failover. */
   step(
     kind: JournalStepKind,

@@ -1,5 +1,5 @@
 import { createInstantMs, createLogIndex, type DatacenterId, parseDatacenterId, parseRegion } from "@kvorum/base";
-import type { Entry, RaftStatus } from "@kvorum/raft";
+import type { Entry } from "@kvorum/raft";
 import { expect, test } from "vitest";
 import { FRAME_TOTALS_KEPT } from "../limits.ts";
 import { CommitTimes } from "../log/commit-times.ts";
@@ -39,9 +39,14 @@ class Voter {
   }
 
   tick(matches: Readonly<Record<DatacenterId, number>> = {}): void {
-    const progress = new Map(Object.entries(matches).map(([voter, matchIndex]) => [voter, { matchIndex }]));
-    const status = { role: "leader", progress } as unknown as RaftStatus;
-    this.ledger.tick({ commitIndex: createLogIndex(this.#lastIndex), status });
+    this.ledger.tick({
+      commitIndex: createLogIndex(this.#lastIndex),
+      forEachMatch: (visit) => {
+        for (const [voter, matchIndex] of Object.entries(matches)) {
+          visit(voter as DatacenterId, createLogIndex(matchIndex));
+        }
+      },
+    });
   }
 
   durable(datacenter: DatacenterId, index: number): void {

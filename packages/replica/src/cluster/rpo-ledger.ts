@@ -4,7 +4,7 @@
 // A learner reports its durable index with each credit. The value outlives its subscription, so the exposure of a
 // partitioned region grows. Bytes come from running totals, without reading the log.
 import { createLogIndex, type DatacenterId, type InstantMs, type LogIndex, type Region } from "@kvorum/base";
-import type { Entry, RaftStatus } from "@kvorum/raft";
+import type { Entry, Raft } from "@kvorum/raft";
 import { FRAME_TOTALS_KEPT } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { Membership } from "./membership.ts";
@@ -35,11 +35,6 @@ interface Shipped {
   isSettled: boolean;
   /** Commit time of the next entry, once it is committed; NaN if unknown. */
   oldestAtMs: number;
-}
-
-interface LedgerRole {
-  readonly commitIndex: LogIndex;
-  readonly status: RaftStatus;
 }
 
 export class RpoLedger {
@@ -93,14 +88,10 @@ export class RpoLedger {
   /**
    * Captures byte totals and commit times before they are evicted. Precondition: called on every iteration of a voter.
    */
-  tick({ commitIndex, status }: LedgerRole): void {
-    if (status.role === "leader") {
-      for (const [voter, { matchIndex }] of status.progress) {
-        this.durable(voter, matchIndex);
-      }
-    }
+  tick(raft: Pick<Raft, "commitIndex" | "forEachMatch">): void {
+    raft.forEachMatch((voter, matchIndex) => this.durable(voter, matchIndex));
     for (const shipped of this.#shipped.values()) {
-      this.#settle(shipped, commitIndex);
+      this.#settle(shipped, raft.commitIndex);
     }
   }
 

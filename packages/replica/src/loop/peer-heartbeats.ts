@@ -4,6 +4,7 @@
 // It has no timer. Raft wakes a voter several times a second, and the heartbeat shares a frame with Raft's messages.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
 import { votersOf } from "@kvorum/raft";
+import type { VisibleEntries } from "../apply/visible-entries.ts";
 import type { Activity } from "../cluster/activity.ts";
 import type { Announcements } from "../cluster/announcements.ts";
 import { type ClusterVersion, PROTOCOL_VERSION } from "../cluster/cluster-version.ts";
@@ -29,8 +30,9 @@ interface PeerHeartbeatsOptions {
   readonly epochs: Pick<EpochCoordinator, "receive" | "isFrozen">;
   readonly disk: Pick<FullDiskHandler, "heardFull">;
   readonly roles: Pick<Roles, "role">;
-  readonly shipping: Pick<Shipping, "isIdle">;
-  readonly activity: Pick<Activity, "isIdle">;
+  readonly shipping: Pick<Shipping, "isIdle" | "acknowledged">;
+  readonly visible: Pick<VisibleEntries, "isObserved">;
+  readonly activity: Pick<Activity, "isIdle" | "hasRecentRead">;
   readonly clock: Pick<Clock, "wallNow">;
   readonly quorumClock: Pick<QuorumClock, "heard" | "update">;
   readonly clusterVersion: Pick<ClusterVersion, "update">;
@@ -43,6 +45,7 @@ export class PeerHeartbeats {
   #sentToAllAtMs = Number.NEGATIVE_INFINITY;
   #reportedFullAtMs = Number.NEGATIVE_INFINITY;
   #wasAnnouncing = false;
+  #acceptsBatches = false;
   #leader: DatacenterId | null = null;
 
   constructor(options: PeerHeartbeatsOptions) {
@@ -50,8 +53,11 @@ export class PeerHeartbeats {
   }
 
   receive(from: DatacenterId, heartbeat: PeerHeartbeat, view: EpochView): void {
-    const { digest, announcement, isDiskFull, acceptsDeletes, wallAtMs } = heartbeat;
+    const { digest, announcement, isDiskFull, acceptsDeletes, acceptsBatches, wallAtMs } = heartbeat;
     const { epochs, announcements, alarm, disk, roles, quorumClock } = this.#options;
+    if (roles.role.kind === "voter") {
+      roles.role.setBatching(from, acceptsBatches);
+    }
     if (wallAtMs !== null) {
       quorumClock.heard(from, wallAtMs, view.now);
     }
@@ -85,7 +91,10 @@ export class PeerHeartbeats {
 
   /** The interval is skipped by a new leader, by its followers, whose clocks it needs, and on a full disk. */
   #sendDue(role: VoterRole, isIdle: boolean, now: InstantMs): void {
-    const { membership, announcements, capacity } = this.#options;
+    const { membership, announcements, capacity, visible, activity, shipping } = this.#options;
+    const acceptedBatches = this.#acceptsBatches;
+    this.#acceptsBatches = !(visible.isObserved || activity.hasRecentRead(now) || shipping.acknowledged.length > 0);
+    const hasNewReader = acceptedBatches && !this.#acceptsBatches && !role.isLeader;
     const isAnnouncing = role.isLeader && announcements.mayAnnounce(now);
     const intervalMs = isIdle ? PEER_HEARTBEAT_IDLE_INTERVAL_MS : PEER_HEARTBEAT_INTERVAL_MS;
     if (now >= this.#sentToAllAtMs + intervalMs || (isAnnouncing && !this.#wasAnnouncing)) {
@@ -95,7 +104,7 @@ export class PeerHeartbeats {
     } else if (capacity.isFull && now >= this.#reportedFullAtMs + DISK_FULL_REPEAT_MS) {
       this.#reportedFullAtMs = now;
       this.#send(votersOf(role.status.configuration), role, isAnnouncing);
-    } else if (role.leader !== this.#leader && role.leader !== null) {
+    } else if ((role.leader !== this.#leader || hasNewReader) && role.leader !== null) {
       this.#send([role.leader], role, isAnnouncing);
     }
     this.#leader = role.leader;
@@ -110,6 +119,7 @@ export class PeerHeartbeats {
       announcement: isAnnouncing ? { lineage: membership.lineage, voters: membership.configuration.voters } : null,
       isDiskFull: capacity.isFull,
       acceptsDeletes: capacity.isFull && !capacity.isExhausted,
+      acceptsBatches: this.#acceptsBatches,
       wallAtMs: clock.wallNow(),
     };
     for (const peer of peers) {

@@ -46,6 +46,8 @@ export interface PeerHeartbeat {
   readonly isDiskFull: boolean;
   /** Its disk is full, but has space for deletes. */
   readonly acceptsDeletes: boolean;
+  /** Nothing reads from the sender, so it may get entries in batches. False before protocol version 3. */
+  readonly acceptsBatches: boolean;
   /** The sender's wall clock; null from protocol version 1. */
   readonly wallAtMs: WallMs | null;
 }

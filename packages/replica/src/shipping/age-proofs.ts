@@ -54,6 +54,6 @@ export class AgeProofs {
       return this.#learned.knownAsOfMs(role.commitIndex);
     }
     const isServing = role.isLeader && this.#options.epochs().mayServe(true, now);
-    return isServing ? role.status.confirmedAtMs : UNKNOWN;
+    return isServing ? role.confirmedAtMs : UNKNOWN;
   }
 }

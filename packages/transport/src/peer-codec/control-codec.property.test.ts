@@ -46,6 +46,7 @@ const message: fc.Arbitrary<ControlMessage> = fc.oneof(
     announcement: fc.option(fc.record({ lineage, voters: fc.array(datacenter, { maxLength: 4 }) })),
     isDiskFull: fc.boolean(),
     acceptsDeletes: fc.boolean(),
+    acceptsBatches: fc.boolean(),
     wallAtMs: fc.option(fc.integer({ min: 0, max: 2 ** 42 }).map(createWallMs)),
   }),
 );

@@ -28,6 +28,8 @@ const EPOCH_NOTICE = 25;
 const DIGEST = 26;
 /** Since protocol version 2. */
 const HEARTBEAT = 27;
+/** The same with `acceptsBatches`, since protocol version 3. */
+const BATCHING_HEARTBEAT = 28;
 
 /** Defaults for the fields that protocol version 1 lacks. */
 export const EMPTY_HEARTBEAT: PeerHeartbeat = {
@@ -36,6 +38,7 @@ export const EMPTY_HEARTBEAT: PeerHeartbeat = {
   announcement: null,
   isDiskFull: false,
   acceptsDeletes: false,
+  acceptsBatches: false,
   wallAtMs: null,
 };
 
@@ -65,11 +68,12 @@ export const controlWriters: Writers<ControlMessage> = {
     writer.uint8(EPOCH_NOTICE);
     writeAnnouncement(writer, announcement);
   },
-  heartbeat(writer, { digest, announcement, isDiskFull, acceptsDeletes, wallAtMs }) {
-    if (digest !== null && announcement === null && !isDiskFull && !acceptsDeletes && wallAtMs === null) {
+  heartbeat(writer, { digest, announcement, isDiskFull, acceptsDeletes, acceptsBatches, wallAtMs }) {
+    const hasFlags = isDiskFull || acceptsDeletes || acceptsBatches;
+    if (digest !== null && announcement === null && !hasFlags && wallAtMs === null) {
       writer.uint8(DIGEST);
     } else {
-      writer.uint8(HEARTBEAT);
+      writer.uint8(acceptsBatches ? BATCHING_HEARTBEAT : HEARTBEAT);
       writeBoolean(writer, isDiskFull);
       writeBoolean(writer, acceptsDeletes);
       writeBoolean(writer, wallAtMs !== null);
@@ -119,8 +123,10 @@ export function readControlMessage(reader: ByteReader): ControlMessage {
     case DIGEST:
       return { ...EMPTY_HEARTBEAT, digest: readEpochDigest(reader) };
     case HEARTBEAT:
+    case BATCHING_HEARTBEAT:
       return {
         kind: "heartbeat",
+        acceptsBatches: kind === BATCHING_HEARTBEAT,
         isDiskFull: readBoolean(reader),
         acceptsDeletes: readBoolean(reader),
         wallAtMs: readBoolean(reader) ? createWallMs(readDurationMs(reader)) : null,

@@ -4,6 +4,9 @@ import type { PeerMessage } from "@kvorum/replica";
 
 /** A forwarded write keeps the times of its client's clock, and a read returns no expiries. */
 export function toVersion2(message: PeerMessage): PeerMessage {
+  if (message.kind === "heartbeat") {
+    return { ...message, acceptsBatches: false };
+  }
   return message.kind === "forward_request" ? { ...message, operation: withoutOptions(message.operation) } : message;
 }
 
