@@ -46,9 +46,21 @@ export interface SideBySidePlan {
   readonly windowMs: number;
   /** Interleaved windows per side: odd, since the median is reported. */
   readonly rounds: number;
+  /**
+   * Operations per side before each level, at 1 in flight and at more. The JIT counts operations, not seconds, and needs over
+   * 10,000 lone ones.
+   */
+  readonly warmOperations?: { readonly alone: number; readonly together: number };
 }
 
 export const SIDE_BY_SIDE_FULL_PLAN: SideBySidePlan = { warmupMs: 5_000, windowMs: 2_000, rounds: 3 };
+/** For clusters, whose first operations are much slower than later ones. */
+export const CLUSTER_FULL_PLAN: SideBySidePlan = {
+  ...SIDE_BY_SIDE_FULL_PLAN,
+  warmOperations: { alone: 20_000, together: 60_000 },
+};
+/** Lone operations in one warm-up task: within CHILD_TIMEOUT_MS on a disk that needs 20 ms for a flush. */
+export const WARM_TASK_OPERATIONS = 2_000;
 export const SIDE_BY_SIDE_QUICK_PLAN: SideBySidePlan = { warmupMs: 2_000, windowMs: 500, rounds: 3 };
 
 /** Cluster sizes for the growth benchmark: as large as a two-core machine can run. */

@@ -7,11 +7,11 @@ import { buildGoClient } from "./etcd/build-go-client.ts";
 import { findEtcd, startEtcd } from "./etcd/start-etcd.ts";
 import { inTemporaryFolder } from "./in-temporary-folder.ts";
 import {
+  CLUSTER_FULL_PLAN,
   CLUSTER_OPERATIONS,
   FLOOR_FULL_PLAN,
   FLOOR_QUICK_PLAN,
   IN_FLIGHT_LEVELS,
-  SIDE_BY_SIDE_FULL_PLAN,
   SIDE_BY_SIDE_QUICK_PLAN,
 } from "./limits.ts";
 import { measure, startTask } from "./process/child-process.ts";
@@ -79,7 +79,7 @@ async function measureCluster(
   return await measureSideBySide({
     operations: CLUSTER_OPERATIONS,
     levels: IN_FLIGHT_LEVELS,
-    plan: quick ? SIDE_BY_SIDE_QUICK_PLAN : SIDE_BY_SIDE_FULL_PLAN,
+    plan: quick ? SIDE_BY_SIDE_QUICK_PLAN : CLUSTER_FULL_PLAN,
     kvorum,
     ...peers,
     onProgress,

@@ -1,6 +1,6 @@
 // Runs the same tasks on kvorum and on a peer. Their windows are interleaved, so both see the same machine conditions.
 import type { Rate } from "../closed-loop.ts";
-import { KEYS, SETTLE_MS, type SideBySidePlan, VALUE_BYTES } from "../limits.ts";
+import { KEYS, SETTLE_MS, type SideBySidePlan, VALUE_BYTES, WARM_TASK_OPERATIONS } from "../limits.ts";
 import { pause } from "../pause.ts";
 import type { ProgramClient } from "../process/program-client.ts";
 import type { StoreOperation, StoreTask } from "../workload/store-task.ts";
@@ -38,6 +38,14 @@ export async function measureSideBySide(sides: SideBySide): Promise<readonly Sid
     await warmUp(client, sides);
   }
   const rounds: SideRounds[] = [];
+  const [first] = sides.operations;
+  if (sides.plan.warmOperations !== undefined && first !== undefined) {
+    sides.onProgress(`${first.name}, cold`);
+    const { warmOperations: _warmOperations, ...plan } = sides.plan;
+    rounds.push(
+      ...(await measureOperation({ ...first, name: `${first.name}, cold` }, { ...sides, plan, levels: [1] })),
+    );
+  }
   for (const operation of sides.operations) {
     sides.onProgress(sides.peer === null ? operation.name : `${operation.name}, interleaved`);
     rounds.push(...(await measureOperation(operation, sides)));
@@ -65,6 +73,8 @@ async function measureOperation(
   const windows: { readonly client: ProgramClient; readonly inFlight: number; readonly rate: Rate }[] = [];
   for (const inFlight of levels) {
     const window = { operation, inFlight, durationMs: plan.windowMs, operationsMin: 0 };
+    const count = plan.warmOperations?.[inFlight === 1 ? "alone" : "together"] ?? 0;
+    await Promise.all(clientsOf(sides).map((client) => runOperations(client, window, count)));
     for (let round = 0; round < plan.rounds; round++) {
       for (const client of clientsOf(sides)) {
         windows.push({ client, inFlight, rate: await measureWindow(client, window) });
@@ -84,4 +94,15 @@ async function measureOperation(
 async function measureWindow(client: ProgramClient, window: Omit<StoreTask, "keys" | "valueBytes">): Promise<Rate> {
   await pause(SETTLE_MS);
   return await client.measure({ ...window, keys: KEYS, valueBytes: VALUE_BYTES });
+}
+
+async function runOperations(
+  client: ProgramClient,
+  { operation, inFlight }: Pick<StoreTask, "operation" | "inFlight">,
+  count: number,
+): Promise<void> {
+  const taskCount = Math.min(count, WARM_TASK_OPERATIONS * inFlight);
+  for (let done = 0; done < count; done += taskCount) {
+    await measureWindow(client, { operation, inFlight, durationMs: 1, operationsMin: taskCount });
+  }
 }

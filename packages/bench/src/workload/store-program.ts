@@ -56,11 +56,17 @@ async function perform(kv: StoreKv, task: StoreTask, ownKeys: OwnKey[]): Promise
         operation: (number) => setTogether(kv, { first: number * FILL_KEYS, value }),
       });
     case "get":
-      return await measureClosedLoop({ inFlight, durationMs, operation: (number) => kv.get(keyOf(number)) });
+      return await measureClosedLoop({
+        inFlight,
+        durationMs,
+        operationsMin,
+        operation: (number) => kv.get(keyOf(number)),
+      });
     case "get_eventual":
       return await measureClosedLoop({
         inFlight,
         durationMs,
+        operationsMin,
         operation: (number) => kv.get(keyOf(number), { consistency: "eventual" }),
       });
     case "check_and_set":
