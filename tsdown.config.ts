@@ -81,6 +81,7 @@ const published = defineConfig({
     testcontainers: "packages/kvorum/src/testcontainers.ts",
     scenario: "packages/kvorum/src/scenario.ts",
     kvorum: "packages/cli/bin/kvorum.mjs",
+    "kvorum-node": NODE_PROGRAM,
   },
   outDir: BUILT,
   platform: "node",
@@ -96,26 +97,42 @@ const published = defineConfig({
   plugins: [filesNamedByPlace],
 });
 
+const NODE_TRACING = "kvorum-node-tracing";
+
+/** OpenTelemetry's SDK is loaded only for tracing, by a bundle of its own. */
+const separateTracing: Rolldown.Plugin = {
+  name: "separate-tracing",
+  resolveId: (source, importer) =>
+    source === "./provider.ts" && importer?.endsWith("open-tracing.ts")
+      ? { id: `./${NODE_TRACING}.cjs`, external: true }
+      : null,
+};
+
 /**
- * The process of a datacenter, with its libraries: finding and loading their files one by one takes a large part of its
- * start-up. LMDB has a native module, the histogram library loads zlib through `eval`, and OpenTelemetry's SDK is loaded
- * only for tracing.
+ * The process of a datacenter as one script with its libraries, which its launcher compiles with a code cache. LMDB has a
+ * native module, and the histogram library loads zlib through `eval`.
  */
 const nodeProcess = defineConfig({
   name: "node-process",
-  entry: { "kvorum-node": NODE_PROGRAM },
+  entry: { "kvorum-node-main": "packages/node/src/main.ts" },
   outDir: BUILT,
   platform: "node",
+  format: "cjs",
   target: "node20",
   inputOptions: { transform: NODE20_TRANSFORM, checks: { bundlerTimings: false } },
-  fixedExtension: false,
   deps: {
     alwaysBundle: (name) => !/^(?:lmdb$|hdr-histogram-js|@opentelemetry\/(?!api$))/.test(name),
     onlyBundle: false,
   },
   dts: false,
-  outputOptions: { chunkFileNames: "kvorum-node-[name]-[hash].js" },
-  plugins: [filesNamedByPlace, installedLibraryFiles],
+  outputOptions: { codeSplitting: false, dynamicImportInCjs: false, strict: true },
+  plugins: [separateTracing, filesNamedByPlace, installedLibraryFiles],
+});
+
+const nodeTracing = defineConfig({
+  ...nodeProcess,
+  name: "node-tracing",
+  entry: { [NODE_TRACING]: "packages/node/src/tracing/provider.ts" },
 });
 
 /** The hook of `kvorum dev`, as one file without dependencies. */
@@ -152,4 +169,4 @@ const racesProcess = defineConfig({
   outputOptions: { codeSplitting: false },
 });
 
-export default [published, nodeProcess, devPreload, replayPreload, racesProcess];
+export default [published, nodeProcess, nodeTracing, devPreload, replayPreload, racesProcess];

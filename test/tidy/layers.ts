@@ -28,7 +28,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   access: { packages: ["base", "keyspace", "kv"], libraries: [], kind: "runtime" },
   protocol: {
     packages: ["base", "keyspace", "raft", "kv", "access", "wan", "runtime"],
-    libraries: ["@grpc/grpc-js", "@grpc/proto-loader"],
+    libraries: ["@grpc/grpc-js", "@grpc/proto-loader", "protobufjs"],
     kind: "runtime",
   },
   storage: {

@@ -13,7 +13,7 @@ import { configureWan } from "../live/wan-settings.ts";
 import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
 import { clearStopping } from "./cluster-processes.ts";
 import { tlsSettingsOf, withTls } from "./cluster-tls.ts";
-import { warmCompileCache } from "./compiled-code.ts";
+import { prepareProgram } from "./compiled-code.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
 import { NODE_PROGRAM, startNode } from "./node-process.ts";
@@ -109,7 +109,7 @@ async function startAllNodes(record: ClusterRecord, certificates: string | null,
       await writeNodeConfig(record, node, certificates === null ? {} : tlsSettingsOf(node, certificates));
     }),
   );
-  await warmCompileCache(NODE_PROGRAM, signal);
+  await prepareProgram(NODE_PROGRAM);
   // Wait for all starts before failing: the cleanup would miss a process that starts late.
   const outcomes = await Promise.allSettled(record.datacenters.map((node) => startNode(record, node, { signal })));
   const failures = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason] : []));

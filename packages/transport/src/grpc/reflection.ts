@@ -11,11 +11,11 @@ interface Method extends MethodDefinition<unknown, unknown> {
 
 const PATHS = ["v1", "v1alpha"].map((version) => `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`);
 
-export function addReflection(server: Server, schema: Schema): void {
+export function addReflection(server: Server, loadSchema: () => Schema): void {
   let methods: readonly Method[] | undefined;
   for (const path of PATHS) {
     const load = (): Method => {
-      methods ??= createMethods(schema);
+      methods ??= createMethods(loadSchema());
       return mustExist(
         methods.find((method) => method.path === path),
         `the method ${path}`,
