@@ -42,12 +42,18 @@ export async function restorePrimary(model: Model, home: string): Promise<void> 
     model.records.value.some(
       ({ act, ended }) => ended === null && act.kind === "fault" && act.action.kind === "failover",
     );
-  await found(() => (isMoving() ? null : true), signal);
+  const untilMoved = async (): Promise<void> => {
+    await found(() => (isMoving() ? null : true), signal);
+    // The scene at hand may be from before the move ended.
+    const earlier = model.scene.peek();
+    await found(() => (model.scene.value === earlier ? null : true), signal);
+  };
+  await untilMoved();
   if (model.scene.peek()?.primaryRegion === home) {
     return;
   }
   await found(() => (model.scene.value !== null && isHealthy(model.scene.value) ? true : null), signal);
   const action = { kind: "failover", to: parseRegion(home), force: false } as const;
   await begin(model, { kind: "fault", action }, signal);
-  await found(() => (isMoving() ? null : true), signal);
+  await untilMoved();
 }
