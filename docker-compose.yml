@@ -121,6 +121,25 @@ services:
     networks: [wan]
     volumes: ["./reports:/work/reports"]
 
+  # `docker compose up -d archive`: continuous backup, to its volume or to KVORUM_ARCHIVE (docs/operations/archive.md).
+  archive:
+    <<: *datacenter
+    profiles: [archive]
+    command: [archive, run, "${KVORUM_ARCHIVE:-/data/archive}", --cluster, compose]
+    restart: on-failure
+    healthcheck: { disable: true }
+    environment:
+      KVORUM_CLUSTER_SIDE: inside
+      # A base passes through a temporary file, and /tmp is in memory.
+      TMPDIR: /data
+      AWS_ACCESS_KEY_ID:
+      AWS_SECRET_ACCESS_KEY:
+      AWS_SESSION_TOKEN:
+      AWS_REGION:
+      AWS_ENDPOINT_URL:
+    networks: [wan]
+    volumes: ["archive:/data"]
+
 # A region's datacenters share a network, and all datacenters share `wan`. Docker resolves names in the order of the
 # network names: as long as `wan` sorts last, siblings communicate inside their region, and keep doing so when `docker
 # network disconnect kvorum_wan` partitions it.
@@ -132,6 +151,7 @@ networks:
   single:
 
 volumes:
+  archive:
   us-east4-a:
   us-east4-b:
   us-east4-c:

@@ -260,3 +260,17 @@ tests:
             exp_annotations:
               summary: a has not returned the free space of its state file.
               description: A backup or a snapshot is still reading it, or the disk has no space for the rewrite.
+
+  - interval: 1m
+    input_series:
+      - { series: 'kvorum_archive_age_seconds{job="kvorum",instance="a"}', values: "1+60x30" }
+      - { series: 'kvorum_archive_age_seconds{job="kvorum",instance="b"}', values: "0x30" }
+    alert_rule_test:
+      - { alertname: KvorumArchiveBehind, eval_time: 10m, exp_alerts: [] }
+      - alertname: KvorumArchiveBehind
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: kvorum }
+            exp_annotations:
+              summary: The archive's newest restorable point is more than a minute old.
+              description: Check that kvorum archive run is running, and read its output.

@@ -176,3 +176,29 @@ export const CALIBRATION = {
 
 /** Of `sweep --replicas`: with two datacenters each and the voters, a cluster that still simulates in minutes. */
 export const REPLICA_REGIONS_MAX = 12;
+
+/** How often the archiver writes a segment, in ms: a commit is restorable within two seconds, at 86,400 objects a day. */
+export const ARCHIVE_INTERVAL_MS = 1_000;
+/** How often the archiver of an idle cluster records that nothing is missing, in ms. */
+export const ARCHIVE_IDLE_INTERVAL_MS = 5_000;
+/** `doctor` fails if the newest restorable point is older, in ms. */
+export const ARCHIVE_AGE_MS_MAX = 60_000;
+/** The timeout of a call to a node, in ms: a page of the log crosses a continent within it. */
+export const ARCHIVE_CALL_MS_MAX = 5_000;
+/** Bytes of a base in one object. It bounds the archiver's memory, and no object needs a multipart upload. */
+export const ARCHIVE_PART_BYTES: number = 8 * 1024 * 1024;
+/** Bases per retention period. A restore replays at most this share of the period's log. */
+export const ARCHIVE_BASES_KEPT = 7;
+/** The parts of an unfinished base are removed after this time, in ms. Until then another archiver may be writing it. */
+export const ARCHIVE_UNFINISHED_MS_MAX: number = 24 * 3_600_000;
+/** The pause before a failed base or cleanup is retried, in ms. */
+export const ARCHIVE_RETRY_MS = 5_000;
+/** Objects that are read or removed at once. */
+export const ARCHIVE_REQUESTS_IN_FLIGHT = 4;
+/** Log after a restore's target that is replayed in memory to reach a digest, in bytes. */
+export const ARCHIVE_LOOKAHEAD_BYTES_MAX: number = 64 * 1024 * 1024;
+/** The timeout of one S3 request, in ms: a part at 70 kB/s. */
+export const S3_REQUEST_MS_MAX = 120_000;
+/** How far back a restore can go, in ms. The minimum keeps bases several seconds apart. */
+export const ARCHIVE_RETENTION_MS_DEFAULT: number = 7 * 24 * 3_600_000;
+export const ARCHIVE_RETENTION_MS_MIN = 60_000;

@@ -1,6 +1,7 @@
 // The tree of commands.
 import { Command } from "commander";
 import { createAdversaryCommand } from "./commands/adversary.ts";
+import { createArchiveCommand } from "./commands/archive.ts";
 import { createAuditCommand } from "./commands/audit.ts";
 import { createBackupCommand } from "./commands/backup.ts";
 import { createBenchCommand } from "./commands/bench.ts";
@@ -88,6 +89,7 @@ export function createProgram(context: CliContext): Command {
     ],
     "Operations:": [
       createBackupCommand(context),
+      createArchiveCommand(context),
       createRestoreCommand(context),
       createLeaderCommand(context),
       createFailoverCommand(context),

@@ -2,7 +2,7 @@ export { isLeaseOver, queueReadyAtMs } from "./apply/queue.ts";
 export { createStateMachine, type StagedEntries, type StateMachine } from "./apply/state-machine.ts";
 export { clientIdFromBytes, clientIdToBytes } from "./codec/client-id-codec.ts";
 export { decodeCommand, encodeCommand } from "./codec/command-codec.ts";
-export { decodePayload, encodePayload } from "./codec/payload-codec.ts";
+export { clusterVersionOf, decodePayload, encodePayload } from "./codec/payload-codec.ts";
 export {
   AUDIT_CALL_SITE_LENGTH_MAX,
   AUDIT_CLIENT_NAME_LENGTH_MAX,

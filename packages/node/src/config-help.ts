@@ -25,6 +25,7 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settings
   operationsOpenMax: "Maximum client operations in flight; further ones fail with resource_exhausted.",
   connectionsMax: "Maximum connections per port; on Linux the open-file limit may lower it.",
   logKeptBytes: "Log retained for lagging datacenters; beyond it they need a snapshot.",
+  pauseTimers: "Expire no keys and deliver no queue messages, to inspect restored data. Set it on every voter.",
   accessToken:
     "Token that KV Connect clients must present, the same on all nodes. If neither it nor a root token is set, any token is accepted.",
   tlsCert: "Path of this node's certificate (PEM). TLS needs the certificate, the key and the CA.",

@@ -107,3 +107,7 @@ export const REPAIR_INTERVAL_MS_MIN = 60_000;
 
 /** Backups that a node serves at once: half of its store's snapshots, so that replicas can always get one. */
 export const BACKUPS_MAX = 8;
+/** How often an archiver's position is saved, in ms. After a restart the node keeps this much more log. */
+export const ARCHIVE_SAVE_INTERVAL_MS = 10_000;
+/** An archiver that has been silent for a week was retired, and is no longer reported as late. */
+export const ARCHIVE_FORGOTTEN_MS: number = 7 * 24 * 3_600_000;

@@ -1,5 +1,6 @@
 // An operator's connection to the Admin service of one node.
 
+import { createEpoch, createLogIndex } from "@kvorum/base";
 import {
   commitRecordFromMessage,
   linkChangeFromMessage,
@@ -27,6 +28,7 @@ import type { ConfigureWanResponse__Output } from "./gen/kvorum/v1/ConfigureWanR
 import type { ControlResponse__Output } from "./gen/kvorum/v1/ControlResponse.ts";
 import type { EpochTailBatch__Output } from "./gen/kvorum/v1/EpochTailBatch.ts";
 import type { ListBranchesResponse__Output } from "./gen/kvorum/v1/ListBranchesResponse.ts";
+import type { LogPage__Output } from "./gen/kvorum/v1/LogPage.ts";
 import type { MeasureLinksResponse__Output } from "./gen/kvorum/v1/MeasureLinksResponse.ts";
 import type { PauseResponse__Output } from "./gen/kvorum/v1/PauseResponse.ts";
 import type { RemoveMemberResponse__Output } from "./gen/kvorum/v1/RemoveMemberResponse.ts";
@@ -83,6 +85,16 @@ export function connectAdmin(address: string, access: ClientAccess = {}): Operat
     ...controlCalls(frame),
     ...branchCalls(frame),
     readState: () => readState(frame),
+    readLog: async (request, timeoutMs) => {
+      const page = await callUnary<LogPage__Output>(frame.attempt("read the log", timeoutMs), (options, callback) =>
+        client.readLog(request, options, callback),
+      );
+      const lineage = page.lineage.map((step) => ({
+        epoch: createEpoch(step.epoch),
+        startIndex: createLogIndex(step.startIndex),
+      }));
+      return { ...page, lineage, frames: page.frames.map(plainBytes) };
+    },
     inspectQueue: async (query, timeoutMs) =>
       queueInspectionFromMessage(
         await callUnary(frame.attempt("inspect the queue", timeoutMs), (options, callback) =>

@@ -147,6 +147,8 @@ export interface NodeRuntime {
   readonly promisedTo: string;
   /** Repairs of a corrupt state since the process started. */
   readonly stateRepairs: number;
+  /** Since the archive's newest restorable point. Infinite: it has none. 0: no archiver has reported. */
+  readonly archiveAgeMs: number;
   /** The last checkpoint did not fit on the disk. */
   readonly isCheckpointFailing: boolean;
   /** The leader time of the last applied entry, in ms since 1970; 0: unknown. */

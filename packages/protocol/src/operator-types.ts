@@ -109,6 +109,33 @@ export interface StateChunk {
   readonly isLast: boolean;
 }
 
+/** How far an archive has got. */
+export interface ArchivePosition {
+  /** A node of another history ignores the position. */
+  readonly history: string;
+  readonly index: number;
+  /** Every commit up to this time can be restored; 0: none can. */
+  readonly restorableAtMs: number;
+}
+
+export interface LogRequest {
+  /** 0: no entries. */
+  readonly fromIndex: number;
+  readonly archived: ArchivePosition | null;
+}
+
+/** The fields are described in admin.proto. */
+export interface NodeLogPage {
+  readonly cluster: string;
+  readonly history: string;
+  readonly lineage: readonly { readonly epoch: Epoch; readonly startIndex: LogIndex }[];
+  readonly firstIndex: number;
+  readonly appliedIndex: number;
+  readonly stateDigest: string;
+  readonly completeAtMs: number;
+  readonly frames: readonly Uint8Array[];
+}
+
 /**
  * An operator's connection to one node. Every method throws KvorumError unreachable or deadline_exceeded. Leader-only
  * methods throw not_leader (details.leader) on other nodes.
@@ -164,6 +191,8 @@ export interface OperatorConnection extends AdminConnection {
    * @throws KvorumError replica_diverged — its state has diverged
    */
   readState(): AsyncIterable<StateChunk>;
+  /** @throws KvorumError resource_exhausted, replica_diverged, data_corrupt — another node may be able to answer */
+  readLog(request: LogRequest, timeoutMs: number): Promise<NodeLogPage>;
   /** @throws KvorumError permission_denied — the token may not read the database */
   inspectQueue(query: QueueQuery, timeoutMs: number): Promise<QueueInspection>;
 }

@@ -15,7 +15,7 @@ export {
   SNAPSHOT_IDLE_MS_MAX,
 } from "./limits.ts";
 export { coveredRange } from "./log/covered-range.ts";
-export { epochsOf, historyIdOf } from "./log/lineage.ts";
+export { epochAt, epochsOf, historyIdOf } from "./log/lineage.ts";
 export type {
   EntryStep,
   EntryWrites,
@@ -27,6 +27,7 @@ export type {
 } from "./observer.ts";
 export type { ControlRequest, ControlResult } from "./operator/control.ts";
 export { readEpochTail, type TailSources } from "./operator/epoch-tail.ts";
+export type { LogPage } from "./operator/log-page.ts";
 export type { KeyAtFork } from "./operator/lost-commits.ts";
 export {
   estimateLostWrites,

@@ -33,6 +33,8 @@ export interface ReplicaSettings {
   readonly operationsOpenMax: number;
   /** Log retention for lagging learners, in bytes of frames. */
   readonly logKeptBytesMax: number;
+  /** As the leader, it expires no keys and delivers no queue messages. Default: false. */
+  readonly pausesTimers?: boolean;
   /** Checkpoints of the state start at least this far apart, in ms, unless the log is past its bound. */
   readonly checkpointIntervalMsMin: number;
   /** The bytes that one byte stands for in a scaled simulation. It divides the sizes that count as small. Default: 1. */

@@ -6,13 +6,11 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { type ClusterRecord, createRecord, listForeignFiles, planCluster, writeClusterRecord } from "@kvorum/cluster";
 import { STORE_IDENTITY } from "@kvorum/embedded";
 import type { Topology } from "@kvorum/wan";
-import type { BackupHeader } from "./backup-format.ts";
-import { Backup } from "./read-backup.ts";
-import { drawRestore, restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
+import { drawRestore, type RestoreSource, restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
 
 export interface PrepareOptions {
-  /** `-`: standard input. */
-  readonly file: string;
+  /** @param folder the target, in which it may create a hidden directory */
+  readonly open: (folder: string) => Promise<RestoreSource>;
   readonly startFolder: string;
   readonly dataFolder: string;
   readonly topology: Topology;
@@ -24,9 +22,11 @@ export interface PrepareOptions {
   readonly onProgress: (datacenter: DatacenterId | null) => void;
 }
 
+export type Restored = Pick<RestoreSource, "header" | "point">;
+
 export interface PreparedCluster {
   readonly record: ClusterRecord;
-  readonly backup: BackupHeader;
+  readonly backup: Restored;
 }
 
 /**
@@ -44,36 +44,35 @@ export function prepareRestoredCluster(options: PrepareOptions): Promise<Prepare
     if (hosts === undefined) {
       await writeClusterRecord(record);
     }
-    return { record, backup: backup.header };
+    return { record, backup };
   });
 }
 
 /** Makes an embedded store of a backup. @throws as prepareRestoredCluster */
-export function prepareRestoredStore(options: SourceAndTarget): Promise<BackupHeader> {
+export function prepareRestoredStore(options: SourceAndTarget): Promise<Restored> {
   return restoreInto(options, async (backup, directory) => {
     await restoreDatacenter(
       { directory, identity: STORE_IDENTITY },
       { backup, restore: drawRestore(backup), isVoter: true, signal: options.signal },
     );
-    return backup.header;
+    return backup;
   });
 }
 
-type SourceAndTarget = Pick<PrepareOptions, "file" | "startFolder" | "dataFolder" | "signal" | "onProgress">;
+type SourceAndTarget = Pick<PrepareOptions, "open" | "startFolder" | "dataFolder" | "signal" | "onProgress">;
 
 async function restoreInto<T>(
-  { file, startFolder, dataFolder, signal, onProgress }: SourceAndTarget,
-  fill: (backup: Backup, folder: string) => Promise<T>,
+  { open, startFolder, dataFolder, onProgress }: SourceAndTarget,
+  fill: (backup: RestoreSource, folder: string) => Promise<T>,
 ): Promise<T> {
   const folder = resolve(startFolder, dataFolder);
   if (listForeignFiles(folder).length > 0) {
     throw new KvorumError("invalid_argument", `a backup is restored into an empty folder; ${folder} is not`);
   }
   onProgress(null);
-  await using backup = await Backup.open(file === "-" ? "/dev/stdin" : resolve(startFolder, file), signal);
-  await backup.verify();
   const isNew = !existsSync(folder);
   try {
+    await using backup = await open(folder);
     return await fill(backup, folder);
   } catch (error) {
     // Keep an existing directory and its hidden files: it may be a mount point.

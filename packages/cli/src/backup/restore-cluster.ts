@@ -6,10 +6,30 @@ import { type Restore, restoreStores, type StateRow } from "@kvorum/replica";
 import { type LmdbStoresOptions, openLmdbStores } from "@kvorum/storage";
 import { votersOf } from "@kvorum/wan";
 import { RESTORE_SKIP_SHARE } from "../limits.ts";
-import type { Backup } from "./read-backup.ts";
+
+/** A verified state: a backup, or a point of an archive. */
+export interface RestoreSource extends AsyncDisposable {
+  readonly header: {
+    readonly cluster: string;
+    readonly datacenter: DatacenterId;
+    readonly versionstamp: string;
+    readonly epoch: number;
+    readonly index: number;
+    readonly rows: number;
+  };
+  /** Only of an archive. */
+  readonly point?: {
+    readonly history: string;
+    readonly time: string;
+    readonly isBranch: boolean;
+    readonly isAmbiguous: boolean;
+    readonly isDigestVerified: boolean;
+  };
+  chunks(): AsyncIterable<{ readonly rows: readonly StateRow[] }>;
+}
 
 export interface RestoreOptions {
-  readonly backup: Backup;
+  readonly backup: RestoreSource;
   /** Of a cluster that was never started. */
   readonly record: ClusterRecord;
   readonly signal: AbortSignal;
@@ -30,13 +50,13 @@ export async function restoreCluster({ backup, record, signal, onProgress }: Res
 }
 
 /** Chosen once for all nodes. */
-export function drawRestore({ header: { index } }: Backup): Restore {
+export function drawRestore({ header: { index } }: RestoreSource): Restore {
   const range = Math.floor((LOG_INDEX_MAX - index) * RESTORE_SKIP_SHARE);
   return { startIndex: createLogIndex(index + 2 + randomInt(Math.max(1, range))), atMs: Date.now() };
 }
 
 interface NodeRestore {
-  readonly backup: Backup;
+  readonly backup: RestoreSource;
   readonly restore: Restore;
   readonly isVoter: boolean;
   readonly signal: AbortSignal;
@@ -51,7 +71,7 @@ export async function restoreDatacenter(
   await restoreStores(stores, { restore, isVoter, chunks: rowsOf(backup, signal) });
 }
 
-async function* rowsOf(backup: Backup, signal: AbortSignal): AsyncGenerator<readonly StateRow[]> {
+async function* rowsOf(backup: RestoreSource, signal: AbortSignal): AsyncGenerator<readonly StateRow[]> {
   for await (const { rows } of backup.chunks()) {
     signal.throwIfAborted();
     yield rows;

@@ -1,10 +1,10 @@
-// kvorum restore: creates a new cluster from a backup, without starting it.
+// kvorum restore: creates a new cluster from a backup or an archive, without starting it.
 
 import { resolve } from "node:path";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { type ClusterRecord, loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { Command, Option } from "commander";
-import type { PreparedCluster } from "../backup/prepare-restored-cluster.ts";
+import type { PreparedCluster, Restored } from "../backup/prepare-restored-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -17,12 +17,20 @@ export interface RestoreOptions extends OutputOptions {
   readonly seed: number;
   readonly cluster?: string;
   readonly embedded?: boolean;
+  readonly to?: string;
 }
 
 export function createRestoreCommand(context: CliContext): Command {
   return new Command("restore")
-    .description("create a new cluster from a backup; start it with `kvorum up --data`")
-    .argument("<file>", "a backup file, compressed or not; - for standard input; its checksum is verified")
+    .description("create a new cluster from a backup or an archive; start it with `kvorum up --data`")
+    .argument(
+      "<file>",
+      "a backup file, compressed or not; - for standard input; or an archive: s3://BUCKET/PREFIX or a directory",
+    )
+    .option(
+      "--to <point>",
+      'the last commit to restore from an archive: "10 minutes ago", an ISO time or a versionstamp (default: the newest)',
+    )
     .addOption(new Option("--data <dir>", "an empty directory for the data of all datacenters").makeOptionMandatory())
     .option(
       "--topology <file or name>",
@@ -46,6 +54,7 @@ export function createRestoreCommand(context: CliContext): Command {
       "after",
       examplesText(
         "kvorum restore monday.backup --data ./restored && kvorum up --data ./restored",
+        'kvorum restore s3://bucket/prefix --to "10 minutes ago" --data ./restored',
         "kvorum up --restore monday.backup --data ./restored",
       ),
     )
@@ -56,7 +65,7 @@ async function runRestore(context: CliContext, file: string, options: RestoreOpt
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
     if (options.embedded === true) {
-      return await restoreStore(context, { file, dataFolder: options.data, signal: interruption.signal });
+      return await restoreStore(context, { ...options, file, dataFolder: options.data, signal: interruption.signal });
     }
     const prepared = await restoreBackup(context, { ...options, file, interruption });
     return report(prepared, options);
@@ -65,18 +74,20 @@ async function runRestore(context: CliContext, file: string, options: RestoreOpt
 
 async function restoreStore(
   { folder }: CliContext,
-  options: { readonly file: string; readonly dataFolder: string; readonly signal: AbortSignal },
+  options: { readonly file: string; readonly to?: string; readonly dataFolder: string; readonly signal: AbortSignal },
 ): Promise<CommandReport> {
   const { prepareRestoredStore } = await import("../backup/prepare-restored-cluster.ts");
-  const { cluster, datacenter, versionstamp, rows, epoch, index } = await prepareRestoredStore({
+  const { openSource } = await import("./restore-source.ts");
+  const restored = await prepareRestoredStore({
     ...options,
+    open: (target) => openSource({ ...options, startFolder: folder }, target),
     startFolder: folder,
     onProgress: () => {},
   });
   const store = resolve(folder, options.dataFolder);
   return {
-    document: { ok: true, store, backup: { cluster, datacenter, versionstamp, rows, epoch, index } },
-    text: `${rows} rows of ${datacenter} at versionstamp ${versionstamp}, in the embedded store ${store}\n`,
+    document: { ok: true, store, ...documentOf(restored) },
+    text: describe(restored, `the embedded store ${store}`),
   };
 }
 
@@ -87,10 +98,12 @@ export async function restoreBackup(
 ): Promise<PreparedCluster> {
   // Storage is loaded on demand, so that other commands start faster.
   const { prepareRestoredCluster } = await import("../backup/prepare-restored-cluster.ts");
+  const { openSource } = await import("./restore-source.ts");
   const progress = createProgressLine(context.stderr, context.errorPaint);
   try {
     return await prepareRestoredCluster({
-      file: options.file,
+      open: (target) =>
+        openSource({ ...options, startFolder: context.folder, signal: options.interruption.signal }, target),
       startFolder: context.folder,
       dataFolder: options.data,
       topology: loadTopology(context.folder, options.topology),
@@ -117,7 +130,6 @@ function mustFindHosts({ folder }: CliContext, named: string): ClusterRecord {
 }
 
 function report({ record, backup }: PreparedCluster, { topology, data }: RestoreOptions): CommandReport {
-  const { datacenter, cluster, versionstamp, rows } = backup;
   const named = topology === TOPOLOGY_DEFAULT ? "" : ` --topology ${shellWord(topology)}`;
   const next =
     record.site.kind === "hosts"
@@ -127,10 +139,30 @@ function report({ record, backup }: PreparedCluster, { topology, data }: Restore
     document: {
       ok: true,
       cluster: record.folder,
-      backup: { cluster, datacenter, versionstamp, rows, epoch: backup.epoch, index: backup.index },
+      ...documentOf(backup),
     },
-    text:
-      `${rows} rows of ${datacenter} at versionstamp ${versionstamp}, in ${record.datacenters.length} datacenters\n` +
-      `${next}\n`,
+    text: `${describe(backup, `${record.datacenters.length} datacenters`)}${next}\n`,
   };
+}
+
+function documentOf({ header, point }: Restored): object {
+  const { cluster, datacenter, versionstamp, rows, epoch, index } = header;
+  return { backup: { cluster, datacenter, versionstamp, rows, epoch, index }, ...(point && { point }) };
+}
+
+function describe({ header: { rows, datacenter, versionstamp }, point }: Restored, place: string): string {
+  const lines = [`${rows} rows of ${point?.history ?? datacenter} at versionstamp ${versionstamp}, in ${place}`];
+  if (point !== undefined) {
+    const digest = point.isDigestVerified
+      ? "the state's digest matches the cluster's"
+      : "the archive has no digest near it, so only checksums were verified";
+    lines.push(
+      `its last commit is of ${point.time}; ${digest}`,
+      ...(point.isBranch ? ["it is on a branch that a forced failover discarded"] : []),
+      ...(point.isAmbiguous
+        ? ["the cluster's clock went back and passed that time again: this is the first time"]
+        : []),
+    );
+  }
+  return `${lines.join("\n")}\n`;
 }

@@ -65,6 +65,7 @@ const RUNTIME: NonNullable<NodeStatus["runtime"]> = {
   promisedEpoch: 0,
   promisedTo: "",
   stateRepairs: 0,
+  archiveAgeMs: 0,
   isCheckpointFailing: false,
   leaderTimeMs: 0,
   historyId: 0,

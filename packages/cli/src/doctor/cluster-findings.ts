@@ -10,7 +10,7 @@ import {
   findUnfinishedFailover,
   finishFailoverAdvice,
 } from "../advice/unfinished-failover.ts";
-import { CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
+import { ARCHIVE_AGE_MS_MAX, CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
 import { VERSION } from "../version.ts";
 import { accessFindings } from "./access-findings.ts";
 import type { Finding } from "./checks.ts";
@@ -37,6 +37,7 @@ const QUESTIONS = [
   clocks,
   leaderTime,
   disks,
+  archive,
   faults,
 ];
 
@@ -292,6 +293,18 @@ function disks({ statuses }: Answers): readonly Finding[] {
     ].flatMap(({ isFound, what, remedy }) => (isFound ? [{ verdict: "bad", where, what, remedy }] : [])),
   );
   return findingsOf("disks", problems, "none is full");
+}
+
+function archive({ statuses }: Answers): readonly Finding[] {
+  const ages = statuses.flatMap(({ runtime }) => runtime?.archiveAgeMs || []);
+  const ageMs = Math.min(...ages);
+  const detail = Number.isFinite(ageMs)
+    ? `the newest restorable point is ${(ageMs / 1000).toFixed(1)} s old`
+    : "it has no restorable point yet";
+  const remedy = "check that kvorum archive run is running, and read its output";
+  return ageMs > ARCHIVE_AGE_MS_MAX && ages.length > 0
+    ? [{ name: "archive", verdict: "bad", detail, remedy }]
+    : findingsOf("archive", [], ages.length === 0 ? null : detail);
 }
 
 function faults({ statuses, clusterFlag }: Answers): readonly Finding[] {

@@ -9,6 +9,7 @@ export const nodeSettingsSchema = z.object({
   /** In-flight client operations that a node accepts before it rejects more. */
   operationsOpenMax: z.number().int().exactOptional(),
   /** Log retained for learners that are offline. */
+  pauseTimers: z.boolean().exactOptional(),
   logKeptBytes: z.number().int().exactOptional(),
 });
 

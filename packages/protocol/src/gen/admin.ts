@@ -5,6 +5,7 @@ import type { AddMemberRequest as _kvorum_v1_AddMemberRequest, AddMemberRequest_
 import type { AdminClient as _kvorum_v1_AdminClient, AdminDefinition as _kvorum_v1_AdminDefinition } from './kvorum/v1/Admin.ts';
 import type { ApplyBranchProgress as _kvorum_v1_ApplyBranchProgress, ApplyBranchProgress__Output as _kvorum_v1_ApplyBranchProgress__Output } from './kvorum/v1/ApplyBranchProgress.ts';
 import type { ApplyBranchRequest as _kvorum_v1_ApplyBranchRequest, ApplyBranchRequest__Output as _kvorum_v1_ApplyBranchRequest__Output } from './kvorum/v1/ApplyBranchRequest.ts';
+import type { ArchivePosition as _kvorum_v1_ArchivePosition, ArchivePosition__Output as _kvorum_v1_ArchivePosition__Output } from './kvorum/v1/ArchivePosition.ts';
 import type { Audit as _kvorum_v1_Audit, Audit__Output as _kvorum_v1_Audit__Output } from './kvorum/v1/Audit.ts';
 import type { AuditExample as _kvorum_v1_AuditExample, AuditExample__Output as _kvorum_v1_AuditExample__Output } from './kvorum/v1/AuditExample.ts';
 import type { AuditGroup as _kvorum_v1_AuditGroup, AuditGroup__Output as _kvorum_v1_AuditGroup__Output } from './kvorum/v1/AuditGroup.ts';
@@ -49,6 +50,7 @@ import type { LinkCounters as _kvorum_v1_LinkCounters, LinkCounters__Output as _
 import type { LinkMeasurement as _kvorum_v1_LinkMeasurement, LinkMeasurement__Output as _kvorum_v1_LinkMeasurement__Output } from './kvorum/v1/LinkMeasurement.ts';
 import type { ListBranchesRequest as _kvorum_v1_ListBranchesRequest, ListBranchesRequest__Output as _kvorum_v1_ListBranchesRequest__Output } from './kvorum/v1/ListBranchesRequest.ts';
 import type { ListBranchesResponse as _kvorum_v1_ListBranchesResponse, ListBranchesResponse__Output as _kvorum_v1_ListBranchesResponse__Output } from './kvorum/v1/ListBranchesResponse.ts';
+import type { LogPage as _kvorum_v1_LogPage, LogPage__Output as _kvorum_v1_LogPage__Output } from './kvorum/v1/LogPage.ts';
 import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from './kvorum/v1/MeasureLinksRequest.ts';
 import type { MeasureLinksResponse as _kvorum_v1_MeasureLinksResponse, MeasureLinksResponse__Output as _kvorum_v1_MeasureLinksResponse__Output } from './kvorum/v1/MeasureLinksResponse.ts';
 import type { NodeEvent as _kvorum_v1_NodeEvent, NodeEvent__Output as _kvorum_v1_NodeEvent__Output } from './kvorum/v1/NodeEvent.ts';
@@ -61,6 +63,7 @@ import type { ReadBranchRequest as _kvorum_v1_ReadBranchRequest, ReadBranchReque
 import type { ReadCommitsRequest as _kvorum_v1_ReadCommitsRequest, ReadCommitsRequest__Output as _kvorum_v1_ReadCommitsRequest__Output } from './kvorum/v1/ReadCommitsRequest.ts';
 import type { ReadEpochTailRequest as _kvorum_v1_ReadEpochTailRequest, ReadEpochTailRequest__Output as _kvorum_v1_ReadEpochTailRequest__Output } from './kvorum/v1/ReadEpochTailRequest.ts';
 import type { ReadJournalRequest as _kvorum_v1_ReadJournalRequest, ReadJournalRequest__Output as _kvorum_v1_ReadJournalRequest__Output } from './kvorum/v1/ReadJournalRequest.ts';
+import type { ReadLogRequest as _kvorum_v1_ReadLogRequest, ReadLogRequest__Output as _kvorum_v1_ReadLogRequest__Output } from './kvorum/v1/ReadLogRequest.ts';
 import type { ReadStateRequest as _kvorum_v1_ReadStateRequest, ReadStateRequest__Output as _kvorum_v1_ReadStateRequest__Output } from './kvorum/v1/ReadStateRequest.ts';
 import type { RegionLease as _kvorum_v1_RegionLease, RegionLease__Output as _kvorum_v1_RegionLease__Output } from './kvorum/v1/RegionLease.ts';
 import type { RemoveMemberRequest as _kvorum_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _kvorum_v1_RemoveMemberRequest__Output } from './kvorum/v1/RemoveMemberRequest.ts';
@@ -93,6 +96,7 @@ export interface ProtoGrpcType {
       Admin: SubtypeConstructor<typeof grpc.Client, _kvorum_v1_AdminClient> & { service: _kvorum_v1_AdminDefinition }
       ApplyBranchProgress: MessageTypeDefinition<_kvorum_v1_ApplyBranchProgress, _kvorum_v1_ApplyBranchProgress__Output>
       ApplyBranchRequest: MessageTypeDefinition<_kvorum_v1_ApplyBranchRequest, _kvorum_v1_ApplyBranchRequest__Output>
+      ArchivePosition: MessageTypeDefinition<_kvorum_v1_ArchivePosition, _kvorum_v1_ArchivePosition__Output>
       Audit: MessageTypeDefinition<_kvorum_v1_Audit, _kvorum_v1_Audit__Output>
       AuditExample: MessageTypeDefinition<_kvorum_v1_AuditExample, _kvorum_v1_AuditExample__Output>
       AuditGroup: MessageTypeDefinition<_kvorum_v1_AuditGroup, _kvorum_v1_AuditGroup__Output>
@@ -137,6 +141,7 @@ export interface ProtoGrpcType {
       LinkMeasurement: MessageTypeDefinition<_kvorum_v1_LinkMeasurement, _kvorum_v1_LinkMeasurement__Output>
       ListBranchesRequest: MessageTypeDefinition<_kvorum_v1_ListBranchesRequest, _kvorum_v1_ListBranchesRequest__Output>
       ListBranchesResponse: MessageTypeDefinition<_kvorum_v1_ListBranchesResponse, _kvorum_v1_ListBranchesResponse__Output>
+      LogPage: MessageTypeDefinition<_kvorum_v1_LogPage, _kvorum_v1_LogPage__Output>
       MeasureLinksRequest: MessageTypeDefinition<_kvorum_v1_MeasureLinksRequest, _kvorum_v1_MeasureLinksRequest__Output>
       MeasureLinksResponse: MessageTypeDefinition<_kvorum_v1_MeasureLinksResponse, _kvorum_v1_MeasureLinksResponse__Output>
       NodeEvent: MessageTypeDefinition<_kvorum_v1_NodeEvent, _kvorum_v1_NodeEvent__Output>
@@ -149,6 +154,7 @@ export interface ProtoGrpcType {
       ReadCommitsRequest: MessageTypeDefinition<_kvorum_v1_ReadCommitsRequest, _kvorum_v1_ReadCommitsRequest__Output>
       ReadEpochTailRequest: MessageTypeDefinition<_kvorum_v1_ReadEpochTailRequest, _kvorum_v1_ReadEpochTailRequest__Output>
       ReadJournalRequest: MessageTypeDefinition<_kvorum_v1_ReadJournalRequest, _kvorum_v1_ReadJournalRequest__Output>
+      ReadLogRequest: MessageTypeDefinition<_kvorum_v1_ReadLogRequest, _kvorum_v1_ReadLogRequest__Output>
       ReadStateRequest: MessageTypeDefinition<_kvorum_v1_ReadStateRequest, _kvorum_v1_ReadStateRequest__Output>
       RegionLease: MessageTypeDefinition<_kvorum_v1_RegionLease, _kvorum_v1_RegionLease__Output>
       RemoveMemberRequest: MessageTypeDefinition<_kvorum_v1_RemoveMemberRequest, _kvorum_v1_RemoveMemberRequest__Output>

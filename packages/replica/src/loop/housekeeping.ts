@@ -47,6 +47,8 @@ export class Housekeeping {
   #leader: DatacenterId | null = null;
   #term = 0;
   #wasIdle = false;
+  /** The last entry that an archiver has reported. */
+  archivedIndex: LogIndex | null = null;
 
   constructor(options: HousekeepingOptions) {
     this.#options = options;
@@ -108,6 +110,7 @@ export class Housekeeping {
       const { compactor, shipping } = this.#options;
       const acknowledged = (): readonly LogIndex[] => [
         ...shipping.acknowledged,
+        ...(this.archivedIndex === null ? [] : [this.archivedIndex]),
         ...(role.kind === "voter" ? role.followerIndexes : []),
       ];
       compactor.tick({ appliedIndex: applier.appliedIndex, acknowledged, now });

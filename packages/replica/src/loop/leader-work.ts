@@ -23,6 +23,7 @@ export interface LeaderWorkOptions {
   readonly router: Pick<Router, "takesWakeAtMs" | "takeDue" | "propose" | "refuseGrowth" | "proposedBytes">;
   readonly disk: Pick<FullDiskHandler, "transferIfDiskFull" | "acceptsDeletes">;
   readonly capacity: Pick<DiskCapacity, "expect">;
+  readonly pausesTimers: boolean;
 }
 
 /** The cluster version from which every member can apply an entry whose leader time moves backwards. */
@@ -57,7 +58,7 @@ export class LeaderWork {
     const leaderTimeMs = this.#nextLeaderTimeMs(role, wallNow, now);
     // A sweep or a take at a leader time that is ahead would find things due early.
     const isTimeKnown = quorumClock.isConfirmed && leaderTimeMs - wallNow <= CLOCK_TOLERANCE_MS;
-    this.#mayServe = view.mayServe && !isBlocked && isTimeKnown;
+    this.#mayServe = view.mayServe && !isBlocked && isTimeKnown && !this.#options.pausesTimers;
     const append: Propose = (commands) => this.#append(role, commands, leaderTimeMs, now);
     if (this.#mayServe) {
       router.takeDue((database) => state.read((reader) => queueReadyAtMs(reader, database)), wallNow);

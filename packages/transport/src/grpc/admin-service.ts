@@ -177,9 +177,22 @@ function parseFork(epoch: number, forkIndex: number): Parameters<AdminHandlers["
   return { epoch: createEpoch(epoch), forkIndex: createLogIndex(forkIndex) };
 }
 
-function stateMethods(admin: AdminHandlers, guard: Guard): Pick<AdminServiceHandlers, "ReadState" | "InspectQueue"> {
+function stateMethods(
+  admin: AdminHandlers,
+  guard: Guard,
+): Pick<AdminServiceHandlers, "ReadState" | "ReadLog" | "InspectQueue"> {
   return {
     ReadState: serverStream(() => admin.readState(), stateChunkToMessage),
+    ReadLog: unary((request) => {
+      if ((request.archived?.index ?? 0) > LOG_INDEX_MAX) {
+        throw new KvorumError(
+          "invalid_argument",
+          `an archived index is at most ${LOG_INDEX_MAX}, found ${request.archived?.index}`,
+        );
+      }
+      const page = admin.readLog(request);
+      return { ...page, lineage: [...page.lineage], frames: [...page.frames] };
+    }),
     InspectQueue: unary(async (query, { metadata }) => {
       // The gate sees only metadata, so the database is authorized here.
       const verdict = guard.authorize(tokenFrom(metadata), { rights: ["read"], database: query.database });

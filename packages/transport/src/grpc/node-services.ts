@@ -14,8 +14,10 @@ import type {
   JournalPage,
   LinkMeasurement,
   LogPosition,
+  LogRequest,
   MemberAddress,
   NodeAudit,
+  NodeLogPage,
   NodeMeasurements,
   NodeStatus,
   NodeTraces,
@@ -67,6 +69,7 @@ export interface AdminHandlers {
   readEpochTail(fork: Fork): Iterable<EpochTailBatch>;
   /** The replica's state at the moment of the call, in chunks. */
   readState(): AsyncIterable<StateChunk>;
+  readLog(request: LogRequest): NodeLogPage;
   inspectQueue(query: QueueQuery): Promise<QueueInspection>;
 }
 

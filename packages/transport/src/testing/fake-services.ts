@@ -72,6 +72,7 @@ export const FAKE_STATUS: NodeStatus = {
     promisedEpoch: 2,
     promisedTo: "dc-b",
     stateRepairs: 2,
+    archiveAgeMs: 0,
     isCheckpointFailing: true,
     leaderTimeMs: 1_700_000_000_000,
     links: { enabled: true, active: [] },
@@ -282,7 +283,7 @@ function createFakeAdmin(): AdminHandlers {
 
 function createFakeReadings(): Pick<
   AdminHandlers,
-  "readEpochTail" | "listBranches" | "readBranch" | "applyBranch" | "readState" | "inspectQueue"
+  "readEpochTail" | "listBranches" | "readBranch" | "applyBranch" | "readState" | "readLog" | "inspectQueue"
 > {
   return {
     readEpochTail: () => [],
@@ -298,6 +299,16 @@ function createFakeReadings(): Pick<
       yield { applied: 1, checkFailed: 0, alreadyThere: 0, refused: 0, refusal: null };
       yield { applied: 1, checkFailed: 0, alreadyThere: 0, refused: 1, refusal: "sequence 3 was declared finished" };
     },
+    readLog: () => ({
+      cluster: "",
+      history: "",
+      lineage: [],
+      firstIndex: 1,
+      appliedIndex: 0,
+      stateDigest: "",
+      completeAtMs: 0,
+      frames: [],
+    }),
     readState: async function* () {
       const row = { table: "records", key: new Uint8Array([1]), value: new Uint8Array([2, 3]) } as const;
       yield { position: FAKE_POSITION, rows: [row], checksum: 4, chainedChecksum: 5, isLast: false };

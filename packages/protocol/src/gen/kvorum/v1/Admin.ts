@@ -26,6 +26,7 @@ import type { InspectQueueResponse as _kvorum_v1_InspectQueueResponse, InspectQu
 import type { JournalPage as _kvorum_v1_JournalPage, JournalPage__Output as _kvorum_v1_JournalPage__Output } from '../../kvorum/v1/JournalPage.ts';
 import type { ListBranchesRequest as _kvorum_v1_ListBranchesRequest, ListBranchesRequest__Output as _kvorum_v1_ListBranchesRequest__Output } from '../../kvorum/v1/ListBranchesRequest.ts';
 import type { ListBranchesResponse as _kvorum_v1_ListBranchesResponse, ListBranchesResponse__Output as _kvorum_v1_ListBranchesResponse__Output } from '../../kvorum/v1/ListBranchesResponse.ts';
+import type { LogPage as _kvorum_v1_LogPage, LogPage__Output as _kvorum_v1_LogPage__Output } from '../../kvorum/v1/LogPage.ts';
 import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from '../../kvorum/v1/MeasureLinksRequest.ts';
 import type { MeasureLinksResponse as _kvorum_v1_MeasureLinksResponse, MeasureLinksResponse__Output as _kvorum_v1_MeasureLinksResponse__Output } from '../../kvorum/v1/MeasureLinksResponse.ts';
 import type { NodeStatus as _kvorum_v1_NodeStatus, NodeStatus__Output as _kvorum_v1_NodeStatus__Output } from '../../kvorum/v1/NodeStatus.ts';
@@ -35,6 +36,7 @@ import type { ReadBranchRequest as _kvorum_v1_ReadBranchRequest, ReadBranchReque
 import type { ReadCommitsRequest as _kvorum_v1_ReadCommitsRequest, ReadCommitsRequest__Output as _kvorum_v1_ReadCommitsRequest__Output } from '../../kvorum/v1/ReadCommitsRequest.ts';
 import type { ReadEpochTailRequest as _kvorum_v1_ReadEpochTailRequest, ReadEpochTailRequest__Output as _kvorum_v1_ReadEpochTailRequest__Output } from '../../kvorum/v1/ReadEpochTailRequest.ts';
 import type { ReadJournalRequest as _kvorum_v1_ReadJournalRequest, ReadJournalRequest__Output as _kvorum_v1_ReadJournalRequest__Output } from '../../kvorum/v1/ReadJournalRequest.ts';
+import type { ReadLogRequest as _kvorum_v1_ReadLogRequest, ReadLogRequest__Output as _kvorum_v1_ReadLogRequest__Output } from '../../kvorum/v1/ReadLogRequest.ts';
 import type { ReadStateRequest as _kvorum_v1_ReadStateRequest, ReadStateRequest__Output as _kvorum_v1_ReadStateRequest__Output } from '../../kvorum/v1/ReadStateRequest.ts';
 import type { RemoveMemberRequest as _kvorum_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _kvorum_v1_RemoveMemberRequest__Output } from '../../kvorum/v1/RemoveMemberRequest.ts';
 import type { RemoveMemberResponse as _kvorum_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _kvorum_v1_RemoveMemberResponse__Output } from '../../kvorum/v1/RemoveMemberResponse.ts';
@@ -187,6 +189,15 @@ export interface AdminClient extends grpc.Client {
   readJournal(argument: _kvorum_v1_ReadJournalRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
   readJournal(argument: _kvorum_v1_ReadJournalRequest, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
   
+  ReadLog(argument: _kvorum_v1_ReadLogRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_LogPage__Output>): grpc.ClientUnaryCall;
+  ReadLog(argument: _kvorum_v1_ReadLogRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_LogPage__Output>): grpc.ClientUnaryCall;
+  ReadLog(argument: _kvorum_v1_ReadLogRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_LogPage__Output>): grpc.ClientUnaryCall;
+  ReadLog(argument: _kvorum_v1_ReadLogRequest, callback: grpc.requestCallback<_kvorum_v1_LogPage__Output>): grpc.ClientUnaryCall;
+  readLog(argument: _kvorum_v1_ReadLogRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_LogPage__Output>): grpc.ClientUnaryCall;
+  readLog(argument: _kvorum_v1_ReadLogRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_LogPage__Output>): grpc.ClientUnaryCall;
+  readLog(argument: _kvorum_v1_ReadLogRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_LogPage__Output>): grpc.ClientUnaryCall;
+  readLog(argument: _kvorum_v1_ReadLogRequest, callback: grpc.requestCallback<_kvorum_v1_LogPage__Output>): grpc.ClientUnaryCall;
+  
   ReadState(argument: _kvorum_v1_ReadStateRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_StateChunk__Output>;
   ReadState(argument: _kvorum_v1_ReadStateRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_StateChunk__Output>;
   readState(argument: _kvorum_v1_ReadStateRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_StateChunk__Output>;
@@ -292,6 +303,8 @@ export interface AdminHandlers extends grpc.UntypedServiceImplementation {
   
   ReadJournal: grpc.handleUnaryCall<_kvorum_v1_ReadJournalRequest__Output, _kvorum_v1_JournalPage>;
   
+  ReadLog: grpc.handleUnaryCall<_kvorum_v1_ReadLogRequest__Output, _kvorum_v1_LogPage>;
+  
   ReadState: grpc.handleServerStreamingCall<_kvorum_v1_ReadStateRequest__Output, _kvorum_v1_StateChunk>;
   
   RemoveMember: grpc.handleUnaryCall<_kvorum_v1_RemoveMemberRequest__Output, _kvorum_v1_RemoveMemberResponse>;
@@ -328,6 +341,7 @@ export interface AdminDefinition extends grpc.ServiceDefinition {
   ReadCommits: MethodDefinition<_kvorum_v1_ReadCommitsRequest, _kvorum_v1_CommitBatch, _kvorum_v1_ReadCommitsRequest__Output, _kvorum_v1_CommitBatch__Output>
   ReadEpochTail: MethodDefinition<_kvorum_v1_ReadEpochTailRequest, _kvorum_v1_EpochTailBatch, _kvorum_v1_ReadEpochTailRequest__Output, _kvorum_v1_EpochTailBatch__Output>
   ReadJournal: MethodDefinition<_kvorum_v1_ReadJournalRequest, _kvorum_v1_JournalPage, _kvorum_v1_ReadJournalRequest__Output, _kvorum_v1_JournalPage__Output>
+  ReadLog: MethodDefinition<_kvorum_v1_ReadLogRequest, _kvorum_v1_LogPage, _kvorum_v1_ReadLogRequest__Output, _kvorum_v1_LogPage__Output>
   ReadState: MethodDefinition<_kvorum_v1_ReadStateRequest, _kvorum_v1_StateChunk, _kvorum_v1_ReadStateRequest__Output, _kvorum_v1_StateChunk__Output>
   RemoveMember: MethodDefinition<_kvorum_v1_RemoveMemberRequest, _kvorum_v1_RemoveMemberResponse, _kvorum_v1_RemoveMemberRequest__Output, _kvorum_v1_RemoveMemberResponse__Output>
   StartAudit: MethodDefinition<_kvorum_v1_StartAuditRequest, _kvorum_v1_StartAuditResponse, _kvorum_v1_StartAuditRequest__Output, _kvorum_v1_StartAuditResponse__Output>

@@ -19,6 +19,7 @@ export interface NodeRuntime {
   'stateRepairs'?: (number);
   'isCheckpointFailing'?: (boolean);
   'leaderTimeMs'?: (number | string);
+  'archiveAgeMs'?: (number | string);
 }
 
 export interface NodeRuntime__Output {
@@ -37,4 +38,5 @@ export interface NodeRuntime__Output {
   'stateRepairs': (number);
   'isCheckpointFailing': (boolean);
   'leaderTimeMs': (number);
+  'archiveAgeMs': (number);
 }

@@ -1,0 +1,66 @@
+// A point of an archive as the source of a restore. It is replayed once, in a hidden directory of the target.
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { parseDatacenterId } from "@kvorum/base";
+import { STORE_IDENTITY } from "@kvorum/embedded";
+import { SNAPSHOT_CHUNK_BYTES, type StateRow, type StateStore } from "@kvorum/replica";
+import { openLmdbStores } from "@kvorum/storage";
+import type { RestoreSource } from "../backup/restore-cluster.ts";
+import type { ObjectStore } from "./object-store.ts";
+import { replay } from "./replay.ts";
+import { type Found, findTarget, type Target } from "./target.ts";
+
+/** @throws as findTarget and replay */
+export async function openArchivePoint(
+  store: ObjectStore,
+  target: Target,
+  { folder, signal }: { readonly folder: string; readonly signal: AbortSignal },
+): Promise<RestoreSource> {
+  const found = await findTarget(store, target);
+  const directory = join(folder, ".replay");
+  await using opened = new AsyncDisposableStack();
+  // An interrupted restore may have left it.
+  await rm(directory, { recursive: true, force: true });
+  opened.defer(() => rm(directory, { recursive: true, force: true }));
+  const { state } = opened.use(await openLmdbStores({ directory, identity: STORE_IDENTITY, isAlone: true }));
+  const { versionstamp, epoch, index, atMs, isDigestVerified } = await replay(store, found, state, signal);
+  const { history, branchIndex } = found.range;
+  const rows = state.read(() => TABLES.reduce((sum, table) => sum + state.countRows(table), 0));
+  const owned = opened.move();
+  return {
+    header: { cluster: clusterOf(found), datacenter: parseDatacenterId("archive"), versionstamp, epoch, index, rows },
+    point: {
+      history: history.name,
+      time: new Date(atMs).toISOString(),
+      isBranch: branchIndex !== null,
+      isAmbiguous: found.isAmbiguous,
+      isDigestVerified,
+    },
+    chunks: () => chunksOf(state),
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
+  };
+}
+
+const TABLES = ["records", "databases", "queue", "timers", "dedup", "meta"] as const;
+
+function clusterOf({ range }: Found): string {
+  return decodeURIComponent(range.history.name.replace(/@[^@]*$/, ""));
+}
+
+async function* chunksOf(state: StateStore): AsyncGenerator<{ readonly rows: readonly StateRow[] }> {
+  const snapshot = state.openSnapshot();
+  try {
+    for (
+      let rows = snapshot.rows(null, SNAPSHOT_CHUNK_BYTES);
+      rows.length > 0;
+      rows = snapshot.rows(rows.at(-1) ?? null, SNAPSHOT_CHUNK_BYTES)
+    ) {
+      // Lets a signal interrupt the restore.
+      await setImmediate();
+      yield { rows };
+    }
+  } finally {
+    snapshot.close();
+  }
+}

@@ -1,0 +1,38 @@
+// Opens what a user has named as the source of a restore: a backup file or an archive.
+import { resolve } from "node:path";
+import { KvorumError } from "@kvorum/base";
+import { isArchiveLocation, openStore } from "../archive/open-store.ts";
+import { openArchivePoint } from "../archive/restore-source.ts";
+import { parseTarget } from "../archive/target.ts";
+import { Backup } from "../backup/read-backup.ts";
+import type { RestoreSource } from "../backup/restore-cluster.ts";
+
+interface SourceOptions {
+  /** `-`: standard input. */
+  readonly file: string;
+  readonly to?: string;
+  readonly startFolder: string;
+  readonly signal: AbortSignal;
+}
+
+/** @throws KvorumError invalid_argument — no such source or point; data_corrupt — it fails verification */
+export async function openSource(
+  { file, to, startFolder, signal }: SourceOptions,
+  folder: string,
+): Promise<RestoreSource> {
+  if (isArchiveLocation(startFolder, file)) {
+    const target = parseTarget(to, Date.now());
+    return await openArchivePoint(await openStore(startFolder, file, signal), target, { folder, signal });
+  }
+  if (to !== undefined) {
+    throw new KvorumError(
+      "invalid_argument",
+      `--to needs an archive, s3://BUCKET/PREFIX or a directory, and ${file} is not one`,
+    );
+  }
+  await using opened = new AsyncDisposableStack();
+  const backup = opened.use(await Backup.open(file === "-" ? "/dev/stdin" : resolve(startFolder, file), signal));
+  await backup.verify();
+  opened.move();
+  return backup;
+}

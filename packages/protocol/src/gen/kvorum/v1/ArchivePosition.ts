@@ -1,0 +1,15 @@
+// Original file: kvorum/v1/admin.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface ArchivePosition {
+  'history'?: (string);
+  'index'?: (number | string | Long);
+  'restorableAtMs'?: (number | string);
+}
+
+export interface ArchivePosition__Output {
+  'history': (string);
+  'index': (number);
+  'restorableAtMs': (number);
+}
