@@ -31,7 +31,7 @@ export const QUICK_FLUSH_MS_MAX = 2;
 /** The share of time for which a disk that stalls again and again may block the event loop. */
 export const BLOCKED_SHARE_MAX = 0.2;
 /** How long state transactions wait to share a commit, in ms. A killed process replays this much. */
-export const JOINED_MS_MAX = 250;
+export const JOINED_MS_MAX = 50;
 /** Stores that keep a transaction open at once. On macOS a process can hold ten LMDB locks (kern.sysv.semume), in all its threads. */
 export const JOINED_STORES_MAX = 4;
 /** Row bytes that trigger an immediate commit: a few thousand small rows, each of which may pin a page in memory. */
