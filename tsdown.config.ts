@@ -6,7 +6,7 @@ const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
 
 const NODE_PROGRAM = join(import.meta.dirname, "packages", "node", "bin", "kvorum-node.mjs");
 
-const NODE20 = join(import.meta.dirname, "packages", "runtime", "src", "node20.ts");
+const NODE20 = join(import.meta.dirname, "packages", "server", "runtime", "src", "node20.ts");
 
 const NODE20_REPLACEMENTS: Record<string, [string, string]> = {
   "Promise.withResolvers": [NODE20, "withResolvers"],
@@ -34,7 +34,7 @@ const PROGRAM = /\.(?:ts|mjs)$/;
 const LIBRARY_FILE = /.*node_modules[\\/]((?:@[^/]+\/)?[^/]+)\/?(.*)/;
 
 function packageOf(source = ""): string {
-  return /packages\/([^/]+)\//.exec(source)?.[1] ?? "shared";
+  return /packages\/(?:[^/]+\/)?([^/]+)\/src\//.exec(source)?.[1] ?? "shared";
 }
 
 /** A program that is started by path gets its own output file; other paths are resolved relative to the built files. */
@@ -138,7 +138,7 @@ const nodeTracing = defineConfig({
 /** The hook of `kvorum dev`, as one file without dependencies. */
 const devPreload = defineConfig({
   name: "dev-preload",
-  entry: { "dev-preload": "packages/hook/src/dev/preload.ts" },
+  entry: { "dev-preload": "packages/client/hook/src/dev/preload.ts" },
   outDir: BUILT,
   platform: "node",
   format: "cjs",
@@ -152,7 +152,7 @@ const devPreload = defineConfig({
 const replayPreload = defineConfig({
   ...devPreload,
   name: "replay-preload",
-  entry: { "replay-preload": "packages/explore/src/replay/install-replay.ts" },
+  entry: { "replay-preload": "packages/simulation/explore/src/replay/install-replay.ts" },
 });
 
 /** The process of `kvorum races`, also one file: Deno resolves imports by the application's manifest, which lacks our libraries. */

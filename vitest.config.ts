@@ -49,14 +49,14 @@ const QUICK_INTEGRATION = ["test/{replica,faults,deno-types}/**/*.test.ts", "tes
 
 /** Tests beside the code that take ten seconds or more: on virtual time, and with processes. */
 const SLOW_SIMULATED = [
-  "packages/simulator/src/run/run.test.ts",
-  "packages/scenario/src/run/{run-scenario,consistency-check}.test.ts",
-  "packages/console/src/playground/playback.test.ts",
+  "packages/simulation/simulator/src/run/run.test.ts",
+  "packages/simulation/scenario/src/run/{run-scenario,consistency-check}.test.ts",
+  "packages/tools/console/src/playground/playback.test.ts",
 ];
 const SLOW_PROCESSES = [
-  "packages/bench/src/process/child-process.test.ts",
-  "packages/embedded/src/drop-in.test.ts",
-  "packages/storage/src/crash.test.ts",
+  "packages/tools/bench/src/process/child-process.test.ts",
+  "packages/client/embedded/src/drop-in.test.ts",
+  "packages/server/storage/src/crash.test.ts",
 ];
 
 /** Loading the same modules again for each of 300 files took two fifths of the time. */
@@ -97,8 +97,8 @@ export default defineConfig({
         resolve,
         test: {
           name: "unit",
-          include: ["packages/*/src/**/*.test.ts", "test/tidy/**/*.test.ts", "test/mutants/**/*.test.ts"],
-          exclude: [...SLOW_SIMULATED, ...SLOW_PROCESSES],
+          include: ["packages/**/src/**/*.test.ts", "test/tidy/**/*.test.ts", "test/mutants/**/*.test.ts"],
+          exclude: ["**/node_modules", ...SLOW_SIMULATED, ...SLOW_PROCESSES],
           ...sharedModules,
           testTimeout: unitTestTimeoutMs,
         },

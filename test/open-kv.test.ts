@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { NodeProcess } from "./support/node-process.ts";
 
 const ACCESS_TOKEN = "let-me-in";
-const PROGRAM = join(import.meta.dirname, "..", "packages", "embedded", "src", "testing", "program.ts");
+const PROGRAM = join(import.meta.dirname, "..", "packages", "client", "embedded", "src", "testing", "program.ts");
 
 let node: NodeProcess;
 let url: string;

@@ -1,9 +1,9 @@
-// Generates the TypeScript types of proto/ into packages/protocol/src/gen (committed; a test compares them with a fresh run).
+// Generates the TypeScript types of proto/ into packages/server/protocol/src/gen (committed; a test compares them with a fresh run).
 //
-//   npm run generate              rewrites packages/protocol/src/gen
+//   npm run generate              rewrites packages/server/protocol/src/gen
 //   node tools/generate-proto.mjs --out DIR   writes elsewhere
 //
-// The options say how messages look at run time and must agree with LOADER_OPTIONS in packages/protocol/src/services.ts.
+// The options say how messages look at run time and must agree with LOADER_OPTIONS in packages/server/protocol/src/services.ts.
 import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const outFlag = process.argv.indexOf("--out");
-const out = outFlag === -1 ? join(root, "packages/protocol/src/gen") : resolve(process.argv[outFlag + 1]);
+const out = outFlag === -1 ? join(root, "packages/server/protocol/src/gen") : resolve(process.argv[outFlag + 1]);
 const protoFiles = ["kv", "replication", "admin", "tokens"].map((name) => `kvorum/v1/${name}.proto`);
 
 rmSync(out, { recursive: true, force: true });

@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 import { chromium } from "playwright-core";
-import { fragmentOf } from "../packages/console/src/playground/link.ts";
-import { servePlayground } from "../packages/console/src/server/index.ts";
+import { fragmentOf } from "../packages/tools/console/src/playground/link.ts";
+import { servePlayground } from "../packages/tools/console/src/server/index.ts";
 import { findBrowser } from "./find-browser.mjs";
 import { screenshotDev } from "./screenshot-dev.mjs";
 

@@ -1,5 +1,5 @@
 // `npm test`: lint, types and tests through turbo, and at the very end one line that says how many tests passed and failed.
-// With arguments it runs only vitest, with those arguments: `npm test -- packages/raft`.
+// With arguments it runs only vitest, with those arguments: `npm test -- packages/core/raft`.
 import { runTests } from "./run-tests.mjs";
 
 const vitestArguments = process.argv.slice(2);

@@ -15,7 +15,7 @@ export interface BuiltPlayground extends AsyncDisposable {
 
 export async function servePlayground(): Promise<BuiltPlayground> {
   const browser = await chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
-  const server = await serveFolder(join(ROOT, "packages", "console", "dist"), "/a/b/");
+  const server = await serveFolder(join(ROOT, "packages", "tools", "console", "dist"), "/a/b/");
   return {
     browser,
     server,

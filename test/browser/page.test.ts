@@ -1,7 +1,7 @@
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { SCENE } from "../../packages/console/src/page/testing/staged-updates.ts";
-import type { Update } from "../../packages/console/src/protocol/update.ts";
+import { SCENE } from "../../packages/tools/console/src/page/testing/staged-updates.ts";
+import type { Update } from "../../packages/tools/console/src/protocol/update.ts";
 import { barriers, contentWidth, overflowing, overlapping } from "./rendered-page.ts";
 import { type StagedServer, serveStagedPage } from "./staged-page.ts";
 

@@ -1,8 +1,8 @@
 import type { BrowserContext } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { fragmentOf } from "../../packages/console/src/playground/link.ts";
-import type { Command } from "../../packages/console/src/protocol/channel.ts";
-import type { TimeState, Update } from "../../packages/console/src/protocol/update.ts";
+import { fragmentOf } from "../../packages/tools/console/src/playground/link.ts";
+import type { Command } from "../../packages/tools/console/src/protocol/channel.ts";
+import type { TimeState, Update } from "../../packages/tools/console/src/protocol/update.ts";
 import { type BuiltPlayground, servePlayground } from "./built-playground.ts";
 
 /** The download budget before the first render. */

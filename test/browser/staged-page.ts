@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { build } from "vite";
-import consoleConfig from "../../packages/console/vite.config.ts";
+import consoleConfig from "../../packages/tools/console/vite.config.ts";
 import { ROOT } from "../support/run-tool.ts";
 
 const PAGE = "src/page/testing/staged.html";
@@ -34,7 +34,7 @@ export async function serveStagedPage(): Promise<StagedServer> {
       outDir: folder,
       emptyOutDir: false,
       modulePreload: false,
-      rolldownOptions: { input: join(ROOT, "packages", "console", PAGE) },
+      rolldownOptions: { input: join(ROOT, "packages", "tools", "console", PAGE) },
     },
   });
   const server = createServer((request, response) => {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { assert } from "@kvorum/base";
 import { monotonicNowMs } from "@kvorum/transport";
-import type { DelayQueue } from "../../packages/transport/src/emulated-wan/delay-queue.ts";
+import type { DelayQueue } from "../../packages/server/transport/src/emulated-wan/delay-queue.ts";
 
 export interface Cable {
   readonly oneWayMs: number;

@@ -6,7 +6,7 @@ import { testCluster } from "@kvorum/cluster/testing/cluster-contract";
 import { KvorumCluster, type StartedKvorumCluster } from "@kvorum/testcontainers";
 import { parseTopology } from "@kvorum/wan";
 import { afterAll } from "vitest";
-import { recordOf } from "../../packages/testcontainers/src/container-site.ts";
+import { recordOf } from "../../packages/tools/testcontainers/src/container-site.ts";
 import { THREE_REGIONS } from "../support/failover.ts";
 
 const topology = parseTopology(THREE_REGIONS, { fileName: "three-regions.yaml" });

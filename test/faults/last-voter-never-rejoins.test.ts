@@ -2,7 +2,7 @@
 // announcements it contacts only the other old voters, but must still learn of the new epoch.
 import { MemoryNetwork } from "@kvorum/transport";
 import { expect, test } from "vitest";
-import { isAnswer, laneOf } from "../../packages/transport/src/peer-lane.ts";
+import { isAnswer, laneOf } from "../../packages/server/transport/src/peer-lane.ts";
 import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
 test("forced failover: a lone survivor of the lost region learns of the new epoch, and everything in it", async () => {

@@ -7,7 +7,7 @@ import type { RaftMessage } from "@kvorum/raft";
 import type { PeerMessage } from "@kvorum/replica";
 import { GrpcPeerTransport, monotonicNowMs, startGrpcServer } from "@kvorum/transport";
 import { expect, test } from "vitest";
-import { createFakeServices, NO_PEER_WAN, NO_WAN } from "../../packages/transport/src/testing/fake-services.ts";
+import { createFakeServices, NO_PEER_WAN, NO_WAN } from "../../packages/server/transport/src/testing/fake-services.ts";
 
 const LEADER = parseDatacenterId("leader");
 const VOTER = parseDatacenterId("voter");

@@ -10,7 +10,7 @@ import {
 } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
 import { expect, test } from "vitest";
-import { SnapshotFetch } from "../../packages/replica/src/pulling/snapshot-fetch.ts";
+import { SnapshotFetch } from "../../packages/core/replica/src/snapshots/snapshot-fetch.ts";
 
 test("snapshot fetch: acts at its requested wake-up time", () => {
   const source = parseDatacenterId("source");

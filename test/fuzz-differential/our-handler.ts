@@ -2,11 +2,13 @@
 // socket.
 import { Readable, Writable } from "node:stream";
 import { createPrng, KvorumError, parseRegion } from "@kvorum/base";
-import { type ClientAudit, type HttpRequest, KvConnect } from "@kvorum/kv-connect";
 import { createMemoryDisk, openMemoryStores } from "@kvorum/storage";
-import { MEMORY_SETTINGS } from "../../packages/embedded/src/limits.ts";
-import { createLocalClock } from "../../packages/embedded/src/store/local-clock.ts";
-import { openLocalReplica } from "../../packages/embedded/src/store/local-replica.ts";
+import { MEMORY_SETTINGS } from "../../packages/client/embedded/src/limits.ts";
+import { createLocalClock } from "../../packages/client/embedded/src/store/local-clock.ts";
+import { openLocalReplica } from "../../packages/client/embedded/src/store/local-replica.ts";
+import type { ClientAudit } from "../../packages/node/src/kv-connect/client-audit.ts";
+import type { HttpRequest } from "../../packages/node/src/kv-connect/http-messages.ts";
+import { KvConnect } from "../../packages/node/src/kv-connect/kv-connect.ts";
 import type { Answer, Database } from "./answer.ts";
 import type { Call } from "./messages.ts";
 

@@ -7,7 +7,7 @@ import { openKv } from "@kvorum/sdk";
 import { expect, onTestFinished, test } from "vitest";
 import { NodeProcess } from "../support/node-process.ts";
 
-const PROGRAM = join(import.meta.dirname, "../../packages/sdk/src/testing/computing-listener.ts");
+const PROGRAM = join(import.meta.dirname, "../../packages/client/sdk/src/testing/computing-listener.ts");
 
 test("listenQueue: a handler that computes keeps its message for as long as its process lives, and no longer", async () => {
   await using node = await NodeProcess.create();

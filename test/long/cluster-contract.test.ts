@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterRecord, LiveCluster, mustFindCluster } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/emulated";
+import { createSimCluster } from "@kvorum/cluster/simulated";
 import { testCluster } from "@kvorum/cluster/testing/cluster-contract";
 import { parseTopology } from "@kvorum/wan";
 import { afterAll } from "vitest";

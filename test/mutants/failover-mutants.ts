@@ -7,12 +7,12 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a learner retries its preferred source although it is down, and never tries the others",
     edits: [
       {
-        file: "packages/replica/src/pulling/source-ranking.ts",
+        file: "packages/core/replica/src/pulling/source-ranking.ts",
         find: "byPreference.find((source) => !this.#failedAtMs.has(source)) ??",
         replace: "byPreference[0] ??",
       },
     ],
-    killedBy: { test: "packages/replica/src/pulling/source-ranking.test.ts" },
+    killedBy: { test: "packages/core/replica/src/pulling/source-ranking.test.ts" },
   },
   {
     name: "voter-never-claims",
@@ -20,7 +20,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
       "a region that votes already, in the middle of a planned failover, cannot take over when the other is lost",
     edits: [
       {
-        file: "packages/replica/src/operator/control-handler.ts",
+        file: "packages/core/replica/src/operator/control-handler.ts",
         find: 'if (role.kind === "voter" && !isLeaderless) {',
         replace: 'if (role.kind === "voter") {',
       },
@@ -32,17 +32,17 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a voter discards its log for a response to a request that it made in another role",
     edits: [
       {
-        file: "packages/replica/src/cluster/pending-requests.ts",
+        file: "packages/core/replica/src/cluster/pending-requests.ts",
         find: "return question?.to === from ? question.purpose : null;",
         replace: 'return question?.purpose ?? (from.length > 0 ? "entries" : null);',
       },
       {
-        file: "packages/replica/src/loop/role-messages.ts",
+        file: "packages/core/replica/src/loop/role-messages.ts",
         find: 'if (role.kind === "learner" && currentEpoch(message.lineage) === role.epoch) {',
         replace: "if (currentEpoch(message.lineage) === role.epoch) {",
       },
       {
-        file: "packages/replica/src/roles/role-change.ts",
+        file: "packages/core/replica/src/roles/role-change.ts",
         find: "if (epoch === lineage.epoch) {",
         replace: "if (hardState.term === 0) {",
       },
@@ -54,12 +54,12 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "what a voter acknowledged before it lost its disk counts when it arrives after that",
     edits: [
       {
-        file: "packages/raft/src/leader.ts",
+        file: "packages/core/raft/src/leader.ts",
         find: "const countsFromRound = state.rounds.round + 1;",
         replace: "const countsFromRound = 0;",
       },
     ],
-    killedBy: { test: "packages/raft/src/raft.test.ts" },
+    killedBy: { test: "packages/core/raft/src/raft.test.ts" },
   },
   {
     name: "answered-with-anothers-commit",
@@ -67,12 +67,12 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
       "a proposal is remembered by its index alone, and answered with whatever is committed there, in whatever epoch",
     edits: [
       {
-        file: "packages/replica/src/requests/command-queue.ts",
+        file: "packages/core/replica/src/requests/command-queue.ts",
         find: 'this.#forgetUpTo(Number.POSITIVE_INFINITY, "a forced',
         replace: 'this.#forgetUpTo(Number.NEGATIVE_INFINITY, "a forced',
       },
       {
-        file: "packages/replica/src/requests/command-queue.ts",
+        file: "packages/core/replica/src/requests/command-queue.ts",
         find: "if (proposed === undefined || proposed.term !== applied.term) {\n      return { acknowledged: 0",
         replace: "if (proposed === undefined) {\n      return { acknowledged: 0",
       },
@@ -84,7 +84,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a digest that was heard in one epoch is compared with the state of another",
     edits: [
       {
-        file: "packages/replica/src/replica-parts.ts",
+        file: "packages/core/replica/src/replica-parts.ts",
         find: "ages.reset();\n      alarm.reset(applier.digest);",
         replace: "ages.reset();",
       },
@@ -96,7 +96,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a replica joins the new epoch with what it had of the branch that was left behind",
     edits: [
       {
-        file: "packages/replica/src/roles/role-change.ts",
+        file: "packages/core/replica/src/roles/role-change.ts",
         find: "const forkIndex = forkIndexOf(lineage, { lineage: former.lineage, lastIndex: log.lastIndex });",
         replace: "const forkIndex = forkIndexOf(lineage, { lineage: former.lineage, lastIndex: createLogIndex(0) });",
       },
@@ -108,7 +108,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a quarantined branch is overwritten by an empty one",
     edits: [
       {
-        file: "packages/replica/src/roles/role-change.ts",
+        file: "packages/core/replica/src/roles/role-change.ts",
         find: "await branches.save(branch, entries);",
         replace:
           "await branches.save(branch, entries);\n  await branches.save({ ...branch, lastIndex: afterIndex }, []);",
@@ -121,7 +121,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a leader whose region has lost its lease keeps another region from taking over",
     edits: [
       {
-        file: "packages/replica/src/failover/epoch-coordinator.ts",
+        file: "packages/core/replica/src/failover/epoch-coordinator.ts",
         find: "return this.#lease !== null && this.isLeaseNeeded && now >=",
         replace: "return this.#lease !== null && this.isLeaseNeeded && -now >=",
       },
@@ -133,7 +133,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a replica that must empty its state to rejoin crashes when its disk is full",
     edits: [
       {
-        file: "packages/replica/src/roles/clear-stores.ts",
+        file: "packages/core/replica/src/roles/clear-stores.ts",
         find: "await state.capacity.untilDemandFits();",
         replace: "throw error;",
       },
@@ -145,7 +145,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "crash recovery writes to the log without waiting for space",
     edits: [
       {
-        file: "packages/replica/src/roles/prepare-stores.ts",
+        file: "packages/core/replica/src/roles/prepare-stores.ts",
         find: "state.capacity?.attend(() => undefined);",
         replace: "undefined;",
       },

@@ -9,7 +9,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     pitfall: "two claimants that cannot reach each other choose the same epoch",
     edits: [
       {
-        file: "packages/replica/src/failover/epoch-claim.ts",
+        file: "packages/core/replica/src/failover/epoch-claim.ts",
         find: 'return mustExist(regions[(epoch - 1) % regions.length], "a region");',
         replace: "return this.#options.self.region;",
       },
@@ -21,7 +21,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     pitfall: "--primary-down leaves a leader serving that the command can reach",
     edits: [
       {
-        file: "packages/cluster/src/steps/forced-failover.ts",
+        file: "packages/simulation/cluster/src/operator/forced-failover.ts",
         find: "await fenceVoters(operator, { claimant, statuses }, run);",
         replace: "",
       },
@@ -33,7 +33,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     pitfall: "a host with old data exchanges messages with a restored cluster",
     edits: [
       {
-        file: "packages/replica/src/cluster/history-gate.ts",
+        file: "packages/core/replica/src/cluster/history-gate.ts",
         find: "const order = laterByMs || theirs.id - own.id;",
         replace: "const order = 0;",
       },

@@ -9,7 +9,7 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "a learner leaves a source that is delivering its backlog, and pulls the same entries again",
     edits: [
       {
-        file: "packages/replica/src/pulling/source-follower.ts",
+        file: "packages/core/replica/src/pulling/source-follower.ts",
         find: "const freshAtMs = asOfMs > broughtAtMs ? asOfMs : broughtAtMs;",
         replace:
           "const freshAtMs = isExpecting && heardAtMs > this.#active.startedAtMs ? now - 1e9 : Math.max(asOfMs, broughtAtMs);",
@@ -22,7 +22,7 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "an 8 MiB window is sent into a thin link by every source that a learner tries",
     edits: [
       {
-        file: "packages/replica/src/pulling/transfer-window.ts",
+        file: "packages/core/replica/src/transfer/transfer-window.ts",
         find: "< this.#sizeBytes;",
         replace: "< 8 * 1024 * 1024;",
       },
@@ -34,7 +34,7 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "entries that a snapshot skips have no lag",
     edits: [
       {
-        file: "packages/scenario/src/measurements/entry-lags.ts",
+        file: "packages/simulation/scenario/src/measurements/entry-lags.ts",
         find: "if (step.isLearner) {",
         replace: "if (step.isLearner && !replica.steps.snapshot.some(({ index }) => index === step.index)) {",
       },
@@ -46,19 +46,19 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "a read that is pending when a snapshot is installed counts as fresh",
     edits: [
       {
-        file: "packages/measurements/src/pending-read.ts",
+        file: "packages/server/measurements/src/pending-read.ts",
         find: "if (sinceMs < this.readAtMs) {",
         replace: "if (false) {",
       },
     ],
-    killedBy: { test: "packages/measurements/src/stale-read-ledger.test.ts" },
+    killedBy: { test: "packages/server/measurements/src/stale-read-ledger.test.ts" },
   },
   {
     name: "bandwidth-per-datacenter",
     pitfall: "each pair of datacenters gets the whole bandwidth of the link between their regions",
     edits: [
       {
-        file: "packages/wan/src/wan-model.ts",
+        file: "packages/core/wan/src/wan-model.ts",
         find: "settings.sharedBetween && sharedQueueName(...settings.sharedBetween)",
         replace: "null",
       },
@@ -70,7 +70,7 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "an overload is reported only if it lasts until the end of its phase",
     edits: [
       {
-        file: "packages/scenario/src/measurements/find-saturation.ts",
+        file: "packages/simulation/scenario/src/measurements/find-saturation.ts",
         find: "fullPeriodsOf(intervals).flatMap(",
         replace:
           "fullPeriodsOf(intervals).filter((it) => it.at(-1).toMs > this.#record.originAtMs + phases[0].fromMs + phases[0].durationMs - 500).flatMap(",

@@ -18,43 +18,43 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a leader answers reads before an entry of its own term is committed",
     edits: [
       {
-        file: "packages/raft/src/leader-reads.ts",
+        file: "packages/core/raft/src/leader-reads.ts",
         find: "return state.log.commitIndex >= role.termStartIndex;",
         replace: "return true;",
       },
     ],
-    killedBy: { test: "packages/raft/src/raft.test.ts" },
+    killedBy: { test: "packages/core/raft/src/raft.test.ts" },
   },
   {
     name: "read-without-round",
     pitfall: "a read is answered without making sure that this leader still leads",
     edits: [
       {
-        file: "packages/raft/src/leader-reads.ts",
+        file: "packages/core/raft/src/leader-reads.ts",
         find: "if (rounds.isReadWaiting || !hasLease(state, role)) {",
         replace: "if (rounds.isReadWaiting) {",
       },
     ],
-    killedBy: { test: "packages/raft/src/raft.test.ts" },
+    killedBy: { test: "packages/core/raft/src/raft.test.ts" },
   },
   {
     name: "promise-before-flush",
     pitfall: "votes and acknowledgements are sent before their state is durable",
     edits: [
       {
-        file: "packages/raft/src/persistence.ts",
+        file: "packages/core/raft/src/persistence.ts",
         find: "return this.isHardStateDurable && index <= this.#log.persistedIndex;",
         replace: "return index >= 0;",
       },
     ],
-    killedBy: { test: "packages/raft/src/raft.test.ts" },
+    killedBy: { test: "packages/core/raft/src/raft.test.ts" },
   },
   {
     name: "applied-index-apart",
     pitfall: "the applied index is persisted apart from the data",
     edits: [
       {
-        file: "packages/kv/src/state/applied-state.ts",
+        file: "packages/core/kv/src/state/applied-state.ts",
         find: 'writer.put("meta", APPLIED_KEY, bytes.take());',
         replace: 'if (state.position.index % 5 === 0) writer.put("meta", APPLIED_KEY, bytes.take());',
       },
@@ -66,19 +66,19 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a voter that lost its hard state votes as if it had never voted",
     edits: [
       {
-        file: "packages/raft/src/recovery.ts",
+        file: "packages/core/raft/src/recovery.ts",
         find: "if (isLost && (hasOthers || isCutShort)) {",
         replace: "if (isLost && !hasOthers) {",
       },
     ],
-    killedBy: { test: "packages/raft/src/raft.test.ts" },
+    killedBy: { test: "packages/core/raft/src/raft.test.ts" },
   },
   {
     name: "minority-decides",
     pitfall: "a quorum that is no majority of datacenters",
     edits: [
       {
-        file: "packages/raft/src/quorum.ts",
+        file: "packages/core/raft/src/quorum.ts",
         find: "return Math.floor(voters.length / 2) + 1;",
         replace: "return Math.max(1, Math.floor(voters.length / 2));",
       },
@@ -90,7 +90,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a snapshot, or a state, without the configuration in it",
     edits: [
       {
-        file: "packages/kv/src/apply/state-machine.ts",
+        file: "packages/core/kv/src/apply/state-machine.ts",
         find: 'configuration: entry.kind === "configuration" ? entry.payload.slice() : cluster.configuration,',
         replace: "configuration: cluster.configuration,",
       },
@@ -102,19 +102,19 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "the log is cut beyond what the state on disk has",
     edits: [
       {
-        file: "packages/replica/src/apply/compaction.ts",
+        file: "packages/core/replica/src/apply/compaction.ts",
         find: "const throughNow = createLogIndex(Math.min(through, checkpointIndex));",
         replace: "const throughNow = createLogIndex(Math.max(through, checkpointIndex));",
       },
     ],
-    killedBy: { test: "packages/replica/src/apply/compaction.test.ts" },
+    killedBy: { test: "packages/core/replica/src/apply/compaction.test.ts" },
   },
   {
     name: "session-not-waited-for",
     pitfall: "a bookmark is not compared with the applied position",
     edits: [
       {
-        file: "packages/replica/src/requests/read-context.ts",
+        file: "packages/core/replica/src/requests/read-context.ts",
         find: 'return { kind: bookmark.index <= index && bookmark.epoch <= epoch ? "serve" : "wait" };',
         replace: 'return { kind: epoch >= 0 || index >= 0 ? "serve" : "wait" };',
       },
@@ -126,7 +126,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a bounded read is served by a replica that cannot prove its age",
     edits: [
       {
-        file: "packages/replica/src/requests/read-context.ts",
+        file: "packages/core/replica/src/requests/read-context.ts",
         find: "return context.provenAgeMs !== null && context.provenAgeMs <= consistency.maxStalenessMs",
         replace: "return context.provenAgeMs === null || consistency.maxStalenessMs >= 0",
       },
@@ -138,19 +138,19 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a replica takes the arrival of a heartbeat for the age of what it says",
     edits: [
       {
-        file: "packages/replica/src/shipping/state-age.ts",
+        file: "packages/core/replica/src/staleness/state-age.ts",
         find: "createInstantMs(echoMs - completeAgeMs * (1 + this.#options.clockDriftShareMax))",
         replace: "createInstantMs(this.#askedLastAtMs)",
       },
     ],
-    killedBy: { test: "packages/replica/src/shipping/state-age.test.ts" },
+    killedBy: { test: "packages/core/replica/src/staleness/state-age.test.ts" },
   },
   {
     name: "retry-applied-twice",
     pitfall: "an ambiguous commit is retried and applied twice",
     edits: [
       {
-        file: "packages/kv/src/state/client-session.ts",
+        file: "packages/core/kv/src/state/client-session.ts",
         find: "(this.#added.get(sequence) ?? this.#results.get(sequence))",
         replace: "undefined",
       },
@@ -162,7 +162,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a leader expires keys by its own wrong clock",
     edits: [
       {
-        file: "packages/replica/src/cluster/quorum-clock.ts",
+        file: "packages/core/replica/src/cluster/quorum-clock.ts",
         find: "Math.abs(majorityMs - ownMs) <= CLOCK_TOLERANCE_MS",
         replace: "true",
       },
@@ -174,7 +174,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "an atomic write that is refused leaves a part of its effects",
     edits: [
       {
-        file: "packages/kv/src/apply/apply-write.ts",
+        file: "packages/core/kv/src/apply/apply-write.ts",
         find: "if (failedChecks.length > 0) {",
         replace:
           'if (failedChecks.length > 0) { const first = mutations[0]; if (first?.kind === "set") putRecord(context, useDatabase(context, name), { key: first.key, value: first.value, expireAtMs: null });',
@@ -187,7 +187,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a short batch is returned before the end of a range",
     edits: [
       {
-        file: "packages/kv/src/state/read-ranges.ts",
+        file: "packages/core/kv/src/state/read-ranges.ts",
         find: '.range("records", { start, end, limit, reverse })',
         replace: '.range("records", { start, end, limit: Math.min(limit, 2), reverse })',
       },
@@ -199,7 +199,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a failed check does not reject the write: lost updates",
     edits: [
       {
-        file: "packages/kv/src/apply/apply-write.ts",
+        file: "packages/core/kv/src/apply/apply-write.ts",
         find: "if (!holds(reader, databaseNumber, check)) {",
         replace: "if (reader === undefined && holds(reader, databaseNumber, check)) {",
       },
@@ -211,7 +211,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a forced failover that destroys the losing branch",
     edits: [
       {
-        file: "packages/replica/src/roles/role-change.ts",
+        file: "packages/core/replica/src/roles/role-change.ts",
         find: "await branches.save(branch, entries);",
         replace:
           "await branches.save({ ...branch, firstIndex: createLogIndex(forkIndex + 1), lastIndex: forkIndex, commitIndex: forkIndex }, []);",
@@ -224,35 +224,35 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a bookmark of the old branch matches the same index of the new one",
     edits: [
       {
-        file: "packages/replica/src/requests/read-context.ts",
+        file: "packages/core/replica/src/requests/read-context.ts",
         find: "if (!check.ok) {",
         replace: "if (!check.ok && bookmark.index < 0) {",
       },
     ],
-    killedBy: { test: "packages/replica/src/requests/router.test.ts" },
+    killedBy: { test: "packages/core/replica/src/requests/router.test.ts" },
   },
   {
     name: "expiry-by-own-clock",
     pitfall: "each replica decides by its own clock what has expired",
     edits: [
       {
-        file: "packages/replica/src/replica-parts.ts",
+        file: "packages/core/replica/src/replica-parts.ts",
         find: "applier = new Applier(state);",
         replace: "applier = new Applier(state, clock);",
       },
       {
-        file: "packages/replica/src/apply/applier.ts",
+        file: "packages/core/replica/src/apply/applier.ts",
         find: "constructor(store: StateStore) {",
         replace: "constructor(store: StateStore, clock: any) { (this as any).clock = clock;",
       },
       {
-        file: "packages/replica/src/apply/applier.ts",
+        file: "packages/core/replica/src/apply/applier.ts",
         find: "const from = createLogIndex(this.appliedIndex + 1);",
         replace:
           "const from = createLogIndex(this.appliedIndex + 1); (globalThis as any).mutantWallMs = (this as any).clock.wallNow();",
       },
       {
-        file: "packages/kv/src/apply/sweep.ts",
+        file: "packages/core/kv/src/apply/sweep.ts",
         find: "dueTimers(context.writer, context.nowMs, SWEEP_ROWS_MAX)",
         replace: "dueTimers(context.writer, (globalThis as any).mutantWallMs ?? context.nowMs, SWEEP_ROWS_MAX)",
       },
@@ -264,7 +264,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a retried sum counts again, though its client is told the first result",
     edits: [
       {
-        file: "packages/kv/src/apply/apply-command.ts",
+        file: "packages/core/kv/src/apply/apply-command.ts",
         find: "if (known !== undefined) {",
         replace:
           'if (known !== undefined && write.mutations.some(({ kind }) => kind === "sum")) applyWrite(context, write); if (known !== undefined) {',
@@ -278,7 +278,7 @@ export const MUTANTS: readonly Mutant[] = [
       "a watch is woken by what its replica commits as the leader, not by what it applies: at a learner it sleeps on",
     edits: [
       {
-        file: "packages/replica/src/apply/visible-entries.ts",
+        file: "packages/core/replica/src/apply/visible-entries.ts",
         find: "router.entryVisible(entry);",
         replace: "if (role.isLeader) router.entryVisible(entry);",
       },
@@ -290,7 +290,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a message counts as delivered although the leader died before a listener received it",
     edits: [
       {
-        file: "packages/kv/src/apply/queue.ts",
+        file: "packages/core/kv/src/apply/queue.ts",
         find: "wait(context, database, id, { ...status, silentDeliveries: status.silentDeliveries + 1, dueAtMs: context.nowMs });",
         replace: "removeMessage(context.writer, database.number, id);",
       },
@@ -302,7 +302,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a message that its listener has finished is delivered again",
     edits: [
       {
-        file: "packages/kv/src/apply/queue.ts",
+        file: "packages/core/kv/src/apply/queue.ts",
         find: "if (delivery.ok) {\n    removeMessage(context.writer, database.number, delivery);",
         replace:
           "if (delivery.ok && delivery.delivery > 1) {\n    removeMessage(context.writer, database.number, delivery);\n  } else if (delivery.ok) {\n    wait(context, database, delivery, { ...status, dueAtMs: context.nowMs });",
@@ -315,7 +315,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a message is redelivered while its listener computes",
     edits: [
       {
-        file: "packages/transport/src/held-messages.ts",
+        file: "packages/server/transport/src/held-messages.ts",
         find: "this.#speakFor(late);",
         replace: "this.#answered();",
       },
@@ -327,7 +327,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a set without an expiry keeps the previous one",
     edits: [
       {
-        file: "packages/kv/src/apply/records.ts",
+        file: "packages/core/kv/src/apply/records.ts",
         find: "removePreviousRecord(context, database, { storedKey, key });",
         replace:
           'const was = writer.get("records", storedKey); expireAtMs ??= was === undefined ? null : recordMetadata(was).expireAtMs; removePreviousRecord(context, database, { storedKey, key });',
@@ -340,24 +340,24 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a leader waits for a sweep that an election took out of the log, and never sweeps again",
     edits: [
       {
-        file: "packages/replica/src/requests/sweeper.ts",
+        file: "packages/core/replica/src/requests/sweeper.ts",
         find: "this.#inFlight = null;\n    this.#wakeAtMs = Number.POSITIVE_INFINITY;\n  }",
         replace: "this.#wakeAtMs = Number.POSITIVE_INFINITY;\n  }",
       },
       {
-        file: "packages/replica/src/requests/sweeper.ts",
+        file: "packages/core/replica/src/requests/sweeper.ts",
         find: "(inFlight.term !== term || inFlight.index <= appliedIndex)",
         replace: "inFlight.index === appliedIndex",
       },
     ],
-    killedBy: { test: "packages/replica/src/requests/sweeper.test.ts" },
+    killedBy: { test: "packages/core/replica/src/requests/sweeper.test.ts" },
   },
   {
     name: "drop-keeps-records",
     pitfall: "a dropped database whose name is used again shows what it had",
     edits: [
       {
-        file: "packages/kv/src/apply/database-lifetime.ts",
+        file: "packages/core/kv/src/apply/database-lifetime.ts",
         find: "databases.drop(name);",
         replace: "if (changes === undefined) databases.drop(name);",
       },

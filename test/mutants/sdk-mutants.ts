@@ -7,7 +7,7 @@ export const SDK_MUTANTS: readonly Mutant[] = [
     pitfall: "a commit is retried under a new sequence number, so it is not deduplicated",
     edits: [
       {
-        file: "packages/sdk/src/remote/remote-submitter.ts",
+        file: "packages/client/sdk/src/remote/remote-submitter.ts",
         find: "pending.attempts ??= new Attempts();",
         replace:
           'pending.attempts ??= new Attempts(); if (pending.sequence !== null) { this.#sequence.finish(pending.sequence, failedOutcome("closed", "")); pending.sequence = this.#sequence.draw(); }',
@@ -20,7 +20,7 @@ export const SDK_MUTANTS: readonly Mutant[] = [
     pitfall: "a commit does not advance its session's bookmark",
     edits: [
       {
-        file: "packages/sdk/src/kv-session.ts",
+        file: "packages/client/sdk/src/kv-session.ts",
         find: "this.bookmarks.saw(versionstamp);\n    return { ok: true",
         replace: "return { ok: true",
       },

@@ -1,6 +1,6 @@
 // A snapshot over a fast link is limited by its source, so that the disks of both ends still serve the log.
 import { expect, test } from "vitest";
-import { SNAPSHOT_BYTES_PER_MS_MAX, SNAPSHOT_CHUNK_BYTES } from "../../packages/replica/src/limits.ts";
+import { SNAPSHOT_BYTES_PER_MS_MAX, SNAPSHOT_CHUNK_BYTES } from "../../packages/core/replica/src/limits.ts";
 import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
 test("snapshot: a wiped voter is refilled no faster than the rate limit, and writes succeed meanwhile", async () => {

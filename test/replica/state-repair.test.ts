@@ -1,6 +1,6 @@
 // A replica whose state and checkpoint are both corrupt, on virtual time.
 
-import { createSimCluster } from "@kvorum/cluster/emulated";
+import { createSimCluster } from "@kvorum/cluster/simulated";
 import { createTopology, datacentersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";

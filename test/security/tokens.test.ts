@@ -158,7 +158,7 @@ test("tokens: an unmodified Deno program connects over TLS, and gets permission 
 test("tokens: under Deno the SDK connects over TLS, but not to a server that it does not trust", async () => {
   const run = (tls: ClientAccess["tls"]): Promise<{ stdout: string }> => {
     const options = JSON.stringify({ tls, accessToken: shop, database: "shop" });
-    const program = `import { openKv } from "./packages/sdk/src/index.ts";
+    const program = `import { openKv } from "./packages/client/sdk/src/index.ts";
       using kv = await openKv("kvorums://${cluster.addressOf("frankfurt")}", ${options});
       console.log(String((await kv.set(["sdk"], 1)).ok));`;
     return promisify(execFile)(DENO, ["eval", "--no-lock", program], { cwd: join(import.meta.dirname, "..", "..") });

@@ -1,7 +1,7 @@
 // The production archiver on a simulated cluster.
 import { createPrng, KvorumError, mustExist } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
-import { createSimCluster, type SimCluster } from "@kvorum/cluster/emulated";
+import { createSimCluster, type SimCluster } from "@kvorum/cluster/simulated";
 import { expect, test } from "vitest";
 import { Archiver, type ArchiverEvent } from "../../packages/cli/src/archive/archiver.ts";
 import type { ArchiveNode } from "../../packages/cli/src/archive/log-sources.ts";

@@ -1,6 +1,6 @@
 // Every library scenario meets its expectations on virtual time under one seed. Others are in scenario-seeds.test.ts.
 import { basename } from "node:path";
-import { createSimCluster } from "@kvorum/cluster/emulated";
+import { createSimCluster } from "@kvorum/cluster/simulated";
 import { isReportOk, runScenario } from "@kvorum/scenario";
 import { expect, test } from "vitest";
 import { libraryFiles } from "../../packages/cli/src/scenario/find-scenario.ts";

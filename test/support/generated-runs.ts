@@ -1,6 +1,6 @@
 // The two independent checks of a report, each on a scenario generated from a seed.
 import { createPrng, mustExist, type Prng } from "@kvorum/base";
-import { createSimCluster } from "@kvorum/cluster/emulated";
+import { createSimCluster } from "@kvorum/cluster/simulated";
 import { loadScenario, type Report, runScenario } from "@kvorum/scenario";
 import { createTopology } from "@kvorum/wan";
 import { expect } from "vitest";

@@ -2,18 +2,14 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { codeOf, mustReadFiles, REPOSITORY_FOLDER, type SourceFile } from "./source-files.ts";
+import { codeOf, findings, mustReadFiles, REPOSITORY_FOLDER } from "./source-files.ts";
 
 const LINES_MAX = 500;
 
-const isSource = (path: string): boolean => /^(?:packages\/[^/]+\/(?:src|bin)|test|tools)\/.*\.(?:ts|mjs)$/.test(path);
+const isSource = (path: string): boolean => /^(?:packages\/.+\/(?:src|bin)|test|tools)\/.*\.(?:ts|mjs)$/.test(path);
 const sources = mustReadFiles(".", isSource);
 const tests = sources.filter(({ path }) => path.endsWith(".test.ts"));
 const documents = mustReadFiles(".", (path) => path.endsWith(".md"));
-
-function findings(files: readonly SourceFile[], find: (file: SourceFile) => readonly string[]): readonly string[] {
-  return files.flatMap((file) => find(file).map((finding) => `${file.path}: ${finding}`));
-}
 
 test(`files: none is longer than ${LINES_MAX} lines`, () => {
   const long = findings(sources, ({ text }) => {
@@ -51,13 +47,6 @@ test("files: an index.ts is a list of exports and nothing else", () => {
   expect(wrong).toEqual([]);
 });
 
-test("files: nothing is exported as default", () => {
-  const wrong = findings(sources, ({ text }) =>
-    /^export\s+default\b/m.test(codeOf(text)) ? ["has a default export"] : [],
-  );
-  expect(wrong).toEqual([]);
-});
-
 test("files: a TODO names the condition that ends it", () => {
   const unconditional = findings(sources, ({ path, text }) =>
     path === "test/tidy/files.test.ts"
@@ -65,16 +54,6 @@ test("files: a TODO names the condition that ends it", () => {
       : [...text.matchAll(/\bTODO\b(?! when )[^\n]*/g)].map(([comment]) => comment),
   );
   expect(unconditional).toEqual([]);
-});
-
-const TEST_TITLE = /(?:^|[^.\w])(?:test|it)(?:\.[\w.]+)?\(\s*(["'`])((?:(?!\1)[^\\]|\\.)*)\1/g;
-
-test("tests: every title is a subject and a claim", () => {
-  const wrong = findings(tests, ({ text }) =>
-    [...text.matchAll(TEST_TITLE)].map((match) => match[2] ?? "").filter((title) => !/\S: \S/.test(title)),
-  );
-  expect(tests.length).toBeGreaterThan(0);
-  expect(wrong).toEqual([]);
 });
 
 test("tests: flat, and none is permanently skipped or focused", () => {
@@ -106,14 +85,4 @@ test("documents: every relative link resolves", () => {
       .filter((target) => !existsSync(join(REPOSITORY_FOLDER, dirname(path), target))),
   );
   expect(broken).toEqual([]);
-});
-
-/** Terms of other systems for concepts that have a name in the glossary. */
-const FORBIDDEN_WORDS = /\b(?:slave|standby|ballot|txid|zxid|LSN|failback|splitBrain)\b/g;
-
-test("words: none that the glossary replaces", () => {
-  const wrong = findings(sources, ({ path, text }) =>
-    path === "test/tidy/files.test.ts" ? [] : [...text.matchAll(FORBIDDEN_WORDS)].map(([word]) => `says ${word}`),
-  );
-  expect(wrong).toEqual([]);
 });

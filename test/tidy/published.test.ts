@@ -11,7 +11,7 @@ interface Manifest {
 }
 
 const published = JSON.parse(readFileSync(join(REPOSITORY_FOLDER, "package.json"), "utf8")) as Manifest;
-const packages = mustReadFiles("packages", (path) => /^packages\/[^/]+\/package\.json$/.test(path)).map(
+const packages = mustReadFiles("packages", (path) => path.endsWith("/package.json")).map(
   ({ text }) => JSON.parse(text) as Manifest,
 );
 
@@ -29,6 +29,6 @@ test("published: it depends on the libraries of its packages, in the same versio
 
 test("published: what it exports is what `kvorum` exports in a clone", () => {
   const source = packages.find((manifest) => "./testcontainers" in (manifest.exports ?? {}));
-  const doors = Object.keys(published.exports).filter((door) => door !== "./package.json");
-  expect(doors).toEqual(Object.keys(source?.exports ?? {}));
+  const subpaths = Object.keys(published.exports).filter((subpath) => subpath !== "./package.json");
+  expect(subpaths).toEqual(Object.keys(source?.exports ?? {}));
 });

@@ -38,9 +38,23 @@ function walk(folder: string): readonly string[] {
   });
 }
 
+/**
+ * One line per finding, which names its file.
+ * @throws Error — there are no files
+ */
+export function findings(
+  files: readonly SourceFile[],
+  find: (file: SourceFile) => readonly string[],
+): readonly string[] {
+  if (files.length === 0) {
+    throw new Error("nothing to check");
+  }
+  return files.flatMap((file) => find(file).map((finding) => `${file.path}: ${finding}`));
+}
+
 /** A test, or a helper that only tests import. */
 export function isTestPath(path: string): boolean {
-  return /\.test\.tsx?$/.test(path) || path.includes("/src/testing/");
+  return /\.test\.tsx?$/.test(path) || /\/src\/(?:.+\/)?testing\//.test(path);
 }
 
 const FROM_CLAUSE =
@@ -53,14 +67,6 @@ export function importsOf(text: string): readonly string[] {
   return [FROM_CLAUSE, BARE_IMPORT, DYNAMIC_IMPORT].flatMap((pattern) =>
     [...text.matchAll(pattern)].map((match) => match[1] ?? ""),
   );
-}
-
-/** `@grpc/grpc-js/build/x` is of package `@grpc/grpc-js`, `pure-rand/generator/x` of `pure-rand`. */
-export function packageNameOf(specifier: string): string {
-  return specifier
-    .split("/")
-    .slice(0, specifier.startsWith("@") ? 2 : 1)
-    .join("/");
 }
 
 const COMMENT_OR_STRING = /\/\*[\s\S]*?\*\/|\/\/[^\n]*|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`(?:[^`\\]|\\.)*`/g;

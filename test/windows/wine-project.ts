@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { closeEnvironment, openEnvironment } from "../../packages/storage/src/lmdb/environment.ts";
+import { closeEnvironment, openEnvironment } from "../../packages/server/storage/src/lmdb/environment.ts";
 import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
 
 /** Node 24 crashes under Wine 8. */

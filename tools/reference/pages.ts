@@ -1,12 +1,12 @@
 // The generated pages of docs/reference.
 import { z } from "zod";
-import { ERROR_CODES } from "../../packages/base/src/errors.ts";
+import { ERROR_CODES } from "../../packages/core/base/src/errors.ts";
+import { CLOUD_REGIONS, findRegionPlace, placeOf } from "../../packages/core/wan/src/region-places.ts";
+import { ESTIMATE_ERROR_PERCENT, MEASURED_REGIONS } from "../../packages/core/wan/src/region-rtt.ts";
+import { extendingTopologySchema, topologySchema } from "../../packages/core/wan/src/topology-schema.ts";
 import { OVERRIDES, settingsSchema, variableOf } from "../../packages/node/src/config.ts";
 import { SETTING_DESCRIPTIONS } from "../../packages/node/src/config-help.ts";
-import { scenarioJsonSchema } from "../../packages/scenario/src/schema/scenario-schema.ts";
-import { CLOUD_REGIONS, findRegionPlace, placeOf } from "../../packages/wan/src/region-places.ts";
-import { ESTIMATE_ERROR_PERCENT, MEASURED_REGIONS } from "../../packages/wan/src/region-rtt.ts";
-import { extendingTopologySchema, topologySchema } from "../../packages/wan/src/topology-schema.ts";
+import { scenarioJsonSchema } from "../../packages/simulation/scenario/src/schema/scenario-schema.ts";
 import { apiPage } from "./api-page.ts";
 import { cliPage } from "./cli-page.ts";
 import { capitalize, code, page, prose, table } from "./markdown.ts";

@@ -1,8 +1,8 @@
 // Limits and timeouts of a datacenter process.
 import { assert } from "@kvorum/base";
-import { REQUESTS_IN_FLIGHT_MAX } from "@kvorum/kv-connect";
 import type { RaftTiming } from "@kvorum/raft";
 import { LEADERSHIP_TRANSFER_MS_MAX } from "@kvorum/replica";
+import { REQUESTS_IN_FLIGHT_MAX } from "./kv-connect/limits.ts";
 
 /** Grace period for in-flight operations at shutdown, in ms. Equals the SDK's default timeout. */
 export const DRAIN_MS_MAX = 5_000;
@@ -56,7 +56,7 @@ const UNLIMITED = 2 ** 32 - 1;
 /**
  * A Deno program uses one HTTP/2 connection for all its reads, writes and watches. If it closes, Deno retries every
  * in-flight request, and an already applied sum counts twice. So a well-behaved program must never hit a limit that
- * closes the connection; packages/kv-connect bounds memory per request instead. Node's limits, and the behaviour of
+ * closes the connection; packages/node/src/kv-connect bounds memory per request instead. Node's limits, and the behaviour of
  * Deno's client:
  *
  * | limit | Node's default | here | why |

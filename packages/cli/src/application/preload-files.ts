@@ -4,8 +4,8 @@ import { renameSync, writeFileSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/cluster";
 import { type HookConfig, nodeOptionsOf, type PortTable } from "@kvorum/hook/dev-protocol";
+import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/runtime/files";
 
 const NODE_MAJOR_MIN = 22;
 

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, opendir, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join, relative, sep } from "node:path";
-import { OWNER_ONLY_MODE, writeFailure } from "@kvorum/cluster";
+import { OWNER_ONLY_MODE, writeFailure } from "@kvorum/runtime/files";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import type { ObjectStore } from "./object-store.ts";
 

@@ -1,6 +1,7 @@
 // The nodes of a running cluster, for an archiver.
-import { type ClusterRecord, grpcAddressOf, writeFailure } from "@kvorum/cluster";
+import { type ClusterRecord, grpcAddressOf } from "@kvorum/cluster";
 import { connectAdmin, type StateChunk } from "@kvorum/protocol";
+import { writeFailure } from "@kvorum/runtime/files";
 import { CHUNK_HEAD_BYTES, decodeRows, encodeChunk } from "../backup/backup-format.ts";
 import { openSpool } from "../backup/spool.ts";
 import { ARCHIVE_CALL_MS_MAX } from "../limits.ts";

@@ -5,8 +5,8 @@ import { addAbortSignal, type Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { KvorumError } from "@kvorum/base";
-import { assertBackup, FILE_BEGINNING_BYTES, isGzip, STDIN_PATHS, writeFailure } from "@kvorum/cluster";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
+import { assertBackup, FILE_BEGINNING_BYTES, isGzip, STDIN_PATHS, writeFailure } from "@kvorum/runtime/files";
 import { BACKUP_CHUNK_BYTES_MAX, BACKUP_HEADER_BYTES } from "../limits.ts";
 import {
   type BackupChunk,

@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { noSuchPlace, OWNER_ONLY_MODE } from "@kvorum/cluster";
+import { noSuchPlace, OWNER_ONLY_MODE } from "@kvorum/runtime/files";
 
 export interface Spool {
   readonly handle: FileHandle;

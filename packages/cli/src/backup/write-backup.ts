@@ -2,10 +2,10 @@
 import { write } from "node:fs";
 import { promisify } from "node:util";
 import { KvorumError } from "@kvorum/base";
-import { writeFailure } from "@kvorum/cluster";
 import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
+import { writeFailure } from "@kvorum/runtime/files";
 import { BACKUP_HEADER_BYTES } from "../limits.ts";
 import { type OutputFile, openOutputFile, writeChunk } from "../output/output-file.ts";
 import { type BackupMetadata, encodeChunk, encodeHeader } from "./backup-format.ts";

@@ -12,8 +12,8 @@ import {
 } from "@kvorum/kv";
 import type { BranchCommand, BranchInfo } from "@kvorum/protocol";
 import { v8Serializer } from "@kvorum/sdk";
-import type { Json, JsonObject } from "@kvorum/typed-json";
-import { encodeJsonValue } from "@kvorum/typed-json";
+import type { Json, JsonObject } from "@kvorum/sdk/typed-json";
+import { encodeJsonValue } from "@kvorum/sdk/typed-json";
 
 /** A line of an export; names and meaning are in docs/operations/operate.md. */
 export interface CommandDocument {

@@ -1,6 +1,6 @@
 // kvorum delete: removes one key.
 
-import { parseKeyText } from "@kvorum/typed-json";
+import { parseKeyText } from "@kvorum/sdk/typed-json";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";

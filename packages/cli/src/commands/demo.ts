@@ -1,6 +1,6 @@
 // kvorum demo: the default cluster, the replication-lag scenario, a report; needs nothing and leaves nothing running.
 import { join } from "node:path";
-import { KVORUM_FOLDER } from "@kvorum/cluster";
+import { KVORUM_FOLDER } from "@kvorum/runtime/files";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { OutputOptions } from "../frame/run-command.ts";

@@ -1,7 +1,7 @@
 // kvorum export: the records of a database as lines of JSON.
 import { statSync } from "node:fs";
 import { KvorumError, shellWord } from "@kvorum/base";
-import { parseKeyText } from "@kvorum/typed-json";
+import { parseKeyText } from "@kvorum/sdk/typed-json";
 import { Command } from "commander";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import { exportRecords } from "../data/export-records.ts";

@@ -1,6 +1,6 @@
 // kvorum get: one key.
 
-import { encodeJsonValue, parseKeyText } from "@kvorum/typed-json";
+import { encodeJsonValue, parseKeyText } from "@kvorum/sdk/typed-json";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, formatProvenance, withClient } from "../frame/client.ts";

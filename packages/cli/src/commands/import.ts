@@ -3,7 +3,7 @@ import { createReadStream, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { KvorumError } from "@kvorum/base";
-import { STDIN_PATHS } from "@kvorum/cluster";
+import { STDIN_PATHS } from "@kvorum/runtime/files";
 import { Command } from "commander";
 import { assertDenoFile } from "../data/deno-source.ts";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";

@@ -3,7 +3,7 @@ import { inspectQueue, mustFindCluster } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
 import { type PendingMessage, QUEUE_INSPECT_MESSAGES_MAX } from "@kvorum/kv";
 import type { QueueInspection } from "@kvorum/protocol";
-import { excerpt, type Json, readableValueToJson } from "@kvorum/typed-json";
+import { excerpt, type Json, readableValueToJson } from "@kvorum/sdk/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";

@@ -1,7 +1,7 @@
 // kvorum list: the keys of a range in order.
 import { KvorumError } from "@kvorum/base";
 import type { KvListSelector, KvProvenance } from "@kvorum/sdk";
-import { parseKeyText } from "@kvorum/typed-json";
+import { parseKeyText } from "@kvorum/sdk/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";

@@ -1,6 +1,6 @@
 // kvorum sum | min | max: atomic numeric mutations, without a read.
 
-import { parseKeyText } from "@kvorum/typed-json";
+import { parseKeyText } from "@kvorum/sdk/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";

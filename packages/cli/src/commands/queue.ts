@@ -4,7 +4,7 @@ import { isTransient, KvorumError } from "@kvorum/base";
 import { decodeValue } from "@kvorum/keyspace";
 import type { Delivery, Operation, Outcome, QueueStep } from "@kvorum/kv";
 import { type Submitter, v8Serializer } from "@kvorum/sdk";
-import { encodeJsonValue, parseKeyText, parseValueText } from "@kvorum/typed-json";
+import { encodeJsonValue, parseKeyText, parseValueText } from "@kvorum/sdk/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";

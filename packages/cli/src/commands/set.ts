@@ -1,6 +1,6 @@
 // kvorum set: one key, one value.
 
-import { parseKeyText, parseValueText } from "@kvorum/typed-json";
+import { parseKeyText, parseValueText } from "@kvorum/sdk/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";

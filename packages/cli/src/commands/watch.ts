@@ -1,6 +1,6 @@
 // kvorum watch: prints the values of keys, initially and on every change.
 import type { KvEntryMaybe } from "@kvorum/sdk";
-import { encodeJsonValue, parseKeyText } from "@kvorum/typed-json";
+import { encodeJsonValue, parseKeyText } from "@kvorum/sdk/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, formatProvenance, withClient } from "../frame/client.ts";

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { crc32Of, KvorumError } from "@kvorum/base";
-import { writeJsonAtomic } from "@kvorum/cluster";
+import { writeJsonAtomic } from "@kvorum/runtime/files";
 import { z } from "zod";
 import { IMPORT_POSITION_INTERVAL_MS } from "../limits.ts";
 import type { StreamPosition } from "./record-reader.ts";

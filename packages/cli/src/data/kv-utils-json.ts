@@ -1,8 +1,8 @@
 // Keys and values as @deno/kv-utils and kv-toolbox export them, {"type":"bigint","value":"100"}, in the typed forms of
-// @kvorum/typed-json. Types that have no form of their own become what V8 writes for them.
+// @kvorum/sdk/typed-json. Types that have no form of their own become what V8 writes for them.
 import { KvorumError } from "@kvorum/base";
 import { v8Serializer } from "@kvorum/sdk";
-import { decodeJsonValue, excerpt, isJsonObject, type Json, type JsonObject } from "@kvorum/typed-json";
+import { decodeJsonValue, excerpt, isJsonObject, type Json, type JsonObject } from "@kvorum/sdk/typed-json";
 
 /** Whether a key is in this format; no other key has objects with these members. */
 export function isKvUtilsKey(key: Json | undefined): key is readonly JsonObject[] {

@@ -2,7 +2,7 @@
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { detectEncoding, KvorumError, type TextEncoding } from "@kvorum/base";
-import { assertText, FILE_BEGINNING_BYTES, isGzip } from "@kvorum/cluster";
+import { assertText, FILE_BEGINNING_BYTES, isGzip } from "@kvorum/runtime/files";
 
 type Chunks = AsyncGenerator<Uint8Array>;
 

@@ -6,7 +6,7 @@
 //   {"key":["visits"],"value":{"$u64":"7"},"expireAtMs":1798761600000}
 //   {"end":{"records":2}}
 //
-// The format is lossless: a value is written as typed JSON (@kvorum/typed-json) only if that round-trips to the same
+// The format is lossless: a value is written as typed JSON (@kvorum/sdk/typed-json) only if that round-trips to the same
 // bytes, and otherwise as its stored bytes, {"$v8":"base64"}. Likewise a non-tuple key is `keyBytes`. Typed JSON
 // decodes to the same value, but not always to the same bytes: V8 writes a small integer as an integer or a double,
 // depending on its internal representation.
@@ -25,7 +25,7 @@ import {
   storedKeyToJson,
   storedValueFromJson,
   storedValueToJson,
-} from "@kvorum/typed-json";
+} from "@kvorum/sdk/typed-json";
 import { nearestName } from "@kvorum/wan";
 import { EXPIRE_AT_MS_MIN } from "../limits.ts";
 import { formFromKvUtils, isKvUtilsKey } from "./kv-utils-json.ts";

@@ -8,14 +8,13 @@ import {
   loadTopology,
   mustFindCluster,
   nameOfCluster,
-  requireOutputFolder,
   watchCluster,
-  writeFailure,
 } from "@kvorum/cluster";
 import { renderProfilePage } from "@kvorum/drawing/profile-page";
 import type { Recording } from "@kvorum/hook/recording";
 import type { Profile } from "@kvorum/profile";
 import { Profiler } from "@kvorum/profile/profiler";
+import { requireOutputFolder, writeFailure } from "@kvorum/runtime/files";
 import { clientRegionsOf, type Topology } from "@kvorum/wan";
 import type { Copy } from "../application/application-copy.ts";
 import { choosePorts } from "../application/choose-ports.ts";

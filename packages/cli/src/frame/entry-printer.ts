@@ -1,6 +1,6 @@
 // Streams list entries as text lines or as one JSON document.
 import type { KvEntry, KvProvenance } from "@kvorum/sdk";
-import { encodeJsonValue } from "@kvorum/typed-json";
+import { encodeJsonValue } from "@kvorum/sdk/typed-json";
 import { counted } from "../output/counted.ts";
 import { formatValue, formatValueInLine } from "../output/format-value.ts";
 import type { Paint } from "../output/paint.ts";

@@ -30,7 +30,7 @@ import {
   OWNER_ONLY_MODE,
   READABLE_MODE,
   writeFailure,
-} from "@kvorum/cluster";
+} from "@kvorum/runtime/files";
 
 export interface OutputFile {
   readonly stream: Writable;

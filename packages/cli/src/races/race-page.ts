@@ -1,9 +1,9 @@
 // A race report as the console and `--out` show it.
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { writeFailure } from "@kvorum/cluster";
 import { type RaceView, renderRacePage } from "@kvorum/drawing/race-page";
 import { headingOf, type RaceReport, summaryOfRaceReport } from "@kvorum/explore/reports";
+import { writeFailure } from "@kvorum/runtime/files";
 import { writeOutputFile } from "../output/output-file.ts";
 
 export function raceViewOf(report: RaceReport): RaceView {

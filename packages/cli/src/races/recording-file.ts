@@ -2,9 +2,9 @@
 import { mkdir, readFile, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { writeFailure } from "@kvorum/cluster";
 import { RECORDING_VERSION, type Recording } from "@kvorum/hook/recording";
 import { decodeCommand } from "@kvorum/kv";
+import { writeFailure } from "@kvorum/runtime/files";
 import { z } from "zod";
 import { RECORDING_FILE_BYTES_MAX } from "../limits.ts";
 import { writeOutputFile } from "../output/output-file.ts";

@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/cluster";
+import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/runtime/files";
 import { flagsOfTasks } from "./task-flags.ts";
 
 export type Runtime = "deno" | "node";

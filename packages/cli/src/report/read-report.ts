@@ -2,7 +2,7 @@
 import { stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { readTextFile } from "@kvorum/cluster";
+import { readTextFile } from "@kvorum/runtime/files";
 import { type Report, reportSchema } from "@kvorum/scenario";
 import { parseJson } from "../input/parse-json.ts";
 import { REPORT_BYTES_MAX } from "../limits.ts";

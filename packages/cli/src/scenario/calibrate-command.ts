@@ -1,7 +1,8 @@
 // kvorum fidelity --calibrate: writes this machine's profile.
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import { loadTopology, requireOutputFolder, TOPOLOGY_DEFAULT, writeFailure } from "@kvorum/cluster";
+import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { requireOutputFolder, writeFailure } from "@kvorum/runtime/files";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";

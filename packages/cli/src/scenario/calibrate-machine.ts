@@ -3,7 +3,7 @@
 import { mustExist } from "@kvorum/base";
 import { measureClosedLoop, measureDisk } from "@kvorum/bench";
 import { type Cluster, LiveCluster, TemporaryCluster } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/emulated";
+import { createSimCluster } from "@kvorum/cluster/simulated";
 import { loadScenario, type Report, runScenario } from "@kvorum/scenario";
 import type { Machine, Topology } from "@kvorum/wan";
 import type { Interruption } from "../frame/interruption.ts";

@@ -2,7 +2,8 @@
 // the simulation is.
 
 import { join, relative, resolve } from "node:path";
-import { requireOutputFolder, topologyFilesIn } from "@kvorum/cluster";
+import { topologyFilesIn } from "@kvorum/cluster";
+import { requireOutputFolder } from "@kvorum/runtime/files";
 import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";

@@ -1,7 +1,7 @@
 // Resolves a scenario name to a local or bundled file.
 import { existsSync, readdirSync } from "node:fs";
 import { basename, extname, join, resolve } from "node:path";
-import { KVORUM_FOLDER } from "@kvorum/cluster";
+import { KVORUM_FOLDER } from "@kvorum/runtime/files";
 
 /** The directory of the bundled scenarios. */
 export const LIBRARY_FOLDER: string = join(KVORUM_FOLDER, "scenarios");

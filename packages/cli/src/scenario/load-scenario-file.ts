@@ -2,7 +2,8 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, extname, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { loadTopology, readTextFile, topologyFilesIn } from "@kvorum/cluster";
+import { loadTopology, topologyFilesIn } from "@kvorum/cluster";
+import { readTextFile } from "@kvorum/runtime/files";
 import { findRegionProblems, loadScenario, type PlayedScenario, type Scenario, withClientsOf } from "@kvorum/scenario";
 import { applySettings, type Settings } from "@kvorum/scenario/sweep";
 import {

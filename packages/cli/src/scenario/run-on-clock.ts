@@ -1,7 +1,7 @@
 // One run of a scenario, on processes or on virtual time: from a loaded file to a report.
 import type { HistoryEvent } from "@kvorum/checker";
 import { LiveCluster, mustFindCluster, type NodeSettings, readClusterStatus, TemporaryCluster } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/emulated";
+import { createSimCluster } from "@kvorum/cluster/simulated";
 import { type Progress, type Report, requireScale, runScenario, type Scenario } from "@kvorum/scenario";
 import { isPageWanted } from "../console/console-address.ts";
 import type { CliContext } from "../frame/cli-context.ts";

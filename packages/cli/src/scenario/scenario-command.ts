@@ -2,7 +2,7 @@
 
 import { dirname, relative, resolve } from "node:path";
 import { shellWord } from "@kvorum/base";
-import { requireOutputFolder, writeFailure } from "@kvorum/cluster";
+import { requireOutputFolder, writeFailure } from "@kvorum/runtime/files";
 import {
   formatReportTable,
   formatVerdict,

@@ -1,7 +1,8 @@
 // kvorum scenario new --from: the text of a scenario with the traffic of a profile.json.
 import { dirname, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { loadTopology, readTextFile, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { readTextFile } from "@kvorum/runtime/files";
 import { findRegionProblems, loadScenario, trafficSchema, workloadsFromTraffic } from "@kvorum/scenario";
 import { findPreset, PRESET_NAMES } from "@kvorum/wan";
 import { z } from "zod";

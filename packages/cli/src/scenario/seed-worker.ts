@@ -1,6 +1,6 @@
 // A worker of `kvorum run --seeds` and `kvorum sweep`.
 import { shellWord } from "@kvorum/base";
-import { createSimCluster } from "@kvorum/cluster/emulated";
+import { createSimCluster } from "@kvorum/cluster/simulated";
 import { type Report, runScenario } from "@kvorum/scenario";
 import type { Settings } from "@kvorum/scenario/sweep";
 import { serveTasks } from "../frame/worker-pool.ts";

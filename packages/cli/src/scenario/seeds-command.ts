@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { requireOutputFolder } from "@kvorum/cluster";
+import { requireOutputFolder } from "@kvorum/runtime/files";
 import { type Report, type SeedSummary, summarizeSeeds, writeReport } from "@kvorum/scenario";
 import { checkTitle } from "@kvorum/scenario/check-title";
 import type { CliContext } from "../frame/cli-context.ts";

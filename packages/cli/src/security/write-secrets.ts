@@ -7,7 +7,7 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { createToken, peerName, readPemFile } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import { requireOutputFolder, writeFileAtomic } from "@kvorum/cluster";
+import { requireOutputFolder, writeFileAtomic } from "@kvorum/runtime/files";
 import { type Certified, certify, createCa } from "./certificate-authority.ts";
 
 export interface SecretsPlan {

@@ -1,6 +1,6 @@
 // Tab completion of command names and their arguments.
 import type { Key, KeyPart } from "@kvorum/keyspace";
-import { encodeJsonValue, parseKeyText } from "@kvorum/typed-json";
+import { encodeJsonValue, parseKeyText } from "@kvorum/sdk/typed-json";
 import { CONSISTENCY_LEVELS } from "./shell-defaults.ts";
 
 export interface CompletionSources {

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { KVORUM_FOLDER } from "@kvorum/cluster";
+import { KVORUM_FOLDER } from "@kvorum/runtime/files";
 import { VERSION } from "../version.ts";
 
 /** The commit in a clone, the version anywhere else. */

@@ -4,7 +4,8 @@ import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { KvorumError, shellWord } from "@kvorum/base";
-import { KVORUM_FOLDER, loadTopology, readTextFile } from "@kvorum/cluster";
+import { loadTopology } from "@kvorum/cluster";
+import { KVORUM_FOLDER, readTextFile } from "@kvorum/runtime/files";
 import {
   decodeRegression,
   describeTopology,

@@ -3,7 +3,7 @@
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { shellWord } from "@kvorum/base";
-import { requireOutputFolder, writeFailure } from "@kvorum/cluster";
+import { requireOutputFolder, writeFailure } from "@kvorum/runtime/files";
 import {
   type Boundary,
   findBoundary,

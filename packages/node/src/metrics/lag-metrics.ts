@@ -1,5 +1,5 @@
 // Prometheus histograms for docs/reference/measurements.md. They are cumulative over the node's lifetime, whereas
-// packages/measurements is windowed and exact.
+// packages/server/measurements is windowed and exact.
 import type { ReadVerdict, VerdictObserver } from "@kvorum/measurements";
 import type { Registry } from "prom-client";
 import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";

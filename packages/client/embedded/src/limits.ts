@@ -1,0 +1,38 @@
+// Limits and constants of the embedded store.
+import { assert } from "@kvorum/base";
+import { OPERATIONS_OPEN_MAX, type ReplicaSettings } from "@kvorum/replica";
+
+const MIB = 1024 * 1024;
+
+/** Default timeout of a call in ms, as in the SDK. */
+export const TIMEOUT_MS_DEFAULT = 5_000;
+
+/** A single voter needs no election or heartbeats, so an idle store wakes up only once a second. */
+export const LOCAL_RAFT_TIMING = { heartbeatIntervalMs: 1_000, electionTimeoutMs: 3_000 } as const;
+
+/** Nothing is shipped, so the log serves only recovery: entries covered by a checkpoint are not needed. */
+export const FOLDER_SETTINGS: ReplicaSettings = {
+  reads: { kind: "read_index" },
+  regionLeaseMs: 0,
+  operationsOpenMax: OPERATIONS_OPEN_MAX,
+  logKeptBytesMax: 64 * MIB,
+  checkpointIntervalMsMin: 5_000,
+  snapshotChunkBytes: 256 * 1024,
+};
+
+/** An in-memory store is never recovered. It has a log only because the replica writes one. */
+export const MEMORY_SETTINGS: ReplicaSettings = { ...FOLDER_SETTINGS, logKeptBytesMax: 1 * MIB };
+
+/** Longest run of replica steps as microtasks, in ms. Bounds the delay of the program's timers; yielding is cheap. */
+export const MICROTASK_RUN_MS_MAX = 1;
+
+/** The maximum timer interval, in ms. The keep-alive timer fires every 24 days and does nothing. */
+export const KEEP_ALIVE_INTERVAL_MS = 2_147_483_647;
+
+/** Keys and values in flight at the replica. Further operations wait in order, without a bound, as in Deno. */
+export const IN_FLIGHT_BYTES_MAX = 16 * MIB;
+/** The minimum size charged per operation, which also bounds their number. */
+export const OPERATION_BYTES_MIN = 4096;
+
+assert(IN_FLIGHT_BYTES_MAX / OPERATION_BYTES_MIN < OPERATIONS_OPEN_MAX, "the replica accepts all that is in flight");
+assert(LOCAL_RAFT_TIMING.heartbeatIntervalMs * 3 <= LOCAL_RAFT_TIMING.electionTimeoutMs, "raft's relation holds");

@@ -1,0 +1,51 @@
+// A single-datacenter cluster in this process: the production replica without peers. It is its own quorum, so a commit
+// is acknowledged once its log is on disk.
+import { createPrng, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { type Clock, type PeerTransport, Replica, type ReplicaSettings, SILENT_OBSERVER } from "@kvorum/replica";
+import type { Stores } from "@kvorum/storage";
+import { LOCAL_RAFT_TIMING } from "../limits.ts";
+
+/** The datacenter that a local store reports in provenance. */
+export const LOCAL_DATACENTER = parseDatacenterId("local");
+export const LOCAL_REGION = parseRegion("local");
+
+export interface LocalReplicaOptions {
+  readonly stores: Stores;
+  readonly clock: Clock;
+  readonly settings: ReplicaSettings;
+  /** Called when the disk fails or an invariant is violated. The replica then stops responding. */
+  readonly onFatal: (error: unknown) => void;
+}
+
+/**
+ * Opens the replica. It becomes leader once its vote is on disk; operations submitted earlier wait.
+ * @throws KvorumError data_corrupt — log and state are inconsistent; disk_full, disk_failed
+ */
+export function openLocalReplica({ stores, clock, settings, onFatal }: LocalReplicaOptions): Promise<Replica> {
+  const member = { datacenter: LOCAL_DATACENTER, region: LOCAL_REGION };
+  return Replica.open({
+    placement: {
+      ...member,
+      members: [member],
+      configuration: { voters: [LOCAL_DATACENTER], outgoing: [], learners: [] },
+    },
+    timing: LOCAL_RAFT_TIMING,
+    settings,
+    ports: {
+      clock,
+      // The seed is irrelevant: a single voter waits for no election.
+      random: createPrng(0, LOCAL_DATACENTER),
+      log: stores.log,
+      state: stores.state,
+      branches: stores.branches,
+      transport: NO_PEERS,
+    },
+    observer: SILENT_OBSERVER,
+    onFatal,
+  });
+}
+
+const NO_PEERS: PeerTransport = {
+  send: () => undefined,
+  onMessage: () => undefined,
+};

@@ -1,0 +1,128 @@
+// Decodes a value from typed JSON (json-form.ts).
+
+import { KvorumError } from "@kvorum/base";
+import { convertNested, KvU64 } from "@kvorum/keyspace";
+import { v8Serializer } from "../values/v8-serializer.ts";
+import { excerpt } from "./excerpt.ts";
+import { type Form, findForm, isJsonObject, type Json, mapMembers } from "./json-form.ts";
+
+/**
+ * Decodes `document`, a result of parseJson.
+ * @throws KvorumError invalid_argument — a typed form with invalid content, a number that is too large, or nesting that
+ * is too deep
+ */
+export function decodeJsonValue(document: Json): unknown {
+  return convertNested(() => decode(document));
+}
+
+function decode(document: Json): unknown {
+  if (Array.isArray(document)) {
+    return document.map(decode);
+  }
+  if (!isJsonObject(document)) {
+    return typeof document === "number" && !Number.isFinite(document) ? refuseInfinite() : document;
+  }
+  const form = findForm(document);
+  return form === undefined ? mapMembers(document, decode) : decodeForm(form);
+}
+
+/** JSON has no infinity: the literal overflowed a double. */
+function refuseInfinite(): never {
+  const remedyFor = '{"$number":"Infinity"} is what it would have become';
+  throw new KvorumError("invalid_argument", `a number is larger than any that can be stored: ${remedyFor}`);
+}
+
+function decodeForm({ name, content }: Form): unknown {
+  switch (name) {
+    case "$bigint":
+      return bigintFrom(name, content);
+    case "$u64":
+      return u64From(content);
+    case "$bytes":
+      return new Uint8Array(bytesFrom(name, content));
+    case "$date":
+      return dateFrom(content);
+    case "$map":
+      return new Map(arrayFrom(name, content).map((pair) => pairFrom(pair)));
+    case "$set":
+      return new Set(arrayFrom(name, content).map(decode));
+    case "$number":
+      return numberFrom(content);
+    case "$undefined":
+      return undefined;
+    case "$v8":
+      return v8From(content);
+    case "$object":
+      return isJsonObject(content) ? mapMembers(content, decode) : refuse(name, "an object", content);
+  }
+}
+
+function bigintFrom(name: string, content: Json): bigint {
+  return typeof content === "string" && /^-?\d+$/.test(content)
+    ? BigInt(content)
+    : refuse(name, "decimal digits in a string", content);
+}
+
+function u64From(content: Json): KvU64 {
+  try {
+    return new KvU64(bigintFrom("$u64", content));
+  } catch (error) {
+    throw new KvorumError("invalid_argument", `$u64 takes an integer in 0..2^64-1, found ${JSON.stringify(content)}`, {
+      cause: error,
+    });
+  }
+}
+
+const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/;
+
+/**
+ * @param name of the enclosing form
+ * @throws KvorumError invalid_argument — invalid base64
+ */
+export function bytesFrom(name: string, content: Json): Buffer {
+  return typeof content === "string" && BASE64.test(content)
+    ? Buffer.from(content, "base64")
+    : refuse(name, "base64 in a string", content);
+}
+
+/**
+ * A date alone means midnight UTC, as in JavaScript. Any other time without a zone is ambiguous. Databases and Python
+ * write a space for the T.
+ */
+const INSTANT = /^((?:[+-]\d{2})?\d{4}-\d{2}-\d{2})(?:[T ]\d{2}:\d{2}(?::\d{2}(?:\.\d+)?)?(?:Z|[+-]\d{2}:?\d{2}))?$/;
+
+/** @throws KvorumError invalid_argument — not an ISO 8601 instant, or a nonexistent date */
+export function dateFrom(content: Json): Date {
+  const [text = "", day = ""] = INSTANT.exec(typeof content === "string" ? content : "") ?? [];
+  const date = new Date(text.replace(" ", "T"));
+  const isInCalendar = !Number.isNaN(date.getTime()) && new Date(day).toISOString().startsWith(day);
+  return isInCalendar ? date : refuse("$date", 'an ISO 8601 instant, such as "2026-01-31T12:00:00Z"', content);
+}
+
+function numberFrom(content: Json): number {
+  const special = ["NaN", "Infinity", "-Infinity", "-0"].find((text) => text === content);
+  return special === undefined ? refuse("$number", '"NaN", "Infinity", "-Infinity" or "-0"', content) : Number(special);
+}
+
+function arrayFrom(name: string, content: Json): readonly Json[] {
+  return Array.isArray(content) ? content : refuse(name, "an array", content);
+}
+
+function pairFrom(pair: Json): readonly [unknown, unknown] {
+  const [key, member, ...rest] = arrayFrom("$map", pair);
+  return key === undefined || member === undefined || rest.length > 0
+    ? refuse("$map", "pairs of key and value", pair)
+    : [decode(key), decode(member)];
+}
+
+function v8From(content: Json): unknown {
+  try {
+    return v8Serializer.deserialize(bytesFrom("$v8", content));
+  } catch (error) {
+    throw new KvorumError("invalid_argument", "$v8 takes the V8 serialization of a value in base64", { cause: error });
+  }
+}
+
+function refuse(name: string, expected: string, found: Json): never {
+  throw new KvorumError("invalid_argument", `${name} takes ${expected}, found ${excerpt(JSON.stringify(found))}`);
+}

@@ -1,0 +1,134 @@
+// Applies the committed log to the state machine, in log order, whole entries at a time.
+import { createLogIndex, type LogIndex, mustExist, type Term, type WallMs } from "@kvorum/base";
+import {
+  type AppliedEntry,
+  type AppliedPosition,
+  type ClusterState,
+  createStateMachine,
+  type StateMachine,
+} from "@kvorum/kv";
+import type { Entry, LogBase } from "@kvorum/raft";
+import { type UndoRecord, UndoRowsWriter } from "../adversary/undo-rows.ts";
+import { APPLY_BATCH_BYTES_MAX } from "../limits.ts";
+import type { CommittedLog } from "../log/committed-log.ts";
+import type { DigestStatement } from "../ports/peer-transport.ts";
+import type { StateStore } from "../ports/state-store.ts";
+
+/** An entry that has just become visible to readers. */
+export interface VisibleEntry extends AppliedEntry {
+  readonly term: Term;
+  readonly leaderTimeMs: WallMs;
+  /** Of its frame in the log. */
+  readonly sizeBytes: number;
+  /** Null unless requested with `keepsFormer`. */
+  readonly former: UndoRecord | null;
+}
+
+export class Applier {
+  readonly #store: StateStore;
+  #machine: StateMachine;
+
+  constructor(store: StateStore) {
+    this.#store = store;
+    this.#machine = store.read(createStateMachine);
+  }
+
+  /** Call after the store's state was replaced. */
+  reload(): void {
+    this.#machine = this.#store.read(createStateMachine);
+  }
+
+  /** Position of the last applied entry. */
+  get position(): AppliedPosition {
+    return this.#machine.applied;
+  }
+
+  /** The last applied entry, as a log base. */
+  get base(): LogBase {
+    const { term, leaderTimeMs } = this.#machine.lastEntry;
+    return { ...this.#machine.applied, term, leaderTimeMs };
+  }
+
+  get cluster(): ClusterState {
+    return this.#machine.cluster;
+  }
+
+  get stateDigest(): string {
+    return this.#machine.digest;
+  }
+
+  /** The digest with its index; null before anything was applied. */
+  get digest(): DigestStatement | null {
+    return this.appliedIndex === 0 ? null : { index: this.appliedIndex, digest: this.#machine.digest };
+  }
+
+  /** When the next sweep is due, in leader time; null if nothing expires. */
+  get sweepDueAtMs(): WallMs | null {
+    return this.#machine.sweepDueAtMs;
+  }
+
+  get appliedIndex(): LogIndex {
+    return this.#machine.applied.index;
+  }
+
+  /**
+   * Applies at most APPLY_BATCH_BYTES_MAX of entries in one transaction; call again while `behind`. With `keepsFormer`,
+   * each entry runs in its own transaction, to record the rows that it replaced.
+   */
+  applyNext(log: CommittedLog, { keepsFormer }: { readonly keepsFormer: boolean }): readonly VisibleEntry[] {
+    if (!this.behind(log)) {
+      return [];
+    }
+    const from = createLogIndex(this.appliedIndex + 1);
+    const entries = log.entries(from, log.applicableIndex, APPLY_BATCH_BYTES_MAX);
+    return keepsFormer ? entries.map((entry) => this.#applyKeeping(entry)) : this.#apply(entries);
+  }
+
+  #apply(entries: readonly Entry[]): readonly VisibleEntry[] {
+    const staged = this.#store.transact((writer) => this.#machine.stage(writer, entries));
+    staged.commit();
+    return staged.entries.map((applied, i) => visibleEntryOf(applied, mustExist(entries[i], "applied entry"), null));
+  }
+
+  #applyKeeping(entry: Entry): VisibleEntry {
+    const { position } = this;
+    const { staged, rows } = this.#store.transact((writer) => {
+      const keeping = new UndoRowsWriter(writer);
+      return { staged: this.#machine.stage(keeping, [entry]), rows: keeping.rows };
+    });
+    staged.commit();
+    const sizeBytes = rows.reduce(
+      (sum, { key, value }) => sum + key.length + (value?.length ?? 0),
+      entry.payload.length,
+    );
+    const applied = mustExist(staged.entries[0], "applied entry");
+    return visibleEntryOf(applied, entry, { position, rows, sizeBytes });
+  }
+
+  behind(log: CommittedLog): boolean {
+    return this.appliedIndex < log.applicableIndex;
+  }
+}
+
+/** Without a spread: this runs for every entry. */
+function visibleEntryOf(
+  applied: AppliedEntry,
+  { term, leaderTimeMs, frame }: Entry,
+  former: UndoRecord | null,
+): VisibleEntry {
+  const { epoch, index, commands, writtenKeys, droppedDatabases, queuesChanged, digest } = applied;
+  const sizeBytes = frame.length;
+  return {
+    epoch,
+    index,
+    commands,
+    writtenKeys,
+    droppedDatabases,
+    queuesChanged,
+    digest,
+    term,
+    leaderTimeMs,
+    sizeBytes,
+    former,
+  };
+}

@@ -1,0 +1,85 @@
+export type { CommitRecord } from "./apply/commit-records.ts";
+export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
+export { describeHistory, type History, HistoryGate } from "./cluster/history-gate.ts";
+export type { Member, Placement } from "./cluster/placement.ts";
+export type { RegionExposure } from "./cluster/rpo-ledger.ts";
+export {
+  ADVERSARY_BOUND_MS_MAX,
+  CHECKPOINT_INTERVAL_MS_MIN,
+  CLOCK_TOLERANCE_MS,
+  LEADERSHIP_TRANSFER_MS_MAX,
+  LOG_KEPT_BYTES_MAX,
+  OPERATIONS_OPEN_MAX,
+  REGION_LEASE_DURATION_MS,
+  SNAPSHOT_CHUNK_BYTES,
+  SNAPSHOT_IDLE_MS_MAX,
+} from "./limits.ts";
+export { coveredRange } from "./log/covered-range.ts";
+export { epochAt, epochsOf, historyIdOf } from "./log/lineage.ts";
+export type {
+  EntryStep,
+  EntryWrites,
+  JournalStepKind,
+  JournalWriter,
+  ReadObserver,
+  ReplicaObserver,
+  ServedRead,
+} from "./observer.ts";
+export { SILENT_OBSERVER } from "./observer.ts";
+export type { ControlRequest, ControlResult } from "./operator/control.ts";
+export { readEpochTail, type TailSources } from "./operator/epoch-tail.ts";
+export type { LogPage } from "./operator/log-page.ts";
+export type { KeyAtFork } from "./operator/lost-commits.ts";
+export {
+  estimateLostWrites,
+  type LostWrites,
+  type LostWritesInput,
+  lostWrites,
+  type VoterLog,
+  votersNamedAfter,
+} from "./operator/lost-writes.ts";
+export {
+  type DesiredConfiguration,
+  type MemberStatus,
+  type Move,
+  nextConfigurationMove,
+  nextRegionMove,
+} from "./operator/region-move.ts";
+export { type Restore, restoreStores } from "./operator/restore.ts";
+export type { StorageStatus } from "./operator/status.ts";
+export { type CatchUpStatus, type Divergence, isReadyForClients, type ReplicaStatus } from "./operator/status.ts";
+export type { Branch, BranchStore } from "./ports/branch-store.ts";
+export { branchEntries } from "./ports/branch-store.ts";
+export type { CancelTimer, Clock } from "./ports/clock.ts";
+export { type DiskCapacity, isOutOfSpace, outOfSpace } from "./ports/disk-capacity.ts";
+export type { LineageRecord, LogAppend, LogStore } from "./ports/log-store.ts";
+export type {
+  Announcement,
+  CommitReport,
+  ControlMessage,
+  DigestStatement,
+  ForwardLaneMessage,
+  Lineage,
+  MessageHandler,
+  MessagePart,
+  PeerHeartbeat,
+  PeerLane,
+  PeerMessage,
+  PeerTransport,
+  RaftLaneMessage,
+  ShipLaneMessage,
+} from "./ports/peer-transport.ts";
+export {
+  isStateCorrupt,
+  type StateInstall,
+  type StateRow,
+  type StateSnapshot,
+  type StateStore,
+  type StateUsage,
+  stateCorrupt,
+} from "./ports/state-store.ts";
+export { Replica } from "./replica.ts";
+export type { ReplicaEventName } from "./replica-events.ts";
+export type { ReplicaOptions, ReplicaPorts, ReplicaSettings } from "./replica-options.ts";
+export { sizeOfWrite } from "./requests/request.ts";
+export { CHAIN_START, chainChecksum, checksumOfRows } from "./snapshots/snapshot-checksum.ts";

@@ -1,0 +1,390 @@
+// Wires the replica's components together. All notifications between them are defined here.
+import { type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
+import { Adversary } from "./adversary/adversary.ts";
+import { Applier } from "./apply/applier.ts";
+import { Compactor } from "./apply/compactor.ts";
+import { VisibleEntries } from "./apply/visible-entries.ts";
+import { Activity } from "./cluster/activity.ts";
+import { Announcements } from "./cluster/announcements.ts";
+import { ClusterVersion, PROTOCOL_VERSION } from "./cluster/cluster-version.ts";
+import type { Membership } from "./cluster/membership.ts";
+import { Participation } from "./cluster/participation.ts";
+import { PendingRequests } from "./cluster/pending-requests.ts";
+import { QuorumClock } from "./cluster/quorum-clock.ts";
+import { RpoLedger } from "./cluster/rpo-ledger.ts";
+import { DivergenceAlarm } from "./divergence/divergence-alarm.ts";
+import { EpochCoordinator } from "./failover/epoch-coordinator.ts";
+import { LeaderlessProbe } from "./failover/leaderless-probe.ts";
+import { CommitTimes } from "./log/commit-times.ts";
+import { SerialLog } from "./log/serial-log.ts";
+import { FullDiskHandler } from "./loop/full-disk-handler.ts";
+import { GracefulShutdown } from "./loop/graceful-shutdown.ts";
+import { Housekeeping } from "./loop/housekeeping.ts";
+import { LeaderWork } from "./loop/leader-work.ts";
+import { LeadershipEvents } from "./loop/leadership-events.ts";
+import { LinkProbe } from "./loop/link-probe.ts";
+import { PeerHeartbeats } from "./loop/peer-heartbeats.ts";
+import { RoleMessages } from "./loop/role-messages.ts";
+import { SourcePlan } from "./loop/source-plan.ts";
+import { ControlHandler } from "./operator/control-handler.ts";
+import { type DiskCapacity, isOutOfSpace, UNLIMITED_CAPACITY } from "./ports/disk-capacity.ts";
+import { SourceRanking } from "./pulling/source-ranking.ts";
+import type { ReplicaOptions, ReplicaPorts } from "./replica-options.ts";
+import type { ReadWallTime } from "./requests/command-queue.ts";
+import { ForwardedOperations } from "./requests/forwarded-operations.ts";
+import { ReadServer } from "./requests/read-server.ts";
+import { type LeaderView, Router } from "./requests/router.ts";
+import { type RoleChange, Roles, type RolesOptions } from "./roles/roles.ts";
+import { Shipping } from "./shipping/shipping.ts";
+import { CatchUp } from "./snapshots/catch-up.ts";
+import { AgeProofs } from "./staleness/age-proofs.ts";
+
+/** Callbacks through which components schedule the loop. */
+export interface LoopHooks {
+  /** Requests an iteration of the data path. */
+  readonly requestStep: () => void;
+  /** Requests an iteration with housekeeping. */
+  readonly requestTick: () => void;
+  readonly leaderView: (now: InstantMs) => LeaderView;
+}
+
+/** The components' shared dependencies. */
+interface Wiring extends LoopHooks, ReplicaPorts, Omit<ReplicaOptions, "ports"> {
+  readonly self: DatacenterId;
+  readonly membership: Membership;
+  readonly capacity: DiskCapacity;
+  readonly now: InstantMs;
+  /** Created last, since it notifies the others. */
+  readonly getRoles: () => Roles;
+  readonly want: (change: RoleChange) => boolean;
+}
+
+/** The log, the state, and the operations on them. */
+interface DataParts {
+  readonly writes: SerialLog;
+  readonly commitTimes: CommitTimes;
+  readonly rpo: RpoLedger;
+  readonly applier: Applier;
+  readonly compactor: Compactor;
+  readonly alarm: DivergenceAlarm;
+  readonly clusterVersion: ClusterVersion;
+  readonly quorumClock: QuorumClock;
+  readonly adversary: Adversary;
+  readonly activity: Activity;
+  readonly router: Router;
+  readonly readServer: ReadServer;
+  readonly forwarded: ForwardedOperations;
+  readonly ending: GracefulShutdown;
+  readonly disk: FullDiskHandler;
+  readonly work: LeaderWork;
+}
+
+interface EpochParts {
+  readonly questions: PendingRequests;
+  readonly line: SourceRanking;
+  readonly announcements: Announcements;
+  readonly epochs: EpochCoordinator;
+  readonly leaderless: LeaderlessProbe;
+  readonly controls: ControlHandler;
+  readonly sources: SourcePlan;
+  readonly leadership: LeadershipEvents;
+}
+
+interface ReplicationParts {
+  readonly ages: AgeProofs;
+  readonly catchUp: CatchUp;
+  readonly participation: Participation;
+  readonly shipping: Shipping;
+  readonly visible: VisibleEntries;
+}
+
+interface LoopParts {
+  readonly heartbeats: PeerHeartbeats;
+  readonly messages: RoleMessages;
+  readonly housekeeping: Housekeeping;
+  readonly probe: LinkProbe;
+}
+
+type Components = DataParts & EpochParts & ReplicationParts;
+
+export type ReplicaParts = Components & LoopParts & { readonly membership: Membership; readonly roles: Roles };
+
+export function createReplicaParts(options: ReplicaOptions, membership: Membership, hooks: LoopHooks): ReplicaParts {
+  const { ports, placement } = options;
+  const wiring: Wiring = {
+    ...options,
+    ...ports,
+    ...hooks,
+    self: placement.datacenter,
+    membership,
+    capacity: ports.state.capacity ?? UNLIMITED_CAPACITY,
+    now: ports.clock.now(),
+    getRoles: () => roles,
+    want: (change) => roles.want(change),
+    onFatal: (error) => (data.ending.isStopped && isCausedByStop(error) ? undefined : options.onFatal(error)),
+  };
+  ports.histories?.onSuperseded(hooks.requestTick);
+  const data = createDataParts(wiring);
+  const epochs = createEpochParts(wiring, data);
+  const components = { ...data, ...epochs, ...createReplicationParts(wiring, data, epochs) };
+  const roles = createRoles(wiring, components);
+  return { ...components, ...createLoopParts(wiring, components, roles), membership, roles };
+}
+
+/** A write that waits for free space is aborted, and a compaction that follows a checkpoint finds the log closed. */
+function isCausedByStop(error: unknown): boolean {
+  return isOutOfSpace(error) || (error instanceof KvorumError && error.code === "closed");
+}
+
+function createDataParts(wiring: Wiring): DataParts {
+  const { self, membership, clock, log, state, transport, capacity, observer, now, requestTick, onFatal } = wiring;
+  const { findPeerVersion = () => PROTOCOL_VERSION, readObserver = null, placement } = wiring;
+  const { logKeptBytesMax, checkpointIntervalMsMin, scale, operationsOpenMax, pausesTimers = false } = wiring.settings;
+  const { region } = placement;
+  const commitTimes = new CommitTimes();
+  const applier = new Applier(state);
+  const clusterVersion = new ClusterVersion(findPeerVersion, observer);
+  const quorumClock = new QuorumClock(self, findPeerVersion);
+  const adversary = new Adversary();
+  const readWallTime: ReadWallTime = (end) => quorumClock.read(clock.wallNow(), clock.now(), end);
+  const router = new Router({ transport, clusterVersion, readWallTime, operationsOpenMax, now });
+  const disk = new FullDiskHandler({ self, membership, observer, capacity, router, requestIteration: requestTick });
+  const limits = { logKeptBytesMax, checkpointIntervalMsMin, scale };
+  return {
+    commitTimes,
+    applier,
+    clusterVersion,
+    quorumClock,
+    adversary,
+    router,
+    disk,
+    writes: new SerialLog(log),
+    rpo: new RpoLedger({ membership, commitTimes, region }),
+    compactor: new Compactor({ ...limits, log, state, capacity, observer, now, onDone: requestTick, onFatal }),
+    alarm: new DivergenceAlarm({ self, membership, observer, histories: wiring.histories, applied: applier.digest }),
+    activity: new Activity(),
+    readServer: new ReadServer({ region, datacenter: self, state, readObserver, journal: observer.journal, adversary }),
+    forwarded: new ForwardedOperations(transport),
+    ending: new GracefulShutdown({ self, membership, observer, router }),
+    work: new LeaderWork({ clock, quorumClock, clusterVersion, state, applier, router, disk, capacity, pausesTimers }),
+  };
+}
+
+function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
+  const { self, membership, placement, settings, log, transport, observer, now, want, requestTick, onFatal } = wiring;
+  const questions = new PendingRequests(now);
+  const line = new SourceRanking();
+  const announcements = new Announcements({ self, membership, log, transport, line, want });
+  const epochs = new EpochCoordinator({
+    self: placement,
+    membership,
+    announcements,
+    log,
+    writes,
+    transport,
+    observer,
+    regionLeaseMs: settings.regionLeaseMs,
+    now,
+    want,
+    onPersisted: requestTick,
+    onFatal,
+  });
+  const leaderless = new LeaderlessProbe({ self, membership, transport, announcements, questions, now });
+  return {
+    questions,
+    line,
+    announcements,
+    epochs,
+    leaderless,
+    controls: new ControlHandler({ self, membership, epochs }),
+    sources: new SourcePlan({ self, membership, epochs, leaderless, announcements }),
+    leadership: new LeadershipEvents({ self, observer, epochs }),
+  };
+}
+
+function createReplicationParts(
+  wiring: Wiring,
+  { applier, compactor, alarm, ending, commitTimes, rpo, adversary, router }: DataParts,
+  { epochs, line, questions }: EpochParts,
+): ReplicationParts {
+  const { membership, clock, log, state, transport, capacity, observer, readObserver = null, leaderView } = wiring;
+  const { getRoles: roles, want, requestTick: onPersisted, onFatal, settings } = wiring;
+  const ages = new AgeProofs({ applier, epochs: () => epochs, roles });
+  const catchUp = new CatchUp({
+    state,
+    capacity,
+    transport,
+    observer,
+    questions,
+    line,
+    want,
+    onPersisted,
+    onFatal,
+  });
+  const participation = new Participation({ log, capacity, alarm, epochs, catchUp, ending, roles });
+  const shipping = new Shipping({
+    clock,
+    log,
+    state,
+    transport,
+    membership,
+    commitTimes,
+    rpo,
+    snapshotChunkBytes: settings.snapshotChunkBytes,
+    scale: settings.scale,
+    applier,
+    compactor,
+    ages,
+    alarm,
+    participation,
+    ending,
+    roles,
+  });
+  const visible = new VisibleEntries({
+    self: wiring.self,
+    replayedIndex: log.lastIndex,
+    clock,
+    applier,
+    membership,
+    commitTimes,
+    alarm,
+    epochs,
+    readObserver,
+    adversary,
+    router,
+    observer,
+    leaderView,
+  });
+  return { ages, catchUp, participation, shipping, visible };
+}
+
+function createRoles(wiring: Wiring, components: Components): Roles {
+  const { self, membership, timing, settings, clock, random, observer, requestStep, onFatal } = wiring;
+  const { log, state, capacity, branches, transport } = wiring;
+  const { commitTimes, rpo, line, questions, writes } = components;
+  return new Roles({
+    self,
+    membership,
+    timing,
+    reads: settings.reads,
+    clock,
+    random,
+    observer,
+    commitTimes,
+    rpo,
+    line,
+    questions,
+    log,
+    writes,
+    state,
+    capacity,
+    branches,
+    transport,
+    onPersisted: requestStep,
+    onFatal,
+    ...roleHooks(wiring, components),
+  });
+}
+
+function createLoopParts(wiring: Wiring, components: Components, roles: Roles): LoopParts {
+  const { self, membership, clock, capacity, transport } = wiring;
+  const { applier, compactor, alarm, clusterVersion, quorumClock, activity, router, disk } = components;
+  const { questions, announcements, epochs, leaderless, controls, ages, catchUp, participation, shipping } = components;
+  const heartbeats = new PeerHeartbeats({
+    self,
+    membership,
+    announcements,
+    alarm,
+    epochs,
+    disk,
+    roles,
+    shipping,
+    visible: components.visible,
+    activity,
+    clock,
+    quorumClock,
+    clusterVersion,
+    capacity,
+    transport,
+  });
+  const messages = new RoleMessages({
+    membership,
+    roles,
+    capacity,
+    transport,
+    participation,
+    catchUp,
+    epochs,
+    leaderless,
+    announcements,
+    questions,
+    ages,
+    alarm,
+    appliedIndex: () => applier.appliedIndex,
+  });
+  const housekeeping = new Housekeeping({
+    histories: wiring.histories,
+    membership,
+    applier,
+    roles,
+    participation,
+    activity,
+    epochs,
+    controls,
+    catchUp,
+    leaderless,
+    heartbeats,
+    alarm,
+    compactor,
+    shipping,
+    router,
+  });
+  return { heartbeats, messages, housekeeping, probe: new LinkProbe(clock, transport) };
+}
+
+type RoleHooks = Pick<
+  RolesOptions,
+  | "sources"
+  | "mayTakeFrom"
+  | "provenAsOfMs"
+  | "appliedIndex"
+  | "isStateBusy"
+  | "onAsked"
+  | "onWanted"
+  | "onEpochEnding"
+  | "onStateLeaving"
+  | "onStateReplaced"
+  | "onChanged"
+>;
+
+/** A role's dependencies on the other components, and their notifications on a role change. */
+function roleHooks({ log, clock, membership, requestTick }: Wiring, parts: Components): RoleHooks {
+  const { applier, adversary, alarm, ages, epochs, catchUp, compactor, sources, shipping } = parts;
+  return {
+    sources: (leader) => sources.list(leader),
+    provenAsOfMs: (now) => ages.knownAsOfMs(now),
+    mayTakeFrom: (source, epoch) => epochs.mayTakeFrom(source, epoch),
+    appliedIndex: () => applier.appliedIndex,
+    isStateBusy: () => compactor.isRunning || catchUp.isBusy,
+    onAsked: (at) => ages.asked(at),
+    onWanted: (change) => (change.kind === "install" ? undefined : catchUp.cancel()),
+    onStateLeaving: () => shipping.closeSnapshots(),
+    onStateReplaced: () => {
+      applier.reload();
+      adversary.stateReplaced();
+      membership.learn(applier.cluster);
+      alarm.reset(applier.digest);
+      ages.reset();
+      compactor.stateReplaced(log.base.index, clock.now());
+      parts.visible.stateReplaced();
+    },
+    onChanged: () => {
+      parts.questions.closeAll();
+      ages.reset();
+      alarm.reset(applier.digest);
+      epochs.roleChanged(clock.now());
+      requestTick();
+    },
+    onEpochEnding: () => parts.visible.epochEnded(),
+  };
+}

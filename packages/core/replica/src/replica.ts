@@ -1,0 +1,486 @@
+// One replica: Raft or log shipping, apply, reads and routing, driven by one loop over the ports.
+//
+// Inputs (messages, operations, completed disk writes, timers) are queued and processed in one batch per loop iteration, so work that
+// arrives together shares one entry, one flush and one snapshot. Clock, disks and network are ports: production and the simulator run
+// this same code.
+//
+// An iteration is a step of the data path, followed by a tick of loop/housekeeping.ts only when that is due.
+//
+// A replica changes its role while it runs (roles.ts). During such a change the loop touches neither log nor state.
+import {
+  addMs,
+  assert,
+  assertNever,
+  createInstantMs,
+  createLogIndex,
+  type DatacenterId,
+  type InstantMs,
+  KvorumError,
+  type LogIndex,
+} from "@kvorum/base";
+import type { ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
+import { type CommitRecord, commitRecordsBetween } from "./apply/commit-records.ts";
+import type { Membership } from "./cluster/membership.ts";
+import { SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
+import { checkBookmark } from "./log/lineage.ts";
+import { WakeTimer } from "./loop/wake-timer.ts";
+import type { ControlRequest, ControlResult } from "./operator/control.ts";
+import { type LogPage, readLogPage } from "./operator/log-page.ts";
+import { describeReplica, type ReplicaStatus, type StorageStatus } from "./operator/status.ts";
+import type { BranchStore } from "./ports/branch-store.ts";
+import type { Clock } from "./ports/clock.ts";
+import type { MessageHandler, MessagePart, PeerMessage, PeerTransport } from "./ports/peer-transport.ts";
+import type { ReplicaOptions } from "./replica-options.ts";
+import { createReplicaParts, type ReplicaParts } from "./replica-parts.ts";
+import type { ReadContext } from "./requests/read-context.ts";
+import { Request } from "./requests/request.ts";
+import type { LeaderView } from "./requests/router.ts";
+import type { LearnerRole } from "./roles/learner-role.ts";
+import { prepareStores } from "./roles/prepare-stores.ts";
+import type { VoterRole } from "./roles/voter-role.ts";
+import { freshnessAgeMs } from "./staleness/freshness.ts";
+
+interface Received {
+  readonly from: DatacenterId;
+  readonly message: Exclude<PeerMessage, { readonly kind: "ping" | "pong" }> | MessagePart;
+}
+
+export class Replica implements Gateway {
+  readonly #options: ReplicaOptions;
+  readonly #clock: Clock;
+  readonly #parts: ReplicaParts;
+  readonly #timer: WakeTimer;
+  #inbox: Received[] = [];
+  #submitted: Request[] = [];
+  #isIterationDue = false;
+  /** The earliest wake-up that needs a tick. Those of a leader's Raft do not: in a stream of writes they are frequent. */
+  #tickAtMs = Number.POSITIVE_INFINITY;
+
+  /**
+   * Runs crash recovery on the stores, then starts a replica on them.
+   * @throws KvorumError data_corrupt — log and state are inconsistent; disk_full, disk_failed
+   */
+  static async open(options: ReplicaOptions): Promise<Replica> {
+    const { placement, ports, observer } = options;
+    const transport = withReplaceableHandler(ports.transport);
+    const membership = await prepareStores(placement, { ...ports, transport, observer });
+    const replica = new Replica(options, membership);
+    transport.onMessage((from, message) => replica.#receive(from, message));
+    return replica;
+  }
+
+  private constructor(options: ReplicaOptions, membership: Membership) {
+    const { clock } = options.ports;
+    this.#options = options;
+    this.#clock = clock;
+    this.#parts = createReplicaParts(options, membership, {
+      requestStep: () => this.#requestIteration(),
+      requestTick: () => this.#requestTick(),
+      leaderView: (now) => this.#leaderView(now),
+    });
+    this.#timer = new WakeTimer(clock, () => this.#requestIteration());
+    this.#requestIteration();
+  }
+
+  /**
+   * Submits a client operation; it completes exactly once, by its timeout at the latest. Precondition: already
+   * validated.
+   */
+  submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
+    const { clientRegion, source, isThere } = context;
+    this.#submit({ operation, clientRegion, source, isThere, fromPeer: false, onOutcome });
+  }
+
+  /**
+   * An operator's request (control.ts); resolves when it is done.
+   * @throws KvorumError not_leader, change_in_flight, epoch_refused, invalid_argument, resource_exhausted, deadline_exceeded
+   */
+  control(request: ControlRequest): Promise<ControlResult> {
+    const done = this.#parts.controls.submit(request, this.#clock.now());
+    this.#requestTick();
+    return done;
+  }
+
+  /** The branches that this replica has quarantined. */
+  get branches(): BranchStore {
+    return this.#options.ports.branches;
+  }
+
+  get status(): ReplicaStatus {
+    const now = this.#clock.now();
+    const { log } = this.#options.ports;
+    return {
+      ...describeReplica({
+        placement: this.#options.placement,
+        membership: this.#parts.membership,
+        role: this.#role,
+        log,
+        applied: this.#parts.applier.position,
+        commitTimes: this.#parts.commitTimes,
+        completeAsOfMs: this.#parts.visible.completeAsOfMs,
+        rpo: this.#parts.rpo,
+        snapshot: this.#parts.catchUp.snapshotProgress,
+        now,
+      }),
+      stateDigest: this.#parts.applier.stateDigest,
+      diverged: this.#parts.alarm.divergence,
+      // Its loop has stopped, and with it any change of leader.
+      ...(this.#parts.alarm.divergence !== null && this.#role.isLeader && { role: "follower", leader: null }),
+      lease: this.#parts.epochs.leaseStatus(now),
+      isDiskFull: this.#parts.disk.isFull,
+      openOperations: this.#parts.router.openCount,
+      adversaryBoundMs: this.#parts.adversary.boundMs,
+    };
+  }
+
+  /** @throws KvorumError data_corrupt — the state has failed a checksum */
+  get storage(): StorageStatus {
+    const { checkpointFailures, isCheckpointFailing } = this.#parts.compactor;
+    const { usage } = this.#options.ports.state;
+    return { usage, checkpointFailures, isCheckpointFailing, leaderTimeMs: this.#parts.applier.base.leaderTimeMs };
+  }
+
+  /**
+   * Deliberately delays what eventual reads see by up to `boundMs`, until called with null (adversary.ts).
+   * @throws KvorumError invalid_argument — a bound out of range
+   */
+  configureAdversary(boundMs: number | null): void {
+    this.#parts.adversary.configure(boundMs);
+    this.#requestIteration();
+  }
+
+  /** Round-trip times in ms to another datacenter over the real data path; fewer than requested on timeout. */
+  measureLink(
+    to: DatacenterId,
+    options: { readonly samples: number; readonly timeoutMs: number },
+  ): Promise<readonly number[]> {
+    return this.#parts.probe.measure(to, options);
+  }
+
+  /** The commands of applied entries from..to inclusive that the log still holds, about one megabyte of log per step. */
+  commitRecords(from: LogIndex, to: LogIndex): Generator<readonly CommitRecord[]> {
+    const first = createLogIndex(Math.max(from, this.#options.ports.log.firstIndex));
+    const last = createLogIndex(Math.min(to, this.#parts.applier.appliedIndex));
+    return commitRecordsBetween(this.#role, first, last);
+  }
+
+  /** @throws KvorumError resource_exhausted — its role is changing; replica_diverged; data_corrupt — a damaged entry */
+  readLog(fromIndex: number): LogPage {
+    const { roles, alarm, applier, ages } = this.#parts;
+    if (alarm.divergence !== null) {
+      throw new KvorumError("replica_diverged", `read the log: ${alarm.description}`);
+    }
+    if (roles.isRunning) {
+      throw new KvorumError("resource_exhausted", "read the log: the replica is changing its role");
+    }
+    const now = this.#clock.now();
+    const ageMs = now - ages.appliedAsOfMs(now);
+    return readLogPage({ log: this.#options.ports.log, applier, wallNow: this.#clock.wallNow(), ageMs }, fromIndex);
+  }
+
+  /** Compaction keeps the entries after this index for an archiver, within the same limit as for a lagging replica. */
+  keepLogAfter(index: number): void {
+    this.#parts.housekeeping.archivedIndex = createLogIndex(index);
+  }
+
+  /** @throws KvorumError invariant_broken — always a bug; for simulators, after every step */
+  assertInvariants(): void {
+    if (this.#role.kind === "voter" && !this.#parts.roles.isRunning) {
+      this.#role.assertInvariants();
+    }
+    const { appliedIndex } = this.#parts.applier;
+    const { base } = this.#options.ports.log;
+    assert(
+      this.#parts.roles.isRunning || appliedIndex >= base.index,
+      `applied ${appliedIndex} ≥ the log's base ${base.index}`,
+    );
+  }
+
+  /**
+   * Transfers leadership if it leads (shutdown-transfer.ts), then rejects new operations and ends long polls. Resolves when
+   * in-flight operations are answered, by their deadlines at the latest.
+   */
+  drain(): Promise<void> {
+    const drained = this.#parts.ending.begin(this.#clock.now());
+    this.#requestTick();
+    return drained;
+  }
+
+  /** Stops permanently: no iteration runs after this. */
+  stop(): void {
+    this.#parts.ending.stop();
+    this.#timer.cancel();
+    this.#parts.disk.stop();
+    this.#parts.shipping.closeSnapshots();
+  }
+
+  get #role(): VoterRole | LearnerRole {
+    return this.#parts.roles.role;
+  }
+
+  #submit(fields: Omit<ConstructorParameters<typeof Request>[0], "deadlineAtMs">): void {
+    const { operation, clientRegion, source, isThere, fromPeer, onOutcome } = fields;
+    const deadlineAtMs = addMs(this.#clock.now(), operation.timeoutMs);
+    const request = new Request({ operation, clientRegion, source, isThere, fromPeer, onOutcome, deadlineAtMs });
+    if (this.#parts.ending.refuse(request, this.#role.leader)) {
+      return;
+    }
+    if (this.#parts.alarm.divergence !== null) {
+      request.fail("replica_diverged", `operation refused: ${this.#parts.alarm.description}`);
+      return;
+    }
+    this.#submitted.push(request);
+    this.#requestIteration();
+  }
+
+  #receive(from: DatacenterId, message: PeerMessage | MessagePart): void {
+    if (message.kind === "ping") {
+      this.#options.ports.transport.send(from, { kind: "pong", pingId: message.pingId });
+    } else if (message.kind === "pong") {
+      this.#parts.probe.returned(from, message.pingId);
+    } else {
+      this.#inbox.push({ from, message });
+      this.#requestIteration();
+    }
+  }
+
+  #requestTick(): void {
+    this.#parts.housekeeping.request();
+    this.#requestIteration();
+  }
+
+  #requestIteration(): void {
+    if (!this.#isIterationDue) {
+      this.#isIterationDue = true;
+      this.#clock.callSoon(() => this.#iterate());
+    }
+  }
+
+  #iterate(): void {
+    this.#isIterationDue = false;
+    if (this.#parts.ending.isStopped || this.#parts.alarm.divergence !== null) {
+      return;
+    }
+    try {
+      const now = this.#clock.now();
+      if (now >= this.#tickAtMs) {
+        this.#tickAtMs = Number.POSITIVE_INFINITY;
+        this.#parts.housekeeping.request();
+      }
+      this.#role.takePersisted(now);
+      this.#takeInbox(now);
+      if (this.#parts.ending.isEnding) {
+        this.#parts.ending.handOver(this.#parts.participation.isTicking ? this.#role : null, now);
+      }
+      if (!this.#parts.roles.isRunning) {
+        this.#step(now);
+        this.#parts.housekeeping.tickIfDue(now);
+        this.#parts.roles.pursue();
+      }
+      this.#parts.router.sweep(this.#leaderView(now), now);
+      this.#parts.leadership.look(this.#role, now);
+      this.#parts.disk.tick();
+      this.#finishIteration(now);
+    } catch (error) {
+      this.stop();
+      this.#options.onFatal(error);
+    }
+  }
+
+  /** The data path: route operations, persist and send, apply, respond, ship. */
+  #step(now: InstantMs): void {
+    this.#parts.messages.takeHeld(now);
+    if (this.#parts.participation.isTicking) {
+      this.#role.tick(now);
+    }
+    this.#takeSubmitted(now);
+    this.#iterateRole(now);
+    const when = this.#parts.visible.whenToApply(this.#role, now);
+    if (when === "next_iteration" || (when === "now" && this.#parts.visible.advance(this.#role))) {
+      this.#requestIteration();
+    }
+    this.#serveReads();
+    this.#parts.shipping.pump(now);
+  }
+
+  /**
+   * During a role change, only responses to client operations are processed. Operations and a candidate's request wait;
+   * other messages are resent by their senders.
+   */
+  #takeInbox(now: InstantMs): void {
+    const inbox = this.#inbox;
+    this.#inbox = [];
+    for (const { from, message } of inbox) {
+      if (!this.#parts.roles.isRunning || message.kind === "forward_response") {
+        this.#dispatch(from, message, now);
+      } else if (message.kind === "forward_request" || message.kind === "forward_inquiry") {
+        this.#inbox.push({ from, message });
+      } else if (message.kind === "raft") {
+        this.#parts.messages.hold(from, message, now);
+      }
+    }
+  }
+
+  #dispatch(from: DatacenterId, message: Received["message"], now: InstantMs): void {
+    switch (message.kind) {
+      case "part":
+        this.#parts.messages.partOfMessage(from, message, now);
+        break;
+      case "raft":
+      case "commit_times":
+        this.#parts.messages.fromVoter(from, message, now);
+        break;
+      case "lease_request":
+      case "lease_grant":
+      case "epoch_claim":
+      case "epoch_promise":
+      case "epoch_refused":
+      case "epoch_notice":
+        this.#parts.epochs.receive(from, message, this.#parts.housekeeping.epochView(now));
+        this.#parts.housekeeping.request();
+        break;
+      case "heartbeat":
+        this.#parts.heartbeats.receive(from, message, this.#parts.housekeeping.epochView(now));
+        this.#parts.housekeeping.request();
+        break;
+      case "ship_entries":
+      case "ship_refused":
+      case "ship_diverged":
+      case "snapshot_offer":
+        this.#parts.messages.fromSource(from, message, now);
+        break;
+      case "ship_pull":
+      case "ship_credit":
+      case "ship_stop":
+      case "snapshot_ask":
+      case "snapshot_pull":
+        this.#parts.shipping.receive(from, message, now);
+        break;
+      case "snapshot_chunk":
+      case "snapshot_gone":
+        this.#parts.catchUp.receive(from, message, now);
+        break;
+      case "forward_request":
+        this.#submit(this.#parts.forwarded.take(from, message));
+        break;
+      case "forward_response":
+        this.#parts.router.forwardReturned(message.requestId, message.outcome, this.#leaderView(now), now);
+        break;
+      case "forward_inquiry":
+        this.#parts.forwarded.inquired(from, message.requestId);
+        break;
+      case "forward_missing":
+        this.#parts.router.forwardMissing(message.requestId, this.#leaderView(now), now);
+        break;
+      default:
+        assertNever(message);
+    }
+  }
+
+  #takeSubmitted(now: InstantMs): void {
+    if (this.#submitted.length === 0) {
+      return;
+    }
+    const view = this.#leaderView(now);
+    const submitted = this.#submitted;
+    this.#submitted = [];
+    for (const request of submitted) {
+      this.#parts.activity.observeOperation(request.operation, now);
+      this.#parts.router.accept(request, view, now);
+    }
+  }
+
+  #iterateRole(now: InstantMs): void {
+    const role = this.#role;
+    if (role.kind === "learner") {
+      role.iterate();
+      return;
+    }
+    const view = this.#leaderView(now);
+    if (!this.#parts.roles.isChanging) {
+      this.#parts.work.propose(role, view, now);
+      this.#parts.router.confirmReads(() => role.readIndex(now), view, now);
+    }
+    const { confirmed, abandoned, snapshotFrom } = role.iterate(now);
+    this.#parts.router.readsConfirmed(confirmed, abandoned, this.#leaderView(now), now);
+    if (snapshotFrom !== null) {
+      this.#parts.catchUp.ask(snapshotFrom, now);
+    }
+    if (role.isLeftBehind(now)) {
+      this.#parts.roles.want({ kind: "learn" });
+    }
+  }
+
+  #serveReads(): void {
+    const now = this.#clock.now();
+    this.#parts.router.serveReads(this.#parts.readServer, () => this.#readContext(), this.#leaderView(now), now);
+  }
+
+  #readContext(): ReadContext {
+    const now = this.#clock.now();
+    const position = this.#parts.applier.position;
+    const provenAsOfMs = this.#parts.ages.appliedAsOfMs(now);
+    return {
+      now,
+      position,
+      epoch: this.#role.epoch,
+      ageMs: freshnessAgeMs(this.#role, position.index, this.#parts.commitTimes, now),
+      provenAgeMs: Number.isNaN(provenAsOfMs) ? null : now - provenAsOfMs,
+      mayServe: this.#parts.epochs.mayServe(this.#role.isLeader, now),
+      canServe: this.#parts.alarm.divergence === null && this.#parts.visible.canServeReads,
+      checkBookmark: (bookmark) => {
+        const place = checkBookmark(this.#parts.membership.lineage, bookmark, this.#role.lastIndex);
+        return place.kind === "lost" ? { ok: false, message: place.message } : { ok: true };
+      },
+    };
+  }
+
+  #finishIteration(now: InstantMs): void {
+    this.#parts.ending.endIfDrained();
+    const needsPolling = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
+    const roleWakeAtMs = this.#parts.participation.isTicking ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY;
+    this.#tickAtMs = Math.min(
+      this.#tickAtMs,
+      this.#role.isLeader ? Number.POSITIVE_INFINITY : roleWakeAtMs,
+      // A role change that holds the state schedules an iteration when it ends; an earlier wake-up would busy-loop.
+      this.#parts.router.wakeAtMs(!this.#parts.roles.isRunning) ?? Number.POSITIVE_INFINITY,
+      this.#parts.epochs.wakeAtMs,
+      this.#parts.ending.wakeAtMs,
+      this.#parts.catchUp.wakeAtMs,
+      // No more entries become visible while a role change holds the state.
+      this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.adversary.wakeAtMs,
+      // A learner has no leader work, even if some was pending when it was the leader.
+      this.#role.kind === "learner" || this.#parts.roles.isChanging
+        ? Number.POSITIVE_INFINITY
+        : this.#parts.work.wakeAtMs(now),
+      this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
+      needsPolling ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
+    );
+    this.#timer.fireBy(createInstantMs(Math.max(now, Math.min(roleWakeAtMs, this.#tickAtMs))));
+  }
+
+  #leaderView(now: InstantMs): LeaderView {
+    const role = this.#role;
+    const isReady = !this.#parts.roles.isChanging && !(role.isLeader && this.#parts.epochs.isAcquiring(now));
+    const isLeader = role.isLeader && isReady;
+    return {
+      self: this.#options.placement.datacenter,
+      isLeader,
+      mayServe: this.#parts.epochs.mayServe(isLeader, now),
+      leader: isReady ? role.leader : null,
+      guesses: role.kind === "learner" ? this.#parts.membership.configuration.voters : [],
+    };
+  }
+}
+
+/** A transport accepts one handler for its lifetime, but state repair needs the messages before the replica does. */
+function withReplaceableHandler(transport: PeerTransport): PeerTransport {
+  let handler: MessageHandler | undefined;
+  transport.onMessage((from, message) => handler?.(from, message));
+  return {
+    send: (to, message) => transport.send(to, message),
+    onMessage: (next) => {
+      handler = next;
+    },
+  };
+}

@@ -1,0 +1,179 @@
+// Serves reads from the applied state, with one snapshot per iteration.
+import type { DatacenterId, InstantMs, Region } from "@kvorum/base";
+import { createVersionstamp, POSITION_MAX, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
+import {
+  listDatabases,
+  type Outcome,
+  type Provenance,
+  type RangesReader,
+  type ReadRange,
+  rangesReader,
+  type StateReader,
+} from "@kvorum/kv";
+import type { Adversary, HeldBackView } from "../adversary/adversary.ts";
+import { coveredRange } from "../log/covered-range.ts";
+import type { EntryWrites, JournalWriter, ReadObserver } from "../observer.ts";
+import { isStateCorrupt, type StateStore } from "../ports/state-store.ts";
+import { consistencyOf, type ReadContext, type ReadOperation } from "./read-context.ts";
+import type { ConfirmedAt, DueReads, Read } from "./read-queue.ts";
+import { outcomeFromError, type Request } from "./request.ts";
+import { ResponseBudget } from "./response-budget.ts";
+import { hasChanges } from "./watches.ts";
+
+export interface ReadServerOptions {
+  readonly region: Region;
+  readonly datacenter: DatacenterId;
+  readonly state: Pick<StateStore, "read">;
+  readonly readObserver: ReadObserver | null;
+  readonly journal?: JournalWriter | undefined;
+  readonly adversary: Pick<Adversary, "view">;
+}
+
+/** A response that is prepared but not yet sent. */
+export interface PreparedResponse {
+  readonly read: Read | ConfirmedAt;
+  readonly outcome: Outcome;
+  /** Applied entries hidden from the response, in log order; empty unless the adversary holds reads back. */
+  readonly missed: readonly EntryWrites[];
+}
+
+type RangeOperation = Exclude<ReadOperation, { readonly kind: "list_databases" }>;
+type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;
+
+/** The data source for one kind of read. */
+interface Source {
+  readonly reader: StateReader;
+  readonly readRanges: RangesReader;
+  readonly provenance: Provenance;
+  readonly missed: readonly EntryWrites[];
+}
+
+export class ReadServer {
+  readonly #options: ReadServerOptions;
+
+  constructor(options: ReadServerOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Reads from one snapshot up to the iteration's budget, and defers the rest. Precondition: the applied state may
+   * serve them all.
+   */
+  read(due: DueReads, context: ReadContext, defer: (read: Read) => void): readonly PreparedResponse[] {
+    if (due.local.length === 0 && due.strong.length === 0) {
+      return [];
+    }
+    return this.#options.state.read((reader) => {
+      const snapshot = { reader, readRanges: rangesReader(reader), missed: [] };
+      const local = { ...snapshot, provenance: this.#provenance(context, false) };
+      const strong = { ...snapshot, provenance: this.#provenance(context, true) };
+      const view = due.local.some(isEventual) ? this.#options.adversary.view : null;
+      const eventual = view === null ? local : this.#heldBack(reader, context, view);
+      return [
+        ...prepare(due.local, (read) => (isEventual(read) ? eventual : local), defer),
+        ...prepare(due.strong, () => strong, defer),
+      ];
+    });
+  }
+
+  answer({ read, outcome, missed }: PreparedResponse, now: InstantMs): void {
+    const { operation, request } = read;
+    if (operation.kind !== "list_databases" && outcome.kind === "read" && !request.answered) {
+      this.#toBeChecked(request, operation, { outcome, missed, now });
+    }
+    request.answer(outcome);
+  }
+
+  /** A watch that timed out without a change exposes no data. */
+  #toBeChecked(
+    { clientRegion, source }: Request,
+    operation: RangeOperation,
+    answer: { readonly outcome: ReadOutcome; readonly missed: readonly EntryWrites[]; readonly now: InstantMs },
+  ): void {
+    const { readObserver } = this.#options;
+    const { ranges, provenance } = answer.outcome;
+    const { kind, database = "", consistency, audit = null } = operation;
+    if (readObserver === null || provenance.strong || (kind === "watch" && !hasChanges(operation, answer.outcome))) {
+      return;
+    }
+    const { epoch, index } = partsOfVersionstamp(provenance.versionstamp);
+    const read = {
+      kind,
+      clientRegion,
+      source,
+      level: consistency.level,
+      readAtMs: answer.now,
+      position: { epoch, index },
+      database,
+      ranges: rangesOf(operation).map((range, i) => coveredRange(range, ranges[i] ?? [])),
+      audit,
+    };
+    readObserver.served(read, answer.missed);
+    this.#options.journal?.read(read);
+  }
+
+  /** The age is that of the first entry hidden from the response. */
+  #heldBack(reader: StateReader, context: ReadContext, view: HeldBackView): Source {
+    const { position, firstHiddenCommitAtMs, missed } = view;
+    const ageMs = Number.isNaN(firstHiddenCommitAtMs) ? null : Math.max(0, context.now - firstHiddenCommitAtMs);
+    const shown = view.over(reader);
+    const provenance = this.#provenance({ position, ageMs }, false);
+    return { reader: shown, readRanges: rangesReader(shown), provenance, missed };
+  }
+
+  #provenance({ position, ageMs }: Pick<ReadContext, "position" | "ageMs">, strong: boolean): Provenance {
+    const { region, datacenter } = this.#options;
+    // The last position an entry can have: the read sees every commit of the entry.
+    const versionstamp = createVersionstamp({ epoch: position.epoch, index: position.index, position: POSITION_MAX });
+    return { region, datacenter, versionstamp, ageMs: strong ? 0 : ageMs, strong };
+  }
+}
+
+function isEventual({ operation }: Read): boolean {
+  return consistencyOf(operation).level === "eventual";
+}
+
+function prepare(
+  reads: readonly Read[],
+  sourceOf: (read: Read) => Source,
+  defer: (read: Read) => void,
+): readonly PreparedResponse[] {
+  const budget = new ResponseBudget();
+  const answers: PreparedResponse[] = [];
+  for (const read of reads) {
+    if (budget.allows(read.operation)) {
+      const source = sourceOf(read);
+      const outcome = readOutcome(read, source);
+      budget.spend(read.operation, outcome);
+      answers.push({ read, outcome, missed: source.missed });
+    } else if (!read.request.answered) {
+      defer(read);
+    }
+  }
+  return answers;
+}
+
+function readOutcome({ operation }: Read, { reader, readRanges, provenance }: Source): Outcome {
+  try {
+    return operation.kind === "list_databases"
+      ? { kind: "databases", databases: listDatabases(reader) }
+      : {
+          kind: "read",
+          ranges: readRanges(rangesOf(operation), operation.database, "withExpiry" in operation),
+          provenance,
+        };
+  } catch (error) {
+    // The read stays open, and is retried elsewhere or after the repair.
+    if (isStateCorrupt(error)) {
+      throw error;
+    }
+    return outcomeFromError(error);
+  }
+}
+
+/** A watch reads each of its keys. */
+function rangesOf(operation: RangeOperation): readonly ReadRange[] {
+  return operation.kind === "read"
+    ? operation.ranges
+    : operation.keys.map((key) => ({ ...singleKeyRange(key), limit: 1, reverse: false }));
+}

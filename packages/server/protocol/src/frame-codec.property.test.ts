@@ -1,0 +1,85 @@
+// Compares the hand-written frame codec with proto-loader's: the bytes are equal, and each decodes the other's output.
+import { fileURLToPath } from "node:url";
+import { loadSync, type MessageTypeDefinition } from "@grpc/proto-loader";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { peerFrameCodec, sessionFrameCodec } from "./frame-codec.ts";
+
+const PROTO_FOLDER = fileURLToPath(new URL("../../../../proto/", import.meta.url));
+const definition = loadSync(["kvorum/v1/kv.proto", "kvorum/v1/replication.proto"], {
+  defaults: true,
+  includeDirs: [PROTO_FOLDER],
+});
+const reference = {
+  session: definition["kvorum.v1.SessionFrame"] as MessageTypeDefinition<object, object>,
+  peer: definition["kvorum.v1.PeerFrame"] as MessageTypeDefinition<object, object>,
+};
+
+/** Includes the lengths at which a varint grows by a byte. */
+const packed = fc.oneof(
+  fc.uint8Array({ maxLength: 300 }),
+  fc.constantFrom(127, 128, 16_383, 16_384, 70_000).map((length) => new Uint8Array(length).fill(7)),
+);
+const peerFrame = fc.record({ packed, sentAtMs: fc.double(), unfinished: fc.boolean() });
+
+test("frame codec: session frames match proto-loader's byte for byte, and round-trip", () => {
+  fc.assert(
+    fc.property(packed, (bytes) => {
+      const frame = sessionFrameCodec.encode({ packed: bytes });
+      expect(frame.equals(reference.session.serialize({ packed: bytes }))).toBe(true);
+      expect(sessionFrameCodec.decode(frame)).toEqual({ packed: Buffer.from(bytes) });
+      expect(sessionFrameCodec.decode(frame)).toEqual(reference.session.deserialize(frame));
+    }),
+  );
+});
+
+test("frame codec: peer frames match proto-loader's byte for byte, and round-trip", () => {
+  fc.assert(
+    fc.property(peerFrame, (message) => {
+      const frame = peerFrameCodec.encode(message);
+      expect(frame.equals(reference.peer.serialize(message))).toBe(true);
+      expect(peerFrameCodec.decode(frame)).toEqual({ ...message, packed: Buffer.from(message.packed) });
+      expect(peerFrameCodec.decode(frame)).toEqual(reference.peer.deserialize(frame));
+    }),
+  );
+});
+
+test("frame codec: reordered, absent and unknown fields are decoded as protobuf specifies", () => {
+  const newer = [
+    [0x41, 1, 2, 3, 4, 5, 6, 7, 8], // field 8, 64 bits
+    [0x38, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01], // field 7, a varint of ten bytes
+    [0x2a, 2, 9, 9], // field 5, bytes
+    [0x35, 1, 2, 3, 4], // field 6, 32 bits
+    [0x82, 0x01, 0], // field 16, a tag of two bytes
+  ];
+  const known = [
+    [0x0a, 1, 42],
+    [0x11, 0, 0, 0, 0, 0, 0, 0xf8, 0x3f],
+    [0x0a, 0],
+    [0x18, 1],
+    [0x18, 0],
+    [0x22, 2, 7, 7],
+  ];
+  fc.assert(
+    fc.property(fc.shuffledSubarray([...newer, ...known]), (fields) => {
+      const bytes = Buffer.from(fields.flat());
+      expect(peerFrameCodec.decode(bytes)).toEqual(reference.peer.deserialize(bytes));
+    }),
+  );
+});
+
+test("frame codec: a frame truncated within a field is rejected with invalid_argument", () => {
+  const frame = peerFrameCodec.encode({ packed: new Uint8Array(200).fill(1), sentAtMs: 1.5, unfinished: false });
+  const fieldEnds = [0, frame.length - 11, frame.length - 2, frame.length];
+  for (let length = 0; length <= frame.length; length++) {
+    const decode = (): unknown => peerFrameCodec.decode(frame.subarray(0, length));
+    if (fieldEnds.includes(length)) {
+      expect(decode).not.toThrow();
+    } else {
+      expect(decode).toThrow(expect.objectContaining({ code: "invalid_argument" }));
+    }
+  }
+  for (const bytes of [[0x0b], [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f], Array.from({ length: 11 }, () => 0xff)]) {
+    expect(() => sessionFrameCodec.decode(Buffer.from(bytes))).toThrow(/^malformed frame: /);
+  }
+});

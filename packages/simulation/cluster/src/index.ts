@@ -1,0 +1,117 @@
+export {
+  auditOf,
+  type ClientOptions,
+  type Cluster,
+  type ClusterClock,
+  type ClusterKv,
+  type ClusterNode,
+  type ClusterNodeStatus,
+  type ClusterStatus,
+  type DatacenterStatus,
+  type Failover,
+  type FailoverRequest,
+  type LinksInForce,
+  type Run,
+  type SlowDisks,
+} from "./cluster.ts";
+export { hasRecovered, isHealthy, toleratesDiskLoss } from "./faults/cluster-health.ts";
+export type {
+  CertificateSummary,
+  FailoverAttempt,
+  FaultControls,
+  FaultEffect,
+  PrimaryLoss,
+} from "./faults/fault-controls.ts";
+export type { FaultDraw } from "./faults/fault-kind.ts";
+export { FaultRunner, failureText, type InjectedFault } from "./faults/fault-runner.ts";
+export {
+  describeFault,
+  FAULT_NAMES,
+  type FaultAction,
+  type FaultName,
+  faultActionSchema,
+  faultKind,
+  isLasting,
+  labelFault,
+  labelPlannedFault,
+  type PlannedFault,
+  plannedFaultSchema,
+  RANDOM_FAULT_NAMES,
+  requireControls,
+  resolveFault,
+} from "./faults/faults.ts";
+export { drawLink, drawOne } from "./faults/random-targets.ts";
+export { datacentersIn, type Place, type Places } from "./faults/targets.ts";
+export {
+  FLUSH_MS_MAX,
+  HOST_PAUSE_MS_DEFAULT,
+  REGION_LEASE_MS_DEFAULT,
+  VOTERS_TO_LOSE_ONE_MIN,
+} from "./limits.ts";
+export { linksFromStatus } from "./live/active-faults.ts";
+export { awaitReady } from "./live/await-ready.ts";
+export { runningNodes, withAdmin } from "./live/call-nodes.ts";
+export { catchUpNode } from "./live/catch-up-node.ts";
+export type { ChangeRun } from "./live/change-run.ts";
+export { type ClockOffset, measureClockOffset } from "./live/clock-offset.ts";
+export { type Answered, ClusterConnections } from "./live/cluster-connections.ts";
+export {
+  addressesOf,
+  type ClusterRecord,
+  type DatacenterRecord,
+  datacentersAt,
+  grpcAddressOf,
+  httpUrlOf,
+  mustFindDatacenter,
+  nameOfCluster,
+  speaksTls,
+} from "./live/cluster-record.ts";
+export { readClusterStatus } from "./live/cluster-status.ts";
+export { COMPOSE_CLUSTER, readComposeCluster } from "./live/containers/compose-cluster.ts";
+export { findComposeLeftover } from "./live/containers/compose-leftover.ts";
+export { ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
+export { attachmentsOf } from "./live/containers/network-attachments.ts";
+export { readSlowDisks } from "./live/disk-settings.ts";
+export { LiveOperator } from "./live/failover/live-operator.ts";
+export { findRunningClusters, mustFindCluster } from "./live/find-cluster.ts";
+export { admitDatacenter } from "./live/hosts/admit-datacenter.ts";
+export { HOST_SITE } from "./live/hosts/host-site.ts";
+export { inspectQueue } from "./live/inspect-queue.ts";
+export { type KvConnectUrls, kvConnectUrlsOf } from "./live/kv-connect-urls.ts";
+export { liveClock } from "./live/live-clock.ts";
+export { LiveCluster } from "./live/live-cluster.ts";
+export { type LocatedNode, locateNodes } from "./live/locate-nodes.ts";
+export type { NodeSettings } from "./live/node-settings.ts";
+export { addDatacenter } from "./live/processes/add-datacenter.ts";
+export { createRecord, planCluster } from "./live/processes/cluster-plan.ts";
+export { findProcess } from "./live/processes/cluster-processes.ts";
+export { type ClustersToStop, findClustersToStop, type SkippedCluster } from "./live/processes/clusters-to-stop.ts";
+export { pathsOf } from "./live/processes/datacenter-paths.ts";
+export { listForeignFiles } from "./live/processes/foreign-files.ts";
+export { findFreePorts } from "./live/processes/free-ports.ts";
+export { type LaunchedCluster, launchCluster } from "./live/processes/launch-cluster.ts";
+export { findLeftovers } from "./live/processes/leftovers.ts";
+export { NODE_PROGRAM } from "./live/processes/node-process.ts";
+export { PROCESS_SITE } from "./live/processes/process-site.ts";
+export { writeClusterRecord } from "./live/processes/record-file.ts";
+export { removeDatacenter } from "./live/processes/remove-datacenter.ts";
+export { removePointers } from "./live/processes/started-clusters.ts";
+export { killNow, removeCluster, runningDatacenters, type StoppedCluster } from "./live/processes/stop-cluster.ts";
+export { TemporaryCluster, type TemporaryClusterOptions } from "./live/processes/temporary-cluster.ts";
+export { temporaryStartFolder } from "./live/processes/temporary-folder.ts";
+export { watchCluster } from "./live/processes/watch-cluster.ts";
+export { promoteDatacenter } from "./live/promote-datacenter.ts";
+export { removeFromCluster } from "./live/remove-from-cluster.ts";
+export { isServing } from "./live/serving.ts";
+export type { FoundNode, Site } from "./live/site.ts";
+export { configureWan, readWanSettings } from "./live/wan-settings.ts";
+export { certifyLater } from "./operator/certificate.ts";
+export { ClusterPoller, type PolledCluster, type PolledStatus, summarizeStatus } from "./operator/cluster-poller.ts";
+export { findLeader } from "./operator/find-leader.ts";
+export { forceFailover } from "./operator/forced-failover.ts";
+export { memberStatusFrom } from "./operator/member-status.ts";
+export { moveRegion } from "./operator/move-region.ts";
+export type { FailoverOperator, Operator } from "./operator/operator.ts";
+export { reconcile } from "./operator/reconcile.ts";
+export { transferLeadershipTo } from "./operator/transfer-leadership.ts";
+export { loadTopology, TOPOLOGY_DEFAULT, topologyFilesIn } from "./topology/load-topology.ts";

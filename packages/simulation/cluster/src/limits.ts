@@ -1,0 +1,84 @@
+// Limits and timeouts for starting, finding and operating a cluster, with units and rationale.
+import { assert } from "@kvorum/base";
+
+/** A node that does not answer /healthz by then has failed to start: it opens two LMDB files and two listeners. */
+export const NODE_START_TIMEOUT_MS = 30_000;
+/** First election, first write and catching up of all replicas; seven that start at once share two busy cores. */
+export const CLUSTER_READY_TIMEOUT_MS = 60_000;
+/** Poll interval for a starting node or cluster: well below a noticeable delay. */
+export const POLL_INTERVAL_MS = 50;
+/** A node finishes what is in flight and flushes after SIGTERM; one that takes longer is killed. */
+export const NODE_STOP_TIMEOUT_MS = 10_000;
+/**
+ * Grace period when the whole cluster stops; then a second SIGTERM makes a node exit immediately. Exceeds the window in
+ * which a node merges two signals (SIGNAL_REPEAT_MS of node), with a margin for late delivery.
+ */
+export const CLUSTER_STOP_GRACE_MS = 800;
+/** After SIGKILL only the kernel is left to wait for. */
+export const NODE_KILL_TIMEOUT_MS = 5_000;
+
+/** Windows refuses to remove a mapped file until shortly after its process has ended. Node waits 100 ms more for each retry. */
+export const REMOVE_RETRIES_MAX = 5;
+/** Poll interval for a signalled process, and so the timing precision of an injected fault. */
+export const SIGNAL_POLL_MS = 5;
+/** How often `up` polls its processes: an exit is reported within half a second. */
+export const WATCH_INTERVAL_MS = 500;
+/** A free port may be taken between finding it and using it; more attempts than this mean something else is wrong. */
+export const PORT_ATTEMPTS_MAX = 5;
+/** Outgoing connections have ports from 32768 on (Linux; others from 49152), well-known servers mostly below 20000. */
+export const PORT_MIN = 20_000;
+export const PORT_MAX = 32_767;
+/** A cluster's ports are contiguous: seven datacenters in three regions use 17. */
+export const PORT_BLOCK = 32;
+/** How long a block stays claimed for nodes that have yet to start, in ms: far longer than a start on a busy machine. */
+export const PORT_CLAIM_MS = 120_000;
+/** Deadline of one Admin call, in ms. */
+export const ADMIN_TIMEOUT_MS = 5_000;
+/** A status call to a live node on this machine; a paused one must not hold up the table. */
+export const STATUS_TIMEOUT_MS = 1_000;
+/** Timeout of the first status call to another host: DNS lookup, and intercontinental TCP and TLS handshakes. */
+export const HOST_DIAL_TIMEOUT_MS = 5_000;
+/** Default pause of a remote node, in ms: several elections, but short. */
+export const HOST_PAUSE_MS_DEFAULT = 10_000;
+/** Samples of a remote clock; the fastest is used, since the first includes connecting and others may hit load. */
+export const CLOCK_SAMPLES = 5;
+/** How long a remote clock's offset is cached, in ms: quartz drifts by about 1 ms in this time. */
+export const CLOCK_OFFSET_AGE_MS_MAX = 20_000;
+/** Per-datacenter timeout of a status poll, in ms: a paused node must not delay the others' results. */
+export const POLL_TIMEOUT_MS = 500;
+/** One /healthz request on loopback. */
+export const HEALTH_TIMEOUT_MS = 1_000;
+/** The maximum injected flush delay in ms, as in storage: every timeout has expired by then. */
+export const FLUSH_MS_MAX = 10_000;
+/** A node's default region lease (as in node). */
+export const REGION_LEASE_MS_DEFAULT = 10_000;
+/** Poll interval during a region move: well below the write pause being measured. */
+export const MOVE_POLL_INTERVAL_MS = 30;
+/** Without a new step, the interval grows to this share of the time since the last one, and up to an election timeout. */
+export const MOVE_POLL_BACKOFF_SHARE = 0.25;
+export const MOVE_POLL_INTERVAL_MS_MAX = 1_000;
+/** A move that has not ended by then will not: the slowest step is a snapshot of a voter-to-be. */
+export const MOVE_TIMEOUT_MS = 120_000;
+/** How often a probe writes while the primary region moves: the resolution of the pause. */
+export const PROBE_INTERVAL_MS = 20;
+/** Timeout of a probe write; the cluster has no primary for the duration of a forced failover. */
+export const PROBE_TIMEOUT_MS = 60_000;
+/** A region that has not heard from the leader for this long is considered partitioned. */
+export const CUT_OFF_MS = 2_000;
+/** Attempts to pause a container: runc can time out on a busy machine. */
+export const FREEZE_ATTEMPTS_MAX = 3;
+
+assert(POLL_INTERVAL_MS * 10 <= NODE_START_TIMEOUT_MS, "a starting node is polled several times before it is given up");
+assert(HEALTH_TIMEOUT_MS < NODE_START_TIMEOUT_MS, "one health request fits into the time a node has to start");
+
+/** Bounds on a fault from outside, such as a playground link: far above any topology's names and size. */
+export const PLACE_CHARACTERS_MAX = 256;
+export const FAULT_TARGETS_MAX = 256;
+/** The largest wall-clock offset that a node accepts. */
+export const CLOCK_STEP_MS_MAX = 3_600_000;
+/** Fewer voters have no majority once one is lost. */
+export const VOTERS_TO_LOSE_ONE_MIN = 3;
+/** How often a simulated outage checks its precondition: often enough to catch a planned failover halfway. */
+export const OUTAGE_POLL_MS = 100;
+/** The simulated operator's reaction time before each attempt at a forced failover. */
+export const OUTAGE_RETRY_MS = 1_000;

@@ -1,0 +1,46 @@
+// One membership change made by a command.
+import { type DatacenterId, KvorumError } from "@kvorum/base";
+import type { Configuration } from "@kvorum/raft";
+import { type DesiredConfiguration, nextConfigurationMove } from "@kvorum/replica";
+import type { ClusterNodeStatus, Run } from "../cluster.ts";
+import { findNewest } from "../operator/find-leader.ts";
+import { memberStatusFrom } from "../operator/member-status.ts";
+import { type NextStep, reconcile } from "../operator/reconcile.ts";
+import { ClusterConnections } from "./cluster-connections.ts";
+import type { ClusterRecord } from "./cluster-record.ts";
+import { withConfiguration } from "./membership.ts";
+
+export interface ChangeRun extends Run {
+  readonly record: ClusterRecord;
+}
+
+/**
+ * Applies the configuration that `want` derives from the current one, and records it for nodes that start later.
+ * @throws KvorumError unreachable, deadline_exceeded — as reach does
+ */
+export async function changeConfiguration(
+  run: ChangeRun,
+  want: (present: Configuration) => DesiredConfiguration,
+): Promise<ClusterRecord> {
+  using connections = new ClusterConnections(run.record);
+  const wanted = want(configurationFrom(await connections.mustGetStatuses()));
+  const next = (statuses: readonly ClusterNodeStatus[]): NextStep =>
+    nextConfigurationMove(wanted, statuses.map(memberStatusFrom));
+  await reconcile(connections, next, run);
+  const changed = withConfiguration(run.record, { ...wanted, outgoing: [] });
+  await changed.site.saveMembership(changed);
+  return changed;
+}
+
+/** @throws KvorumError unreachable — no node answers */
+export function configurationFrom(statuses: readonly ClusterNodeStatus[]): Configuration {
+  const newest = findNewest(statuses);
+  if (newest === undefined) {
+    throw new KvorumError("unreachable", "no node answers: the membership is unknown");
+  }
+  return newest.configuration;
+}
+
+export function without(ids: readonly DatacenterId[], gone: DatacenterId): readonly DatacenterId[] {
+  return ids.filter((id) => id !== gone);
+}

@@ -1,0 +1,31 @@
+// The state of every datacenter of a cluster, asked from all nodes at once.
+import { learnersOf, votersOf } from "@kvorum/wan";
+import type { ClusterStatus } from "../cluster.ts";
+import { type DatacenterAnswer, describeCluster } from "../operator/describe-cluster.ts";
+import { ClusterConnections } from "./cluster-connections.ts";
+import type { ClusterRecord } from "./cluster-record.ts";
+import { locateNodes } from "./locate-nodes.ts";
+
+/**
+ * Queries every running node; those that are paused, gone or unresponsive for a second are down.
+ * @throws KvorumError unauthenticated, permission_denied, unreachable — none responds, because of a token or
+ * certificate
+ */
+export async function readClusterStatus(record: ClusterRecord): Promise<ClusterStatus> {
+  using connections = new ClusterConnections(record);
+  return await readStatusOver(connections, record);
+}
+
+/** The same over existing connections, for polling. */
+export async function readStatusOver(connections: ClusterConnections, record: ClusterRecord): Promise<ClusterStatus> {
+  const { topology, configuration } = record;
+  const located = await locateNodes(record);
+  const running = located.filter(({ state }) => state === "running").map(({ node }) => node.datacenter);
+  const answers = await connections.askAll(async (_, id) => (running.includes(id) ? connections.statusOf(id) : null));
+  const answered = located.map(({ node: { datacenter, region }, pid, state }): DatacenterAnswer => {
+    const { answer = null, refusal } = answers.find((one) => one.datacenter === datacenter) ?? {};
+    return { datacenter, region, pid, process: state, node: answer, ...(refusal && { refusal: refusal.message }) };
+  });
+  const recorded = configuration ?? { voters: votersOf(topology), learners: learnersOf(topology) };
+  return describeCluster(answered, { topology, configuration: { ...recorded, outgoing: [] } });
+}

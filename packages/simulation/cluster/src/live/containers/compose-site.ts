@@ -1,0 +1,143 @@
+// Datacenters in containers, which the engine pauses, kills and starts. A container restarts with the emulated WAN
+// enabled (docker-compose.yml); active link faults are reapplied to it.
+import { KvorumError } from "@kvorum/base";
+import { FREEZE_ATTEMPTS_MAX, NODE_START_TIMEOUT_MS } from "../../limits.ts";
+import { catchUpNode } from "../catch-up-node.ts";
+import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
+import { readClusterStatus } from "../cluster-status.ts";
+import { waitUntilServing } from "../serving.ts";
+import type { FoundNode, ProcessState, Site } from "../site.ts";
+import {
+  type ComposeProject,
+  canReachEngine,
+  disconnect,
+  findContainers,
+  mustFindContainerId,
+  reconnect,
+} from "./compose-containers.ts";
+import { runDocker } from "./docker.ts";
+import { attachmentsOf } from "./network-attachments.ts";
+
+/** Empties the volume of a datacenter, in its image. */
+export const EMPTY_DATA = `const fs = require("node:fs"); for (const name of fs.readdirSync("/data")) fs.rmSync("/data/" + name, { recursive: true });`;
+
+export class ComposeSite implements Site {
+  readonly kind = "containers";
+  readonly startsWithWan = true;
+  readonly project: ComposeProject;
+
+  constructor(project: ComposeProject) {
+    this.project = project;
+  }
+
+  find({ datacenters }: ClusterRecord): Promise<readonly FoundNode[]> {
+    return findContainers(
+      this.project,
+      datacenters.map(({ datacenter }) => datacenter),
+    );
+  }
+
+  async whyOutOfReach(): Promise<string | null> {
+    return (await canReachEngine(this.project))
+      ? null
+      : "this needs a Docker engine, and none is reachable from here; run it on the Docker host";
+  }
+
+  async pause(_record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {
+    await freeze(await mustFindContainerId(this.project, datacenter));
+  }
+
+  async resume(record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {
+    await runDocker("unpause", await mustFindContainerId(this.project, datacenter));
+    await catchUpNode(record, datacenter);
+  }
+
+  async kill(_record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {
+    await runDocker("kill", await mustFindContainerId(this.project, datacenter));
+  }
+
+  async restart(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void> {
+    const id = await mustFindContainerId(this.project, node.datacenter);
+    if ((await this.#stateOf(node)) === "paused") {
+      await runDocker("unpause", id);
+    }
+    await runDocker("restart", id);
+    await awaitServing(record, node, signal);
+  }
+
+  async wipe(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void> {
+    const id = await mustFindContainerId(this.project, node.datacenter);
+    await requireRoleOfTopology(record, node);
+    if ((await this.#stateOf(node)) !== "gone") {
+      await runDocker("kill", id);
+    }
+    await emptyData(id);
+    await runDocker("start", id);
+    await awaitServing(record, node, signal);
+  }
+
+  readonly setConnected = async (record: ClusterRecord, place: string, isConnected: boolean): Promise<void> => {
+    for (const { datacenter, network } of attachmentsOf(record, this.project, place)) {
+      await (isConnected ? reconnect : disconnect)(this.project, datacenter, network);
+    }
+  };
+
+  dataFolderOf(): null {
+    return null;
+  }
+
+  reread(record: ClusterRecord): ClusterRecord {
+    return record;
+  }
+
+  /** Compose starts them, as its file says. */
+  async saveMembership(): Promise<void> {}
+
+  async #stateOf({ datacenter }: DatacenterRecord): Promise<ProcessState | undefined> {
+    const [found] = await findContainers(this.project, [datacenter]);
+    return found?.state;
+  }
+}
+
+/** Under load, freezing all of a container's processes may exceed runc's timeout; a retry succeeds. */
+async function freeze(id: string): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await runDocker("pause", id);
+      return;
+    } catch (error) {
+      if (attempt === FREEZE_ATTEMPTS_MAX) {
+        throw error;
+      }
+    }
+  }
+}
+
+async function awaitServing(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void> {
+  if (!(await waitUntilServing(node, signal))) {
+    throw new KvorumError("unreachable", `${node.datacenter} was not ready within ${NODE_START_TIMEOUT_MS} ms`);
+  }
+  await catchUpNode(record, node.datacenter);
+}
+
+/**
+ * A container keeps its original settings: on an empty disk it takes its role from the topology, which must match its
+ * current role.
+ */
+async function requireRoleOfTopology(record: ClusterRecord, { datacenter, region }: DatacenterRecord): Promise<void> {
+  const { configuration } = await readClusterStatus(record);
+  const votes = configuration.voters.includes(datacenter);
+  const wouldVote = region === record.topology.primaryRegion;
+  if (votes !== wouldVote) {
+    throw new KvorumError(
+      "invalid_argument",
+      `${datacenter} is now ${votes ? "a voter" : "a learner"}, and its container would start as ${wouldVote ? "a voter" : "a learner"} on an empty disk: move the primary region back to ${record.topology.primaryRegion} first`,
+    );
+  }
+}
+
+/** The image's own node empties the volume, whatever tools the image has. */
+async function emptyData(id: string): Promise<void> {
+  const image = (await runDocker("inspect", "--format", "{{.Config.Image}}", id)).trim();
+  await runDocker("run", "--rm", "--volumes-from", id, "--entrypoint", "node", image, "-e", EMPTY_DATA);
+}

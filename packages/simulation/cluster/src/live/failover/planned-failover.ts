@@ -1,0 +1,52 @@
+// Planned failover: moves the primary region without data loss, and measures write unavailability.
+import { KvorumError } from "@kvorum/base";
+import type { Failover } from "../../cluster.ts";
+import { findLeader, findNewest } from "../../operator/find-leader.ts";
+import { moveRegion } from "../../operator/move-region.ts";
+import { ClusterConnections } from "../cluster-connections.ts";
+import type { FailoverRun } from "./failover-run.ts";
+import { PauseProbe } from "./pause-probe.ts";
+import { recordPrimaryRegion } from "./record-primary-region.ts";
+
+/**
+ * Returns when a datacenter of the target region leads, the old voters are learners, and a write has been acknowledged.
+ * @throws KvorumError no_leader — without a leader the region cannot move without data loss
+ * @throws KvorumError unreachable, deadline_exceeded — as reach does
+ */
+export async function failOverAsPlanned({ record, toRegion, signal, onProgress }: FailoverRun): Promise<Failover> {
+  using connections = new ClusterConnections(record);
+  const before = findLeader(await connections.mustGetStatuses());
+  if (before === undefined) {
+    throw new KvorumError("no_leader", `there is no leader, so ${toRegion} cannot be brought up to date`, {
+      remedy: `an election takes less than 5 s; if the primary region is lost: kvorum failover --to ${toRegion} --force`,
+    });
+  }
+  using probe = await PauseProbe.open(record);
+  const mayWrite = await hasWritten(probe);
+  await moveRegion(connections, { region: toRegion, members: record.datacenters }, { signal, onProgress });
+  await hasWritten(probe);
+  const after = findNewest(await connections.mustGetStatuses()) ?? before;
+  await recordPrimaryRegion(record, toRegion, after.configuration);
+  return {
+    fromRegion: before.region,
+    toRegion,
+    forced: false,
+    epoch: after.epoch,
+    pauseMs: mayWrite ? probe.pauseMs : null,
+    silenceMs: null,
+    lost: null,
+  };
+}
+
+/** An operator token without write permission can still move the region; the pause is then not measured. */
+async function hasWritten(probe: PauseProbe): Promise<boolean> {
+  try {
+    await probe.untilAcknowledged();
+    return true;
+  } catch (error) {
+    if (KvorumError.from(error).code === "permission_denied") {
+      return false;
+    }
+    throw error;
+  }
+}

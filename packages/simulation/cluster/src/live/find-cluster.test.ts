@@ -1,0 +1,103 @@
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { hasProcessTable } from "@kvorum/runtime/platform";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { LOCAL_A, startLocalNode, writeLocalCluster } from "../testing/local-cluster.ts";
+import { type ClusterRecord, grpcAddressOf, httpUrlOf } from "./cluster-record.ts";
+import { mustFindCluster } from "./find-cluster.ts";
+import { writePid } from "./processes/cluster-processes.ts";
+import { pathsOf } from "./processes/datacenter-paths.ts";
+import { readClusterRecord } from "./processes/process-site.ts";
+import { clustersFolderOf, findClusters, removePointers, writePointer } from "./processes/started-clusters.ts";
+import { stopCluster } from "./processes/stop-cluster.ts";
+
+let folder = "";
+const children: ChildProcess[] = [];
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "kvorum-find-"));
+});
+
+afterEach(() => {
+  for (const child of children.splice(0)) {
+    child.kill("SIGKILL");
+  }
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function record(id: string, startedAtMs: number, where = join(clustersFolderOf(folder), id)): Promise<ClusterRecord> {
+  return writeLocalCluster({ id, startedAtMs, folder: where });
+}
+
+async function start(cluster: ClusterRecord): Promise<ChildProcess> {
+  const child = await startLocalNode(cluster);
+  children.push(child);
+  return child;
+}
+
+test("cluster record: round-trips", async () => {
+  const written = await record("local-1", 5);
+  expect(readClusterRecord(written.folder)).toEqual(written);
+});
+
+test("mustFindCluster: finds the newest running cluster, also from a subdirectory", async () => {
+  await start(await record("old", 1));
+  await start(await record("new", 2));
+  await record("newest-but-dead", 3);
+  const below = join(folder, "a", "b");
+  mkdirSync(below, { recursive: true });
+  expect(mustFindCluster(below, undefined).id).toBe("new");
+  expect(findClusters(below).map(({ id }) => id)).toEqual(["newest-but-dead", "new", "old"]);
+});
+
+test("mustFindCluster: a named directory takes precedence, running or not", async () => {
+  await start(await record("running", 2));
+  const dead = await record("dead", 1);
+  expect(mustFindCluster(folder, dead.folder).id).toBe("dead");
+});
+
+test("mustFindCluster: none runs", async () => {
+  await record("dead", 1);
+  expect(() => mustFindCluster(folder, undefined)).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
+  expect(() => mustFindCluster(folder, ".")).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
+});
+
+test("mustFindCluster: follows the pointer to an external data directory", async () => {
+  const elsewhere = await record("elsewhere", 1, join(folder, "my-data"));
+  await start(elsewhere);
+  await writePointer(folder, elsewhere);
+  expect(mustFindCluster(folder, undefined).folder).toBe(elsewhere.folder);
+  await removePointers(folder, "elsewhere");
+  expect(findClusters(folder)).toEqual([]);
+});
+
+test("mustFindCluster: a process that merely has the same pid does not count", async () => {
+  const cluster = await record("reused", 1);
+  await writePid(cluster, LOCAL_A, process.pid);
+  // Without /proc, any process with a recent pid file counts as a node that is starting.
+  utimesSync(pathsOf(cluster, LOCAL_A).pid, 0, 0);
+  expect(() => mustFindCluster(folder, undefined)).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
+});
+
+test("stopCluster: ends a paused process, and does nothing the second time", async ({ skip }) => {
+  skip(
+    !hasProcessTable(),
+    "without /proc, nodes are paused and stopped through control files: see test/long/platforms.test.ts",
+  );
+  const cluster = await record("paused", 1);
+  const child = await start(cluster);
+  child.kill("SIGSTOP");
+  expect((await stopCluster(cluster)).stopped).toEqual(["local-a"]);
+  expect(child.signalCode ?? (await once(child, "exit"))[1]).toBe("SIGTERM");
+  expect(await stopCluster(cluster)).toEqual({ stopped: [], killed: [] });
+});
+
+test.each(["::1", "[::1]"])("mustFindCluster: the IPv6 host %s of a cluster file has brackets in addresses", (host) => {
+  const datacenters = [{ datacenter: "a", region: "local", host, grpcPort: 7400, httpPort: 8400 }];
+  writeFileSync(join(folder, "ours.json"), JSON.stringify({ id: "ours", topology: "local", datacenters }));
+  const nodes = mustFindCluster(folder, "ours.json").datacenters;
+  expect(nodes.flatMap((node) => [grpcAddressOf(node), httpUrlOf(node)])).toEqual(["[::1]:7400", "http://[::1]:8400"]);
+});

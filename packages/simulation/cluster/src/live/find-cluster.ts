@@ -1,0 +1,42 @@
+// Finds a command's target cluster: the one named with --cluster, else the newest running one that was started in this
+// directory or a parent.
+import { statSync } from "node:fs";
+import { resolve } from "node:path";
+import { KvorumError } from "@kvorum/base";
+import type { ClusterRecord } from "./cluster-record.ts";
+import { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluster.ts";
+import { readHostCluster } from "./hosts/host-cluster.ts";
+import { isClusterAlive } from "./processes/cluster-processes.ts";
+import { readClusterRecord } from "./processes/process-site.ts";
+import { findClusters } from "./processes/started-clusters.ts";
+
+/**
+ * Finds a command's target cluster.
+ * @param named the value of --cluster: the directory that `kvorum up` printed, `compose`, or a cluster file
+ * @throws KvorumError cluster_not_found — none was named and none runs, or the named directory holds none
+ */
+export function mustFindCluster(startFolder: string, named: string | undefined): ClusterRecord {
+  if (named === COMPOSE_CLUSTER) {
+    return readComposeCluster();
+  }
+  if (named !== undefined) {
+    const path = resolve(startFolder, named);
+    return statSync(path, { throwIfNoEntry: false })?.isFile() === true
+      ? readHostCluster(path)
+      : readClusterRecord(path);
+  }
+  const [newest] = findRunningClusters(startFolder);
+  if (newest === undefined) {
+    throw new KvorumError(
+      "cluster_not_found",
+      `no running cluster was started in ${startFolder} or in a parent directory`,
+      { remedy: "to start one: kvorum up --detach\nto use another one: --cluster DIR" },
+    );
+  }
+  return newest;
+}
+
+/** Process clusters started in this directory or a parent; commands default to the first. */
+export function findRunningClusters(startFolder: string): readonly ClusterRecord[] {
+  return findClusters(startFolder).filter(isClusterAlive);
+}

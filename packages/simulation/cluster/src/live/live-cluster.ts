@@ -1,0 +1,252 @@
+// A cluster of real datacenters, wherever they run. Clients use the SDK, admin calls go to each node's Admin service,
+// and process and disk control is delegated to its site.
+//
+// Settings sent to several nodes (links, disks, the adversary) are applied in call order, and saved locally for nodes
+// that are down.
+
+import type { DatacenterId, Region } from "@kvorum/base";
+import { Kv, openSubmitter } from "@kvorum/sdk";
+import type { Topology, WanChange } from "@kvorum/wan";
+import {
+  auditOf,
+  type ClientOptions,
+  type Cluster,
+  type ClusterClock,
+  type ClusterKv,
+  type ClusterNode,
+  type ClusterStatus,
+  type Failover,
+  type FailoverRequest,
+  type FaultRun,
+  type LinksInForce,
+  type Run,
+  type SlowDisks,
+} from "../cluster.ts";
+import type { FaultControls, FaultEffect } from "../faults/fault-controls.ts";
+import { type FaultAction, injectFault } from "../faults/faults.ts";
+import { ADMIN_TIMEOUT_MS, HOST_PAUSE_MS_DEFAULT } from "../limits.ts";
+import { findNewest } from "../operator/find-leader.ts";
+import { forceFailover } from "../operator/forced-failover.ts";
+import { failedOver } from "../operator/lost-writes-summary.ts";
+import { DEFAULT_RUN } from "../operator/operator.ts";
+import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
+import { linksFromStatus, slowDisksFromStatus } from "./active-faults.ts";
+import { configureAdversary } from "./adversary-settings.ts";
+import { catchUpNode } from "./catch-up-node.ts";
+import { ClusterConnections } from "./cluster-connections.ts";
+import { addressesOf, type ClusterRecord, type DatacenterRecord, mustFindDatacenter } from "./cluster-record.ts";
+import { readStatusOver } from "./cluster-status.ts";
+import { configureDisks, readSlowDisks } from "./disk-settings.ts";
+import { LiveOperator } from "./failover/live-operator.ts";
+import { failOverAsPlanned } from "./failover/planned-failover.ts";
+import { recordPrimaryRegion } from "./failover/record-primary-region.ts";
+import { liveClock } from "./live-clock.ts";
+import { locateNodes } from "./locate-nodes.ts";
+import type { ProcessState, Site } from "./site.ts";
+import { configureWan, readWanSettings } from "./wan-settings.ts";
+
+/** Closing it closes its connections; the cluster keeps running. */
+export class LiveCluster implements Cluster {
+  readonly mode = "live";
+  readonly topology: Topology;
+  readonly clock: ClusterClock = liveClock;
+  readonly nodes: readonly ClusterNode[];
+  readonly #initial: ClusterRecord;
+  readonly #connections: ClusterConnections;
+  /** Resolves when all settings requested so far have been sent. Never rejects. */
+  #notified: Promise<unknown> = Promise.resolve();
+  /** A remote node is paused until then. Settings are not saved for it, so cluster-wide changes wait. */
+  #deafUntilMs = 0;
+  /** Cached: a scenario opens many clients. */
+  #areLinksReal: boolean | undefined;
+
+  constructor(record: ClusterRecord) {
+    this.topology = record.topology;
+    this.#initial = record;
+    this.#connections = new ClusterConnections(record);
+    this.nodes = record.datacenters.map((node) => this.#nodeOf(node));
+  }
+
+  /** Membership may have changed since it was opened. */
+  get record(): ClusterRecord {
+    return this.#initial.site.reread(this.#initial);
+  }
+
+  status(): Promise<ClusterStatus> {
+    return readStatusOver(this.#connections, this.record);
+  }
+
+  async links(): Promise<LinksInForce> {
+    return this.#isOnHosts ? linksFromStatus(await this.status()) : readWanSettings(this.#initial);
+  }
+
+  async slowDisks(): Promise<SlowDisks> {
+    return this.#isOnHosts ? slowDisksFromStatus(await this.status()) : readSlowDisks(this.#initial);
+  }
+
+  async openClient({ region, name, timeoutMs, bookmark, database, observer }: ClientOptions): Promise<ClusterKv> {
+    const { datacenters } = this.#initial;
+    const ofRegion = datacenters.filter((node) => node.region === region);
+    // Without emulated latency the nearest datacenter is the one closest to this machine, whatever the client's region.
+    const isConfined = ofRegion.length > 0 && (await this.#hasRealLinks());
+    const submitter = await openSubmitter(addressesOf(isConfined ? ofRegion : datacenters), {
+      isConfined,
+      region,
+      timeoutMs,
+      ...this.#initial.access,
+    });
+    return new Kv({ submitter, database, consistency: "strong", timeoutMs, bookmark, audit: auditOf(name), observer });
+  }
+
+  inflict(action: FaultAction, run: Partial<FaultRun> = {}): Promise<FaultEffect> {
+    return injectFault(action, this.faultControls(run), run);
+  }
+
+  async failOver(
+    { to, force = false, isPrimaryDown = false }: FailoverRequest,
+    run: Partial<Run> = {},
+  ): Promise<Failover> {
+    const { record } = this;
+    if (!force) {
+      return await failOverAsPlanned({ record, toRegion: to, ...DEFAULT_RUN, ...run });
+    }
+    using operator = new LiveOperator(record);
+    const failover = await forceFailover(operator, { toRegion: to, isPrimaryDown }, { ...DEFAULT_RUN, ...run });
+    const after = findNewest(await operator.statuses());
+    if (after?.epoch === failover.epoch) {
+      await recordPrimaryRegion(record, to, after.configuration);
+    }
+    return failover;
+  }
+
+  setAdversary(boundMs: number | null): Promise<void> {
+    return this.#inOrder(() => configureAdversary(this.record, boundMs));
+  }
+
+  async close(): Promise<void> {
+    this.#connections[Symbol.dispose]();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #hasRealLinks(): Promise<boolean> {
+    this.#areLinksReal ??= this.#isOnHosts && !(await this.links()).enabled;
+    return this.#areLinksReal;
+  }
+
+  get #isOnHosts(): boolean {
+    return this.#initial.site.kind === "hosts";
+  }
+
+  #nodeOf({ datacenter, region }: DatacenterRecord): ClusterNode {
+    const admin = this.#connections.of(datacenter);
+    return {
+      datacenter,
+      region,
+      status: () => admin.getStatus(ADMIN_TIMEOUT_MS),
+      takeFigures: (options) => admin.takeFigures(options),
+      readJournal: (cursor, timeoutMs) => admin.readJournal(cursor, timeoutMs),
+      readCommits: (range) => admin.readCommits(range),
+      traceEntries: (indexes) => admin.traceEntries(indexes),
+      startAudit: (plan) => admin.startAudit(plan),
+      takeAudit: () => admin.takeAudit(),
+      measureLinks: (options) => admin.measureLinks(options),
+      listBranches: () => admin.listBranches(),
+    };
+  }
+
+  faultControls(given: Partial<FaultRun> = {}): FaultControls {
+    const run = { ...DEFAULT_RUN, ...given };
+    const { signal } = run;
+    const { setWallOffset, setConnected } = this.#initial.site;
+    return {
+      ...(setConnected && { setConnected: (place, isConnected) => setConnected(this.record, place, isConnected) }),
+      ...(setWallOffset && {
+        setWallOffset: async (datacenters, offsetMs) => {
+          await this.#each(datacenters, (_, record, node) => setWallOffset(record, node, offsetMs));
+          const running = await this.#only(datacenters, (state) => state !== "gone");
+          await this.faultControls(run).restart(running, { stopFirst: true });
+        },
+      }),
+      datacenters: this.record.datacenters.map(({ datacenter }) => datacenter),
+      changeLinks: (change) => this.#changeLinks(change),
+      slowDisks: async (datacenters, flushMs) => {
+        await this.#inOrder(() => configureDisks(this.record, datacenters, flushMs));
+      },
+      kill: async (datacenters) => {
+        const alive = await this.#only(datacenters, (state) => state !== "gone");
+        await this.#each(alive, (site, record, node) => site.kill(record, node));
+      },
+      pause: (datacenters) => this.#pause(datacenters, run),
+      resume: async (datacenters) => {
+        const paused = await this.#only(datacenters, (state) => this.#isOnHosts || state === "paused");
+        await this.#each(paused, (site, record, node) => site.resume(record, node));
+        await this.#catchUp(this.#isOnHosts ? [] : paused);
+      },
+      restart: async (datacenters, { stopFirst }) => {
+        const meant = await this.#only(datacenters, (state) => stopFirst || this.#isOnHosts || state === "gone");
+        await this.#each(meant, (site, record, node) => site.restart(record, node, signal));
+        await this.#catchUp(meant);
+      },
+      wipe: async (datacenters) => {
+        await this.#each(datacenters, (site, record, node) => site.wipe(record, node, signal));
+        await this.#catchUp(datacenters);
+      },
+      transferLeadership: async (to) => {
+        using connections = new ClusterConnections(this.record);
+        await transferLeadershipTo(connections, to, run);
+      },
+      failOver: async (to: Region, force) => failedOver(await this.failOver({ to, force }, run)),
+    };
+  }
+
+  async #pause(datacenters: readonly DatacenterId[], { forMs = HOST_PAUSE_MS_DEFAULT }: FaultRun): Promise<void> {
+    await this.#each(datacenters, (site, record, node) => site.pause(record, node, forMs));
+    if (this.#isOnHosts) {
+      this.#deafUntilMs = Math.max(this.#deafUntilMs, this.clock.nowMs() + forMs);
+    }
+  }
+
+  #changeLinks(change: WanChange): Promise<void> {
+    return this.#inOrder(async () => {
+      await configureWan(this.record, change);
+    });
+  }
+
+  /** Filters datacenters by process state. */
+  async #only(
+    datacenters: readonly DatacenterId[],
+    isWanted: (state: ProcessState) => boolean,
+  ): Promise<readonly DatacenterId[]> {
+    const { record } = this;
+    const wanted = (await locateNodes(record)).filter(({ state }) => isWanted(state));
+    return datacenters.filter((id) => wanted.some(({ node }) => node.datacenter === id));
+  }
+
+  /** Runs concurrently; errors are thrown once all calls have settled. */
+  async #each(
+    datacenters: readonly DatacenterId[],
+    act: (site: Site, record: ClusterRecord, node: DatacenterRecord) => Promise<void>,
+  ): Promise<void> {
+    const { record } = this;
+    const nodes = datacenters.map((datacenter) => mustFindDatacenter(record, datacenter));
+    const outcomes = await Promise.allSettled(nodes.map((node) => act(record.site, record, node)));
+    const failed = outcomes.find((outcome) => outcome.status === "rejected");
+    if (failed !== undefined) {
+      throw failed.reason;
+    }
+  }
+
+  /** A link change may have been in flight while they restarted: resend it now that it is saved. */
+  #catchUp(datacenters: readonly DatacenterId[]): Promise<void> {
+    return this.#inOrder(() => this.#each(datacenters, (_, record, { datacenter }) => catchUpNode(record, datacenter)));
+  }
+
+  #inOrder<T>(tell: () => Promise<T>): Promise<T> {
+    const done = this.#notified.then(() => this.clock.sleepUntil(this.#deafUntilMs, DEFAULT_RUN.signal)).then(tell);
+    this.#notified = done.catch(() => {}); // the caller receives the error
+    return done;
+  }
+}

@@ -1,0 +1,154 @@
+// Plans a cluster before it starts: its id, directory, datacenters and ports.
+import { randomBytes } from "node:crypto";
+import { join, resolve } from "node:path";
+import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import type { Topology } from "@kvorum/wan";
+import type { ClusterRecord, Membership } from "../cluster-record.ts";
+import type { NodeSettings } from "../node-settings.ts";
+import { isClusterAlive } from "./cluster-processes.ts";
+import { listForeignFiles } from "./foreign-files.ts";
+import { findFreePorts } from "./free-ports.ts";
+import { PROCESS_SITE, readClusterRecord } from "./process-site.ts";
+import { isClusterFolder } from "./record-file.ts";
+import { clustersFolderOf } from "./started-clusters.ts";
+
+const LOOPBACK = "127.0.0.1";
+/** Whether processes can share a port, with connections going only to live ones. Node 20 lacks reusePort. */
+const CAN_SHARE_PORTS = process.platform === "linux" && Number.parseInt(process.versions.node, 10) >= 22;
+/** 128 bits. */
+const ACCESS_TOKEN_BYTES = 16;
+
+const NAMES_SHOWN_MAX = 5;
+
+/** What the user decides about a cluster. */
+export interface ClusterSettings {
+  /** The working directory: commands in it and its subdirectories find the cluster. */
+  readonly startFolder: string;
+  readonly topology: Topology;
+  /** Keep the data in this directory, and resume from any data in it. */
+  readonly dataFolder?: string | undefined;
+  readonly seed: number;
+  readonly settings: NodeSettings;
+  /** The cluster outlives this command. */
+  readonly detached: boolean;
+}
+
+/** What stays the same when the ports have to be chosen again. */
+export interface ClusterPlan {
+  readonly id: string;
+  readonly folder: string;
+  readonly keepsData: boolean;
+  /** That of the earlier cluster, which may have grown or shrunk since it was first started. */
+  readonly topology: Topology;
+  readonly configuration: Membership | null;
+  /** Kept from the earlier cluster, so that programs can continue to use it. */
+  readonly accessToken: string;
+  /** The earlier cluster, whose ports are reused if free; null if there is none. */
+  readonly earlier: ClusterRecord | null;
+}
+
+/**
+ * Plans a new cluster, or resumes the one in the data directory.
+ * @throws KvorumError data_locked — the data directory's cluster is already running
+ * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology, or unrelated files
+ */
+export function planCluster({ startFolder, topology, dataFolder }: ClusterSettings): ClusterPlan {
+  const id = `${topology.name}-${randomBytes(4).toString("hex")}`;
+  const accessToken = randomBytes(ACCESS_TOKEN_BYTES).toString("base64url");
+  const fresh = { id, topology, configuration: null, accessToken, earlier: null };
+  if (dataFolder === undefined) {
+    return { ...fresh, folder: join(clustersFolderOf(startFolder), id), keepsData: false };
+  }
+  const folder = resolve(startFolder, dataFolder);
+  if (!isClusterFolder(folder)) {
+    requireEmpty(folder);
+    return { ...fresh, folder, keepsData: true };
+  }
+  const earlier = readClusterRecord(folder);
+  if (isClusterAlive(earlier)) {
+    throw new KvorumError("data_locked", `the cluster of ${folder} is already running; stop it with: kvorum down`);
+  }
+  // A cluster whose members an operator has changed is no longer as its topology file says.
+  if (earlier.configuration === null || earlier.topology.name !== topology.name) {
+    requireSameDatacenters(earlier, topology);
+  }
+  return {
+    id: earlier.id,
+    folder,
+    keepsData: true,
+    topology: earlier.topology,
+    configuration: earlier.configuration,
+    accessToken: earlier.accessToken ?? accessToken,
+    earlier,
+  };
+}
+
+/** The record of the plan, with ports that are free now. */
+export async function createRecord(
+  { earlier, ...plan }: ClusterPlan,
+  settings: ClusterSettings,
+): Promise<ClusterRecord> {
+  const { seed, detached } = settings;
+  const placements = placementsOf(plan.topology);
+  const regions = CAN_SHARE_PORTS ? plan.topology.regions.map(({ region }) => region) : [];
+  const wanted = [
+    ...placements.flatMap(({ datacenter }) => portsAt(earlier, datacenter)),
+    ...regions.map((region) => earlier?.regionPorts[region] ?? 0),
+  ];
+  const ports = await findFreePorts(wanted, LOOPBACK);
+  const shared = ports.slice(placements.length * 2);
+  return {
+    ...plan,
+    startedAtMs: Date.now(),
+    launcherPid: detached ? null : process.pid,
+    seed,
+    settings: settings.settings,
+    regionPorts: Object.fromEntries(regions.map((region, position) => [region, shared[position] ?? 0])),
+    site: PROCESS_SITE,
+    datacenters: placements.map((placement, position) => ({
+      ...placement,
+      host: LOOPBACK,
+      grpcPort: ports[2 * position] ?? 0,
+      httpPort: ports[2 * position + 1] ?? 0,
+    })),
+  };
+}
+
+/** 0: any. */
+function portsAt(earlier: ClusterRecord | null, datacenter: DatacenterId): readonly [grpc: number, http: number] {
+  const record = earlier?.datacenters.find((candidate) => candidate.datacenter === datacenter);
+  return [record?.grpcPort ?? 0, record?.httpPort ?? 0];
+}
+
+function requireEmpty(folder: string): void {
+  const names = listForeignFiles(folder);
+  if (names.length === 0) {
+    return;
+  }
+  const shown = [...names.slice(0, NAMES_SHOWN_MAX), ...(names.length > NAMES_SHOWN_MAX ? ["…"] : [])].join(", ");
+  const remedy = names.includes("identity.json")
+    ? "it holds one node's data or an embedded store; to move a store into a cluster: kvorum export --embedded DIR, then kvorum import"
+    : "name a new or empty folder with --data";
+  throw new KvorumError("data_mismatch", `${folder} holds files (${shown}) and no cluster; it was left unchanged`, {
+    remedy,
+  });
+}
+
+function requireSameDatacenters(earlier: ClusterRecord, topology: Topology): void {
+  const held = earlier.datacenters.map(({ datacenter }) => datacenter).join(", ");
+  const wanted = placementsOf(topology)
+    .map(({ datacenter }) => datacenter)
+    .join(", ");
+  if (held !== wanted) {
+    throw new KvorumError(
+      "data_mismatch",
+      `${earlier.folder} holds ${held}; the topology ${topology.name} has ${wanted}`,
+    );
+  }
+}
+
+function placementsOf(topology: Topology): readonly { readonly datacenter: DatacenterId; readonly region: Region }[] {
+  return topology.regions.flatMap(({ region, datacenters }) =>
+    datacenters.map((datacenter) => ({ datacenter, region })),
+  );
+}

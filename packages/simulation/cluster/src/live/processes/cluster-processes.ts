@@ -1,0 +1,87 @@
+// The processes of a local cluster: which exist, and whether they are being stopped.
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { DatacenterId } from "@kvorum/base";
+import { writeFileAtomic } from "@kvorum/runtime/files";
+import {
+  type ControlSignal,
+  findProcessInfo,
+  hasProcessTable,
+  isPausedByFile,
+  signalByFile,
+  signalProcess,
+} from "@kvorum/runtime/platform";
+import { findLockHolder } from "@kvorum/storage";
+import { NODE_START_TIMEOUT_MS } from "../../limits.ts";
+import type { ClusterRecord } from "../cluster-record.ts";
+import { type FoundNode, GONE, type ProcessState } from "../site.ts";
+import { type DatacenterPaths, pathsOf } from "./datacenter-paths.ts";
+
+const STOPPING_FILE = "stopping";
+
+export function writePid(record: ClusterRecord, datacenter: DatacenterId, pid: number): Promise<void> {
+  return writeFileAtomic(pathsOf(record, datacenter).pid, `${pid}\n`);
+}
+
+/** The process of a datacenter as the operating system has it now. */
+export function findProcess(record: ClusterRecord, datacenter: DatacenterId): FoundNode {
+  const paths = pathsOf(record, datacenter);
+  if (!existsSync(paths.pid)) {
+    return GONE;
+  }
+  const pid = Number(readFileSync(paths.pid, "utf8"));
+  return { pid, state: stateOf(pid, paths) };
+}
+
+/** Does nothing if the process is gone. */
+export function signalNode(record: ClusterRecord, datacenter: DatacenterId, signal: ControlSignal | "SIGKILL"): void {
+  const { pid, state } = findProcess(record, datacenter);
+  if (pid === null || state === "gone") {
+    return;
+  }
+  if (signal === "SIGKILL" || hasProcessTable()) {
+    signalProcess(pid, signal);
+  } else {
+    signalByFile(pathsOf(record, datacenter).control, signal);
+  }
+}
+
+/** A pid alone proves nothing, since it may have been reused. */
+function stateOf(pid: number, paths: DatacenterPaths): ProcessState {
+  const found = findProcessInfo(pid);
+  if (found === undefined) {
+    return "gone";
+  }
+  if (found.commandLine === null) {
+    // A node takes the lock of its data directory only once it has loaded.
+    const isStarting = Date.now() - statSync(paths.pid).mtimeMs < NODE_START_TIMEOUT_MS;
+    const isOurs = isStarting || findLockHolder(paths.data) === pid;
+    const liveState = isPausedByFile(paths.control) ? "paused" : "running";
+    return isOurs ? liveState : "gone";
+  }
+  // A process that is ending has no command line any more.
+  if (found.state !== "ending" && !found.commandLine.includes(paths.config)) {
+    return "gone";
+  }
+  return found.state === "stopped" ? "paused" : "running";
+}
+
+/** Whether any process of a cluster exists, paused ones included. */
+export function isClusterAlive(record: ClusterRecord): boolean {
+  return record.datacenters.some(({ datacenter }) => findProcess(record, datacenter).state !== "gone");
+}
+
+/** Tells a supervising launcher that its nodes are being stopped deliberately. */
+export function markStopping(record: ClusterRecord): Promise<void> {
+  return writeFileAtomic(join(record.folder, STOPPING_FILE), "");
+}
+
+export function isStopping(record: ClusterRecord): boolean {
+  return !existsSync(record.folder) || existsSync(join(record.folder, STOPPING_FILE));
+}
+
+/** The cluster is starting (again): an earlier mark does not count. */
+export function clearStopping(record: ClusterRecord): Promise<void> {
+  return rm(join(record.folder, STOPPING_FILE), { force: true });
+}

@@ -1,0 +1,42 @@
+// Selects the clusters that `kvorum down --all` stops: those started in its directory, and orphaned ones anywhere. A
+// cluster with a live launcher is in use (`kvorum up` in another terminal, a run, a test), and one started in a parent
+// directory may be another project's: these must be named explicitly.
+
+import type { ClusterRecord } from "../cluster-record.ts";
+import { isClusterAlive } from "./cluster-processes.ts";
+import { findLeftovers, isLauncherAlive } from "./leftovers.ts";
+import { clustersIn, findClusters } from "./started-clusters.ts";
+
+export interface ClustersToStop {
+  readonly ended: readonly ClusterRecord[];
+  readonly spared: readonly SkippedCluster[];
+}
+
+/** A cluster of this user that is not ended unless it is named. */
+export interface SkippedCluster {
+  readonly cluster: string;
+  /** Its live launcher; null if it was detached in a parent directory. */
+  readonly launcherPid: number | null;
+}
+
+/**
+ * @param startFolder the working directory
+ * @param temporaryFolder the directory of temporary clusters
+ */
+export function findClustersToStop(startFolder: string, temporaryFolder: string): ClustersToStop {
+  const ours = clustersIn(startFolder).filter((record) => !isLauncherAlive(record));
+  const ended = withoutRepeats([...ours, ...findLeftovers(startFolder, temporaryFolder)]);
+  const others = withoutRepeats([...findClusters(startFolder), ...clustersIn(temporaryFolder)]).filter(
+    (record) => !ended.some(({ folder }) => folder === record.folder),
+  );
+  const spared = others.filter((record) => isLauncherAlive(record) || isClusterAlive(record));
+  return { ended, spared: spared.map(skippedClusterOf) };
+}
+
+function skippedClusterOf(record: ClusterRecord): SkippedCluster {
+  return { cluster: record.folder, launcherPid: isLauncherAlive(record) ? record.launcherPid : null };
+}
+
+function withoutRepeats(records: readonly ClusterRecord[]): readonly ClusterRecord[] {
+  return [...new Map(records.map((record) => [record.folder, record])).values()];
+}

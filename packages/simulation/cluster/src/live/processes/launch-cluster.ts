@@ -1,0 +1,120 @@
+// Starts a local cluster: creates its directory, picks ports, starts one process per datacenter concurrently, waits
+// until it serves, and enables the emulated WAN. A failure stops everything that was started.
+import { mkdir } from "node:fs/promises";
+import { KvorumError } from "@kvorum/base";
+import { requireOutputFolder } from "@kvorum/runtime/files";
+import type { ClusterStatus } from "../../cluster.ts";
+import { PORT_ATTEMPTS_MAX } from "../../limits.ts";
+import { configureAdversary, forgetAdversary } from "../adversary-settings.ts";
+import { awaitReady } from "../await-ready.ts";
+import type { ClusterRecord } from "../cluster-record.ts";
+import { forgetSlowDisks } from "../disk-settings.ts";
+import { configureWan } from "../wan-settings.ts";
+import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
+import { clearStopping } from "./cluster-processes.ts";
+import { tlsSettingsOf, withTls } from "./cluster-tls.ts";
+import { prepareProgram } from "./compiled-code.ts";
+import { pathsOf } from "./datacenter-paths.ts";
+import { writeNodeConfig } from "./node-config.ts";
+import { NODE_PROGRAM, startNode } from "./node-process.ts";
+import { writeClusterRecord } from "./record-file.ts";
+import { removePointers, writePointer } from "./started-clusters.ts";
+import { removeCluster } from "./stop-cluster.ts";
+
+export interface LaunchOptions extends ClusterSettings {
+  /** Switch the emulated WAN on once the cluster serves. */
+  readonly wan: boolean;
+  /** Make eventual reads stale by up to this much once the cluster serves; null: off. */
+  readonly adversaryBoundMs: number | null;
+  /** Aborted: everything started so far is stopped, and the launch fails. */
+  readonly signal: AbortSignal;
+  readonly onProgress: (message: string) => void;
+  /** Enables TLS: returns a directory with this cluster's certificates, named as `kvorum cert` names them. */
+  readonly provideCertificates?: ((record: ClusterRecord) => Promise<string>) | undefined;
+  /** Called as soon as there is something to stop. */
+  readonly onRecord: (record: ClusterRecord) => void;
+}
+
+export interface LaunchedCluster {
+  readonly record: ClusterRecord;
+  readonly status: ClusterStatus;
+}
+
+/**
+ * Starts a cluster and returns once it serves.
+ * @throws KvorumError invalid_argument — its directory is not writable
+ * @throws KvorumError port_busy — a chosen port was taken before use, five times in a row
+ * @throws KvorumError data_locked — the data directory's cluster is already running
+ * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology
+ * @throws KvorumError unreachable — a node did not start; the message says which and why
+ * @throws KvorumError no_leader — all started, none was elected
+ */
+export async function launchCluster(options: LaunchOptions): Promise<LaunchedCluster> {
+  const plan = planCluster(options);
+  requireOutputFolder(plan.folder);
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await launchOnce(plan, options);
+    } catch (error) {
+      if (KvorumError.from(error).code !== "port_busy" || attempt >= PORT_ATTEMPTS_MAX) {
+        throw error;
+      }
+    }
+  }
+}
+
+async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<LaunchedCluster> {
+  const plain = await createRecord(plan, options);
+  const certificates = (await options.provideCertificates?.(plain)) ?? null;
+  const record = certificates === null ? plain : withTls(plain, certificates);
+  options.onRecord(record);
+  try {
+    // The launcher owns even a detached cluster during start-up, so that it is not mistaken for an orphan.
+    await writeClusterRecord({ ...record, launcherPid: process.pid });
+    await clearStopping(record);
+    await writePointerIfNeeded(record, options.startFolder);
+    options.onProgress(`starting ${record.datacenters.length} datacenters`);
+    await startAllNodes(record, certificates, options.signal);
+    options.onProgress("waiting for a leader");
+    const status = await awaitReady(record, options.signal);
+    options.onProgress(`switching the emulated WAN ${options.wan ? "on" : "off"}`);
+    await configureWan(record, { enabled: options.wan, healAll: true, seed: options.seed });
+    await forgetAdversary(record);
+    await forgetSlowDisks(record);
+    if (options.adversaryBoundMs !== null) {
+      await configureAdversary(record, options.adversaryBoundMs);
+    }
+    options.signal.throwIfAborted();
+    await writeClusterRecord(record);
+    return { record, status };
+  } catch (error) {
+    // A failed start keeps its logs for the user; `kvorum down --all` removes them.
+    const keep = !options.signal.aborted && KvorumError.from(error).code !== "port_busy";
+    await removeCluster(record, { keep });
+    await removePointers(options.startFolder, record.id);
+    throw error;
+  }
+}
+
+async function writePointerIfNeeded(record: ClusterRecord, startFolder: string): Promise<void> {
+  if (record.keepsData) {
+    await writePointer(startFolder, record);
+  }
+}
+
+async function startAllNodes(record: ClusterRecord, certificates: string | null, signal: AbortSignal): Promise<void> {
+  await Promise.all(
+    record.datacenters.map(async (node) => {
+      await mkdir(pathsOf(record, node.datacenter).data, { recursive: true });
+      await writeNodeConfig(record, node, certificates === null ? {} : tlsSettingsOf(node, certificates));
+    }),
+  );
+  await prepareProgram(NODE_PROGRAM);
+  // Wait for all starts before failing: the cleanup would miss a process that starts late.
+  const outcomes = await Promise.allSettled(record.datacenters.map((node) => startNode(record, node, { signal })));
+  const failures = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason] : []));
+  if (failures.length > 0) {
+    // A busy port is retryable, so it takes precedence over other failures.
+    throw failures.find((failure) => KvorumError.from(failure).code === "port_busy") ?? failures[0];
+  }
+}

@@ -1,0 +1,84 @@
+// Starts one node process, and waits until it serves or fails.
+//
+// Each node has its own process group, so Ctrl-C reaches only the command, which controls the shutdown order. A node
+// writes only to files, so it can outlive the command. A foreground cluster does not: its channel closes however the
+// command exits, and the nodes then stop.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, openSync, readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { isErrorCode, KvorumError } from "@kvorum/base";
+import { CONTROL_DIRECTORY_VARIABLE, clearControlFiles, hasProcessTable } from "@kvorum/runtime/platform";
+import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
+import { waitUntilServing } from "../serving.ts";
+import { writePid } from "./cluster-processes.ts";
+import { nodeEnvironment } from "./compiled-code.ts";
+import { pathsOf } from "./datacenter-paths.ts";
+
+/** Runs one datacenter. */
+export const NODE_PROGRAM: string = fileURLToPath(new URL("../../../../../node/bin/kvorum-node.mjs", import.meta.url));
+const STDERR_SHOWN_CHARACTERS = 2_000;
+
+export interface StartOptions {
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Starts the process of a datacenter from its configuration file and waits until it serves.
+ * @throws KvorumError port_busy — a port of the record is taken
+ * @throws KvorumError unreachable — it does not serve in time, or `signal` was aborted
+ * @throws KvorumError (any code that packages/node reports) — it ended; the message is its own
+ */
+export async function startNode(
+  record: ClusterRecord,
+  node: DatacenterRecord,
+  { signal }: StartOptions,
+): Promise<void> {
+  const paths = pathsOf(record, node.datacenter);
+  const usesControlFiles = !hasProcessTable();
+  if (usesControlFiles) {
+    clearControlFiles(paths.control);
+  }
+  const environment = nodeEnvironment();
+  const stderr = openSync(paths.stderr, "w");
+  const child = spawn(process.execPath, [NODE_PROGRAM, "--config", paths.config], {
+    cwd: paths.folder,
+    detached: true,
+    windowsHide: true,
+    env: usesControlFiles ? { ...environment, [CONTROL_DIRECTORY_VARIABLE]: paths.control } : environment,
+    stdio: ["ignore", stderr, stderr, ...(record.launcherPid === process.pid ? (["ipc"] as const) : [])],
+  });
+  closeSync(stderr);
+  const ended = new AbortController();
+  child.once("exit", () => ended.abort());
+  await once(child, "spawn");
+  child.unref();
+  child.channel?.unref();
+  if (child.pid !== undefined) {
+    await writePid(record, node.datacenter, child.pid);
+  }
+  if (!(await waitUntilServing(node, AbortSignal.any([signal, ended.signal])))) {
+    const failure = startFailure(record, node, child.exitCode);
+    if (usesControlFiles && !signal.aborted) {
+      // Until it holds its lock, the cleanup could not tell it from another process with its pid.
+      child.kill("SIGKILL");
+    }
+    throw failure;
+  }
+}
+
+/** How packages/node reports why it does not start: one line with the code of the error. */
+const NODE_ERROR = /^kvorum-node: (?<code>\w+): (?<message>.*)$/m;
+
+function startFailure(record: ClusterRecord, { datacenter }: DatacenterRecord, exitCode: number | null): KvorumError {
+  const paths = pathsOf(record, datacenter);
+  const printed = readFileSync(paths.stderr, "utf8").trim().slice(-STDERR_SHOWN_CHARACTERS);
+  const { code = "", message = "" } = NODE_ERROR.exec(printed)?.groups ?? {};
+  const details = { datacenter, exitCode, log: paths.log };
+  if (isErrorCode(code)) {
+    return new KvorumError(code, `${datacenter} failed to start: ${message}`, { details });
+  }
+  return exitCode === null
+    ? new KvorumError("unreachable", `${datacenter} started but does not serve (log: ${paths.log})`, { details })
+    : new KvorumError("internal", `${datacenter} exited with code ${exitCode}: ${printed}`, { details });
+}

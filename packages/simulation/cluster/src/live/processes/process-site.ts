@@ -1,0 +1,105 @@
+// Datacenters that are local processes started by kvorum: controlled by signals, and restarted from their
+// configuration.
+import { mkdir, readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { KvorumError } from "@kvorum/base";
+import { NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, REMOVE_RETRIES_MAX, SIGNAL_POLL_MS } from "../../limits.ts";
+import { catchUpNode } from "../catch-up-node.ts";
+import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
+import { readClusterStatus } from "../cluster-status.ts";
+import { withConfiguration } from "../membership.ts";
+import type { ProcessState, Site } from "../site.ts";
+import { findProcess, signalNode } from "./cluster-processes.ts";
+import { pathsOf } from "./datacenter-paths.ts";
+import { writeNodeConfig } from "./node-config.ts";
+import { startNode } from "./node-process.ts";
+import { isClusterFolder, readRecordDocument, writeClusterRecord } from "./record-file.ts";
+
+export const PROCESS_SITE: Site = {
+  kind: "processes",
+  // A cluster elects its first leader without emulated latency, which is enabled afterwards.
+  startsWithWan: false,
+  find: async (record) => record.datacenters.map(({ datacenter }) => findProcess(record, datacenter)),
+  whyOutOfReach: async () => null,
+  pause: async (record, node) => {
+    mustSignal(record, node, "SIGSTOP");
+    await waitUntil(record, node, { state: "paused", timeoutMs: NODE_KILL_TIMEOUT_MS });
+  },
+  resume: async (record, node) => {
+    mustSignal(record, node, "SIGCONT");
+    await catchUpNode(record, node.datacenter);
+  },
+  kill: async (record, node) => {
+    mustSignal(record, node, "SIGKILL");
+    await waitUntil(record, node, { state: "gone", timeoutMs: NODE_KILL_TIMEOUT_MS });
+  },
+  restart: async (record, node, signal) => {
+    signalNode(record, node.datacenter, "SIGTERM");
+    signalNode(record, node.datacenter, "SIGCONT");
+    await waitUntil(record, node, { state: "gone", timeoutMs: NODE_STOP_TIMEOUT_MS });
+    await startNode(record, node, { signal });
+    await catchUpNode(record, node.datacenter);
+  },
+  wipe: async (record, node, signal) => {
+    const { data } = pathsOf(record, node.datacenter);
+    // Without a log the node reads the voters from its settings, and they may differ from the original topology.
+    await saveMembership(withConfiguration(record, (await readClusterStatus(record)).configuration));
+    signalNode(record, node.datacenter, "SIGKILL");
+    await waitUntil(record, node, { state: "gone", timeoutMs: NODE_KILL_TIMEOUT_MS });
+    await mkdir(data, { recursive: true });
+    // The directory itself may be a mount point.
+    await Promise.all(
+      (await readdir(data)).map((name) =>
+        rm(join(data, name), { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX }),
+      ),
+    );
+    await startNode(record, node, { signal });
+    await catchUpNode(record, node.datacenter);
+  },
+  setWallOffset: (record, node, wallOffsetMs) => writeNodeConfig(record, node, { wallOffsetMs }),
+  dataFolderOf: (record, datacenter) => pathsOf(record, datacenter).data,
+  // If the cluster was removed meanwhile, keep the last known record.
+  reread: (record) => (isClusterFolder(record.folder) ? readClusterRecord(record.folder) : record),
+  saveMembership,
+};
+
+/** The cluster of processes in `folder`, running or not. @throws KvorumError cluster_not_found, invalid_config */
+export function readClusterRecord(folder: string): ClusterRecord {
+  return { ...readRecordDocument(folder), site: PROCESS_SITE };
+}
+
+/** Writes the record and the settings of every node of it; a running node reads its own at its next start. */
+async function saveMembership(record: ClusterRecord): Promise<void> {
+  await writeClusterRecord(record);
+  await Promise.all(record.datacenters.map((node) => writeNodeConfig(record, node)));
+}
+
+function mustSignal(
+  record: ClusterRecord,
+  { datacenter }: DatacenterRecord,
+  signal: Parameters<typeof signalNode>[2],
+): void {
+  if (findProcess(record, datacenter).state === "gone") {
+    throw new KvorumError(
+      "unreachable",
+      `${datacenter} is not running; start it with: kvorum fault restart ${datacenter}`,
+    );
+  }
+  signalNode(record, datacenter, signal);
+}
+
+/** Signals take effect asynchronously. */
+async function waitUntil(
+  record: ClusterRecord,
+  { datacenter }: DatacenterRecord,
+  { state, timeoutMs }: { readonly state: ProcessState; readonly timeoutMs: number },
+): Promise<void> {
+  const giveUpAtMs = performance.now() + timeoutMs;
+  while (findProcess(record, datacenter).state !== state) {
+    if (performance.now() > giveUpAtMs) {
+      throw new KvorumError("deadline_exceeded", `${datacenter} is not ${state} within ${timeoutMs} ms`);
+    }
+    await delay(SIGNAL_POLL_MS);
+  }
+}

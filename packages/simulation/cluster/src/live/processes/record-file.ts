@@ -1,0 +1,70 @@
+// The record of a process cluster: cluster.json in its directory. Written at the start, and rewritten on membership
+// changes. Frequently changing state (pids, the emulated WAN) is in separate files, so that concurrent commands do not
+// conflict.
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { writeJsonAtomic } from "@kvorum/runtime/files";
+import { createTopology } from "@kvorum/wan";
+import { z } from "zod";
+import type { ClusterRecord } from "../cluster-record.ts";
+import { nodeSettingsSchema } from "../node-settings.ts";
+
+/** The record without its site. */
+type RecordDocument = Omit<ClusterRecord, "site">;
+
+const RECORD_FILE = "cluster.json";
+
+const datacenterNames = z.array(z.string().transform(parseDatacenterId));
+const recordSchema = z.object({
+  id: z.string(),
+  keepsData: z.boolean(),
+  startedAtMs: z.number(),
+  launcherPid: z.number().int().nullable(),
+  seed: z.number().int(),
+  topology: z.unknown().transform((value) => createTopology(value, { source: RECORD_FILE })),
+  datacenters: z.array(
+    z.object({
+      datacenter: z.string().transform(parseDatacenterId),
+      region: z.string().transform(parseRegion),
+      host: z.string(),
+      grpcPort: z.number().int(),
+      httpPort: z.number().int(),
+    }),
+  ),
+  configuration: z.object({ voters: datacenterNames, learners: datacenterNames }).nullable().default(null),
+  settings: nodeSettingsSchema.default({}),
+  regionPorts: z.record(z.string(), z.number().int()).default({}),
+  accessToken: z.string().nullable().default(null),
+});
+
+/** Whether `folder` is the folder of a cluster, running or not. */
+export function isClusterFolder(folder: string): boolean {
+  return existsSync(join(folder, RECORD_FILE));
+}
+
+/**
+ * The record in `folder`.
+ * @throws KvorumError cluster_not_found — there is none
+ * @throws KvorumError invalid_config — it was not written by this version of kvorum
+ */
+export function readRecordDocument(folder: string): RecordDocument {
+  const file = join(folder, RECORD_FILE);
+  try {
+    return { ...recordSchema.parse(JSON.parse(readFileSync(file, "utf8"))), folder };
+  } catch (cause) {
+    if (cause instanceof Error && "code" in cause && (cause.code === "ENOENT" || cause.code === "ENOTDIR")) {
+      throw new KvorumError("cluster_not_found", `${folder} holds no cluster: there is no ${RECORD_FILE} in it`);
+    }
+    throw new KvorumError("invalid_config", `${file} is not a cluster record that this version can read`, { cause });
+  }
+}
+
+export function writeClusterRecord({
+  folder,
+  site: _site,
+  access: _access,
+  ...document
+}: ClusterRecord): Promise<void> {
+  return writeJsonAtomic(join(folder, RECORD_FILE), document);
+}

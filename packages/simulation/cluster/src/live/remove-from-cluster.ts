@@ -1,0 +1,78 @@
+// Removes a datacenter from a running cluster: first from the configuration, then from its peers' member lists.
+import { type DatacenterId, KvorumError } from "@kvorum/base";
+import type { Configuration } from "@kvorum/raft";
+import type { ClusterNodeStatus } from "../cluster.ts";
+import { type NextStep, reconcile } from "../operator/reconcile.ts";
+import { callNode, runningNodes } from "./call-nodes.ts";
+import { type ChangeRun, changeConfiguration, without } from "./change-run.ts";
+import { ClusterConnections } from "./cluster-connections.ts";
+import { mustFindDatacenter } from "./cluster-record.ts";
+import { withoutMember } from "./membership.ts";
+
+/** Fewer voters cannot tolerate the loss of one. */
+const VOTERS_SAFE_MIN = 3;
+
+/**
+ * Returns once its peers have removed it.
+ * @param options.stop stops its process, if that is possible from here
+ * @throws KvorumError invalid_argument — it is the last voter, or removing it is unsafe and `force` is not set
+ * @throws KvorumError unreachable, deadline_exceeded — as reach does
+ */
+export async function removeFromCluster(
+  run: ChangeRun,
+  datacenter: DatacenterId,
+  { force, stop }: { readonly force: boolean; readonly stop?: () => Promise<unknown> },
+): Promise<void> {
+  const changed = await changeConfiguration(run, (present) => {
+    requireRemovable({ run, datacenter, force }, present);
+    return { voters: without(present.voters, datacenter), learners: without(present.learners, datacenter) };
+  });
+  await stop?.();
+  const shrunk = withoutMember(changed, datacenter);
+  await shrunk.site.saveMembership(shrunk);
+  await awaitForgotten({ ...run, record: shrunk }, datacenter);
+  const others = await runningNodes(shrunk);
+  await Promise.all(others.map((other) => callNode(shrunk, other, (admin) => admin.removeMember(datacenter))));
+}
+
+/** A distant node applies the change later, and does not forget a peer that is still in its configuration. */
+async function awaitForgotten(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
+  using connections = new ClusterConnections(run.record);
+  const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {
+    const behind = statuses.filter(({ configuration: { voters, outgoing, learners } }) =>
+      [...voters, ...outgoing, ...learners].includes(datacenter),
+    );
+    const names = behind.map((status) => status.datacenter).join(", ");
+    return behind.length === 0
+      ? { kind: "done" }
+      : { kind: "wait", why: `${names} have not yet applied the removal of ${datacenter} from the configuration` };
+  };
+  await reconcile(connections, next, run);
+}
+
+interface Removal {
+  readonly run: ChangeRun;
+  readonly datacenter: DatacenterId;
+  readonly force: boolean;
+}
+
+function requireRemovable({ run, datacenter, force }: Removal, { voters }: Configuration): void {
+  const { region } = mustFindDatacenter(run.record, datacenter);
+  const left = without(voters, datacenter);
+  const siblings = run.record.datacenters.filter((node) => node.region === region && node.datacenter !== datacenter);
+  if (left.length === 0) {
+    throw new KvorumError("invalid_argument", `${datacenter} is the only voter and cannot be removed`);
+  }
+  if (!force && voters.includes(datacenter) && left.length < VOTERS_SAFE_MIN) {
+    throw new KvorumError(
+      "invalid_argument",
+      `without ${datacenter} ${left.length} voters are left (${left.join(", ")}), and writes stop if one of them fails; add another voter first, or use --force`,
+    );
+  }
+  if (!force && siblings.length === 0) {
+    throw new KvorumError(
+      "invalid_argument",
+      `${datacenter} is the last datacenter of ${region}: its clients would read from another region; --force removes it`,
+    );
+  }
+}

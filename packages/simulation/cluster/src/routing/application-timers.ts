@@ -1,0 +1,70 @@
+// An application's setTimeout and setInterval on a virtual clock.
+import { AsyncLocalStorage } from "node:async_hooks";
+import { TIMER_DELAY_MS_MAX } from "./limits.ts";
+
+/** What applications use of Node's Timeout. */
+export interface Timer {
+  ref(): Timer;
+  unref(): Timer;
+  hasRef(): boolean;
+  refresh(): Timer;
+  [Symbol.toPrimitive](): number;
+}
+
+/** Calls back after a delay of virtual time, and returns a function that cancels that. */
+type CallAfter = (delayMs: number, callback: () => void, timer: Timer) => () => void;
+
+/** Negative, so that no real timer has the same id. */
+let lastId = 0;
+
+export class ApplicationTimers {
+  readonly #callAfter: CallAfter;
+  readonly #onChange: (() => void) | undefined;
+  readonly #pending = new Map<number, () => void>();
+
+  /** @param onChange called when a timer is started, cleared, referenced or unreferenced */
+  constructor(callAfter: CallAfter, onChange?: () => void) {
+    this.#callAfter = callAfter;
+    this.#onChange = onChange;
+  }
+
+  start(kind: "timeout" | "interval", callback: () => void, requestedMs: number): Timer {
+    const id = --lastId;
+    const delayMs = requestedMs >= 1 && requestedMs <= TIMER_DELAY_MS_MAX ? Math.trunc(requestedMs) : 1;
+    let hasRef = true;
+    const setRef = (value: boolean): Timer => {
+      hasRef = value;
+      this.#onChange?.();
+      return timer;
+    };
+    const fire = AsyncLocalStorage.bind(() => {
+      if (this.clear(id)) {
+        if (kind === "interval") {
+          refresh();
+        }
+        callback();
+      }
+    });
+    const refresh = (): Timer => {
+      this.#pending.get(id)?.();
+      this.#pending.set(id, this.#callAfter(delayMs, fire, timer));
+      return setRef(hasRef);
+    };
+    const timer: Timer = {
+      ref: () => setRef(true),
+      unref: () => setRef(false),
+      hasRef: () => hasRef,
+      refresh,
+      [Symbol.toPrimitive]: () => id,
+    };
+    return refresh();
+  }
+
+  /** Whether that timer was pending here. */
+  clear(id: number): boolean {
+    this.#pending.get(id)?.();
+    const wasPending = this.#pending.delete(id);
+    this.#onChange?.();
+    return wasPending;
+  }
+}

@@ -1,0 +1,10 @@
+export { ApplicationTimers } from "./application-timers.ts";
+export { type ApplicationClock, replaceClocks } from "./replace-clocks.ts";
+export { replaceProperties } from "./replace-properties.ts";
+export {
+  installRoutedOpenKv,
+  interceptOpenKv,
+  type OpenKvRouting,
+  type RouteOpenKvOptions,
+  routeOpenKv,
+} from "./route-open-kv.ts";

@@ -1,0 +1,7 @@
+// Limits of an application's timers on virtual time.
+
+/** Real time without progress after which virtual time skips to the application's next timer. Local I/O takes less. */
+export const TIMER_SKIP_AFTER_MS = 50;
+
+/** A longer delay counts as 1 ms, as in Node and Deno. */
+export const TIMER_DELAY_MS_MAX = 2 ** 31 - 1;

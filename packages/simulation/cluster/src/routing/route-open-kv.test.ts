@@ -1,0 +1,97 @@
+import { promisify } from "node:util";
+import type { DenoKv } from "@kvorum/hook";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { createCluster } from "../simulated/create-cluster.ts";
+import { installRoutedOpenKv, routeOpenKv } from "./route-open-kv.ts";
+
+installRoutedOpenKv();
+const openKv: (path?: string) => Promise<DenoKv> = Reflect.get(globalThis, "Deno").openKv;
+const kv = await openKv();
+afterAll(() => void Reflect.deleteProperty(globalThis, "Deno"));
+
+const readPrice = async (): Promise<unknown> => (await kv.get(["price"], { consistency: "eventual" })).value;
+
+test("routeOpenKv: one handle serves several regions at once, and fails after the cluster has closed", async () => {
+  await using cluster = await createCluster("deploy");
+  const routing = routeOpenKv(cluster, { region: "asia-southeast1" });
+  cluster.pauseShipping("asia-southeast1");
+  await kv.set(["price"], 12);
+  await cluster.advance(500);
+  expect(await Promise.all([routing.inRegion("europe-west3", () => readPrice().then(readPrice)), readPrice()])).toEqual(
+    [12, null],
+  );
+  await cluster.close();
+  await expect(readPrice()).rejects.toThrow("no routeOpenKv() is in effect");
+});
+
+test("routeOpenKv: listeners and watches from module level follow each test's cluster", async () => {
+  using handle = await openKv();
+  const listening = handle.listenQueue(async (message) => void (await handle.set(["last"], message)));
+  const watch = handle.watch([["last"]]).getReader();
+  for (const message of ["first", "second"]) {
+    await using cluster = await createCluster("local");
+    routeOpenKv(cluster);
+    expect((await watch.read()).value).toStrictEqual([{ key: ["last"], value: null, versionstamp: null }]);
+    await handle.enqueue(message);
+    expect((await watch.read()).value?.[0]?.value).toBe(message);
+  }
+  handle.close();
+  await listening;
+  expect((await watch.read()).done).toBe(true);
+});
+
+test("routeOpenKv: each path and each :memory: handle has its own database", async () => {
+  await using cluster = await createCluster("local");
+  routeOpenKv(cluster);
+  const handles = await Promise.all(
+    [undefined, "a.db", "./a.db", "b.db", ":memory:", ":memory:"].map((path) => openKv(path)),
+  );
+  await Promise.all(handles.map((handle) => handle.atomic().sum(["n"], 1n).commit()));
+  expect(await Promise.all(handles.map(async (handle) => Number((await handle.get(["n"])).value)))).toEqual([
+    1, 2, 2, 1, 1, 1,
+  ]);
+});
+
+test("virtual time: Date, timers and expiry share one clock, and the globals are restored", async () => {
+  const globals = (): unknown[] => [Date, setTimeout, clearInterval, performance.now, AbortSignal.timeout];
+  const before = globals();
+  await using cluster = await createCluster("local");
+  routeOpenKv(cluster, { virtualTime: true });
+  await kv.set(["price"], 12, { expireIn: 30_000 });
+  const start = new Date();
+  const ticks: number[] = [];
+  const signal = AbortSignal.timeout(45_000);
+  setInterval(() => ticks.push(Date.now() - start.getTime()), 25_000);
+  clearTimeout(setTimeout(() => ticks.push(-1), 10));
+  await promisify(setTimeout)(60_000);
+  expect([Date.now() - start.getTime(), ticks, signal.aborted, await readPrice()]).toEqual([
+    60_000,
+    [25_000, 50_000],
+    true,
+    null,
+  ]);
+  await cluster.close();
+  expect(globals()).toEqual(before);
+});
+
+test("virtual time: a timeout fires during a slow read, in the region that set it", async () => {
+  await using cluster = await createCluster("deploy");
+  const routing = routeOpenKv(cluster, { virtualTime: true });
+  cluster.pauseShipping("asia-southeast1");
+  await kv.set(["price"], 12);
+  const strongOrFallback = (): Promise<unknown> =>
+    Promise.race([
+      kv.get(["price"]).then(({ value }) => value),
+      new Promise((resolve) => AbortSignal.timeout(100).addEventListener("abort", () => resolve(readPrice()))),
+    ]);
+  expect(await routing.inRegion("asia-southeast1", strongOrFallback)).toBeNull();
+  expect(await strongOrFallback()).toBe(12);
+});
+
+test.each(["virtual", "real"] as const)("createCluster: on %s time it works under fake timers", async (time) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  await using cluster = await createCluster("local", { time });
+  routeOpenKv(cluster);
+  expect(await kv.set(["a"], 1)).toMatchObject({ ok: true });
+});

@@ -1,0 +1,100 @@
+// Routes an application's Deno.openKv() handles to the current test's cluster. The state is global because Deno.openKv is.
+import { createHash } from "node:crypto";
+import { resolve } from "node:path";
+import { KvorumError } from "@kvorum/base";
+import { DenoKv, installOpenKv, type Route, RoutedBackend, Router } from "@kvorum/hook";
+import type { EmulatedCluster } from "../simulated/emulated-cluster.ts";
+import { createClusterClock } from "./cluster-clock.ts";
+import { replaceClocks } from "./replace-clocks.ts";
+import { replaceProperties } from "./replace-properties.ts";
+
+export interface RouteOpenKvOptions {
+  /** Where the application runs. Default: the topology's primary region. */
+  readonly region?: string | undefined;
+  /** Puts Date, performance.now, setTimeout, setInterval and AbortSignal.timeout on the cluster's clock. Default: false. */
+  readonly virtualTime?: boolean | undefined;
+}
+
+export interface OpenKvRouting extends Disposable {
+  /** Runs `work` as if in `region`, including what it does asynchronously. Several may run concurrently. */
+  inRegion<T>(region: string, work: () => T): T;
+}
+
+const NATIVE_METHODS = ["get", "getMany", "list", "set", "delete", "atomic", "enqueue", "watch", "listenQueue"];
+
+const router = new Router();
+const NativeKv: { readonly prototype: object } | undefined = Reflect.get(globalThis, "Deno")?.Kv;
+let current: AbortController | undefined;
+let memoryDatabases = 0;
+
+/** From now on Deno.openKv() returns handles that follow routeOpenKv(). */
+export function installRoutedOpenKv(): void {
+  installOpenKv(async (path) => new RoutedBackend(router, databaseOf(path)));
+}
+
+/**
+ * Sends the calls of Deno.openKv() handles to `cluster`, until it is closed, the result is disposed, or this is called again.
+ * An application that opens its handle at module level must be imported after "kvorum/testing/register", or after this call.
+ * @throws KvorumError closed — the cluster is closed
+ * @example
+ * await using cluster = await createCluster("deploy");
+ * routeOpenKv(cluster, { region: "asia-southeast1", virtualTime: true });
+ */
+export function routeOpenKv(
+  cluster: EmulatedCluster,
+  { region = cluster.topology.primaryRegion, virtualTime = false }: RouteOpenKvOptions = {},
+): OpenKvRouting {
+  if (cluster.closing.aborted) {
+    throw new KvorumError("closed", "routeOpenKv: the cluster is closed");
+  }
+  const routing = new AbortController();
+  const ended = routing.signal;
+  const routes = new Map<string, Route>();
+  const routeTo = (name: string): Route => {
+    const route = routes.get(name) ?? { open: (database) => cluster.client(name, { database }), ended };
+    routes.set(name, route);
+    return route;
+  };
+  cluster.closing.addEventListener("abort", () => routing.abort(), { signal: ended });
+  interceptOpenKv(routing)(routeTo(region));
+  if (virtualTime) {
+    const clock = createClusterClock(cluster, ended);
+    replaceClocks(() => clock, ended);
+  }
+  return { inRegion: (name, work) => router.run(routeTo(name), work), [Symbol.dispose]: () => routing.abort() };
+}
+
+/**
+ * Takes over Deno.openKv() until `routing` is aborted, which the next call does.
+ * @returns a function that sets where the handles' calls go
+ */
+export function interceptOpenKv(routing: AbortController): (route: Route) => void {
+  current?.abort();
+  current = routing;
+  installRoutedOpenKv();
+  if (NativeKv !== undefined && NativeKv !== DenoKv) {
+    replaceProperties(
+      NativeKv.prototype,
+      Object.fromEntries(NATIVE_METHODS.map((name) => [name, refuseNativeHandle])),
+      routing.signal,
+    );
+  }
+  return (route) => router.setDefault(route);
+}
+
+function databaseOf(path: string | undefined): string {
+  if (path === undefined) {
+    return "";
+  }
+  return path === ":memory:"
+    ? `memory-${++memoryDatabases}`
+    : `path-${createHash("sha256").update(resolve(path)).digest("hex").slice(0, 16)}`;
+}
+
+/** Otherwise a test would pass against SQLite without ever reaching the cluster. */
+function refuseNativeHandle(): never {
+  throw new KvorumError(
+    "invalid_argument",
+    'this handle is on Deno\'s own store and cannot be routed: import "kvorum/testing/register" before the module that opened it',
+  );
+}

@@ -1,0 +1,51 @@
+// The status of an emulated cluster's datacenters, for tests.
+import type { ReplicaStatus } from "@kvorum/replica";
+import type { SimDatacenter } from "./sim-datacenter.ts";
+
+export interface DatacenterStatus {
+  readonly datacenter: string;
+  readonly region: string;
+  /** Whether its process is running and not paused. The metrics of a node that is down are zero. */
+  readonly up: boolean;
+  /** Null while it is down. */
+  readonly role: ReplicaStatus["role"] | null;
+  readonly epoch: number;
+  readonly term: number;
+  readonly lastIndex: number;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  /** Entries committed on the most advanced datacenter and not applied here. */
+  readonly lagEntries: number;
+  /** Upper bound on the age of the state served here, in ms; null: unknown. */
+  readonly freshnessAgeMs: number | null;
+  /** Equal at equal applied index everywhere. */
+  readonly stateDigest: string;
+}
+
+export function statusesOf(datacenters: readonly SimDatacenter[]): readonly DatacenterStatus[] {
+  const statuses = datacenters.map(({ status }) => status);
+  const commitIndex = Math.max(0, ...statuses.map((status) => status?.commitIndex ?? 0));
+  return datacenters.map(({ id, region }, i) => describe(id, region, { status: statuses[i] ?? null, commitIndex }));
+}
+
+function describe(
+  datacenter: string,
+  region: string,
+  { status, commitIndex }: { readonly status: ReplicaStatus | null; readonly commitIndex: number },
+): DatacenterStatus {
+  const appliedIndex = status?.appliedIndex ?? 0;
+  return {
+    datacenter,
+    region,
+    up: status !== null,
+    role: status?.role ?? null,
+    epoch: status?.epoch ?? 0,
+    term: status?.term ?? 0,
+    lastIndex: status?.lastIndex ?? 0,
+    commitIndex: status?.commitIndex ?? 0,
+    appliedIndex,
+    lagEntries: commitIndex - appliedIndex,
+    freshnessAgeMs: status?.freshnessAgeMs ?? null,
+    stateDigest: status?.stateDigest ?? "",
+  };
+}

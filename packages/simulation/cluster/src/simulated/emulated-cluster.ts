@@ -1,0 +1,322 @@
+// The API of kvorum/testing: a SimCluster as an application's tests use it, with places named by strings.
+import { createInstantMs, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import type { LostWrites } from "@kvorum/replica";
+import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
+import { type LinkChange, regionOf, type Topology, type WanChange } from "@kvorum/wan";
+import { findLeader } from "../operator/find-leader.ts";
+import { DEFAULT_RUN } from "../operator/operator.ts";
+import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
+import { type DatacenterStatus, statusesOf } from "./datacenter-status.ts";
+import type { SimCluster } from "./sim-cluster.ts";
+import { type SimDatacenter, slowDisksOf } from "./sim-datacenter.ts";
+
+export interface ClientOptions {
+  /** Default consistency level of reads. Default: strong. */
+  readonly consistency?: KvConsistencyLevel | undefined;
+  /** Default timeout of calls, in ms. Default: 5000. */
+  readonly timeoutMs?: number | undefined;
+  /** The database to open. Default: the default database. */
+  readonly database?: string | undefined;
+  /** A unique name that fixes the client's id, regardless of other clients. Default: by creation order. */
+  readonly name?: string | undefined;
+  /** Attaches the call site and client context to eventual reads, for a ReadAudit. Default: off. */
+  readonly audit?: KvAudit | undefined;
+}
+
+/** The direction of a link fault. */
+export interface LinkDirection {
+  /** From the first place to the second only. Default: false. */
+  readonly oneWay?: boolean | undefined;
+}
+
+/** A read-only view of a datacenter. */
+export type ObservedDatacenter = Pick<
+  SimDatacenter,
+  "id" | "region" | "status" | "failure" | "isPaused" | "configuredRttMs" | "measureLink" | "commitRecords" | "branches"
+>;
+
+/**
+ * Created by createCluster(). A place is a region or a datacenter.
+ *
+ * Methods that take a place throw KvorumError invalid_argument if it is unknown.
+ */
+export class EmulatedCluster {
+  readonly topology: Topology;
+  readonly #cluster: SimCluster;
+  readonly #clients: Kv[] = [];
+  readonly #clientNames = new Set<string>();
+  readonly #closing = new AbortController();
+
+  constructor(cluster: SimCluster) {
+    this.topology = cluster.topology;
+    this.#cluster = cluster;
+  }
+
+  /** The cluster's monotonic time in ms, from an arbitrary origin before its creation. */
+  get nowMs(): number {
+    return this.#cluster.time.clock.now();
+  }
+
+  /** The cluster's wall time in ms since 1970, which determines key expiry. */
+  get wallNowMs(): number {
+    return Math.floor(this.#cluster.time.clock.wallNow());
+  }
+
+  /** Aborted by close(). */
+  get closing(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  /** The leader of the latest term in the latest epoch; null if there is none. */
+  get leader(): string | null {
+    return findLeader(this.status)?.datacenter ?? null;
+  }
+
+  /** The status of every datacenter, ordered by region. */
+  get status(): readonly DatacenterStatus[] {
+    return statusesOf(this.#cluster.datacenters);
+  }
+
+  /** Every datacenter, region by region as the topology lists them. */
+  get datacenters(): readonly ObservedDatacenter[] {
+    return this.#cluster.datacenters;
+  }
+
+  /** Opens a client in a region, which need not have a datacenter. Closing the cluster closes the client. */
+  client(region: string, options: ClientOptions = {}): Kv {
+    const { consistency = "strong", timeoutMs = TIMEOUT_MS_DEFAULT, database, name, audit } = options;
+    const submitter = this.#cluster.connect({
+      region: parseRegion(region),
+      // So that a test can tell which datacenter serves a region.
+      seeds: this.topology.regions.flatMap(({ datacenters }) => datacenters.slice(0, 1)),
+      name: name === undefined ? "unnamed" : this.#newClientName(name),
+    });
+    const kv = new Kv({ submitter, consistency, timeoutMs, database, audit });
+    this.#clients.push(kv);
+    return kv;
+  }
+
+  /** Advances time. Virtual time advances without real waiting, and otherwise only while a call is awaited. */
+  async advance(durationMs: number): Promise<void> {
+    await this.#cluster.time.advance(durationMs);
+  }
+
+  /** Advances time to `atMs`, or until `signal` is aborted, which is not an error. May be called concurrently. */
+  async sleepUntil(atMs: number, signal?: AbortSignal): Promise<void> {
+    await this.#cluster.time.sleepUntil(atMs, signal);
+  }
+
+  /** Calls back when `nowMs` reaches `atMs`. Unlike sleepUntil, it does not advance time. @returns a function that cancels it */
+  callAt(atMs: number, callback: () => void): () => void {
+    const { time } = this.#cluster;
+    return time.clock.callAt(createInstantMs(atMs), () => {
+      // Ending a demand makes time pause for the caller's promise reactions. An exception must not stop the cluster.
+      time.begin(() => false)();
+      void Promise.resolve().then(callback);
+    });
+  }
+
+  /**
+   * Advances time until `isDone` returns true.
+   * @throws KvorumError deadline_exceeded — not within `withinMs` (default: 60,000)
+   */
+  async until(isDone: () => boolean, withinMs?: number): Promise<void> {
+    await this.#cluster.until(isDone, withinMs);
+  }
+
+  /**
+   * Advances time until every datacenter that is up, and whose replication is not paused, has all committed entries.
+   */
+  async caughtUp(): Promise<void> {
+    await this.until(() => this.#cluster.isCaughtUp);
+  }
+
+  /** Stops replication to the region. It keeps serving its current state, including entries already in flight. */
+  pauseShipping(region: string): void {
+    this.#cluster.network.pauseShipping(this.#cluster.regionNamed(region));
+  }
+
+  resumeShipping(region: string): void {
+    this.#cluster.network.resumeShipping(this.#cluster.regionNamed(region));
+  }
+
+  /** All active link changes. */
+  get links(): readonly LinkChange[] {
+    return this.#cluster.network.active;
+  }
+
+  /** The injected flush delay in ms, by datacenter. */
+  get slowDisks(): Readonly<Record<string, number>> {
+    return slowDisksOf(this.#cluster.datacenters);
+  }
+
+  /** Applies link changes like the methods below, several at once. Healing links this way does not heal disks. */
+  changeLinks(change: WanChange): void {
+    this.#cluster.network.change(change);
+  }
+
+  /** Partitions two places from each other; if `b` is null, `a` from everything outside it. */
+  partition(a: string, b: string | null, { oneWay = false }: LinkDirection = {}): void {
+    this.changeLinks({ changes: [{ from: a, to: b, bothWays: !oneWay, partitioned: true }] });
+  }
+
+  /** Partitions a place from the rest of the cluster. Links within a region, including its clients', are unaffected. */
+  isolate(place: string): void {
+    this.partition(place, null);
+  }
+
+  /** Sets the round-trip time between two places, or between one and everything outside it. */
+  slow(a: string, b: string | null, { rttMs }: { readonly rttMs: number }): void {
+    this.changeLinks({ changes: [{ from: a, to: b, bothWays: true, rttMs }] });
+  }
+
+  /** Sets packet loss (0 to 100 percent) between two places, or between one and everything outside it. */
+  loss(a: string, b: string | null, { percent, oneWay = false }: LinkDirection & { readonly percent: number }): void {
+    this.changeLinks({ changes: [{ from: a, to: b, bothWays: !oneWay, lossPercent: percent }] });
+  }
+
+  /** Limits the bandwidth between two places, or between one and everything outside it. */
+  bandwidth(
+    a: string,
+    b: string | null,
+    { bytesPerSecond, oneWay = false }: LinkDirection & { readonly bytesPerSecond: number },
+  ): void {
+    this.changeLinks({ changes: [{ from: a, to: b, bothWays: !oneWay, bandwidthBytesPerSecond: bytesPerSecond }] });
+  }
+
+  /**
+   * Adds this delay in ms to every flush at a place, across restarts; null removes it.
+   * @throws KvorumError invalid_argument — more than 10,000 ms
+   */
+  slowDisk(place: string, flushMs: number | null): void {
+    for (const datacenter of this.#datacentersAt(place)) {
+      datacenter.slowDisk(flushMs ?? 0);
+    }
+  }
+
+  /**
+   * Removes the link and disk faults of a region or datacenter. Without arguments it removes all of them, and resumes paused
+   * replication. With `other` it heals only the links between the two.
+   */
+  heal(place?: string, other?: string): void {
+    if (place === undefined) {
+      this.changeLinks({ healAll: true });
+    } else {
+      this.changeLinks({ changes: [{ from: place, to: other ?? null, bothWays: true, heal: true }] });
+    }
+    if (other === undefined) {
+      const healed = place === undefined ? this.#cluster.datacenters : this.#datacentersIn(place);
+      for (const datacenter of healed) {
+        datacenter.slowDisk(0);
+      }
+    }
+  }
+
+  /**
+   * Makes eventual reads on every replica as stale as the model allows: they see nothing committed less than `boundMs`
+   * ago, even if the replica has it. Null disables this.
+   * @throws KvorumError invalid_argument — not above 0, or above 60,000
+   */
+  adversary(boundMs: number | null): void {
+    for (const datacenter of this.#cluster.datacenters) {
+      datacenter.configureAdversary(boundMs);
+    }
+  }
+
+  /** Pauses the processes of a place. Timers and incoming messages are queued until they resume. */
+  pause(place: string): void {
+    for (const datacenter of this.#datacentersAt(place)) {
+      datacenter.pause();
+    }
+  }
+
+  /** Resumes paused processes. Queued timers and messages are delivered in the order in which they were due. */
+  resume(place: string): void {
+    for (const datacenter of this.#datacentersAt(place)) {
+      datacenter.resume();
+    }
+  }
+
+  /** Shuts down the processes of a place gracefully: each transfers leadership and completes its in-flight requests. */
+  async stop(place: string): Promise<void> {
+    await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.stop()));
+  }
+
+  /** Kills the processes of a place. Memory and unflushed writes are lost. */
+  async kill(place: string): Promise<void> {
+    await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.kill()));
+  }
+
+  /** Starts the nodes of a place that are down, on their existing disks. They serve once they have caught up. */
+  async restart(place: string): Promise<void> {
+    await this.#cluster.start(this.#datacentersAt(place));
+  }
+
+  /** Kills the processes of a place, erases their disks, and restarts them. */
+  async wipe(place: string): Promise<void> {
+    await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.wipe()));
+    await this.restart(place);
+  }
+
+  /**
+   * Transfers leadership to `to`, or to the voter with the longest log. Resolves when that voter is the leader.
+   * @throws KvorumError no_leader — there is no leader; deadline_exceeded, unreachable — the transfer did not complete
+   */
+  async transferLeadership(to?: string): Promise<void> {
+    await transferLeadershipTo(this.#cluster.operator, to === undefined ? null : parseDatacenterId(to), DEFAULT_RUN);
+  }
+
+  /**
+   * Makes another region the primary. A planned failover loses nothing. A forced one, for a lost primary region, loses
+   * unshipped writes, and waits for the old region's lease to expire unless that region is known to be down.
+   * @returns the lost writes, according to the old voters' disks; null for a planned failover
+   * @throws KvorumError deadline_exceeded — the failover did not complete
+   * @throws KvorumError epoch_refused — forced, and a majority of regions cannot be reached
+   * @throws KvorumError expectation_failed — forced, and no datacenter of the region is up
+   */
+  async failover(
+    region: string,
+    {
+      force = false,
+      isPrimaryDown = false,
+    }: { readonly force?: boolean; readonly isPrimaryDown?: boolean | undefined } = {},
+  ): Promise<LostWrites | null> {
+    const { lost } = await this.#cluster.failOver({ to: this.#cluster.regionNamed(region), force, isPrimaryDown });
+    return lost;
+  }
+
+  /** Shuts the cluster down; calls in flight fail. Idempotent. */
+  close(): Promise<void> {
+    this.#closing.abort();
+    for (const kv of this.#clients) {
+      kv[Symbol.dispose]();
+    }
+    return this.#cluster.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #newClientName(name: string): string {
+    if (this.#clientNames.has(name)) {
+      throw new KvorumError("invalid_argument", `there is a client named ${name} already`);
+    }
+    this.#clientNames.add(name);
+    return `client named ${name}`;
+  }
+
+  /** Empty for a client-only region. */
+  #datacentersIn(place: string): readonly SimDatacenter[] {
+    return this.#cluster.datacenters.filter(({ id, region }) => id === place || region === place);
+  }
+
+  #datacentersAt(place: string): readonly SimDatacenter[] {
+    const found = this.#datacentersIn(place);
+    if (found.length === 0) {
+      regionOf(this.topology, parseDatacenterId(place)); // throws, listing the valid names
+    }
+    return found;
+  }
+}

@@ -1,0 +1,251 @@
+// A client's connection to one simulated node, in place of gRPC. Messages cross the simulated network as objects.
+// A machine without a process refuses or resets the connection; a paused process and a partitioned link are silent.
+import { addMs, type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import type { Operation, Outcome } from "@kvorum/kv";
+import type { ClusterView, KvConnection, Pong, SessionEvents, SessionStream } from "@kvorum/protocol";
+import { type Clock, isReadyForClients, type ReplicaStatus } from "@kvorum/replica";
+import { clockBehind, type Gate, HeldMessages, operationBytes, outcomeBytes } from "@kvorum/transport";
+import type { ClusterListener } from "./cluster-listener.ts";
+import type { ClusterTime } from "./cluster-time.ts";
+import type { SimDatacenter } from "./sim-datacenter.ts";
+import type { ClientMessage, Path, SimNetwork } from "./sim-network.ts";
+import type { SimProcess } from "./sim-process.ts";
+
+/** Shared, because clients ping a stopped node often and a stack trace costs more than the ping. */
+const REFUSED = new KvorumError("unreachable", "connection refused");
+
+/** Where and when, in true time, a node sent a response. */
+export interface Served {
+  readonly datacenter: DatacenterId;
+  readonly atMs: number;
+}
+
+/** What all connections of a cluster share. */
+export interface ConnectionContext {
+  readonly time: ClusterTime;
+  readonly network: SimNetwork;
+  readonly listener: ClusterListener;
+  readonly datacenters: readonly SimDatacenter[];
+  readonly served: WeakMap<Outcome, Served>;
+}
+
+export interface ClientProcess {
+  readonly name: string;
+  readonly region: Region;
+  /** Shut while its event loop is blocked. */
+  readonly gate: Gate;
+  /** Behind the gate. */
+  readonly clock: Clock;
+}
+
+/** Both ends of a session stream. */
+interface Stream {
+  readonly events: SessionEvents;
+  /** Null until the first request arrives. */
+  server: { readonly process: SimProcess; readonly gateway: HeldMessages; readonly end: () => void } | null;
+}
+
+export class SimConnection implements KvConnection {
+  readonly address: DatacenterId;
+  readonly #context: ConnectionContext;
+  readonly #client: ClientProcess;
+  readonly #datacenter: SimDatacenter;
+  readonly #outbound: Path;
+  readonly #inbound: Path;
+  /** Open at the client's end. */
+  readonly #streams = new Set<Stream>();
+  /** Fails each unary call in flight. */
+  readonly #calls = new Set<(error: KvorumError) => void>();
+  #isBlocked = false;
+  #isClosed = false;
+
+  constructor(context: ConnectionContext, client: ClientProcess, datacenter: SimDatacenter) {
+    this.address = datacenter.id;
+    this.#context = context;
+    this.#client = client;
+    this.#datacenter = datacenter;
+    const isClosed = (): boolean => this.#isClosed;
+    this.#outbound = context.network.openPath({ from: client.region, to: datacenter.id }, isClosed);
+    this.#inbound = context.network.openPath({ from: datacenter.id, to: client.region }, isClosed);
+  }
+
+  /** The process that accepts this connection now. */
+  get server(): SimProcess | null {
+    const { process } = this.#datacenter;
+    return this.#isBlocked || process?.replica == null ? null : process;
+  }
+
+  /** While blocked, the node refuses this connection, as a firewall would. */
+  setBlocked(isBlocked: boolean): void {
+    this.#isBlocked = isBlocked;
+    for (const stream of isBlocked ? this.#streams : []) {
+      this.#reset(stream);
+    }
+  }
+
+  async ping(timeoutMs: number): Promise<Pong> {
+    const { clock } = this.#client;
+    const sentAtMs = clock.now();
+    const status = await this.#requestStatus(timeoutMs);
+    const { datacenter, leader } = status;
+    return { datacenter, leader, ready: isReadyForClients(status), rttMs: clock.now() - sentAtMs };
+  }
+
+  async discover(timeoutMs: number): Promise<ClusterView> {
+    return viewOf(this.#context.datacenters, await this.#requestStatus(timeoutMs));
+  }
+
+  openSession(events: SessionEvents): SessionStream {
+    const stream: Stream = { events, server: null };
+    this.#streams.add(stream);
+    return {
+      send: (requests) => {
+        for (const { requestId, operation } of requests) {
+          this.#context.listener.requested?.(this.#client.name, this.address, operation);
+          this.#toNode({ kind: "request", contentBytes: operationBytes({ operation }) }, () =>
+            this.#serve(stream, requestId, operation),
+          );
+        }
+      },
+      close: () => this.#closeStream(stream),
+    };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const fail of this.#calls) {
+      fail(new KvorumError("closed", `the connection to ${this.address} was closed`));
+    }
+    for (const stream of this.#streams) {
+      this.#closeStream(stream);
+    }
+  }
+
+  #requestStatus(timeoutMs: number): Promise<ReplicaStatus> {
+    const { clock } = this.#client;
+    const { promise, resolve, reject } = Promise.withResolvers<ReplicaStatus>();
+    const cancel = clock.callAt(addMs(clock.now(), timeoutMs), () =>
+      reject(new KvorumError("deadline_exceeded", `no response within ${timeoutMs} ms`)),
+    );
+    this.#calls.add(reject);
+    this.#toNode({}, () => {
+      const { server } = this;
+      const replica = server?.replica ?? null;
+      if (server === null || replica === null) {
+        this.#toClient({}, () => reject(REFUSED));
+        return;
+      }
+      server.gate.enter(() => {
+        const { status } = replica;
+        this.#toClient({}, () => resolve(status));
+      });
+    });
+    return promise.finally(() => {
+      cancel();
+      this.#calls.delete(reject);
+    });
+  }
+
+  #serve(stream: Stream, requestId: number, operation: Operation): void {
+    stream.server ??= this.#accept(stream);
+    if (stream.server === null || stream.server.process !== this.server) {
+      this.#reset(stream);
+      return;
+    }
+    const { time, listener, served } = this.#context;
+    const { process, gateway } = stream.server;
+    const { machine } = this.#datacenter;
+    const arrivedAtMs = time.clock.now();
+    const respond = (outcome: Outcome): void => {
+      const atMs = time.clock.now();
+      const contentBytes = outcomeBytes({ outcome });
+      const clientMs = machine?.respond(contentBytes);
+      served.set(outcome, { datacenter: this.address, atMs });
+      this.#toStream(stream, { kind: "answer", contentBytes, workedMs: atMs - arrivedAtMs, clientMs }, () => {
+        listener.responded?.(this.#client.name, operation, outcome);
+        stream.events.onOutcomes([{ requestId, outcome }]);
+      });
+    };
+    const context = { clientRegion: this.#client.region, source: "sdk" } as const;
+    // The inner gate drops what a replica responds while it is being killed.
+    const submit = (): void =>
+      process.gate.enter(() =>
+        gateway.submit(operation, context, (outcome) => process.gate.enter(() => respond(outcome))),
+      );
+    if (machine === undefined) {
+      submit();
+    } else if (!machine.accept(operation, submit)) {
+      const message = `${this.address} has too many operations waiting for its CPU`;
+      process.gate.enter(() => respond({ kind: "failed", code: "resource_exhausted", message, leader: null }));
+    }
+  }
+
+  #accept(stream: Stream): Stream["server"] {
+    const process = this.server;
+    if (process === null) {
+      return null;
+    }
+    const reply = (onAnswer: () => void): void => this.#toNode({}, () => process.gate.enter(onAnswer));
+    const gateway = new HeldMessages({
+      gateway: process.intake,
+      clock: clockBehind(process.gate, this.#datacenter.clock),
+      line: {
+        pingProcess: (onAnswer) => this.#toStream(stream, {}, () => reply(onAnswer)),
+        pingHost: (onAnswer) =>
+          this.#context.network.sendClient(this.#inbound, {}, () => this.#ifOpen(stream, () => reply(onAnswer))),
+      },
+    });
+    const removeOnExit = process.onExit(() => this.#reset(stream));
+    const end = (): void => {
+      removeOnExit();
+      gateway.end();
+    };
+    return { process, gateway, end };
+  }
+
+  #reset(stream: Stream): void {
+    this.#toStream(stream, {}, () => stream.events.onEnd(new KvorumError("unreachable", "connection reset")));
+  }
+
+  #closeStream(stream: Stream): void {
+    this.#streams.delete(stream);
+    this.#toNode({}, () => stream.server?.end());
+  }
+
+  /** A message for a closed stream is answered with another close, since the first may have been lost. */
+  #ifOpen(stream: Stream, deliver: () => void): void {
+    if (this.#streams.has(stream)) {
+      deliver();
+    } else {
+      this.#closeStream(stream);
+    }
+  }
+
+  #toStream(stream: Stream, message: ClientMessage, deliver: () => void): void {
+    this.#toClient(message, () => this.#ifOpen(stream, deliver));
+  }
+
+  #toClient(message: ClientMessage, deliver: () => void): void {
+    const { network, time } = this.#context;
+    network.sendClient(this.#inbound, message, () => {
+      this.#client.gate.enter(deliver);
+      time.promiseSettled();
+    });
+  }
+
+  #toNode(message: ClientMessage, deliver: () => void): void {
+    this.#context.network.sendClient(this.#outbound, message, deliver);
+  }
+}
+
+/** The response to discovery. The address of a simulated node is its name. */
+export function viewOf(
+  datacenters: readonly SimDatacenter[],
+  status: Pick<ReplicaStatus, "datacenter" | "primaryRegion" | "leader" | "configuration">,
+): ClusterView {
+  const { datacenter: answeredBy, primaryRegion, leader, configuration } = status;
+  const addresses = datacenters.map(({ id, region }) => {
+    return { datacenter: id, region, grpc: id, http: "", voter: configuration.voters.includes(id) };
+  });
+  return { cluster: "simulated", primaryRegion, leader, answeredBy, datacenters: addresses };
+}

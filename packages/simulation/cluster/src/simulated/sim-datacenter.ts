@@ -1,0 +1,394 @@
+// One simulated datacenter: its disk and clocks, which outlive processes, and the process that runs there, if any.
+// With a disk in memory every fault takes effect synchronously; a returned promise says when it is complete.
+import {
+  addMs,
+  createLogIndex,
+  type DatacenterId,
+  KvorumError,
+  mustExist,
+  type Prng,
+  parseDatacenterId,
+  type Region,
+} from "@kvorum/base";
+import type { Operation, Outcome } from "@kvorum/kv";
+import type { VerdictObserver } from "@kvorum/measurements";
+import type { NodeMeasurements, SentMessages } from "@kvorum/protocol";
+import type {
+  Branch,
+  CommitRecord,
+  ControlRequest,
+  ControlResult,
+  Placement,
+  Replica,
+  ReplicaSettings,
+  ReplicaStatus,
+} from "@kvorum/replica";
+import { HistoryGate } from "@kvorum/replica";
+import { checkFlushDelay, type MemoryDisk, openMemoryStores, type Stores } from "@kvorum/storage";
+import { clockBehind, Gate } from "@kvorum/transport";
+import type { ClusterListener } from "./cluster-listener.ts";
+import { type ClusterTime, settlingClock } from "./cluster-time.ts";
+import type { DatacenterClock } from "./datacenter-clock.ts";
+import { CLOSE_MS, DRAIN_MS_MAX } from "./limits.ts";
+import type { DiskOptions, SimDisk } from "./sim-disk.ts";
+import type { SimMachine } from "./sim-machine.ts";
+import type { SimNetwork } from "./sim-network.ts";
+import { SimProcess } from "./sim-process.ts";
+
+export interface SimDatacenterOptions {
+  readonly placement: Placement;
+  readonly settings: ReplicaSettings;
+  readonly time: ClusterTime;
+  readonly network: SimNetwork;
+  readonly clock: DatacenterClock;
+  readonly machine: SimMachine | undefined;
+  readonly listener: ClusterListener;
+  readonly createDisk: (failWrites: DiskOptions["failWrites"]) => SimDisk;
+  readonly random: Prng;
+  readonly observer: VerdictObserver;
+}
+
+export interface SimStatus extends ReplicaStatus {
+  readonly readsAwaitingVerdict: number;
+  readonly readsUnjudged: number;
+  readonly sentMessages: readonly SentMessages[];
+}
+
+export class SimDatacenter {
+  readonly id: DatacenterId;
+  readonly region: Region;
+  readonly clock: DatacenterClock;
+  /** Undefined: its CPU and disk are unlimited. */
+  readonly machine: SimMachine | undefined;
+  readonly #options: SimDatacenterOptions;
+  readonly #disk: SimDisk;
+  #process: SimProcess | null = null;
+  #starts = 0;
+  #startedAtMs = 0;
+  #flushDelayMs = 0;
+  #adversaryBoundMs: number | null = null;
+  #failure: KvorumError | null = null;
+  #isLost = false;
+  #isRotten = false;
+  /** From `rotState` until a replica has opened. */
+  #isStateLost = false;
+  #failsWrites = false;
+  /** Since the last start. */
+  #hasWriteFailed = false;
+  #offlineStores: Stores | null = null;
+
+  constructor(options: SimDatacenterOptions) {
+    this.id = options.placement.datacenter;
+    this.region = options.placement.region;
+    this.clock = options.clock;
+    this.machine = options.machine;
+    this.#options = options;
+    this.#disk = options.createDisk(() => {
+      this.#hasWriteFailed ||= this.#failsWrites;
+      return this.#failsWrites ? "disk_full" : null;
+    });
+  }
+
+  get process(): SimProcess | null {
+    return this.#process;
+  }
+
+  /** Null while it is down, starting or paused. */
+  get replica(): Replica | null {
+    return this.isPaused ? null : (this.#process?.replica ?? null);
+  }
+
+  get isPaused(): boolean {
+    return this.#process?.isPaused ?? false;
+  }
+
+  get starts(): number {
+    return this.#starts;
+  }
+
+  /** Of the latest process, in true time. */
+  get startedAtMs(): number {
+    return this.#startedAtMs;
+  }
+
+  get uptimeMs(): number {
+    return this.#options.time.clock.now() - this.#startedAtMs;
+  }
+
+  /** Whether `start` is disabled. */
+  get isLost(): boolean {
+    return this.#isLost;
+  }
+
+  get isRotten(): boolean {
+    return this.#isRotten || this.#isStateLost;
+  }
+
+  /** Whether an injected disk fault justifies an exit of the process. Lack of space does not. */
+  get isDiskBroken(): boolean {
+    return this.#failsWrites || this.isRotten || this.#hasWriteFailed;
+  }
+
+  /** Why its process stopped by itself; null if it did not. */
+  get failure(): KvorumError | null {
+    return this.#failure;
+  }
+
+  /** Null while it is not serving. */
+  get status(): SimStatus | null {
+    const { replica } = this;
+    if (replica === null || this.#process === null) {
+      return null;
+    }
+    const { reads, traffic } = this.#process;
+    return {
+      ...replica.status,
+      readsAwaitingVerdict: reads.awaiting,
+      readsUnjudged: reads.unjudged,
+      sentMessages: traffic.totals,
+    };
+  }
+
+  /** How much longer its flushes take, in ms. */
+  get flushDelayMs(): number {
+    return this.#flushDelayMs;
+  }
+
+  /** Its quarantined branches; empty while no process runs. */
+  get branches(): readonly Branch[] {
+    return this.#process?.stores.branches.list() ?? [];
+  }
+
+  get inboundLinks(): NodeMeasurements["inboundLinks"] {
+    return this.#options.network.inboundCounters(this.id);
+  }
+
+  /** The currently configured round-trip time to another datacenter, in ms. */
+  configuredRttMs(to: string): number {
+    return this.#options.network.configuredRttMs(this.id, to);
+  }
+
+  /**
+   * Measures round-trip times in ms to another datacenter over the real data path; returns fewer samples on timeout.
+   * @throws KvorumError unreachable — this node is not serving
+   */
+  measureLink(
+    to: string,
+    options: { readonly samples: number; readonly timeoutMs: number },
+  ): Promise<readonly number[]> {
+    return this.#ask((replica) => replica.measureLink(parseDatacenterId(to), options));
+  }
+
+  /**
+   * The commands of applied entries from..to inclusive that the log still holds, about one megabyte of log per step;
+   * `to` null: all that is applied. Empty while the node is not serving.
+   */
+  *commitRecords(from: number, to: number | null): Generator<readonly CommitRecord[]> {
+    const { replica } = this;
+    if (replica !== null) {
+      yield* replica.commitRecords(
+        createLogIndex(Math.max(1, from)),
+        createLogIndex(to ?? replica.status.appliedIndex),
+      );
+    }
+  }
+
+  /** @throws KvorumError unreachable — this node is not serving; or the replica's error */
+  control(request: ControlRequest): Promise<ControlResult> {
+    return this.#ask((replica) => replica.control(request));
+  }
+
+  /** @throws KvorumError unreachable — this node is not serving */
+  submit(operation: Operation): Promise<Outcome> {
+    return this.#ask(
+      (replica) => new Promise((done) => replica.submit(operation, { clientRegion: this.region }, done)),
+    );
+  }
+
+  /** Starts a process, unless one runs or the datacenter is lost. Resolves when it listens, or has exited: see `failure`. */
+  async start(): Promise<void> {
+    if (this.#process !== null || this.#isLost) {
+      return;
+    }
+    const start = ++this.#starts;
+    if (this.machine !== undefined) {
+      await this.#options.time.advance(this.machine.startMs);
+      if (start !== this.#starts || this.#isLost) {
+        return;
+      }
+    }
+    this.#startedAtMs = this.#options.time.clock.now();
+    this.#failure = null;
+    this.#hasWriteFailed = false;
+    await this.#options.time.passing(this.#open().catch((error: unknown) => this.#fail(error)));
+  }
+
+  /** Shuts down gracefully, as on SIGTERM. The process is killed if that takes longer than DRAIN_MS_MAX. */
+  async stop(): Promise<void> {
+    const process = this.#process;
+    if (process?.replica != null) {
+      const { time } = this.#options;
+      const { promise: ended, resolve } = Promise.withResolvers<void>();
+      const endAfter = (delayMs: number) => time.clock.callAt(addMs(time.clock.now(), delayMs), resolve);
+      const cancelTimeout = endAfter(DRAIN_MS_MAX);
+      process.onExit(resolve);
+      process.drain(() => endAfter(CLOSE_MS));
+      await time.passing(ended);
+      cancelTimeout();
+    }
+    if (this.#process === process) {
+      await this.kill();
+    }
+  }
+
+  /** Cuts the power: memory and unflushed writes are lost. Does nothing if no process runs. */
+  kill(): Promise<void> {
+    const process = this.#process;
+    if (process === null) {
+      return Promise.resolve();
+    }
+    this.#options.listener.dying?.(this.id);
+    this.#process = null;
+    this.#options.network.detach(this.id);
+    process.kill();
+    return this.#disk.crash(process.stores);
+  }
+
+  /** Kills the process and replaces the disk with an empty one. */
+  async wipe(): Promise<void> {
+    const killed = this.kill();
+    this.#isRotten = false;
+    this.#isStateLost = false;
+    await Promise.all([killed, this.#disk.wipe()]);
+  }
+
+  /** As SIGSTOP: timers and messages wait. */
+  pause(): void {
+    this.#process?.pause();
+  }
+
+  resume(): void {
+    this.#process?.gate.open();
+  }
+
+  setLost(isLost: boolean): void {
+    this.#isLost = isLost;
+  }
+
+  /** Flushes take this much longer from now on. @throws KvorumError invalid_argument — out of range */
+  slowDisk(flushDelayMs: number): void {
+    checkFlushDelay(flushDelayMs);
+    this.#disk.setFlushDelayMs(flushDelayMs);
+    this.#flushDelayMs = flushDelayMs;
+  }
+
+  /** Another program fills the disk until this much is left; null: it frees the space. The process must survive that. */
+  setFreeBytes(freeBytes: number | null): void {
+    this.#memory.volume.setFreeBytes(freeBytes);
+  }
+
+  /** Log flushes fail with ENOSPC without warning, as on a thin-provisioned volume. The process exits at the first. */
+  setDiskFull(isFull: boolean): void {
+    this.#failsWrites = isFull;
+  }
+
+  /** Flips a bit in the entry at this share of the log, 0..1. Does nothing without a process or entries. */
+  rotLog(share: number): void {
+    const log = this.#process?.stores.log;
+    if (log !== undefined && log.lastIndex >= log.firstIndex) {
+      this.#isRotten = true;
+      this.#memory.rot(createLogIndex(log.firstIndex + Math.floor(share * (log.lastIndex - log.firstIndex))));
+    }
+  }
+
+  /** The process finds its state and its checkpoint corrupt, and restarts without them. Does nothing unless it is serving. */
+  rotState(): void {
+    if (this.replica !== null) {
+      void this.kill();
+      this.#memory.state.lose();
+      this.#isStateLost = true;
+      void this.start();
+    }
+  }
+
+  /**
+   * Makes eventual reads stale by up to `boundMs`, across restarts; null disables it.
+   * @throws KvorumError invalid_argument — a bound out of range, if a process runs
+   */
+  configureAdversary(boundMs: number | null): void {
+    this.#process?.replica?.configureAdversary(boundMs);
+    this.#adversaryBoundMs = boundMs;
+  }
+
+  /** The stores of a datacenter that will never start again. */
+  readDisk(): Stores {
+    this.#offlineStores ??= openMemoryStores(this.#memory);
+    return this.#offlineStores;
+  }
+
+  /** Uses the disk's stores, whether or not a process runs. None may start before asynchronous work has ended. */
+  async withStores<T>(work: (stores: Stores) => T | Promise<T>): Promise<T> {
+    const open = this.#process?.stores ?? this.#offlineStores;
+    if (open !== null) {
+      return await work(open);
+    }
+    const opening = this.#disk.open(this.clock);
+    const stores = opening instanceof Promise ? await opening : opening;
+    try {
+      const result = work(stores);
+      return result instanceof Promise ? await result : result;
+    } finally {
+      await this.#disk.crash(stores);
+    }
+  }
+
+  async #ask<T>(question: (replica: Replica) => Promise<T>): Promise<T> {
+    if (this.#process === null) {
+      throw new KvorumError("unreachable", `${this.id} is down`);
+    }
+    return await this.#options.time.passing(this.#process.ask(question));
+  }
+
+  async #open(): Promise<void> {
+    const { placement, settings, time, network, random, observer, clock } = this.#options;
+    const gate = new Gate(settlingClock(time).callSoon);
+    const opening = this.#disk.open(clockBehind(gate, settlingClock(time)));
+    const stores = opening instanceof Promise ? await opening : opening;
+    const histories = new HistoryGate(stores);
+    const transport = network.attach(this.id, histories);
+    this.#process = new SimProcess({
+      histories,
+      placement,
+      settings,
+      observer,
+      clock,
+      gate,
+      stores,
+      random: random.stream(`process/${this.#starts}`),
+      transport: this.machine?.receiving(transport) ?? transport,
+      onFatal: (error) => this.#fail(error),
+    });
+    await this.#process.open((replica) => {
+      this.#isStateLost = false;
+      replica.configureAdversary(this.#adversaryBoundMs);
+    });
+  }
+
+  #fail(error: unknown): void {
+    const process = this.#process;
+    this.#failure = KvorumError.from(error);
+    this.#options.listener.failed?.(this.id, error);
+    // The replica may still be using its stores further up the stack.
+    this.clock.callSoon(() => void (this.#process === process && this.kill()));
+  }
+
+  get #memory(): MemoryDisk {
+    return mustExist(this.#disk.memory, `a disk in memory at ${this.id}`);
+  }
+}
+
+/** The flush delay of each slow disk, by datacenter. */
+export function slowDisksOf(datacenters: readonly SimDatacenter[]): Readonly<Record<string, number>> {
+  const slow = datacenters.filter(({ flushDelayMs }) => flushDelayMs > 0);
+  return Object.fromEntries(slow.map(({ id, flushDelayMs }) => [id, flushDelayMs]));
+}

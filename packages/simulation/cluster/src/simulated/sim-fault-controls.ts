@@ -1,0 +1,44 @@
+// The fault primitives of a simulated cluster.
+
+import type { Cluster } from "../cluster.ts";
+import type { FaultControls, VirtualControls } from "../faults/fault-controls.ts";
+import { failedOver } from "../operator/lost-writes-summary.ts";
+import { DEFAULT_RUN, type Operator } from "../operator/operator.ts";
+import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
+import type { SimDatacenter } from "./sim-datacenter.ts";
+import type { SimNetwork } from "./sim-network.ts";
+
+interface SimParts extends Pick<Cluster, "failOver">, VirtualControls {
+  readonly network: SimNetwork;
+  readonly operator: Operator;
+  readonly datacenters: readonly SimDatacenter[];
+  datacenter(id: string): SimDatacenter;
+  start(datacenters: readonly SimDatacenter[]): Promise<void>;
+}
+
+export function faultControlsOf(cluster: SimParts): FaultControls {
+  const each = async (ids: readonly string[], act: (datacenter: SimDatacenter) => unknown): Promise<void> => {
+    await Promise.all(ids.map(async (id) => await act(cluster.datacenter(id))));
+  };
+  return {
+    datacenters: cluster.datacenters.map(({ id }) => id),
+    changeLinks: async (change) => cluster.network.change(change),
+    slowDisks: (ids, flushMs) => each(ids, (datacenter) => datacenter.slowDisk(flushMs)),
+    kill: (ids) => each(ids, (datacenter) => datacenter.kill()),
+    pause: (ids) => each(ids, (datacenter) => datacenter.pause()),
+    resume: (ids) => each(ids, (datacenter) => datacenter.resume()),
+    wipe: (ids) => each(ids, (datacenter) => datacenter.wipe().then(() => cluster.start([datacenter]))),
+    restart: (ids, { stopFirst }) =>
+      each(ids, async (datacenter) => {
+        if (stopFirst) {
+          await datacenter.stop();
+        }
+        await cluster.start([datacenter]);
+      }),
+    setWallOffset: (ids, offsetMs) => each(ids, (datacenter) => datacenter.clock.setWall(offsetMs)),
+    fillDisks: (ids, freeBytes) => each(ids, (datacenter) => datacenter.setFreeBytes(freeBytes)),
+    virtual: cluster,
+    transferLeadership: async (to) => void (await transferLeadershipTo(cluster.operator, to, DEFAULT_RUN)),
+    failOver: async (to, force) => failedOver(await cluster.failOver({ to, force })),
+  };
+}

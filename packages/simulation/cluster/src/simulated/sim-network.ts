@@ -1,0 +1,264 @@
+// The network of a simulated cluster: the WAN model between datacenters, and between clients and datacenters.
+// Messages are ordered per connection, not per link.
+import {
+  addMs,
+  createInstantMs,
+  createPrng,
+  type DatacenterId,
+  type InstantMs,
+  type Prng,
+  type Region,
+} from "@kvorum/base";
+import { flowKindOf } from "@kvorum/measurements";
+import type { Clock, HistoryGate, PeerMessage, PeerTransport } from "@kvorum/replica";
+import { dataBytes, MemoryNetwork, messageBytes, PEER_FRAME_BYTES } from "@kvorum/transport";
+import {
+  type LinkChange,
+  type LinkCounters,
+  type LinkEnds,
+  type LinkMessage,
+  SendBuffer,
+  type Topology,
+  type WanChange,
+  WanModel,
+} from "@kvorum/wan";
+import type { ClusterListener } from "./cluster-listener.ts";
+import { CLIENT_MESSAGE_BYTES, SCALED_PART_MS } from "./limits.ts";
+import type { TrafficObserver } from "./traffic.ts";
+
+/** The messages that advance a learner. */
+const SHIPPED: ReadonlySet<PeerMessage["kind"]> = new Set(["ship_entries", "snapshot_offer", "snapshot_chunk"]);
+
+interface SimNetworkOptions {
+  readonly topology: Topology;
+  readonly seed: number;
+  readonly clock: Clock;
+  readonly traffic: TrafficObserver | undefined;
+  readonly listener: ClusterListener;
+  /** The operations that one stands for: once the load has begun, and now. */
+  readonly scale: { readonly factor: number; readonly current: () => number };
+}
+
+/** Each end is a datacenter or a region; `to: null` is everything outside of `from`. */
+interface Links {
+  readonly from: string;
+  readonly to: string | null;
+}
+
+/** One direction of a connection. */
+export interface Path extends LinkEnds {
+  readonly buffer: SendBuffer;
+  /** In a scaled run: carries the bytes of the operations that a client's message stands for, without delaying it. */
+  readonly scaledLoad: SendBuffer | null;
+}
+
+export interface ClientMessage {
+  /** Absent for pings and resets, which are not reported as traffic. */
+  readonly kind?: "request" | "answer";
+  /** Of its keys and values. Default: 0. */
+  readonly contentBytes?: number;
+  /** Of a response: how long ago its request arrived. */
+  readonly workedMs?: number;
+  /** Of a response: how long its client takes for it. Default: 0. */
+  readonly clientMs?: number | undefined;
+}
+
+export class SimNetwork {
+  readonly #options: SimNetworkOptions;
+  readonly #wan: WanModel;
+  readonly #peers: MemoryNetwork;
+  readonly #random: Prng;
+  readonly #regionOf: ReadonlyMap<string, Region>;
+  readonly #shippingPaused = new Set<Region>();
+  /** Of each datacenter's latest process. */
+  readonly #histories = new Map<DatacenterId, HistoryGate>();
+  #drops: readonly (Links & { readonly share: number })[] = [];
+
+  constructor(options: SimNetworkOptions) {
+    const { topology, seed, clock, traffic, scale } = options;
+    this.#options = options;
+    this.#wan = new WanModel({ topology, seed, enabled: true });
+    this.#random = createPrng(seed, "network");
+    this.#regionOf = new Map(
+      topology.regions.flatMap(({ region, datacenters }) => datacenters.map((id) => [id, region] as const)),
+    );
+    this.#peers = new MemoryNetwork({
+      clock,
+      ...(scale.factor > 1 && {
+        sizesOf: (message, from, to) => ({
+          sizeBytes: messageBytes(message) + (scale.current() - 1) * dataBytes(message),
+          partBytesMax: this.#scaledPartBytes({ from, to }),
+        }),
+      }),
+      openPath: ({ from, to, isClosed }) => {
+        const path = this.openPath({ from, to }, isClosed);
+        return (message, sizeBytes, onSent) => {
+          const sentAtMs = clock.now();
+          this.#send(path, { sentAtMs, sizeBytes }, (arrivesAtMs) => {
+            traffic?.sent({ kind: flowKindOf(message), from, to }, sentAtMs, arrivesAtMs);
+            onSent(arrivesAtMs);
+          });
+        };
+      },
+    });
+  }
+
+  /** A process of this datacenter starts. */
+  attach(datacenter: DatacenterId, histories: HistoryGate): PeerTransport {
+    this.#histories.set(datacenter, histories);
+    const { clock, traffic, listener } = this.#options;
+    const transport = this.#peers.attach(datacenter);
+    return {
+      send: (to, message) => {
+        listener.sent?.(datacenter, to, message);
+        // The production transport has no connection to its own node either.
+        if (to !== datacenter && !this.#isHeldBack(datacenter, to, message)) {
+          transport.send(to, message);
+        }
+      },
+      onMessage: (handler) =>
+        transport.onMessage((from, message) => {
+          listener.received?.(from, datacenter, message);
+          if (message.kind !== "part") {
+            traffic?.arrived({ kind: flowKindOf(message), from, to: datacenter }, messageBytes(message), clock.now());
+          }
+          if (histories.admits(from, this.#histories.get(from)?.own ?? null)) {
+            handler(from, message);
+          }
+        }),
+    };
+  }
+
+  /** The process ends: messages in flight to it are lost. */
+  detach(datacenter: DatacenterId): void {
+    this.#peers.detach(datacenter);
+  }
+
+  /** @throws KvorumError invalid_argument — the topology has no such link */
+  openPath(ends: LinkEnds, isClosed: () => boolean): Path {
+    const { clock, scale } = this.#options;
+    const callAt = (atMs: number, callback: () => void): void => void clock.callAt(createInstantMs(atMs), callback);
+    const options = { link: this.#wan.link(ends), callAt, isClosed, scale: scale.factor };
+    return { ...ends, buffer: new SendBuffer(options), scaledLoad: scale.factor > 1 ? new SendBuffer(options) : null };
+  }
+
+  /** Between a client and a datacenter; the message may never arrive. */
+  sendClient(
+    path: Path,
+    { kind, workedMs, clientMs = 0, contentBytes = 0 }: ClientMessage,
+    onArrival: () => void,
+  ): void {
+    const { clock, traffic } = this.#options;
+    const sentAtMs = clock.now();
+    const sizeBytes = CLIENT_MESSAGE_BYTES + contentBytes;
+    const reported = kind === undefined ? null : { kind, from: path.from, to: path.to };
+    this.#send(path, { sentAtMs, sizeBytes, workedMs }, (arrivesAtMs) => {
+      if (reported !== null) {
+        traffic?.sent(reported, sentAtMs, arrivesAtMs);
+      }
+      if (arrivesAtMs !== null) {
+        clock.callAt(addMs(arrivesAtMs, clientMs), () => {
+          if (reported !== null) {
+            traffic?.arrived(reported, sizeBytes, clock.now());
+          }
+          onArrival();
+        });
+      }
+    });
+    if (kind !== undefined && path.scaledLoad !== null) {
+      const partBytesMax = this.#scaledPartBytes(path);
+      for (let restBytes = (this.#options.scale.current() - 1) * sizeBytes; restBytes > 0; restBytes -= partBytesMax) {
+        path.scaledLoad.send({ sentAtMs, sizeBytes: Math.min(restBytes, partBytesMax) }, () => {});
+      }
+    }
+  }
+
+  /** @throws KvorumError invalid_argument — an unknown place */
+  configuredRttMs(from: string, to: string): number {
+    return this.#wan.configuredRttMs({ from, to });
+  }
+
+  inboundCounters(to: DatacenterId): readonly LinkCounters[] {
+    return this.#wan.inboundCounters(to, this.#options.clock.now());
+  }
+
+  /** In either direction. */
+  isPartitioned(a: string, b: string): boolean {
+    const links = [this.#wan.link({ from: a, to: b }), this.#wan.link({ from: b, to: a })];
+    return links.some(({ conditions }) => conditions.partitioned);
+  }
+
+  /** All active link changes. */
+  get active(): readonly LinkChange[] {
+    return this.#wan.active;
+  }
+
+  /** `healAll` also resumes shipping. @throws KvorumError invalid_argument — an unknown place, or a setting out of range */
+  change(change: WanChange): void {
+    this.#wan.configure(change);
+    if (change.healAll === true) {
+      this.#shippingPaused.clear();
+    }
+  }
+
+  /** Drops this share of messages in both directions. @returns ends the fault */
+  dropMessages({ from, to }: Links, share: number): () => void {
+    const drop = { from, to, share };
+    this.#drops = [...this.#drops, drop];
+    return () => {
+      this.#drops = this.#drops.filter((other) => other !== drop);
+    };
+  }
+
+  /** Peer connections dialed by `from` deliver nothing and lose nothing. @returns ends the fault */
+  stallConnections(links: Links): () => void {
+    return this.#peers.standStill((dialer, acceptor) => this.#matches(links, dialer, acceptor));
+  }
+
+  /** Peer connections dialed by either end break, with their messages in flight. */
+  breakConnections(links: Links): void {
+    this.#peers.disconnect((dialer, acceptor) => this.#matchesEitherWay(links, dialer, acceptor));
+  }
+
+  pauseShipping(region: Region): void {
+    this.#shippingPaused.add(region);
+  }
+
+  resumeShipping(region: Region): void {
+    this.#shippingPaused.delete(region);
+  }
+
+  #send(path: Path, message: LinkMessage, onSent: (arrivesAtMs: InstantMs | null) => void): void {
+    path.buffer.send(message, (transmission) => {
+      const isDropped = this.#drops.some(
+        (drop) => this.#matchesEitherWay(drop, path.from, path.to) && this.#random.float() < drop.share,
+      );
+      onSent(transmission.kind === "arrives" && !isDropped ? createInstantMs(transmission.deliverAtMs) : null);
+    });
+  }
+
+  #scaledPartBytes(ends: LinkEnds): number {
+    const { bandwidthBytesPerSecond } = this.#wan.link(ends).conditions;
+    return Math.max(PEER_FRAME_BYTES, Math.round((bandwidthBytesPerSecond * SCALED_PART_MS) / 1e3));
+  }
+
+  #matchesEitherWay(links: Links, a: string, b: string): boolean {
+    return this.#matches(links, a, b) || this.#matches(links, b, a);
+  }
+
+  #matches(links: Links, from: string, to: string): boolean {
+    return this.#isIn(from, links.from) && (links.to === null ? !this.#isIn(to, links.from) : this.#isIn(to, links.to));
+  }
+
+  #isIn(end: string, place: string): boolean {
+    return end === place || this.#regionOf.get(end) === place;
+  }
+
+  #isHeldBack(from: DatacenterId, to: DatacenterId, message: PeerMessage): boolean {
+    return (
+      this.#shippingPaused.size > 0 &&
+      SHIPPED.has(message.kind) &&
+      [...this.#shippingPaused].some((region) => this.#isIn(to, region) && !this.#isIn(from, region))
+    );
+  }
+}

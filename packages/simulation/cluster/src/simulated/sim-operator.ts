@@ -1,0 +1,62 @@
+// The operator of a simulated cluster. It reaches every running node without delay, and the disks of the others.
+import { type DatacenterId, KvorumError, LOG_INDEX_MAX, mustExist } from "@kvorum/base";
+import type { EpochTailBatch, Fork } from "@kvorum/protocol";
+import { readEpochTail, type VoterLog } from "@kvorum/replica";
+import type { ClusterClock } from "../cluster.ts";
+import { voterLogFromTail } from "../operator/certificate.ts";
+import type { FailoverOperator } from "../operator/operator.ts";
+import type { SimDatacenter } from "./sim-datacenter.ts";
+
+export function createOperator(
+  clock: ClusterClock,
+  datacenters: readonly SimDatacenter[],
+  wallNowMs: () => number,
+): FailoverOperator {
+  const named = (datacenter: DatacenterId): SimDatacenter =>
+    mustExist(
+      datacenters.find(({ id }) => id === datacenter),
+      `datacenter ${datacenter}`,
+    );
+  return {
+    clock,
+    wallNowMs,
+    members: datacenters.map(({ id, region }) => ({ datacenter: id, region })),
+    reachesAllRunning: true,
+    statuses: async () => datacenters.flatMap(({ status }) => status ?? []),
+    ask: (datacenter, request) => named(datacenter).control(request),
+    submit: (datacenter, operation) =>
+      named(datacenter)
+        .submit(operation)
+        .catch((error: unknown) => {
+          const { code, message } = KvorumError.from(error);
+          return { kind: "failed", code, message, leader: null };
+        }),
+    openVoterLogs: async (voters, fork) => {
+      const logs: VoterLog[] = [];
+      for (const voter of voters) {
+        const batches = await readTail(named(voter), fork);
+        logs.push(...(batches.length === 0 ? [] : [voterLogFromTail(voter, batches, fork)]));
+      }
+      return { logs, withoutBranch: [], [Symbol.asyncDispose]: async () => undefined };
+    },
+  };
+}
+
+/** Empty if it cannot be read: the certificate is less exact then, and says so. */
+async function readTail(datacenter: SimDatacenter, fork: Fork): Promise<readonly EpochTailBatch[]> {
+  try {
+    return await datacenter.withStores(({ log, branches }) => {
+      const { commitIndex } = log.hardState;
+      const status = datacenter.process?.replica?.status ?? {
+        commitIndex,
+        isRecovering: commitIndex === LOG_INDEX_MAX,
+      };
+      return readEpochTail({ log, branches, status }, fork);
+    });
+  } catch (error) {
+    if (KvorumError.from(error).code === "data_corrupt") {
+      return [];
+    }
+    throw error;
+  }
+}

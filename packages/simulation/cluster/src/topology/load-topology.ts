@@ -1,0 +1,56 @@
+// --topology: the name of a preset, or a YAML file.
+import { existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { KvorumError } from "@kvorum/base";
+import { readTextFile } from "@kvorum/runtime/files";
+import {
+  findPreset,
+  machineSchema,
+  nearestName,
+  PRESET_NAMES,
+  parseTopology,
+  parseYamlFile,
+  schemaProblems,
+  type Topology,
+  type TopologyFiles,
+} from "@kvorum/wan";
+import { parseLatencyCsv } from "./latency-csv.ts";
+
+export const TOPOLOGY_DEFAULT = "deploy";
+
+/**
+ * Loads a topology; a preset takes precedence over a file of the same name.
+ * @throws KvorumError invalid_argument — neither a preset nor a readable file
+ * @throws KvorumError invalid_config — the file is not a valid topology
+ */
+export function loadTopology(folder: string, nameOrFile: string): Topology {
+  const preset = findPreset(nameOrFile);
+  if (preset !== undefined) {
+    return preset;
+  }
+  const file = resolve(folder, nameOrFile);
+  if (!existsSync(file)) {
+    const nearest = nearestName(nameOrFile, PRESET_NAMES);
+    const meant = nearest === undefined ? "" : `; did you mean ${nearest}?`;
+    throw new KvorumError(
+      "invalid_argument",
+      `topology ${nameOrFile} is neither a preset (${PRESET_NAMES.join(", ")}) nor a file${meant}`,
+    );
+  }
+  return parseTopology(readTextFile(file, nameOrFile), { fileName: nameOrFile, files: topologyFilesIn(dirname(file)) });
+}
+
+export function topologyFilesIn(folder: string): TopologyFiles {
+  const read = (name: string): string => readTextFile(resolve(folder, name), name);
+  return {
+    readLatencies: (name, regions) => parseLatencyCsv(read(name), name, regions),
+    readMachine: (name) => {
+      const file = parseYamlFile(read(name), name);
+      const parsed = machineSchema.safeParse(file.value);
+      if (!parsed.success) {
+        throw file.errorOf(schemaProblems(parsed.error.issues, file.value));
+      }
+      return parsed.data;
+    },
+  };
+}

@@ -1,0 +1,39 @@
+import { mustExist } from "@kvorum/base";
+import type { HistoryEvent } from "@kvorum/checker";
+import { createSimCluster } from "@kvorum/cluster/simulated";
+import { findPreset } from "@kvorum/wan";
+import { expect, test } from "vitest";
+import { ClientHistory } from "./client-history.ts";
+
+test("history: writes, checks, pages and sums are recorded in the checkers' form", async () => {
+  await using cluster = await createSimCluster({ topology: mustExist(findPreset("local"), "local"), seed: 1 });
+  const events: HistoryEvent[] = [];
+  const client = { region: cluster.topology.primaryRegion, name: "test", timeoutMs: 1_000 };
+  const history = new ClientHistory({ sink: (event) => events.push(event), nowNs: () => 0 });
+  const kv = await history.record(client, (observer) => cluster.openClient({ ...client, observer }));
+  await kv.set(["a"], Uint8Array.of(104, 105, 0, 0));
+  await kv
+    .atomic()
+    .check({ key: ["a"], versionstamp: null })
+    .set(["a"], 1)
+    .delete(["b"])
+    .commit();
+  await kv.atomic().sum(["c"], 1n).commit();
+  await Array.fromAsync(kv.list({ prefix: [] }));
+  expect(events).toMatchObject([
+    { type: "invoke", f: "write", key: '["a"]', value: "hi", commitId: { clientId: kv.clientId, sequence: 1 } },
+    { type: "ok" },
+    { f: "commit", checks: [{ key: '["a"]', versionstamp: null }], mutations: [{ value: "1" }, { kind: "delete" }] },
+    { type: "fail", failedChecks: [0] },
+    { f: "commit", mutations: [] },
+    { type: "ok" },
+    { f: "read", consistency: "strong" },
+    {
+      reads: [
+        { key: '["a"]', value: "hi" },
+        { key: '["b"]', value: null },
+      ],
+      provenance: { region: "local" },
+    },
+  ]);
+});

@@ -1,0 +1,16 @@
+// Runs a scenario's text on virtual time.
+import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createTopology, type TopologyInput } from "@kvorum/wan";
+import { type Report, reportSchema } from "../report/report.ts";
+import { loadScenario } from "../run/load-scenario.ts";
+import { runScenario } from "../run/run-scenario.ts";
+
+export async function runText(text: string, topology: TopologyInput): Promise<Report> {
+  const scenario = loadScenario(text);
+  await using cluster = await createSimCluster({
+    topology: createTopology(topology, { source: "test" }),
+    seed: 1,
+    scale: scenario.scale,
+  });
+  return reportSchema.parse(await runScenario({ scenario, cluster, command: "", version: "0.0.0" }));
+}

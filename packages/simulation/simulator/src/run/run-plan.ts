@@ -1,0 +1,94 @@
+// Everything that a seed determines about a run, as data: what a regression file stores and the shrinker reduces.
+//
+// Each part of the plan has its own random stream, as does each client and datacenter during the run, so that removing
+// one changes the others as little as possible.
+import { createPrng, type Prng } from "@kvorum/base";
+import type { ClockSettings } from "@kvorum/cluster/simulated";
+import { OPERATIONS_OPEN_MAX, REGION_LEASE_DURATION_MS, type ReplicaSettings } from "@kvorum/replica";
+import { datacentersOf, type Topology } from "@kvorum/wan";
+import { drawFaults } from "../faults/fault-plan.ts";
+import type { TimedFault } from "../faults/timed-fault.ts";
+import { drawWorkloads } from "../workloads/workload-plan.ts";
+import type { LoadPlan } from "../workloads/workload-runner.ts";
+import { drawTopology } from "./random-topology.ts";
+
+export interface RunPlan extends LoadPlan {
+  readonly topology: Topology;
+  /** How long faults may occur, in virtual ms; then they are healed and the cluster must make progress. */
+  readonly safetyMs: number;
+  readonly clocks: Readonly<Record<string, ClockSettings>>;
+  readonly settings: ReplicaSettings;
+  /** Eventual reads are held back by up to this much, in ms; absent: they are not. */
+  readonly adversaryBoundMs?: number;
+  /** Ordered by start time. */
+  readonly faults: readonly TimedFault[];
+}
+
+export interface DrawOptions {
+  readonly seed: number;
+  readonly safetyMs: number;
+  /** Drawn as well unless given. */
+  readonly topology?: Topology;
+}
+
+/** The clock drift bound that replicas with lease reads assume; the simulated clocks respect it. */
+const CLOCK_DRIFT_SHARE_ASSUMED = 0.01;
+const REGION_LEASE_MS_SHORT = 2000;
+/** A few dozen entries, so that a replica that was down needs a snapshot; and practically unbounded. */
+const LOG_KEPT_BYTES_SMALL = 8 * 1024;
+const LOG_KEPT_BYTES_LARGE = 256 * 1024 * 1024;
+const CHECKPOINT_INTERVAL_MS_SHORT = 1000;
+const CHECKPOINT_INTERVAL_MS = 5000;
+/** Small enough that a run's few keys span several chunks. */
+const SNAPSHOT_CHUNK_BYTES = 512;
+const WALL_SKEW_MS_MAX = 2000;
+const MONOTONIC_OFFSET_MS_MAX = 10_000_000;
+/** A bad quartz is off by 0.01 %, a virtual machine's clock under load by ten times that. */
+const DRIFT_SHARE_MAX = 0.001;
+
+export function drawRunPlan({ seed, safetyMs, topology: given }: DrawOptions): RunPlan {
+  const random = createPrng(seed, "plan");
+  const topology = given ?? drawTopology(random.stream("topology"));
+  return {
+    seed,
+    topology,
+    safetyMs,
+    clocks: drawClocks(topology, random.stream("clocks")),
+    settings: drawSettings(random.stream("settings")),
+    workloads: drawWorkloads(topology, random.stream("workloads")),
+    faults: drawFaults(topology, safetyMs, random.stream("faults")),
+  };
+}
+
+/** Bounds and leases short enough to matter within a run, or production's. */
+function drawSettings(random: Prng): ReplicaSettings {
+  const reads =
+    random.float() < 0.7
+      ? ({ kind: "read_index" } as const)
+      : ({ kind: "lease", clockDriftShareMax: CLOCK_DRIFT_SHARE_ASSUMED } as const);
+  const leaseDraw = random.float();
+  return {
+    reads,
+    regionLeaseMs: leaseDraw < 0.3 ? 0 : leaseDraw < 0.6 ? REGION_LEASE_MS_SHORT : REGION_LEASE_DURATION_MS,
+    operationsOpenMax: OPERATIONS_OPEN_MAX,
+    logKeptBytesMax: random.float() < 0.5 ? LOG_KEPT_BYTES_SMALL : LOG_KEPT_BYTES_LARGE,
+    checkpointIntervalMsMin: random.float() < 0.5 ? CHECKPOINT_INTERVAL_MS_SHORT : CHECKPOINT_INTERVAL_MS,
+    snapshotChunkBytes: SNAPSHOT_CHUNK_BYTES,
+  };
+}
+
+/** Each of the three kinds of clock error occurs in half of the runs. */
+function drawClocks(topology: Topology, random: Prng): Readonly<Record<string, ClockSettings>> {
+  const [hasSkew, hasOffset, drifts] = [random.float() < 0.5, random.float() < 0.5, random.float() < 0.5];
+  const within = (max: number, enabled: boolean): number => (enabled ? (2 * random.float() - 1) * max : 0);
+  return Object.fromEntries(
+    datacentersOf(topology).map((id) => [
+      id,
+      {
+        wallOffsetMs: Math.round(within(WALL_SKEW_MS_MAX, hasSkew)),
+        monotonicOffsetMs: Math.round(Math.abs(within(MONOTONIC_OFFSET_MS_MAX, hasOffset))),
+        driftShare: within(DRIFT_SHARE_MAX, drifts),
+      },
+    ]),
+  );
+}

@@ -1,0 +1,356 @@
+// One run of a plan: the safety phase, in which anything may fail; the liveness phase, in which everything is healed and the
+// cluster must serve and agree; then the final checks.
+import { createEpoch, createLogIndex, type DatacenterId, EPOCH_MAX, KvorumError, LOG_INDEX_MAX } from "@kvorum/base";
+import type { HistoryEvent } from "@kvorum/checker";
+import { isHealthy, toleratesDiskLoss } from "@kvorum/cluster";
+import type { SimDatacenter } from "@kvorum/cluster/simulated";
+import type { StateStore } from "@kvorum/replica";
+import { isAbandoned } from "@kvorum/scenario/workloads";
+import { checkCatchUpRate } from "../checkers/catch-up-rate.ts";
+import { checkRun, type FinalLog } from "../checkers/check-run.ts";
+import { CommittedLog } from "../checkers/committed-log.ts";
+import { DigestChecker } from "../checkers/digest-checker.ts";
+import { ExportedBranches } from "../checkers/exported-branches.ts";
+import { LeaderChecker } from "../checkers/leader-checker.ts";
+import { lostBranch, type VoterStores } from "../checkers/lost-branches.ts";
+import { hasPendingWork } from "../checkers/pending-work.ts";
+import { replay } from "../checkers/replay.ts";
+import { checkRestore } from "../checkers/restored-history.ts";
+import { RivalEpochs } from "../checkers/rival-epochs.ts";
+import { FaultSchedule } from "../faults/fault-schedule.ts";
+import { findForcedFailovers } from "../faults/forced-failovers.ts";
+import { CATCH_UP, INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS, RESTORE } from "../limits.ts";
+import type { TraceEvent } from "../trace/trace.ts";
+import type { Violation } from "../trace/violation.ts";
+import { WorkloadRunner } from "../workloads/workload-runner.ts";
+import { World } from "../world/world.ts";
+import type { RunPlan } from "./run-plan.ts";
+
+/**
+ * `wrong`: a safety violation. `stuck`: no violation, but the healed cluster made no progress, or too little. `crashed`: an assertion
+ * or an exception stopped a replica or the run.
+ */
+export type RunOutcome = "ok" | "wrong" | "stuck" | "crashed";
+export type RunPhase = "safety" | "drain" | "progress" | "agreement" | "judgement";
+
+export interface RunResult {
+  readonly plan: RunPlan;
+  readonly outcome: RunOutcome;
+  readonly violations: readonly Violation[];
+  readonly phase: RunPhase;
+  /** Sixteen hex digits; equal for equal runs. */
+  readonly traceHash: string;
+  readonly virtualMs: number;
+  /** Callbacks that ran. */
+  readonly events: number;
+  /** Of clients, without retries. */
+  readonly operations: number;
+  readonly faults: number;
+  readonly probes: Readonly<Record<string, number>>;
+  readonly lastEvents: readonly TraceEvent[];
+  readonly history: readonly HistoryEvent[];
+}
+
+/** Runs the plan. Equal plans give equal results. */
+export async function run(plan: RunPlan): Promise<RunResult> {
+  const running = new Run(plan);
+  return running.run();
+}
+
+class Run {
+  readonly #plan: RunPlan;
+  readonly #world: World;
+  readonly #workloads: WorkloadRunner;
+  readonly #faults: FaultSchedule;
+  readonly #violations: Violation[] = [];
+  readonly #crashes: Violation[] = [];
+  readonly #leaders: LeaderChecker;
+  readonly #log: CommittedLog;
+  readonly #digests: DigestChecker;
+  readonly #rivals: RivalEpochs;
+  readonly #branches = new ExportedBranches();
+  /** Reported after those of the history, which name the cause more precisely. */
+  #workloadViolations: readonly Violation[] = [];
+  #phase: RunPhase = "safety";
+
+  constructor(plan: RunPlan) {
+    this.#plan = plan;
+    this.#world = new World(plan, {
+      sent: (from, _to, message) => {
+        this.#leaders.sent(from, message);
+        this.#rivals.observe(from);
+      },
+      requested: (_client, to) => this.#rivals.observe(to),
+      responded: (_client, operation, outcome) => this.#rivals.responded(operation, outcome),
+      dying: (id) => this.#inspect(this.#world.cluster.datacenter(id)),
+      failed: (id, error) => this.#stopped(id, error),
+    });
+    const onViolation = (violation: Violation): void => void this.#violations.push(violation);
+    this.#leaders = new LeaderChecker(this.#world.probes, onViolation);
+    this.#log = new CommittedLog(onViolation);
+    this.#digests = new DigestChecker(onViolation);
+    this.#rivals = new RivalEpochs(() => this.#world.cluster, onViolation);
+    this.#faults = new FaultSchedule(this.#world, {
+      allowDiskLoss: (id) => this.#allowDiskLoss(id),
+      excuseDiskLoss: (id) => this.#excuseDiskLoss(id),
+      claimed: (claimant, isPrimaryDown) => this.#rivals.claimed(claimant, isPrimaryDown),
+      failedOver: (failover) => this.#rivals.failedOver(failover),
+    });
+    this.#workloads = new WorkloadRunner(plan, this.#world);
+  }
+
+  async run(): Promise<RunResult> {
+    try {
+      return this.#result(await this.#phases());
+    } catch (error) {
+      this.#crashes.push({ judge: "crash", message: describeError(error) });
+      return this.#result("crashed");
+    } finally {
+      this.#workloads.clients.close();
+    }
+  }
+
+  async #phases(): Promise<RunOutcome> {
+    const { cluster } = this.#world;
+    this.#spawn(cluster.setAdversary(this.#plan.adversaryBoundMs ?? null));
+    for (const datacenter of cluster.datacenters) {
+      this.#spawn(datacenter.start());
+    }
+    const isDrained = this.#spawn(this.#workloads.runLoad());
+    const areFaultsDone = this.#spawn(this.#faults.run(this.#plan.faults));
+    this.#inspectRegularly();
+    await this.#world.time.runUntil(this.#plan.safetyMs, () => this.#isOver);
+    this.#workloads.clients.heal();
+    this.#spawn(this.#faults.healAll());
+    const isLive =
+      (await this.#until("drain", () => isDrained() && areFaultsDone())) &&
+      (await this.#until("progress", this.#spawn(this.#workloads.proveProgress()))) &&
+      (await this.#until("agreement", () => this.#agree() && this.#anyState?.read(hasPendingWork) === false)) &&
+      (await this.#until("progress", this.#spawn(this.#finishWorkloads()))) &&
+      (await this.#until("agreement", () => this.#agree()));
+    if (this.#isOver) {
+      return this.#crashes.length > 0 ? "crashed" : "wrong";
+    }
+    this.#phase = isLive ? "judgement" : this.#phase;
+    if (!isLive && this.#faults.hasLostPrimary) {
+      // The lost writes are known only once the old primary has quarantined them.
+      return "stuck";
+    }
+    this.#inspectAll();
+    this.#violations.push(...this.#checkHistory(isLive));
+    if (this.#violations.length > 0) {
+      return "wrong";
+    }
+    return isLive ? await this.#checkLastPhase() : "stuck";
+  }
+
+  #checkHistory(isLive: boolean): readonly Violation[] {
+    const { cluster, probes } = this.#world;
+    const lineage = cluster.replicas[0]?.status.lineage ?? [];
+    if (isLive && this.#rivals.isBeyondGuarantees(lineage, this.#log.epochs)) {
+      probes.hit("beyond_guarantees");
+      const disks = cluster.datacenters.map((datacenter) => {
+        const { log, branches } = datacenter.process?.stores ?? datacenter.readDisk();
+        const lostLog = datacenter.isLost ? { epoch: log.lineage.epoch, index: log.lastIndex } : null;
+        return { branches: this.#branches.withExported(datacenter.id, branches), lostLog };
+      });
+      return this.#rivals.checkNoSilentLoss(lineage, disks);
+    }
+    const finished = {
+      history: this.#workloads.clients.events,
+      log: this.#finalLog(),
+      state: isLive ? this.#anyState : undefined,
+    };
+    return [...checkRun(finished, probes), ...this.#rivals.checkCertificates(lineage), ...this.#workloadViolations];
+  }
+
+  /** Some seeds end with a backlog behind a thin link, and some with a restore. */
+  async #checkLastPhase(): Promise<RunOutcome> {
+    const { seed, settings } = this.#plan;
+    const isCatchUp = seed % CATCH_UP.seeds === 0 && settings.logKeptBytesMax >= CATCH_UP.logBytesMin;
+    const isRestore = seed % RESTORE.seeds === 1 && !this.#world.cluster.datacenters.some(({ isLost }) => isLost);
+    const found = isCatchUp
+      ? await checkCatchUpRate(this.#world)
+      : isRestore
+        ? await checkRestore(this.#world, seed)
+        : [];
+    if (this.#isOver) {
+      return this.#crashes.length > 0 ? "crashed" : "wrong";
+    }
+    this.#violations.push(...found);
+    return found.length === 0 ? "ok" : isCatchUp ? "stuck" : "wrong";
+  }
+
+  /** Runs a task concurrently; its failure crashes the run. @returns whether it has succeeded by now */
+  #spawn(task: Promise<unknown>): () => boolean {
+    let isDone = false;
+    task.then(
+      () => {
+        isDone = true;
+      },
+      (error: unknown) => this.#crashes.push({ judge: "crash", message: describeError(error) }),
+    );
+    return () => isDone;
+  }
+
+  get #isOver(): boolean {
+    return this.#violations.length > 0 || this.#crashes.length > 0;
+  }
+
+  /** Whether the condition was met in time. */
+  async #until(phase: RunPhase, isDone: () => boolean): Promise<boolean> {
+    if (this.#isOver) {
+      return false;
+    }
+    this.#phase = phase;
+    const endAtMs = this.#world.timeline.nowMs + LIVENESS_MS_MAX;
+    await this.#world.time.runUntil(endAtMs, () => this.#isOver || isDone());
+    return !this.#isOver && isDone();
+  }
+
+  /** Precondition: the replicas agree. */
+  async #finishWorkloads(): Promise<void> {
+    const lineage = this.#world.cluster.replicas[0]?.status.lineage ?? [];
+    this.#workloadViolations = await this.#workloads.finish((versionstamp) => isAbandoned(lineage, versionstamp));
+  }
+
+  /**
+   * The latest epoch has a leader and is established by its first entry, and every replica has applied all of the
+   * leader's commits with the same result.
+   */
+  #agree(): boolean {
+    const statuses = this.#world.cluster.replicas.map(({ status }) => status);
+    const epoch = Math.max(...statuses.map((status) => status.epoch));
+    const leader = statuses.find((status) => status.role === "leader" && status.epoch === epoch);
+    const beginning = leader?.lineage.at(-1);
+    return (
+      leader !== undefined &&
+      beginning?.epoch === epoch &&
+      beginning.startIndex <= leader.commitIndex &&
+      statuses.length === this.#world.cluster.datacenters.filter(({ isLost }) => !isLost).length &&
+      statuses.every((status) => status.epoch === epoch && status.appliedIndex === leader.commitIndex) &&
+      new Set(statuses.map(({ stateDigest }) => stateDigest)).size === 1
+    );
+  }
+
+  get #anyState(): StateStore | undefined {
+    return this.#world.cluster.datacenters.find(({ process }) => process?.replica != null)?.process?.stores.state;
+  }
+
+  #inspectRegularly(): void {
+    this.#inspectAll();
+    this.#world.timeline.scheduleIn(INSPECTION_INTERVAL_MS, () => this.#inspectRegularly());
+  }
+
+  #inspectAll(): void {
+    for (const datacenter of this.#world.cluster.datacenters) {
+      this.#inspect(datacenter);
+    }
+  }
+
+  #inspect(datacenter: SimDatacenter): void {
+    const { process, id } = datacenter;
+    if (process?.replica == null) {
+      return;
+    }
+    process.replica.assertInvariants();
+    this.#rivals.observe(id);
+    const { appliedIndex, epoch, lineage, stateDigest } = process.replica.status;
+    if (!datacenter.isRotten) {
+      this.#log.inspect(id, epoch, process.stores.log, appliedIndex);
+    }
+    if (appliedIndex > 0) {
+      // Not its role's epoch: a claimant may have fetched the state of another.
+      const appliedEpoch = lineage.findLast(({ startIndex }) => startIndex <= appliedIndex)?.epoch ?? 0;
+      this.#digests.stated(id, { epoch: appliedEpoch, index: appliedIndex }, stateDigest);
+    }
+  }
+
+  /** The converged log and the quarantined branches; null if some entries were never inspected. */
+  #finalLog(): FinalLog | null {
+    const newest = this.#world.cluster.replicas
+      .map(({ status }) => status)
+      .toSorted((a, b) => b.epoch - a.epoch || b.appliedIndex - a.appliedIndex)[0];
+    const entries = newest === undefined ? null : this.#log.entries(newest.lineage, newest.appliedIndex);
+    if (newest === undefined || entries === null) {
+      return null;
+    }
+    const storesOf = (id: DatacenterId): VoterStores | undefined => {
+      const datacenter = this.#world.cluster.datacenter(id);
+      const stores = datacenter.isLost ? datacenter.readDisk() : datacenter.process?.stores;
+      const wasWiped = this.#branches.wasWiped(id);
+      return stores && { log: stores.log, branches: this.#branches.withExported(id, stores.branches), wasWiped };
+    };
+    const { history } = this.#workloads.clients;
+    const compacted = this.#log.between.bind(this.#log);
+    const failovers = findForcedFailovers(this.#faults.primaryLosses, newest.lineage, (epoch) =>
+      this.#log.ofEpoch(epoch),
+    );
+    const lost = failovers.map((failover) =>
+      lostBranch(failover, { prefix: entries.slice(0, failover.forkIndex), compacted, storesOf, history }),
+    );
+    return { ...replay(entries, history), lost };
+  }
+
+  #allowDiskLoss(id: DatacenterId): boolean {
+    const { cluster } = this.#world;
+    // Until a former voter has rejoined, its disk holds what no other region has.
+    const wasVoter = this.#faults.primaryLosses.some(({ oldVoters }) => oldVoters.includes(id));
+    const isUnique = wasVoter && this.#faults.hasLostPrimary && !isHealthy(cluster);
+    const stores = cluster.datacenter(id).process?.stores;
+    if (isUnique || stores === undefined || !toleratesDiskLoss(cluster, id)) {
+      return false;
+    }
+    this.#branches.keep(id, stores.branches);
+    this.#log.forget(id);
+    return true;
+  }
+
+  #excuseDiskLoss(id: DatacenterId): void {
+    const stores = this.#world.cluster.datacenter(id).process?.stores;
+    if (stores !== undefined) {
+      this.#branches.keep(id, stores.branches);
+    }
+    this.#rivals.wiping(id, {
+      epoch: stores?.log.lineage.epoch ?? createEpoch(EPOCH_MAX),
+      index: stores?.log.lastIndex ?? createLogIndex(LOG_INDEX_MAX),
+    });
+  }
+
+  /** A process that exits on a disk failure is expected; any other stop crashes the run. */
+  #stopped(id: DatacenterId, error: unknown): void {
+    const datacenter = this.#world.cluster.datacenter(id);
+    const { code } = KvorumError.from(error);
+    if (datacenter.isDiskBroken && (code === "disk_full" || code === "data_corrupt")) {
+      this.#world.probes.hit(`stopped_${code}`);
+      this.#world.record(id, "stopped", code);
+      if (code === "disk_full") {
+        this.#world.timeline.scheduleIn(RESTART_PAUSE_MS, () => void datacenter.start());
+      }
+    } else {
+      this.#crashes.push({ judge: "crash", message: `${id}: ${describeError(error)}` });
+    }
+  }
+
+  #result(outcome: RunOutcome): RunResult {
+    const { timeline, trace, probes } = this.#world;
+    return {
+      plan: this.#plan,
+      outcome,
+      violations: [...this.#violations, ...this.#crashes],
+      phase: this.#phase,
+      traceHash: trace.hash,
+      virtualMs: timeline.nowMs,
+      events: timeline.eventsRun,
+      operations: this.#workloads.clients.operations,
+      faults: this.#faults.injected,
+      probes: { ...probes.hits },
+      lastEvents: trace.last,
+      history: [...this.#workloads.clients.events],
+    };
+  }
+}
+
+function describeError(error: unknown): string {
+  return error instanceof Error ? `${error.message}\n${error.stack ?? ""}` : String(error);
+}

@@ -1,0 +1,195 @@
+import type { FaultAction } from "@kvorum/cluster";
+import { createSimCluster } from "@kvorum/cluster/simulated";
+import { findPreset } from "@kvorum/wan";
+import { expect, onTestFinished, test } from "vitest";
+import type { Scene } from "../protocol/scene.ts";
+import type { Event, Outcome, Sample, Update } from "../protocol/update.ts";
+import type { UserAction } from "../protocol/user-action.ts";
+import { ClusterController } from "./cluster-controller.ts";
+
+const VIRGINIA = "us-east4";
+const SINGAPORE = "asia-southeast1";
+
+/** A cluster on virtual time, with a controller and a subscriber. */
+async function onStage() {
+  const topology = findPreset("deploy");
+  if (topology === undefined) {
+    throw new Error("there is no preset deploy");
+  }
+  const cluster = await createSimCluster({ topology, seed: 7, regionLeaseMs: null });
+  const updates: Update[] = [];
+  const waiting = new Set<() => void>();
+  const controller = new ClusterController({
+    cluster,
+    onUpdates: (published) => {
+      updates.push(...published);
+      for (const look of waiting) {
+        look();
+      }
+    },
+  });
+  const over = new AbortController();
+  const running = controller.run(over.signal);
+  onTestFinished(async () => {
+    over.abort();
+    await running;
+    await cluster.close();
+  });
+  const until = <T>(find: () => T | undefined): Promise<T> =>
+    new Promise((resolve) => {
+      const look = (): void => {
+        const found = find();
+        if (found !== undefined) {
+          waiting.delete(look);
+          resolve(found);
+        }
+      };
+      waiting.add(look);
+      look();
+    });
+  const events = (): readonly Event[] => updates.flatMap((one) => (one.kind === "event" ? [one.event] : []));
+  const scene = (): Scene | undefined => updates.flatMap((one) => (one.kind === "scene" ? [one.scene] : [])).at(-1);
+  const samples = (): readonly Sample[] => updates.flatMap((one) => (one.kind === "sample" ? [one.sample] : []));
+  const outcomeOf = async (act: UserAction): Promise<Outcome> => {
+    const { id } = controller.act(act);
+    const ended = await until(() => events().find((event) => event.kind === "ended" && event.id === id));
+    return ended.kind === "ended" ? ended.outcome : { kind: "done" };
+  };
+  const inflict = (action: FaultAction): Promise<Outcome> => outcomeOf({ kind: "fault", action });
+  return { controller, cluster, until, events, scene, samples, outcomeOf, inflict };
+}
+
+const set = (value: string): UserAction => ({ kind: "set", client: "a", region: VIRGINIA, key: "cart", value });
+const get = (region: string, consistency: "strong" | "eventual"): UserAction => ({
+  kind: "get",
+  client: "b",
+  region,
+  key: "cart",
+  consistency,
+});
+
+test("stale read: reports the missed write, and how much earlier it was committed", async () => {
+  const { outcomeOf } = await onStage();
+  await outcomeOf(set("one"));
+  const written = await outcomeOf(set("two"));
+  const read = await outcomeOf(get(SINGAPORE, "eventual"));
+  expect(read).toMatchObject({ kind: "read", region: SINGAPORE, isStrong: false, missed: { value: "two" } });
+  expect(written.kind === "written" && read.kind === "read" && read.missed?.versionstamp).toBe(
+    written.kind === "written" && written.versionstamp,
+  );
+  expect(read.kind === "read" && read.missed?.committedBeforeMs).toBeGreaterThan(0);
+});
+
+test("strong read: crosses the WAN, and its legs add up to the client's latency", async () => {
+  const { outcomeOf } = await onStage();
+  await outcomeOf(set("one"));
+  const read = await outcomeOf(get(SINGAPORE, "strong"));
+  expect(read).toMatchObject({ kind: "read", value: "one", region: VIRGINIA, isStrong: true, missed: null });
+  const legs = read.kind === "read" ? read.legs : [];
+  expect(legs.map(({ from, to }) => [from, to])).toEqual([
+    [SINGAPORE, expect.stringContaining(VIRGINIA)],
+    [expect.stringContaining(VIRGINIA), SINGAPORE],
+  ]);
+  expect((legs.at(-1)?.arrivedAtMs ?? 0) - (legs[0]?.sentAtMs ?? 0)).toBeGreaterThan(200);
+});
+
+test("write: its legs include a second datacenter, and its trace continues until all replicas have it", async () => {
+  const { outcomeOf, until, events } = await onStage();
+  const written = await outcomeOf(set("one"));
+  expect(written.kind === "written" && written.legs.map(({ what }) => what)).toEqual([
+    "to the leader",
+    "to a second disk",
+    "it is durable there",
+    "acknowledged",
+  ]);
+  const trace = await until(() => events().find((event) => event.kind === "story"));
+  const places = trace.kind === "story" ? trace.spaceTime.places : [];
+  expect(places).toHaveLength(8); // its client and seven datacenters
+});
+
+test("watched key: every region shows its own value, first the old one and then the new one", async () => {
+  const { outcomeOf, until, scene } = await onStage();
+  await outcomeOf({ kind: "watch", key: "cart" });
+  await outcomeOf(set("one"));
+  const valueIn = (region: string) => scene()?.watched?.values.find((one) => one.region === region)?.value;
+  await until(() => (valueIn(SINGAPORE) === "one" ? true : undefined));
+  await outcomeOf(set("two"));
+  await until(() => (valueIn(VIRGINIA) === "two" ? true : undefined));
+  expect(valueIn(SINGAPORE)).toBe("one");
+  await until(() => (valueIn(SINGAPORE) === "two" ? true : undefined));
+});
+
+test("partition: is reported however it was injected, the region lags, and healing ends it", async () => {
+  const { cluster, until, events, scene, inflict } = await onStage();
+  await cluster.inflict({ kind: "partition", a: SINGAPORE, b: null, oneWay: false });
+  const broken = await until(() => events().find((event) => event.kind === "broken"));
+  expect(broken).toMatchObject({
+    places: [SINGAPORE],
+    says: expect.stringContaining("do not reach each other"),
+  });
+  const ageMs = () => scene()?.regions.find(({ region }) => region === SINGAPORE)?.ageMs ?? 0;
+  await until(() => (ageMs() > 1_000 ? true : undefined));
+  await inflict({ kind: "heal", a: null, b: null });
+  const healed = await until(() => events().find((event) => event.kind === "healed"));
+  expect(healed).toMatchObject({ id: broken.kind === "broken" && broken.id });
+});
+
+test("forced failover: the page receives the new leader, the lost writes and their branch", async () => {
+  const { cluster, until, events, outcomeOf, inflict } = await onStage();
+  await outcomeOf(set("kept"));
+  await until(() => events().find((event) => event.kind === "story"));
+  await inflict({ kind: "partition", a: VIRGINIA, b: null, oneWay: false });
+  await outcomeOf(set("lost"));
+  const voters = cluster.nodes.filter(({ region }) => region === VIRGINIA).map(({ datacenter }) => datacenter);
+  await inflict({ kind: "kill", datacenters: voters });
+  const moved = await inflict({ kind: "failover", to: "europe-west3" as never, force: true });
+  expect(moved).toMatchObject({ kind: "failed_over", lost: { commits: 1 } });
+  const primary = await until(() => events().find((event) => event.kind === "new_primary"));
+  expect(primary).toMatchObject({ region: "europe-west3", epoch: 1 });
+  await inflict({ kind: "heal", a: null, b: null });
+  await inflict({ kind: "restart", datacenters: voters, stopFirst: false });
+  const kept = await until(() => events().find((event) => event.kind === "branch_kept"));
+  expect(kept).toMatchObject({ datacenter: expect.stringContaining(VIRGINIA) });
+});
+
+test("queue: a listening client receives another client's message", async () => {
+  const { controller, until, events, outcomeOf } = await onStage();
+  controller.act({ kind: "listen", client: "b", region: SINGAPORE });
+  await outcomeOf({ kind: "enqueue", client: "a", region: VIRGINIA, value: "parcel" });
+  const delivered = await until(() => events().find((event) => event.kind === "delivered"));
+  expect(delivered).toMatchObject({ value: "parcel" });
+});
+
+test("scenario: it runs on the cluster, and its expectations are checked while a key is watched", async () => {
+  const { outcomeOf, scene, until, samples } = await onStage();
+  const scenario = `
+name: short
+duration: 2s
+workloads:
+  - { name: readers, clientRegion: ${SINGAPORE}, keys: { count: 5 }, ratePerSecond: 20, mix: { write: 20, strongRead: 20, eventualRead: 60 } }
+expectations:
+  - { figure: durability.lost, equals: 0 }
+`;
+  await outcomeOf({ kind: "watch", key: "greeting" });
+  expect(await outcomeOf({ kind: "run", scenario })).toEqual({ kind: "done" });
+  await until(() => (scene()?.run?.step === "done" ? true : undefined));
+  expect(scene()?.run?.checks.length).toBeGreaterThan(0);
+  expect(scene()?.run?.checks.filter(({ ok }) => !ok)).toEqual([]);
+  expect(samples().flatMap(({ latencies }) => latencies)).toContainEqual(
+    expect.objectContaining({ region: SINGAPORE, operation: "eventual_read" }),
+  );
+});
+
+test("mistakes: an unknown region and an invalid scenario get error messages", async () => {
+  const { outcomeOf } = await onStage();
+  expect(await outcomeOf(get("singapore", "strong"))).toMatchObject({
+    kind: "failed",
+    code: "invalid_argument",
+    message: expect.stringContaining(SINGAPORE),
+  });
+  expect(await outcomeOf({ kind: "run", scenario: "name: x\nduration: soon\n" })).toMatchObject({
+    kind: "failed",
+    code: "invalid_config",
+    message: expect.stringContaining("scenario:2:11"),
+  });
+});

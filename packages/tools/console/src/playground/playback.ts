@@ -1,0 +1,218 @@
+// Plays, pauses and rewinds the playground. A moment is a topology, a seed and timed actions, so rewinding replays from the
+// start. Independent of the page and the worker.
+import { assert, KvorumError } from "@kvorum/base";
+import { topologyFrom } from "@kvorum/cluster/simulated";
+import type { Command, Moment } from "../protocol/channel.ts";
+import type { TimeState, Update } from "../protocol/update.ts";
+import type { UserAction } from "../protocol/user-action.ts";
+import { FRAME_MS_MAX, IN_TRANSIT_MS, JUMP_MS_MAX, RECORDING_MS_MAX, SPEED_MAX, SPEED_MIN } from "./limits.ts";
+import { momentAt } from "./moments.ts";
+import { type Recording, Replay } from "./replay.ts";
+import { clusterOf } from "./scenario-cluster.ts";
+import { UpdateCache } from "./update-cache.ts";
+
+export interface PlaybackOptions {
+  readonly onUpdates: (updates: readonly Update[]) => void;
+  /** Resolves when the next frame is due. @returns real time since the last frame, in ms */
+  readonly nextFrame: () => Promise<number>;
+}
+
+export class Playback {
+  readonly #options: PlaybackOptions;
+  readonly #commands: Command[] = [];
+  #onCommand: (() => void) | null = null;
+  /** Null before the first moment is open. */
+  #replay: Replay | null = null;
+  #speed = 0;
+  #isClosed = false;
+
+  constructor(options: PlaybackOptions) {
+    this.#options = options;
+  }
+
+  /** The result arrives as updates. */
+  send(command: Command): void {
+    this.#commands.push(command);
+    if (this.#isJumpNext) {
+      this.#replay?.world.halt(); // interrupt any seek in progress
+    }
+    this.#onCommand?.();
+  }
+
+  /** Opens the default cluster, with no actions, at real-time speed. */
+  openOrdinary(): void {
+    this.send({ kind: "open", moment: { topology: "deploy", seed: 1, acts: [], atMs: 0 } });
+    this.send({ kind: "speed", speed: 1 });
+  }
+
+  /** Reports a failed command. A page without a cluster yet gets the default one. */
+  refuse(error: unknown): void {
+    this.#options.onUpdates([{ kind: "notice", message: KvorumError.from(error).message }]);
+    if (this.#replay === null) {
+      this.openOrdinary();
+    }
+  }
+
+  /** Executes commands in order and advances time between them, until `close`. */
+  async run(): Promise<void> {
+    while (!this.#isClosed) {
+      const command = this.#nextCommand();
+      if (command !== undefined) {
+        await this.#grant(command).catch((error) => this.refuse(error));
+      } else if (this.#speed > 0) {
+        await this.#playFrame();
+      } else {
+        await new Promise<void>((resolve) => {
+          this.#onCommand = resolve;
+        });
+      }
+    }
+    await this.#replay?.world.close();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#onCommand?.();
+  }
+
+  /** Of consecutive queued seeks, only the last is executed. */
+  #nextCommand(): Command | undefined {
+    const [command, next] = [this.#commands.shift(), this.#commands[0]];
+    const isVain = (command?.kind === "go" && this.#isJumpNext) || (command?.kind === "open" && next?.kind === "open");
+    return isVain ? this.#nextCommand() : command;
+  }
+
+  get #isJumpNext(): boolean {
+    const [next] = this.#commands;
+    return next?.kind === "go" || next?.kind === "open";
+  }
+
+  async #grant(command: Command): Promise<void> {
+    switch (command.kind) {
+      case "act":
+        await this.#act(command.act);
+        break;
+      case "speed":
+        this.#speed = command.speed <= 0 ? 0 : Math.min(SPEED_MAX, Math.max(SPEED_MIN, command.speed));
+        break;
+      case "step":
+        this.#speed = 0;
+        await this.#here.step();
+        break;
+      case "go":
+        await this.#go(Math.min(RECORDING_MS_MAX, Math.max(0, command.atMs)));
+        break;
+      case "open":
+        await this.#open(command.moment);
+        break;
+    }
+    if (!this.#isJumpNext) {
+      this.#tell(); // skipped before a seek, which would replace it immediately
+    }
+  }
+
+  /** A scenario starts on a new cluster, since earlier actions would affect its result. */
+  async #act(act: UserAction): Promise<void> {
+    const wanted = act.kind === "run" ? clusterOf(act.scenario) : null;
+    if (wanted !== null) {
+      const speed = this.#speed;
+      await this.#open({ ...wanted, acts: [], atMs: 0 });
+      this.#speed = speed;
+    }
+    await this.#here.act(act);
+  }
+
+  async #playFrame(): Promise<void> {
+    const { world } = this.#here;
+    const passedMs = Math.min(FRAME_MS_MAX, await this.#options.nextFrame());
+    world.joinFlows(this.#speed);
+    await this.#here.passTo(Math.min(RECORDING_MS_MAX, world.atMs + passedMs * this.#speed));
+    if (world.atMs >= RECORDING_MS_MAX) {
+      this.#speed = 0;
+    }
+    this.#tell();
+  }
+
+  /** Seeks to `atMs`. A cached target is shown immediately, and a rewind replays from the start. */
+  async #go(atMs: number): Promise<void> {
+    const { world, recording, updates, past } = this.#here;
+    const isRemembered = atMs <= recording.cache.untilMs;
+    if (isRemembered) {
+      const remembered = [{ kind: "world", world: recording.world } as const, ...recording.cache.at(atMs)];
+      this.#explainTime(remembered, { atMs, way: { atMs: 0, toMs: atMs } });
+    }
+    if (momentAt(atMs) < world.atMs) {
+      await this.#begin(recording);
+    } else if (isRemembered && !updates.hasWorld) {
+      updates.add(past);
+    }
+    await this.#jumpTo(atMs, { isRemembered });
+  }
+
+  async #open({ topology, seed, settings, acts, atMs }: Moment): Promise<void> {
+    const inOrder = acts.map((done) => ({ ...done, atMs: momentAt(done.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
+    const endMs = Math.max(atMs, inOrder.at(-1)?.atMs ?? 0);
+    const preset = typeof topology === "string" ? { preset: topology } : {};
+    const world = {
+      mode: "sim",
+      topology: topologyFrom(topology),
+      ...preset,
+      ...(settings === undefined ? {} : { settings }),
+      seed,
+    } as const;
+    this.#options.onUpdates([{ kind: "world", world }]); // show the map while the cluster starts
+    await this.#begin({ world, acts: inOrder, endMs, cache: new UpdateCache() });
+    this.#speed = 0;
+    await this.#jumpTo(atMs, { isRemembered: false });
+  }
+
+  async #begin(recording: Recording): Promise<void> {
+    const replay = await Replay.begin(recording);
+    await this.#replay?.world.close();
+    this.#replay = replay;
+  }
+
+  /**
+   * Publishes only the messages in flight at the target. @param isRemembered the target is already shown from the cache
+   */
+  async #jumpTo(toMs: number, { isRemembered }: { readonly isRemembered: boolean }): Promise<void> {
+    const { world, updates } = this.#here;
+    let waitedMs = 0;
+    const showTransit = setInterval(() => {
+      world.takeFlows();
+      this.#explainTime(isRemembered ? [] : updates.take(), {
+        atMs: isRemembered ? toMs : world.atMs,
+        way: { atMs: world.atMs, toMs },
+      });
+      waitedMs += IN_TRANSIT_MS;
+      if (waitedMs === JUMP_MS_MAX && !isRemembered) {
+        world.halt();
+        updates.add([{ kind: "notice", message: "the replay timed out before its target, and stopped here" }]);
+      }
+    }, IN_TRANSIT_MS);
+    if (!this.#isJumpNext) {
+      await this.#here.passTo(toMs);
+    }
+    clearInterval(showTransit);
+    const flows = world.takeFlows().filter(({ arrivesAtMs }) => arrivesAtMs !== null && arrivesAtMs > world.atMs);
+    updates.add([{ kind: "flows", flows }]);
+  }
+
+  /** Publishes the buffered updates. */
+  #tell(): void {
+    const { world, updates } = this.#here;
+    updates.add([{ kind: "flows", flows: world.takeFlows() }]);
+    this.#explainTime(updates.take(), { atMs: world.atMs, traceHash: world.traceHash });
+  }
+
+  #explainTime(updates: readonly Update[], moment: Pick<TimeState, "atMs" | "way"> & Partial<TimeState>): void {
+    const { endMs } = this.#here.recording;
+    const time = { endMs, speed: this.#speed, isOurs: true, traceHash: null, ...moment };
+    this.#options.onUpdates([...updates, { kind: "time", time }]);
+  }
+
+  get #here(): Replay {
+    assert(this.#replay !== null, "a moment is opened before anything else is sent");
+    return this.#replay;
+  }
+}
