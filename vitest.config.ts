@@ -54,7 +54,7 @@ const SLOW_SIMULATED = [
   "packages/tools/console/src/playground/playback.test.ts",
 ];
 const SLOW_PROCESSES = [
-  "packages/tools/bench/src/process/child-process.test.ts",
+  "packages/tools/bench/src/process/run-task.test.ts",
   "packages/client/embedded/src/drop-in.test.ts",
   "packages/server/storage/src/crash.test.ts",
 ];

@@ -15,7 +15,7 @@ const WAIT_OPTIONS = { timeout: 30_000 };
 test("a node whose disk another program fills: reads, watches and restarts work, and writes resume once space is free", async (context) => {
   const disk = mount(context);
   await using node = await NodeProcess.create();
-  const settings = { dataDirectory: join(disk.folder, "data"), logFile: join(disk.folder, "node.log") };
+  const settings = { dataDirectory: join(disk.directory, "data"), logFile: join(disk.directory, "node.log") };
   node.start(settings);
   await node.untilServing();
   using kv = await openKv(node.address, { timeoutMs: WAIT_OPTIONS.timeout });
@@ -46,7 +46,7 @@ test("a node whose disk another program fills: reads, watches and restarts work,
 test("a node that fills its disk itself: survives failed checkpoints, and rejects writes in time", async (context) => {
   const disk = mount(context);
   await using node = await NodeProcess.create();
-  node.start({ dataDirectory: join(disk.folder, "data"), logKeptBytes: 1024 * 1024 });
+  node.start({ dataDirectory: join(disk.directory, "data"), logKeptBytes: 1024 * 1024 });
   await node.untilServing();
   using kv = await openKv(node.address, { timeoutMs: WAIT_OPTIONS.timeout });
   const written = await writeUntilRefused(kv, 8);
@@ -59,7 +59,7 @@ test.for(["itself", "another program"])(
   "an embedded store whose disk is filled by %s: reads, opens again, and keeps its queue for later",
   async (who, context) => {
     const disk = mount(context);
-    const path = join(disk.folder, "kv");
+    const path = join(disk.directory, "kv");
     using first = await openKv(path);
     await first.enqueue("message");
     if (who !== "itself") {
@@ -103,11 +103,11 @@ async function expectExactly(kv: Kv, written: readonly number[]): Promise<void> 
 }
 
 function mount(context: TestContext): SmallDisk {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-full-"));
-  const disk = SmallDisk.mount(folder, DISK_BYTES);
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-full-"));
+  const disk = SmallDisk.mount(directory, DISK_BYTES);
   context.onTestFinished(() => {
     disk?.[Symbol.dispose]();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   return disk ?? context.skip("a small file system cannot be mounted here: not root, or no tmpfs");
 }

@@ -8,23 +8,23 @@ import { expect, onTestFinished, test } from "vitest";
 const REPOSITORY = join(import.meta.dirname, "..");
 
 function createClone(programs: readonly string[]) {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-clone-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-clone-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const { prepare } = JSON.parse(readFileSync(join(REPOSITORY, "package.json"), "utf8")).scripts;
   const manifest = { name: "kvorum", version: "0.0.0", bin: { kvorum: "kvorum" }, scripts: { prepare } };
-  writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
-  cpSync(join(REPOSITORY, "tools", "skips-build.mjs"), join(folder, "tools", "skips-build.mjs"));
+  writeFileSync(join(directory, "package.json"), JSON.stringify(manifest));
+  cpSync(join(REPOSITORY, "tools", "skips-build.mjs"), join(directory, "tools", "skips-build.mjs"));
   for (const program of programs) {
-    mkdirSync(dirname(join(folder, program)), { recursive: true });
-    writeFileSync(join(folder, program), `#!/bin/sh\necho ran ${program}\n`, { mode: 0o755 });
+    mkdirSync(dirname(join(directory, program)), { recursive: true });
+    writeFileSync(join(directory, program), `#!/bin/sh\necho ran ${program}\n`, { mode: 0o755 });
   }
   // The repository's build tools must not be found.
   const PATH = (process.env.PATH ?? "")
     .split(delimiter)
     .filter((directory) => !directory.includes("node_modules"))
     .join(delimiter);
-  const env = { PATH, HOME: folder, npm_config_offline: "true" };
-  return (...words: string[]) => spawnSync("npm", words, { cwd: folder, env, encoding: "utf8" });
+  const env = { PATH, HOME: directory, npm_config_offline: "true" };
+  return (...words: string[]) => spawnSync("npm", words, { cwd: directory, env, encoding: "utf8" });
 }
 
 test("clone: npx kvorum runs without the build tools, which the demo does not install", () => {

@@ -22,13 +22,13 @@ workloads:
 
 test("run --history: every operation is in it, and the checkers find nothing wrong", async () => {
   await using workplace = new Workplace();
-  writeFileSync(join(workplace.folder, "recorded.yaml"), SCENARIO);
+  writeFileSync(join(workplace.directory, "recorded.yaml"), SCENARIO);
   const words = ["run", "recorded.yaml", "--out", "out", "--history", "history.ndjson"];
   // On a busy machine a link may measure too slow, which fails the run but not this test.
   const { stdout } = await workplace.run(...words, "--json");
   const report = JSON.parse(stdout) as Report;
   expect(report.consistency).toMatchObject({ commits: report.durability.acknowledged, violations: [] });
-  const history = decodeHistory(readFileSync(join(workplace.folder, "history.ndjson"), "utf8"));
+  const history = decodeHistory(readFileSync(join(workplace.directory, "history.ndjson"), "utf8"));
   const acknowledged = history.filter(({ f, type }) => f === "write" && type === "ok");
   expect(acknowledged.length).toBe(report.durability.acknowledged);
   expect(acknowledged.length).toBeGreaterThan(0);
@@ -45,7 +45,7 @@ test("run --history: every operation is in it, and the checkers find nothing wro
 
 test("run --history: an unwritable file is reported", async () => {
   await using workplace = new Workplace();
-  writeFileSync(join(workplace.folder, "recorded.yaml"), SCENARIO);
+  writeFileSync(join(workplace.directory, "recorded.yaml"), SCENARIO);
   const { exitCode, stderr } = await runInProcess(
     workplace,
     "run",

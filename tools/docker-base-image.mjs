@@ -15,7 +15,7 @@ export function provideBaseImage() {
   if (process.env.BASE_IMAGE) {
     return process.env.BASE_IMAGE;
   }
-  const docker = (...words) => spawnSync("docker", words, { stdio: "ignore", timeout: pullTimeoutMs }).status === 0;
+  const docker = (...args) => spawnSync("docker", args, { stdio: "ignore", timeout: pullTimeoutMs }).status === 0;
   if (docker("image", "inspect", registryBase) || docker("pull", registryBase)) {
     return registryBase;
   }

@@ -13,6 +13,8 @@ export const howToGetBrowser =
 
 /** Returns undefined if none is found. KVORUM_BROWSER names a browser in another location. */
 export function findBrowser() {
-  const onPath = (process.env.PATH ?? "").split(delimiter).flatMap((folder) => names.map((name) => join(folder, name)));
+  const onPath = (process.env.PATH ?? "")
+    .split(delimiter)
+    .flatMap((directory) => names.map((name) => join(directory, name)));
   return [process.env.KVORUM_BROWSER ?? "", ...onPath, ...macPlaces].find((place) => place !== "" && existsSync(place));
 }

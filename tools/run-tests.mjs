@@ -12,9 +12,9 @@ const programs = { vitest: "vitest/vitest.mjs", turbo: "turbo/bin/turbo" };
 const uncounted = { passed: 0, failed: [{ name: "vitest", reason: "it exited without a summary" }], skipped: [] };
 
 /** Starts vitest, or a program that does, and sets the exit code. Several runs may be concurrent. */
-export function runTests([program, ...words], environment) {
+export function runTests([program, ...args], environment) {
   const summaryFile = join(tmpdir(), `kvorum-tests-${randomUUID()}.json`);
-  const { status, error } = spawnSync(process.execPath, [join(root, "node_modules", programs[program]), ...words], {
+  const { status, error } = spawnSync(process.execPath, [join(root, "node_modules", programs[program]), ...args], {
     cwd: root,
     stdio: "inherit",
     env: { ...process.env, ...environment, KVORUM_TEST_SUMMARY_FILE: summaryFile },

@@ -6,7 +6,7 @@ import { Workplace } from "../test/support/kvorum.ts";
 
 export async function screenshotDev(browser, path) {
   await using workplace = new Workplace();
-  cpSync(join(import.meta.dirname, "..", "examples", "notes"), workplace.folder, { recursive: true });
+  cpSync(join(import.meta.dirname, "..", "examples", "notes"), workplace.directory, { recursive: true });
   const dev = new DevSession(workplace.start("dev", "--json", "--", "deno", "run", "-A", "main.ts"));
   const { urls, console: consoleUrl } = await dev.ready();
   const page = await browser.newPage({ viewport: { width: 1_366, height: 768 } });

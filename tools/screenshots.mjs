@@ -10,7 +10,7 @@ import { servePlayground } from "../packages/tools/console/src/server/index.ts";
 import { findBrowser } from "./find-browser.mjs";
 import { screenshotDev } from "./screenshot-dev.mjs";
 
-const folder = join(dirname(dirname(fileURLToPath(import.meta.url))), "docs", "images");
+const directory = join(dirname(dirname(fileURLToPath(import.meta.url))), "docs", "images");
 const key = "greeting";
 
 function actionsOf(...acts) {
@@ -42,17 +42,17 @@ const executablePath = findBrowser();
 if (executablePath === undefined) {
   throw new Error(howToGetBrowser);
 }
-mkdirSync(folder, { recursive: true });
+mkdirSync(directory, { recursive: true });
 const server = await servePlayground({ port: null, onMessage: console.error });
 const browser = await chromium.launch({ executablePath });
 try {
-  await screenshotDev(browser, join(folder, "dev-requests.png"));
+  await screenshotDev(browser, join(directory, "dev-requests.png"));
   for (const colorScheme of ["light", "dark"]) {
     const page = await browser.newPage({ viewport: { width: 1_280, height: 1_060 }, colorScheme });
     const moment = { topology: "deploy", seed: 1, acts: staleRead, atMs: 3_060 };
     await page.goto(`${server.url}/#${await fragmentOf(moment)}`);
     await page.getByText("Stale read.").waitFor();
-    await page.screenshot({ path: join(folder, `stale-read-${colorScheme}.png`) });
+    await page.screenshot({ path: join(directory, `stale-read-${colorScheme}.png`) });
     await page.close();
   }
   const page = await browser.newPage({ viewport: { width: 1_280, height: 860 } });
@@ -60,7 +60,7 @@ try {
   await page.getByRole("tab", { name: "Write trace" }).click();
   await page.getByRole("button", { name: /greeting = bonjour .*saved in/ }).click();
   await page.locator(".timeline-hash").waitFor();
-  await page.screenshot({ path: join(folder, "cut-off.png") });
+  await page.screenshot({ path: join(directory, "cut-off.png") });
 } finally {
   await browser.close();
   await server[Symbol.asyncDispose]();

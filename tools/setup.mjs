@@ -121,29 +121,32 @@ function clearLine() {
 
 /** Counts only unpacked packages, because npm creates all directories first. */
 function countPackages() {
-  const foldersIn = (folder) => (existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : []);
-  const folders = foldersIn(modules).flatMap((folder) => (basename(folder)[0] === "@" ? foldersIn(folder) : [folder]));
-  return folders.filter((folder) => existsSync(join(folder, "package.json"))).length;
+  const directoriesIn = (directory) =>
+    existsSync(directory) ? readdirSync(directory).map((name) => join(directory, name)) : [];
+  const directories = directoriesIn(modules).flatMap((directory) =>
+    basename(directory)[0] === "@" ? directoriesIn(directory) : [directory],
+  );
+  return directories.filter((directory) => existsSync(join(directory, "package.json"))).length;
 }
 
 /** Avoids the shell, which would split paths with spaces and interpret the user's arguments. Only npm.cmd needs one. */
-function resolveCommand(command, words) {
+function resolveCommand(command, args) {
   const node = existsSync(ownNode) ? ownNode : process.execPath;
   const npmScript = process.env.npm_execpath ?? "";
   if (command === "node" || command === "kvorum") {
     const program = command === "kvorum" ? [join(root, "packages", "cli", "bin", "kvorum.mjs")] : [];
-    return { file: node, list: [...program, ...words], shell: false };
+    return { file: node, list: [...program, ...args], shell: false };
   }
   if (command === "npm" && /npm-cli\.(c?js|mjs)$/.test(npmScript)) {
-    return { file: process.execPath, list: [npmScript, ...words], shell: false };
+    return { file: process.execPath, list: [npmScript, ...args], shell: false };
   }
-  return { file: command, list: words, shell: command === "npm" && process.platform === "win32" };
+  return { file: command, list: args, shell: command === "npm" && process.platform === "win32" };
 }
 
 /** Whether npm succeeded. Inside an npm script the npm that runs it is used, else the one on PATH. */
 function npm(npmArguments, output = 2) {
-  const words = [...npmArguments, "--no-audit", "--no-fund", "--loglevel=error", "--no-progress"];
-  const { file, list, shell } = resolveCommand("npm", words);
+  const args = [...npmArguments, "--no-audit", "--no-fund", "--loglevel=error", "--no-progress"];
+  const { file, list, shell } = resolveCommand("npm", args);
   // stdout belongs to the command that runs afterwards: what npm prints goes to stderr.
   const child = spawn(file, list, { cwd: root, stdio: ["ignore", output, output], shell });
   const end = (signal) => {
@@ -164,8 +167,8 @@ function npm(npmArguments, output = 2) {
   });
 }
 
-function run(command, words) {
-  const { file, list, shell } = resolveCommand(command, words);
+function run(command, args) {
+  const { file, list, shell } = resolveCommand(command, args);
   const path = `${join(modules, ".bin")}${delimiter}${process.env.PATH ?? ""}`;
   const child = spawn(file, list, {
     stdio: "inherit",

@@ -26,6 +26,6 @@ function whatIsMissing() {
   return succeeds("docker", "compose", "version") ? null : "Docker Compose v2 is not installed";
 }
 
-function succeeds(program, ...words) {
-  return spawnSync(program, words, { stdio: "ignore" }).status === 0;
+function succeeds(program, ...args) {
+  return spawnSync(program, args, { stdio: "ignore" }).status === 0;
 }

@@ -22,8 +22,8 @@ if (trial.status === 0) {
     "hosts",
     ...process.argv.slice(2),
   ];
-  const words = [...ownNetwork, "sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...tests];
-  process.exitCode = spawnSync("unshare", words, { stdio: "inherit" }).status ?? 1;
+  const args = [...ownNetwork, "sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...tests];
+  process.exitCode = spawnSync("unshare", args, { stdio: "inherit" }).status ?? 1;
 } else {
   const reason = `${needs}; here: ${trial.error?.message ?? trial.stderr.trim()}`;
   process.stdout.write(

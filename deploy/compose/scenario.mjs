@@ -16,8 +16,8 @@ process.argv.splice(2, process.argv.length, "run", name, "--cluster", "compose",
 await import(programs.commandLine.href);
 
 /** Reports belong to the owner of their directory, not to root. A directory that Docker created is owned by root. */
-function becomeOwnerOf(folder) {
-  const { uid, gid } = statSync(folder);
+function becomeOwnerOf(directory) {
+  const { uid, gid } = statSync(directory);
   process.setgroups([]);
   process.setgid(gid);
   process.setuid(uid);

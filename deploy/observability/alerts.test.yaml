@@ -59,7 +59,7 @@ tests:
           - exp_labels: { severity: critical, job: kvorum, instance: a }
             exp_annotations:
               summary: a has diverged from the other replicas.
-              description: It has stopped serving. Keep a copy of its data folder for a bug report, then wipe it.
+              description: It has stopped serving. Keep a copy of its data directory for a bug report, then wipe it.
 
   - interval: 1m
     input_series:

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
 import { ROOT } from "../support/run-tool.ts";
-import { type StaticServer, serveFolder } from "./static-server.ts";
+import { type StaticServer, serveDirectory } from "./static-server.ts";
 
 /** Set by tools/test-browser.mjs. */
 const CHROMIUM = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
@@ -15,7 +15,7 @@ export interface BuiltPlayground extends AsyncDisposable {
 
 export async function servePlayground(): Promise<BuiltPlayground> {
   const browser = await chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
-  const server = await serveFolder(join(ROOT, "packages", "tools", "console", "dist"), "/a/b/");
+  const server = await serveDirectory(join(ROOT, "packages", "tools", "console", "dist"), "/a/b/");
   return {
     browser,
     server,

@@ -13,14 +13,14 @@ interface ShownUp extends UpDocument {
 const workplace = new Workplace();
 let browser: Browser;
 let page: Page;
-const complaints: string[] = [];
+const errorOutput: string[] = [];
 
 beforeAll(async () => {
   const cluster = JSON.parse(await firstLine(workplace.start("up", "--json"))) as ShownUp;
   browser = await chromium.launch({ executablePath: CHROMIUM });
   page = await browser.newPage({ viewport: { width: 1_440, height: 900 } });
-  page.on("console", (message) => complaints.push(`console: ${message.text()}`));
-  page.on("pageerror", (error) => complaints.push(`script: ${error.message}`));
+  page.on("console", (message) => errorOutput.push(`console: ${message.text()}`));
+  page.on("pageerror", (error) => errorOutput.push(`script: ${error.message}`));
   await page.goto(cluster.console);
 });
 afterAll(async () => {
@@ -31,7 +31,7 @@ afterAll(async () => {
 test("console: the page shows every datacenter of the cluster", async () => {
   await page.locator(".map-datacenter").nth(6).waitFor();
   expect(await page.locator(".map-datacenter").count()).toBe(7);
-  expect(complaints).toEqual([]);
+  expect(errorOutput).toEqual([]);
 });
 
 test("console: a partition made with the mouse is visible to the CLI, and a CLI heal is visible on the page", async () => {
@@ -56,5 +56,5 @@ test("console: the CLI reads a value written on the page, as literal text", asyn
   await page.getByText(/Saved in/).waitFor();
   expect(await workplace.json("get", JSON.stringify([text]))).toMatchObject({ value: text });
   expect(await page.locator("img").count()).toBe(0);
-  expect(complaints).toEqual([]);
+  expect(errorOutput).toEqual([]);
 });

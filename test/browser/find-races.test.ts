@@ -4,14 +4,14 @@ import { delimiter, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { DevSession } from "../support/dev-session.ts";
 import { Workplace } from "../support/kvorum.ts";
-import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 import { expectUsableLayout, openLaptopPage } from "./laptop-page.ts";
 
 test("find races: the console shows the race of a request that was just made", { tags: ["full"] }, async () => {
-  vi.stubEnv("PATH", [join(REPOSITORY_FOLDER, "node_modules", "deno"), process.env.PATH].join(delimiter));
+  vi.stubEnv("PATH", [join(REPOSITORY_DIRECTORY, "node_modules", "deno"), process.env.PATH].join(delimiter));
   onTestFinished(() => void vi.unstubAllEnvs());
   await using project = new Workplace();
-  cpSync(join(REPOSITORY_FOLDER, "examples", "notes"), project.folder, { recursive: true });
+  cpSync(join(REPOSITORY_DIRECTORY, "examples", "notes"), project.directory, { recursive: true });
   const dev = new DevSession(
     project.start("dev", "--topology", "local", "--json", "--", "deno", "run", "-A", "main.ts"),
   );

@@ -56,7 +56,7 @@ test("page: a link is cut with the keyboard alone, seen as cut, and healed", asy
   await page.getByRole("button", { name: "Link Virginia – Singapore: cut" }).waitFor();
   await page.getByRole("button", { name: "Heal: Virginia – Singapore: cut" }).press("Enter");
   expect((await faultsRequested(page)).at(-1)).toEqual({ kind: "heal", a: "us-east4", b: "asia-southeast1" });
-  expect(shown.complaints).toEqual([]);
+  expect(shown.errorOutput).toEqual([]);
 });
 
 test("page: Escape closes a menu and restores the focus", async () => {

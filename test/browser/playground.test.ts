@@ -43,7 +43,7 @@ interface Playground {
   readonly context: BrowserContext;
   /** Every requested URL, and every browser error. */
   readonly asked: readonly string[];
-  readonly complaints: readonly string[];
+  readonly errorOutput: readonly string[];
   /** @returns the next reported time state */
   send(command: Command): Promise<TimeState>;
   told(): Promise<readonly Update[]>;
@@ -54,9 +54,9 @@ async function openPlayground(fragment = ""): Promise<Playground> {
   const context = await built.browser.newContext();
   const page = await context.newPage();
   const asked: string[] = [];
-  const complaints: string[] = [];
+  const errorOutput: string[] = [];
   page.on("request", (request) => asked.push(request.url()));
-  page.on("pageerror", (error) => complaints.push(error.message));
+  page.on("pageerror", (error) => errorOutput.push(error.message));
   await page.addInitScript({ content: LISTENING });
   await page.goto(`${built.server.url}#${fragment}`);
   await page.waitForFunction(() =>
@@ -64,16 +64,16 @@ async function openPlayground(fragment = ""): Promise<Playground> {
   );
   const send = (sent: Command) => page.evaluate<TimeState>(`send(${JSON.stringify(sent)})`);
   await send({ kind: "speed", speed: 0 });
-  return { context, asked, complaints, send, told: () => page.evaluate<Update[]>("told") };
+  return { context, asked, errorOutput, send, told: () => page.evaluate<Update[]>("told") };
 }
 
 test("playground: runs from static files under any path, with no other host and no network after loading", async () => {
-  const { context, asked, complaints, send } = await openPlayground();
+  const { context, asked, errorOutput, send } = await openPlayground();
   expect(built.server.compressedBytes).toBeLessThan(COMPRESSED_BYTES_MAX);
   await context.setOffline(true);
   expect(await send({ kind: "go", atMs: 20_000 })).toMatchObject({ atMs: 20_000 });
   expect(asked.filter((url) => !url.startsWith(built.server.url))).toEqual([]);
-  expect(complaints).toEqual([]);
+  expect(errorOutput).toEqual([]);
   await context.close();
 });
 

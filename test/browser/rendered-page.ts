@@ -19,7 +19,7 @@ export const PAPER = { width: 718, height: 1_047 };
 export interface ShownPage extends AsyncDisposable {
   readonly page: Page;
   /** Every request other than the page itself, and every browser error. */
-  readonly complaints: readonly string[];
+  readonly errorOutput: readonly string[];
 }
 
 /**
@@ -28,18 +28,18 @@ export interface ShownPage extends AsyncDisposable {
  */
 export async function showPage(browser: Browser, file: string): Promise<ShownPage> {
   const page = await browser.newPage({ viewport: { width: PHONE_WIDTH, height: PHONE_HEIGHT } });
-  const complaints: string[] = [];
+  const errorOutput: string[] = [];
   const url = `file://${file}`;
   page.on("request", (request) => {
     if (request.url() !== url) {
-      complaints.push(`asked for ${request.url()}`);
+      errorOutput.push(`asked for ${request.url()}`);
     }
   });
-  page.on("console", (message) => complaints.push(`console: ${message.text()}`));
-  page.on("pageerror", (error) => complaints.push(`script: ${error.message}`));
+  page.on("console", (message) => errorOutput.push(`console: ${message.text()}`));
+  page.on("pageerror", (error) => errorOutput.push(`script: ${error.message}`));
   await page.goto(url);
   await page.locator("details").evaluateAll((all) => all.map((details) => details.setAttribute("open", "")));
-  return { page, complaints, [Symbol.asyncDispose]: () => page.close() };
+  return { page, errorOutput, [Symbol.asyncDispose]: () => page.close() };
 }
 
 export async function shownMetrics(page: Page): Promise<readonly ShownMetric[]> {

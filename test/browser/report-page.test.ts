@@ -28,18 +28,18 @@ const FLAGS = [
   "--disable-sync",
 ];
 
-const folder = mkdtempSync(join(tmpdir(), "kvorum-browser-"));
+const directory = mkdtempSync(join(tmpdir(), "kvorum-browser-"));
 let browser: Browser;
 
 beforeAll(async () => {
   browser = await chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
-  await writeReport(SAMPLE_REPORT, join(folder, "sample"));
+  await writeReport(SAMPLE_REPORT, join(directory, "sample"));
   const scenario = join(ROOT, "scenarios", "replication-lag.yaml");
-  runTool(KVORUM, "run", scenario, "--on", "sim", "--out", join(folder, "run"));
+  runTool(KVORUM, "run", scenario, "--on", "sim", "--out", join(directory, "run"));
 });
 afterAll(async () => {
   await browser.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Parses a displayed number, with its maximum rounding error. */
@@ -61,8 +61,8 @@ function valueAt(report: unknown, path: string): unknown {
 }
 
 test.each(["sample", "run"])("report page, %s: every displayed number matches report.json", async (name) => {
-  await using shown = await showPage(browser, join(folder, name, "report.html"));
-  const report: unknown = JSON.parse(readFileSync(join(folder, name, "report.json"), "utf8"));
+  await using shown = await showPage(browser, join(directory, name, "report.html"));
+  const report: unknown = JSON.parse(readFileSync(join(directory, name, "report.json"), "utf8"));
   const figures = await shownMetrics(shown.page);
   expect(figures.length).toBeGreaterThan(100);
   expect(figures.filter(({ path, value }) => valueAt(report, path) !== value)).toEqual([]);
@@ -70,13 +70,13 @@ test.each(["sample", "run"])("report page, %s: every displayed number matches re
 });
 
 test.each(["sample", "run"])("report page, %s: makes no network requests and logs no errors", async (name) => {
-  await using shown = await showPage(browser, join(folder, name, "report.html"));
+  await using shown = await showPage(browser, join(directory, name, "report.html"));
   await shown.page.emulateMedia({ colorScheme: "dark" });
-  expect(shown.complaints).toEqual([]);
+  expect(shown.errorOutput).toEqual([]);
 });
 
 test.each(["sample", "run"])("report page, %s: on a phone nothing overflows, and no labels overlap", async (name) => {
-  await using shown = await showPage(browser, join(folder, name, "report.html"));
+  await using shown = await showPage(browser, join(directory, name, "report.html"));
   expect(await overflowing(shown.page)).toEqual([]);
   expect(await overlapping(shown.page, ".chart .tick")).toEqual([]);
   expect(await overlapping(shown.page, ".space-time .step, .space-time .place")).toEqual([]);
@@ -89,14 +89,14 @@ for (const { name, colorScheme, tags } of [
   { name: "run", colorScheme: "light", tags: ["full"] },
 ] as const) {
   test(`report page, ${name}, ${colorScheme}: has no accessibility violations`, { tags: [...tags] }, async () => {
-    await using shown = await showPage(browser, join(folder, name, "report.html"));
+    await using shown = await showPage(browser, join(directory, name, "report.html"));
     await shown.page.emulateMedia({ colorScheme });
     expect(await barriers(shown.page)).toEqual([]);
   });
 }
 
 test("report page: the first key press focuses a skip link, and a link expands its target", async () => {
-  await using shown = await showPage(browser, join(folder, "run", "report.html"));
+  await using shown = await showPage(browser, join(directory, "run", "report.html"));
   await shown.page.reload();
   await shown.page.keyboard.press("Tab");
   expect(await shown.page.locator(":focus").textContent()).toBe("Skip to the report");
@@ -106,7 +106,7 @@ test("report page: the first key press focuses a skip link, and a link expands i
 });
 
 test("report page: follows the system's dark mode, and prints in light mode", async () => {
-  await using shown = await showPage(browser, join(folder, "sample", "report.html"));
+  await using shown = await showPage(browser, join(directory, "sample", "report.html"));
   const paperIn = async (media: Parameters<typeof shown.page.emulateMedia>[0]): Promise<string | undefined> => {
     await shown.page.emulateMedia(media);
     return await shown.page
@@ -119,7 +119,7 @@ test("report page: follows the system's dark mode, and prints in light mode", as
 });
 
 test.each(["sample", "run"])("report page, %s: can be printed, and nothing is cut off on paper", async (name) => {
-  await using shown = await showPage(browser, join(folder, name, "report.html"));
+  await using shown = await showPage(browser, join(directory, name, "report.html"));
   await shown.page.emulateMedia({ media: "print" });
   await shown.page.setViewportSize(PAPER);
   expect(await contentWidth(shown.page)).toBeLessThanOrEqual(PAPER.width);

@@ -26,7 +26,7 @@ let ui: LaptopPage;
 beforeAll(async () => {
   const workplace = opened.use(new Workplace());
   up = await startSmallCluster(workplace);
-  const cluster = opened.use(new LiveCluster(mustFindCluster(workplace.folder, undefined)));
+  const cluster = opened.use(new LiveCluster(mustFindCluster(workplace.directory, undefined)));
   server = opened.use(await startConsole({ cluster, profile, port: 0, onMessage: () => {} }));
   ui = opened.use(await openLaptopPage());
 });

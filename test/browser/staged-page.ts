@@ -17,7 +17,7 @@ const TYPES: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "
 export interface StagedPage extends AsyncDisposable {
   readonly page: Page;
   /** All browser errors, including policy violations. */
-  readonly complaints: readonly string[];
+  readonly errorOutput: readonly string[];
 }
 
 export interface StagedServer extends AsyncDisposable {
@@ -25,13 +25,13 @@ export interface StagedServer extends AsyncDisposable {
 }
 
 export async function serveStagedPage(): Promise<StagedServer> {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-staged-"));
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-staged-"));
   await build({
     ...consoleConfig,
     configFile: false,
     logLevel: "warn",
     build: {
-      outDir: folder,
+      outDir: directory,
       emptyOutDir: false,
       modulePreload: false,
       rolldownOptions: { input: join(ROOT, "packages", "tools", "console", PAGE) },
@@ -39,7 +39,7 @@ export async function serveStagedPage(): Promise<StagedServer> {
   });
   const server = createServer((request, response) => {
     const path = new URL(request.url ?? "/", "http://localhost").pathname;
-    readFile(join(folder, path)).then(
+    readFile(join(directory, path)).then(
       (body) => {
         const type = TYPES[extname(path)] ?? "application/octet-stream";
         response.writeHead(200, { "content-type": type, "content-security-policy": POLICY }).end(body);
@@ -54,17 +54,17 @@ export async function serveStagedPage(): Promise<StagedServer> {
     open: (browser, options) => openPage(browser, `http://127.0.0.1:${port}/${PAGE}`, options),
     [Symbol.asyncDispose]: async () => {
       await new Promise((resolve) => server.close(resolve));
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }
 
 async function openPage(browser: Browser, url: string, options: BrowserContextOptions): Promise<StagedPage> {
   const page = await browser.newPage(options);
-  const complaints: string[] = [];
-  page.on("console", (message) => complaints.push(`console: ${message.text()}`));
-  page.on("pageerror", (error) => complaints.push(`script: ${error.message}`));
+  const errorOutput: string[] = [];
+  page.on("console", (message) => errorOutput.push(`console: ${message.text()}`));
+  page.on("pageerror", (error) => errorOutput.push(`script: ${error.message}`));
   await page.goto(url);
   await page.locator(".map-datacenter").first().waitFor();
-  return { page, complaints, [Symbol.asyncDispose]: () => page.close() };
+  return { page, errorOutput, [Symbol.asyncDispose]: () => page.close() };
 }

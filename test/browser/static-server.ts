@@ -19,11 +19,11 @@ export interface StaticServer extends AsyncDisposable {
   readonly compressedBytes: number;
 }
 
-export async function serveFolder(folder: string, path: string): Promise<StaticServer> {
+export async function serveDirectory(directory: string, path: string): Promise<StaticServer> {
   let compressedBytes = 0;
   const server = createServer(async ({ url = "" }, response) => {
     const name = new URL(url, "http://server").pathname.slice(path.length) || "index.html";
-    const file = await readFile(join(folder, name)).catch(() => null);
+    const file = await readFile(join(directory, name)).catch(() => null);
     if (file === null) {
       response.writeHead(404).end();
       return;

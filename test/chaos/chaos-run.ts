@@ -21,9 +21,9 @@ export interface ChaosOptions {
 
 export interface ChaosResult {
   readonly report: Report;
-  /** Empty if the run passed. Otherwise `folder` is kept, with each node's data and log, and history.ndjson. */
+  /** Empty if the run passed. Otherwise `directory` is kept, with each node's data and log, and history.ndjson. */
   readonly violations: readonly string[];
-  readonly folder: string;
+  readonly directory: string;
   /** False without root or tmpfs. */
   readonly hasSmallDisks: boolean;
 }
@@ -52,7 +52,7 @@ export async function runChaos({ seed, durationMs, isShort, onFaults }: ChaosOpt
       }
     },
   });
-  const history = createWriteStream(join(record.folder, "history.ndjson"));
+  const history = createWriteStream(join(record.directory, "history.ndjson"));
   let hasPassed = false;
   try {
     await using cluster = new ClusterWithSmallDisks(record, disks);
@@ -73,11 +73,11 @@ export async function runChaos({ seed, durationMs, isShort, onFaults }: ChaosOpt
     });
     const violations = [...failedChecks(report), ...fatalErrors(record), ...(await disagreement(record))];
     hasPassed = violations.length === 0;
-    return { report, violations, folder: record.folder, hasSmallDisks: disks.size > 0 };
+    return { report, violations, directory: record.directory, hasSmallDisks: disks.size > 0 };
   } finally {
     history.end();
     for (const [datacenter, disk] of hasPassed ? [] : disks) {
-      disk.copyTo(join(pathsOf(record, datacenter).folder, "disk-copy"));
+      disk.copyTo(join(pathsOf(record, datacenter).directory, "disk-copy"));
     }
     mounts.dispose();
     await removeCluster(record, { keep: !hasPassed });

@@ -45,7 +45,7 @@ async function runOnce(options: ChaosArguments): Promise<boolean> {
   print(`chaos: --seed ${options.seed} ${extent}`);
   const startedAtMs = performance.now();
   const seconds = (): string => ((performance.now() - startedAtMs) / 1000).toFixed(1).padStart(7);
-  const { report, violations, folder, hasSmallDisks } = await runChaos({
+  const { report, violations, directory, hasSmallDisks } = await runChaos({
     ...options,
     onFaults: (faults) => print(`${seconds()} s ${faults.join("; ") || "no fault"}`),
   });
@@ -53,7 +53,7 @@ async function runOnce(options: ChaosArguments): Promise<boolean> {
     print("skipped disk-full: no tmpfs can be mounted here (not root?)");
   }
   if (violations.length > 0) {
-    print([...violations, `data, logs and history.ndjson: ${folder}`].join("\n"));
+    print([...violations, `data, logs and history.ndjson: ${directory}`].join("\n"));
     return false;
   }
   const checked = report.checks.find(({ name }) => name.startsWith("consistency"))?.detail;

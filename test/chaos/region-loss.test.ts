@@ -30,7 +30,7 @@ let record: ClusterRecord;
 
 beforeAll(async () => {
   cluster = await workplace.json<UpDocument>("up", "--detach");
-  record = mustFindCluster(workplace.folder, undefined);
+  record = mustFindCluster(workplace.directory, undefined);
 });
 
 afterAll(async () => {

@@ -20,13 +20,13 @@ const WAIT = { timeout: 90_000, interval: 200 };
 const COMMITS_PER_STAGE = 100;
 
 /** Returns the release's node program. It runs its own packages with this checkout's third-party libraries. */
-function checkOutRelease(folder: string): string {
-  const checkout = join(folder, RELEASE);
-  const archive = join(folder, "release.tar");
+function checkOutRelease(directory: string): string {
+  const checkout = join(directory, RELEASE);
+  const archive = join(directory, "release.tar");
   mkdirSync(join(checkout, "node_modules/@kvorum"), { recursive: true });
   execFileSync("git", ["archive", "--output", archive, RELEASE, "packages", "proto", "package.json"], { cwd: ROOT });
   execFileSync("tar", ["-xf", archive, "-C", checkout]);
-  symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+  symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
   for (const name of readdirSync(join(checkout, "packages"))) {
     symlinkSync(join(checkout, "packages", name), join(checkout, "node_modules/@kvorum", name));
   }
@@ -78,10 +78,10 @@ test(`rolling upgrade from ${RELEASE}: under load every commit is applied once, 
 }, async ({ skip }) => {
   skip(spawnSync("git", ["cat-file", "-e", RELEASE], { cwd: ROOT }).status !== 0, `git history lacks ${RELEASE}`);
   await using resources = new AsyncDisposableStack();
-  const folder = resources.adopt(mkdtempSync(join(tmpdir(), "kvorum-release-")), (path) =>
+  const directory = resources.adopt(mkdtempSync(join(tmpdir(), "kvorum-release-")), (path) =>
     rmSync(path, { recursive: true }),
   );
-  const released = checkOutRelease(folder);
+  const released = checkOutRelease(directory);
   const byId = await createNodes(resources);
   const nodeOf = (id: string): NodeProcess => mustExist(byId.get(id), id);
   const nodes = [...byId.values()];

@@ -21,10 +21,10 @@ export function runInDeno(backend: Backend, target?: ConnectTarget): Promise<rea
 }
 
 /** The lines that hook-probes.mjs prints. The hook runs without --unstable-kv. */
-export async function runProbes(backend: "deno" | "hook", folder: string): Promise<readonly string[]> {
+export async function runProbes(backend: "deno" | "hook", directory: string): Promise<readonly string[]> {
   const flags = DENO_FLAGS.filter((flag) => backend === "deno" || flag !== "--unstable-kv");
   const words = [...flags, join(import.meta.dirname, "hook-probes.mjs"), backend];
-  const { stdout } = await promisify(execFile)(DENO, words, { cwd: folder });
+  const { stdout } = await promisify(execFile)(DENO, words, { cwd: directory });
   return stdout.trim().split("\n");
 }
 

@@ -87,7 +87,10 @@ test.each(BACKENDS)("conformance: %s passes the suite", async (backend) => {
 });
 
 test("conformance: behind the hook, unusual calls return, throw and reject as on Deno's own store", async () => {
-  const [own, hooked] = await Promise.all([runProbes("deno", workplace.folder), runProbes("hook", workplace.folder)]);
+  const [own, hooked] = await Promise.all([
+    runProbes("deno", workplace.directory),
+    runProbes("hook", workplace.directory),
+  ]);
   expect(own.length).toBeGreaterThan(500);
   expect(hooked).toEqual(own);
 });

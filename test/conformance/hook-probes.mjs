@@ -145,8 +145,8 @@ const SEQUENCES = [
     return await read;
   },
   async () => {
-    const folder = await Deno.makeTempDir({ dir: "." });
-    const path = await Deno.makeTempFile({ dir: folder });
+    const directory = await Deno.makeTempDir({ dir: "." });
+    const path = await Deno.makeTempFile({ dir: directory });
     const [writer, reader] = await Promise.all([Deno.openKv(path), Deno.openKv(path)]);
     await writer.set(KEY, "kept");
     const kept = await reader.get(KEY);

@@ -12,9 +12,9 @@ const OUTPUT_BYTES_MAX = 8 * 1024 * 1024;
 
 /** All compiler errors, one per line as "FILE: CODE: message", without positions. */
 export async function checkTypes(files: Readonly<Record<string, string>>): Promise<readonly string[]> {
-  const folder = await mkdtemp(join(tmpdir(), "kvorum-deno-types-"));
+  const directory = await mkdtemp(join(tmpdir(), "kvorum-deno-types-"));
   try {
-    await symlink(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
+    await symlink(join(ROOT, "node_modules"), join(directory, "node_modules"), "junction");
     const { stdout: denoTypes } = await run("deno/bin.cjs", ["types", "--unstable-kv"]);
     const config = {
       extends: join(ROOT, "tsconfig.json"),
@@ -28,12 +28,12 @@ export async function checkTypes(files: Readonly<Record<string, string>>): Promi
       "package.json": JSON.stringify({ type: "module" }),
     };
     for (const [name, text] of Object.entries(all)) {
-      await writeFile(join(folder, name), text);
+      await writeFile(join(directory, name), text);
     }
-    const { stdout } = await run("typescript/bin/tsc", ["--pretty", "false", "-p", folder]);
+    const { stdout } = await run("typescript/bin/tsc", ["--pretty", "false", "-p", directory]);
     return errorsIn(stdout);
   } finally {
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   }
 }
 

@@ -16,7 +16,7 @@ let record: ClusterRecord | undefined;
 afterAll(async () => {
   await started?.stop();
   if (record !== undefined) {
-    rmSync(record.folder, { recursive: true, force: true });
+    rmSync(record.directory, { recursive: true, force: true });
   }
 });
 

@@ -36,7 +36,7 @@ workloads:
 timeline:
   - { at: 1s, fault: { kind: kill, target: leader }, for: ${CRASH_MS}ms }
 `;
-const folder = mkdtempSync(join(tmpdir(), "kvorum-compose-test-"));
+const directory = mkdtempSync(join(tmpdir(), "kvorum-compose-test-"));
 
 beforeAll(async () => {
   await compose(["down", "--volumes", "--remove-orphans"]);
@@ -44,7 +44,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await compose(["down", "--volumes", "--remove-orphans"]);
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 test("compose up: from nothing to seven healthy datacenters with one leader", async () => {
@@ -109,7 +109,7 @@ async function reportOf(command: Promise<string>, file: string): Promise<Report>
 test("scenario: replication lag, measured from inside the networks, leaves its report in ./reports", async () => {
   const out = join(ROOT, "reports", "replication-lag");
   rmSync(out, { recursive: true, force: true });
-  const file = join(folder, "short.yaml");
+  const file = join(directory, "short.yaml");
   const shipped = readFileSync(join(ROOT, "scenarios", "replication-lag.yaml"), "utf8");
   writeFileSync(file, shipped.replace("duration: 14s", "duration: 4s").replace("duration: 8s", "duration: 3s"));
   const mounted = ["--volume", `${file}:/work/short.yaml`];
@@ -129,7 +129,7 @@ test("scenario: inside the networks, killing a container is rejected before the 
 test("scenario: from the host, the leader's container is killed and started again: an outage, and nothing is lost", {
   tags: ["full"],
 }, async () => {
-  const [file, out] = [join(folder, "crash.yaml"), join(folder, "crash")];
+  const [file, out] = [join(directory, "crash.yaml"), join(directory, "crash")];
   writeFileSync(file, CRASH);
   const words = ["run", file, "--cluster", "compose", "--out", out];
   const command = run(process.execPath, [KVORUM, ...words]);
@@ -203,8 +203,8 @@ test("the image replaced one container at a time under load: no write fails, non
   tags: ["full"],
 }, async () => {
   const next = { KVORUM_VERSION: "next" };
-  writeFileSync(join(folder, "Dockerfile"), "FROM kvorum:dev\nLABEL kvorum.build=next\n");
-  await run("docker", ["build", "--quiet", "--tag", "kvorum:next", folder]);
+  writeFileSync(join(directory, "Dockerfile"), "FROM kvorum:dev\nLABEL kvorum.build=next\n");
+  await run("docker", ["build", "--quiet", "--tag", "kvorum:next", directory]);
   await using load = await WriteLoad.start("replaced");
   for (const datacenter of REPLACED) {
     await compose(["up", "--detach", "--no-deps", "--no-build", "--wait", datacenter], next);

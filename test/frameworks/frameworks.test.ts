@@ -10,7 +10,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { TOPOLOGY } from "../security/topology.ts";
 import { DevSession } from "../support/dev-session.ts";
 import { Workplace } from "../support/kvorum.ts";
-import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 import { APPLICATIONS, type Application, SHOP } from "./applications.ts";
 
 const BROWSER = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
@@ -25,7 +25,7 @@ function lineOf(text: string): string {
 }
 
 async function install({ dependencies, files, command }: Application) {
-  vi.stubEnv("PATH", [join(REPOSITORY_FOLDER, "node_modules", "deno"), process.env.PATH].join(delimiter));
+  vi.stubEnv("PATH", [join(REPOSITORY_DIRECTORY, "node_modules", "deno"), process.env.PATH].join(delimiter));
   for (const name of ["NO_COLOR", "NEXT_TELEMETRY_DISABLED", "ASTRO_TELEMETRY_DISABLED", "DENO_NO_UPDATE_CHECK"]) {
     vi.stubEnv(name, "1");
   }
@@ -46,12 +46,12 @@ async function install({ dependencies, files, command }: Application) {
     "shop.ts": SHOP,
   };
   for (const [name, text] of Object.entries({ ...common, ...files })) {
-    mkdirSync(dirname(join(workplace.folder, name)), { recursive: true });
-    writeFileSync(join(workplace.folder, name), withPorts(text));
+    mkdirSync(dirname(join(workplace.directory, name)), { recursive: true });
+    writeFileSync(join(workplace.directory, name), withPorts(text));
   }
   const flags = ["--no-audit", "--no-fund", "--prefer-offline", "--ignore-scripts", "--loglevel=error"];
   const npm = spawn("npm", ["install", `--before=${PUBLISHED_BEFORE}`, ...flags], {
-    cwd: workplace.folder,
+    cwd: workplace.directory,
     stdio: ["ignore", "ignore", "inherit"],
   });
   expect(await once(npm, "exit")).toEqual([0, null]);
@@ -75,7 +75,7 @@ async function visitWithoutKvorum({
   words: [program = "", ...rest],
   url,
 }: Awaited<ReturnType<typeof install>>) {
-  const child = spawn(program, rest, { cwd: workplace.folder, detached: true, stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn(program, rest, { cwd: workplace.directory, detached: true, stdio: ["pipe", "pipe", "inherit"] });
   child.stdout.resume();
   try {
     return await visit(url);
@@ -124,7 +124,7 @@ for (const application of APPLICATIONS) {
     const [, europe = ""] = (await dev.ready()).urls;
     expect(await visit(europe)).toEqual(expected);
     if (page !== undefined) {
-      await expectHotReload(europe, join(workplace.folder, page));
+      await expectHotReload(europe, join(workplace.directory, page));
     }
     for (const path of ["/vote", "/tally"]) {
       const request = { method: "POST", headers: { "content-type": "application/json" }, body: '{"option":"tea"}' };
@@ -134,7 +134,7 @@ for (const application of APPLICATIONS) {
     expect(await dev.stop()).toBe(0);
 
     const { routes, findings }: Profile = JSON.parse(
-      readFileSync(join(workplace.folder, "out", "profile.json"), "utf8"),
+      readFileSync(join(workplace.directory, "out", "profile.json"), "utf8"),
     );
     const isPlanted = ({ route }: { route: string }) => route.startsWith("GET") && !route.includes("favicon");
     expect(

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { DATACENTERS, REGIONS, SETTINGS_FOLDER } from "./support/settings.ts";
+import { DATACENTERS, REGIONS, SETTINGS_DIRECTORY } from "./support/settings.ts";
 import { findObstacle, TestCluster } from "./support/test-cluster.ts";
 import { run } from "./support/tools.ts";
 import { writeSchemas } from "./support/write-schemas.ts";
@@ -19,7 +19,7 @@ beforeAll(async () => {
     return;
   }
   await cluster.start();
-  schemas = writeSchemas({ openApi: await cluster.kubectl("get --raw /openapi/v2"), folder: cluster.folder });
+  schemas = writeSchemas({ openApi: await cluster.kubectl("get --raw /openapi/v2"), directory: cluster.directory });
   // Without constraints, the scheduler would prefer the large machines of zone a.
   await cluster.create(["a", "a", "a", "b", "c"].map(machineIn));
   await cluster.addVolumes(DATACENTERS.length);
@@ -68,7 +68,7 @@ test("settings: the node and CLI settings both name the pods that Kubernetes cre
   const name = "{{.spec.hostname}}.{{.spec.subdomain}}.{{.metadata.namespace}}.svc.cluster.local";
   const hosts = await cluster.kubectl(`get pods -A -o go-template={{range\t.items}}${name}\n{{end}}`);
   expect(hosts.trim().split("\n").sort()).toEqual(DATACENTERS.map(({ host }) => host).sort());
-  expect(JSON.parse(readFileSync(join(SETTINGS_FOLDER, "node.json"), "utf8")).peers).toEqual(
+  expect(JSON.parse(readFileSync(join(SETTINGS_DIRECTORY, "node.json"), "utf8")).peers).toEqual(
     DATACENTERS.map(({ datacenter, region, host }) => ({
       datacenter,
       region,
@@ -76,7 +76,7 @@ test("settings: the node and CLI settings both name the pods that Kubernetes cre
       http: `https://${host}:8400`,
     })),
   );
-  const topology = readFileSync(join(SETTINGS_FOLDER, "topology.yaml"), "utf8");
+  const topology = readFileSync(join(SETTINGS_DIRECTORY, "topology.yaml"), "utf8");
   expect(topology.match(/\[.*\]/g)).toEqual(REGIONS.map(({ pods }) => `[${pods.join(", ")}]`));
 });
 

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { IMAGE, saveImages } from "./support/save-images.ts";
-import { DATACENTERS, REGIONS, SETTINGS_FOLDER } from "./support/settings.ts";
+import { DATACENTERS, REGIONS, SETTINGS_DIRECTORY } from "./support/settings.ts";
 import { startCounter } from "./support/start-counter.ts";
 import { findObstacle, TestCluster } from "./support/test-cluster.ts";
 import { run } from "./support/tools.ts";
@@ -15,19 +15,19 @@ const obstacle =
     ? findObstacle(["docker", "containerd", "kubelet", "kube-proxy", "coredns", "iptables"])
     : "takes minutes and needs Docker: KVORUM_KUBELET=1 runs it";
 const cluster = new TestCluster();
-const keys = join(cluster.folder, "keys");
+const keys = join(cluster.directory, "keys");
 
 beforeEach(({ skip }) => skip(obstacle !== undefined, obstacle));
 afterAll(() => cluster[Symbol.asyncDispose]());
 beforeAll(async () => {
   if (obstacle === undefined) {
-    await saveImages(join(cluster.folder, "images.tar"));
+    await saveImages(join(cluster.directory, "images.tar"));
     await cluster.start();
   }
 });
 
-async function manifestsOf(folder: string): Promise<string> {
-  return (await cluster.kubectl(`kustomize ${folder}`)).replaceAll(/(?<= image: )\S+/g, IMAGE);
+async function manifestsOf(directory: string): Promise<string> {
+  return (await cluster.kubectl(`kustomize ${directory}`)).replaceAll(/(?<= image: )\S+/g, IMAGE);
 }
 
 /** The command line in a pod of Singapore. */
@@ -45,7 +45,7 @@ async function applyNewCertificates(): Promise<void> {
   await run([
     ...KVORUM,
     "cert",
-    `--topology=${SETTINGS_FOLDER}/topology.yaml`,
+    `--topology=${SETTINGS_DIRECTORY}/topology.yaml`,
     "--id=kvorum",
     `--out=${keys}`,
     ...hosts,

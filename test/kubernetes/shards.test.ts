@@ -16,7 +16,7 @@ test("shards: merged from files or from piped logs, in any order, they equal one
   let logs = "";
   for (const index of [2, 0, 1]) {
     const { stdout, stderr } = await runInProcess(workplace, ...words, "--shard", `${index}/3`);
-    writeFileSync(join(workplace.folder, `${index}.json`), stdout);
+    writeFileSync(join(workplace.directory, `${index}.json`), stdout);
     logs += `${stderr}${stdout}`.replaceAll(/^(?=.)/gm, `[pod/simulation-${index}/shard] `);
   }
   const merged = await runInProcess(workplace, "sim", "--json", "--merge", "1.json", "2.json", "0.json", "1.json");
@@ -34,7 +34,7 @@ test("shards: a bug is reported by the merge as by one run, with its exit code",
       env: { ...process.env, KVORUM_MUTANT: "retry-applied-twice" },
       encoding: "utf8",
     }).stdout;
-  writeFileSync(join(workplace.folder, "log"), runWithBug("--shard", "1/2") + runWithBug("--shard", "0/2"));
+  writeFileSync(join(workplace.directory, "log"), runWithBug("--shard", "1/2") + runWithBug("--shard", "0/2"));
   const merged = await runInProcess(workplace, "sim", "--merge", "log", "--json");
   expect([merged.exitCode, withoutTimings(merged.stdout)]).toEqual([129, withoutTimings(runWithBug())]);
   expect((await runInProcess(workplace, "sim", "--merge", "log")).stdout).toMatch(

@@ -17,16 +17,16 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-function urlOf(region: string, door: "url" | "eventualUrl" = "url"): string {
-  const url = cluster.kvConnect[region]?.[door];
+function urlOf(region: string, endpointKind: "url" | "eventualUrl" = "url"): string {
+  const url = cluster.kvConnect[region]?.[endpointKind];
   if (url === undefined) {
     throw new Error(`no URL for clients in ${region}`);
   }
   return url;
 }
 
-function open(runtime: Runtime, region: string, door: "url" | "eventualUrl" = "url"): ClientProcess {
-  return new ClientProcess(runtime, { url: urlOf(region, door), accessToken: cluster.accessToken });
+function open(runtime: Runtime, region: string, endpointKind: "url" | "eventualUrl" = "url"): ClientProcess {
+  return new ClientProcess(runtime, { url: urlOf(region, endpointKind), accessToken: cluster.accessToken });
 }
 
 test("operations: Deno and npm's client get the same from every kind, and read what the other wrote", async () => {

@@ -46,7 +46,7 @@ test("archive: restores from S3 equal the history, with the archiver and the lea
   skip(!HAS_S3_SERVER, "SeaweedFS is not installed: micromamba create -p DIR -c conda-forge seaweedfs");
   await using place = new Workplace();
   const [s3, up] = await Promise.all([
-    startS3Server(place.folder),
+    startS3Server(place.directory),
     place.json<UpDocument>("up", "--detach", "--no-wan", "--region-lease", "2s"),
   ]);
   await using _server = s3;

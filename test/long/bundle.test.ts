@@ -7,12 +7,12 @@ import { expect, onTestFinished, test } from "vitest";
 const RUNNER = new URL("../../packages/node/bin/run-bundle.mjs", import.meta.url).href;
 
 test("code cache: one that is damaged, or of another source of the same length, is ignored and replaced", () => {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-bundle-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "program.cjs");
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-bundle-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, "program.cjs");
   const script = `const program = (await import("${RUNNER}")).compileBundle(process.argv[1]);
     console.log(program.run().answer()); program.saveCache();`;
-  const env = { ...process.env, NODE_COMPILE_CACHE: join(folder, "cache") };
+  const env = { ...process.env, NODE_COMPILE_CACHE: join(directory, "cache") };
   const run = () =>
     execFileSync(process.execPath, ["--input-type=module", "-e", script, file], { env }).toString().trim();
 
@@ -21,7 +21,7 @@ test("code cache: one that is damaged, or of another source of the same length, 
   writeFileSync(file, 'exports.answer = () => "two";');
   expect(run()).toBe("two");
 
-  const [cache = ""] = globSync(join(folder, "cache/**/*.cache"));
+  const [cache = ""] = globSync(join(directory, "cache/**/*.cache"));
   const damaged = readFileSync(cache);
   damaged.write("ten", damaged.indexOf("two"));
   writeFileSync(cache, damaged);

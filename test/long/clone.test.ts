@@ -10,11 +10,11 @@ import { ROOT } from "../support/run-tool.ts";
 test("a clone: kvorum dev starts a cluster and hooks an application from the sources", async () => {
   const workplace = new Workplace();
   onTestFinished(() => workplace[Symbol.asyncDispose]());
-  cpSync(join(ROOT, "examples", "notes"), workplace.folder, { recursive: true });
+  cpSync(join(ROOT, "examples", "notes"), workplace.directory, { recursive: true });
   const program = join(ROOT, "packages", "cli", "bin", "kvorum.mjs");
   const deno = join(ROOT, "node_modules", ".bin", "deno");
   const words = [program, "dev", "--json", "--", deno, "run", "-A", "main.ts"];
-  const dev = new DevSession(spawn(process.execPath, words, { cwd: workplace.folder }));
+  const dev = new DevSession(spawn(process.execPath, words, { cwd: workplace.directory }));
   onTestFinished(async () => void (await dev.stop()));
   const { regions } = await dev.ready();
   expect(regions).toHaveLength(3);

@@ -20,7 +20,7 @@ let started: Promise<unknown> | undefined;
 async function mustFindStarted(): Promise<ClusterRecord> {
   started ??= upThreeRegions(workplace);
   await started;
-  return mustFindCluster(workplace.folder, undefined);
+  return mustFindCluster(workplace.directory, undefined);
 }
 
 afterAll(async () => {
@@ -36,9 +36,9 @@ testCluster("processes", {
 testCluster("other hosts", {
   open: async () => {
     const { datacenters } = await mustFindStarted();
-    const file = join(workplace.folder, "addresses.json");
+    const file = join(workplace.directory, "addresses.json");
     writeFileSync(file, JSON.stringify({ id: ID, topology: "three-regions.yaml", datacenters }));
-    return new LiveCluster(mustFindCluster(workplace.folder, file));
+    return new LiveCluster(mustFindCluster(workplace.directory, file));
   },
   hasProcesses: false,
 });

@@ -42,14 +42,14 @@ for (const words of [
 ]) {
   test(`${words[0]}: ends and leaves nothing when its output is closed`, async () => {
     await using workplace = new Workplace();
-    writeFileSync(join(workplace.folder, "short.yaml"), SCENARIO);
+    writeFileSync(join(workplace.directory, "short.yaml"), SCENARIO);
     const command = workplace.start(...words);
     const exited = once(command, "exit");
     await once(command.stderr ?? command, "data");
     command.stderr?.destroy();
     await exited;
     const { clusters } = await workplace.json<DownDocument>("down", "--all", "--dry-run");
-    expect(clusters.filter(({ cluster }) => cluster.startsWith(workplace.folder))).toEqual([]);
+    expect(clusters.filter(({ cluster }) => cluster.startsWith(workplace.directory))).toEqual([]);
   });
 }
 
@@ -72,7 +72,7 @@ test("up: interrupted while it starts, it leaves nothing", async () => {
   up.kill("SIGTERM");
   expect(await once(up, "exit")).toEqual([1, null]);
   const { clusters } = await workplace.json<DownDocument>("down", "--all", "--dry-run");
-  expect(clusters.filter(({ cluster }) => cluster.startsWith(workplace.folder))).toEqual([]);
+  expect(clusters.filter(({ cluster }) => cluster.startsWith(workplace.directory))).toEqual([]);
 });
 
 test("down --all: shows what it would end, and leaves a cluster alone whose `up` still runs", async () => {
@@ -125,19 +125,19 @@ expectations:
 
 test("run: a scenario on a cluster of its own, its report, and an exit code that is its verdict", async () => {
   await using workplace = new Workplace();
-  writeFileSync(join(workplace.folder, "short.yaml"), SCENARIO);
+  writeFileSync(join(workplace.directory, "short.yaml"), SCENARIO);
   const { exitCode, stdout } = await workplace.run("run", "short.yaml", "--out", "out", "--seed", "3", "--json");
   const report = JSON.parse(stdout);
   expect(report).toMatchObject({ schemaVersion: 1, scenario: "short", seed: 3, mode: "live", durability: { lost: 0 } });
   expect(report.durability.acknowledged).toBeGreaterThan(0);
   expect(exitCode).toBe(report.checks.every(({ ok }: { ok: boolean }) => ok) ? 0 : 1);
-  expect(JSON.parse(readFileSync(join(workplace.folder, "out", "report.json"), "utf8"))).toEqual(report);
-  expect(readFileSync(join(workplace.folder, "out", "report.html"), "utf8")).toContain("<html");
+  expect(JSON.parse(readFileSync(join(workplace.directory, "out", "report.json"), "utf8"))).toEqual(report);
+  expect(readFileSync(join(workplace.directory, "out", "report.html"), "utf8")).toContain("<html");
 });
 
 test("run: an invalid scenario is rejected with line and column", async () => {
   await using workplace = new Workplace();
-  writeFileSync(join(workplace.folder, "wrong.yaml"), SCENARIO.replace("ratePerSecond: 20", "ratePerSecond: fast"));
+  writeFileSync(join(workplace.directory, "wrong.yaml"), SCENARIO.replace("ratePerSecond: 20", "ratePerSecond: fast"));
   const { exitCode, stderr } = await workplace.run("run", "wrong.yaml");
   expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/wrong\.yaml:8:20/)]);
 });
@@ -152,7 +152,7 @@ test("links: with the WAN off it prints the network itself, also of a cluster th
     grpcPort: Number(grpc.split(":").at(-1)),
     httpPort: Number(http.split(":").at(-1)),
   }));
-  const file = join(workplace.folder, "hosts.json");
+  const file = join(workplace.directory, "hosts.json");
   writeFileSync(file, JSON.stringify({ id: "ours", topology: "local", datacenters }));
   for (const cluster of [[], ["--cluster", file]]) {
     const { wanEnabled, ok, links } = await workplace.json<LinksDocument>("links", ...cluster);

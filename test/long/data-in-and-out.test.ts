@@ -52,8 +52,8 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-const inFolder = (name: string): string => join(workplace.folder, name);
-const read = (name: string): string => readFileSync(inFolder(name), "utf8");
+const inDirectory = (name: string): string => join(workplace.directory, name);
+const read = (name: string): string => readFileSync(inDirectory(name), "utf8");
 
 /** The keys and values of an export, without the fields that differ in another database. */
 function recordsOf(text: string): readonly unknown[] {
@@ -111,8 +111,8 @@ test("export and import: another database has the same records, of every type", 
 test("export --resume: an export truncated mid-line resumes to the same file", async () => {
   await workplace.json("export", "whole.ndjson", "--prefix", '["many"]');
   const whole = read("whole.ndjson");
-  writeFileSync(inFolder("cut.ndjson"), whole);
-  truncateSync(inFolder("cut.ndjson"), Math.floor(whole.length * 0.4));
+  writeFileSync(inDirectory("cut.ndjson"), whole);
+  truncateSync(inDirectory("cut.ndjson"), Math.floor(whole.length * 0.4));
   expect(await workplace.json("export", "cut.ndjson", "--prefix", '["many"]', "--resume")).toMatchObject({
     ok: true,
     records: RECORDS,
@@ -140,7 +140,10 @@ test("export: Ctrl-C ends it after a whole line, without the last one", async ()
 test("import: a malformed line is reported, earlier lines are imported, and --resume continues after the fix", async () => {
   const lines = read("whole.ndjson").split("\n");
   const [badLine, badAt] = ['{"key":["many",5000],"value":', 5_001];
-  writeFileSync(inFolder("mended.ndjson"), [...lines.slice(0, badAt), badLine, ...lines.slice(badAt + 1)].join("\n"));
+  writeFileSync(
+    inDirectory("mended.ndjson"),
+    [...lines.slice(0, badAt), badLine, ...lines.slice(badAt + 1)].join("\n"),
+  );
   const failed = await workplace.run("import", "mended.ndjson", "--database", "mended", "--json");
   expect(failed.exitCode).toBe(2);
   expect(JSON.parse(failed.stdout).error.message).toMatch(/^line 5002: /);
@@ -149,7 +152,7 @@ test("import: a malformed line is reported, earlier lines are imported, and --re
     (await kv.listDatabases()).find(({ name }) => name === "mended")?.records;
   expect(await sizeOfRepaired()).toBe(5_000);
 
-  writeFileSync(inFolder("mended.ndjson"), lines.join("\n"));
+  writeFileSync(inDirectory("mended.ndjson"), lines.join("\n"));
   const resumed = await workplace.json<{ records: number }>(
     "import",
     "mended.ndjson",
@@ -158,7 +161,7 @@ test("import: a malformed line is reported, earlier lines are imported, and --re
     "--resume",
   );
   expect(resumed).toEqual({ ok: true, records: RECORDS - 5_000 });
-  expect(existsSync(inFolder("mended.ndjson.import-position"))).toBe(false);
+  expect(existsSync(inDirectory("mended.ndjson.import-position"))).toBe(false);
   expect(await sizeOfRepaired()).toBe(RECORDS);
   expect((await kv.get(["many", 5_000])).value).toMatchObject({ number: 5_000 });
 });
@@ -182,7 +185,7 @@ test("import: accepts records from other tools, compressed, in UTF-16, in one ar
     { key: ["brought", 2], value: { $date: "2026-01-31" } },
   ];
   const array = JSON.stringify(records, null, 2).replaceAll("\n", "\r\n");
-  writeFileSync(inFolder("brought.json.gz"), gzipSync(Buffer.from(`\uFEFF${array}`, "utf16le")));
+  writeFileSync(inDirectory("brought.json.gz"), gzipSync(Buffer.from(`\uFEFF${array}`, "utf16le")));
   const imported = await workplace.json("import", "brought.json.gz", "--database", "brought");
   expect(imported).toEqual({ ok: true, records: 2 });
   const { exitCode } = await workplace.pipe(array, "import", "/dev/stdin", "--database", "piped");
@@ -206,8 +209,8 @@ test("import --from-deno: a file that Deno wrote is imported with its value type
     await kv.atomic().sum(["u64"], 7n).commit();
     await kv.set(["lasting"], "an hour", { expireIn: 3_600_000 });
     kv.close();`;
-  writeFileSync(inFolder("write.ts"), program);
-  execFileSync(DENO, ["run", "-A", "--unstable-kv", "--no-lock", "write.ts"], { cwd: workplace.folder });
+  writeFileSync(inDirectory("write.ts"), program);
+  execFileSync(DENO, ["run", "-A", "--unstable-kv", "--no-lock", "write.ts"], { cwd: workplace.directory });
   const imported = await workplace.json("import", "--from-deno", "deno.sqlite3", "--database", "deno");
   expect(imported).toEqual({ ok: true, records: 4 });
   await using kv = await openDatabase("deno");
@@ -282,12 +285,12 @@ test("backup and restore: a new cluster has all databases, messages and expiries
   const before = await Promise.all([contentsOf(""), contentsOf("mended")]);
   await workplace.run("down");
 
-  const flipped = readFileSync(inFolder("all.backup"));
+  const flipped = readFileSync(inDirectory("all.backup"));
   flipped.writeUInt8(flipped.readUInt8(flipped.length - 9) ^ 4, flipped.length - 9);
-  writeFileSync(inFolder("flipped.backup"), flipped);
+  writeFileSync(inDirectory("flipped.backup"), flipped);
   const restore = ["restore", "flipped.backup", "--data", "flipped", "--topology", "local", "--json"];
   expect((await workplace.run(...restore)).exitCode).toBe(4);
-  expect(existsSync(inFolder("flipped"))).toBe(false);
+  expect(existsSync(inDirectory("flipped"))).toBe(false);
 
   const up = ["up", "--detach", "--restore", "all.backup", "--data", "restored", ...NO_WAN];
   cluster = await workplace.json<UpDocument>(...up);
@@ -318,16 +321,16 @@ test("an embedded store: import, piped backup, restore and export keep its recor
   const line = '{"key":["a"],"value":1}\n';
   expect(await workplace.pipe(line, "import", "--embedded", "store")).toMatchObject({ exitCode: 0 });
   const backup = workplace.start("backup", "-", "--embedded", "store");
-  writeFileSync(inFolder("store.backup"), Buffer.concat((await backup.stdout?.toArray()) ?? []));
+  writeFileSync(inDirectory("store.backup"), Buffer.concat((await backup.stdout?.toArray()) ?? []));
   await workplace.json("restore", "store.backup", "--embedded", "--data", "restored-store");
   expect((await workplace.run("export", "--embedded", "restored-store")).stdout).toContain('{"key":["a"],"value":1,');
   expect(await workplace.run("export", "--embedded", "none")).toMatchObject({ exitCode: 2 });
-  const before = readdirSync(inFolder("store"));
+  const before = readdirSync(inDirectory("store"));
   expect(await workplace.run("up", "--data", "store", "--detach")).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining("no cluster"),
   });
-  expect(readdirSync(inFolder("store"))).toEqual(before);
+  expect(readdirSync(inDirectory("store"))).toEqual(before);
 });
 
 test("an embedded store: export and import keep an expiry, and an idle store can be backed up twice into a directory", async () => {
@@ -335,9 +338,9 @@ test("an embedded store: export and import keep an expiry, and an idle store can
   const line = `${JSON.stringify({ key: ["session"], value: 1, expireAtMs })}\n`;
   expect(await workplace.pipe(line, "import", "--embedded", "sessions")).toMatchObject({ exitCode: 0 });
   expect((await workplace.run("export", "--embedded", "sessions")).stdout).toContain(`"expireAtMs":${expireAtMs}`);
-  mkdirSync(inFolder("nightly"));
+  mkdirSync(inDirectory("nightly"));
   for (let i = 0; i < 2; i++) {
     expect(await workplace.run("backup", "nightly/", "--embedded", "sessions")).toMatchObject({ exitCode: 0 });
   }
-  expect(readdirSync(inFolder("nightly")).filter((name) => name.endsWith(".backup"))).toHaveLength(2);
+  expect(readdirSync(inDirectory("nightly")).filter((name) => name.endsWith(".backup"))).toHaveLength(2);
 });

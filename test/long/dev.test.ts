@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { TOPOLOGY } from "../security/topology.ts";
 import { DevSession } from "../support/dev-session.ts";
 import { type CommandResult, isListening, Workplace } from "../support/kvorum.ts";
-import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 
 const DENO = join(dirname(createRequire(import.meta.url).resolve("deno/package.json")), "deno");
 const SQLITE = "SQLite format 3\0";
@@ -109,11 +109,11 @@ const FILES = {
 function createProject(): Workplace {
   const workplace = new Workplace();
   for (const [name, text] of Object.entries(FILES)) {
-    writeFileSync(join(workplace.folder, name), text);
+    writeFileSync(join(workplace.directory, name), text);
   }
-  mkdirSync(join(workplace.folder, "node_modules"));
-  symlinkSync(join(REPOSITORY_FOLDER, "node_modules", "@deno"), join(workplace.folder, "node_modules", "@deno"));
-  symlinkSync(REPOSITORY_FOLDER, join(workplace.folder, "node_modules", "kvorum"));
+  mkdirSync(join(workplace.directory, "node_modules"));
+  symlinkSync(join(REPOSITORY_DIRECTORY, "node_modules", "@deno"), join(workplace.directory, "node_modules", "@deno"));
+  symlinkSync(REPOSITORY_DIRECTORY, join(workplace.directory, "node_modules", "kvorum"));
   return workplace;
 }
 
@@ -135,9 +135,9 @@ const textOf = async (url = "", init?: RequestInit): Promise<string> => (await f
 
 test("dev: names the slow and the stale line of the notes example, survives a partition, and keeps the data", async () => {
   await using project = createProject();
-  cpSync(join(REPOSITORY_FOLDER, "examples", "notes"), project.folder, { recursive: true });
+  cpSync(join(REPOSITORY_DIRECTORY, "examples", "notes"), project.directory, { recursive: true });
   const lineOf = (text: string): number =>
-    readFileSync(join(project.folder, "db.ts"), "utf8")
+    readFileSync(join(project.directory, "db.ts"), "utf8")
       .split("\n")
       .findIndex((line) => line.includes(text)) + 1;
   const start = (...options: string[]): DevSession =>
@@ -188,14 +188,14 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
   const headers = { authorization: `Bearer ${hash.slice(1)}`, "content-type": "application/json" };
   expect(await textOf(`${origin}/api/getProfile`, { method: "POST", headers, body: "{}" })).toContain("GET /notes/:id");
 
-  const { datacenters } = JSON.parse(readFileSync(join(project.folder, ".kvorum", "dev", "cluster.json"), "utf8"));
+  const { datacenters } = JSON.parse(readFileSync(join(project.directory, ".kvorum", "dev", "cluster.json"), "utf8"));
   expect(await dev.stop()).toBe(1);
-  expect(readFileSync(join(project.folder, ".kvorum", ".gitignore"), "utf8")).toBe("*\n");
+  expect(readFileSync(join(project.directory, ".kvorum", ".gitignore"), "utf8")).toBe("*\n");
   expect(dev.log).toContain("GET /notes made 11 sequential round trips from europe-west3; --max-round-trips is 10");
   for (const address of [...urls.map((url) => new URL(url).host), `127.0.0.1:${datacenters[0].grpcPort}`]) {
     expect(await isListening(address)).toBe(false);
   }
-  const profile: Profile = JSON.parse(readFileSync(join(project.folder, "out", "profile.json"), "utf8"));
+  const profile: Profile = JSON.parse(readFileSync(join(project.directory, "out", "profile.json"), "utf8"));
   expect(
     profile.findings
       .filter(({ route }) => route.includes("/notes"))
@@ -203,7 +203,7 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
       .sort(),
   ).toEqual(["missed_own_write", "sequential_reads"]);
   expect(profile.estimates).toContainEqual(expect.objectContaining({ route: "GET /notes", region: "us-east4" }));
-  expect(readFileSync(join(project.folder, "out", "profile.html"), "utf8")).toContain("GET /notes");
+  expect(readFileSync(join(project.directory, "out", "profile.html"), "utf8")).toContain("GET /notes");
 
   const again = start("--region", "us-east4");
   expect(await textOf(`${(await again.ready()).urls[0]}/notes`)).toContain("kept");
@@ -215,7 +215,7 @@ test("dev: a task with deno serve --watch shares :memory: and broadcasts, and is
   const { urls } = await dev.ready();
   expect([await textOf(urls[0]), await textOf(urls[1])]).toEqual(["v1 1", "v1 2"]);
   await dev.logged(/(?:all|europe-west3) +\| received v1/);
-  writeFileSync(join(shared.folder, "served.ts"), FILES["served.ts"].replaceAll("v1", "v2"));
+  writeFileSync(join(shared.directory, "served.ts"), FILES["served.ts"].replaceAll("v1", "v2"));
   await dev.logged(/(?:europe-west3 .*Listening[\s\S]*){2}/);
   expect(await textOf(urls[1])).toBe("v2 1");
   expect(await dev.stop()).toBe(0);
@@ -256,7 +256,7 @@ test("dev: one region passes the exit code on, hooks workers, and leaves a SQLit
     stdout: expect.stringContaining("europe-west3 from the script"),
   });
   expect(stderr).toContain("kvorum import --from-deno old.db --database old.db");
-  expect(readFileSync(join(shared.folder, "old.db"), "utf8")).toBe(SQLITE);
+  expect(readFileSync(join(shared.directory, "old.db"), "utf8")).toBe(SQLITE);
 });
 
 test("dev: responses, broadcasts and workers are as in Deno, and each copy reaches its own server at the named port", async () => {
@@ -288,7 +288,7 @@ test("dev: event streams, WebSocket messages and Deno.serveHttp have routes, and
     "connections.ts",
   );
   expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: expect.stringContaining("cannot tell which request") });
-  const { routes }: Profile = JSON.parse(readFileSync(join(shared.folder, "out", "profile.json"), "utf8"));
+  const { routes }: Profile = JSON.parse(readFileSync(join(shared.directory, "out", "profile.json"), "utf8"));
   expect(
     Object.fromEntries(routes.map(({ route, requests, calls }) => [route.replace(/:\d+/, ""), [requests, calls]])),
   ).toEqual({
@@ -317,7 +317,7 @@ test("dev: every copy gets standard input, and its watchers do not see the clust
 
 test("register: a test that closes a store on disk passes Deno's sanitizers", () => {
   const { status, stdout } = spawnSync(DENO, ["test", "-A", "--no-check", "closing.js"], {
-    cwd: shared.folder,
+    cwd: shared.directory,
     encoding: "utf8",
   });
   expect({ status, stdout }).toEqual({ status: 0, stdout: expect.stringContaining("10 passed") });
@@ -325,7 +325,7 @@ test("register: a test that closes a store on disk passes Deno's sanitizers", ()
 
 test("dev: a script writes to the cluster although .npmrc and its command replace NODE_OPTIONS", async () => {
   expect(await runInEurope("--", "npm", "run", "seed")).toMatchObject({ exitCode: 0 });
-  expect(existsSync(join(shared.folder, "seed.db"))).toBe(false);
+  expect(existsSync(join(shared.directory, "seed.db"))).toBe(false);
   expect((await shared.run("export", "--database", "seed.db")).stdout).toMatch(/inline.*\n.*npmrc/);
 });
 

@@ -25,7 +25,7 @@ test("disk stall: only the first slow flush can block the event loop, and every 
     await kv.set(["fast"], i);
   }
 
-  const trace = join(node.folder, "trace");
+  const trace = join(node.directory, "trace");
   const injection = ["-e", "trace=fdatasync", "-e", `inject=fdatasync:delay_enter=${STALL_US}`];
   const strace = spawn("strace", ["-f", "-o", trace, ...injection, "-p", String(pid)]);
   const [attached] = await once(strace.stderr, "data");

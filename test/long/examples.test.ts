@@ -7,11 +7,11 @@ import { EXAMPLES } from "../../examples/all-examples.ts";
 import { type Place, withStores } from "../../examples/support/stores.ts";
 import { type UpDocument, Workplace } from "../support/kvorum.ts";
 
-const FOLDER = join(import.meta.dirname, "..", "..", "examples");
+const DIRECTORY = join(import.meta.dirname, "..", "..", "examples");
 
 /** What the README shows under the name of each example. */
 const shown = new Map(
-  [...readFileSync(join(FOLDER, "README.md"), "utf8").matchAll(/^## ([\w-]+):[^\n]*\n+```\n([\s\S]*?)^```$/gm)].map(
+  [...readFileSync(join(DIRECTORY, "README.md"), "utf8").matchAll(/^## ([\w-]+):[^\n]*\n+```\n([\s\S]*?)^```$/gm)].map(
     ([, name = "", text = ""]) => [name, text],
   ),
 );
@@ -63,7 +63,7 @@ test("examples: each prints the same output on a cluster of processes", { tags: 
 
 test("examples: an unknown name prints the available ones", () => {
   const run = (...words: readonly string[]) =>
-    spawnSync(process.execPath, [join(FOLDER, "run.ts"), ...words], { encoding: "utf8" });
+    spawnSync(process.execPath, [join(DIRECTORY, "run.ts"), ...words], { encoding: "utf8" });
   expect(run("counters").stdout.split("\n")[0]).toBe(EXAMPLES.counters?.title);
   for (const words of [["nothing"], ["game", "--emulated", "--cluster", "x"]]) {
     const { status, stderr } = run(...words);

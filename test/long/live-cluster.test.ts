@@ -29,7 +29,7 @@ let cluster: LiveCluster;
 
 beforeAll(async () => {
   await workplace.json("up", "--detach", "--topology", "local");
-  record = mustFindCluster(workplace.folder, undefined);
+  record = mustFindCluster(workplace.directory, undefined);
   cluster = new LiveCluster(record);
 });
 
@@ -43,7 +43,7 @@ async function stateOf(datacenter: DatacenterId): Promise<string | undefined> {
 }
 
 function kept(file: string): unknown {
-  return JSON.parse(readFileSync(join(record.folder, file), "utf8"));
+  return JSON.parse(readFileSync(join(record.directory, file), "utf8"));
 }
 
 async function changesAt(datacenter: DatacenterId): Promise<readonly unknown[]> {

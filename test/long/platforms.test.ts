@@ -20,15 +20,15 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-function runProgram(folder: string, source: string) {
+function runProgram(directory: string, source: string) {
   const program = `const { openKv } = await import(${JSON.stringify(BUILT)}); ${source}`;
-  return promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], { cwd: folder });
+  return promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], { cwd: directory });
 }
 
 test("without /proc: a cluster pauses, resumes and stops gracefully, and a reused pid is not signalled", async () => {
   await using workplace = new Workplace();
   const { datacenters } = await workplace.json<UpDocument>("up", "--detach", "--topology", "local", "--data", "data");
-  const pathOf = (datacenter: string, name: string) => join(workplace.folder, "data", datacenter, name);
+  const pathOf = (datacenter: string, name: string) => join(workplace.directory, "data", datacenter, name);
   const [first, second] = datacenters.map(({ datacenter }) => datacenter) as [string, string];
   // Long after their start, nodes are recognized by the lock of their data directory.
   for (const { datacenter } of datacenters) {
@@ -52,13 +52,13 @@ test("without /proc: a cluster pauses, resumes and stops gracefully, and a reuse
 test("without /proc: a program that never calls close() ends cleanly, with twelve stores", async () => {
   await using workplace = new Workplace();
   await runProgram(
-    workplace.folder,
+    workplace.directory,
     `const stores = await Promise.all(Array.from({ length: 12 }, (_, i) => openKv("./kv-" + i)));
      await Promise.all(stores.map((kv) => kv.set(["a"], 1)));`,
   );
-  expect(existsSync(join(workplace.folder, "kv-11", "lock"))).toBe(false);
+  expect(existsSync(join(workplace.directory, "kv-11", "lock"))).toBe(false);
   const { stdout } = await runProgram(
-    workplace.folder,
+    workplace.directory,
     'process.stdout.write(String((await (await openKv("./kv-11")).get(["a"])).value));',
   );
   expect(stdout).toBe("1");
@@ -66,9 +66,12 @@ test("without /proc: a program that never calls close() ends cleanly, with twelv
 
 test("without /proc: the state of a killed program is kept, since the machine has not rebooted", async () => {
   await using workplace = new Workplace();
-  const killed = runProgram(workplace.folder, 'await (await openKv("./kv")).set(["a"], 1); process.kill(process.pid);');
+  const killed = runProgram(
+    workplace.directory,
+    'await (await openKv("./kv")).set(["a"], 1); process.kill(process.pid);',
+  );
   await expect(killed).rejects.toMatchObject({ signal: "SIGKILL" });
-  await using stores = await openLmdbStores({ directory: join(workplace.folder, "kv"), identity: STORE_IDENTITY });
+  await using stores = await openLmdbStores({ directory: join(workplace.directory, "kv"), identity: STORE_IDENTITY });
   expect(stores.stateOrigin).toBe("kept");
 });
 
@@ -81,6 +84,6 @@ test("without /proc: of programs that open one new directory at once, exactly on
     fs.appendFileSync("tried", "x");
     while (fs.readFileSync("tried").length < ${contenders}) await new Promise((resolve) => setTimeout(resolve, 20));
     process.stdout.write(outcome);`;
-  const ends = await Promise.all(Array.from({ length: contenders }, () => runProgram(workplace.folder, source)));
+  const ends = await Promise.all(Array.from({ length: contenders }, () => runProgram(workplace.directory, source)));
   expect(ends.map(({ stdout }) => stdout).sort()).toEqual(["data_locked", "data_locked", "data_locked", "opened"]);
 });

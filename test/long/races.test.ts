@@ -7,17 +7,17 @@ import { createCliContext } from "../../packages/cli/src/frame/cli-context.ts";
 import { reportRaces } from "../../packages/cli/src/races/report-races.ts";
 import { Workplace } from "../support/kvorum.ts";
 import { waitUntil } from "../support/wait-until.ts";
-import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 
 function projectWith(source: string): Workplace {
   const project = new Workplace();
-  writeFileSync(join(project.folder, "races.ts"), source);
+  writeFileSync(join(project.directory, "races.ts"), source);
   return project;
 }
 
 test("races: finds the one race of the notes example under Deno, and accepts it under Node", async () => {
   await using project = new Workplace();
-  cpSync(join(REPOSITORY_FOLDER, "examples", "notes"), project.folder, { recursive: true });
+  cpSync(join(REPOSITORY_DIRECTORY, "examples", "notes"), project.directory, { recursive: true });
   const found = await project.run("races", "--runs", "40", "--json");
   expect(JSON.parse(found.stdout)).toMatchObject({
     ok: false,
@@ -43,11 +43,11 @@ test("races: never opens the application's own store, and keeps what it writes w
       double: async () => void (await deno.set(["n"], (await deno.get(["n"])).value * 2)),
       send: () => own.enqueue(1),
     };`);
-  mkdirSync(join(project.folder, "node_modules"));
-  symlinkSync(REPOSITORY_FOLDER, join(project.folder, "node_modules", "kvorum"));
+  mkdirSync(join(project.directory, "node_modules"));
+  symlinkSync(REPOSITORY_DIRECTORY, join(project.directory, "node_modules", "kvorum"));
   const { findings } = JSON.parse((await project.run("races", "--runs", "30", "--json")).stdout);
   expect(findings.map(({ cause }: { cause: string }) => cause)).toEqual(["lost-update", "redelivery"]);
-  expect(["own-data", "deno-data"].filter((name) => existsSync(join(project.folder, name)))).toEqual([]);
+  expect(["own-data", "deno-data"].filter((name) => existsSync(join(project.directory, name)))).toEqual([]);
 });
 
 test.each([
@@ -86,7 +86,7 @@ test.for([
 ])("races: loads a project with $name", async ({ files }) => {
   await using project = projectWith(`import { KEY } from "@/keys"; export const actions = { hit: ${HIT} };`);
   for (const [name, text] of Object.entries({ "key.ts": 'export const KEY = ["hits"];', ...files })) {
-    writeFileSync(join(project.folder, name), text);
+    writeFileSync(join(project.directory, name), text);
   }
   expect((await project.run("races")).stdout).toContain('"lost-update:hit:hits"');
 });
@@ -114,7 +114,7 @@ test("races: Ctrl-C ends an action that never yields", async () => {
     import { writeFileSync } from "node:fs";
     export const actions = { spin: () => { writeFileSync("started", ""); for (;;); } };`);
   const child = project.start("races");
-  const look = async () => existsSync(join(project.folder, "started")) || undefined;
+  const look = async () => existsSync(join(project.directory, "started")) || undefined;
   await waitUntil({ what: "the action runs", timeoutMs: 60_000, look });
   child.kill("SIGINT");
   expect(await once(child, "close")).toEqual([1, null]);
@@ -134,7 +134,7 @@ test.each([
     stderr += text;
   };
   await reportRaces(
-    { ...context, folder: project.folder, stderr: { ...context.stderr, isTty: false, write } },
+    { ...context, directory: project.directory, stderr: { ...context.stderr, isTty: false, write } },
     "races.ts",
     { runtime: "node" },
     timeouts,

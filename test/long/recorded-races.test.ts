@@ -10,7 +10,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { DevSession } from "../support/dev-session.ts";
 import { isAlive, KVORUM, Workplace } from "../support/kvorum.ts";
 import { waitUntil } from "../support/wait-until.ts";
-import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 
 const DEV = ["dev", "--topology", "local", "--no-console"];
 const COMMANDS = { deno: ["deno", "run", "-A", "main.mjs"], node: ["node", "main.mjs"] };
@@ -36,15 +36,15 @@ function application(routes: string, runtime = "deno"): string {
 }
 
 function createProject(source: string): Workplace {
-  vi.stubEnv("PATH", [join(REPOSITORY_FOLDER, "node_modules", "deno"), process.env.PATH].join(delimiter));
+  vi.stubEnv("PATH", [join(REPOSITORY_DIRECTORY, "node_modules", "deno"), process.env.PATH].join(delimiter));
   const project = new Workplace();
   onTestFinished(async () => {
     await project[Symbol.asyncDispose]();
     vi.unstubAllEnvs();
   });
-  writeFileSync(join(project.folder, "main.mjs"), source);
-  mkdirSync(join(project.folder, "node_modules", ".bin"), { recursive: true });
-  symlinkSync(REPOSITORY_FOLDER, join(project.folder, "node_modules", "kvorum"), "junction");
+  writeFileSync(join(project.directory, "main.mjs"), source);
+  mkdirSync(join(project.directory, "node_modules", ".bin"), { recursive: true });
+  symlinkSync(REPOSITORY_DIRECTORY, join(project.directory, "node_modules", "kvorum"), "junction");
   return project;
 }
 
@@ -118,14 +118,14 @@ test("recorded races: a sign-up's race is reported without its secrets, and ids 
   const headers = { cookie: "visitor=chocolate", authorization: "Bearer opensesame" };
   const signup = { headers, body: '{"name":"ada","password":"hunter"}' };
   await record(project, ["--", ...COMMANDS.deno], { signup, post: {} });
-  const recording = join(project.folder, ".kvorum", "recording");
+  const recording = join(project.directory, ".kvorum", "recording");
   expect(readFileSync(join(recording, ".gitignore"), "utf8")).toMatch(/^\*$/m);
   expect(process.platform === "win32" ? 0 : statSync(join(recording, "requests.json")).mode & 0o077).toBe(0);
 
   const { exitCode, stdout, stderr } = await project.run("races", "--out", "out");
   expect(stdout).toMatch(/^Race: double-create at main\.mjs:\d+, between POST \/signup and POST \/signup\n/);
   expect(stdout).toMatch(/\n1 race in 2 pairs of requests/);
-  const page = readFileSync(join(project.folder, "out", "races.html"), "utf8");
+  const page = readFileSync(join(project.directory, "out", "races.html"), "utf8");
   expect(page).toContain("&lt;b>welcome");
   expect(stdout + stderr + page).not.toMatch(/hunter|chocolate|opensesame/);
   expect(exitCode).toBe(1);
@@ -134,7 +134,7 @@ test("recorded races: a sign-up's race is reported without its secrets, and ids 
 test("recorded races: a run fails if no request replays to its recorded status", async () => {
   const project = createProject(application('{ hit: () => count("hits") }'));
   await record(project, ["--", ...COMMANDS.deno], { hit: {} });
-  writeFileSync(join(project.folder, "main.mjs"), application("{}"));
+  writeFileSync(join(project.directory, "main.mjs"), application("{}"));
   expect(await search(project)).toMatchObject({
     ...{ exitCode: 1, ok: false, pairs: 0, findings: [] },
     notChecked: [{ names: ["POST /hit"], reason: "its status was 200 in the recording, and 500 in the replay" }],
@@ -144,7 +144,7 @@ test("recorded races: a run fails if no request replays to its recorded status",
 test("recorded races: --no-record writes no recording", { tags: ["full"] }, async () => {
   const project = createProject(application('{ hit: () => count("hits") }'));
   await record(project, ["--no-record", "--", ...COMMANDS.deno], { hit: {} });
-  expect(existsSync(join(project.folder, ".kvorum", "recording", "requests.json"))).toBe(false);
+  expect(existsSync(join(project.directory, ".kvorum", "recording", "requests.json"))).toBe(false);
   expect(await project.run("races")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("kvorum dev") });
 });
 
@@ -162,7 +162,10 @@ test("recorded races: dev --races fails on a race in what the command requested,
     exitCode: 1,
     stdout: expect.stringContaining("Race: lost-update"),
   });
-  writeFileSync(join(project.folder, "main.mjs"), source.replace(COUNT, SAFE_COUNT.replace("[name]", '[name, "sum"]')));
+  writeFileSync(
+    join(project.directory, "main.mjs"),
+    source.replace(COUNT, SAFE_COUNT.replace("[name]", '[name, "sum"]')),
+  );
   expect(await project.run(...words)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("No races") });
 });
 
@@ -172,17 +175,17 @@ test("recorded races: the emitted test fails under Node and Deno until the race 
   skip(process.platform === "win32", "npx finds kvorum through a symbolic link");
   const source = application('{ hit: () => count("hits") }');
   const project = createProject(source);
-  symlinkSync(KVORUM, join(project.folder, "node_modules", ".bin", "kvorum"));
-  writeFileSync(join(project.folder, "package.json"), "{}");
+  symlinkSync(KVORUM, join(project.directory, "node_modules", ".bin", "kvorum"));
+  writeFileSync(join(project.directory, "package.json"), "{}");
   await record(project, ["--", ...COMMANDS.deno], { hit: {} });
   await project.run("races", "--emit-test", "race.test.mjs");
   const runTests = () =>
     ["node --test race.test.mjs", "deno test -A --no-check race.test.mjs"].map((command) => {
-      const { status, stdout } = spawnSync(command, { cwd: project.folder, shell: true, encoding: "utf8" });
+      const { status, stdout } = spawnSync(command, { cwd: project.directory, shell: true, encoding: "utf8" });
       return { status, hasRace: stdout.includes("Race: lost-update") };
     });
   expect(runTests()).toEqual(Array(2).fill({ status: 1, hasRace: true }));
-  writeFileSync(join(project.folder, "main.mjs"), source.replace(COUNT, SAFE_COUNT));
+  writeFileSync(join(project.directory, "main.mjs"), source.replace(COUNT, SAFE_COUNT));
   expect(runTests()).toEqual(Array(2).fill({ status: 0, hasRace: false }));
 });
 
@@ -208,11 +211,11 @@ test("recorded races: Ctrl-C stops the replayed application", { tags: ["full"] }
   const project = createProject(application('{ hit: () => count("hits") }'));
   await record(project, ["--", ...COMMANDS.deno], { hit: {} });
   writeFileSync(
-    join(project.folder, "main.mjs"),
+    join(project.directory, "main.mjs"),
     'Deno.writeTextFileSync("pid", String(Deno.pid)); setInterval(Date, 1e3);',
   );
   const child = project.start("races");
-  const file = join(project.folder, "pid");
+  const file = join(project.directory, "pid");
   const look = async () => (existsSync(file) && Number(readFileSync(file, "utf8"))) || undefined;
   const pid = await waitUntil({ what: "the application runs", timeoutMs: 60_000, look });
   child.kill("SIGINT");

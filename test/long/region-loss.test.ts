@@ -10,7 +10,7 @@ import { isWhole, statusWhen } from "../support/live-status.ts";
 test("live cluster: a region is lost by partition, then by crash; losses are certified, and old voters become learners", async () => {
   await using workplace = new Workplace();
   await upThreeRegions(workplace);
-  const found = mustFindCluster(workplace.folder, undefined);
+  const found = mustFindCluster(workplace.directory, undefined);
   const three = new LiveCluster(found);
   await statusWhen(found, isWhole);
   await three.inflict({ kind: "partition", a: "east", b: null, oneWay: false });

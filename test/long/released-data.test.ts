@@ -79,8 +79,8 @@ function expectedOf(release: string): Expected & Contents {
   return { ...stored, ...mustExist(CONTENTS[release], `the contents of ${release}`) };
 }
 
-function unpack(release: string, archive: string, folder: string): void {
-  execFileSync("tar", ["-xzf", fileOf(release, archive), "-C", folder]);
+function unpack(release: string, archive: string, directory: string): void {
+  execFileSync("tar", ["-xzf", fileOf(release, archive), "-C", directory]);
 }
 
 async function entriesOf(workplace: Workplace, database: string): Promise<readonly Entry[]> {
@@ -106,7 +106,7 @@ test.each(releases)(
   async (release) => {
     await using workplace = new Workplace();
     const expected = expectedOf(release);
-    unpack(release, "cluster.tgz", workplace.folder);
+    unpack(release, "cluster.tgz", workplace.directory);
     await workplace.json("up", "--data", "cluster", "--no-wan", "--detach");
     const status = await statusWhen(workplace, isConverged);
     expect(status).toMatchObject({ epoch: 1, primaryRegion: "europe-west3" });
@@ -146,8 +146,8 @@ test.each(releases)(
     await using workplace = new Workplace();
     const { embedded, storeRecords, storeMessage } = expectedOf(release);
     const { items, visits } = embedded;
-    unpack(release, "embedded-store.tgz", workplace.folder);
-    const path = join(workplace.folder, "store");
+    unpack(release, "embedded-store.tgz", workplace.directory);
+    const path = join(workplace.directory, "store");
 
     vi.useFakeTimers({ toFake: ["Date"], now: BEFORE_ANYTHING_IS_DUE });
     const kv = await openKv(path);
@@ -188,8 +188,8 @@ test("beyond loopback: a node with a data directory of 32358b2 keeps starting, a
   await using workplace = new Workplace();
   await using node = await NodeProcess.create();
   const settingsFor = (release: string): Record<string, unknown> => {
-    unpack(release, "cluster.tgz", workplace.folder);
-    const dataDirectory = join(workplace.folder, "cluster/us-east4-a/data");
+    unpack(release, "cluster.tgz", workplace.directory);
+    const dataDirectory = join(workplace.directory, "cluster/us-east4-a/data");
     const { cluster } = JSON.parse(readFileSync(join(dataDirectory, "identity.json"), "utf8")) as { cluster: string };
     return { cluster, dataDirectory, host: SEEMINGLY_EXPOSED_HOST };
   };
@@ -197,7 +197,7 @@ test("beyond loopback: a node with a data directory of 32358b2 keeps starting, a
   const { datacenter, grpcPort, httpPort, logFile } = node.settings;
   const datacenters = [{ datacenter, region: "us-east4", host: "127.0.0.1", grpcPort, httpPort }];
   writeFileSync(
-    join(workplace.folder, "ours.json"),
+    join(workplace.directory, "ours.json"),
     JSON.stringify({ id: settings.cluster, topology: "deploy", datacenters }),
   );
   for (const start of [1, 2]) {
@@ -211,7 +211,7 @@ test("beyond loopback: a node with a data directory of 32358b2 keeps starting, a
     expect(readFileSync(String(logFile), "utf8").match(/unprotected_after_upgrade/g)).toHaveLength(start);
   }
 
-  rmSync(join(workplace.folder, "cluster"), { recursive: true });
+  rmSync(join(workplace.directory, "cluster"), { recursive: true });
   node.start(settingsFor("5b771b4"));
   expect(await node.exit()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("needs TLS") });
 });

@@ -16,7 +16,7 @@ test("restore: a check and a bookmark of one restore mean nothing in another of 
   await workplace.json("backup", "night.backup", "--embedded", "original");
   const restore = async (name: string) => {
     await workplace.json("restore", "night.backup", "--embedded", "--data", name);
-    const kv = await openStore(`${workplace.folder}/${name}`);
+    const kv = await openStore(`${workplace.directory}/${name}`);
     const session = kv.session();
     await session.set(["balance"], name);
     return { kv, entry: await session.get(["balance"]), bookmark: session.bookmark };

@@ -24,14 +24,14 @@ workloads:
 function createWorkplace(clientRegion = "west"): Workplace {
   const workplace = new Workplace();
   writeFileSync(
-    join(workplace.folder, "pair.yaml"),
+    join(workplace.directory, "pair.yaml"),
     SCENARIO.replace("clientRegion: east", `clientRegion: ${clientRegion}`),
   );
   return workplace;
 }
 
-const written = ({ folder }: Workplace, kind: string): string =>
-  readFileSync(join(folder, "reports/pair-sweep", `sweep.${kind}`), "utf8");
+const written = ({ directory }: Workplace, kind: string): string =>
+  readFileSync(join(directory, "reports/pair-sweep", `sweep.${kind}`), "utf8");
 
 test("sweep: a grid marks the saturated points, in JSON, CSV and a heat map", async () => {
   await using workplace = createWorkplace();
@@ -73,7 +73,7 @@ test("sweep: --placement ranks the region of the clients first", async () => {
 test("sweep: one wrong value is refused before anything runs", async () => {
   await using workplace = createWorkplace();
   const { exitCode, stderr } = await workplace.run("sweep", "pair", "--vary", `${RATE}=5,-1`);
-  expect([exitCode, stderr.includes("running"), existsSync(join(workplace.folder, "reports"))]).toEqual([
+  expect([exitCode, stderr.includes("running"), existsSync(join(workplace.directory, "reports"))]).toEqual([
     2,
     false,
     false,

@@ -34,7 +34,7 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "entries that a snapshot skips have no lag",
     edits: [
       {
-        file: "packages/simulation/scenario/src/measurements/entry-lags.ts",
+        file: "packages/simulation/scenario/src/measurements/region-tallies.ts",
         find: "if (step.isLearner) {",
         replace: "if (step.isLearner && !replica.steps.snapshot.some(({ index }) => index === step.index)) {",
       },

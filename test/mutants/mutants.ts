@@ -264,7 +264,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a retried sum counts again, though its client is told the first result",
     edits: [
       {
-        file: "packages/core/kv/src/apply/apply-command.ts",
+        file: "packages/core/kv/src/apply/state-machine.ts",
         find: "if (known !== undefined) {",
         replace:
           'if (known !== undefined && write.mutations.some(({ kind }) => kind === "sum")) applyWrite(context, write); if (known !== undefined) {',

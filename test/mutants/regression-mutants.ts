@@ -19,9 +19,9 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
       },
       {
         file: "packages/core/replica/src/replica.ts",
-        find: "this.#parts.ending.endIfDrained();",
+        find: "this.#parts.gracefulShutdown.endIfDrained();",
         replace:
-          "this.#parts.ending.endIfDrained(); if (this.#parts.shipping.wakeAtMs <= now) this.#requestIteration();",
+          "this.#parts.gracefulShutdown.endIfDrained(); if (this.#parts.shipping.wakeAtMs <= now) this.#requestIteration();",
       },
     ],
     killedBy: { test: "test/faults/snapshot-source-stops.test.ts" },

@@ -9,7 +9,7 @@ import { parse } from "yaml";
 import { askHttps } from "../security/https.ts";
 import { ProtectedCluster } from "../support/protected-cluster.ts";
 
-const FOLDER = join(import.meta.dirname, "..", "..", "deploy", "observability");
+const DIRECTORY = join(import.meta.dirname, "..", "..", "deploy", "observability");
 const TOPOLOGY = {
   name: "one",
   primaryRegion: "us-east4",
@@ -19,7 +19,7 @@ const TOPOLOGY = {
 const OLD_NAMES =
   /^(?:kvorum_(?:quorum|(?:ship|durable|replication)_lag|staleness|(?:freshness|rpo_exposure)_age)_ms|nodejs_active_\w+_total) /;
 
-const read = (file: string): string => readFileSync(join(FOLDER, file), "utf8");
+const read = (file: string): string => readFileSync(join(DIRECTORY, file), "utf8");
 const alerts: readonly { alert: string; expr: string }[] = parse(read("alerts.yaml")).groups[0].rules;
 const panels: readonly { targets?: { expr: string }[] }[] = JSON.parse(read("dashboard.json")).panels;
 const expressions = [...alerts, ...panels.flatMap(({ targets = [] }) => targets)].map(({ expr }) =>
@@ -48,7 +48,7 @@ beforeAll(async () => {
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
 function promtool(words: readonly string[], input = ""): { status: number | null; printed: string } {
-  const { status, stdout, stderr } = spawnSync("promtool", words, { cwd: FOLDER, input, encoding: "utf8" });
+  const { status, stdout, stderr } = spawnSync("promtool", words, { cwd: DIRECTORY, input, encoding: "utf8" });
   return { status, printed: `${stdout}${stderr}`.trim() };
 }
 

@@ -38,16 +38,16 @@ const COMPILER_OPTIONS = {
 };
 
 /** Writes a TypeScript project with one module per sample, and returns the number of samples. */
-export function writeDocSamples(folder: string): number {
+export function writeDocSamples(directory: string): number {
   const samples = mustReadFiles("docs", (path) => path.endsWith(".md")).flatMap(({ path, text }) =>
     [...text.matchAll(SAMPLE)].map(
       ([, sample = ""], index) => [`${path.replaceAll("/", "-")}.${index + 1}.ts`, sample] as const,
     ),
   );
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, "tsconfig.json"), JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
   for (const [name, text] of [...samples, ...Object.entries(CONTEXT)]) {
-    writeFileSync(join(folder, name), text);
+    writeFileSync(join(directory, name), text);
   }
   return samples.length;
 }

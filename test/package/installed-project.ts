@@ -4,13 +4,13 @@ import { once } from "node:events";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 
 const PROGRAMS = join(import.meta.dirname, "programs");
 
 const PATH_OF_OTHERS = (process.env.PATH ?? "")
   .split(delimiter)
-  .filter((folder) => !folder.startsWith(REPOSITORY_FOLDER))
+  .filter((directory) => !directory.startsWith(REPOSITORY_DIRECTORY))
   .join(delimiter);
 /** Variables about this clone that npm and the tests pass to child processes. */
 const OWN_VARIABLE =
@@ -22,12 +22,12 @@ export interface Finished {
 }
 
 export class InstalledProject implements Disposable {
-  readonly folder: string = mkdtempSync(join(tmpdir(), "kvorum-package-"));
+  readonly directory: string = mkdtempSync(join(tmpdir(), "kvorum-package-"));
 
   /** @param specifiers what `npm install` takes. @throws Error with npm's output, when it fails */
   static async create(...specifiers: readonly string[]): Promise<InstalledProject> {
     const project = new InstalledProject();
-    cpSync(PROGRAMS, project.folder, { recursive: true });
+    cpSync(PROGRAMS, project.directory, { recursive: true });
     await project.mustRun("npm", "init", "--yes");
     await project.mustRun("npm", "install", "--no-audit", "--no-fund", ...specifiers);
     return project;
@@ -35,15 +35,15 @@ export class InstalledProject implements Disposable {
 
   /** Packs the clone as it is built (test/support/build-kvorum.ts). @returns the tarball, in this project */
   async pack(): Promise<string> {
-    const output = await this.mustRun("npm", "pack", "--silent", "--ignore-scripts", REPOSITORY_FOLDER);
-    return join(this.folder, output.trim().split("\n").at(-1) ?? "");
+    const output = await this.mustRun("npm", "pack", "--silent", "--ignore-scripts", REPOSITORY_DIRECTORY);
+    return join(this.directory, output.trim().split("\n").at(-1) ?? "");
   }
 
   /** Starts one command there, with `node` first on the PATH. */
   start(words: readonly string[], node: string = process.execPath): ChildProcessWithoutNullStreams {
     const [program = "", ...rest] = words;
     const env = { ...environmentOfOthers(), PATH: [dirname(node), PATH_OF_OTHERS].join(delimiter) };
-    return spawn(program, rest, { cwd: this.folder, env });
+    return spawn(program, rest, { cwd: this.directory, env });
   }
 
   async run(words: readonly string[], node?: string): Promise<Finished> {
@@ -67,7 +67,7 @@ export class InstalledProject implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }
 

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { DevSession } from "../support/dev-session.ts";
-import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 import { writeDocSamples } from "./doc-samples.ts";
 import { InstalledProject } from "./installed-project.ts";
 
@@ -14,14 +14,14 @@ const OLDEST_AND_NEWEST = ["20", "26"] as const;
 const INSTALL_TIMEOUT_MS = 600_000;
 const DEMO_TIMEOUT_MS = 300_000;
 
-const { devDependencies } = JSON.parse(readFileSync(join(REPOSITORY_FOLDER, "package.json"), "utf8"));
+const { devDependencies } = JSON.parse(readFileSync(join(REPOSITORY_DIRECTORY, "package.json"), "utf8"));
 
 let tools: InstalledProject;
 let project: InstalledProject;
 let packed: string;
 
 /** The program file of a Node, out of the npm registry. */
-const nodeOf = (major: string): string => join(tools.folder, "node_modules", `node${major}`, "bin", "node");
+const nodeOf = (major: string): string => join(tools.directory, "node_modules", `node${major}`, "bin", "node");
 
 beforeAll(async () => {
   tools = await InstalledProject.create(
@@ -70,8 +70,11 @@ test.each(NODES)("package: on Node %s doctor names a host whose port hangs up", 
   const region = "us-east4";
   const topology = { name: "one", primaryRegion: region, regions: [{ region, datacenters: ["virginia"] }] };
   const datacenters = [{ datacenter: "virginia", region, host: "127.0.0.1", grpcPort: port, httpPort: port }];
-  writeFileSync(join(project.folder, "one.json"), JSON.stringify(topology));
-  writeFileSync(join(project.folder, "ours.json"), JSON.stringify({ id: "ours", topology: "one.json", datacenters }));
+  writeFileSync(join(project.directory, "one.json"), JSON.stringify(topology));
+  writeFileSync(
+    join(project.directory, "ours.json"),
+    JSON.stringify({ id: "ours", topology: "one.json", datacenters }),
+  );
   expect(await project.run(["npx", "kvorum", "doctor", "--cluster", "ours.json"], nodeOf(major))).toEqual({
     exitCode: 1,
     output: expect.stringContaining("virginia"),
@@ -79,7 +82,7 @@ test.each(NODES)("package: on Node %s doctor names a host whose port hangs up", 
 });
 
 test("package: Deno has them too", async () => {
-  const deno = join(REPOSITORY_FOLDER, "node_modules", ".bin", "deno");
+  const deno = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
   const { exitCode, output } = await project.run([deno, "run", "--allow-all", "emulated.mjs"]);
   expect({ exitCode, output }).toEqual({ exitCode: 0, output: "null 12\n" });
 });
@@ -103,12 +106,12 @@ test.each(["nodenext", "bundler"])("package: a strict program has its types, res
 });
 
 test("package: the TypeScript samples of the manual compile", async () => {
-  expect(writeDocSamples(join(project.folder, "samples"))).toBeGreaterThan(0);
+  expect(writeDocSamples(join(project.directory, "samples"))).toBeGreaterThan(0);
   expect(await project.run(["npx", "tsc", "-p", "samples"])).toEqual({ exitCode: 0, output: "" });
 });
 
 test("package: publint and are-the-types-wrong find nothing", async () => {
-  const bin = join(REPOSITORY_FOLDER, "node_modules", ".bin");
+  const bin = join(REPOSITORY_DIRECTORY, "node_modules", ".bin");
   expect(await tools.run([join(bin, "publint"), "--strict", packed])).toMatchObject({ exitCode: 0 });
   expect(await tools.run([join(bin, "attw"), "--profile", "esm-only", packed])).toMatchObject({ exitCode: 0 });
 });
@@ -127,21 +130,21 @@ test("package: a git URL gives the same files as the tarball", {
   tags: ["full"],
   timeout: INSTALL_TIMEOUT_MS,
 }, async () => {
-  using cloned = await InstalledProject.create(`git+file://${REPOSITORY_FOLDER}`);
+  using cloned = await InstalledProject.create(`git+file://${REPOSITORY_DIRECTORY}`);
   expect(await cloned.run(["node", "emulated.mjs"])).toEqual({ exitCode: 0, output: "null 12\n" });
-  const files = (folder: string) =>
-    cloned.mustRun("find", join(folder, "node_modules", "kvorum"), "-type", "f", "-printf", "%P\\n");
+  const files = (directory: string) =>
+    cloned.mustRun("find", join(directory, "node_modules", "kvorum"), "-type", "f", "-printf", "%P\\n");
   const sorted = (list: string) => list.split("\n").sort();
-  expect(sorted(await files(cloned.folder))).toEqual(sorted(await files(project.folder)));
+  expect(sorted(await files(cloned.directory))).toEqual(sorted(await files(project.directory)));
 });
 
 test(
   "package: on Node 22 kvorum dev serves the notes example in three regions and names the slow line",
   async () => {
     for (const file of ["main.ts", "routes.ts", "db.ts"]) {
-      cpSync(join(REPOSITORY_FOLDER, "examples", "notes", file), join(project.folder, "notes", file));
+      cpSync(join(REPOSITORY_DIRECTORY, "examples", "notes", file), join(project.directory, "notes", file));
     }
-    const deno = join(REPOSITORY_FOLDER, "node_modules", ".bin", "deno");
+    const deno = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
     const words = ["node_modules/.bin/kvorum", "dev", "--json", "--", deno, "run", "-A", "notes/main.ts"];
     const dev = new DevSession(project.start(words, nodeOf("22")));
     onTestFinished(async () => void (await dev.stop()));

@@ -4,7 +4,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type UpDocument, Workplace } from "../support/kvorum.ts";
-import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 import { InstalledProject } from "./installed-project.ts";
 
 const BUN_PACKAGE = `@oven/bun-${process.platform}-${process.arch === "arm64" ? "aarch64" : process.arch}`;
@@ -19,7 +19,7 @@ const TOOLS = [
   "react@19",
   "react-dom@19",
 ];
-const DENO = join(REPOSITORY_FOLDER, "node_modules", ".bin", "deno");
+const DENO = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
 const INSTALL_TIMEOUT_MS = 600_000;
 const OK = { exitCode: 0, output: "ok\n" };
 
@@ -57,15 +57,15 @@ test("Deno: kvorum/register passes the leak checks of deno test", async () => {
 });
 
 test("Deno: a handle that was opened too early to be routed says so", async () => {
-  const source = readFileSync(join(project.folder, "routed.mjs"), "utf8");
-  writeFileSync(join(project.folder, "early.mjs"), source.replace('import "kvorum/testing/register";', ""));
+  const source = readFileSync(join(project.directory, "routed.mjs"), "utf8");
+  writeFileSync(join(project.directory, "early.mjs"), source.replace('import "kvorum/testing/register";', ""));
   expect(await project.run([DENO, "run", "--unstable-kv", "early.mjs"])).toEqual({
     exitCode: 1,
     output: expect.stringContaining("cannot be routed"),
   });
 });
 
-test("Bun: memory, a folder, a cluster and an emulated cluster work", async () => {
+test("Bun: memory, a directory, a cluster and an emulated cluster work", async () => {
   const bun = ["env", "DO_NOT_TRACK=1", join("node_modules", BUN_PACKAGE, "bin", "bun"), "--no-install"];
   for (const target of [":memory:", "./bun-data", address]) {
     expect(await project.run([...bun, "client.mjs", target]), target).toEqual(OK);
@@ -77,7 +77,7 @@ test.each([
   ["esm", "mjs"],
   ["cjs", "cjs"],
 ])("esbuild: a bundle in %s runs away from node_modules", async (format, extension) => {
-  const bundle = join(workplace.folder, `bundle.${extension}`);
+  const bundle = join(workplace.directory, `bundle.${extension}`);
   await project.mustRun(
     "npx",
     "esbuild",
@@ -103,7 +103,7 @@ test.each(["--turbopack", "--webpack"])("Next.js: a route built with %s reaches 
     "build",
     bundler,
   );
-  expect(readFileSync(join(project.folder, ".next", "server", "app", "index.body"), "utf8")).toBe("ok");
+  expect(readFileSync(join(project.directory, ".next", "server", "app", "index.body"), "utf8")).toBe("ok");
 });
 
 test.each([
@@ -146,10 +146,10 @@ test.each([
 
 test.each(["node", "deno"])("kvorum races: finds the race of the example application under %s", async (runtime) => {
   // Outside the project, as with npx: the application has not installed kvorum.
-  const folder = join(workplace.folder, `notes-${runtime}`);
-  cpSync(join(REPOSITORY_FOLDER, "examples", "notes"), folder, { recursive: true });
-  cpSync(join(REPOSITORY_FOLDER, "node_modules", "deno", "deno"), join(folder, "node_modules", "deno", "deno"));
-  expect(await project.run(["npx", "kvorum", "races", join(folder, "races.ts"), "--runtime", runtime])).toEqual({
+  const directory = join(workplace.directory, `notes-${runtime}`);
+  cpSync(join(REPOSITORY_DIRECTORY, "examples", "notes"), directory, { recursive: true });
+  cpSync(join(REPOSITORY_DIRECTORY, "node_modules", "deno", "deno"), join(directory, "node_modules", "deno", "deno"));
+  expect(await project.run(["npx", "kvorum", "races", join(directory, "races.ts"), "--runtime", runtime])).toEqual({
     exitCode: 1,
     output: expect.stringMatching(/^Race: lost-update at \S*db\.ts:\d+\n.*\n1 race in 10 pairs/s),
   });
@@ -159,12 +159,15 @@ test(
   "pnpm: installs with the documented setting, and the embedded store and the command work",
   async () => {
     using other = new InstalledProject();
-    const page = readFileSync(join(REPOSITORY_FOLDER, "docs", "reference", "platforms.md"), "utf8");
-    writeFileSync(join(other.folder, "pnpm-workspace.yaml"), /```yaml\n(allowBuilds:[^`]*)```/.exec(page)?.[1] ?? "");
-    cpSync(join(project.folder, "client.mjs"), join(other.folder, "client.mjs"));
-    cpSync(join(project.folder, "exercise.mjs"), join(other.folder, "exercise.mjs"));
+    const page = readFileSync(join(REPOSITORY_DIRECTORY, "docs", "reference", "platforms.md"), "utf8");
+    writeFileSync(
+      join(other.directory, "pnpm-workspace.yaml"),
+      /```yaml\n(allowBuilds:[^`]*)```/.exec(page)?.[1] ?? "",
+    );
+    cpSync(join(project.directory, "client.mjs"), join(other.directory, "client.mjs"));
+    cpSync(join(project.directory, "exercise.mjs"), join(other.directory, "exercise.mjs"));
     await other.mustRun("npm", "init", "--yes");
-    const pnpm = join(project.folder, "node_modules", ".bin", "pnpm");
+    const pnpm = join(project.directory, "node_modules", ".bin", "pnpm");
     await other.mustRun(pnpm, "add", "--store-dir", "store", packed);
     expect(await other.run(["node", "client.mjs", "./data"])).toEqual(OK);
     expect(await other.mustRun(pnpm, "exec", "kvorum", "--version")).toMatch(/^\d+\.\d+\.\d+$/m);

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { expect, test } from "vitest";
-import { LIBRARY_FOLDER, libraryFiles } from "../../packages/cli/src/scenario/find-scenario.ts";
+import { LIBRARY_DIRECTORY, libraryFiles } from "../../packages/cli/src/scenario/find-scenario.ts";
 import { loadScenarioFile } from "../../packages/cli/src/scenario/load-scenario-file.ts";
 
 const SCHEMA_LINE = "# yaml-language-server: $schema=./schema.json";
@@ -33,7 +33,7 @@ test.for(FILES.filter(({ path }) => extname(path) === ".yaml"))(
 );
 
 test("library: docs/guides/run-a-scenario.md lists every scenario, and none that is not there", () => {
-  const text = readFileSync(join(LIBRARY_FOLDER, "..", "docs", "guides", "run-a-scenario.md"), "utf8");
+  const text = readFileSync(join(LIBRARY_DIRECTORY, "..", "docs", "guides", "run-a-scenario.md"), "utf8");
   const listed = [...text.matchAll(/^\| \[[a-z0-9-]+\]\(\.\.\/\.\.\/scenarios\/([a-z0-9-]+\.(?:yaml|ts))\)/gm)];
   expect(listed.map(([, file]) => file).sort()).toEqual(FILES.map(({ file }) => file).sort());
 });

@@ -12,10 +12,10 @@ import { parseTarget } from "../../packages/cli/src/archive/target.ts";
 import { prepareRestoredStore } from "../../packages/cli/src/backup/prepare-restored-cluster.ts";
 
 const CLIENTS = [0, 1, 2, 3];
-const FOLDERS: string[] = [];
+const DIRECTORIES: string[] = [];
 afterAll(() => {
-  for (const folder of FOLDERS) {
-    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  for (const directory of DIRECTORIES) {
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   }
 });
 
@@ -77,19 +77,19 @@ export const epochOf = (versionstamp: string): number => Number.parseInt(version
 export const indexOf = (versionstamp: string): number => Number.parseInt(versionstamp.slice(4, 16), 16);
 
 export async function readRestored(store: ObjectStore, to: string | undefined, prefix: readonly string[]) {
-  const startFolder = mkdtempSync(join(tmpdir(), "kvorum-restored-"));
+  const startDirectory = mkdtempSync(join(tmpdir(), "kvorum-restored-"));
   // A store is still closing after `close` has returned.
-  FOLDERS.push(startFolder);
+  DIRECTORIES.push(startDirectory);
   const { signal } = new AbortController();
-  const open = (folder: string) => openArchivePoint(store, parseTarget(to, Date.now()), { folder, signal });
+  const open = (directory: string) => openArchivePoint(store, parseTarget(to, Date.now()), { directory, signal });
   const { point } = await prepareRestoredStore({
     open,
-    startFolder,
-    dataFolder: "data",
+    startDirectory,
+    dataDirectory: "data",
     signal,
     onProgress: () => {},
   });
-  await using kv = await openKv(join(startFolder, "data"));
+  await using kv = await openKv(join(startDirectory, "data"));
   const entries = await Array.fromAsync(kv.list({ prefix }), ({ key, value, versionstamp }) => ({
     key,
     value,

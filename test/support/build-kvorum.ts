@@ -1,6 +1,6 @@
 // Builds the published package for the suites that start it: it starts four times faster than the sources.
 import { spawnSync } from "node:child_process";
-import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 
 /** Called by vitest for each project, before the first test file. `.ci/run` builds once for all its suites. */
 export function setup(): void {
@@ -8,7 +8,7 @@ export function setup(): void {
     return;
   }
   const { status, stdout, stderr } = spawnSync("npm run prepare", {
-    cwd: REPOSITORY_FOLDER,
+    cwd: REPOSITORY_DIRECTORY,
     encoding: "utf8",
     shell: true,
   });

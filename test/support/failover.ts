@@ -70,7 +70,7 @@ links:
 
 /** A running cluster of six datacenters whose region lease lasts 1.5 s. */
 export async function upThreeRegions(workplace: Workplace, ...options: readonly string[]): Promise<UpDocument> {
-  writeFileSync(join(workplace.folder, "three-regions.yaml"), THREE_REGIONS);
+  writeFileSync(join(workplace.directory, "three-regions.yaml"), THREE_REGIONS);
   return await workplace.json<UpDocument>(
     "up",
     "--detach",

@@ -32,12 +32,15 @@ export interface UpDocument {
 
 /** A working directory for commands. Disposing of it stops running commands and every cluster started there. */
 export class Workplace implements AsyncDisposable {
-  readonly folder: string = mkdtempSync(join(tmpdir(), "kvorum-test-"));
+  readonly directory: string = mkdtempSync(join(tmpdir(), "kvorum-test-"));
   readonly #started: ChildProcess[] = [];
 
   /** Starts a command without waiting for it. */
   start(...words: readonly string[]): ChildProcess {
-    const child = spawn(process.execPath, [KVORUM, ...words], { cwd: this.folder, stdio: ["ignore", "pipe", "pipe"] });
+    const child = spawn(process.execPath, [KVORUM, ...words], {
+      cwd: this.directory,
+      stdio: ["ignore", "pipe", "pipe"],
+    });
     this.#started.push(child);
     return child;
   }
@@ -48,7 +51,7 @@ export class Workplace implements AsyncDisposable {
 
   /** Runs a command with `input` on its standard input. */
   pipe(input: string, ...words: readonly string[]): Promise<CommandResult> {
-    const child = spawn(process.execPath, [KVORUM, ...words], { cwd: this.folder });
+    const child = spawn(process.execPath, [KVORUM, ...words], { cwd: this.directory });
     // A command that refuses its arguments reads nothing.
     child.stdin.on("error", () => {}).end(input);
     return this.#finish(child);
@@ -75,7 +78,7 @@ export class Workplace implements AsyncDisposable {
     // `down --all` leaves a cluster alone whose `up` still runs.
     await Promise.all(this.#started.map(endOf));
     await this.run("down", "--all");
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }
 

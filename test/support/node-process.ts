@@ -17,14 +17,14 @@ export interface Exit {
 
 /** A node's directory. Disposing of it kills the node and removes the directory. */
 export class NodeProcess implements AsyncDisposable {
-  readonly folder = mkdtempSync(join(tmpdir(), "kvorum-node-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "kvorum-node-"));
   readonly settings: Record<string, unknown>;
   #child: ChildProcess | undefined;
   #stderr = "";
 
   private constructor(ports: { readonly grpc: number; readonly http: number }) {
     const datacenter = "us-east4-a";
-    const dataDirectory = join(this.folder, "data");
+    const dataDirectory = join(this.directory, "data");
     mkdirSync(dataDirectory);
     this.settings = {
       cluster: "node-test",
@@ -34,7 +34,7 @@ export class NodeProcess implements AsyncDisposable {
       grpcPort: ports.grpc,
       httpPort: ports.http,
       peers: [{ datacenter, region: REGION, grpc: `127.0.0.1:${ports.grpc}`, http: `http://127.0.0.1:${ports.http}` }],
-      logFile: join(this.folder, "node.log"),
+      logFile: join(this.directory, "node.log"),
     };
   }
 
@@ -49,7 +49,7 @@ export class NodeProcess implements AsyncDisposable {
 
   /** Starts the process; settings override the ones it was made with. */
   start(settings: Record<string, unknown> = {}, program: string = NODE_PROGRAM): void {
-    const file = join(this.folder, "config.json");
+    const file = join(this.directory, "config.json");
     writeFileSync(file, JSON.stringify({ ...this.settings, ...settings }));
     this.#stderr = "";
     this.#child = spawn(process.execPath, [program, "--config", file], { stdio: ["ignore", "ignore", "pipe"] });
@@ -88,6 +88,6 @@ export class NodeProcess implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.signal("SIGKILL");
     await this.exit();
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }

@@ -69,7 +69,7 @@ export class ProtectedCluster implements AsyncDisposable {
   }
 
   path(...names: readonly string[]): string {
-    return join(this.workplace.folder, ...names);
+    return join(this.workplace.directory, ...names);
   }
 
   secret(file: string): string {
@@ -155,7 +155,7 @@ export class ProtectedCluster implements AsyncDisposable {
   }
 
   async #place(): Promise<void> {
-    const { regions } = loadTopology(this.workplace.folder, this.#topology);
+    const { regions } = loadTopology(this.workplace.directory, this.#topology);
     const members = regions.flatMap(({ region, datacenters }) =>
       datacenters.map((datacenter) => ({ datacenter, region })),
     );

@@ -6,7 +6,7 @@ import { createPaint } from "../../packages/cli/src/output/paint.ts";
 import { createProgram } from "../../packages/cli/src/program.ts";
 import { type CommandResult, documentOf, type Workplace } from "./kvorum.ts";
 
-export async function runInProcess({ folder }: Workplace, ...words: readonly string[]): Promise<CommandResult> {
+export async function runInProcess({ directory }: Workplace, ...words: readonly string[]): Promise<CommandResult> {
   const result = { exitCode: 0, stdout: "", stderr: "" };
   const sinkTo = (name: "stdout" | "stderr"): CliContext["stdout"] => ({
     write: (text) => {
@@ -16,7 +16,7 @@ export async function runInProcess({ folder }: Workplace, ...words: readonly str
     columns: 100,
   });
   const context: CliContext = {
-    folder,
+    directory,
     stdout: sinkTo("stdout"),
     stderr: sinkTo("stderr"),
     paint: createPaint(false),

@@ -11,14 +11,14 @@ import { POLL_INTERVAL_MS } from "./wait-until.ts";
 export const HAS_S3_SERVER = spawnSync("weed", ["version"]).status === 0;
 const PORT_FLAGS = ["master", "volume", "filer", "s3"].flatMap((name) => [`${name}.port`, `${name}.port.grpc`]);
 
-export async function startS3Server(folder: string) {
+export async function startS3Server(directory: string) {
   const ports = await findFreePorts(
     PORT_FLAGS.map(() => 0),
     "127.0.0.1",
   );
   const credentials = { accessKeyId: "test", secretAccessKey: "test-secret" };
   const identity = { name: "test", credentials: [{ accessKey: "test", secretKey: "test-secret" }], actions: ["Admin"] };
-  writeFileSync(join(folder, "s3.json"), JSON.stringify({ identities: [identity] }));
+  writeFileSync(join(directory, "s3.json"), JSON.stringify({ identities: [identity] }));
   const flags = [
     "-ip=127.0.0.1",
     "-ip.bind=127.0.0.1",
@@ -33,7 +33,7 @@ export async function startS3Server(folder: string) {
     "-s3.port.iceberg=0",
     ...PORT_FLAGS.map((flag, i) => `-${flag}=${ports[i]}`),
   ];
-  const server = spawn("weed", ["server", "-dir=.", ...flags, ...s3], { cwd: folder, stdio: "ignore" });
+  const server = spawn("weed", ["server", "-dir=.", ...flags, ...s3], { cwd: directory, stdio: "ignore" });
   const closed = once(server, "close");
   const endpoint = `http://127.0.0.1:${ports[PORT_FLAGS.indexOf("s3.port")]}`;
   const client = new S3Client({ endpoint, region: "us-east-1", forcePathStyle: true, credentials, maxAttempts: 1 });

@@ -11,7 +11,7 @@ export interface SmallCluster extends UpDocument {
 
 /** Runs until the workplace is disposed. */
 export async function startSmallCluster(workplace: Workplace): Promise<SmallCluster> {
-  const file = join(workplace.folder, "topology.json");
+  const file = join(workplace.directory, "topology.json");
   writeFileSync(file, JSON.stringify(TOPOLOGY));
   return JSON.parse(await firstLine(workplace.start("up", "--topology", file, "--json"))) as SmallCluster;
 }

@@ -8,19 +8,19 @@ const FILLER_CHUNK = new Uint8Array(64 * 1024);
 const FILLER_CRUMB = new Uint8Array(512);
 
 export class SmallDisk implements Disposable {
-  readonly folder: string;
+  readonly directory: string;
   readonly #filler: string;
 
-  private constructor(folder: string) {
-    this.folder = folder;
-    this.#filler = join(folder, "filler");
+  private constructor(directory: string) {
+    this.directory = directory;
+    this.#filler = join(directory, "filler");
   }
 
   /** Null where nothing can be mounted: not root, or no tmpfs. */
-  static mount(folder: string, sizeBytes: number): SmallDisk | null {
-    mkdirSync(folder, { recursive: true });
-    const { status } = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${sizeBytes}`, "tmpfs", folder]);
-    return status === 0 ? new SmallDisk(folder) : null;
+  static mount(directory: string, sizeBytes: number): SmallDisk | null {
+    mkdirSync(directory, { recursive: true });
+    const { status } = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${sizeBytes}`, "tmpfs", directory]);
+    return status === 0 ? new SmallDisk(directory) : null;
   }
 
   /** Uses up all free space. */
@@ -36,7 +36,7 @@ export class SmallDisk implements Disposable {
   }
 
   resize(sizeBytes: number): void {
-    spawnSync("mount", ["-o", `remount,size=${sizeBytes}`, this.folder]);
+    spawnSync("mount", ["-o", `remount,size=${sizeBytes}`, this.directory]);
   }
 
   /** Gives the space back. */
@@ -45,13 +45,13 @@ export class SmallDisk implements Disposable {
   }
 
   /** Saves a copy, since the contents are lost on unmount. */
-  copyTo(folder: string): void {
+  copyTo(directory: string): void {
     this.free();
-    cpSync(this.folder, folder, { recursive: true });
+    cpSync(this.directory, directory, { recursive: true });
   }
 
   [Symbol.dispose](): void {
-    spawnSync("umount", ["-l", this.folder]);
+    spawnSync("umount", ["-l", this.directory]);
   }
 }
 

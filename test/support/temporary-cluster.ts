@@ -5,7 +5,7 @@ import {
   launchCluster,
   type NodeSettings,
   TemporaryCluster,
-  temporaryStartFolder,
+  temporaryStartDirectory,
 } from "@kvorum/cluster";
 import type { Topology } from "@kvorum/wan";
 
@@ -18,7 +18,7 @@ export async function startCluster(options: {
 }): Promise<TemporaryCluster> {
   const { record } = await launchCluster({
     // In the shared directory, `kvorum down --all` of another test would take the cluster for a leftover.
-    startFolder: join(temporaryStartFolder(), "tests"),
+    startDirectory: join(temporaryStartDirectory(), "tests"),
     detached: false,
     wan: true,
     adversaryBoundMs: null,

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { REPOSITORY_FOLDER } from "./source-files.ts";
+import { REPOSITORY_DIRECTORY } from "./source-files.ts";
 
-const read = (path: string): string => readFileSync(join(REPOSITORY_FOLDER, path), "utf8");
+const read = (path: string): string => readFileSync(join(REPOSITORY_DIRECTORY, path), "utf8");
 const compose = read("docker-compose.yml");
 const cluster = JSON.parse(read("deploy/compose/cluster.json"));
 

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { codeOf, findings, mustReadFiles, REPOSITORY_FOLDER } from "./source-files.ts";
+import { codeOf, findings, mustReadFiles, REPOSITORY_DIRECTORY } from "./source-files.ts";
 
 const LINES_MAX = 500;
 
@@ -82,7 +82,7 @@ test("documents: every relative link resolves", () => {
     [...text.matchAll(/\]\(([^)\s#]+)(?:#[^)]*)?\)/g)]
       .map((match) => match[1] ?? "")
       .filter((target) => !/^[a-z]+:/.test(target))
-      .filter((target) => !existsSync(join(REPOSITORY_FOLDER, dirname(path), target))),
+      .filter((target) => !existsSync(join(REPOSITORY_DIRECTORY, dirname(path), target))),
   );
   expect(broken).toEqual([]);
 });

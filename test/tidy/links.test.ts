@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { expect, test } from "vitest";
 import { anchorOf } from "../../tools/reference/markdown.ts";
-import { mustReadFiles, REPOSITORY_FOLDER } from "./source-files.ts";
+import { mustReadFiles, REPOSITORY_DIRECTORY } from "./source-files.ts";
 
 const documents = new Map(
   mustReadFiles(".", (path) => path.endsWith(".md")).map(({ path, text }) => [
@@ -29,7 +29,7 @@ test("links: every anchor is a heading of its page", () => {
 });
 
 test("links: a published page links only to published files", () => {
-  const { files } = JSON.parse(readFileSync(join(REPOSITORY_FOLDER, "package.json"), "utf8")) as { files: string[] };
+  const { files } = JSON.parse(readFileSync(join(REPOSITORY_DIRECTORY, "package.json"), "utf8")) as { files: string[] };
   const published = [...files, "README.md", "LICENSE", "package.json"];
   const isPublished = (path: string): boolean => published.some((entry) => `${path}/`.startsWith(`${entry}/`));
   expect(isPublished("docs/reference/glossary.md")).toBe(true);

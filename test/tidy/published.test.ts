@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { mustReadFiles, REPOSITORY_FOLDER } from "./source-files.ts";
+import { mustReadFiles, REPOSITORY_DIRECTORY } from "./source-files.ts";
 
 interface Manifest {
   readonly version: string;
@@ -10,7 +10,7 @@ interface Manifest {
   readonly exports: Readonly<Record<string, string>>;
 }
 
-const published = JSON.parse(readFileSync(join(REPOSITORY_FOLDER, "package.json"), "utf8")) as Manifest;
+const published = JSON.parse(readFileSync(join(REPOSITORY_DIRECTORY, "package.json"), "utf8")) as Manifest;
 const packages = mustReadFiles("packages", (path) => path.endsWith("/package.json")).map(
   ({ text }) => JSON.parse(text) as Manifest,
 );

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { REFERENCE_PAGES } from "../../tools/reference/pages.ts";
-import { REPOSITORY_FOLDER } from "./source-files.ts";
+import { REPOSITORY_DIRECTORY } from "./source-files.ts";
 
 test.for(Object.entries(REFERENCE_PAGES))("reference: %s is up to date", ([path, render]) => {
-  const committed = readFileSync(join(REPOSITORY_FOLDER, path), "utf8");
+  const committed = readFileSync(join(REPOSITORY_DIRECTORY, path), "utf8");
   expect(committed, "run `npm run generate` and commit docs/reference").toBe(render());
 });

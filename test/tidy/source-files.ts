@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 
-export const REPOSITORY_FOLDER: string = join(import.meta.dirname, "..", "..");
+export const REPOSITORY_DIRECTORY: string = join(import.meta.dirname, "..", "..");
 
 export interface SourceFile {
   /** From the root of the repository, with slashes. */
@@ -11,28 +11,37 @@ export interface SourceFile {
 }
 
 /** Directories without hand-written files. */
-const SKIPPED_FOLDERS = new Set(["node_modules", ".git", ".turbo", ".kvorum", "reports", "gen", "dist", "coverage"]);
+const SKIPPED_DIRECTORIES = new Set([
+  "node_modules",
+  ".git",
+  ".turbo",
+  ".kvorum",
+  "reports",
+  "gen",
+  "dist",
+  "coverage",
+]);
 
 /**
- * Every file below `folder` whose path the filter takes.
+ * Every file below `directory` whose path the filter takes.
  * @throws Error — there is none: a check without a subject must not pass
  */
-export function mustReadFiles(folder: string, isWanted: (path: string) => boolean): readonly SourceFile[] {
-  const files = walk(join(REPOSITORY_FOLDER, folder))
-    .map((file) => ({ file, path: relative(REPOSITORY_FOLDER, file).replaceAll("\\", "/") }))
+export function mustReadFiles(directory: string, isWanted: (path: string) => boolean): readonly SourceFile[] {
+  const files = walk(join(REPOSITORY_DIRECTORY, directory))
+    .map((file) => ({ file, path: relative(REPOSITORY_DIRECTORY, file).replaceAll("\\", "/") }))
     .filter(({ path }) => isWanted(path))
     .map(({ file, path }) => ({ path, text: readFileSync(file, "utf8") }));
   if (files.length === 0) {
-    throw new Error(`nothing to check below ${folder}`);
+    throw new Error(`nothing to check below ${directory}`);
   }
   return files;
 }
 
-function walk(folder: string): readonly string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
+function walk(directory: string): readonly string[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
     if (entry.isDirectory()) {
-      return SKIPPED_FOLDERS.has(entry.name) ? [] : walk(path);
+      return SKIPPED_DIRECTORIES.has(entry.name) ? [] : walk(path);
     }
     return entry.isFile() ? [path] : [];
   });

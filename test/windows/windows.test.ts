@@ -37,7 +37,7 @@ function mustRun(...words: readonly string[]): string {
 }
 
 test("Windows: an embedded store keeps its data across programs that never close it", () => {
-  writeFileSync(join(project.folder, "program.js"), PROGRAM);
+  writeFileSync(join(project.directory, "program.js"), PROGRAM);
   expect(project.node("program.js")).toEqual({ exitCode: 0, output: "win32 1" });
   expect(project.node("program.js")).toEqual({ exitCode: 0, output: "win32 2" });
 });
@@ -56,16 +56,16 @@ test("Windows: a cluster starts, serves through faults, and stops gracefully", (
   expect(mustRun("get", '["key"]', "--timeout", "30s")).toMatch(/^3\b/);
   mustRun("down");
   for (const datacenter of ["local-a", "local-b", "local-c"]) {
-    expect(readFileSync(join(project.folder, "my data", datacenter, "node.log"), "utf8")).toContain(
+    expect(readFileSync(join(project.directory, "my data", datacenter, "node.log"), "utf8")).toContain(
       '"reason":"SIGTERM"',
     );
   }
 });
 
 test("Windows: a scenario runs on processes and passes its consistency check", () => {
-  writeFileSync(join(project.folder, "short.yaml"), SCENARIO);
+  writeFileSync(join(project.directory, "short.yaml"), SCENARIO);
   mustRun("run", "short.yaml", "--out", "out");
-  const { consistency } = JSON.parse(readFileSync(join(project.folder, "out", "report.json"), "utf8"));
+  const { consistency } = JSON.parse(readFileSync(join(project.directory, "out", "report.json"), "utf8"));
   expect(consistency.violations).toEqual([]);
   expect(consistency.commits).toBeGreaterThan(0);
 });

@@ -1,9 +1,10 @@
 // The generated pages of docs/reference.
 import { z } from "zod";
 import { ERROR_CODES } from "../../packages/core/base/src/errors.ts";
+import { extendingTopologySchema } from "../../packages/core/wan/src/preset-files.ts";
 import { CLOUD_REGIONS, findRegionPlace, placeOf } from "../../packages/core/wan/src/region-places.ts";
 import { ESTIMATE_ERROR_PERCENT, MEASURED_REGIONS } from "../../packages/core/wan/src/region-rtt.ts";
-import { extendingTopologySchema, topologySchema } from "../../packages/core/wan/src/topology-schema.ts";
+import { topologySchema } from "../../packages/core/wan/src/topology-schema.ts";
 import { OVERRIDES, settingsSchema, variableOf } from "../../packages/node/src/config.ts";
 import { SETTING_DESCRIPTIONS } from "../../packages/node/src/config-help.ts";
 import { scenarioJsonSchema } from "../../packages/simulation/scenario/src/schema/scenario-schema.ts";

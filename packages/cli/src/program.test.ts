@@ -6,7 +6,7 @@ import { createProgram } from "./program.ts";
 
 const silent = { write: () => {}, isTty: false, columns: 100 };
 const context: CliContext = {
-  folder: "/",
+  directory: "/",
   stdout: silent,
   stderr: silent,
   paint: createPaint(false),

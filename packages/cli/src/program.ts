@@ -1,5 +1,5 @@
 // The tree of commands.
-import { Command } from "commander";
+import type { Command } from "commander";
 import { createAdversaryCommand } from "./commands/adversary.ts";
 import { createArchiveCommand } from "./commands/archive.ts";
 import { createAuditCommand } from "./commands/audit.ts";
@@ -35,7 +35,7 @@ import { createSweepCommand } from "./commands/sweep.ts";
 import { createTokenCommand } from "./commands/token.ts";
 import { createUpCommand } from "./commands/up.ts";
 import type { CliContext } from "./frame/cli-context.ts";
-import { examplesText } from "./input/options.ts";
+import { CliCommand } from "./input/options.ts";
 import { VERSION } from "./version.ts";
 
 const DESCRIPTION =
@@ -43,19 +43,16 @@ const DESCRIPTION =
   "run a multi-region cluster on this machine, with real-world latency between its datacenters.";
 
 export function createProgram(context: CliContext): Command {
-  const program = new Command("kvorum")
+  const program = new CliCommand("kvorum")
     .description(DESCRIPTION)
     .version(VERSION)
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum demo",
-        "kvorum dev -- deno run -A main.ts",
-        "kvorum up --detach",
-        `kvorum set '["user",1]' '{"name":"Ada"}'`,
-        `kvorum get '["user",1]' --region asia-southeast1 --consistency eventual`,
-        "kvorum down",
-      ),
+    .examples(
+      "kvorum demo",
+      "kvorum dev -- deno run -A main.ts",
+      "kvorum up --detach",
+      `kvorum set '["user",1]' '{"name":"Ada"}'`,
+      `kvorum get '["user",1]' --region asia-southeast1 --consistency eventual`,
+      "kvorum down",
     );
   const groups = {
     "Test your application:": [
@@ -108,6 +105,6 @@ export function createProgram(context: CliContext): Command {
     }
   }
   program.helpCommand("help [command]", "show the help of a command");
-  addCompletionCommand(program, context.folder);
+  addCompletionCommand(program, context.directory);
   return program;
 }

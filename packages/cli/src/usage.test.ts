@@ -8,9 +8,9 @@ import { createPaint } from "./output/paint.ts";
 import { createProgram } from "./program.ts";
 
 /** No cluster runs here: usage errors are detected before the cluster lookup. */
-const folder = mkdtempSync(join(tmpdir(), "kvorum-usage-"));
-writeFileSync(join(folder, "some.ndjson"), '{"key":["a"],"value":1}\n');
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "kvorum-usage-"));
+writeFileSync(join(directory, "some.ndjson"), '{"key":["a"],"value":1}\n');
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Said {
   readonly exitCode: ExitCode;
@@ -23,7 +23,7 @@ async function run(words: readonly string[]): Promise<Said> {
   let [stdout, stderr] = ["", ""];
   const sink = (write: (text: string) => void): CliContext["stdout"] => ({ write, isTty: false, columns: 100 });
   const context: CliContext = {
-    folder,
+    directory,
     stdout: sink((text) => {
       stdout += text;
     }),

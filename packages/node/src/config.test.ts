@@ -5,9 +5,9 @@ import { KvorumError } from "@kvorum/base";
 import { afterAll, afterEach, expect, test } from "vitest";
 import { readConfig } from "./config.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "kvorum-config-"));
-afterEach(() => rmSync(join(folder, "node.json"), { force: true }));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "kvorum-config-"));
+afterEach(() => rmSync(join(directory, "node.json"), { force: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const datacenters = ["local-a", "local-b", "local-c"];
 const topology = {
@@ -31,7 +31,7 @@ const settings = {
 };
 
 function write(value: unknown): string {
-  const path = join(folder, "node.json");
+  const path = join(directory, "node.json");
   writeFileSync(path, typeof value === "string" ? value : JSON.stringify(value));
   return path;
 }
@@ -80,14 +80,14 @@ test("readConfig: the environment is enough without a file, and datacenter names
 });
 
 test("readConfig: a topology path is relative to the configuration file's directory", () => {
-  writeFileSync(join(folder, "topology.yaml"), JSON.stringify(topology));
+  writeFileSync(join(directory, "topology.yaml"), JSON.stringify(topology));
   const config = readConfig(["--config", write({ ...settings, topology: "topology.yaml" })], {});
   expect(config.topology.name).toBe("one-region");
 });
 
 test("readConfig: errors name the setting and its source", () => {
   expect(messageOf(() => readConfig([], {}))).toMatch(/settings: cluster: .*datacenter: .*\nusage: kvorum-node/s);
-  expect(messageOf(() => readConfig(["--config", join(folder, "absent.json")], {}))).toContain("absent.json");
+  expect(messageOf(() => readConfig(["--config", join(directory, "absent.json")], {}))).toContain("absent.json");
   expect(messageOf(() => readConfig(["--config", write("{")], {}))).toContain("cannot be read as JSON");
   expect(messageOf(() => readConfig(["--bogus", "1"], {}))).toContain("--bogus");
   expect(messageOf(() => readConfig(["--config", write({ ...settings, grpcPort: 70_000 })], {}))).toContain("grpcPort");

@@ -3,12 +3,23 @@ import { once } from "node:events";
 import { ERROR_CODES, KvorumError } from "@kvorum/base";
 import { reserveLookupThreads } from "@kvorum/protocol";
 import { CONTROL_DIRECTORY_VARIABLE, obeyControlFiles } from "@kvorum/runtime/platform";
-import type { Logger } from "pino";
+import { destination, type Logger, pino } from "pino";
 import { type NodeConfig, readConfig, USAGE } from "./config.ts";
 import { flagsHelp } from "./config-help.ts";
 import { SIGNAL_REPEAT_MS, STOP_MS_MAX } from "./limits.ts";
-import { createLogger } from "./logger.ts";
 import { Supervisor } from "./supervise.ts";
+
+/** Bytes buffered while the log cannot be written: a few thousand lines. Later lines are dropped. */
+const UNWRITTEN_BYTES_MAX = 1024 * 1024;
+
+/** Writes are synchronous, so the last lines before a crash are not lost. A full log disk does not stop the node. */
+function createLogger(config: NodeConfig): Logger {
+  const stream = destination({ dest: config.logFile ?? 1, sync: true, mkdir: true, maxLength: UNWRITTEN_BYTES_MAX });
+  // A failed write is retried with the next line, even if that line is dropped.
+  stream.on("error", () => undefined);
+  stream.on("drop", () => stream.write(""));
+  return pino({ level: config.logLevel, base: { datacenter: config.datacenter, pid: process.pid } }, stream);
+}
 
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
 

@@ -41,12 +41,12 @@ type Settings = z.output<typeof protectionSchema> & {
 };
 
 /**
- * @param folder the base directory of relative paths
+ * @param directory the base directory of relative paths
  * @throws KvorumError invalid_config — settings that conflict, or leave the node open to other machines
  */
-export function protectionFrom(settings: Settings, folder: string): ProtectionConfig {
-  const tlsFiles = tlsFilesFrom(settings, folder);
-  const rootToken = rootTokenFrom(settings, folder);
+export function protectionFrom(settings: Settings, directory: string): ProtectionConfig {
+  const tlsFiles = tlsFilesFrom(settings, directory);
+  const rootToken = rootTokenFrom(settings, directory);
   const missing = [
     ...(tlsFiles === null ? ["TLS (KVORUM_TLS_CERT, KVORUM_TLS_KEY, KVORUM_TLS_CA)"] : []),
     ...(rootToken === null ? ["a root token (KVORUM_ROOT_TOKEN_FILE)"] : []),
@@ -64,9 +64,9 @@ export function protectionFrom(settings: Settings, folder: string): ProtectionCo
   return { tlsFiles, rootToken, wantsClientCertificates, isExposed, isExempt, isExposedByUpgrade: lacksConsent };
 }
 
-function tlsFilesFrom({ tlsCert, tlsKey, tlsCa, clientCertificates }: Settings, folder: string): TlsParts | null {
+function tlsFilesFrom({ tlsCert, tlsKey, tlsCa, clientCertificates }: Settings, directory: string): TlsParts | null {
   if (tlsCert !== undefined && tlsKey !== undefined && tlsCa !== undefined) {
-    return { cert: resolve(folder, tlsCert), key: resolve(folder, tlsKey), ca: resolve(folder, tlsCa) };
+    return { cert: resolve(directory, tlsCert), key: resolve(directory, tlsKey), ca: resolve(directory, tlsCa) };
   }
   if ((tlsCert ?? tlsKey) !== undefined || clientCertificates === "required") {
     refuse("TLS needs all of KVORUM_TLS_CERT, KVORUM_TLS_KEY and KVORUM_TLS_CA");
@@ -75,11 +75,11 @@ function tlsFilesFrom({ tlsCert, tlsKey, tlsCa, clientCertificates }: Settings, 
   return null;
 }
 
-function rootTokenFrom({ rootToken, rootTokenFile, accessToken }: Settings, folder: string): string | null {
+function rootTokenFrom({ rootToken, rootTokenFile, accessToken }: Settings, directory: string): string | null {
   if (rootToken !== undefined && rootTokenFile !== undefined) {
     refuse("the root token is given by KVORUM_ROOT_TOKEN or by KVORUM_ROOT_TOKEN_FILE, found both");
   }
-  const token = (rootTokenFile === undefined ? rootToken : readTokenFile(resolve(folder, rootTokenFile)))?.trim();
+  const token = (rootTokenFile === undefined ? rootToken : readTokenFile(resolve(directory, rootTokenFile)))?.trim();
   if (token === undefined) {
     return null;
   }

@@ -1,6 +1,6 @@
 // Builds the image from the current sources before the container tests, unless KVORUM_IMAGE names one.
 import { spawnSync } from "node:child_process";
-import { REPOSITORY_FOLDER } from "../../tidy/source-files.ts";
+import { REPOSITORY_DIRECTORY } from "../../tidy/source-files.ts";
 
 /** Called once by vitest, before the first test file. */
 export function setup(): void {
@@ -8,7 +8,7 @@ export function setup(): void {
     return;
   }
   const { status, stderr } = spawnSync("docker", ["compose", "build", "--quiet", "us-east4-a"], {
-    cwd: REPOSITORY_FOLDER,
+    cwd: REPOSITORY_DIRECTORY,
     encoding: "utf8",
   });
   if (status !== 0) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A Kubernetes control plane in the current folder. It is process 1 of namespaces that test-cluster.ts makes, so its network has no
+# A Kubernetes control plane in the current directory. It is process 1 of namespaces that test-cluster.ts makes, so its network has no
 # way out and all that it starts ends with it. Prints `ready`, and ends when its standard input does.
 set -euo pipefail
 [ "$$" -eq 1 ] || {

@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../../support/run-tool.ts";
 
-export const SETTINGS_FOLDER = join(ROOT, "deploy", "kubernetes", "settings");
+export const SETTINGS_DIRECTORY = join(ROOT, "deploy", "kubernetes", "settings");
 
 export const DATACENTERS: readonly Readonly<Record<"datacenter" | "region" | "host", string>>[] = JSON.parse(
-  readFileSync(join(SETTINGS_FOLDER, "cluster.json"), "utf8"),
+  readFileSync(join(SETTINGS_DIRECTORY, "cluster.json"), "utf8"),
 ).datacenters;
 
 /** The primary region first. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { IMAGE } from "./save-images.ts";
 import type { TestCluster } from "./test-cluster.ts";
 
-/** Returns once it is connected. @param keys a folder that `kvorum cert` wrote */
+/** Returns once it is connected. @param keys a directory that `kvorum cert` wrote */
 export async function startCounter(cluster: TestCluster, keys: string): Promise<void> {
   await cluster.kubectl("label namespace default kvorum/clients=true");
   await cluster.kubectl(`create configmap authority --from-file=${keys}/ca.crt`);

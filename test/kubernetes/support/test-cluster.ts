@@ -27,15 +27,15 @@ export function findObstacle(programs: readonly string[]): string | undefined {
 }
 
 export class TestCluster implements AsyncDisposable {
-  readonly folder = mkdtempSync(join(tmpdir(), "kvorum-k8s-"));
-  readonly #env = { ...ENVIRONMENT, HOME: this.folder, KUBECONFIG: join(this.folder, "kubeconfig") };
+  readonly directory = mkdtempSync(join(tmpdir(), "kvorum-k8s-"));
+  readonly #env = { ...ENVIRONMENT, HOME: this.directory, KUBECONFIG: join(this.directory, "kubeconfig") };
   #process: ChildProcess | undefined;
   #ended: Promise<unknown> | undefined;
 
   /** Starts a kubelet too if its directory has `images.tar`; otherwise only a control plane. */
   async start(): Promise<void> {
     const script = join(import.meta.dirname, "control-plane.sh");
-    const child = spawn("unshare", [...NAMESPACES, script], { cwd: this.folder, env: this.#env });
+    const child = spawn("unshare", [...NAMESPACES, script], { cwd: this.directory, env: this.#env });
     this.#process = child;
     this.#ended = once(child, "exit");
     const failure = await Promise.race([once(child.stdout, "data").then(() => null), text(child.stderr)]);
@@ -62,7 +62,7 @@ export class TestCluster implements AsyncDisposable {
   async addVolumes(count: number): Promise<void> {
     const volumes = Array.from({ length: count }, (_, index) => {
       const name = `volume-${index}`;
-      const path = join(this.folder, name);
+      const path = join(this.directory, name);
       mkdirSync(path);
       chmodSync(path, 0o777);
       const spec = { capacity: { storage: "10Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path } };
@@ -74,10 +74,10 @@ export class TestCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#process?.stdin?.end();
     await this.#ended;
-    const list = join(this.folder, "cgroups");
+    const list = join(this.directory, "cgroups");
     if (existsSync(list)) {
       await run(["find", ...readFileSync(list, "utf8").trim().split("\n"), "-type", "d", "-delete"]);
     }
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }

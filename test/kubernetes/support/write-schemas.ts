@@ -7,20 +7,20 @@ interface Definition {
 }
 
 /** Returns kubeconform's `-schema-location`. */
-export function writeSchemas({ openApi, folder }: { readonly openApi: string; readonly folder: string }): string {
+export function writeSchemas({ openApi, directory }: { readonly openApi: string; readonly directory: string }): string {
   const definitions: Record<string, Definition> = JSON.parse(openApi, toStrictSchema).definitions;
   const $schema = "http://json-schema.org/draft-04/schema#";
-  writeFileSync(join(folder, "definitions.json"), JSON.stringify({ $schema, definitions }));
+  writeFileSync(join(directory, "definitions.json"), JSON.stringify({ $schema, definitions }));
   for (const [name, definition] of Object.entries(definitions)) {
     for (const { group, version, kind } of definition["x-kubernetes-group-version-kind"] ?? []) {
       const file = [kind.toLowerCase(), group.split(".")[0], version].filter(Boolean).join("-");
       writeFileSync(
-        join(folder, `${file}.json`),
+        join(directory, `${file}.json`),
         JSON.stringify({ $schema, $ref: `definitions.json#/definitions/${name}` }),
       );
     }
   }
-  return join(folder, "{{.ResourceKind}}{{.KindSuffix}}.json");
+  return join(directory, "{{.ResourceKind}}{{.KindSuffix}}.json");
 }
 
 /** JSON Schema allows unknown fields unless told otherwise, and has no `int-or-string`. */

@@ -5,8 +5,8 @@ import { exercise } from "./exercise.mjs";
 
 vi.useFakeTimers();
 
-const folder = `./vitest-${process.pid}`;
+const directory = `./vitest-${process.pid}`;
 
-test.each([":memory:", folder, folder])("%s", async (target) => {
+test.each([":memory:", directory, directory])("%s", async (target) => {
   expect(await exercise(await openKv(target))).toBe("ok");
 });

@@ -116,13 +116,13 @@ test("get while no container runs: how to start them all", () => {
 });
 
 test("two voters of three are killed or paused: names them, and the command that restores one", () => {
-  const asker = { region: SINGAPORE, wants: "read" } as const;
-  expect(answer({ killed: ["us-east4-a", "us-east4-b"] }, asker)).toBe(
+  const caller = { region: SINGAPORE, wants: "read" } as const;
+  expect(answer({ killed: ["us-east4-a", "us-east4-b"] }, caller)).toBe(
     "us-east4 has no leader: us-east4-a, us-east4-b are down\n" +
       "to read the local replica: --consistency eventual\n" +
       "to write again: kvorum fault restart us-east4-a",
   );
-  expect(answer({ paused: ["us-east4-a", "us-east4-b"] }, asker)).toContain("kvorum fault resume us-east4-a");
+  expect(answer({ paused: ["us-east4-a", "us-east4-b"] }, caller)).toContain("kvorum fault resume us-east4-a");
 });
 
 test("a strong read from a partitioned region: names the leader, the local replica, and the heal command", () => {
@@ -141,9 +141,9 @@ test("obstacle: a region partitioned only from the primary writes through the th
 
 test("the primary region is cut off: it serves until its lease has run out, then another one may take over", () => {
   const cut = [cutOff(VIRGINIA)];
-  const asker = { region: VIRGINIA, wants: "write" } as const;
-  expect(answer({ cut }, asker)).toBeNull();
-  expect(answer({ cut, isLeaseLost: true }, asker)).toBe(
+  const caller = { region: VIRGINIA, wants: "write" } as const;
+  expect(answer({ cut }, caller)).toBeNull();
+  expect(answer({ cut, isLeaseLost: true }, caller)).toBe(
     "us-east4 cannot reach a majority of regions, so us-east4-c rejects writes\n" +
       "to heal the links: kvorum fault heal\n" +
       "to write again: kvorum failover --to europe-west3 --force",

@@ -13,10 +13,10 @@ export interface Caller {
 }
 
 /** Converts the obstacle to a command error. */
-export function obstacleError(obstacle: Obstacle, asker: Caller, situation: Situation): KvorumError {
-  const copy = asker.wants === "read" ? copyAdvice(asker.region, situation) : [];
-  return new KvorumError(codeOf(obstacle), describeObstacle(obstacle, asker.region, situation), {
-    details: detailsOf(obstacle, asker.region),
+export function obstacleError(obstacle: Obstacle, caller: Caller, situation: Situation): KvorumError {
+  const copy = caller.wants === "read" ? copyAdvice(caller.region, situation) : [];
+  return new KvorumError(codeOf(obstacle), describeObstacle(obstacle, caller.region, situation), {
+    details: detailsOf(obstacle, caller.region),
     remedy: [...copy, ...remedyFor(obstacle, situation)].join("\n"),
   });
 }

@@ -42,17 +42,19 @@ export function obstacleTo({ region, isForecast }: AdviceRequest, situation: Sit
   if (leader === null) {
     return null; // an election ends soon
   }
-  const ways = new Reachability(situation);
-  if (!ways.leads(region, leader)) {
+  const reachability = new Reachability(situation);
+  if (!reachability.leads(region, leader)) {
     return { kind: "cut_off", leader };
   }
-  return isLeaderAlone(situation, ways) ? { kind: "leader_alone", leader } : null;
+  return isLeaderAlone(situation, reachability) ? { kind: "leader_alone", leader } : null;
 }
 
 /** Whether the primary region has lost its lease and cannot win it back by itself. */
-export function isLeaderAlone({ topology, status }: Situation, ways: Reachability): boolean {
+export function isLeaderAlone({ topology, status }: Situation, reachability: Reachability): boolean {
   const lease = status.datacenters.find(({ datacenter }) => datacenter === status.leader)?.node?.lease ?? null;
-  return lease !== null && !lease.held && ways.livingFrom(status.primaryRegion).length * 2 <= topology.regions.length;
+  return (
+    lease !== null && !lease.held && reachability.livingFrom(status.primaryRegion).length * 2 <= topology.regions.length
+  );
 }
 
 /** Regions partitioned from the leader; the leader's own region if no other can reach it. */
@@ -62,8 +64,8 @@ export function regionsCutOff(situation: Situation): readonly Region[] {
   if (leader === null || changes.length === 0) {
     return [];
   }
-  const ways = new Reachability(situation);
+  const reachability = new Reachability(situation);
   const others = topology.regions.map(({ region }) => region).filter((region) => region !== status.primaryRegion);
-  const apart = others.filter((region) => !ways.leads(region, leader));
+  const apart = others.filter((region) => !reachability.leads(region, leader));
   return apart.length > 1 && apart.length === others.length ? [status.primaryRegion] : apart;
 }

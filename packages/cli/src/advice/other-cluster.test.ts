@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
 import { otherClusterText } from "./other-cluster.ts";
 
-const OTHER = { id: "deploy-60cdbbc2", folder: "/home/ada/play/.kvorum/clusters/deploy-60cdbbc2", startedAtMs: 0 };
+const OTHER = { id: "deploy-60cdbbc2", directory: "/home/ada/play/.kvorum/clusters/deploy-60cdbbc2", startedAtMs: 0 };
 
 test("a second up: names the running cluster, its age, and how to address each", ({ skip }) => {
   skip(process.platform === "win32", "the expected text has POSIX paths");
-  expect(otherClusterText(OTHER, { startFolder: "/home/ada/play", nowMs: 250_000 })).toBe(
+  expect(otherClusterText(OTHER, { startDirectory: "/home/ada/play", nowMs: 250_000 })).toBe(
     "a cluster is already running here: deploy-60cdbbc2, started 4 minutes ago; starting another, which commands will use by default\n" +
       "  the previous one: kvorum status --cluster .kvorum/clusters/deploy-60cdbbc2, kvorum down --cluster .kvorum/clusters/deploy-60cdbbc2\n",
   );
 });
 
 test("a second up: a cluster started in a parent directory is named in full", () => {
-  const text = otherClusterText(OTHER, { startFolder: "/home/ada/play/src", nowMs: 7_300_000 });
+  const text = otherClusterText(OTHER, { startDirectory: "/home/ada/play/src", nowMs: 7_300_000 });
   expect(text).toContain("started 2 hours ago");
-  expect(text).toContain(`kvorum status --cluster ${OTHER.folder}`);
+  expect(text).toContain(`kvorum status --cluster ${OTHER.directory}`);
 });

@@ -1,16 +1,16 @@
 // Warns about a second cluster in one directory, and explains how to address each.
 import { relative } from "node:path";
+import { formatCount } from "@kvorum/base";
 import type { ClusterRecord } from "@kvorum/cluster";
-import { counted } from "../output/counted.ts";
 import { clusterFlagOf } from "./situation.ts";
 
 /** What `up` prints before it starts another cluster; ends with a newline. */
 export function otherClusterText(
-  { id, folder, startedAtMs }: Pick<ClusterRecord, "id" | "folder" | "startedAtMs">,
-  { startFolder, nowMs }: { readonly startFolder: string; readonly nowMs: number },
+  { id, directory, startedAtMs }: Pick<ClusterRecord, "id" | "directory" | "startedAtMs">,
+  { startDirectory, nowMs }: { readonly startDirectory: string; readonly nowMs: number },
 ): string {
-  const inside = relative(startFolder, folder);
-  const words = clusterFlagOf(inside.startsWith("..") ? folder : inside);
+  const inside = relative(startDirectory, directory);
+  const words = clusterFlagOf(inside.startsWith("..") ? directory : inside);
   return (
     `a cluster is already running here: ${id}, started ${formatAgo(nowMs - startedAtMs)}; starting another, which commands will use by default\n` +
     `  the previous one: kvorum status${words}, kvorum down${words}\n`
@@ -26,6 +26,6 @@ function formatAgo(agoMs: number): string {
     return "just now";
   }
   return minutes < MINUTES_PER_HOUR
-    ? `${counted(minutes, "minute")} ago`
-    : `${counted(Math.floor(minutes / MINUTES_PER_HOUR), "hour")} ago`;
+    ? `${formatCount(minutes, "minute")} ago`
+    : `${formatCount(Math.floor(minutes / MINUTES_PER_HOUR), "hour")} ago`;
 }

@@ -8,7 +8,7 @@ import { ProcessTree } from "./process-tree.ts";
 export interface CopyOptions {
   readonly region: string;
   readonly invocation: Invocation;
-  readonly folder: string;
+  readonly directory: string;
   readonly port: number;
   /** NODE_OPTIONS that load the hook. */
   readonly nodeOptions: string;
@@ -32,9 +32,9 @@ export class Copy {
 
   /** @throws KvorumError invalid_argument — the program cannot be started */
   static async start(options: CopyOptions): Promise<Copy> {
-    const { invocation, folder, output } = options;
-    const tree = await ProcessTree.start(invocation.words, {
-      cwd: folder,
+    const { invocation, directory, output } = options;
+    const tree = await ProcessTree.start(invocation.args, {
+      cwd: directory,
       env: environmentOf(options),
       stdio: typeof output === "function" ? "pipe" : [0, output === "terminal" ? 1 : 2, 2],
     });

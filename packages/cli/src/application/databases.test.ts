@@ -5,9 +5,9 @@ import { Databases } from "./databases.ts";
 
 test("databases: every path has its own valid name, which does not depend on where the project is", () => {
   const paths = ["kv.db", "a/b.db", "a-b.db", "a b.db", "../ä.db", "../ö.db", "x".repeat(200), "x".repeat(201)];
-  const namesIn = (folder: string): string[] =>
+  const namesIn = (directory: string): string[] =>
     paths.map((path) =>
-      new Databases(folder, () => {}).nameOf("a", { kind: "path", absolutePath: join(folder, path) }, ""),
+      new Databases(directory, () => {}).nameOf("a", { kind: "path", absolutePath: join(directory, path) }, ""),
     );
   const names = namesIn("/no/such");
   expect(names[0]).toBe("kv.db");

@@ -13,18 +13,18 @@ const READABLE_LENGTH_MAX = 48;
 
 export class Databases {
   readonly memoryPrefix: string;
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #onNote: (text: string) => void;
   readonly #memoryOpens = new Map<string, number>();
   readonly #noted = new Set<string>();
 
   constructor(
-    folder: string,
+    directory: string,
     onNote: (text: string) => void,
     memoryPrefix = `${MEMORY_PREFIX}${randomBytes(4).toString("hex")}:`,
   ) {
     this.memoryPrefix = memoryPrefix;
-    this.#folder = folder;
+    this.#directory = directory;
     this.#onNote = onNote;
   }
 
@@ -51,7 +51,7 @@ export class Databases {
       }
       case "path": {
         // Relative, so that the data stays with a project that moves.
-        const path = relative(this.#folder, store.absolutePath).split(sep).join("/");
+        const path = relative(this.#directory, store.absolutePath).split(sep).join("/");
         const name = nameFor(path || ".");
         if (existsSync(store.absolutePath)) {
           const command = `kvorum import --from-deno ${shellWord(path)} --database ${shellWord(name)}`;

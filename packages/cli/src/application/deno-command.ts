@@ -4,7 +4,7 @@ import { SERVE_ADDRESS } from "@kvorum/hook/dev-protocol";
 import type { Project } from "./project-tasks.ts";
 
 export interface DenoCommand {
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   /** Of a `deno serve`, which now is a `deno run` that needs DENO_AUTO_SERVE. */
   readonly serve?: { readonly hostname: string; readonly port: number | undefined };
 }
@@ -25,34 +25,32 @@ const PERMISSION_SET = /^(?:-P|--permission-set)(?:=["']?(?<name>[^"']*)["']?)?$
 const LOCAL_ADDRESS = /^(?<host>|localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):/;
 
 /** The position of a subcommand of `deno`; -1: there is none. */
-export function findSubcommand(words: readonly string[], name: RegExp): number {
-  return words.findIndex(
-    (word, i) => name.test(word) && /^deno(?:\.exe|\.cmd|@.*)?$/.test(basename(words[i - 1] ?? "")),
-  );
+export function findSubcommand(args: readonly string[], name: RegExp): number {
+  return args.findIndex((word, i) => name.test(word) && /^deno(?:\.exe|\.cmd|@.*)?$/.test(basename(args[i - 1] ?? "")));
 }
 
-export function rewriteDenoCommand(words: readonly string[], context: CommandContext): DenoCommand {
-  const at = findSubcommand(words, /^(?:run|serve|test|bench)$/);
-  const takesScript = words[at] === "run" || words[at] === "serve";
-  const endAt = words.findIndex(
+export function rewriteDenoCommand(args: readonly string[], context: CommandContext): DenoCommand {
+  const at = findSubcommand(args, /^(?:run|serve|test|bench)$/);
+  const takesScript = args[at] === "run" || args[at] === "serve";
+  const endAt = args.findIndex(
     (word, i) =>
-      i > at && (takesScript ? SCRIPT.test(word) && !FLAG_WITH_SCRIPT.test(words[i - 1] ?? "") : word === "--"),
+      i > at && (takesScript ? SCRIPT.test(word) && !FLAG_WITH_SCRIPT.test(args[i - 1] ?? "") : word === "--"),
   );
   // `deno run NAME` runs a task.
-  if (at < 0 || (endAt < 0 && words[at] === "run")) {
-    return { words };
+  if (at < 0 || (endAt < 0 && args[at] === "run")) {
+    return { args };
   }
-  const [head, tail] = [words.slice(0, at), endAt < 0 ? [] : words.slice(endAt)];
-  const flags = words.slice(at + 1, words.length - tail.length);
-  if (words[at] !== "serve") {
-    return { words: [...words.slice(0, at + 1), ...withHosts(flags, context), ...tail] };
+  const [head, tail] = [args.slice(0, at), endAt < 0 ? [] : args.slice(endAt)];
+  const flags = args.slice(at + 1, args.length - tail.length);
+  if (args[at] !== "serve") {
+    return { args: [...args.slice(0, at + 1), ...withHosts(flags, context), ...tail] };
   }
   const { serve, others } = takeAddress(flags);
   const source = `globalThis[Symbol.for("${SERVE_ADDRESS}")]=${JSON.stringify(serve)}`;
   const preload = context.quote(`--preload=data:text/javascript;base64,${btoa(source)}`);
   // `deno serve` may listen without a permission.
   const hosts = [...context.hosts, serve.hostname.includes(":") ? `[${serve.hostname}]` : serve.hostname];
-  return { words: [...head, "run", preload, ...withHosts(others, { ...context, hosts }), ...tail], serve };
+  return { args: [...head, "run", preload, ...withHosts(others, { ...context, hosts }), ...tail], serve };
 }
 
 function takeAddress(

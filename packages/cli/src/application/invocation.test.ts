@@ -5,18 +5,18 @@ import { expect, onTestFinished, test } from "vitest";
 import { planInvocation } from "./invocation.ts";
 
 function planOf(command: string, files: Record<string, object | string> = {}) {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-task-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  mkdirSync(join(folder, "src"));
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-task-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  mkdirSync(join(directory, "src"));
   for (const [name, content] of Object.entries(files)) {
-    writeFileSync(join(folder, name), typeof content === "string" ? content : JSON.stringify(content));
+    writeFileSync(join(directory, name), typeof content === "string" ? content : JSON.stringify(content));
   }
-  const plan = planInvocation(command.split(" "), join(folder, "src"), ["127.0.0.1"]);
+  const plan = planInvocation(command.split(" "), join(directory, "src"), ["127.0.0.1"]);
   return {
     ...plan,
-    text: plan.words
+    text: plan.args
       .join(" ")
-      .replace(folder, "DIR")
+      .replace(directory, "DIR")
       .replace(/ '?--preload=data:\S+/g, ""),
   };
 }
@@ -48,7 +48,7 @@ test("invocation: a task is found above the directory, in JSON with comments, an
 
 test("invocation: a script keeps its pre and post scripts, and nested tasks and NODE_OPTIONS keep the hook", () => {
   const scripts = { prestart: "a", start: "deno task api", poststart: "b", api: "NODE_OPTIONS=-x node a.js" };
-  expect(planOf("deno task start 1", { "package.json": { scripts } }).words.at(-1)).toBe(
+  expect(planOf("deno task start 1", { "package.json": { scripts } }).args.at(-1)).toBe(
     `(deno task prestart && deno task -q --eval '(NODE_OPTIONS="$NODE_OPTIONS "-x node a.js)' 1 && deno task poststart)`,
   );
 });

@@ -4,7 +4,7 @@ import { type CommandContext, findSubcommand, rewriteDenoCommand } from "./deno-
 import { findProject, type Project } from "./project-tasks.ts";
 
 export interface Invocation {
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   /** The port of a `deno serve`. */
   readonly servePort: number | undefined;
@@ -18,27 +18,27 @@ const FRONTEND_COMMAND = new RegExp(`(?:^|[\\s"':/])(?:${FRONTEND_TOOLS})(?:@\\S
 const SERVER_COMMAND = /\b(?:deno +(?:run|serve)|node|nodemon|tsx|ts-node)\b(?! +--run)/;
 
 /** @param hosts of the supervisor and the cluster */
-export function planInvocation(words: readonly string[], folder: string, hosts: readonly string[]): Invocation {
-  const nearest = findProject(folder, () => true);
-  const hasSeparateFrontend = startsSeparateFrontend(words.join(" "), nearest);
-  const taskAt = findSubcommand(words, /^task$/);
+export function planInvocation(args: readonly string[], directory: string, hosts: readonly string[]): Invocation {
+  const nearest = findProject(directory, () => true);
+  const hasSeparateFrontend = startsSeparateFrontend(args.join(" "), nearest);
+  const taskAt = findSubcommand(args, /^task$/);
   if (taskAt < 0) {
-    const { words: rewritten, serve } = rewriteDenoCommand(words, { project: nearest, hosts, quote: (text) => text });
+    const { args: rewritten, serve } = rewriteDenoCommand(args, { project: nearest, hosts, quote: (text) => text });
     return {
-      words: rewritten,
+      args: rewritten,
       environment: serve ? { DENO_AUTO_SERVE: "1" } : {},
       servePort: serve?.port,
       hasSeparateFrontend,
     };
   }
-  const nameAt = words.findIndex((word, i) => i > taskAt && word !== "-q" && word !== "--quiet");
-  const name = words[nameAt] ?? "";
-  const project = findProject(folder, ({ tasks }) => tasks.has(name));
+  const nameAt = args.findIndex((word, i) => i > taskAt && word !== "-q" && word !== "--quiet");
+  const name = args[nameAt] ?? "";
+  const project = findProject(directory, ({ tasks }) => tasks.has(name));
   const rewriter = project && new TaskRewriter({ project, hosts, quote });
-  const script = rewriter?.findScript(name, words.slice(nameAt + 1).map(quote));
-  const rewritten = project && script ? [...words.slice(0, nameAt), "--cwd", project.folder, "--eval", script] : words;
+  const script = rewriter?.findScript(name, args.slice(nameAt + 1).map(quote));
+  const rewritten = project && script ? [...args.slice(0, nameAt), "--cwd", project.directory, "--eval", script] : args;
   return {
-    words: rewritten,
+    args: rewritten,
     environment: {},
     servePort: hasSeparateFrontend ? undefined : rewriter?.servePort,
     hasSeparateFrontend,
@@ -96,15 +96,15 @@ class TaskRewriter {
 
   #rewrite(command: string): string {
     return keepingNodeOptions(command).replace(SIMPLE_COMMAND, (text) => {
-      const words = text.match(SHELL_WORD) ?? [];
-      const taskAt = findSubcommand(words, /^task$/);
+      const args = text.match(SHELL_WORD) ?? [];
+      const taskAt = findSubcommand(args, /^task$/);
       if (taskAt >= 0) {
-        const script = this.findScript(words[taskAt + 1] ?? "", words.slice(taskAt + 2));
-        return script === undefined ? text : [...words.slice(0, taskAt + 1), "-q", "--eval", quote(script)].join(" ");
+        const script = this.findScript(args[taskAt + 1] ?? "", args.slice(taskAt + 2));
+        return script === undefined ? text : [...args.slice(0, taskAt + 1), "-q", "--eval", quote(script)].join(" ");
       }
-      const { words: rewritten, serve } = rewriteDenoCommand(words, this.#context);
+      const { args: rewritten, serve } = rewriteDenoCommand(args, this.#context);
       this.servePort ??= serve?.port;
-      return rewritten.join() === words.join() ? text : `${serve ? "DENO_AUTO_SERVE=1 " : ""}${rewritten.join(" ")}`;
+      return rewritten.join() === args.join() ? text : `${serve ? "DENO_AUTO_SERVE=1 " : ""}${rewritten.join(" ")}`;
     });
   }
 }
@@ -125,13 +125,13 @@ function quote(text: string): string {
 function startsSeparateFrontend(command: string, project: Project | undefined): boolean {
   const commands = new Set([command]);
   for (const text of commands) {
-    const words = text.split(/[\s"']+/).map((word) => word.replace(/^p?npm:/, ""));
+    const args = text.split(/[\s"']+/).map((word) => word.replace(/^p?npm:/, ""));
     for (const [name, task] of project?.tasks ?? []) {
       const isMentioned = (word: string, i: number): boolean =>
         word.endsWith("*")
           ? name.startsWith(word.slice(0, -1))
-          : word === name && !FRONTEND_COMMAND.test(words[i - 1] ?? "");
-      if (words.some(isMentioned)) {
+          : word === name && !FRONTEND_COMMAND.test(args[i - 1] ?? "");
+      if (args.some(isMentioned)) {
         commands.add(task.command).add(`deno task ${task.dependencies.join(" ")}`);
       }
     }

@@ -5,23 +5,23 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { type HookConfig, nodeOptionsOf, type PortTable } from "@kvorum/hook/dev-protocol";
-import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/runtime/files";
+import { KVORUM_DIRECTORY, provideBuildTool } from "@kvorum/runtime/files";
 
 const NODE_MAJOR_MIN = 22;
 
-/** The published package includes the bundle. A clone builds it from its current sources, into `temporaryFolder`. */
+/** The published package includes the bundle. A clone builds it from its current sources, into `temporaryDirectory`. */
 export async function readPreloadBundle(
   name: "dev-preload" | "replay-preload",
-  temporaryFolder: string,
+  temporaryDirectory: string,
 ): Promise<string> {
   const file = `${name}.cjs`;
   if (!import.meta.url.endsWith(".ts")) {
     return await readFile(join(import.meta.dirname, file), "utf8");
   }
   const tsdown = await provideBuildTool("tsdown");
-  const words = [tsdown, "--filter", name, "--out-dir", temporaryFolder, "--no-clean"];
-  await promisify(execFile)(process.execPath, words, { cwd: KVORUM_FOLDER });
-  return await readFile(join(temporaryFolder, file), "utf8");
+  const args = [tsdown, "--filter", name, "--out-dir", temporaryDirectory, "--no-clean"];
+  await promisify(execFile)(process.execPath, args, { cwd: KVORUM_DIRECTORY });
+  return await readFile(join(temporaryDirectory, file), "utf8");
 }
 
 /** @returns the value of NODE_OPTIONS that loads it */

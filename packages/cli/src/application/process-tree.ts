@@ -21,13 +21,13 @@ export class ProcessTree {
 
   /** @throws KvorumError invalid_argument — the program cannot be started */
   static async start(
-    words: readonly string[],
+    args: readonly string[],
     options: Pick<SpawnOptions, "cwd" | "env" | "stdio">,
   ): Promise<ProcessTree> {
-    const [program = "", ...rest] = words;
+    const [program = "", ...rest] = args;
     // On Windows npm installs commands as .cmd files, which only a shell can run. Elsewhere `detached` makes a process group.
     const child = IS_WINDOWS
-      ? spawn(words.map(quoteForCmd).join(" "), { ...options, shell: true })
+      ? spawn(args.map(quoteForCmd).join(" "), { ...options, shell: true })
       : spawn(program, rest, { ...options, detached: true });
     const tree = new ProcessTree(child);
     await once(child, "spawn").catch((cause: NodeJS.ErrnoException) => {

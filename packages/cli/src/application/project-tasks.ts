@@ -9,7 +9,7 @@ export interface Task {
 }
 
 export interface Project {
-  readonly folder: string;
+  readonly directory: string;
   readonly tasks: ReadonlyMap<string, Task>;
   /** The hosts that a permission set allows; true: all. */
   readonly netOfSet: (name: string) => readonly string[] | boolean;
@@ -34,10 +34,12 @@ const configSchema = z.object({
 });
 
 /** The nearest project at or above the directory that satisfies `isWanted`. */
-export function findProject(folder: string, isWanted: (project: Project) => boolean): Project | undefined {
-  const configs = ["package.json", "deno.jsonc", "deno.json"].flatMap((file) => readConfig(join(folder, file)) ?? []);
+export function findProject(directory: string, isWanted: (project: Project) => boolean): Project | undefined {
+  const configs = ["package.json", "deno.jsonc", "deno.json"].flatMap(
+    (file) => readConfig(join(directory, file)) ?? [],
+  );
   const project: Project = {
-    folder,
+    directory,
     tasks: new Map(configs.flatMap(({ tasks, scripts }) => [...tasksOfScripts(scripts), ...Object.entries(tasks)])),
     netOfSet: (name) => {
       const set = configs.at(-1)?.permissions[name];
@@ -47,7 +49,7 @@ export function findProject(folder: string, isWanted: (project: Project) => bool
   if (configs.length > 0 && isWanted(project)) {
     return project;
   }
-  return dirname(folder) === folder ? undefined : findProject(dirname(folder), isWanted);
+  return dirname(directory) === directory ? undefined : findProject(dirname(directory), isWanted);
 }
 
 /** A script of package.json runs between its `pre` and `post` scripts. */

@@ -56,7 +56,7 @@ export function objectName(
 
 /** Null: not an object of an archive. */
 export function parseName(name: string): ParsedName | null {
-  const [, version, history, folder, numbers, kind = folder, count] = NAME.exec(name) ?? [];
+  const [, version, history, directory, numbers, kind = directory, count] = NAME.exec(name) ?? [];
   return history === undefined || numbers === undefined || kind === "bases"
     ? null
     : {

@@ -8,19 +8,19 @@ import type { ObjectStore } from "./object-store.ts";
 const S3 = /^s3:\/\//i;
 
 /** False for a backup file. */
-export function isArchiveLocation(startFolder: string, location: string): boolean {
+export function isArchiveLocation(startDirectory: string, location: string): boolean {
   return (
-    S3.test(location) || statSync(resolve(startFolder, location), { throwIfNoEntry: false })?.isDirectory() === true
+    S3.test(location) || statSync(resolve(startDirectory, location), { throwIfNoEntry: false })?.isDirectory() === true
   );
 }
 
 /** @throws KvorumError invalid_argument — another kind of URL, or a file */
-export async function openStore(startFolder: string, location: string, signal: AbortSignal): Promise<ObjectStore> {
+export async function openStore(startDirectory: string, location: string, signal: AbortSignal): Promise<ObjectStore> {
   if (S3.test(location)) {
     const { openS3Store } = await import("./s3-store.ts");
     return openS3Store(location, signal);
   }
-  const path = resolve(startFolder, location);
+  const path = resolve(startDirectory, location);
   if (/^(?:\w\w+:\/|$)/.test(location) || statSync(path, { throwIfNoEntry: false })?.isDirectory() === false) {
     throw new KvorumError(
       "invalid_argument",

@@ -15,15 +15,15 @@ import { type Found, findTarget, type Target } from "./target.ts";
 export async function openArchivePoint(
   store: ObjectStore,
   target: Target,
-  { folder, signal }: { readonly folder: string; readonly signal: AbortSignal },
+  { directory, signal }: { readonly directory: string; readonly signal: AbortSignal },
 ): Promise<RestoreSource> {
   const found = await findTarget(store, target);
-  const directory = join(folder, ".replay");
+  const scratch = join(directory, ".replay");
   await using opened = new AsyncDisposableStack();
   // An interrupted restore may have left it.
-  await rm(directory, { recursive: true, force: true });
-  opened.defer(() => rm(directory, { recursive: true, force: true }));
-  const { state } = opened.use(await openLmdbStores({ directory, identity: STORE_IDENTITY, isAlone: true }));
+  await rm(scratch, { recursive: true, force: true });
+  opened.defer(() => rm(scratch, { recursive: true, force: true }));
+  const { state } = opened.use(await openLmdbStores({ directory: scratch, identity: STORE_IDENTITY, isAlone: true }));
   const { versionstamp, epoch, index, atMs, isDigestVerified } = await replay(store, found, state, signal);
   const { history, branchIndex } = found.range;
   const rows = state.read(() => TABLES.reduce((sum, table) => sum + state.countRows(table), 0));

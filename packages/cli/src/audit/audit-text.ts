@@ -1,9 +1,11 @@
 // Formats an audit's findings as text: a table of reads by reader, and the worst examples.
+
+import { formatCount, formatLatency } from "@kvorum/base";
 import type { AuditedReads, AuditFindings, FoundExample } from "@kvorum/measurements";
+import type { Column } from "@kvorum/scenario/table";
 import { AUDIT_EXAMPLES_SHOWN_MAX } from "../limits.ts";
-import { counted } from "../output/counted.ts";
 import type { Paint } from "../output/paint.ts";
-import { type Column, formatTable } from "../output/table.ts";
+import { formatTable } from "../output/table.ts";
 import type { ClusterAudit } from "./cluster-audit.ts";
 
 const CLIENT_ID_SHOWN = 8;
@@ -39,7 +41,7 @@ export function formatAudit(audit: ClusterAudit, findings: AuditFindings, paint:
 
 function formatReads(found: AuditedReads, paint: Paint): readonly string[] {
   const { group, reads, stale, staleness, readYourWrites, monotonicReads } = found;
-  const age = (percentile: number): string => (stale === 0 ? "" : formatMs(staleness.percentileMs(percentile)));
+  const age = (percentile: number): string => (stale === 0 ? "" : formatLatency(staleness.percentileMs(percentile)));
   const violations = (count: number): string => (count === 0 ? "" : paint.bad(String(count)));
   const place = group.database === "" ? group.keyPrefix : `${group.database} ${group.keyPrefix}`;
   return [
@@ -88,8 +90,8 @@ function sentenceOf(example: FoundExample): string {
     case "monotonic_reads":
       return `${read}, and did not ${see} a write of ${writer}, ${committed}, that it had already seen`;
     case "stale": {
-      const more = versionsMissed === 1 ? "" : `, and ${counted(versionsMissed - 1, "later one")}`;
-      return `${read}, ${formatMs(stalenessMs)} after a write of ${writer} that it did not ${see}, ${committed}${more}`;
+      const more = versionsMissed === 1 ? "" : `, and ${formatCount(versionsMissed - 1, "later one")}`;
+      return `${read}, ${formatLatency(stalenessMs)} after a write of ${writer} that it did not ${see}, ${committed}${more}`;
     }
   }
 }
@@ -97,7 +99,7 @@ function sentenceOf(example: FoundExample): string {
 function verdictOn({ groups, totals, readsUnjudged }: AuditFindings, paint: Paint): string {
   const { reads, stale, readYourWrites, monotonicReads } = totals;
   const more = readsUnjudged === 0 ? "" : `, and up to ${readsUnjudged} more that could not be checked`;
-  const summary = `${counted(reads, "eventual read")}: ${stale} stale${more}`;
+  const summary = `${formatCount(reads, "eventual read")}: ${stale} stale${more}`;
   const isWatchStale = groups.some(({ group, stale: ofGroup }) => group.readKind === "watch" && ofGroup > 0);
   const hint = isWatchStale ? `${HINT}, and is the only level that helps a watch` : HINT;
   if (readYourWrites + monotonicReads > 0) {
@@ -125,15 +127,15 @@ function notesOn({ silent, restarted, waiting }: ClusterAudit, findings: AuditFi
     ),
     ...(readsUngrouped === 0
       ? []
-      : [`${counted(readsUngrouped, "read")} are not grouped: the group limit was reached`]),
+      : [`${formatCount(readsUngrouped, "read")} are not grouped: the group limit was reached`]),
     ...(readsUnjudged === 0
       ? []
       : [
-          `${counted(readsUnjudged, "read")} could not be checked: a snapshot or a failover skipped what they missed, or too many were pending`,
+          `${formatCount(readsUnjudged, "read")} could not be checked: a snapshot or a failover skipped what they missed, or too many were pending`,
         ]),
     ...(readsUncompared === 0
       ? []
-      : [`${counted(readsUncompared, "stale read")} were not compared with the responses of other datacenters`]),
+      : [`${formatCount(readsUncompared, "stale read")} were not compared with the responses of other datacenters`]),
     ...(hasNameless ? [NAMELESS] : []),
   ];
 }
@@ -149,10 +151,6 @@ function writerOf({ writerName, missed, clientId, group }: FoundExample): string
     return writerName;
   }
   return writer === null ? "the cluster or an unnamed client" : `client ${writer.slice(0, CLIENT_ID_SHOWN)}…`;
-}
-
-function formatMs(ms: number): string {
-  return ms < 10 ? `${ms.toFixed(1)} ms` : `${Math.round(ms)} ms`;
 }
 
 function formatTime(atMs: number): string {

@@ -1,8 +1,9 @@
 // The findings of `kvorum audit report`, filtered by its options.
-import { type AuditFindings, mergeAudits } from "@kvorum/measurements";
+
+import { versionstampToHex } from "@kvorum/keyspace";
+import { type AuditedReads, type AuditFindings, type FoundExample, mergeAudits } from "@kvorum/measurements";
 import type { CommandReport } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
-import { auditDocument } from "./audit-document.ts";
 import { formatAudit } from "./audit-text.ts";
 import { type AuditConnections, type ClusterAudit, takeAudit } from "./cluster-audit.ts";
 
@@ -70,4 +71,60 @@ function findingsOf({ groups }: AuditFindings, finding: "stale" | "violations"):
       sum + (finding === "stale" ? stale : readYourWrites + monotonicReads),
     0,
   );
+}
+
+/** An audit's findings for scripts. */
+function auditDocument(audit: ClusterAudit, findings: AuditFindings): object {
+  const { plan, status, audits, silent, restarted, waiting } = audit;
+  const { groups, examples, totals, readsUngrouped, readsUnjudged, readsUncompared } = findings;
+  return {
+    auditId: plan.auditId,
+    status,
+    startedAt: new Date(Math.min(...audits.map(({ startedAtMs }) => startedAtMs))).toISOString(),
+    prefixParts: plan.prefixParts,
+    silent,
+    restarted,
+    waiting,
+    readsUngrouped,
+    readsUnjudged,
+    readsUncompared,
+    ...totals,
+    groups: groups.map(groupDocument),
+    examples: examples.map(exampleDocument),
+  };
+}
+
+function groupDocument({ group, staleness, ...counts }: AuditedReads): object {
+  const { datacenters, reads, stale, versionsMissedMax, readYourWrites, monotonicReads } = counts;
+  return {
+    ...group,
+    datacenters,
+    reads,
+    stale,
+    stalenessMs: staleness.distribution(),
+    versionsMissedMax,
+    readYourWrites,
+    monotonicReads,
+  };
+}
+
+function exampleDocument({ kind, group, datacenter, clientId, writerName, ...read }: FoundExample): object {
+  const { readAtMs, position, stalenessMs, versionsMissed, missed } = read;
+  return {
+    kind,
+    ...group,
+    datacenter,
+    clientId,
+    readAt: new Date(readAtMs).toISOString(),
+    readAtEntry: position,
+    stalenessMs,
+    versionsMissed,
+    missed: {
+      key: missed.key,
+      versionstamp: versionstampToHex(missed.versionstamp),
+      committedAt: new Date(missed.committedAtMs).toISOString(),
+      writer: missed.writer,
+      writerName,
+    },
+  };
 }

@@ -10,8 +10,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { Backup } from "./read-backup.ts";
 import { type WrittenBackup, writeBackup } from "./write-backup.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "kvorum-backup-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "kvorum-backup-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const ROWS: readonly StateRow[] = Array.from({ length: 7 }, (_, number) => ({
   table: number < 5 ? "records" : "meta",
@@ -43,7 +43,7 @@ async function* chunks(): AsyncGenerator<StateChunk> {
 function write(name: string, from: AsyncIterable<StateChunk> = chunks()): Promise<WrittenBackup> {
   return writeBackup({
     chunks: from,
-    nameFor: () => join(folder, name),
+    nameFor: () => join(directory, name),
     signal: new AbortController().signal,
     onProgress: () => {},
   });
@@ -69,7 +69,7 @@ test("writeBackup: what it wrote is read back, row by row", async () => {
 
 test("verifyBackup: a flipped bit is rejected at any offset", async () => {
   const bytes = readFileSync(whole.file);
-  const copy = join(folder, "flipped");
+  const copy = join(directory, "flipped");
   await fc.assert(
     fc.asyncProperty(fc.nat(bytes.length - 1), fc.nat(7), async (at, bit) => {
       const flipped = Buffer.from(bytes);
@@ -84,21 +84,21 @@ test("verifyBackup: a flipped bit is rejected at any offset", async () => {
 test("verifyBackup: a truncated file, or one with trailing data, is rejected", async () => {
   const bytes = readFileSync(whole.file);
   for (const other of [bytes.subarray(0, -1), bytes.subarray(0, 10), Buffer.concat([bytes, Buffer.from("x")])]) {
-    const file = join(folder, "other");
+    const file = join(directory, "other");
     writeFileSync(file, other);
     await expect(verifyBackup(file)).rejects.toMatchObject({ code: "data_corrupt" });
   }
 });
 
 test("verifyBackup: an export, a directory and a truncated gzip stream each get a specific error", async () => {
-  const file = join(folder, "other");
+  const file = join(directory, "other");
   writeFileSync(file, '{"kvorum":"records","version":1,"database":""}\n');
   await expect(verifyBackup(file)).rejects.toThrow(
     /other is not a backup: it is an export \(kvorum import reads it\)$/,
   );
   writeFileSync(file, gzipSync(readFileSync(whole.file)).subarray(0, -20));
   await expect(verifyBackup(file)).rejects.toThrow(/its gzip stream is damaged/);
-  await expect(verifyBackup(folder)).rejects.toThrow(/is a folder/);
+  await expect(verifyBackup(directory)).rejects.toThrow(/is a directory/);
 });
 
 test("writeBackup: an incomplete or corrupted state stream leaves no file", async () => {
@@ -114,7 +114,7 @@ test("writeBackup: an incomplete or corrupted state stream leaves no file", asyn
   }
   await expect(write("cut", cut())).rejects.toMatchObject({ code: "data_corrupt" });
   await expect(write("changed", changed())).rejects.toMatchObject({ code: "data_corrupt" });
-  expect(readdirSync(folder).filter((name) => /cut|changed/.test(name))).toEqual([]);
+  expect(readdirSync(directory).filter((name) => /cut|changed/.test(name))).toEqual([]);
 });
 
 test("writeBackup: a missing directory is a usage error", async () => {

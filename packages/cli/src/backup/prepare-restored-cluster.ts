@@ -9,10 +9,10 @@ import type { Topology } from "@kvorum/wan";
 import { drawRestore, type RestoreSource, restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
 
 export interface PrepareOptions {
-  /** @param folder the target, in which it may create a hidden directory */
-  readonly open: (folder: string) => Promise<RestoreSource>;
-  readonly startFolder: string;
-  readonly dataFolder: string;
+  /** @param directory the target, in which it may create a hidden directory */
+  readonly open: (directory: string) => Promise<RestoreSource>;
+  readonly startDirectory: string;
+  readonly dataDirectory: string;
   readonly topology: Topology;
   readonly seed: number;
   /** Prepares one data directory per datacenter, to be copied to its host. Absent: creates a local cluster. */
@@ -36,9 +36,9 @@ export interface PreparedCluster {
  */
 export function prepareRestoredCluster(options: PrepareOptions): Promise<PreparedCluster> {
   const { hosts, signal, onProgress } = options;
-  return restoreInto(options, async (backup, folder) => {
+  return restoreInto(options, async (backup, directory) => {
     const settings = { ...options, settings: {}, detached: true };
-    const record = hosts === undefined ? await createRecord(planCluster(settings), settings) : { ...hosts, folder };
+    const record = hosts === undefined ? await createRecord(planCluster(settings), settings) : { ...hosts, directory };
     await restoreCluster({ backup, record, signal, onProgress });
     // Written last: without a record the directory is not a cluster.
     if (hosts === undefined) {
@@ -59,24 +59,24 @@ export function prepareRestoredStore(options: SourceAndTarget): Promise<Restored
   });
 }
 
-type SourceAndTarget = Pick<PrepareOptions, "open" | "startFolder" | "dataFolder" | "signal" | "onProgress">;
+type SourceAndTarget = Pick<PrepareOptions, "open" | "startDirectory" | "dataDirectory" | "signal" | "onProgress">;
 
 async function restoreInto<T>(
-  { open, startFolder, dataFolder, onProgress }: SourceAndTarget,
-  fill: (backup: RestoreSource, folder: string) => Promise<T>,
+  { open, startDirectory, dataDirectory, onProgress }: SourceAndTarget,
+  fill: (backup: RestoreSource, directory: string) => Promise<T>,
 ): Promise<T> {
-  const folder = resolve(startFolder, dataFolder);
-  if (listForeignFiles(folder).length > 0) {
-    throw new KvorumError("invalid_argument", `a backup is restored into an empty folder; ${folder} is not`);
+  const directory = resolve(startDirectory, dataDirectory);
+  if (listForeignFiles(directory).length > 0) {
+    throw new KvorumError("invalid_argument", `a backup is restored into an empty directory; ${directory} is not`);
   }
   onProgress(null);
-  const isNew = !existsSync(folder);
+  const isNew = !existsSync(directory);
   try {
-    await using backup = await open(folder);
-    return await fill(backup, folder);
+    await using backup = await open(directory);
+    return await fill(backup, directory);
   } catch (error) {
     // Keep an existing directory and its hidden files: it may be a mount point.
-    const made = isNew ? [folder] : listForeignFiles(folder).map((name) => join(folder, name));
+    const made = isNew ? [directory] : listForeignFiles(directory).map((name) => join(directory, name));
     await Promise.all(made.map((path) => rm(path, { recursive: true, force: true })));
     throw error;
   }

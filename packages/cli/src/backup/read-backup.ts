@@ -127,7 +127,7 @@ async function openInput(file: string, signal: AbortSignal | undefined): Promise
   };
   const stats = await stat(file).catch(refuse);
   if (stats.isDirectory()) {
-    throw new KvorumError("invalid_argument", `${file} is a folder: name the file of a backup`);
+    throw new KvorumError("invalid_argument", `${file} is a directory: name the file of a backup`);
   }
   return stats.isFile() ? await open(file, "r").catch(refuse) : await copyToSpool(createReadStream(file), signal);
 }

@@ -1,11 +1,11 @@
 // kvorum adversary on | off: eventual reads return the stalest value that the model allows, to expose bugs early.
 
 import { LiveCluster, mustFindCluster } from "@kvorum/cluster";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import { ADVERSARY_BOUND_MS_DEFAULT, ADVERSARY_BOUND_MS_MAX, ADVERSARY_BOUND_MS_MIN } from "../limits.ts";
 
 interface AdversaryOptions extends OutputOptions {
@@ -13,26 +13,26 @@ interface AdversaryOptions extends OutputOptions {
 }
 
 export function createAdversaryCommand(context: CliContext): Command {
-  const on = new Command("on")
+  const on = new CliCommand("on")
     .description("delay the visibility of writes to eventual reads at every datacenter")
     .addOption(
       new Option("--bound <duration>", "eventual reads miss writes that are more recent than this")
         .default(ADVERSARY_BOUND_MS_DEFAULT, "2s")
         .argParser(durationMsBetween(ADVERSARY_BOUND_MS_MIN, ADVERSARY_BOUND_MS_MAX)),
     )
-    .addHelpText("after", examplesText("kvorum adversary on --bound 2s"))
+    .examples("kvorum adversary on --bound 2s")
     .action((options: AdversaryOptions & { readonly bound: number }) =>
       runCommand(context, options, () => configure(context, options, options.bound)),
     );
-  const off = new Command("off")
+  const off = new CliCommand("off")
     .description("serve eventual reads from each replica's latest state again")
-    .addHelpText("after", examplesText("kvorum adversary off"))
+    .examples("kvorum adversary off")
     .action((options: AdversaryOptions) => runCommand(context, options, () => configure(context, options, null)));
-  const adversary = new Command("adversary").description(
+  const adversary = new CliCommand("adversary").description(
     "make eventual reads stale on purpose, to test an application",
   );
   for (const command of [on, off]) {
-    adversary.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));
+    adversary.addCommand(command.sharedOptions("cluster", "json"));
   }
   return adversary;
 }
@@ -42,7 +42,7 @@ async function configure(
   options: AdversaryOptions,
   adversaryBoundMs: number | null,
 ): Promise<CommandReport> {
-  await using cluster = new LiveCluster(mustFindCluster(context.folder, options.cluster));
+  await using cluster = new LiveCluster(mustFindCluster(context.directory, options.cluster));
   await cluster.setAdversary(adversaryBoundMs);
   const text =
     adversaryBoundMs === null

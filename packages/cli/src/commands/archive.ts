@@ -1,8 +1,8 @@
 // kvorum archive: continuous backup to S3 or a directory.
 import { setTimeout as delay } from "node:timers/promises";
-import { findDurationMs } from "@kvorum/base";
+import { findDurationMs, formatCount } from "@kvorum/base";
 import { type ClusterClock, mustFindCluster } from "@kvorum/cluster";
-import { Command, InvalidArgumentError, Option } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import type { Point } from "../archive/archive-format.ts";
 import { Archiver, type ArchiverEvent } from "../archive/archiver.ts";
 import type { Range } from "../archive/catalog.ts";
@@ -14,9 +14,8 @@ import { verifyArchive } from "../archive/verify-archive.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand, writeReport } from "../frame/run-command.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import { ARCHIVE_RETENTION_MS_DEFAULT, ARCHIVE_RETENTION_MS_MIN } from "../limits.ts";
-import { counted } from "../output/counted.ts";
 import { formatTable } from "../output/table.ts";
 
 interface RunOptions extends OutputOptions {
@@ -37,29 +36,27 @@ const CLOCK: ClusterClock = {
     delay(Math.max(0, atMs - performance.now()), undefined, { signal }).catch(() => undefined),
 };
 
-export function createArchiveCommand(context: CliContext): Command {
-  const subcommand = <Options extends OutputOptions>(name: string, description: string, work: Work<Options>): Command =>
-    new Command(name)
+export function createArchiveCommand(context: CliContext): CliCommand {
+  const subcommand = <Options extends OutputOptions>(
+    name: string,
+    description: string,
+    work: Work<Options>,
+  ): CliCommand =>
+    new CliCommand(name)
       .description(description)
       .argument("<archive>", "s3://BUCKET/PREFIX, with the standard AWS variables; or a directory")
-      .addOption(jsonOption())
-      .addHelpText(
-        "after",
-        examplesText(`kvorum archive ${name} s3://bucket/prefix`, `kvorum archive ${name} ./archive`),
-      )
+      .sharedOptions("json")
+      .examples(`kvorum archive ${name} s3://bucket/prefix`, `kvorum archive ${name} ./archive`)
       .action(async (location: string, options: Options) => {
         using interruption = new Interruption();
         const { signal } = interruption;
         await runCommand(context, { ...options, interruption }, async () =>
-          work(context, await openStore(context.folder, location, signal), { ...options, signal }),
+          work(context, await openStore(context.directory, location, signal), { ...options, signal }),
         );
       });
-  return new Command("archive")
+  return new CliCommand("archive")
     .description("back up continuously, so that `kvorum restore --to` can return to any point in time")
-    .addHelpText(
-      "after",
-      examplesText("kvorum archive run s3://bucket/prefix", "kvorum archive list s3://bucket/prefix"),
-    )
+    .examples("kvorum archive run s3://bucket/prefix", "kvorum archive list s3://bucket/prefix")
     .addCommand(
       subcommand("run", "archive every commit until stopped; resumes where the archive ends", run)
         .addOption(
@@ -67,7 +64,7 @@ export function createArchiveCommand(context: CliContext): Command {
             .argParser(retentionMs)
             .default(ARCHIVE_RETENTION_MS_DEFAULT, "7d"),
         )
-        .addOption(clusterOption()),
+        .sharedOptions("cluster"),
     )
     .addCommand(subcommand("list", "show the restorable ranges, as times and versionstamps", list))
     .addCommand(subcommand("verify", "read every object, and name those that are missing or damaged", verify));
@@ -83,7 +80,7 @@ function retentionMs(text: string): number {
 }
 
 const run: Work<RunOptions> = async (context, store, { signal, ...options }) => {
-  const nodes = connectNodes(mustFindCluster(context.folder, options.cluster), signal);
+  const nodes = connectNodes(mustFindCluster(context.directory, options.cluster), signal);
   const onEvent = (event: ArchiverEvent): void => {
     const time = new Date().toISOString();
     writeReport(context, options, { document: { time, ...event }, text: `${time} ${describeEvent(event)}\n` });
@@ -101,7 +98,7 @@ function describeEvent(event: ArchiverEvent): string {
     case "base":
       return `base at ${describePoint(event)}`;
     case "removed":
-      return `removed ${counted(event.objects, "object")} past the retention period`;
+      return `removed ${formatCount(event.objects, "object")} past the retention period`;
     case "failed":
       return `retrying: ${event.message}`;
   }
@@ -143,6 +140,6 @@ function describeRange({ history, bases: [base], pieces, to, branchIndex }: Rang
 const verify: Work<OutputOptions> = async (_context, store, { signal }) => {
   const { objects, problems } = await verifyArchive(store, signal);
   const ok = problems.length === 0;
-  const summary = `${counted(objects, "object")} read, ${ok ? "all intact" : counted(problems.length, "problem")}`;
+  const summary = `${formatCount(objects, "object")} read, ${ok ? "all intact" : formatCount(problems.length, "problem")}`;
   return { document: { ok, objects, problems }, text: `${[...problems, summary].join("\n")}\n`, exitCode: ok ? 0 : 1 };
 };

@@ -1,24 +1,17 @@
 // kvorum atomic: checks and mutations, all or nothing.
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  jsonOption,
-  regionOption,
-  timeoutOption,
-} from "../input/options.ts";
+import { CLIENT_OPTIONS, CliCommand } from "../input/options.ts";
 import { gatherSteps, STEPS_TEXT } from "../input/write-argument.ts";
 
 type AtomicOptions = ClientOptions & OutputOptions & { readonly expireIn?: number };
 
 export function createAtomicCommand(context: CliContext): Command {
-  return new Command("atomic")
+  return new CliCommand("atomic")
     .description("commit checks and mutations atomically; exits with 1 if a check fails")
     .argument("<steps...>", STEPS_TEXT)
     .addOption(
@@ -26,17 +19,10 @@ export function createAtomicCommand(context: CliContext): Command {
         wholeMsBetween(1, Number.MAX_SAFE_INTEGER),
       ),
     )
-    .addOption(databaseOption())
-    .addOption(regionOption())
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        `kvorum atomic check '["user",1]' null set '["user",1]' '{"name":"Ada"}' sum '["users"]' 1`,
-        `kvorum atomic delete '["cart",7]' enqueue '{"order":7}'`,
-      ),
+    .sharedOptions(...CLIENT_OPTIONS)
+    .examples(
+      `kvorum atomic check '["user",1]' null set '["user",1]' '{"name":"Ada"}' sum '["users"]' 1`,
+      `kvorum atomic delete '["cart",7]' enqueue '{"order":7}'`,
     )
     .action((steps: readonly string[], options: AtomicOptions) =>
       runCommand(context, options, () => atomic(context, steps, options)),

@@ -1,12 +1,12 @@
 // kvorum audit start | stop | report: which of an application's eventual reads were stale, and their call sites.
 
 import { ClusterConnections, mustFindCluster } from "@kvorum/cluster";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
-import { clusterOption, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { CliCommand, examplesText, integerBetween } from "../input/options.ts";
 import { AUDIT_MIN_AGE_MS_MAX, AUDIT_PREFIX_PARTS_DEFAULT, AUDIT_PREFIX_PARTS_MAX } from "../limits.ts";
 
 interface AuditOptions extends OutputOptions {
@@ -18,8 +18,8 @@ interface ReportOptions extends AuditOptions {
   readonly failOn?: "stale" | "violations";
 }
 
-export function createAuditCommand(context: CliContext): Command {
-  const audit = new Command("audit").description("find the stale eventual reads of an application").addHelpText(
+export function createAuditCommand(context: CliContext): CliCommand {
+  const audit = new CliCommand("audit").description("find the stale eventual reads of an application").addHelpText(
     "after",
     `${examplesText("kvorum audit start", "KVORUM_AUDIT=1 node app.ts", "kvorum audit report", "kvorum audit stop")}
 Only reads made while the audit runs are counted. With KVORUM_AUDIT=1 or openKv(…, { audit: true }), an SDK client also reports
@@ -28,34 +28,34 @@ responses; DENO_KV_ACCESS_TOKEN=TOKEN~NAME groups all connections of a program a
 `,
   );
   for (const command of [createStartCommand(context), createStopCommand(context), createReportCommand(context)]) {
-    audit.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));
+    audit.addCommand(command.sharedOptions("cluster", "json"));
   }
   return audit;
 }
 
-function createStartCommand(context: CliContext): Command {
-  return new Command("start")
+function createStartCommand(context: CliContext): CliCommand {
+  return new CliCommand("start")
     .description("start recording eventual reads at every datacenter; discards a running audit")
     .addOption(
       new Option("--prefix-parts <number>", "number of key parts by which reads are grouped")
         .default(AUDIT_PREFIX_PARTS_DEFAULT)
         .argParser(integerBetween(0, AUDIT_PREFIX_PARTS_MAX)),
     )
-    .addHelpText("after", examplesText("kvorum audit start", "kvorum audit start --prefix-parts 2"))
+    .examples("kvorum audit start", "kvorum audit start --prefix-parts 2")
     .action((options: AuditOptions & { readonly prefixParts: number }) =>
       runCommand(context, options, () => start(context, options)),
     );
 }
 
-function createStopCommand(context: CliContext): Command {
-  return new Command("stop")
+function createStopCommand(context: CliContext): CliCommand {
+  return new CliCommand("stop")
     .description("stop recording; the results remain available")
-    .addHelpText("after", examplesText("kvorum audit stop"))
+    .examples("kvorum audit stop")
     .action((options: AuditOptions) => runCommand(context, options, () => stop(context, options)));
 }
 
-function createReportCommand(context: CliContext): Command {
-  return new Command("report")
+function createReportCommand(context: CliContext): CliCommand {
+  return new CliCommand("report")
     .description("show stale reads by key prefix, region and call site, with their age and the worst cases")
     .addOption(
       new Option("--min-age <duration>", "show only groups with a read at least this stale")
@@ -68,7 +68,7 @@ function createReportCommand(context: CliContext): Command {
         "exit with 1 if such a read occurred, or if any or all reads were not checked",
       ).choices(["stale", "violations"] satisfies Finding[]),
     )
-    .addHelpText("after", examplesText("kvorum audit report --min-age 50", "kvorum audit report --fail-on violations"))
+    .examples("kvorum audit report --min-age 50", "kvorum audit report --fail-on violations")
     .action(async (options: ReportOptions) => {
       using interruption = new Interruption();
       await runCommand(context, { ...options, interruption }, () => report(context, options, interruption.signal));
@@ -81,7 +81,7 @@ async function start(
   context: CliContext,
   options: AuditOptions & { readonly prefixParts: number },
 ): Promise<CommandReport> {
-  using connections = new ClusterConnections(mustFindCluster(context.folder, options.cluster));
+  using connections = new ClusterConnections(mustFindCluster(context.directory, options.cluster));
   const { startAudit } = await import("../audit/cluster-audit.ts");
   const { wasRunning, silent } = await startAudit(connections, options);
   const begins = wasRunning ? "the audit is running; the previous one was discarded" : "the audit is running";
@@ -92,7 +92,7 @@ async function start(
 }
 
 async function stop(context: CliContext, options: AuditOptions): Promise<CommandReport> {
-  using connections = new ClusterConnections(mustFindCluster(context.folder, options.cluster));
+  using connections = new ClusterConnections(mustFindCluster(context.directory, options.cluster));
   const { stopAudit } = await import("../audit/cluster-audit.ts");
   const { wasRunning, silent } = await stopAudit(connections);
   const ends = wasRunning ? "the audit has ended" : "the audit had already ended";
@@ -103,7 +103,7 @@ async function stop(context: CliContext, options: AuditOptions): Promise<Command
 }
 
 async function report(context: CliContext, options: ReportOptions, signal: AbortSignal): Promise<CommandReport> {
-  using connections = new ClusterConnections(mustFindCluster(context.folder, options.cluster));
+  using connections = new ClusterConnections(mustFindCluster(context.directory, options.cluster));
   // Loads the histogram library on demand.
   const { reportAudit } = await import("../audit/report-audit.ts");
   return await reportAudit(connections, { ...options, paint: context.paint, signal });

@@ -13,14 +13,14 @@ import {
 } from "@kvorum/cluster";
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
-import { Command } from "commander";
+import type { Command } from "commander";
 import { type WrittenBackup, writeBackup } from "../backup/write-backup.ts";
 import { embeddedOption, findStore, readStoreState, type StoreOptions } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { createTransferProgress } from "../frame/transfer-progress.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import { resolveOutputPath, STDOUT_PATH } from "../output/output-file.ts";
 
 interface BackupOptions extends OutputOptions, StoreOptions {
@@ -28,7 +28,7 @@ interface BackupOptions extends OutputOptions, StoreOptions {
 }
 
 export function createBackupCommand(context: CliContext): Command {
-  return new Command("backup")
+  return new CliCommand("backup")
     .description("save a consistent snapshot of all databases, queues and expiry times, without blocking writes")
     .argument(
       "<file or dir>",
@@ -38,20 +38,17 @@ export function createBackupCommand(context: CliContext): Command {
       "--datacenter <datacenter>",
       "the replica to back up (default: the leader, which has every acknowledged commit)",
     )
-    .addOption(clusterOption())
+    .sharedOptions("cluster")
     .addOption(embeddedOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText("kvorum backup monday.backup", "kvorum backup ./backups --datacenter europe-west3-a"),
-    )
+    .sharedOptions("json")
+    .examples("kvorum backup monday.backup", "kvorum backup ./backups --datacenter europe-west3-a")
     .action((target: string, options: BackupOptions) => runBackup(context, target, options));
 }
 
 async function runBackup(context: CliContext, target: string, options: BackupOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const path = resolveOutputPath(context.folder, target);
+    const path = resolveOutputPath(context.directory, target);
     assertTarget(context, path, options);
     const save = (chunks: AsyncIterable<StateChunk>): Promise<WrittenBackup> =>
       takeBackup(context, { path, chunks, signal: interruption.signal });
@@ -59,7 +56,7 @@ async function runBackup(context: CliContext, target: string, options: BackupOpt
     if (store !== undefined) {
       return report(context, await save(readStoreState(store)));
     }
-    const node = await chooseNode(mustFindCluster(context.folder, options.cluster), options.datacenter);
+    const node = await chooseNode(mustFindCluster(context.directory, options.cluster), options.datacenter);
     return report(context, await withAdmin(node, (admin) => save(admin.readState())));
   });
 }

@@ -1,17 +1,17 @@
 // kvorum bench: benchmarks kvorum on this machine, against another store or the machine's baseline in the same run.
-import { KvorumError, mustExist } from "@kvorum/base";
+import { formatCount, KvorumError, mustExist } from "@kvorum/base";
 import type { BenchReport, GrowthBenchOptions } from "@kvorum/bench";
 import type { ClusterRecord } from "@kvorum/cluster";
-import { Argument, Command } from "commander";
+import type { Column } from "@kvorum/scenario/table";
+import { Argument, type Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { CliCommand, integerBetween } from "../input/options.ts";
 import { BENCH_RECORDS_MAX, DAY_MS } from "../limits.ts";
-import { counted } from "../output/counted.ts";
 import { type OutputFile, openOutputFile, resolveOutputPath } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
-import { type Column, formatTable } from "../output/table.ts";
+import { formatTable } from "../output/table.ts";
 
 const PARTS = ["cluster", "kv-connect", "embedded", "growth", "tls", "bulk"] as const;
 type Part = (typeof PARTS)[number];
@@ -48,7 +48,7 @@ interface BenchCommandOptions extends OutputOptions {
 }
 
 export function createBenchCommand(context: CliContext): Command {
-  return new Command("bench")
+  return new CliCommand("bench")
     .description("benchmark throughput and latency without the emulated WAN, against etcd or Deno if installed")
     .addArgument(
       new Argument(
@@ -67,17 +67,14 @@ export function createBenchCommand(context: CliContext): Command {
       "bulk: the number of records; repeat it for a growth curve (default: 200000, with --quick 50000)",
       (text: string, counts: readonly number[] = []) => [...counts, integerBetween(1, BENCH_RECORDS_MAX)(text)],
     )
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum bench",
-        "kvorum bench kv-connect",
-        "kvorum bench embedded",
-        "kvorum bench growth --chart growth.html",
-        "kvorum bench bulk --records 20000 --records 200000",
-        "kvorum bench --quick --json",
-      ),
+    .sharedOptions("json")
+    .examples(
+      "kvorum bench",
+      "kvorum bench kv-connect",
+      "kvorum bench embedded",
+      "kvorum bench growth --chart growth.html",
+      "kvorum bench bulk --records 20000 --records 200000",
+      "kvorum bench --quick --json",
     )
     .action((part: Part, options: BenchCommandOptions) => runBenchCommand(context, part, options));
 }
@@ -90,8 +87,8 @@ async function runBenchCommand(context: CliContext, part: Part, options: BenchCo
     if (misplaced !== undefined) {
       throw new KvorumError("invalid_argument", `${misplaced.flag} is for \`kvorum bench ${misplaced.part}\``);
     }
-    const chartFile = chart === undefined ? null : openOutputFile(resolveOutputPath(context.folder, chart), "w");
-    context.stderr.write(`this takes about ${counted(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
+    const chartFile = chart === undefined ? null : openOutputFile(resolveOutputPath(context.directory, chart), "w");
+    context.stderr.write(`this takes about ${formatCount(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
     const progress = createProgressLine(context.stderr, context.errorPaint);
     const onProgress = (message: string): void => progress.show(message, null);
     const report = await measure(
@@ -129,10 +126,16 @@ async function measure(part: Part, options: MeasureOptions, chartFile: OutputFil
   }
 }
 
-async function writeCertificates(folder: string, { id, datacenters }: ClusterRecord): Promise<void> {
+async function writeCertificates(directory: string, { id, datacenters }: ClusterRecord): Promise<void> {
   const { writeSecrets } = await import("../security/write-secrets.ts");
   const names = datacenters.map(({ datacenter }) => datacenter);
-  await writeSecrets({ folder, cluster: id, datacenters: names, hosts: [], expiresAt: new Date(Date.now() + DAY_MS) });
+  await writeSecrets({
+    directory,
+    cluster: id,
+    datacenters: names,
+    hosts: [],
+    expiresAt: new Date(Date.now() + DAY_MS),
+  });
 }
 
 function describe({ paint }: CliContext, { beside, rows, skipped }: BenchReport): CommandReport {

@@ -1,18 +1,27 @@
 // kvorum branch list | show | export | apply | certificate: inspects and recovers quarantined branches.
 
-import { type ClusterRecord, mustFindCluster, mustFindDatacenter, withAdmin } from "@kvorum/cluster";
+import { EPOCH_MAX, formatCount } from "@kvorum/base";
+import {
+  type ClusterRecord,
+  certifyLater,
+  LiveOperator,
+  mustFindCluster,
+  mustFindDatacenter,
+  withAdmin,
+} from "@kvorum/cluster";
 import type { BranchApplyProgress } from "@kvorum/protocol";
-import { Command, Option } from "commander";
+import { Option } from "commander";
+import { certificateDocument } from "../branch/certificate-document.ts";
 import { type CommandDocument, commandDocument } from "../branch/command-document.ts";
+import { formatLost } from "../branch/failover-text.ts";
 import { type FoundBranch, findBranches, mustFindBranch } from "../branch/find-branches.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { clusterOption, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { CliCommand, integerBetween } from "../input/options.ts";
 import { BRANCH_LIMIT_DEFAULT, BRANCH_LIMIT_MAX } from "../limits.ts";
 import { resolveOutputPath, STDOUT_PATH, writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { formatTable } from "../output/table.ts";
-import { createCertificateCommand } from "./branch-certificate.ts";
 
 interface BranchOptions extends OutputOptions {
   readonly cluster?: string;
@@ -20,8 +29,8 @@ interface BranchOptions extends OutputOptions {
 
 const EXAMPLE_ID = "epoch-0-after-1041";
 
-export function createBranchCommand(context: CliContext): Command {
-  const branch = new Command("branch").description("inspect and reapply writes that a forced failover quarantined");
+export function createBranchCommand(context: CliContext): CliCommand {
+  const branch = new CliCommand("branch").description("inspect and reapply writes that a forced failover quarantined");
   const commands = [
     createListCommand(context),
     createShowCommand(context),
@@ -30,25 +39,25 @@ export function createBranchCommand(context: CliContext): Command {
     createCertificateCommand(context),
   ];
   for (const command of commands) {
-    branch.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));
+    branch.addCommand(command.sharedOptions("cluster", "json"));
   }
   return branch;
 }
 
-function createListCommand(context: CliContext): Command {
-  return new Command("list")
+function createListCommand(context: CliContext): CliCommand {
+  return new CliCommand("list")
     .description("list the quarantined branches of all datacenters")
-    .addHelpText("after", examplesText("kvorum branch list"))
+    .examples("kvorum branch list")
     .action((options: BranchOptions) =>
       runCommand(context, options, async () => {
-        const branches = await findBranches(mustFindCluster(context.folder, options.cluster));
+        const branches = await findBranches(mustFindCluster(context.directory, options.cluster));
         return { document: { branches }, text: formatBranches(context, branches) };
       }),
     );
 }
 
-function createShowCommand(context: CliContext): Command {
-  return new Command("show")
+function createShowCommand(context: CliContext): CliCommand {
+  return new CliCommand("show")
     .description("show the commands of a branch in log order")
     .argument("<id>", "an id from `branch list`")
     .addOption(
@@ -56,10 +65,10 @@ function createShowCommand(context: CliContext): Command {
         .default(BRANCH_LIMIT_DEFAULT)
         .argParser(integerBetween(1, BRANCH_LIMIT_MAX)),
     )
-    .addHelpText("after", examplesText(`kvorum branch show ${EXAMPLE_ID}`))
+    .examples(`kvorum branch show ${EXAMPLE_ID}`)
     .action((id: string, options: BranchOptions & { readonly limit: number }) =>
       runCommand(context, options, async () => {
-        const record = mustFindCluster(context.folder, options.cluster);
+        const record = mustFindCluster(context.directory, options.cluster);
         const branch = await mustFindBranch(record, id);
         const commands = await Array.fromAsync(take(readCommands(record, branch), options.limit));
         return { document: { branch, commands }, text: formatCommands(context, branch, commands) };
@@ -67,18 +76,18 @@ function createShowCommand(context: CliContext): Command {
     );
 }
 
-function createExportCommand(context: CliContext): Command {
-  return new Command("export")
+function createExportCommand(context: CliContext): CliCommand {
+  return new CliCommand("export")
     .description("export a branch as JSON, one command per line")
     .argument("<id>", "an id from `branch list`")
     .option("--out <file>", "output file (default: standard output)")
-    .addHelpText("after", examplesText(`kvorum branch export ${EXAMPLE_ID} --out lost.ndjson`))
+    .examples(`kvorum branch export ${EXAMPLE_ID} --out lost.ndjson`)
     .action((id: string, options: BranchOptions & { readonly out?: string }) =>
       runCommand(context, options, async () => {
-        const record = mustFindCluster(context.folder, options.cluster);
+        const record = mustFindCluster(context.directory, options.cluster);
         const branch = await mustFindBranch(record, id);
         if (options.out !== undefined) {
-          return exportToFile(readCommands(record, branch), resolveOutputPath(context.folder, options.out));
+          return exportToFile(readCommands(record, branch), resolveOutputPath(context.directory, options.out));
         }
         const commands = await Array.fromAsync(readCommands(record, branch));
         return { document: { branch, commands }, text: commands.map(lineOf).join("") };
@@ -86,13 +95,13 @@ function createExportCommand(context: CliContext): Command {
     );
 }
 
-function createApplyCommand(context: CliContext): Command {
-  return new Command("apply")
+function createApplyCommand(context: CliContext): CliCommand {
+  return new CliCommand("apply")
     .description("reapply the writes of a branch in order, including their checks; client retries are deduplicated")
     .argument("<id>", "an id from `branch list`")
-    .addHelpText("after", examplesText(`kvorum branch apply ${EXAMPLE_ID}`))
+    .examples(`kvorum branch apply ${EXAMPLE_ID}`)
     .action((id: string, options: BranchOptions) =>
-      runCommand(context, options, async () => apply(context, mustFindCluster(context.folder, options.cluster), id)),
+      runCommand(context, options, async () => apply(context, mustFindCluster(context.directory, options.cluster), id)),
     );
 }
 
@@ -201,11 +210,42 @@ function formatCommands({ paint }: CliContext, branch: FoundBranch, commands: re
     const given = checks.length === 0 ? "" : ` given ${checks.length} checks`;
     return `${paint.faint(versionstamp)} ${committed ? "committed" : paint.warning("possibly uncommitted")}${given}  ${what}\n`;
   });
-  const count = commands.length === 1 ? "1 command" : `${commands.length} commands`;
+  const count = formatCount(commands.length, "command");
   return `${lines.join("")}${paint.faint(`${count} · kept by ${branch.datacenters.join(", ")}`)}\n`;
 }
 
 function formatProgress({ applied, checkFailed, alreadyThere, refused, refusal }: BranchApplyProgress): string {
   const refusals = refusal === null ? "" : ` (the last: ${refusal})`;
   return `applied ${applied} · check failed ${checkFailed} · already there ${alreadyThere} · refused ${refused}${refusals}`;
+}
+
+interface CertificateOptions extends OutputOptions {
+  readonly cluster?: string;
+  readonly epoch?: number;
+}
+
+/** kvorum branch certificate: what a forced failover lost, queried from the old voters once they are back. */
+function createCertificateCommand(context: CliContext): CliCommand {
+  return new CliCommand("certificate")
+    .description("list the writes that a forced failover lost, from the former voters that are reachable")
+    .argument("<voters...>", "all voters of the ended epoch, including those that are still down")
+    .addOption(
+      new Option("--epoch <number>", "the ended epoch (default: the most recent)").argParser(
+        integerBetween(0, EPOCH_MAX),
+      ),
+    )
+    .examples("kvorum branch certificate us-east4-a us-east4-b us-east4-c")
+    .action((names: readonly string[], options: CertificateOptions) =>
+      runCommand(context, options, async () => {
+        const record = mustFindCluster(context.directory, options.cluster);
+        const voters = [...new Set(names)].map((name) => mustFindDatacenter(record, name).datacenter);
+        using operator = new LiveOperator(record);
+        await operator.mustGetStatuses();
+        const { epoch, forkIndex, lost } = await certifyLater(operator, { epoch: options.epoch, voters });
+        return {
+          document: { epoch, forkIndex, voters, certificate: certificateDocument(lost) },
+          text: [`epoch ${epoch} ended after entry ${forkIndex}`, ...formatLost(lost), ""].join("\n"),
+        };
+      }),
+    );
 }

@@ -2,10 +2,10 @@
 import { resolve } from "node:path";
 import { loadTopology } from "@kvorum/cluster";
 import { datacentersOf } from "@kvorum/wan";
-import { Command } from "commander";
+import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { collect, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { CliCommand, collect, integerBetween } from "../input/options.ts";
 import { DAY_MS, VALID_DAYS_MAX } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 
@@ -18,7 +18,7 @@ interface CertOptions extends OutputOptions {
 }
 
 export function createCertCommand(context: CliContext): Command {
-  return new Command("cert")
+  return new CliCommand("cert")
     .description("create a development CA, node certificates and a root token; run it again to renew the certificates")
     .option("--topology <name|file>", "a preset, or a YAML file", "deploy")
     .option("--id <cluster>", "the cluster id (KVORUM_CLUSTER of the nodes)", "kvorum")
@@ -29,8 +29,8 @@ export function createCertCommand(context: CliContext): Command {
       collect,
     )
     .option("--days <number>", "how long the certificates are valid", integerBetween(1, VALID_DAYS_MAX), 365)
-    .addOption(jsonOption())
-    .addHelpText("after", examplesText("kvorum cert", "kvorum cert --id ours --host '{datacenter}.kv.example.com'"))
+    .sharedOptions("json")
+    .examples("kvorum cert", "kvorum cert --id ours --host '{datacenter}.kv.example.com'")
     .action((options: CertOptions) => runCommand(context, options, () => makeSecrets(context, options)));
 }
 
@@ -39,10 +39,10 @@ async function makeSecrets(
   { topology, id, out, host = [], days }: CertOptions,
 ): Promise<CommandReport> {
   const { writeSecrets } = await import("../security/write-secrets.ts");
-  const folder = resolve(context.folder, out);
+  const directory = resolve(context.directory, out);
   const expiresAt = new Date(Date.now() + days * DAY_MS);
-  const datacenters = datacentersOf(loadTopology(context.folder, topology));
-  const written = await writeSecrets({ folder, cluster: id, datacenters, hosts: host, expiresAt });
+  const datacenters = datacentersOf(loadTopology(context.directory, topology));
+  const written = await writeSecrets({ directory, cluster: id, datacenters, hosts: host, expiresAt });
   const table = formatTable(
     [
       { title: "file", align: "left" },
@@ -59,7 +59,7 @@ async function makeSecrets(
   );
   const authority = written.isCaNew ? "a new CA" : "the existing CA";
   return {
-    document: { folder, cluster: id, expiresAt: expiresAt.toISOString(), ...written },
-    text: `${table}in ${folder}: for the cluster ${id}, signed by ${authority}, valid until ${expiresAt.toISOString().slice(0, 10)}\n`,
+    document: { folder: directory, cluster: id, expiresAt: expiresAt.toISOString(), ...written },
+    text: `${table}in ${directory}: for the cluster ${id}, signed by ${authority}, valid until ${expiresAt.toISOString().slice(0, 10)}\n`,
   };
 }

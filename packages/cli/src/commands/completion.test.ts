@@ -6,11 +6,11 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { addCompletionCommand } from "./completion.ts";
 
 test("completion: a command that runs scenarios completes local files and library names", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-completion-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, "lead-time.yaml"), "");
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-completion-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, "lead-time.yaml"), "");
   const program = new Command("kvorum").addCommand(new Command("run").argument("<scenario...>"));
-  addCompletionCommand(program, folder);
+  addCompletionCommand(program, directory);
   const printed = vi.spyOn(console, "log").mockImplementation(() => {});
   onTestFinished(() => printed.mockRestore());
   await program.parseAsync(["complete", "--", "run", "lead"], { from: "user" });

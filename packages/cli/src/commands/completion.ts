@@ -9,15 +9,15 @@ const PLAYERS = ["run", "fidelity", "scenario describe", "scenario check"];
 /**
  * Adds `kvorum completion SHELL` and the hidden command that the scripts call. Call it after all other commands are
  * added.
- * @param folder the working directory
+ * @param directory the working directory
  */
-export function addCompletionCommand(program: Command, folder: string): void {
+export function addCompletionCommand(program: Command, directory: string): void {
   const { commands } = tab(program, { completionCommandName: "completion" });
   for (const name of PLAYERS) {
     commands.get(name)?.argument(
       "scenario",
       (complete) => {
-        for (const scenario of knownScenarios(folder)) {
+        for (const scenario of knownScenarios(directory)) {
           complete(scenario, "");
         }
       },

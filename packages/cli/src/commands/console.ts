@@ -2,13 +2,13 @@
 // in-browser cluster.
 import { once } from "node:events";
 import { mustFindCluster } from "@kvorum/cluster";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import { openAddress, pageMessages } from "../console/console-address.ts";
 import { showCluster } from "../console/show-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand, writeReport } from "../frame/run-command.ts";
-import { clusterOption, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { CliCommand, integerBetween } from "../input/options.ts";
 import { PORT_MAX } from "../limits.ts";
 
 interface PageOptions extends OutputOptions {
@@ -22,20 +22,20 @@ interface ConsoleOptions extends PageOptions {
 
 export function createConsoleCommands(context: CliContext): readonly Command[] {
   return [
-    new Command("console")
+    new CliCommand("console")
       .description("serve the web console for a running cluster until Ctrl-C")
-      .addOption(clusterOption())
+      .sharedOptions("cluster")
       .addOption(openOption())
       .addOption(portOption())
-      .addOption(jsonOption())
-      .addHelpText("after", examplesText("kvorum console --open", "kvorum console --cluster compose"))
+      .sharedOptions("json")
+      .examples("kvorum console --open", "kvorum console --cluster compose")
       .action((options: ConsoleOptions) => runConsole(context, options)),
-    new Command("playground")
+    new CliCommand("playground")
       .description("serve an emulated cluster that runs in the browser and can be rewound")
       .addOption(openOption())
       .addOption(portOption())
-      .addOption(jsonOption())
-      .addHelpText("after", examplesText("kvorum playground --open"))
+      .sharedOptions("json")
+      .examples("kvorum playground --open")
       .action((options: PageOptions) => runPlayground(context, options)),
   ];
 }
@@ -53,7 +53,7 @@ function portOption(): Option {
 async function runConsole(context: CliContext, options: ConsoleOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const record = mustFindCluster(context.folder, options.cluster);
+    const record = mustFindCluster(context.directory, options.cluster);
     await using shown = await showCluster(context, record, options.port ?? null);
     await serveUntilInterrupted(context, { ...options, url: shown.url, signal: interruption.signal });
     return null;

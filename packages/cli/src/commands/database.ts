@@ -1,31 +1,28 @@
 // kvorum database list | size | drop: the databases of a cluster.
 import { KvorumError } from "@kvorum/base";
 import type { KvDatabase } from "@kvorum/sdk";
-import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { clusterOption, examplesText, jsonOption, regionOption, timeoutOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import { formatTable } from "../output/table.ts";
 
 type DatabaseOptions = ClientOptions & OutputOptions;
 
 const NAME_TEXT = 'a name from `database list`; "" is the default database';
 
-export function createDatabaseCommand(context: CliContext): Command {
-  const database = new Command("database").description("list, measure and drop databases");
+export function createDatabaseCommand(context: CliContext): CliCommand {
+  const database = new CliCommand("database").description("list, measure and drop databases");
   for (const command of [createListCommand(context), createSizeCommand(context), createDropCommand(context)]) {
-    database.addCommand(
-      command.addOption(regionOption()).addOption(timeoutOption()).addOption(clusterOption()).addOption(jsonOption()),
-    );
+    database.addCommand(command.sharedOptions("region", "timeout", "cluster", "json"));
   }
   return database;
 }
 
-function createListCommand(context: CliContext): Command {
-  return new Command("list")
+function createListCommand(context: CliContext): CliCommand {
+  return new CliCommand("list")
     .description("list the databases and their sizes")
-    .addHelpText("after", examplesText("kvorum database list"))
+    .examples("kvorum database list")
     .action((options: DatabaseOptions) =>
       runCommand(context, options, async () => {
         const databases = await readDatabases(context, options);
@@ -34,11 +31,11 @@ function createListCommand(context: CliContext): Command {
     );
 }
 
-function createSizeCommand(context: CliContext): Command {
-  return new Command("size")
+function createSizeCommand(context: CliContext): CliCommand {
+  return new CliCommand("size")
     .description("show the number of records and bytes in a database")
     .argument("[name]", NAME_TEXT, "")
-    .addHelpText("after", examplesText("kvorum database size sessions"))
+    .examples("kvorum database size sessions")
     .action((name: string, options: DatabaseOptions) =>
       runCommand(context, options, async () => {
         const databases = await readDatabases(context, options);
@@ -48,11 +45,11 @@ function createSizeCommand(context: CliContext): Command {
     );
 }
 
-function createDropCommand(context: CliContext): Command {
-  return new Command("drop")
+function createDropCommand(context: CliContext): CliCommand {
+  return new CliCommand("drop")
     .description("delete a database with its records and messages; the default database is emptied")
     .argument("<name>", NAME_TEXT)
-    .addHelpText("after", examplesText("kvorum database drop sessions"))
+    .examples("kvorum database drop sessions")
     .action((name: string, options: DatabaseOptions) =>
       runCommand(context, options, () => drop(context, name, options)),
     );

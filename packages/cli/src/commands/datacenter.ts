@@ -14,12 +14,11 @@ import {
   removeDatacenter,
   removeFromCluster,
 } from "@kvorum/cluster";
-import { Command } from "commander";
 import { requireLeader } from "../advice/advise.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 
 interface DatacenterOptions extends OutputOptions {
@@ -35,27 +34,24 @@ interface RemoveOptions extends DatacenterOptions {
   readonly force?: boolean;
 }
 
-export function createDatacenterCommand(context: CliContext): Command {
-  const datacenter = new Command("datacenter").description("add or remove a datacenter in a running cluster");
+export function createDatacenterCommand(context: CliContext): CliCommand {
+  const datacenter = new CliCommand("datacenter").description("add or remove a datacenter in a running cluster");
   const commands = [createAddCommand(context), createRemoveCommand(context)];
   for (const command of commands) {
-    datacenter.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));
+    datacenter.addCommand(command.sharedOptions("cluster", "json"));
   }
   return datacenter;
 }
 
-function createAddCommand(context: CliContext): Command {
-  return new Command("add")
+function createAddCommand(context: CliContext): CliCommand {
+  return new CliCommand("add")
     .description("add a datacenter as a learner, or promote an existing one to voter")
     .argument("<datacenter>", "its name, such as us-east4-d")
     .option("--region <region>", "its region; required for a new datacenter")
     .option("--voter", "promote it to voter once it has caught up")
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum datacenter add us-east4-d --region us-east4 --voter",
-        "kvorum datacenter add us-west2-a --region us-west2",
-      ),
+    .examples(
+      "kvorum datacenter add us-east4-d --region us-east4 --voter",
+      "kvorum datacenter add us-west2-a --region us-west2",
     )
     .action((name: string, options: AddOptions) =>
       change(context, options, async (run) => {
@@ -107,12 +103,12 @@ async function addOnHosts(
   };
 }
 
-function createRemoveCommand(context: CliContext): Command {
-  return new Command("remove")
+function createRemoveCommand(context: CliContext): CliCommand {
+  return new CliCommand("remove")
     .description("remove a datacenter from the configuration, stop it and delete its data")
     .argument("<datacenter>", "such as us-east4-c")
     .option("--force", "allow leaving fewer than three voters, or a region without datacenters")
-    .addHelpText("after", examplesText("kvorum datacenter remove asia-southeast1-b"))
+    .examples("kvorum datacenter remove asia-southeast1-b")
     .action((name: string, options: RemoveOptions) =>
       change(context, options, async (run) => {
         const { datacenter, region } = mustFindDatacenter(run.record, name);
@@ -136,7 +132,7 @@ async function change(
 ): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const record = mustFindCluster(context.folder, options.cluster);
+    const record = mustFindCluster(context.directory, options.cluster);
     if (record.site.kind === "containers") {
       throw new KvorumError(
         "invalid_argument",

@@ -1,32 +1,21 @@
 // kvorum delete: removes one key.
 
+import { formatLatency } from "@kvorum/base";
 import { parseKeyText } from "@kvorum/sdk/typed-json";
-import { Command } from "commander";
+import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { type ClientOptions, withClient } from "../frame/client.ts";
+import { type ClientOptions, timed, withClient } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  jsonOption,
-  regionOption,
-  timeoutOption,
-} from "../input/options.ts";
-import { formatLatency, timed } from "../output/latency.ts";
+import { CLIENT_OPTIONS, CliCommand } from "../input/options.ts";
 
 type DeleteOptions = ClientOptions & OutputOptions;
 
 export function createDeleteCommand(context: CliContext): Command {
-  return new Command("delete")
+  return new CliCommand("delete")
     .description("delete a key; succeeds if it does not exist")
     .argument("<key>", 'a JSON array; bigints as 1n, bytes as {"$bytes":"base64"}')
-    .addOption(databaseOption())
-    .addOption(regionOption())
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText("after", examplesText(`kvorum delete '["user",1]'`))
+    .sharedOptions(...CLIENT_OPTIONS)
+    .examples(`kvorum delete '["user",1]'`)
     .action((keyText: string, options: DeleteOptions) =>
       runCommand(context, options, () => deleteKey(context, keyText, options)),
     );

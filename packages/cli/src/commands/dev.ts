@@ -1,15 +1,15 @@
 // kvorum dev: runs an unmodified application in every region of a cluster, and profiles its requests.
 import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { DevOptions } from "../dev/run-dev.ts";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { runCommand } from "../frame/run-command.ts";
-import { collect, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { CliCommand, collect, integerBetween } from "../input/options.ts";
 import { PORT_MAX } from "../limits.ts";
 
 export function createDevCommand(context: CliContext): Command {
-  return new Command("dev")
+  return new CliCommand("dev")
     .description("run your application in every region, and see which lines make it slow")
     .usage("[options] -- <command...>")
     .argument("<command...>", "the command that starts the application")
@@ -34,14 +34,11 @@ export function createDevCommand(context: CliContext): Command {
     .addOption(new Option("--no-record", "do not record requests for kvorum races").conflicts("races"))
     .option("--open", "open the console in the browser")
     .addOption(new Option("--no-console", "do not serve the console").conflicts("open"))
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum dev -- deno run -A main.ts",
-        "kvorum dev --open -- node server.js",
-        "kvorum dev --region asia-southeast1 --max-round-trips 3 --out profile -- deno test -A",
-      ),
+    .sharedOptions("json")
+    .examples(
+      "kvorum dev -- deno run -A main.ts",
+      "kvorum dev --open -- node server.js",
+      "kvorum dev --region asia-southeast1 --max-round-trips 3 --out profile -- deno test -A",
     )
     .action(async (command: readonly string[], options: DevOptions) => {
       using interruption = new Interruption();

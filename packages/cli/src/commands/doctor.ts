@@ -1,14 +1,14 @@
 // kvorum doctor: checks this machine and leftovers of earlier clusters, or diagnoses a running cluster.
 import { mustFindCluster } from "@kvorum/cluster";
-import { Command } from "commander";
+import type { Command } from "commander";
 import { clusterFlagOf } from "../advice/situation.ts";
+import { tlsFileFindings } from "../doctor/access-findings.ts";
 import { DOCTOR_CHECKS, type Finding } from "../doctor/checks.ts";
 import { clusterFindings } from "../doctor/cluster-findings.ts";
 import { examineCluster } from "../doctor/examine-cluster.ts";
-import { tlsFileFindings } from "../doctor/tls-file-findings.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import type { Paint } from "../output/paint.ts";
 
 interface DoctorOptions extends OutputOptions {
@@ -16,11 +16,11 @@ interface DoctorOptions extends OutputOptions {
 }
 
 export function createDoctorCommand(context: CliContext): Command {
-  return new Command("doctor")
+  return new CliCommand("doctor")
     .description("check this machine's requirements, and look for orphaned clusters")
     .option("--cluster <file>", "check a cluster instead: a JSON cluster file, a directory, or `compose`")
-    .addOption(jsonOption())
-    .addHelpText("after", examplesText("kvorum doctor", "kvorum doctor --json", "kvorum doctor --cluster ours.json"))
+    .sharedOptions("json")
+    .examples("kvorum doctor", "kvorum doctor --json", "kvorum doctor --cluster ours.json")
     .action((options: DoctorOptions) => runCommand(context, options, () => doctor(context, options)));
 }
 
@@ -39,11 +39,11 @@ async function checkMachine(context: CliContext): Promise<readonly Finding[]> {
   for (const check of DOCTOR_CHECKS) {
     findings.push(await check(context));
   }
-  return [...findings, ...(await tlsFileFindings(context.folder, process.env))];
+  return [...findings, ...(await tlsFileFindings(context.directory, process.env))];
 }
 
-async function checkCluster({ folder }: CliContext, named: string): Promise<readonly Finding[]> {
-  return clusterFindings(await examineCluster(mustFindCluster(folder, named)), clusterFlagOf(named));
+async function checkCluster({ directory }: CliContext, named: string): Promise<readonly Finding[]> {
+  return clusterFindings(await examineCluster(mustFindCluster(directory, named)), clusterFlagOf(named));
 }
 
 function formatFinding({ name, verdict, detail, remedy }: Finding, paint: Paint): string {

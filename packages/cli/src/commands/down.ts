@@ -1,6 +1,6 @@
 // kvorum down: stops a cluster and cleans up after it.
 import { rm } from "node:fs/promises";
-import { KvorumError, shellWord } from "@kvorum/base";
+import { formatCount, KvorumError, shellWord } from "@kvorum/base";
 import {
   type ClusterRecord,
   type ClustersToStop,
@@ -13,13 +13,12 @@ import {
   runningDatacenters,
   type SkippedCluster,
   type StoppedCluster,
-  temporaryStartFolder,
+  temporaryStartDirectory,
 } from "@kvorum/cluster";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
-import { counted } from "../output/counted.ts";
+import { CliCommand } from "../input/options.ts";
 
 interface DownOptions extends OutputOptions {
   readonly cluster?: string;
@@ -34,7 +33,7 @@ interface EndedCluster extends StoppedCluster {
 }
 
 export function createDownCommand(context: CliContext): Command {
-  return new Command("down")
+  return new CliCommand("down")
     .description("stop a cluster; does nothing if none is running")
     .addOption(
       new Option(
@@ -44,9 +43,8 @@ export function createDownCommand(context: CliContext): Command {
     )
     .option("--dry-run", "only print what would be stopped and removed")
     .option("--keep", "keep the cluster's data and logs")
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText("after", examplesText("kvorum down", "kvorum down --all --dry-run", "kvorum down --all"))
+    .sharedOptions("cluster", "json")
+    .examples("kvorum down", "kvorum down --all --dry-run", "kvorum down --all")
     .action((options: DownOptions) => runCommand(context, options, () => down(context, options)));
 }
 
@@ -57,7 +55,7 @@ async function down(context: CliContext, options: DownOptions): Promise<CommandR
   const clusters: EndedCluster[] = [];
   for (const record of ended) {
     const outcome = dryRun ? { stopped: runningDatacenters(record), killed: [] } : await end(context, record, keep);
-    clusters.push({ cluster: record.folder, ...outcome, dataKept: keep || record.keepsData });
+    clusters.push({ cluster: record.directory, ...outcome, dataKept: keep || record.keepsData });
   }
   if (notes !== null && !dryRun) {
     await rm(notes, { recursive: true, force: true });
@@ -75,17 +73,17 @@ async function down(context: CliContext, options: DownOptions): Promise<CommandR
         : formatEnded(clusters, dryRun),
       notes === null ? "" : `${notes}, records of deleted containers, ${dryRun ? "would be removed" : "removed"}\n`,
       ...spared.map(formatSpared),
-      ...(options.all || dryRun ? [] : findRunningClusters(context.folder).map(formatLeft)),
+      ...(options.all || dryRun ? [] : findRunningClusters(context.directory).map(formatLeft)),
     ].join(""),
   };
 }
 
 function selectClusters(context: CliContext, { all, cluster }: DownOptions): ClustersToStop {
   if (all) {
-    return findClustersToStop(context.folder, temporaryStartFolder());
+    return findClustersToStop(context.directory, temporaryStartDirectory());
   }
   try {
-    return { ended: [mustBeOurs(mustFindCluster(context.folder, cluster))], spared: [] };
+    return { ended: [mustBeOurs(mustFindCluster(context.directory, cluster))], spared: [] };
   } catch (error) {
     if (KvorumError.from(error).code === "cluster_not_found") {
       return { ended: [], spared: [] };
@@ -96,7 +94,7 @@ function selectClusters(context: CliContext, { all, cluster }: DownOptions): Clu
 
 async function end(context: CliContext, record: ClusterRecord, keep: boolean): Promise<StoppedCluster> {
   const stopped = await removeCluster(record, { keep });
-  await removePointers(context.folder, record.id);
+  await removePointers(context.directory, record.id);
   return stopped;
 }
 
@@ -106,15 +104,15 @@ function formatEnded(ended: readonly EndedCluster[], dryRun: boolean): string {
     : ["stopped", "kept", "removed"];
   const lines = ended.map((one) => {
     const force = one.killed.length === 0 ? "" : `, ${one.killed.join(", ")} by force`;
-    const datacenters = counted(one.stopped.length, "datacenter");
+    const datacenters = formatCount(one.stopped.length, "datacenter");
     return `${stopped} ${datacenters}${force}; ${one.cluster} ${one.dataKept ? kept : removed}\n`;
   });
   return lines.join("");
 }
 
 /** The user may have started two clusters. */
-function formatLeft({ id, folder }: ClusterRecord): string {
-  return `still running here: ${id}; to stop it: kvorum down --cluster ${shellWord(folder)}\n`;
+function formatLeft({ id, directory }: ClusterRecord): string {
+  return `still running here: ${id}; to stop it: kvorum down --cluster ${shellWord(directory)}\n`;
 }
 
 function formatSpared({ cluster, launcherPid }: SkippedCluster): string {

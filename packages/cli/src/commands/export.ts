@@ -2,7 +2,6 @@
 import { statSync } from "node:fs";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { parseKeyText } from "@kvorum/sdk/typed-json";
-import { Command } from "commander";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import { exportRecords } from "../data/export-records.ts";
 import { formatEnd, formatHeader, type RecordsHeader } from "../data/record-line.ts";
@@ -17,14 +16,7 @@ import {
   batchConsistencyFrom,
   type ConsistencyOptions,
 } from "../input/consistency-options.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  jsonOption,
-  regionOption,
-  transferTimeoutOption,
-} from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import {
   isCompressedPath,
   type OutputFile,
@@ -40,27 +32,22 @@ type ExportOptions = ClientOptions &
   OutputOptions &
   ConsistencyOptions & { readonly prefix?: string; readonly resume?: boolean };
 
-export function createExportCommand(context: CliContext): Command {
-  const command = new Command("export")
+export function createExportCommand(context: CliContext): CliCommand {
+  const command = new CliCommand("export")
     .description("stream every record as a line of typed JSON")
     .argument("[file]", "output file; - for standard output; a name ending in .gz is compressed", STDOUT_PATH)
     .option("--prefix <key>", "export only keys with this prefix")
     .option("--resume", "continue an interrupted export of this file")
-    .addOption(databaseOption())
-    .addOption(regionOption());
+    .sharedOptions("database", "region");
   return addBatchConsistencyOptions(command)
-    .addOption(transferTimeoutOption())
-    .addOption(clusterOption())
+    .sharedOptions("transferTimeout", "cluster")
     .addOption(embeddedOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum export all.ndjson",
-        `kvorum export --prefix '["user"]' --region asia-southeast1 --consistency eventual users.ndjson.gz`,
-        "kvorum export all.ndjson --embedded ./data",
-        "kvorum export all.ndjson --resume",
-      ),
+    .sharedOptions("json")
+    .examples(
+      "kvorum export all.ndjson",
+      `kvorum export --prefix '["user"]' --region asia-southeast1 --consistency eventual users.ndjson.gz`,
+      "kvorum export all.ndjson --embedded ./data",
+      "kvorum export all.ndjson --resume",
     )
     .action((file: string, options: ExportOptions) => runExport(context, file, options));
 }
@@ -75,7 +62,7 @@ async function exportTo(
   file: string,
   options: ExportOptions & { readonly signal: AbortSignal },
 ): Promise<CommandReport | null> {
-  const path = resolveOutputPath(context.folder, file);
+  const path = resolveOutputPath(context.directory, file);
   assertTarget({ file, path }, options);
   const consistency = batchConsistencyFrom(options);
   const header: RecordsHeader = {

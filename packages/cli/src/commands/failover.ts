@@ -2,7 +2,7 @@
 
 import { KvorumError } from "@kvorum/base";
 import { type ClusterNodeStatus, type Failover, findLeader, LiveCluster, mustFindCluster } from "@kvorum/cluster";
-import { Command } from "commander";
+import type { Command } from "commander";
 import { findMissingVoters } from "../advice/missing-voters.ts";
 import { clusterFlagOf } from "../advice/situation.ts";
 import { findUnfinishedFailover } from "../advice/unfinished-failover.ts";
@@ -11,7 +11,7 @@ import { formatFailover } from "../branch/failover-text.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 
@@ -23,7 +23,7 @@ interface FailoverOptions extends OutputOptions {
 }
 
 export function createFailoverCommand(context: CliContext): Command {
-  return new Command("failover")
+  return new CliCommand("failover")
     .description("move the primary region; --force may lose unreplicated writes, and reports them")
     .requiredOption("--to <region>", "the new primary region")
     .option("--force", "start a new epoch without the current primary region, which is unavailable")
@@ -31,12 +31,8 @@ export function createFailoverCommand(context: CliContext): Command {
       "--primary-down",
       "with --force: assert that the primary region is down and stays down, and do not wait for its lease to expire",
     )
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText("kvorum failover --to europe-west3", "kvorum failover --to europe-west3 --force --json"),
-    )
+    .sharedOptions("cluster", "json")
+    .examples("kvorum failover --to europe-west3", "kvorum failover --to europe-west3 --force --json")
     .action(async (options: FailoverOptions) => {
       using interruption = new Interruption();
       await runCommand(context, { ...options, interruption }, () => failover(context, options, interruption.signal));
@@ -47,7 +43,7 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
   if (options.primaryDown === true && options.force !== true) {
     throw new KvorumError("invalid_argument", "--primary-down requires --force: a planned failover needs the primary");
   }
-  const record = mustFindCluster(context.folder, options.cluster);
+  const record = mustFindCluster(context.directory, options.cluster);
   const to = mustBeRegion(
     options.to,
     record.topology.regions.map(({ region }) => region),

@@ -1,22 +1,51 @@
 // kvorum fault: injects and heals network, process and disk faults.
-import { Command } from "commander";
+
+import { attachmentsOf, ComposeSite, describeFault, LiveCluster, mustFindCluster } from "@kvorum/cluster";
+import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { examplesText } from "../input/options.ts";
+import { type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { CliCommand } from "../input/options.ts";
 import { createLinkFaultCommands } from "./link-faults.ts";
-import { createNetworkFaultCommands } from "./network-faults.ts";
 import { createProcessFaultCommands } from "./process-faults.ts";
 
-export function createFaultCommand(context: CliContext): Command {
-  const fault = new Command("fault")
-    .description("inject and heal network, process and disk faults")
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum fault partition asia-southeast1",
-        "kvorum fault slow us-east4 europe-west3 --rtt 400",
-        "kvorum fault kill us-east4-a",
-        "kvorum fault heal",
+interface NetworkFaultOptions extends OutputOptions {
+  readonly cluster?: string;
+}
+
+const NETWORK_FAULTS = {
+  disconnect: "detach a region from the network between regions, or a datacenter from all networks (containers)",
+  reconnect: "reconnect a disconnected region or datacenter (containers)",
+};
+
+/** kvorum fault disconnect | reconnect: a container is detached from its networks, for clusters in containers. */
+function createNetworkFaultCommands(context: CliContext): readonly Command[] {
+  return Object.entries(NETWORK_FAULTS).map(([kind, description]) =>
+    new CliCommand(kind)
+      .description(description)
+      .argument("<place>", "region or datacenter")
+      .sharedOptions("cluster", "json")
+      .examples(`kvorum fault ${kind} asia-southeast1 --cluster compose`)
+      .action((place: string, options: NetworkFaultOptions) =>
+        runCommand(context, options, async () => {
+          const record = mustFindCluster(context.directory, options.cluster);
+          const action = { kind: "disconnect", a: place, isConnected: kind === "reconnect" } as const;
+          await using cluster = new LiveCluster(record);
+          await cluster.inflict(action);
+          const plugs = record.site instanceof ComposeSite ? attachmentsOf(record, record.site.project, place) : [];
+          return { document: { ok: true, fault: kind, place, plugs }, text: `${describeFault(action)}\n` };
+        }),
       ),
+  );
+}
+
+export function createFaultCommand(context: CliContext): Command {
+  const fault = new CliCommand("fault")
+    .description("inject and heal network, process and disk faults")
+    .examples(
+      "kvorum fault partition asia-southeast1",
+      "kvorum fault slow us-east4 europe-west3 --rtt 400",
+      "kvorum fault kill us-east4-a",
+      "kvorum fault heal",
     );
   const commands = [createLinkFaultCommands, createProcessFaultCommands, createNetworkFaultCommands];
   for (const command of commands.flatMap((create) => create(context))) {

@@ -1,9 +1,9 @@
 // kvorum fidelity: how accurate simulated metrics are.
 import { shellWord } from "@kvorum/base";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { OutputOptions } from "../frame/run-command.ts";
-import { examplesText, jsonOption, seedOption } from "../input/options.ts";
+import { CliCommand, seedOption } from "../input/options.ts";
 
 interface FidelityOptions extends OutputOptions {
   readonly calibrate?: boolean;
@@ -14,7 +14,7 @@ interface FidelityOptions extends OutputOptions {
 }
 
 export function createFidelityCommand(context: CliContext): Command {
-  return new Command("fidelity")
+  return new CliCommand("fidelity")
     .description("run a scenario on processes and on virtual time, and compare the distributions of lag and latency")
     .argument("[scenario]", "a file in YAML or TypeScript, or the name of one in scenarios/")
     .option("--out <dir>", "output directory for both reports and fidelity.json (default: reports/NAME-fidelity)")
@@ -27,23 +27,20 @@ export function createFidelityCommand(context: CliContext): Command {
     .option("--machine <file>", "the machine profile for the simulated run (default: the topology's)")
     .option("--fail-on-difference", "exit with 1 if a simulated metric is outside its tolerance")
     .addOption(seedOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText("kvorum fidelity --calibrate", "kvorum fidelity replication-lag --machine machine.yaml"),
-    )
+    .sharedOptions("json")
+    .examples("kvorum fidelity --calibrate", "kvorum fidelity replication-lag --machine machine.yaml")
     .action(async (name: string | undefined, options: FidelityOptions, command: Command) => {
       const { findScenario } = await import("../scenario/find-scenario.ts");
       if (options.calibrate) {
         const { runCalibrateCommand } = await import("../scenario/calibrate-command.ts");
-        await runCalibrateCommand(context, { ...options, file: name && findScenario(context.folder, name) });
+        await runCalibrateCommand(context, { ...options, file: name && findScenario(context.directory, name) });
         return;
       }
       if (name === undefined) {
         return command.error("error: missing required argument 'scenario'", { code: "commander.missingArgument" });
       }
       const { runFidelityCommand } = await import("../scenario/fidelity-command.ts");
-      const file = findScenario(context.folder, name);
+      const file = findScenario(context.directory, name);
       await runFidelityCommand(context, { ...options, file, command: `npx kvorum fidelity ${shellWord(name)}` });
     });
 }

@@ -1,42 +1,28 @@
 // kvorum get: one key.
 
 import { encodeJsonValue, parseKeyText } from "@kvorum/sdk/typed-json";
-import { Command } from "commander";
+import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { type ClientOptions, formatProvenance, withClient } from "../frame/client.ts";
+import { type ClientOptions, formatProvenance, timed, withClient } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { addConsistencyOptions, type ConsistencyOptions, levelFrom, sessionOf } from "../input/consistency-options.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  jsonOption,
-  regionOption,
-  timeoutOption,
-} from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import { formatValue } from "../output/format-value.ts";
-import { timed } from "../output/latency.ts";
 
 type GetOptions = ClientOptions & OutputOptions & ConsistencyOptions;
 
 export function createGetCommand(context: CliContext): Command {
-  const command = new Command("get")
+  const command = new CliCommand("get")
     .description("read a key; a missing key has value null and versionstamp null")
     .argument("<key>", 'a JSON array; bigints as 1n, bytes as {"$bytes":"base64"}')
-    .addOption(databaseOption())
-    .addOption(regionOption());
+    .sharedOptions("database", "region");
   return addConsistencyOptions(command)
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        `kvorum get '["user",1]'`,
-        `kvorum get '["user",1]' --region asia-southeast1 --consistency eventual --json`,
-        `kvorum get '["user",1]' --region asia-southeast1 --consistency bounded --max-staleness 500`,
-        `kvorum get '["user",1]' --region europe-west3 --consistency session --bookmark 0:42`,
-      ),
+    .sharedOptions("timeout", "cluster", "json")
+    .examples(
+      `kvorum get '["user",1]'`,
+      `kvorum get '["user",1]' --region asia-southeast1 --consistency eventual --json`,
+      `kvorum get '["user",1]' --region asia-southeast1 --consistency bounded --max-staleness 500`,
+      `kvorum get '["user",1]' --region europe-west3 --consistency session --bookmark 0:42`,
     )
     .action((keyText: string, options: GetOptions) =>
       runCommand(context, options, () => get(context, keyText, options)),

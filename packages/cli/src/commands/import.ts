@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { KvorumError } from "@kvorum/base";
 import { STDIN_PATHS } from "@kvorum/runtime/files";
-import { Command } from "commander";
+import type { Command } from "commander";
 import { assertDenoFile } from "../data/deno-source.ts";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import { denoInput, fileInput, type ImportInput, pipeInput } from "../data/import-input.ts";
@@ -14,14 +14,7 @@ import type { ClientOptions } from "../frame/client.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { createTransferProgress } from "../frame/transfer-progress.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  jsonOption,
-  regionOption,
-  transferTimeoutOption,
-} from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 
 type ImportOptions = ClientOptions &
   StoreOptions &
@@ -30,26 +23,20 @@ type ImportOptions = ClientOptions &
 const STDIN = "-";
 
 export function createImportCommand(context: CliContext): Command {
-  return new Command("import")
+  return new CliCommand("import")
     .description("import the output of `kvorum export` or a Deno KV file; idempotent")
     .argument("[file]", "input file; - for standard input", STDIN)
     .option("--from-deno <file>", "read a Deno KV SQLite file instead")
     .option("--resume", "continue an interrupted import of the same input")
-    .addOption(databaseOption())
-    .addOption(regionOption())
-    .addOption(transferTimeoutOption())
-    .addOption(clusterOption())
+    .sharedOptions("database", "region", "transferTimeout", "cluster")
     .addOption(embeddedOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum import all.ndjson",
-        "kvorum import all.ndjson --database copy --resume",
-        "kvorum import users.ndjson.gz",
-        "jq -c .users all.json | kvorum import -",
-        "kvorum import --from-deno ./kv.sqlite3",
-      ),
+    .sharedOptions("json")
+    .examples(
+      "kvorum import all.ndjson",
+      "kvorum import all.ndjson --database copy --resume",
+      "kvorum import users.ndjson.gz",
+      "jq -c .users all.json | kvorum import -",
+      "kvorum import --from-deno ./kv.sqlite3",
     )
     .action((file: string, options: ImportOptions) => runImport(context, file, options));
 }
@@ -95,7 +82,7 @@ function placeOf(context: CliContext, file: string, { fromDeno, resume }: Import
   if (fromDeno !== undefined && file !== STDIN) {
     throw new KvorumError("invalid_argument", `one input at a time: found ${file} and --from-deno ${fromDeno}`);
   }
-  const path = resolve(context.folder, fromDeno ?? file);
+  const path = resolve(context.directory, fromDeno ?? file);
   const isStdin = fromDeno === undefined && (file === STDIN || STDIN_PATHS.includes(file));
   if (!isStdin && isFile(path, fromDeno ?? file)) {
     return { kind: "file", file: path };
@@ -118,7 +105,10 @@ function placeOf(context: CliContext, file: string, { fromDeno, resume }: Import
 function isFile(path: string, name: string): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined || found.isDirectory()) {
-    throw new KvorumError("invalid_argument", found === undefined ? `there is no file ${name}` : `${name} is a folder`);
+    throw new KvorumError(
+      "invalid_argument",
+      found === undefined ? `there is no file ${name}` : `${name} is a directory`,
+    );
   }
   return found.isFile();
 }

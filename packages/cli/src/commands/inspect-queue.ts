@@ -1,23 +1,17 @@
 // kvorum queue: the length of a database's queue and its first messages, without consuming them.
+
+import { formatCount } from "@kvorum/base";
 import { inspectQueue, mustFindCluster } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
 import { type PendingMessage, QUEUE_INSPECT_MESSAGES_MAX } from "@kvorum/kv";
 import type { QueueInspection } from "@kvorum/protocol";
 import { excerpt, type Json, readableValueToJson } from "@kvorum/sdk/typed-json";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  integerBetween,
-  jsonOption,
-  timeoutOption,
-} from "../input/options.ts";
+import { CliCommand, integerBetween } from "../input/options.ts";
 import { QUEUE_LISTED_DEFAULT } from "../limits.ts";
-import { counted } from "../output/counted.ts";
 import { formatTable } from "../output/table.ts";
 
 interface QueueOptions extends ClientOptions, OutputOptions {
@@ -25,18 +19,15 @@ interface QueueOptions extends ClientOptions, OutputOptions {
 }
 
 export function createQueueCommand(context: CliContext): Command {
-  return new Command("queue")
+  return new CliCommand("queue")
     .description("show the length of a database's queue and its pending messages, without consuming them")
     .addOption(
       new Option("--limit <number>", "list at most this many messages")
         .argParser(integerBetween(0, QUEUE_INSPECT_MESSAGES_MAX))
         .default(QUEUE_LISTED_DEFAULT),
     )
-    .addOption(databaseOption())
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText("after", examplesText("kvorum queue", "kvorum queue --database shop --limit 0 --json"))
+    .sharedOptions("database", "timeout", "cluster", "json")
+    .examples("kvorum queue", "kvorum queue --database shop --limit 0 --json")
     .action((options: QueueOptions) => runCommand(context, options, () => reportQueue(context, options)));
 }
 
@@ -44,7 +35,7 @@ async function reportQueue(
   context: CliContext,
   { cluster, database = "", limit, timeout }: QueueOptions,
 ): Promise<CommandReport> {
-  const record = mustFindCluster(context.folder, cluster);
+  const record = mustFindCluster(context.directory, cluster);
   const queue = await inspectQueue(record, { database, messagesMax: limit, timeoutMs: timeout });
   const { counts, datacenter, isLeader, readAtMs } = queue;
   const length = counts.ready + counts.delayed + counts.inFlight;
@@ -64,7 +55,7 @@ function formatQueue(
   { counts, messages, datacenter, isLeader }: QueueInspection,
   length: number,
 ): string {
-  const summary = `${counted(length, "message")}: ${counts.ready} ready, ${counts.delayed} delayed, ${counts.inFlight} in flight`;
+  const summary = `${formatCount(length, "message")}: ${counts.ready} ready, ${counts.delayed} delayed, ${counts.inFlight} in flight`;
   const columns = ["state", "due", "deliveries", "attempts left", "message"].map(
     (title) => ({ title, align: "left" }) as const,
   );

@@ -7,12 +7,12 @@ import {
   mustFindDatacenter,
   transferLeadershipTo,
 } from "@kvorum/cluster";
-import { Command } from "commander";
+import type { Command } from "commander";
 import { requireLeader } from "../advice/advise.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 
 interface LeaderOptions extends OutputOptions {
@@ -21,12 +21,11 @@ interface LeaderOptions extends OutputOptions {
 }
 
 export function createLeaderCommand(context: CliContext): Command {
-  return new Command("leader")
+  return new CliCommand("leader")
     .description("show the leader, or transfer leadership to another voter")
     .option("--to <datacenter>", "the voter to transfer leadership to")
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText("after", examplesText("kvorum leader", "kvorum leader --to us-east4-b"))
+    .sharedOptions("cluster", "json")
+    .examples("kvorum leader", "kvorum leader --to us-east4-b")
     .action(async (options: LeaderOptions) => {
       using interruption = new Interruption();
       await runCommand(context, { ...options, interruption }, () => leader(context, options, interruption.signal));
@@ -34,7 +33,7 @@ export function createLeaderCommand(context: CliContext): Command {
 }
 
 async function leader(context: CliContext, options: LeaderOptions, signal: AbortSignal): Promise<CommandReport> {
-  const record = mustFindCluster(context.folder, options.cluster);
+  const record = mustFindCluster(context.directory, options.cluster);
   using connections = new ClusterConnections(record);
   const before = findLeader(await connections.mustGetStatuses());
   if (options.to !== undefined) {

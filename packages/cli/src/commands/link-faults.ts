@@ -18,13 +18,13 @@ import {
   RTT_MS_MAX,
   type Topology,
 } from "@kvorum/wan";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { downAdvice } from "../advice/advice.ts";
 import { clusterFlagOf } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
-import { clusterOption, examplesText, jsonOption, numberBetween } from "../input/options.ts";
+import { CliCommand, numberBetween } from "../input/options.ts";
 
 interface LinkFaultOptions extends OutputOptions {
   readonly cluster?: string;
@@ -32,10 +32,10 @@ interface LinkFaultOptions extends OutputOptions {
 
 type LinkAction = Extract<FaultAction, { readonly b: unknown }>;
 
-export function createLinkFaultCommands(context: CliContext): readonly Command[] {
+export function createLinkFaultCommands(context: CliContext): readonly CliCommand[] {
   const inflict = (name: string, options: LinkFaultOptions, action: LinkAction): Promise<void> =>
     runCommand(context, options, async () => {
-      const record = mustFindCluster(context.folder, options.cluster);
+      const record = mustFindCluster(context.directory, options.cluster);
       requirePlaces(record.topology, action);
       await using cluster = new LiveCluster(record);
       await cluster.inflict(action);
@@ -50,19 +50,19 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
       return { document, text: [describeFault(action), ...away, ""].join("\n") };
     });
   const commands = [
-    new Command("partition")
+    new CliCommand("partition")
       .description("block traffic between two regions or datacenters, or between one and all others")
       .argument("<a>", "region or datacenter")
       .argument("[b]", "region or datacenter (default: all others)")
       .option("--one-way", "block only traffic from a to b")
-      .addHelpText("after", examplesText("kvorum fault partition us-east4 asia-southeast1 --one-way"))
+      .examples("kvorum fault partition us-east4 asia-southeast1 --one-way")
       .action((a: string, b: string | undefined, options: LinkFaultOptions & { readonly oneWay?: boolean }) =>
         inflict("partition", options, { kind: "partition", a, b: b ?? null, oneWay: options.oneWay ?? false }),
       ),
-    new Command("isolate")
+    new CliCommand("isolate")
       .description("block all traffic to and from a region or datacenter")
       .argument("<a>", "region or datacenter")
-      .addHelpText("after", examplesText("kvorum fault isolate us-east4-a"))
+      .examples("kvorum fault isolate us-east4-a")
       .action((a: string, options: LinkFaultOptions) =>
         inflict("isolate", options, { kind: "partition", a, b: null, oneWay: false }),
       ),
@@ -72,7 +72,7 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
           .argParser(durationMsBetween(0, RTT_MS_MAX))
           .makeOptionMandatory(),
       )
-      .addHelpText("after", examplesText("kvorum fault slow us-east4 europe-west3 --rtt 400"))
+      .examples("kvorum fault slow us-east4 europe-west3 --rtt 400")
       .action((a: string, b: string, options: LinkFaultOptions & { readonly rtt: number }) =>
         inflict("slow", options, { kind: "slow-link", a, b, rttMs: options.rtt }),
       ),
@@ -82,7 +82,7 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
           .argParser(numberBetween(0, 100))
           .makeOptionMandatory(),
       )
-      .addHelpText("after", examplesText("kvorum fault loss us-east4 asia-southeast1 --percent 2"))
+      .examples("kvorum fault loss us-east4 asia-southeast1 --percent 2")
       .action((a: string, b: string, options: LinkFaultOptions & { readonly percent: number }) =>
         inflict("loss", options, { kind: "loss", a, b, percent: options.percent }),
       ),
@@ -92,23 +92,23 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
           .argParser(numberBetween(BANDWIDTH_BYTES_PER_SECOND_MIN, Number.MAX_SAFE_INTEGER))
           .makeOptionMandatory(),
       )
-      .addHelpText("after", examplesText("kvorum fault bandwidth us-east4 asia-southeast1 --bytes-per-second 100000"))
+      .examples("kvorum fault bandwidth us-east4 asia-southeast1 --bytes-per-second 100000")
       .action((a: string, b: string, options: LinkFaultOptions & { readonly bytesPerSecond: number }) =>
         inflict("bandwidth", options, { kind: "bandwidth", a, b, bytesPerSecond: options.bytesPerSecond }),
       ),
-    new Command("heal")
+    new CliCommand("heal")
       .description("remove injected network and disk faults")
       .argument("[a]", "region or datacenter (default: everything)")
-      .addHelpText("after", examplesText("kvorum fault heal", "kvorum fault heal asia-southeast1"))
+      .examples("kvorum fault heal", "kvorum fault heal asia-southeast1")
       .action((a: string | undefined, options: LinkFaultOptions) =>
         inflict("heal", options, { kind: "heal", a: a ?? null, b: null }),
       ),
   ];
-  return commands.map((command) => command.addOption(clusterOption()).addOption(jsonOption()));
+  return commands.map((command) => command.sharedOptions("cluster", "json"));
 }
 
-function betweenTwo(name: string, description: string): Command {
-  return new Command(name)
+function betweenTwo(name: string, description: string): CliCommand {
+  return new CliCommand(name)
     .description(description)
     .argument("<a>", "region or datacenter")
     .argument("<b>", "region or datacenter");

@@ -1,16 +1,15 @@
 // kvorum links: the emulated WAN's configured and measured values.
-import { Command } from "commander";
+import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import type { LinksOptions } from "../status/links-command.ts";
 
 export function createLinksCommand(context: CliContext): Command {
-  return new Command("links")
+  return new CliCommand("links")
     .description("measure the round-trip time of every link and compare it with the configured value")
     .option("--check", "exit with 1 if a link's median deviates by more than max(1 ms, 2 %)")
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText("after", examplesText("kvorum links", "kvorum links --check --json"))
+    .sharedOptions("cluster", "json")
+    .examples("kvorum links", "kvorum links --check --json")
     .action(async (options: LinksOptions) => {
       // Link measurement is part of the scenario runner; loaded on demand so that other commands start faster.
       const { runLinksCommand } = await import("../status/links-command.ts");

@@ -2,21 +2,13 @@
 import { KvorumError } from "@kvorum/base";
 import type { KvListSelector, KvProvenance } from "@kvorum/sdk";
 import { parseKeyText } from "@kvorum/sdk/typed-json";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { EntryLines, type EntryPrinter, JsonEntries } from "../frame/entry-printer.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { addConsistencyOptions, type ConsistencyOptions, levelFrom, sessionOf } from "../input/consistency-options.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  integerBetween,
-  jsonOption,
-  regionOption,
-  timeoutOption,
-} from "../input/options.ts";
+import { CliCommand, integerBetween } from "../input/options.ts";
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from "../limits.ts";
 
 type ListOptions = ClientOptions &
@@ -30,7 +22,7 @@ type ListOptions = ClientOptions &
   };
 
 export function createListCommand(context: CliContext): Command {
-  const command = new Command("list")
+  const command = new CliCommand("list")
     .description("read the keys under a prefix, or from --start (inclusive) to --end (exclusive)")
     .argument("[prefix]", "a JSON array (default: every key)")
     .option("--start <key>", "first key")
@@ -42,18 +34,12 @@ export function createListCommand(context: CliContext): Command {
     )
     .option("--cursor <text>", "continue from the cursor of an earlier list of the same range")
     .option("--reverse", "list in descending key order")
-    .addOption(databaseOption())
-    .addOption(regionOption());
+    .sharedOptions("database", "region");
   return addConsistencyOptions(command)
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        `kvorum list '["user"]' --limit 10`,
-        `kvorum list --start '["user",1]' --end '["user",100]' --reverse --json`,
-      ),
+    .sharedOptions("timeout", "cluster", "json")
+    .examples(
+      `kvorum list '["user"]' --limit 10`,
+      `kvorum list --start '["user",1]' --end '["user",100]' --reverse --json`,
     )
     .action((prefixText: string | undefined, options: ListOptions) => {
       const printer = options.json === true ? new JsonEntries() : new EntryLines(context.paint);

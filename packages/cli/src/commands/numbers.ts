@@ -1,19 +1,12 @@
 // kvorum sum | min | max: atomic numeric mutations, without a read.
 
 import { parseKeyText } from "@kvorum/sdk/typed-json";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  jsonOption,
-  regionOption,
-  timeoutOption,
-} from "../input/options.ts";
+import { CLIENT_OPTIONS, CliCommand } from "../input/options.ts";
 import { gatherSum, parseOperandText, parseU64Text } from "../input/write-argument.ts";
 
 type WriteOptions = ClientOptions & OutputOptions;
@@ -25,8 +18,8 @@ interface SumOptions extends WriteOptions {
   readonly clamp?: boolean;
 }
 
-export function createSumCommand(context: CliContext): Command {
-  const command = new Command("sum")
+export function createSumCommand(context: CliContext): CliCommand {
+  const command = new CliCommand("sum")
     .description("add to a number; a missing key is set to the operand")
     .argument("<key>", "a JSON array")
     .argument("<n>", "7 for a KvU64, which wraps around at 2^64, or 7n for a bigint; with --number for a number")
@@ -35,39 +28,31 @@ export function createSumCommand(context: CliContext): Command {
     .addOption(new Option("--max <n>", "bound of the result; not supported for a KvU64"))
     .option("--clamp", "clamp a result that exceeds a bound instead of failing");
   return addWriteOptions(command)
-    .addHelpText(
-      "after",
-      examplesText(
-        `kvorum sum '["visits"]' 1`,
-        `kvorum sum '["balance"]' -- -5n`,
-        `kvorum sum '["stock"]' 2n --max 10n --clamp`,
-      ),
+    .examples(
+      `kvorum sum '["visits"]' 1`,
+      `kvorum sum '["balance"]' -- -5n`,
+      `kvorum sum '["stock"]' 2n --max 10n --clamp`,
     )
     .action((keyText: string, operandText: string, options: SumOptions) =>
       runCommand(context, options, () => sum(context, { keyText, operandText }, options)),
     );
 }
 
-export function createExtremumCommand(context: CliContext, name: "min" | "max"): Command {
+export function createExtremumCommand(context: CliContext, name: "min" | "max"): CliCommand {
   const which = name === "min" ? "smaller" : "larger";
-  const command = new Command(name)
+  const command = new CliCommand(name)
     .description(`set a KvU64 to the ${which} of its value and the operand; a missing key is set to the operand`)
     .argument("<key>", "a JSON array")
     .argument("<n>", "7, a KvU64");
   return addWriteOptions(command)
-    .addHelpText("after", examplesText(`kvorum ${name} '["score","${name === "min" ? "lowest" : "highest"}"]' 120`))
+    .examples(`kvorum ${name} '["score","${name === "min" ? "lowest" : "highest"}"]' 120`)
     .action((keyText: string, operandText: string, options: WriteOptions) =>
       runCommand(context, options, () => extremum(context, { name, keyText, operandText }, options)),
     );
 }
 
-function addWriteOptions(command: Command): Command {
-  return command
-    .addOption(databaseOption())
-    .addOption(regionOption())
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption());
+function addWriteOptions(command: CliCommand): CliCommand {
+  return command.sharedOptions(...CLIENT_OPTIONS);
 }
 
 interface Arguments {

@@ -16,12 +16,12 @@ import {
   mustFindDatacenter,
 } from "@kvorum/cluster";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 
 interface ProcessFaultOptions extends OutputOptions {
   readonly cluster?: string;
@@ -64,15 +64,12 @@ const PROCESS_FAULTS: readonly ProcessFault[] = [
   },
 ];
 
-export function createProcessFaultCommands(context: CliContext): readonly Command[] {
+export function createProcessFaultCommands(context: CliContext): readonly CliCommand[] {
   const commands = PROCESS_FAULTS.map((fault) =>
-    new Command(fault.kind)
+    new CliCommand(fault.kind)
       .description(fault.description)
       .argument("<place>", "a datacenter, such as us-east4-a, or a region for all of its datacenters")
-      .addHelpText(
-        "after",
-        examplesText(`kvorum fault ${fault.kind} us-east4-a`, `kvorum fault ${fault.kind} us-east4`),
-      )
+      .examples(`kvorum fault ${fault.kind} us-east4-a`, `kvorum fault ${fault.kind} us-east4`)
       .action(async (name: string, options: ProcessFaultOptions) => {
         using interruption = new Interruption();
         await runCommand(context, options, () =>
@@ -88,9 +85,7 @@ export function createProcessFaultCommands(context: CliContext): readonly Comman
         `duration of the pause on remote hosts, where it ends automatically (default: ${HOST_PAUSE_MS_DEFAULT} ms)`,
       ).argParser(durationMsBetween(1, PAUSE_MS_MAX)),
     );
-  return [...commands, createSlowDiskCommand(context)].map((command) =>
-    command.addOption(clusterOption()).addOption(jsonOption()),
-  );
+  return [...commands, createSlowDiskCommand(context)].map((command) => command.sharedOptions("cluster", "json"));
 }
 
 interface Wanted {
@@ -104,7 +99,7 @@ async function inject(
   { kind, needsProcess }: ProcessFault,
   { name, options, signal }: Wanted,
 ): Promise<CommandReport> {
-  const record = mustFindCluster(context.folder, options.cluster);
+  const record = mustFindCluster(context.directory, options.cluster);
   const forMs = kind === "pause" ? pauseMsOf(record, options) : undefined;
   const before = await processesAt(record, name);
   const targets = needsProcess ? before.filter(({ process }) => process !== "gone") : before;
@@ -159,8 +154,8 @@ async function processesAt(record: ClusterRecord, name: string): Promise<readonl
     .map(({ node, pid, state }) => ({ datacenter: node.datacenter, pid, process: state }));
 }
 
-function createSlowDiskCommand(context: CliContext): Command {
-  return new Command("slow-disk")
+function createSlowDiskCommand(context: CliContext): CliCommand {
+  return new CliCommand("slow-disk")
     .description("delay every flush of a datacenter's log until the fault is healed")
     .argument("<datacenter>", "such as us-east4-a")
     .addOption(
@@ -168,10 +163,10 @@ function createSlowDiskCommand(context: CliContext): Command {
         .argParser(durationMsBetween(0, FLUSH_MS_MAX))
         .makeOptionMandatory(),
     )
-    .addHelpText("after", examplesText("kvorum fault slow-disk us-east4-a --flush-ms 200"))
+    .examples("kvorum fault slow-disk us-east4-a --flush-ms 200")
     .action((name: string, options: ProcessFaultOptions & { readonly flushMs: number }) =>
       runCommand(context, options, async () => {
-        const record = mustFindCluster(context.folder, options.cluster);
+        const record = mustFindCluster(context.directory, options.cluster);
         const { datacenter } = mustFindDatacenter(record, name);
         const action: FaultAction = { kind: "slow-disk", datacenters: [datacenter], flushMs: options.flushMs };
         await using cluster = new LiveCluster(record);

@@ -5,23 +5,14 @@ import { decodeValue } from "@kvorum/keyspace";
 import type { Delivery, Operation, Outcome, QueueStep } from "@kvorum/kv";
 import { type Submitter, v8Serializer } from "@kvorum/sdk";
 import { encodeJsonValue, parseKeyText, parseValueText } from "@kvorum/sdk/typed-json";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
-import {
-  clusterOption,
-  collect,
-  databaseOption,
-  examplesText,
-  integerBetween,
-  jsonOption,
-  regionOption,
-  timeoutOption,
-} from "../input/options.ts";
+import { CLIENT_OPTIONS, CliCommand, collect, integerBetween } from "../input/options.ts";
 import { LISTEN_PAUSE_MS, LISTEN_POLL_MS } from "../limits.ts";
 import { formatValueInLine } from "../output/format-value.ts";
 
@@ -32,7 +23,7 @@ interface EnqueueOptions extends ClientOptions, OutputOptions {
 }
 
 export function createEnqueueCommand(context: CliContext): Command {
-  return new Command("enqueue")
+  return new CliCommand("enqueue")
     .description("add a message to a database's queue, for at-least-once delivery")
     .argument("<value>", "JSON, typed as for set")
     .addOption(
@@ -50,17 +41,10 @@ export function createEnqueueCommand(context: CliContext): Command {
         .argParser(collect)
         .default([]),
     )
-    .addOption(databaseOption())
-    .addOption(regionOption())
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        `kvorum enqueue '{"mail":"ada@example.com"}'`,
-        `kvorum enqueue '"tick"' --delay 60000 --backoff 1000,5000 --if-undelivered '["lost","tick"]'`,
-      ),
+    .sharedOptions(...CLIENT_OPTIONS)
+    .examples(
+      `kvorum enqueue '{"mail":"ada@example.com"}'`,
+      `kvorum enqueue '"tick"' --delay 60000 --backoff 1000,5000 --if-undelivered '["lost","tick"]'`,
     )
     .action((valueText: string, options: EnqueueOptions) =>
       runCommand(context, options, () => enqueue(context, valueText, options)),
@@ -86,19 +70,15 @@ interface ListenOptions extends ClientOptions, OutputOptions {
 }
 
 export function createListenCommand(context: CliContext): Command {
-  return new Command("listen")
+  return new CliCommand("listen")
     .description("print and acknowledge the messages of a database's queue, until Ctrl-C")
     .addOption(
       new Option("--count <number>", "exit after this many results").argParser(
         integerBetween(1, Number.MAX_SAFE_INTEGER),
       ),
     )
-    .addOption(databaseOption())
-    .addOption(regionOption())
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText("after", examplesText("kvorum listen", "kvorum listen --count 1 --json"))
+    .sharedOptions(...CLIENT_OPTIONS)
+    .examples("kvorum listen", "kvorum listen --count 1 --json")
     .action((options: ListenOptions) => runListen(context, options));
 }
 

@@ -1,8 +1,8 @@
 // kvorum races: runs pairs of an application's requests or actions, and reports outcomes that no serial order gives.
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
-import { collect, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { CliCommand, collect, integerBetween } from "../input/options.ts";
 import type { RacesOptions } from "../races/report-races.ts";
 
 const FILE_HELP = `
@@ -17,7 +17,7 @@ There, Deno.openKv() opens a store in memory. Other effects, such as fetch(), ar
 Exit code 1 means that a race was found, or that nothing could be checked.`;
 
 export function createRacesCommand(context: CliContext): Command {
-  return new Command("races")
+  return new CliCommand("races")
     .description("find races in an application: run pairs of its recorded requests or its actions under many schedules")
     .argument("[file]", "a module that exports `actions`, or a recording (.json)")
     .option(
@@ -38,15 +38,12 @@ export function createRacesCommand(context: CliContext): Command {
       new Option("--emit-test [file]", "write the races of a recording as regression tests").preset("races.test.mjs"),
     )
     .option("--out <dir>", "write races.json, and races.html with the interleavings drawn")
-    .addOption(jsonOption())
+    .sharedOptions("json")
     .addHelpText("after", FILE_HELP)
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum races",
-        "kvorum races --time 5m --out races --emit-test",
-        "kvorum races races.ts --runs 2000 --json",
-      ),
+    .examples(
+      "kvorum races",
+      "kvorum races --time 5m --out races --emit-test",
+      "kvorum races races.ts --runs 2000 --json",
     )
     .action(async (file: string | undefined, options: RacesOptions) => {
       const { reportRaces } = await import("../races/report-races.ts");

@@ -1,27 +1,26 @@
 // kvorum report open | show | compare: reads the saved reports of runs.
-import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { OutputOptions } from "../frame/run-command.ts";
-import { examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import type { CompareOptions } from "../report/report-commands.ts";
 
 // Report reading is part of the scenario runner; loaded on demand so that other commands start faster.
 const load = () => import("../report/report-commands.ts");
 
-export function createReportCommand(context: CliContext): Command {
-  const report = new Command("report").description("open, print and compare scenario reports");
+export function createReportCommand(context: CliContext): CliCommand {
+  const report = new CliCommand("report").description("open, print and compare scenario reports");
   const commands = [createOpenCommand(context), createShowCommand(context), createCompareCommand(context)];
   for (const command of commands) {
-    report.addCommand(command.addOption(jsonOption()));
+    report.addCommand(command.sharedOptions("json"));
   }
   return report;
 }
 
-function createOpenCommand(context: CliContext): Command {
-  return new Command("open")
+function createOpenCommand(context: CliContext): CliCommand {
+  return new CliCommand("open")
     .description("open report.html in a browser; without a display, print its path")
     .argument("[dir]", "a report directory (default: the newest under reports/)")
-    .addHelpText("after", examplesText("kvorum report open", "kvorum report open reports/replication-lag"))
+    .examples("kvorum report open", "kvorum report open reports/replication-lag")
     .action(async (directory: string | undefined, options: OutputOptions) => {
       const { runReportOpen } = await load();
       const situation = { platform: process.platform, environment: process.env };
@@ -29,24 +28,24 @@ function createOpenCommand(context: CliContext): Command {
     });
 }
 
-function createShowCommand(context: CliContext): Command {
-  return new Command("show")
+function createShowCommand(context: CliContext): CliCommand {
+  return new CliCommand("show")
     .description("print a report's summary table")
     .argument("<dir>", "a report directory, or its report.json")
-    .addHelpText("after", examplesText("kvorum report show reports/replication-lag"))
+    .examples("kvorum report show reports/replication-lag")
     .action(async (path: string, options: OutputOptions) => {
       const { runReportShow } = await load();
       await runReportShow(context, path, options);
     });
 }
 
-function createCompareCommand(context: CliContext): Command {
-  return new Command("compare")
+function createCompareCommand(context: CliContext): CliCommand {
+  return new CliCommand("compare")
     .description("compare two reports and mark significant differences")
     .argument("<a>", "a report directory, or its report.json")
     .argument("<b>", "the report to compare it with")
     .option("--fail-on-difference", "exit with 1 if a metric, a proportion or a verdict differs")
-    .addHelpText("after", examplesText("kvorum report compare reports/before reports/after --fail-on-difference"))
+    .examples("kvorum report compare reports/before reports/after --fail-on-difference")
     .action(async (a: string, b: string, options: CompareOptions) => {
       const { runReportCompare } = await load();
       await runReportCompare(context, { a, b }, options);

@@ -11,18 +11,18 @@ interface SourceOptions {
   /** `-`: standard input. */
   readonly file: string;
   readonly to?: string;
-  readonly startFolder: string;
+  readonly startDirectory: string;
   readonly signal: AbortSignal;
 }
 
 /** @throws KvorumError invalid_argument — no such source or point; data_corrupt — it fails verification */
 export async function openSource(
-  { file, to, startFolder, signal }: SourceOptions,
-  folder: string,
+  { file, to, startDirectory, signal }: SourceOptions,
+  directory: string,
 ): Promise<RestoreSource> {
-  if (isArchiveLocation(startFolder, file)) {
+  if (isArchiveLocation(startDirectory, file)) {
     const target = parseTarget(to, Date.now());
-    return await openArchivePoint(await openStore(startFolder, file, signal), target, { folder, signal });
+    return await openArchivePoint(await openStore(startDirectory, file, signal), target, { directory, signal });
   }
   if (to !== undefined) {
     throw new KvorumError(
@@ -31,7 +31,7 @@ export async function openSource(
     );
   }
   await using opened = new AsyncDisposableStack();
-  const backup = opened.use(await Backup.open(file === "-" ? "/dev/stdin" : resolve(startFolder, file), signal));
+  const backup = opened.use(await Backup.open(file === "-" ? "/dev/stdin" : resolve(startDirectory, file), signal));
   await backup.verify();
   opened.move();
   return backup;

@@ -3,12 +3,12 @@
 import { resolve } from "node:path";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { type ClusterRecord, loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { PreparedCluster, Restored } from "../backup/prepare-restored-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { examplesText, jsonOption, seedOption } from "../input/options.ts";
+import { CliCommand, seedOption } from "../input/options.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 
 export interface RestoreOptions extends OutputOptions {
@@ -21,7 +21,7 @@ export interface RestoreOptions extends OutputOptions {
 }
 
 export function createRestoreCommand(context: CliContext): Command {
-  return new Command("restore")
+  return new CliCommand("restore")
     .description("create a new cluster from a backup or an archive; start it with `kvorum up --data`")
     .argument(
       "<file>",
@@ -49,14 +49,11 @@ export function createRestoreCommand(context: CliContext): Command {
       ]),
     )
     .addOption(seedOption().default(1))
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum restore monday.backup --data ./restored && kvorum up --data ./restored",
-        'kvorum restore s3://bucket/prefix --to "10 minutes ago" --data ./restored',
-        "kvorum up --restore monday.backup --data ./restored",
-      ),
+    .sharedOptions("json")
+    .examples(
+      "kvorum restore monday.backup --data ./restored && kvorum up --data ./restored",
+      'kvorum restore s3://bucket/prefix --to "10 minutes ago" --data ./restored',
+      "kvorum up --restore monday.backup --data ./restored",
     )
     .action((file: string, options: RestoreOptions) => runRestore(context, file, options));
 }
@@ -65,7 +62,12 @@ async function runRestore(context: CliContext, file: string, options: RestoreOpt
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
     if (options.embedded === true) {
-      return await restoreStore(context, { ...options, file, dataFolder: options.data, signal: interruption.signal });
+      return await restoreStore(context, {
+        ...options,
+        file,
+        dataDirectory: options.data,
+        signal: interruption.signal,
+      });
     }
     const prepared = await restoreBackup(context, { ...options, file, interruption });
     return report(prepared, options);
@@ -73,18 +75,23 @@ async function runRestore(context: CliContext, file: string, options: RestoreOpt
 }
 
 async function restoreStore(
-  { folder }: CliContext,
-  options: { readonly file: string; readonly to?: string; readonly dataFolder: string; readonly signal: AbortSignal },
+  { directory }: CliContext,
+  options: {
+    readonly file: string;
+    readonly to?: string;
+    readonly dataDirectory: string;
+    readonly signal: AbortSignal;
+  },
 ): Promise<CommandReport> {
   const { prepareRestoredStore } = await import("../backup/prepare-restored-cluster.ts");
   const { openSource } = await import("./restore-source.ts");
   const restored = await prepareRestoredStore({
     ...options,
-    open: (target) => openSource({ ...options, startFolder: folder }, target),
-    startFolder: folder,
+    open: (target) => openSource({ ...options, startDirectory: directory }, target),
+    startDirectory: directory,
     onProgress: () => {},
   });
-  const store = resolve(folder, options.dataFolder);
+  const store = resolve(directory, options.dataDirectory);
   return {
     document: { ok: true, store, ...documentOf(restored) },
     text: describe(restored, `the embedded store ${store}`),
@@ -103,10 +110,10 @@ export async function restoreBackup(
   try {
     return await prepareRestoredCluster({
       open: (target) =>
-        openSource({ ...options, startFolder: context.folder, signal: options.interruption.signal }, target),
-      startFolder: context.folder,
-      dataFolder: options.data,
-      topology: loadTopology(context.folder, options.topology),
+        openSource({ ...options, startDirectory: context.directory, signal: options.interruption.signal }, target),
+      startDirectory: context.directory,
+      dataDirectory: options.data,
+      topology: loadTopology(context.directory, options.topology),
       seed: options.seed,
       hosts: options.cluster === undefined ? undefined : mustFindHosts(context, options.cluster),
       signal: options.interruption.signal,
@@ -118,8 +125,8 @@ export async function restoreBackup(
   }
 }
 
-function mustFindHosts({ folder }: CliContext, named: string): ClusterRecord {
-  const record = mustFindCluster(folder, named);
+function mustFindHosts({ directory }: CliContext, named: string): ClusterRecord {
+  const record = mustFindCluster(directory, named);
   if (record.site.kind !== "hosts") {
     throw new KvorumError(
       "invalid_argument",
@@ -133,12 +140,12 @@ function report({ record, backup }: PreparedCluster, { topology, data }: Restore
   const named = topology === TOPOLOGY_DEFAULT ? "" : ` --topology ${shellWord(topology)}`;
   const next =
     record.site.kind === "hosts"
-      ? `stop all datacenters, put ${data}/DATACENTER/data in place of each one's data folder, and only then start them`
+      ? `stop all datacenters, put ${data}/DATACENTER/data in place of each one's data directory, and only then start them`
       : `start it with: kvorum up --data ${shellWord(data)}${named}`;
   return {
     document: {
       ok: true,
-      cluster: record.folder,
+      cluster: record.directory,
       ...documentOf(backup),
     },
     text: `${describe(backup, `${record.datacenters.length} datacenters`)}${next}\n`,

@@ -1,9 +1,9 @@
 // kvorum run: a scenario file, on processes or on virtual time.
 import { KvorumError, shellWord } from "@kvorum/base";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { examplesText, jsonOption, type SeedRange, seedOption, seedsOption } from "../input/options.ts";
+import { CliCommand, type SeedRange, seedOption, seedsOption } from "../input/options.ts";
 
 interface RunOptions extends OutputOptions {
   readonly out?: string;
@@ -15,7 +15,7 @@ interface RunOptions extends OutputOptions {
 }
 
 export function createRunCommand(context: CliContext): Command {
-  return new Command("run")
+  return new CliCommand("run")
     .description("run a scenario on a new cluster, check its expectations and write a report")
     .argument("<scenario...>", "a file in YAML or TypeScript, or the name of one in scenarios/; several with --seeds")
     .option("--out <dir>", "output directory for report.json and report.html (default: reports/NAME)")
@@ -37,14 +37,11 @@ export function createRunCommand(context: CliContext): Command {
         "cluster",
       ]),
     )
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum run replication-lag --seed 7",
-        "kvorum run leader-crash --on sim --seeds 1..20",
-        "kvorum run bank region-loss --on sim --seeds 1..3",
-      ),
+    .sharedOptions("json")
+    .examples(
+      "kvorum run replication-lag --seed 7",
+      "kvorum run leader-crash --on sim --seeds 1..20",
+      "kvorum run bank region-loss --on sim --seeds 1..3",
     )
     .action((names: readonly string[], options: RunOptions) => run(context, names, options));
 }
@@ -56,7 +53,7 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
     return;
   }
   const { findScenario } = await import("../scenario/find-scenario.ts");
-  const files = names.map((name) => findScenario(context.folder, name));
+  const files = names.map((name) => findScenario(context.directory, name));
   if (options.seeds !== undefined) {
     const { runSeedsCommand } = await import("../scenario/seeds-command.ts");
     await runSeedsCommand(context, { ...options, seeds: options.seeds, files });

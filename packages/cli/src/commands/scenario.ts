@@ -1,8 +1,8 @@
 // kvorum scenario list | describe | check | new: manages the scenarios for kvorum run.
-import { Argument, Command, Option } from "commander";
+import { Argument, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { examplesText, jsonOption } from "../input/options.ts";
+import { CliCommand } from "../input/options.ts";
 import type { NewScenarioOptions } from "../scenario/scenario-commands.ts";
 
 /** Files in scenario/templates/. */
@@ -11,8 +11,8 @@ export const SCENARIO_TEMPLATES = ["bank", "failover", "lag", "leader-crash", "q
 // Scenario parsing is part of the runner; loaded on demand so that other commands start faster.
 const load = () => import("../scenario/scenario-commands.ts");
 
-export function createScenarioCommand(context: CliContext): Command {
-  const scenario = new Command("scenario").description("list, describe, validate and create scenarios");
+export function createScenarioCommand(context: CliContext): CliCommand {
+  const scenario = new CliCommand("scenario").description("list, describe, validate and create scenarios");
   const commands = [
     createListCommand(context),
     createDescribeCommand(context),
@@ -20,25 +20,25 @@ export function createScenarioCommand(context: CliContext): Command {
     createNewCommand(context),
   ];
   for (const command of commands) {
-    scenario.addCommand(command.addOption(jsonOption()));
+    scenario.addCommand(command.sharedOptions("json"));
   }
   return scenario;
 }
 
-function createListCommand(context: CliContext): Command {
-  return new Command("list")
+function createListCommand(context: CliContext): CliCommand {
+  return new CliCommand("list")
     .description("list the built-in scenarios")
-    .addHelpText("after", examplesText("kvorum scenario list"))
+    .examples("kvorum scenario list")
     .action((options: OutputOptions) =>
       runCommand(context, options, async () => (await load()).listScenarios(context)),
     );
 }
 
-function createDescribeCommand(context: CliContext): Command {
-  return new Command("describe")
+function createDescribeCommand(context: CliContext): CliCommand {
+  return new CliCommand("describe")
     .description("show a scenario's purpose, workloads, faults and expectations")
     .addArgument(scenarioArgument("<scenario>"))
-    .addHelpText("after", examplesText("kvorum scenario describe replication-lag"))
+    .examples("kvorum scenario describe replication-lag")
     .action((name: string, options: OutputOptions) =>
       runCommand(context, options, async () => {
         const { describeScenario } = await import("../scenario/describe-scenario.ts");
@@ -47,18 +47,18 @@ function createDescribeCommand(context: CliContext): Command {
     );
 }
 
-function createCheckCommand(context: CliContext): Command {
-  return new Command("check")
+function createCheckCommand(context: CliContext): CliCommand {
+  return new CliCommand("check")
     .description("validate scenarios and report errors with line and column; exits with 2 on errors")
     .addArgument(scenarioArgument("<scenario...>"))
-    .addHelpText("after", examplesText("kvorum scenario check scenarios/*.yaml"))
+    .examples("kvorum scenario check scenarios/*.yaml")
     .action((names: readonly string[], options: OutputOptions) =>
       runCommand(context, options, async () => (await load()).checkScenarios(context, names)),
     );
 }
 
-function createNewCommand(context: CliContext): Command {
-  return new Command("new")
+function createNewCommand(context: CliContext): CliCommand {
+  return new CliCommand("new")
     .description("create NAME.yaml in scenarios/, or in the current directory")
     .argument("<name>", "lower-case letters, digits and hyphens")
     .addOption(new Option("--template <name>", "the template to start from").choices(SCENARIO_TEMPLATES).default("lag"))
@@ -69,13 +69,7 @@ function createNewCommand(context: CliContext): Command {
       "--topology <name>",
       "with --from: a preset or a file (default: the preset with the profile's primary region)",
     )
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum scenario new my-failover --template failover",
-        "kvorum scenario new my-app --from profile.json",
-      ),
-    )
+    .examples("kvorum scenario new my-failover --template failover", "kvorum scenario new my-app --from profile.json")
     .action((name: string, options: OutputOptions & NewScenarioOptions) =>
       runCommand(context, options, async () => (await load()).createScenario(context, { ...options, name })),
     );

@@ -1,25 +1,18 @@
 // kvorum set: one key, one value.
 
 import { parseKeyText, parseValueText } from "@kvorum/sdk/typed-json";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  jsonOption,
-  regionOption,
-  timeoutOption,
-} from "../input/options.ts";
+import { CLIENT_OPTIONS, CliCommand } from "../input/options.ts";
 
 type SetOptions = ClientOptions & OutputOptions & { readonly expireIn?: number };
 
 export function createSetCommand(context: CliContext): Command {
-  return new Command("set")
+  return new CliCommand("set")
     .description("write a value; returns once it is durable on a majority of voters")
     .argument("<key>", 'a JSON array; bigints as 1n, bytes as {"$bytes":"base64"}')
     .argument("<value>", 'JSON; also 7n, {"$u64":"7"}, {"$bytes":"base64"}, {"$date":…}, {"$map":…}, {"$set":…}')
@@ -28,18 +21,11 @@ export function createSetCommand(context: CliContext): Command {
         wholeMsBetween(1, Number.MAX_SAFE_INTEGER),
       ),
     )
-    .addOption(databaseOption())
-    .addOption(regionOption())
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        `kvorum set '["user",1]' '{"name":"Ada"}'`,
-        `kvorum set '["visits",1n]' '{"$u64":"1"}' --region europe-west3`,
-        `kvorum set '["login","ada"]' '"token"' --expire-in 1h --database sessions`,
-      ),
+    .sharedOptions(...CLIENT_OPTIONS)
+    .examples(
+      `kvorum set '["user",1]' '{"name":"Ada"}'`,
+      `kvorum set '["visits",1n]' '{"$u64":"1"}' --region europe-west3`,
+      `kvorum set '["login","ada"]' '"token"' --expire-in 1h --database sessions`,
     )
     .action((keyText: string, valueText: string, options: SetOptions) =>
       runCommand(context, options, () => set(context, { keyText, valueText }, options)),

@@ -1,14 +1,14 @@
 // kvorum sim: whole clusters in virtual time, with faults, on a seed.
 import { RUN_MINUTES_MAX } from "@kvorum/simulator/limits";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { examplesText, integerBetween, jsonOption, numberBetween, seedOption, seedsOption } from "../input/options.ts";
+import { CliCommand, integerBetween, numberBetween, seedOption, seedsOption } from "../input/options.ts";
 import { SIM_JOBS_MAX } from "../limits.ts";
 import { parseShard } from "../simulation/shard.ts";
 import type { SimOptions } from "../simulation/sim-command.ts";
 
 export function createSimCommand(context: CliContext): Command {
-  return new Command("sim")
+  return new CliCommand("sim")
     .description("test kvorum itself by deterministic simulation with random faults; a seed reproduces its run")
     .addOption(seedOption())
     .addOption(seedsOption("every seed of a range A..B").conflicts(["seed", "history", "shrink", "replay"]))
@@ -50,15 +50,12 @@ export function createSimCommand(context: CliContext): Command {
         "minutes",
       ]),
     )
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum sim --seed 11",
-        "kvorum sim --seeds 1..200 --jobs 4",
-        "kvorum sim --seeds 1..200 --shard 0/4 --json",
-        "kvorum sim --seed 7 --topology deploy",
-      ),
+    .sharedOptions("json")
+    .examples(
+      "kvorum sim --seed 11",
+      "kvorum sim --seeds 1..200 --jobs 4",
+      "kvorum sim --seeds 1..200 --shard 0/4 --json",
+      "kvorum sim --seed 7 --topology deploy",
     )
     .addHelpText(
       "after",

@@ -1,15 +1,46 @@
 // kvorum status: roles and replication lag; once, or until Ctrl-C.
 
-import { grpcAddressOf, httpUrlOf, kvConnectUrlsOf, mustFindCluster, nameOfCluster } from "@kvorum/cluster";
-import { Command, Option } from "commander";
+import {
+  type ClusterRecord,
+  type DatacenterRecord,
+  grpcAddressOf,
+  httpUrlOf,
+  type KvConnectUrls,
+  kvConnectUrlsOf,
+  mustFindCluster,
+  nameOfCluster,
+  speaksTls,
+} from "@kvorum/cluster";
+import type { Column } from "@kvorum/scenario/table";
+import { type Command, Option } from "commander";
 import { readSituation } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
-import { formatAddresses } from "../status/address-table.ts";
+import { CliCommand } from "../input/options.ts";
+import type { Paint } from "../output/paint.ts";
+import { formatTable } from "../output/table.ts";
 import { statusDocument } from "../status/status-document.ts";
 import { formatStatus } from "../status/status-text.ts";
+
+const COLUMNS: readonly Column[] = [
+  { title: "region", align: "left" },
+  { title: "openKv", align: "left" },
+  { title: "KV Connect", align: "left" },
+];
+
+/** A client finds all datacenters from any of them. */
+function formatAddresses(record: ClusterRecord, urls: KvConnectUrls, paint: Paint): string {
+  const rows = record.topology.regions.map(({ region }) => {
+    const first = record.datacenters.find((node) => node.region === region);
+    return [region, first === undefined ? "" : addressOf(first), urls[region]?.url ?? ""];
+  });
+  return formatTable(COLUMNS, rows, paint);
+}
+
+function addressOf(node: DatacenterRecord): string {
+  return `${speaksTls(node) ? "kvorums://" : ""}${grpcAddressOf(node)}`;
+}
 
 interface StatusOptions extends OutputOptions {
   readonly cluster?: string;
@@ -17,19 +48,18 @@ interface StatusOptions extends OutputOptions {
 }
 
 export function createStatusCommand(context: CliContext): Command {
-  return new Command("status")
+  return new CliCommand("status")
     .description("show the role, log indexes and replication lag of every datacenter")
     .addOption(new Option("--watch", "refresh every second until Ctrl-C; with --json, print one document per line"))
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText("after", examplesText("kvorum status", "kvorum status --watch", "kvorum status --json"))
+    .sharedOptions("cluster", "json")
+    .examples("kvorum status", "kvorum status --watch", "kvorum status --json")
     .action((options: StatusOptions) =>
       options.watch ? runWatch(context, options) : runCommand(context, options, () => status(context, options)),
     );
 }
 
 async function status(context: CliContext, options: StatusOptions): Promise<CommandReport> {
-  const record = mustFindCluster(context.folder, options.cluster);
+  const record = mustFindCluster(context.directory, options.cluster);
   const situation = await readSituation(record, options.cluster);
   const kvConnect = kvConnectUrlsOf(record, situation.status.leader);
   const { paint } = context;
@@ -51,7 +81,7 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
 async function runWatch(context: CliContext, options: StatusOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, options, async () => {
-    const record = mustFindCluster(context.folder, options.cluster);
+    const record = mustFindCluster(context.directory, options.cluster);
     // Loads the histogram library on demand.
     const { watchStatus } = await import("../status/watch-status.ts");
     await watchStatus(context, record, {

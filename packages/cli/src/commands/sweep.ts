@@ -1,7 +1,7 @@
 // kvorum sweep: a scenario over many values of its settings.
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { collect, examplesText, integerBetween, jsonOption, seedsOption } from "../input/options.ts";
+import { CliCommand, collect, integerBetween, seedsOption } from "../input/options.ts";
 import { REPLICA_REGIONS_MAX } from "../limits.ts";
 import type { SweepOptions } from "../sweep/sweep-command.ts";
 
@@ -11,7 +11,7 @@ A path names a field of the scenario file or its topology:
   topology.links.us-east4:asia-southeast1.bandwidthBytesPerSecond`;
 
 export function createSweepCommand(context: CliContext): Command {
-  return new Command("sweep")
+  return new CliCommand("sweep")
     .description("run a scenario over many values of its settings: curves, breaking points, placement of regions")
     .argument("<scenario>", "a file in YAML or TypeScript, or the name of one in scenarios/")
     .option("--vary <path=values>", "a list a,b,c, a range LOW..HIGH or LOW..HIGH:STEP; twice for a grid", collect)
@@ -37,16 +37,13 @@ export function createSweepCommand(context: CliContext): Command {
         .default("sim"),
     )
     .option("--out <dir>", "output directory for sweep.html, sweep.csv and sweep.json (default: reports/NAME-sweep)")
-    .addOption(jsonOption())
+    .sharedOptions("json")
     .addHelpText("after", PATHS_TEXT)
-    .addHelpText(
-      "after",
-      examplesText(
-        "kvorum sweep thin-link --vary workloads.0.ratePerSecond=25,50,90,110",
-        "kvorum sweep thin-link --find workloads.0.ratePerSecond=25..150",
-        "kvorum sweep replication-lag --placement",
-        "kvorum sweep southern-users --placement --replicas 2",
-      ),
+    .examples(
+      "kvorum sweep thin-link --vary workloads.0.ratePerSecond=25,50,90,110",
+      "kvorum sweep thin-link --find workloads.0.ratePerSecond=25..150",
+      "kvorum sweep replication-lag --placement",
+      "kvorum sweep southern-users --placement --replicas 2",
     )
     .action(async (name: string, options: SweepOptions) => {
       const { runSweepCommand } = await import("../sweep/sweep-command.ts");

@@ -10,11 +10,11 @@ import {
 } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import { mustFindCluster, readClusterStatus } from "@kvorum/cluster";
-import { Command } from "commander";
+import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
-import { clusterOption, collect, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { CliCommand, collect, integerBetween } from "../input/options.ts";
 import { DAY_MS, VALID_DAYS_MAX } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 import { ClusterTokens } from "../security/cluster-tokens.ts";
@@ -31,7 +31,7 @@ interface AddOptions extends TokenOptions {
 
 export function createTokenCommand(context: CliContext): Command {
   const commands = [
-    new Command("add")
+    new CliCommand("add")
       .description("create a token and print it once; the cluster stores only its hash")
       .argument("<name>", "the token's name: lower-case letters, digits and hyphens")
       .option("--rights <rights>", `comma-separated list of ${RIGHTS.join(",")}`, "read,write")
@@ -41,23 +41,23 @@ export function createTokenCommand(context: CliContext): Command {
         collect,
       )
       .option("--expires-in <duration>", "such as 90d or 12h (default: never)", parseLifetimeMs)
-      .addHelpText("after", examplesText("kvorum token add shop --database shop --expires-in 90d --cluster ours.json"))
+      .examples("kvorum token add shop --database shop --expires-in 90d --cluster ours.json")
       .action((name: string, options: AddOptions) => runCommand(context, options, () => add(context, name, options))),
-    new Command("list")
+    new CliCommand("list")
       .description("list the tokens and their rights")
-      .addHelpText("after", examplesText("kvorum token list --cluster ours.json"))
+      .examples("kvorum token list --cluster ours.json")
       .action((options: TokenOptions) => runCommand(context, options, () => list(context, options))),
-    new Command("revoke")
+    new CliCommand("revoke")
       .description("revoke a token, including for open connections and watches")
       .argument("<name>", "a name from `token list`")
-      .addHelpText("after", examplesText("kvorum token revoke shop --cluster ours.json"))
+      .examples("kvorum token revoke shop --cluster ours.json")
       .action((name: string, options: TokenOptions) =>
         runCommand(context, options, () => revoke(context, name, options)),
       ),
   ];
-  const token = new Command("token").description("manage access tokens in a cluster that has a root token");
+  const token = new CliCommand("token").description("manage access tokens in a cluster that has a root token");
   for (const command of commands) {
-    token.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));
+    token.addCommand(command.sharedOptions("cluster", "json"));
   }
   return token;
 }
@@ -96,8 +96,8 @@ async function revoke(context: CliContext, name: string, options: TokenOptions):
   return { document: { name, behind }, text: `revoked ${name}${where}\n` };
 }
 
-async function openTokens({ folder }: CliContext, { cluster }: TokenOptions): Promise<ClusterTokens> {
-  const record = mustFindCluster(folder, cluster);
+async function openTokens({ directory }: CliContext, { cluster }: TokenOptions): Promise<ClusterTokens> {
+  const record = mustFindCluster(directory, cluster);
   // If the status is denied, so is the token call, and its error names the permission needed here.
   const status = await readClusterStatus(record).catch((error: unknown) => {
     if (KvorumError.from(error).code !== "permission_denied") {

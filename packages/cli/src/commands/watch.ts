@@ -1,21 +1,13 @@
 // kvorum watch: prints the values of keys, initially and on every change.
 import type { KvEntryMaybe } from "@kvorum/sdk";
 import { encodeJsonValue, parseKeyText } from "@kvorum/sdk/typed-json";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, formatProvenance, withClient } from "../frame/client.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { sessionOf } from "../input/consistency-options.ts";
-import {
-  clusterOption,
-  databaseOption,
-  examplesText,
-  integerBetween,
-  jsonOption,
-  regionOption,
-  timeoutOption,
-} from "../input/options.ts";
+import { CLIENT_OPTIONS, CliCommand, integerBetween } from "../input/options.ts";
 import { formatValueInLine } from "../output/format-value.ts";
 
 interface WatchOptions extends ClientOptions, OutputOptions {
@@ -27,7 +19,7 @@ interface WatchOptions extends ClientOptions, OutputOptions {
 type Entries = readonly KvEntryMaybe<unknown>[];
 
 export function createWatchCommand(context: CliContext): Command {
-  return new Command("watch")
+  return new CliCommand("watch")
     .description("print the values of keys now and after every change, until Ctrl-C; rapid changes are coalesced")
     .argument("<keys...>", "up to ten keys, each a JSON array; values printed together come from one snapshot")
     .addOption(
@@ -43,18 +35,8 @@ export function createWatchCommand(context: CliContext): Command {
         integerBetween(1, Number.MAX_SAFE_INTEGER),
       ),
     )
-    .addOption(databaseOption())
-    .addOption(regionOption())
-    .addOption(timeoutOption())
-    .addOption(clusterOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      "after",
-      examplesText(
-        `kvorum watch '["user",1]'`,
-        `kvorum watch '["game",7]' '["turn",7]' --region asia-southeast1 --json`,
-      ),
-    )
+    .sharedOptions(...CLIENT_OPTIONS)
+    .examples(`kvorum watch '["user",1]'`, `kvorum watch '["game",7]' '["turn",7]' --region asia-southeast1 --json`)
     .action((keyTexts: readonly string[], options: WatchOptions) => runWatch(context, keyTexts, options));
 }
 

@@ -6,8 +6,8 @@ import { decodeKey } from "@kvorum/keyspace";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { denoSource } from "./deno-source.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "kvorum-deno-"));
-const file = join(folder, "kv.sqlite3");
+const directory = mkdtempSync(join(tmpdir(), "kvorum-deno-"));
+const file = join(directory, "kv.sqlite3");
 /** As Deno 2.9 writes the number 5; Node's own V8 writes another version in the second byte. */
 const FIVE_BY_DENO = new Uint8Array([0xff, 0x10, 0x49, 0x0a]);
 const EXPIRE_IN_MS = 3_600_000;
@@ -21,7 +21,7 @@ beforeAll(async () => {
   await kv.atomic().sum(["u64"], 7n).commit();
   kv.close();
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test("denoSource: values come with the bytes and the encoding that Deno stored, and with their expiry", async () => {
   const found = await Array.fromAsync(denoSource(file, null));

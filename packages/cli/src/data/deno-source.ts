@@ -60,7 +60,7 @@ async function openDatabase(file: string): Promise<DatabaseSync> {
     database.exec("select v_encoding from kv limit 1");
     return database;
   } catch (cause) {
-    const remedy = hasLog ? `; if its folder is read-only, copy it and its ${LOG_SUFFIX} file to another` : "";
+    const remedy = hasLog ? `; if its directory is read-only, copy it and its ${LOG_SUFFIX} file to another` : "";
     throw new KvorumError("invalid_argument", `--from-deno: ${file} is not a readable Deno KV file${remedy}`, {
       cause,
     });

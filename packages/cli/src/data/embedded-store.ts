@@ -29,14 +29,16 @@ export function embeddedOption(): Option {
  * @throws KvorumError invalid_argument, data_mismatch — there is no store at the path of --embedded
  */
 export async function findStore(
-  { folder }: CliContext,
+  { directory: startDirectory }: CliContext,
   { embedded, cluster }: StoreOptions,
   { mayCreate }: { readonly mayCreate: boolean },
 ): Promise<string | undefined> {
   if (embedded === undefined) {
-    return cluster !== undefined && hasStoreIdentity(resolve(folder, cluster)) ? resolve(folder, cluster) : undefined;
+    return cluster !== undefined && hasStoreIdentity(resolve(startDirectory, cluster))
+      ? resolve(startDirectory, cluster)
+      : undefined;
   }
-  const path = resolve(folder, embedded);
+  const path = resolve(startDirectory, embedded);
   const stats = statSync(path, { throwIfNoEntry: false });
   // A program that calls Deno.openKv has a file there, which points to the directory.
   const isPointer = stats?.isFile() === true && (stats.size > 0 || mayCreate);

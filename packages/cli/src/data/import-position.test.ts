@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { createPosition, mustReadPosition, PositionWriter } from "./import-position.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "kvorum-position-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "kvorum-position-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const target = { cluster: "c", database: "d" };
 const position = createPosition({ ...target, records: 500, after: "01" });
 
 test("PositionWriter: the position is kept for --resume until the import completes", async () => {
-  const input = join(folder, "all.ndjson");
+  const input = join(directory, "all.ndjson");
   const writer = new PositionWriter(input, () => expect.unreachable());
   await writer.note(position);
   expect(mustReadPosition(input, target)).toEqual(position);
@@ -20,9 +20,9 @@ test("PositionWriter: the position is kept for --resume until the import complet
 });
 
 test("PositionWriter: an unwritable location is reported once, and nothing fails", async () => {
-  writeFileSync(join(folder, "no-folder"), "");
+  writeFileSync(join(directory, "no-directory"), "");
   const failures: string[] = [];
-  const writer = new PositionWriter(join(folder, "no-folder", "all.ndjson"), (file) => failures.push(file));
+  const writer = new PositionWriter(join(directory, "no-directory", "all.ndjson"), (file) => failures.push(file));
   await writer.note(position);
   await writer.settle();
   expect([failures.length, writer.isKept]).toEqual([1, false]);

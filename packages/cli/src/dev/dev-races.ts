@@ -14,13 +14,13 @@ import type { Terminal } from "./terminal.ts";
 
 export class ConsoleRaces implements RaceSource, AsyncDisposable {
   search: RaceSearch = { kind: "idle" };
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #recorder: SessionRecorder;
   readonly #ended = new AbortController();
   #running: Promise<void> | undefined;
 
-  constructor(folder: string, recorder: SessionRecorder) {
-    this.#folder = folder;
+  constructor(directory: string, recorder: SessionRecorder) {
+    this.#directory = directory;
     this.#recorder = recorder;
   }
 
@@ -42,7 +42,7 @@ export class ConsoleRaces implements RaceSource, AsyncDisposable {
     };
     try {
       const { report } = await searchRecording({
-        ...{ folder: this.#folder, request: { accept: [] }, signal: this.#ended.signal },
+        ...{ directory: this.#directory, request: { accept: [] }, signal: this.#ended.signal },
         recording: await this.#recorder.snapshot(),
         onProgress: (progress) => showProgress({ show, clear: () => {} }, progress),
       });
@@ -65,15 +65,15 @@ export async function reportFinalRaces(
   context: CliContext,
   { terminal, recording, out, signal }: FinalSearch,
 ): Promise<boolean> {
-  const { folder } = context;
+  const { directory } = context;
   const line = createProgressLine(context.stderr, context.errorPaint);
-  const job = { folder, recording, request: { accept: [] }, signal };
+  const job = { directory, recording, request: { accept: [] }, signal };
   const { report } = await searchRecording({ ...job, onProgress: (progress) => showProgress(line, progress) }).finally(
     line.clear,
   );
   terminal.out.write(`\n${formatRaceReport(report)}`);
   if (out !== undefined) {
-    await writeRacePage(resolve(folder, out), report);
+    await writeRacePage(resolve(directory, out), report);
   }
   return report.ok;
 }

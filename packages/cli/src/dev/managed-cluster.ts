@@ -10,7 +10,7 @@ import { createProgressLine } from "../output/progress-line.ts";
 
 export interface ManagedClusterOptions {
   readonly topology: Topology;
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly signal: AbortSignal;
   /** Receives a function that kills the nodes, as soon as there are any. */
   readonly onKillable: (kill: () => void) => void;
@@ -26,30 +26,30 @@ export async function startManagedCluster(
   context: CliContext,
   options: ManagedClusterOptions,
 ): Promise<ManagedCluster> {
-  const { topology, dataFolder, signal, onKillable } = options;
-  const isNew = !existsSync(resolve(context.folder, dataFolder));
+  const { topology, dataDirectory, signal, onKillable } = options;
+  const isNew = !existsSync(resolve(context.directory, dataDirectory));
   const progress = createProgressLine(context.stderr, context.errorPaint);
   try {
     const { record } = await launchCluster({
-      ...{ startFolder: context.folder, topology, dataFolder, signal },
+      ...{ startDirectory: context.directory, topology, dataDirectory, signal },
       ...{ seed: 1, wan: true, adversaryBoundMs: null, settings: {}, detached: false },
       onProgress: (message) => progress.show(message, null),
       onRecord: (started) => onKillable(() => killNow(started)),
     });
-    if (basename(dirname(record.folder)) === ".kvorum") {
-      await writeFile(join(dirname(record.folder), ".gitignore"), "*\n", { flag: "wx" }).catch(() => {}); // one exists
+    if (basename(dirname(record.directory)) === ".kvorum") {
+      await writeFile(join(dirname(record.directory), ".gitignore"), "*\n", { flag: "wx" }).catch(() => {}); // one exists
     }
     const stop = async (): Promise<void> => {
       await removeCluster(record, { keep: true });
-      await removePointers(context.folder, record.id);
+      await removePointers(context.directory, record.id);
     };
     return { record, isNew, [Symbol.asyncDispose]: stop };
   } catch (cause) {
     if (KvorumError.from(cause).code !== "data_locked") {
       throw cause;
     }
-    const remedy = `to share it: --cluster ${dataFolder}\nto start a separate one: --data DIR\nto stop it: kvorum down`;
-    throw new KvorumError("data_locked", `the cluster in ${dataFolder} is already running`, { cause, remedy });
+    const remedy = `to share it: --cluster ${dataDirectory}\nto start a separate one: --data DIR\nto stop it: kvorum down`;
+    throw new KvorumError("data_locked", `the cluster in ${dataDirectory} is already running`, { cause, remedy });
   } finally {
     progress.clear();
   }

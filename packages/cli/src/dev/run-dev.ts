@@ -5,6 +5,8 @@ import { KvorumError } from "@kvorum/base";
 import {
   addressesOf,
   type ClusterRecord,
+  findFreePorts,
+  LiveCluster,
   loadTopology,
   mustFindCluster,
   nameOfCluster,
@@ -13,11 +15,10 @@ import {
 import { renderProfilePage } from "@kvorum/drawing/profile-page";
 import type { Recording } from "@kvorum/hook/recording";
 import type { Profile } from "@kvorum/profile";
-import { Profiler } from "@kvorum/profile/profiler";
-import { requireOutputFolder, writeFailure } from "@kvorum/runtime/files";
-import { clientRegionsOf, type Topology } from "@kvorum/wan";
+import { Profiler, type ProfilerOptions } from "@kvorum/profile/profiler";
+import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
+import { clientRegionsOf, createLatencyMatrix, type Topology } from "@kvorum/wan";
 import type { Copy } from "../application/application-copy.ts";
-import { choosePorts } from "../application/choose-ports.ts";
 import { Databases } from "../application/databases.ts";
 import { planInvocation } from "../application/invocation.ts";
 import { isPageWanted, openAddress } from "../console/console-address.ts";
@@ -26,13 +27,13 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, reportError, writeReport } from "../frame/run-command.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
+import { PORT_MAX } from "../limits.ts";
 import { writeOutputFile } from "../output/output-file.ts";
 import { writeRecording } from "../races/recording-file.ts";
 import { ConsoleRaces, reportFinalRaces } from "./dev-races.ts";
 import { FIRST_PORT_DEFAULT } from "./limits.ts";
 import { type ManagedCluster, startManagedCluster } from "./managed-cluster.ts";
 import { formatSummary, roundTripViolations } from "./profile-text.ts";
-import { roundTripTimesOf } from "./round-trip-times.ts";
 import { SessionRecorder } from "./session-recorder.ts";
 import { Supervisor } from "./supervisor.ts";
 import { Terminal } from "./terminal.ts";
@@ -71,16 +72,16 @@ const NOT_CONNECTED = `the application has not opened a database through kvorum.
 /** @returns the exit code */
 export async function runDev(run: DevRun): Promise<number> {
   const { context, command, options, interruption } = run;
-  const { folder } = context;
+  const { directory } = context;
   const { json = false, out, open = false } = options;
-  const named = options.cluster === undefined ? undefined : mustFindCluster(folder, options.cluster);
-  const topology = named?.topology ?? loadTopology(folder, options.topology);
+  const named = options.cluster === undefined ? undefined : mustFindCluster(directory, options.cluster);
+  const topology = named?.topology ?? loadTopology(directory, options.topology);
   const regions = selectRegions(topology, options.region);
   if (out !== undefined) {
-    requireOutputFolder(resolve(folder, out));
+    requireOutputDirectory(resolve(directory, out));
   }
   const clusterHosts = addressesOf(named?.datacenters ?? []).map((address) => address.replace(/^.*=|:\d+$/g, ""));
-  const invocation = planInvocation(command, folder, ["127.0.0.1", ...clusterHosts]);
+  const invocation = planInvocation(command, directory, ["127.0.0.1", ...clusterHosts]);
   const isExact = options.port !== undefined;
   const first = options.port ?? invocation.servePort ?? FIRST_PORT_DEFAULT;
   const ports = await choosePorts(regions.length, { first, isExact });
@@ -97,15 +98,15 @@ export async function runDev(run: DevRun): Promise<number> {
     findRoundTripTimes: await roundTripTimesOf(record),
   });
   profiler.subscribe((request) => terminal.request(request));
-  const databases = new Databases(folder, (text) => terminal.note(text));
+  const databases = new Databases(directory, (text) => terminal.note(text));
   const session = { command, region: regions[0] ?? "", memoryPrefix: databases.memoryPrefix, startedAtMs: Date.now() };
   const recorder = options.record ? new SessionRecorder(session) : undefined;
-  const application = { profile: profiler, races: recorder && opened.use(new ConsoleRaces(folder, recorder)) };
+  const application = { profile: profiler, races: recorder && opened.use(new ConsoleRaces(directory, recorder)) };
   const hasConsole = options.console && (open || isPageWanted());
   const consoleUrl = hasConsole ? opened.use(await showCluster(context, record, null, application)).url : null;
   const supervisor = opened.use(
     new Supervisor({
-      ...{ folder, invocation, record, regions, ports, json, profiler, terminal, databases, recorder },
+      ...{ directory, invocation, record, regions, ports, json, profiler, terminal, databases, recorder },
       ownsCluster: named === undefined,
       overridesPort: isExact || regions.length > 1,
     }),
@@ -129,7 +130,7 @@ async function startOwnCluster(
   const onKillable = (kill: () => void): unknown => killers.push(kill);
   const own = await startManagedCluster(context, {
     topology,
-    dataFolder: options.data,
+    dataDirectory: options.data,
     signal: interruption.signal,
     onKillable,
   });
@@ -145,7 +146,7 @@ async function finishRecording(
   terminal: Terminal,
   recording: Recording,
 ): Promise<boolean> {
-  await writeRecording(context.folder, recording).catch((error) =>
+  await writeRecording(context.directory, recording).catch((error) =>
     terminal.note(`the recording was not saved: ${KvorumError.from(error).message}`),
   );
   if (options.races) {
@@ -235,13 +236,13 @@ async function reportProfile({ context, options }: DevRun, terminal: Terminal, p
   const { out, maxRoundTrips } = options;
   terminal.out.write(formatSummary(profile, terminal.paint));
   if (out !== undefined) {
-    const folder = resolve(context.folder, out);
+    const directory = resolve(context.directory, out);
     try {
-      await mkdir(folder, { recursive: true });
-      await writeOutputFile(join(folder, "profile.json"), `${JSON.stringify(profile)}\n`);
-      await writeOutputFile(join(folder, "profile.html"), renderProfilePage(profile));
+      await mkdir(directory, { recursive: true });
+      await writeOutputFile(join(directory, "profile.json"), `${JSON.stringify(profile)}\n`);
+      await writeOutputFile(join(directory, "profile.html"), renderProfilePage(profile));
     } catch (cause) {
-      throw writeFailure(folder, cause);
+      throw writeFailure(directory, cause);
     }
     terminal.out.write(`\nwrote ${join(out, "profile.json")} and ${join(out, "profile.html")}\n`);
   }
@@ -250,4 +251,53 @@ async function reportProfile({ context, options }: DevRun, terminal: Terminal, p
     context.stderr.write(`${context.errorPaint.bad(`kvorum: ${violation}`)}\n`);
   }
   return violations.length === 0;
+}
+
+/**
+ * Free ports from `first` on.
+ * @throws KvorumError port_busy — `isExact`, and one of the consecutive ports is taken
+ */
+async function choosePorts(
+  count: number,
+  { first, isExact }: { first: number; isExact: boolean },
+): Promise<readonly number[]> {
+  const ports: number[] = [];
+  for (let port = first; ports.length < count; port++) {
+    if (port <= PORT_MAX && (await findFreePorts([port], "127.0.0.1"))[0] === port) {
+      ports.push(port);
+    } else if (isExact || port > PORT_MAX) {
+      const remedy = "choose another --port, or leave it out to take free ports";
+      throw new KvorumError(
+        "port_busy",
+        `the application needs the ports ${first}..${first + count - 1}, and ${port} is not available`,
+        { remedy },
+      );
+    }
+  }
+  return ports;
+}
+
+/**
+ * The round-trip times of a cluster's emulated WAN, from which the profile estimates the regions that were not
+ * visited.
+ * Without the emulated WAN, the times are unknown.
+ */
+async function roundTripTimesOf(record: ClusterRecord): Promise<NonNullable<ProfilerOptions["findRoundTripTimes"]>> {
+  await using cluster = new LiveCluster(record);
+  const { enabled } = await cluster.links().catch(() => ({ enabled: false }));
+  const { regions } = record.topology;
+  const matrix = createLatencyMatrix(record.topology);
+  const nearestMs = (client: string, servers: typeof regions): number =>
+    Math.min(
+      ...servers
+        .flatMap(({ datacenters }) => datacenters)
+        .flatMap((datacenter) => matrix.findRttMs(client, datacenter) ?? []),
+    );
+  return (client, primaryRegion) => {
+    const primaryMs = nearestMs(
+      client,
+      regions.filter(({ region }) => region === primaryRegion),
+    );
+    return enabled && Number.isFinite(primaryMs) ? { primaryMs, nearestMs: nearestMs(client, regions) } : undefined;
+  };
 }

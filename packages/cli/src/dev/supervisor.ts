@@ -20,7 +20,7 @@ import type { SessionRecorder } from "./session-recorder.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface SupervisorOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly invocation: Invocation;
   readonly record: ClusterRecord;
   readonly ownsCluster: boolean;
@@ -40,7 +40,7 @@ export class Supervisor implements AsyncDisposable {
   readonly copies: Copy[] = [];
   readonly #options: SupervisorOptions;
   readonly #opened = new AsyncDisposableStack();
-  #temporaryFolder = "";
+  #temporaryDirectory = "";
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
@@ -48,10 +48,10 @@ export class Supervisor implements AsyncDisposable {
 
   /** @throws KvorumError unreachable — the cluster; invalid_argument — the command cannot be started */
   async start(): Promise<void> {
-    const { folder, invocation, record, regions, ports, overridesPort, terminal } = this.#options;
-    this.#temporaryFolder = mkdtempSync(join(tmpdir(), "kvorum-dev-"));
-    this.#opened.defer(() => rmSync(this.#temporaryFolder, { recursive: true, force: true }));
-    const bundle = await readPreloadBundle("dev-preload", this.#temporaryFolder);
+    const { directory, invocation, record, regions, ports, overridesPort, terminal } = this.#options;
+    this.#temporaryDirectory = mkdtempSync(join(tmpdir(), "kvorum-dev-"));
+    this.#opened.defer(() => rmSync(this.#temporaryDirectory, { recursive: true, force: true }));
+    const bundle = await readPreloadBundle("dev-preload", this.#temporaryDirectory);
     // With certificates as PEM, so that the application need not read files.
     const cluster = {
       addresses: addressesOf(record.datacenters),
@@ -72,13 +72,13 @@ export class Supervisor implements AsyncDisposable {
         copyPorts: ports,
         hasSeparateFrontend: invocation.hasSeparateFrontend,
         portTablePath: this.#portTablePath(region),
-        dataFolder: record.folder,
-        preloadPath: join(this.#temporaryFolder, `${region}${PRELOAD_SUFFIX}`),
+        dataDirectory: record.directory,
+        preloadPath: join(this.#temporaryDirectory, `${region}${PRELOAD_SUFFIX}`),
         runsCron: region === cronRegion,
         isRecording: this.#options.recorder !== undefined,
       });
       this.copies.push(
-        await Copy.start({ region, invocation, folder, port, nodeOptions, output: this.#outputOf(region) }),
+        await Copy.start({ region, invocation, directory, port, nodeOptions, output: this.#outputOf(region) }),
       );
     }
     this.#shareInput();
@@ -136,7 +136,7 @@ export class Supervisor implements AsyncDisposable {
   }
 
   #portTablePath(region: string): string {
-    return join(this.#temporaryFolder, `${region}.ports.json`);
+    return join(this.#temporaryDirectory, `${region}.ports.json`);
   }
 
   #outputOf(region: string): CopyOptions["output"] {

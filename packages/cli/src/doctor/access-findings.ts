@@ -1,7 +1,9 @@
 // Checks operator access: ports, certificates and the token.
-import { hasPeerName, peerName } from "@kvorum/access";
+
+import { resolve } from "node:path";
+import { checkTlsFiles, hasPeerName, peerName } from "@kvorum/access";
+import { formatCount, KvorumError } from "@kvorum/base";
 import { CERTIFICATE_DAYS_MIN, DAY_MS } from "../limits.ts";
-import { counted } from "../output/counted.ts";
 import type { Finding } from "./checks.ts";
 import type { Examination, Examined } from "./examine-cluster.ts";
 import type { PortProbe } from "./probe-port.ts";
@@ -50,7 +52,7 @@ export function accessFindings(examination: Examination): readonly Finding[] {
     ...findingsOf(
       "reachability",
       datacenters.flatMap(reachProblems),
-      `both ports of ${counted(datacenters.length, "datacenter")}`,
+      `both ports of ${formatCount(datacenters.length, "datacenter")}`,
     ),
     ...findingsOf("protection", datacenters.flatMap(exposureProblems), null),
     ...findingsOf("connections", datacenters.flatMap(connectionProblems), null),
@@ -144,7 +146,7 @@ function tlsProblems(
         return [{ verdict: "bad", where, what: `the certificate must name ${name}, found ${knock.names}`, remedy }];
       }
       const days = Math.ceil((knock.expiresAtMs - atMs) / DAY_MS);
-      const what = `the certificate or its CA expires within ${counted(days, "day")}`;
+      const what = `the certificate or its CA expires within ${formatCount(days, "day")}`;
       return days > CERTIFICATE_DAYS_MIN ? [] : [{ verdict: "warning", where, what, remedy: RENEW }];
     }
   }
@@ -168,4 +170,32 @@ function problemOfCode(where: string, { code }: { readonly code: string }): Prob
   const [, what = `the connection fails with ${code}`, remedy = "check its entry in the cluster file, then its log"] =
     CAUSES.find(([sign]) => sign.test(code)) ?? [];
   return { verdict: "bad", where, what, remedy };
+}
+
+/**
+ * On a node's host: whether the TLS files that its environment names pass the checks of a start.
+ * None unless all three files are named.
+ */
+export async function tlsFileFindings(directory: string, environment: NodeJS.ProcessEnv): Promise<readonly Finding[]> {
+  const { KVORUM_TLS_CERT: cert, KVORUM_TLS_KEY: key, KVORUM_TLS_CA: ca } = environment;
+  const { KVORUM_CLUSTER: cluster, KVORUM_DATACENTER: datacenter } = environment;
+  if (!cert || !key || !ca) {
+    return [];
+  }
+  const name = "TLS files";
+  const files = { cert: resolve(directory, cert), key: resolve(directory, key), ca: resolve(directory, ca) };
+  try {
+    const expiresAt = await checkTlsFiles(files, cluster && datacenter ? peerName({ cluster, datacenter }) : null);
+    return [
+      {
+        name,
+        verdict: "good",
+        detail: `pass a mutual handshake, valid until ${expiresAt.toISOString()}`,
+        remedy: null,
+      },
+    ];
+  } catch (error) {
+    const { message, remedy } = KvorumError.from(error);
+    return [{ name, verdict: "bad", detail: message, remedy }];
+  }
 }

@@ -4,7 +4,7 @@ import { mkdtemp, open, rm } from "node:fs/promises";
 import { freemem, totalmem } from "node:os";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { findFreePorts, findLeftovers, NODE_PROGRAM, temporaryStartFolder } from "@kvorum/cluster";
+import { findFreePorts, findLeftovers, NODE_PROGRAM, temporaryStartDirectory } from "@kvorum/cluster";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import type { CliContext } from "../frame/cli-context.ts";
 import { FSYNC_SLOW_MS, MEMORY_NEEDED_BYTES } from "../limits.ts";
@@ -76,9 +76,9 @@ async function checkLoopback(): Promise<Finding> {
   }
 }
 
-async function checkDisk({ folder }: CliContext): Promise<Finding> {
+async function checkDisk({ directory }: CliContext): Promise<Finding> {
   try {
-    const fsyncMs = await medianFsyncMs(folder);
+    const fsyncMs = await medianFsyncMs(directory);
     const slow = fsyncMs > FSYNC_SLOW_MS;
     return {
       name: "disk",
@@ -87,13 +87,13 @@ async function checkDisk({ folder }: CliContext): Promise<Finding> {
       remedy: slow ? "every write waits for a flush: put the data on a faster disk (kvorum up --data DIR)" : null,
     };
   } catch (error) {
-    const detail = `${folder} cannot be written: ${KvorumError.from(error).message}`;
-    return { name: "disk", verdict: "bad", detail, remedy: "run kvorum in a folder that this user may write to" };
+    const detail = `${directory} cannot be written: ${KvorumError.from(error).message}`;
+    return { name: "disk", verdict: "bad", detail, remedy: "run kvorum in a directory that this user may write to" };
   }
 }
 
-async function medianFsyncMs(folder: string): Promise<number> {
-  const trial = await mkdtemp(join(folder, ".kvorum-doctor-"));
+async function medianFsyncMs(directory: string): Promise<number> {
+  const trial = await mkdtemp(join(directory, ".kvorum-doctor-"));
   try {
     await using file = await open(join(trial, "flush"), "w");
     const samplesMs: number[] = [];
@@ -121,8 +121,8 @@ async function checkMemory(): Promise<Finding> {
   };
 }
 
-async function checkLeftovers({ folder }: CliContext): Promise<Finding> {
-  const leftovers = findLeftovers(folder, temporaryStartFolder()).map((record) => record.folder);
+async function checkLeftovers({ directory }: CliContext): Promise<Finding> {
+  const leftovers = findLeftovers(directory, temporaryStartDirectory()).map((record) => record.directory);
   const detail = leftovers.length === 0 ? "none" : `dead or orphaned clusters in ${leftovers.join(", ")}`;
   return {
     name: "leftovers",

@@ -14,7 +14,7 @@ const TRUSTED = {
   expiresAtMs: 1e10,
 } as const;
 
-function complaints(printed: Partial<NodeStatus>, found: Partial<Examined> = {}): string {
+function errorOutput(printed: Partial<NodeStatus>, found: Partial<Examined> = {}): string {
   const configuration = { voters: [datacenter], outgoing: [], learners: [] };
   const status = nodeStatus({ role: "leader", version: VERSION, freshnessAgeMs: 0, configuration, ...printed });
   return clusterFindings(
@@ -29,27 +29,27 @@ function complaints(printed: Partial<NodeStatus>, found: Partial<Examined> = {})
 }
 
 test("clusterFindings: checks the status that each datacenter reports", () => {
-  expect(complaints({})).toBe("");
-  expect(complaints({ isDiskFull: true })).toMatch(/^bad disks: .*full$/);
-  expect(complaints({ version: "0.0.1" })).toMatch(/^warning versions: .*0.0.1/);
-  expect(complaints({ role: "candidate" })).toMatch(/^bad leader/);
-  expect(complaints({ lease: { held: false, expiresInMs: 0 } })).toMatch(/^bad leader: .*no region lease/);
-  expect(complaints({ isRecovering: true })).toMatch(/^bad lag: .*catching up$/m);
-  expect(complaints({ freshnessAgeMs: 60_000 })).toMatch(/^warning lag: .*60 s old$/);
+  expect(errorOutput({})).toBe("");
+  expect(errorOutput({ isDiskFull: true })).toMatch(/^bad disks: .*full$/);
+  expect(errorOutput({ version: "0.0.1" })).toMatch(/^warning versions: .*0.0.1/);
+  expect(errorOutput({ role: "candidate" })).toMatch(/^bad leader/);
+  expect(errorOutput({ lease: { held: false, expiresInMs: 0 } })).toMatch(/^bad leader: .*no region lease/);
+  expect(errorOutput({ isRecovering: true })).toMatch(/^bad lag: .*catching up$/m);
+  expect(errorOutput({ freshnessAgeMs: 60_000 })).toMatch(/^warning lag: .*60 s old$/);
 });
 
 test("clusterFindings: checks the names and expiry of certificates", () => {
-  expect(complaints({}, { probes: [{ ...TRUSTED, expiresAtMs: 1 }] })).toMatch(/^warning TLS: .*within 1 day$/);
-  expect(complaints({}, { probes: [{ ...TRUSTED, names: "DNS:host" }] })).toMatch(/^bad TLS: .*must name kvorum:/);
-  expect(complaints({}, { probes: [{ kind: "untrusted", address: "host:1", code: "CERT_HAS_EXPIRED" }] })).toMatch(
+  expect(errorOutput({}, { probes: [{ ...TRUSTED, expiresAtMs: 1 }] })).toMatch(/^warning TLS: .*within 1 day$/);
+  expect(errorOutput({}, { probes: [{ ...TRUSTED, names: "DNS:host" }] })).toMatch(/^bad TLS: .*must name kvorum:/);
+  expect(errorOutput({}, { probes: [{ kind: "untrusted", address: "host:1", code: "CERT_HAS_EXPIRED" }] })).toMatch(
     /^bad TLS: .*expired$/,
   );
-  expect(complaints({}, { probes: [{ kind: "plain", address: "host:1" }] })).toMatch(/^warning TLS: .*clear text$/);
+  expect(errorOutput({}, { probes: [{ kind: "plain", address: "host:1" }] })).toMatch(/^warning TLS: .*clear text$/);
 });
 
 test("clusterFindings: a clock offset counts only beyond the measurement error", () => {
-  expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 600 } })).toBe("");
-  expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 6 } })).toMatch(/0.9 s behind/);
+  expect(errorOutput({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 600 } })).toBe("");
+  expect(errorOutput({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 6 } })).toMatch(/0.9 s behind/);
 });
 
 const RUNTIME: NonNullable<NodeStatus["runtime"]> = {
@@ -72,27 +72,27 @@ const RUNTIME: NonNullable<NodeStatus["runtime"]> = {
 };
 
 test("clusterFindings: rejected TLS files and a port at its connection limit fail", () => {
-  expect(complaints({ runtime: RUNTIME })).toBe("");
-  expect(complaints({ runtime: { ...RUNTIME, tlsRejection: "no root" } })).toMatch(/^bad TLS: .*no root$/);
-  expect(complaints({ runtime: { ...RUNTIME, isAtConnectionLimit: true } })).toMatch(/^bad connections/);
+  expect(errorOutput({ runtime: RUNTIME })).toBe("");
+  expect(errorOutput({ runtime: { ...RUNTIME, tlsRejection: "no root" } })).toMatch(/^bad TLS: .*no root$/);
+  expect(errorOutput({ runtime: { ...RUNTIME, isAtConnectionLimit: true } })).toMatch(/^bad connections/);
 });
 
 test("clusterFindings: a promised epoch that has not begun fails, with the command that finishes the failover", () => {
   const runtime = { ...RUNTIME, promisedEpoch: 1, promisedTo: datacenter };
   const lastIndex = createLogIndex(5);
-  expect(complaints({ runtime, lastIndex })).toMatch(/^bad failover: .*unfinished.*kvorum failover --to \S+ --force$/);
-  expect(complaints({ runtime: { ...runtime, regionLeaseMs: 0 }, lastIndex })).toMatch(
+  expect(errorOutput({ runtime, lastIndex })).toMatch(/^bad failover: .*unfinished.*kvorum failover --to \S+ --force$/);
+  expect(errorOutput({ runtime: { ...runtime, regionLeaseMs: 0 }, lastIndex })).toMatch(
     /stop the old primary.*--primary-down$/,
   );
-  expect(complaints({ runtime, lastIndex, epoch: createEpoch(1) })).toBe("");
+  expect(errorOutput({ runtime, lastIndex, epoch: createEpoch(1) })).toBe("");
 });
 
 test("clusterFindings: a repair, a failing checkpoint, a voter's wrong clock and a leader time that is ahead fail", () => {
-  const runtime = (fields: Partial<typeof RUNTIME>) => complaints({ runtime: { ...RUNTIME, ...fields } });
+  const runtime = (fields: Partial<typeof RUNTIME>) => errorOutput({ runtime: { ...RUNTIME, ...fields } });
   expect(runtime({ stateRepairs: 1 })).toMatch(/^bad disks: .*repaired$/);
   expect(runtime({ isCheckpointFailing: true })).toMatch(/^bad disks: .*no space for a checkpoint/);
   expect(runtime({ leaderTimeMs: 3_600_000 })).toMatch(/^bad leader time: .*3600 s ahead/);
-  expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -9_000, errorMs: 6 } })).toMatch(/^bad clocks/);
+  expect(errorOutput({}, { clock: { monotonicMs: 0, wallMs: -9_000, errorMs: 6 } })).toMatch(/^bad clocks/);
 });
 
 /** The failures among nodes that are named after their regions. */

@@ -12,7 +12,7 @@ export type ExitCode = 0 | 1 | 2 | 3 | 4 | 127 | 128 | 129;
 
 export interface CliContext {
   /** The working directory. */
-  readonly folder: string;
+  readonly directory: string;
   readonly stdout: TextSink;
   readonly stderr: TextSink;
   /** For stdout; does nothing when colours are off. */
@@ -44,7 +44,7 @@ export function createCliContext(setExitCode: (code: ExitCode) => void): CliCont
   const colourAllowed = (process.env.NO_COLOR ?? "") === "";
   const colour = colourAllowed && stdout.isTty;
   return {
-    folder: process.cwd(),
+    directory: process.cwd(),
     stdout,
     stderr,
     colour,

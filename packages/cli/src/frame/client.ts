@@ -1,13 +1,12 @@
 // A client of a local cluster for the duration of one command.
 
-import { KvorumError, type Region, shellWord } from "@kvorum/base";
+import { formatLatency, KvorumError, type Region, shellWord } from "@kvorum/base";
 import { type ClusterRecord, grpcAddressOf, mustFindCluster, runningNodes } from "@kvorum/cluster";
 import { Kv, type KvProvenance, openSubmitter, type Submitter } from "@kvorum/sdk";
 import { clientRegionsOf } from "@kvorum/wan";
 import { type Question, withAdvice } from "../advice/advise.ts";
 import type { ConsistencyOptions } from "../input/consistency-options.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
-import { formatLatency } from "../output/latency.ts";
 import type { CliContext } from "./cli-context.ts";
 
 export interface ClientOptions {
@@ -31,10 +30,10 @@ type Work<T> = (kv: Kv, call: { readonly timeoutMs: number }, submitter: Submitt
  * @throws KvorumError no_leader, region_fenced — the cluster cannot serve the request; the error includes advice
  */
 export async function withClient<T>(context: CliContext, options: ClientOptions, work: Work<T>): Promise<T> {
-  const { shared, folder } = context;
+  const { shared, directory } = context;
   const run = (): Promise<T> => withOpenClient(context, options, work);
   if (shared === null) {
-    return await withAdvice(questionFrom(mustFindCluster(folder, options.cluster), options), run);
+    return await withAdvice(questionFrom(mustFindCluster(directory, options.cluster), options), run);
   }
   return shared.record === null ? await run() : await withAdvice(questionFrom(shared.record, options), run);
 }
@@ -85,12 +84,12 @@ interface OpenClient {
 }
 
 /** A command in a shell reuses the shell's client; a standalone command opens one. */
-async function openClient({ shared, folder }: CliContext, options: ClientOptions): Promise<OpenClient> {
+async function openClient({ shared, directory }: CliContext, options: ClientOptions): Promise<OpenClient> {
   if (shared !== null) {
     const { bookmark } = shared;
     return { submitter: await shared.submitterIn(options.region), bookmark, release: (seen) => shared.saw(seen) };
   }
-  const submitter = await connect(mustFindCluster(folder, options.cluster), options);
+  const submitter = await connect(mustFindCluster(directory, options.cluster), options);
   return { submitter, bookmark: undefined, release: () => submitter.close() };
 }
 
@@ -103,7 +102,7 @@ export async function withSubmitter<T>(
   options: ClientOptions,
   work: (submitter: Submitter, record: ClusterRecord) => Promise<T>,
 ): Promise<T> {
-  const record = mustFindCluster(context.folder, options.cluster);
+  const record = mustFindCluster(context.directory, options.cluster);
   return await withAdvice(questionFrom(record, options), async () => {
     const submitter = await connect(record, options);
     try {
@@ -133,10 +132,10 @@ function regionFrom({ topology }: ClusterRecord, { region }: Pick<ClientOptions,
 async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {
   const running = await runningNodes(record);
   if (running.length === 0) {
-    const remedy = `to restart it: kvorum up --detach --data ${shellWord(record.folder)}`;
+    const remedy = `to restart it: kvorum up --detach --data ${shellWord(record.directory)}`;
     throw new KvorumError(
       "unreachable",
-      `none of the ${record.datacenters.length} nodes of ${record.folder} is running`,
+      `none of the ${record.datacenters.length} nodes of ${record.directory} is running`,
       {
         ...(record.keepsData ? { remedy } : {}),
       },
@@ -154,4 +153,11 @@ export function formatProvenance({ datacenter, ageMs, strong }: KvProvenance, to
   const age = ageMs === null ? "of unknown age" : `${ageMs.toFixed(1)} ms old`;
   const took = tookMs === undefined ? "" : ` in ${formatLatency(tookMs)}`;
   return strong ? `strong read served by ${datacenter}${took}` : `read at ${datacenter}${took}, ${age}`;
+}
+
+/** Returns the result of `work`, and its duration. */
+export async function timed<T>(work: () => Promise<T>): Promise<readonly [result: T, tookMs: number]> {
+  const startedAtMs = performance.now();
+  const result = await work();
+  return [result, performance.now() - startedAtMs];
 }

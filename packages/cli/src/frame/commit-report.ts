@@ -1,7 +1,8 @@
 // Reports the result of a commit.
+
+import { formatCount, formatLatency } from "@kvorum/base";
 import type { Kv, KvCommitError, KvCommitResult } from "@kvorum/sdk";
-import { counted } from "../output/counted.ts";
-import { formatLatency, timed } from "../output/latency.ts";
+import { timed } from "./client.ts";
 import type { CommandReport } from "./run-command.ts";
 
 /** Commits and prints the result. A failed check gives exit code 1. */
@@ -19,7 +20,7 @@ export async function reportCommit(
     };
   }
   const { ok, versionstamp, datacentersDurable } = result;
-  const durable = `durable in ${counted(datacentersDurable, "datacenter")}`;
+  const durable = `durable in ${formatCount(datacentersDurable, "datacenter")}`;
   return {
     document: { ok, versionstamp, datacentersDurable, bookmark, tookMs },
     text: `committed at versionstamp ${versionstamp} in ${formatLatency(tookMs)}, ${durable}\n`,

@@ -1,7 +1,8 @@
 // Streams list entries as text lines or as one JSON document.
+
+import { formatCount } from "@kvorum/base";
 import type { KvEntry, KvProvenance } from "@kvorum/sdk";
 import { encodeJsonValue } from "@kvorum/sdk/typed-json";
-import { counted } from "../output/counted.ts";
 import { formatValue, formatValueInLine } from "../output/format-value.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatProvenance } from "./client.ts";
@@ -35,7 +36,7 @@ export class EntryLines implements EntryPrinter {
   }
 
   end({ count, provenance }: ListEnd): string {
-    const entries = counted(count, "entry", "entries");
+    const entries = formatCount(count, "entry", "entries");
     return `${this.#paint.faint(provenance === null ? entries : `${entries} · ${formatProvenance(provenance)}`)}\n`;
   }
 }

@@ -15,7 +15,7 @@ async function run(options: Parameters<typeof runCommand>[1], work: () => Promis
   let exitCode: ExitCode | null = null;
   const sink = (take: (text: string) => void) => ({ write: take, isTty: false, columns: 80 });
   const context: CliContext = {
-    folder: "/",
+    directory: "/",
     stdout: sink((text) => {
       stdout += text;
     }),

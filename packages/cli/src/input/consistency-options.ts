@@ -11,7 +11,7 @@ export interface ConsistencyOptions {
   readonly bookmark?: string;
 }
 
-export function addConsistencyOptions(command: Command): Command {
+export function addConsistencyOptions<Extended extends Command>(command: Extended): Extended {
   return command
     .addOption(
       new Option("--consistency <level>", "consistency level of the read")
@@ -58,7 +58,7 @@ export function sessionOf(kv: Kv, { bookmark }: Pick<ConsistencyOptions, "bookma
 }
 
 /** For commands that read in batches, without a session. */
-export function addBatchConsistencyOptions(command: Command): Command {
+export function addBatchConsistencyOptions<Extended extends Command>(command: Extended): Extended {
   return command
     .addOption(
       new Option("--consistency <level>", "consistency level of the reads")

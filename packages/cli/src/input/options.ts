@@ -1,42 +1,45 @@
 // Options that several commands share, and the checks of their values.
 import { SEEDS_MAX } from "@kvorum/simulator/limits";
-import { InvalidArgumentError, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { OPERATION_TIMEOUT_MS, OPERATION_TIMEOUT_MS_MAX, TRANSFER_TIMEOUT_MS } from "../limits.ts";
 import { wholeMsBetween } from "./duration-argument.ts";
 
-export function jsonOption(): Option {
-  return new Option("--json", "print the result as JSON");
+const SHARED_OPTIONS = {
+  json: () => new Option("--json", "print the result as JSON"),
+  cluster: () =>
+    new Option(
+      "--cluster <dir>",
+      "the directory that `kvorum up` printed, `compose` for Docker Compose, or a JSON cluster file (default: the newest cluster started here)",
+    ),
+  region: () => new Option("--region <region>", "the client's region (default: the primary region)"),
+  database: () =>
+    new Option("--database <name>", "the database to use, created by its first write (default: the unnamed database)"),
+  timeout: () => timeoutOption("timeout of the operation", OPERATION_TIMEOUT_MS),
+  transferTimeout: () => timeoutOption("timeout of each read or write", TRANSFER_TIMEOUT_MS),
+};
+
+/** The options of a command that makes one call as a client. */
+export const CLIENT_OPTIONS = ["database", "region", "timeout", "cluster", "json"] as const;
+
+/** A command that can add the shared options by name, and examples. */
+export class CliCommand extends Command {
+  sharedOptions(...names: readonly (keyof typeof SHARED_OPTIONS)[]): this {
+    for (const name of names) {
+      this.addOption(SHARED_OPTIONS[name]());
+    }
+    return this;
+  }
+
+  /** Each line is a runnable command. */
+  examples(...lines: readonly string[]): this {
+    return this.addHelpText("after", examplesText(...lines));
+  }
 }
 
-export function clusterOption(): Option {
-  return new Option(
-    "--cluster <dir>",
-    "the directory that `kvorum up` printed, `compose` for Docker Compose, or a JSON cluster file (default: the newest cluster started here)",
-  );
-}
-
-export function timeoutOption(): Option {
-  return new Option("--timeout <duration>", "timeout of the operation")
-    .default(OPERATION_TIMEOUT_MS)
+function timeoutOption(description: string, defaultMs: number): Option {
+  return new Option("--timeout <duration>", description)
+    .default(defaultMs)
     .argParser(wholeMsBetween(1, OPERATION_TIMEOUT_MS_MAX));
-}
-
-/** The per-operation timeout of a command that makes many reads or writes. */
-export function transferTimeoutOption(): Option {
-  return new Option("--timeout <duration>", "timeout of each read or write")
-    .default(TRANSFER_TIMEOUT_MS)
-    .argParser(wholeMsBetween(1, OPERATION_TIMEOUT_MS_MAX));
-}
-
-export function regionOption(): Option {
-  return new Option("--region <region>", "the client's region (default: the primary region)");
-}
-
-export function databaseOption(): Option {
-  return new Option(
-    "--database <name>",
-    "the database to use, created by its first write (default: the unnamed database)",
-  );
 }
 
 export function seedOption(): Option {

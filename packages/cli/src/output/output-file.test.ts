@@ -17,14 +17,14 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { openOutputFile, resolveOutputPath, writeOutputFile } from "./output-file.ts";
 
-function createFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-output-file-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
+function createDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-output-file-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
 }
 
 test("openOutputFile: replaces a file, or appends to it", async () => {
-  const path = join(createFolder(), "out");
+  const path = join(createDirectory(), "out");
   for (const [flags, text] of [
     ["w", "a"],
     ["w", "b"],
@@ -39,9 +39,9 @@ test("openOutputFile: replaces a file, or appends to it", async () => {
 });
 
 test("openOutputFile: a directory, or a file in a missing directory, is rejected immediately", () => {
-  const folder = createFolder();
-  expect(() => openOutputFile(folder, "w")).toThrow(expect.objectContaining({ code: "invalid_argument" }));
-  expect(() => openOutputFile(join(folder, "none", "out"), "a")).toThrow(/nothing can be written to .*none.out/);
+  const directory = createDirectory();
+  expect(() => openOutputFile(directory, "w")).toThrow(expect.objectContaining({ code: "invalid_argument" }));
+  expect(() => openOutputFile(join(directory, "none", "out"), "a")).toThrow(/nothing can be written to .*none.out/);
 });
 
 test("openOutputFile: a full disk gives disk_full and does not crash the process", async ({ skip }) => {
@@ -54,19 +54,19 @@ test("openOutputFile: a full disk gives disk_full and does not crash the process
 });
 
 test("writeOutputFile: a failure leaves the previous file and nothing else", async () => {
-  const folder = createFolder();
-  const path = join(folder, "out");
+  const directory = createDirectory();
+  const path = join(directory, "out");
   await writeOutputFile(path, "previous");
   async function* failing(): AsyncGenerator<string> {
     yield "half";
     throw new Error("the source failed");
   }
   await expect(writeOutputFile(path, failing())).rejects.toThrow("the source failed");
-  expect([readdirSync(folder), readFileSync(path, "utf8")]).toEqual([["out"], "previous"]);
+  expect([readdirSync(directory), readFileSync(path, "utf8")]).toEqual([["out"], "previous"]);
 });
 
 test("openOutputFile: a kept partial file is continued, and only then replaces the previous one", async () => {
-  const path = join(createFolder(), "out");
+  const path = join(createDirectory(), "out");
   writeFileSync(path, "previous");
   const first = openOutputFile(path, "w");
   first.stream.write("a");
@@ -80,7 +80,7 @@ test("openOutputFile: a kept partial file is continued, and only then replaces t
 
 test("openOutputFile: of two writers of one file, the earlier fails and the later is complete", async ({ skip }) => {
   skip(process.platform === "win32", "Windows cannot replace an open file");
-  const path = join(createFolder(), "out");
+  const path = join(createDirectory(), "out");
   const [earlier, later] = [openOutputFile(path, "w"), openOutputFile(path, "w")];
   earlier.stream.write("earlier");
   later.stream.write("later");
@@ -90,15 +90,15 @@ test("openOutputFile: of two writers of one file, the earlier fails and the late
 });
 
 test("writeOutputFile: .gz is compressed", async () => {
-  const path = join(createFolder(), "out.gz");
+  const path = join(createDirectory(), "out.gz");
   await writeOutputFile(path, "text");
   expect(gunzipSync(readFileSync(path)).toString()).toBe("text");
 });
 
 test("writeOutputFile: data is private, and a link stays a link", async ({ skip }) => {
   skip(process.platform === "win32", "Windows has no POSIX file modes, and its links need a privilege");
-  const folder = createFolder();
-  const [path, link] = [join(folder, "out.gz"), join(folder, "link.gz")];
+  const directory = createDirectory();
+  const [path, link] = [join(directory, "out.gz"), join(directory, "link.gz")];
   await writeOutputFile(path, "first", { isPrivate: true });
   symlinkSync(path, link);
   await writeOutputFile(link, "second", { isPrivate: true });
@@ -108,18 +108,18 @@ test("writeOutputFile: data is private, and a link stays a link", async ({ skip 
 });
 
 test("openOutputFile: a backup, a database, and a name that ends in a slash are refused", () => {
-  const folder = createFolder();
+  const directory = createDirectory();
   const backup = '{"kvorum":"backup","version":1}';
   for (const content of [backup, gzipSync(backup), "SQLite format 3\0", "kvorumlog\u0002"]) {
-    writeFileSync(join(folder, "out"), content);
-    expect(() => openOutputFile(join(folder, "out"), "w")).toThrow("was not overwritten");
+    writeFileSync(join(directory, "out"), content);
+    expect(() => openOutputFile(join(directory, "out"), "w")).toThrow("was not overwritten");
   }
-  expect(() => openOutputFile(resolveOutputPath(folder, "new/"), "w")).toThrow("names a folder");
+  expect(() => openOutputFile(resolveOutputPath(directory, "new/"), "w")).toThrow("names a directory");
 });
 
 test("writeOutputFile: a named pipe is written, not replaced", async ({ skip }) => {
   skip(process.platform === "win32", "Windows has no mkfifo");
-  const path = join(createFolder(), "pipe");
+  const path = join(createDirectory(), "pipe");
   execFileSync("mkfifo", [path]);
   const [text] = await Promise.all([readFile(path, "utf8"), writeOutputFile(path, "text")]);
   expect([text, statSync(path).isFIFO()]).toEqual(["text", true]);

@@ -62,11 +62,11 @@ const DESCRIPTOR_PATH = /^\/(?:dev\/(?:stderr$|fd\/)|proc\/self\/fd\/)/;
 const PEEK_BYTES = 4096;
 
 /** The path for a name on the command line: STDOUT_PATH, or absolute. A trailing slash is kept, as it means a directory. */
-export function resolveOutputPath(folder: string, name: string): string {
+export function resolveOutputPath(directory: string, name: string): string {
   if (STDOUT_NAMES.includes(name)) {
     return STDOUT_PATH;
   }
-  return resolve(folder, name) + (name.endsWith("/") || name.endsWith(sep) ? sep : "");
+  return resolve(directory, name) + (name.endsWith("/") || name.endsWith(sep) ? sep : "");
 }
 
 export function isCompressedPath(path: string): boolean {
@@ -173,7 +173,7 @@ function openDestination(path: string, flags: "w" | "a", { isPrivate = false }: 
   try {
     const existing = statSync(path, { throwIfNoEntry: false });
     if (existing?.isDirectory() === true || path.endsWith(sep)) {
-      throw new KvorumError("invalid_argument", `nothing can be written to ${path}: it names a folder, not a file`);
+      throw new KvorumError("invalid_argument", `nothing can be written to ${path}: it names a directory, not a file`);
     }
     if (existing !== undefined && (!existing.isFile() || DESCRIPTOR_PATH.test(path))) {
       accessSync(path, constants.W_OK);

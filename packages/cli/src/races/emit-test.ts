@@ -15,22 +15,26 @@ import { fileURLToPath } from "node:url";
 `;
 
 const CHECK = `function assertNoRace(recording = {}) {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-test-"));
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-test-"));
   try {
-    const file = join(folder, "recording.json");
+    const file = join(directory, "recording.json");
     writeFileSync(file, JSON.stringify(recording));
     const shell = process.platform === "win32";
     const words = ["--no", "kvorum", "races", shell ? \`"\${file}"\` : file];
     const { status, stdout, stderr } = spawnSync("npx", words, { cwd: PROJECT, shell, encoding: "utf8" });
     assert.equal(status, 0, stdout || stderr);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 `;
 
-/** Undefined if no race came from a recording. @param folder in which the recorded command runs */
-export function regressionTestsOf({ report, cases }: SearchResult, path: string, folder: string): string | undefined {
+/** Undefined if no race came from a recording. @param directory in which the recorded command runs */
+export function regressionTestsOf(
+  { report, cases }: SearchResult,
+  path: string,
+  directory: string,
+): string | undefined {
   const tests = report.findings.flatMap((finding) => {
     const found = cases.find(({ site, id }) => site === finding.site && finding.ids.includes(id));
     const title = `no ${headingOf(finding, report).replace(/^Race: /, "")}`;
@@ -38,7 +42,7 @@ export function regressionTestsOf({ report, cases }: SearchResult, path: string,
       ? []
       : `test(${JSON.stringify(title)}, () => {\n  assertNoRace(${JSON.stringify(found.recording)});\n});\n`;
   });
-  const project = `./${relative(dirname(path), folder).split(sep).map(encodeURIComponent).join("/")}`;
+  const project = `./${relative(dirname(path), directory).split(sep).map(encodeURIComponent).join("/")}`;
   const constant = `const PROJECT = fileURLToPath(new URL(${JSON.stringify(project)}, import.meta.url));\n`;
   return tests.length === 0 ? undefined : [PREAMBLE, constant, ...tests, CHECK].join("\n");
 }

@@ -21,10 +21,10 @@ export function raceViewOf(report: RaceReport): RaceView {
 }
 
 /** Writes races.html and races.json. */
-export async function writeRacePage(folder: string, report: RaceReport): Promise<void> {
-  await mkdir(folder, { recursive: true }).catch((cause) => {
-    throw writeFailure(folder, cause);
+export async function writeRacePage(directory: string, report: RaceReport): Promise<void> {
+  await mkdir(directory, { recursive: true }).catch((cause) => {
+    throw writeFailure(directory, cause);
   });
-  await writeOutputFile(join(folder, "races.json"), `${JSON.stringify(report)}\n`);
-  await writeOutputFile(join(folder, "races.html"), renderRacePage(raceViewOf(report)));
+  await writeOutputFile(join(directory, "races.json"), `${JSON.stringify(report)}\n`);
+  await writeOutputFile(join(directory, "races.html"), renderRacePage(raceViewOf(report)));
 }

@@ -12,7 +12,7 @@ import { writeOutputFile } from "../output/output-file.ts";
 /** Relative to the directory in which `kvorum dev` ran. */
 export const RECORDING_PATH: string = join(".kvorum", "recording", "requests.json");
 
-const OWNER_ONLY_FOLDER_MODE = 0o700;
+const OWNER_ONLY_DIRECTORY_MODE = 0o700;
 
 const headers = z.array(z.tuple([z.string(), z.string()]));
 const body = z.string().nullable();
@@ -43,11 +43,11 @@ const recordingSchema: z.ZodType<Recording> = z.object({
 });
 
 /** It holds cookies and passwords, so only the user may read it, and git ignores it. */
-export async function writeRecording(folder: string, recording: Recording): Promise<void> {
-  const path = join(folder, RECORDING_PATH);
+export async function writeRecording(directory: string, recording: Recording): Promise<void> {
+  const path = join(directory, RECORDING_PATH);
   try {
     await mkdir(dirname(dirname(path)), { recursive: true });
-    await mkdir(dirname(path), { recursive: true, mode: OWNER_ONLY_FOLDER_MODE });
+    await mkdir(dirname(path), { recursive: true, mode: OWNER_ONLY_DIRECTORY_MODE });
     await writeFile(join(dirname(path), ".gitignore"), "*\n");
   } catch (cause) {
     throw writeFailure(dirname(path), cause);

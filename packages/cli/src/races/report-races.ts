@@ -4,7 +4,7 @@ import { mkdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { formatRaceReport, mergeRaceReports, type RaceProgress, type SearchResult } from "@kvorum/explore/reports";
-import { requireOutputFolder } from "@kvorum/runtime/files";
+import { requireOutputDirectory } from "@kvorum/runtime/files";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -44,12 +44,12 @@ export async function reportRaces(
 ): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const { folder } = context;
-    const sources = findSources(folder, path);
-    assertWritable(folder, sources, options);
+    const { directory } = context;
+    const sources = findSources(directory, path);
+    assertWritable(directory, sources, options);
     const { runs, seed, time: timeMs, accept = [], runtime } = options;
     const line = createProgressLine(context.stderr, context.errorPaint);
-    const job = { folder, request: { runs, seed, timeMs, accept }, signal: interruption.signal };
+    const job = { directory, request: { runs, seed, timeMs, accept }, signal: interruption.signal };
     const onProgress = (progress: RaceProgress): void => showProgress(line, progress);
     try {
       const recording = sources.recording === undefined ? undefined : await readRecording(sources.recording);
@@ -60,7 +60,7 @@ export async function reportRaces(
       const listed = sources.actions === undefined ? undefined : await searchFile(sources.actions, fileJob);
       const reports = [replayed, listed].flatMap((result) => result?.report ?? []);
       const result = { report: mergeRaceReports(reports, accept), cases: replayed?.cases ?? [] };
-      return await writeResult(folder, result, options, listed?.runtime);
+      return await writeResult(directory, result, options, listed?.runtime);
     } finally {
       line.clear();
     }
@@ -73,9 +73,9 @@ export function showProgress(line: ProgressLine, { names, pairsDone, pairs }: Ra
 }
 
 /** Without a path both are searched: neither a new recording nor an old file may hide the other's races. */
-function findSources(folder: string, path: string | undefined): Sources {
+function findSources(directory: string, path: string | undefined): Sources {
   const fileAt = (name: string): string | undefined =>
-    statSync(resolve(folder, name), { throwIfNoEntry: false })?.isFile() ? resolve(folder, name) : undefined;
+    statSync(resolve(directory, name), { throwIfNoEntry: false })?.isFile() ? resolve(directory, name) : undefined;
   const [recording, actions] =
     path === undefined
       ? [RECORDING_PATH, ACTIONS_PATH].map(fileAt)
@@ -93,9 +93,9 @@ function findSources(folder: string, path: string | undefined): Sources {
   return { recording, actions };
 }
 
-function assertWritable(folder: string, { recording }: Sources, { out, emitTest }: RacesOptions): void {
+function assertWritable(directory: string, { recording }: Sources, { out, emitTest }: RacesOptions): void {
   if (out !== undefined) {
-    requireOutputFolder(resolve(folder, out));
+    requireOutputDirectory(resolve(directory, out));
   }
   if (emitTest === undefined) {
     return;
@@ -105,16 +105,16 @@ function assertWritable(folder: string, { recording }: Sources, { out, emitTest 
       remedy: "to test a file of actions, pass it to findRaces() of kvorum/testing",
     });
   }
-  if (existsSync(resolve(folder, emitTest))) {
+  if (existsSync(resolve(directory, emitTest))) {
     throw new KvorumError("invalid_argument", `races: ${emitTest} exists, and may hold the tests of earlier races`, {
       remedy: "give --emit-test the name of a new file",
     });
   }
-  requireOutputFolder(dirname(resolve(folder, emitTest)));
+  requireOutputDirectory(dirname(resolve(directory, emitTest)));
 }
 
 async function writeResult(
-  folder: string,
+  directory: string,
   result: SearchResult,
   { out, emitTest }: RacesOptions,
   runtime: Runtime | undefined,
@@ -122,11 +122,11 @@ async function writeResult(
   const { report } = result;
   const written: string[] = [];
   if (out !== undefined) {
-    await writeRacePage(resolve(folder, out), report);
+    await writeRacePage(resolve(directory, out), report);
     written.push(`wrote ${join(out, "races.json")} and ${join(out, "races.html")}\n`);
   }
-  const testPath = resolve(folder, emitTest ?? "");
-  const tests = emitTest === undefined ? undefined : regressionTestsOf(result, testPath, folder);
+  const testPath = resolve(directory, emitTest ?? "");
+  const tests = emitTest === undefined ? undefined : regressionTestsOf(result, testPath, directory);
   if (tests !== undefined) {
     await mkdir(dirname(testPath), { recursive: true });
     await writeOutputFile(testPath, tests, { isPrivate: true });

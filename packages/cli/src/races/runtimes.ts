@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/runtime/files";
+import { KVORUM_DIRECTORY, provideBuildTool } from "@kvorum/runtime/files";
 import { flagsOfTasks } from "./task-flags.ts";
 
 export type Runtime = "deno" | "node";
@@ -16,11 +16,11 @@ const TRANSFORM_TYPES = "--experimental-transform-types";
 
 /** The likelier one first. The other is tried if the file does not load, since a Deno project needs no manifest. */
 export function chooseRuntimes(file: string): readonly Runtime[] {
-  for (const folder of ancestorsOf(file)) {
-    if (findDenoConfigIn(folder) !== undefined || existsSync(join(folder, "deno.lock"))) {
+  for (const directory of ancestorsOf(file)) {
+    if (findDenoConfigIn(directory) !== undefined || existsSync(join(directory, "deno.lock"))) {
       return ["deno", "node"];
     }
-    if (existsSync(join(folder, "package.json"))) {
+    if (existsSync(join(directory, "package.json"))) {
       break;
     }
   }
@@ -29,41 +29,41 @@ export function chooseRuntimes(file: string): readonly Runtime[] {
 
 export interface RuntimeCommand {
   readonly executable: string;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly environment?: NodeJS.ProcessEnv;
 }
 
 /** To be tried in this order, while the file does not load. */
 export function commandsOf(runtime: Runtime, file: string): readonly RuntimeCommand[] {
-  const folders = ancestorsOf(file);
+  const directories = ancestorsOf(file);
   const flags = flagsOfTasks(runtime, dirname(file));
   if (runtime === "node") {
-    const words = [...flags, "--enable-source-maps", "--no-warnings"];
-    const tsconfig = folders.map((folder) => join(folder, "tsconfig.json")).find(existsSync);
+    const args = [...flags, "--enable-source-maps", "--no-warnings"];
+    const tsconfig = directories.map((directory) => join(directory, "tsconfig.json")).find(existsSync);
     const loader = pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;
     return [
       {
         executable: process.execPath,
-        words: [...words, "--import", loader],
+        args: [...args, "--import", loader],
         environment: { TSX_TSCONFIG_PATH: tsconfig },
       },
       // Without "type": "module", tsx takes a file for CommonJS and refuses a top-level await. Node looks at its syntax.
       {
         executable: process.execPath,
-        words: [...words, ...[TRANSFORM_TYPES].filter((it) => process.allowedNodeEnvironmentFlags.has(it))],
+        args: [...args, ...[TRANSFORM_TYPES].filter((it) => process.allowedNodeEnvironmentFlags.has(it))],
       },
     ];
   }
-  const installed = folders.map((folder) => join(folder, "node_modules", "deno", "deno")).find(existsSync);
+  const installed = directories.map((directory) => join(directory, "node_modules", "deno", "deno")).find(existsSync);
   // Deno would look for the configuration beside the main module, which is kvorum's.
-  const config = folders.map(findDenoConfigIn).find((path) => path !== undefined);
+  const config = directories.map(findDenoConfigIn).find((path) => path !== undefined);
   const hasConfig = config === undefined || flags.some((flag) => flag.startsWith("--config="));
-  const words = ["run", "--allow-all", "--quiet", ...flags, ...(hasConfig ? [] : ["--config", config])];
-  return [{ executable: installed ?? "deno", words }];
+  const args = ["run", "--allow-all", "--quiet", ...flags, ...(hasConfig ? [] : ["--config", config])];
+  return [{ executable: installed ?? "deno", args }];
 }
 
-/** The published package includes a bundle. In a clone, Node runs the sources, and Deno a bundle built into `temporaryFolder`. */
-export async function programFor(runtime: Runtime, temporaryFolder: string): Promise<string> {
+/** The published package includes a bundle. In a clone, Node runs the sources, and Deno a bundle built into `temporaryDirectory`. */
+export async function programFor(runtime: Runtime, temporaryDirectory: string): Promise<string> {
   if (!import.meta.url.endsWith(".ts")) {
     return join(import.meta.dirname, BUNDLE);
   }
@@ -71,13 +71,13 @@ export async function programFor(runtime: Runtime, temporaryFolder: string): Pro
     return join(import.meta.dirname, "races-process.ts");
   }
   const tsdown = await provideBuildTool("tsdown");
-  const words = [tsdown, "--filter", "races-process", "--out-dir", temporaryFolder, "--no-clean"];
-  await promisify(execFile)(process.execPath, words, { cwd: KVORUM_FOLDER });
-  return join(temporaryFolder, BUNDLE);
+  const args = [tsdown, "--filter", "races-process", "--out-dir", temporaryDirectory, "--no-clean"];
+  await promisify(execFile)(process.execPath, args, { cwd: KVORUM_DIRECTORY });
+  return join(temporaryDirectory, BUNDLE);
 }
 
-function findDenoConfigIn(folder: string): string | undefined {
-  return ["deno.json", "deno.jsonc"].map((name) => join(folder, name)).find(existsSync);
+function findDenoConfigIn(directory: string): string | undefined {
+  return ["deno.json", "deno.jsonc"].map((name) => join(directory, name)).find(existsSync);
 }
 
 function ancestorsOf(path: string): readonly string[] {

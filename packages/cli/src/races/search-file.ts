@@ -18,7 +18,7 @@ export interface Timeouts {
 }
 
 export interface FileJob {
-  readonly folder: string;
+  readonly directory: string;
   readonly request: SearchRequest;
   readonly runtime: Runtime | undefined;
   readonly timeouts: Timeouts | undefined;
@@ -31,13 +31,13 @@ type Result = Exclude<SearchMessage, { kind: "progress" }>;
 const TIMEOUTS: Timeouts = { loadMs: RACES_LOAD_SILENCE_MS_MAX, runMs: RACES_SILENCE_MS_MAX };
 
 export async function searchFile(file: string, job: FileJob): Promise<{ report: RaceReport; runtime: Runtime }> {
-  const temporaryFolder = mkdtempSync(join(tmpdir(), "kvorum-races-"));
+  const temporaryDirectory = mkdtempSync(join(tmpdir(), "kvorum-races-"));
   const problems = new Map<Runtime, string>();
   try {
     for (const runtime of job.runtime === undefined ? chooseRuntimes(file) : [job.runtime]) {
-      const program = await programFor(runtime, temporaryFolder);
+      const program = await programFor(runtime, temporaryDirectory);
       for (const command of commandsOf(runtime, file)) {
-        const result = await runUnder({ ...command, words: [...command.words, program] }, file, job);
+        const result = await runUnder({ ...command, args: [...command.args, program] }, file, job);
         if (result.kind === "result") {
           return { report: result.report, runtime };
         }
@@ -48,7 +48,7 @@ export async function searchFile(file: string, job: FileJob): Promise<{ report: 
       }
     }
   } finally {
-    rmSync(temporaryFolder, { recursive: true, force: true });
+    rmSync(temporaryDirectory, { recursive: true, force: true });
   }
   throw new KvorumError("invalid_config", `races: cannot load ${file}\n${[...problems.values()].join("\n")}`, {
     remedy: "correct the file, or install the runtime that it needs",
@@ -56,13 +56,13 @@ export async function searchFile(file: string, job: FileJob): Promise<{ report: 
 }
 
 async function runUnder(
-  { executable, words, environment }: RuntimeCommand,
+  { executable, args, environment }: RuntimeCommand,
   file: string,
   job: FileJob,
 ): Promise<Result> {
-  const { timeouts = TIMEOUTS, folder, signal, onProgress } = job;
-  const child = spawn(executable, [...words, JSON.stringify({ ...job.request, file } satisfies FileRequest)], {
-    cwd: folder,
+  const { timeouts = TIMEOUTS, directory, signal, onProgress } = job;
+  const child = spawn(executable, [...args, JSON.stringify({ ...job.request, file } satisfies FileRequest)], {
+    cwd: directory,
     // With that variable, openKv() would open the cluster that it names.
     env: { ...process.env, ...environment, KVORUM_KV_PATH: undefined, NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1" },
     stdio: ["ignore", "pipe", "pipe"],

@@ -26,7 +26,7 @@ import { readPreloadBundle, writePortTable, writePreload } from "../application/
 import { RACES_LOAD_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX, RACES_TIME_MS_DEFAULT, REPLAY_PORT } from "../limits.ts";
 
 export interface RecordingJob {
-  readonly folder: string;
+  readonly directory: string;
   readonly recording: Recording;
   readonly request: SearchRequest;
   readonly signal: AbortSignal;
@@ -57,8 +57,8 @@ class Replay {
   readonly #programs: ReadonlySet<string>;
   readonly #results = new Map<string, SearchResult>();
   readonly #done = Promise.withResolvers<void>();
-  readonly #folder = mkdtempSync(join(tmpdir(), "kvorum-races-"));
-  readonly #portTablePath = join(this.#folder, "ports.json");
+  readonly #directory = mkdtempSync(join(tmpdir(), "kvorum-races-"));
+  readonly #portTablePath = join(this.#directory, "ports.json");
   readonly #ports: Record<number, number> = {};
   readonly #databases: Databases;
   readonly #watchdog: NodeJS.Timeout;
@@ -71,7 +71,7 @@ class Replay {
   constructor(job: RecordingJob, programs: ReadonlySet<string>) {
     this.#job = job;
     this.#programs = programs;
-    this.#databases = new Databases(job.folder, () => {}, job.recording.memoryPrefix);
+    this.#databases = new Databases(job.directory, () => {}, job.recording.memoryPrefix);
     const silence = `${RACES_LOAD_SILENCE_MS_MAX / 1_000} s`;
     const onSilence = (): void =>
       this.#fail(this.#running ? `did not yield for ${silence}` : `started no server in ${silence}`);
@@ -84,7 +84,7 @@ class Replay {
     await using opened = new AsyncDisposableStack();
     opened.defer(() => {
       clearTimeout(this.#watchdog);
-      rmSync(this.#folder, { recursive: true, force: true });
+      rmSync(this.#directory, { recursive: true, force: true });
     });
     const server = opened.use(new HookServer((_, send) => this.#connect(send)));
     const { tree } = await this.#start(server);
@@ -100,25 +100,28 @@ class Replay {
   }
 
   async #start(server: HookServer): Promise<Copy> {
-    const { folder, recording, request } = this.#job;
-    const invocation = planInvocation(recording.command, folder, ["127.0.0.1"]);
+    const { directory, recording, request } = this.#job;
+    const invocation = planInvocation(recording.command, directory, ["127.0.0.1"]);
     const [port = 0] = await findFreePorts([REPLAY_PORT], "127.0.0.1");
-    const nodeOptions = await writePreload<ReplayHookConfig>(await readPreloadBundle("replay-preload", this.#folder), {
-      region: COPY_NAME,
-      supervisorPort: await server.listen(),
-      token: server.createToken(COPY_NAME),
-      preloadPath: join(this.#folder, `${COPY_NAME}${PRELOAD_SUFFIX}`),
-      // As a second copy: the application may be running as well.
-      ...{ port, overridesPort: true, copyPorts: [0, port], runsCron: false },
-      hasSeparateFrontend: invocation.hasSeparateFrontend,
-      portTablePath: this.#portTablePath,
-      dataFolder: join(folder, ".kvorum"),
-      search: { ...request, timeMs: request.timeMs ?? RACES_TIME_MS_DEFAULT },
-    });
+    const nodeOptions = await writePreload<ReplayHookConfig>(
+      await readPreloadBundle("replay-preload", this.#directory),
+      {
+        region: COPY_NAME,
+        supervisorPort: await server.listen(),
+        token: server.createToken(COPY_NAME),
+        preloadPath: join(this.#directory, `${COPY_NAME}${PRELOAD_SUFFIX}`),
+        // As a second copy: the application may be running as well.
+        ...{ port, overridesPort: true, copyPorts: [0, port], runsCron: false },
+        hasSeparateFrontend: invocation.hasSeparateFrontend,
+        portTablePath: this.#portTablePath,
+        dataDirectory: join(directory, ".kvorum"),
+        search: { ...request, timeMs: request.timeMs ?? RACES_TIME_MS_DEFAULT },
+      },
+    );
     const output = (_: string, line: string): void => {
       this.#output = `${this.#output}${stripVTControlCharacters(line)}\n`.slice(-2 * RACES_STDERR_CHARS_MAX);
     };
-    return await Copy.start({ region: recording.region, invocation, folder, port, nodeOptions, output });
+    return await Copy.start({ region: recording.region, invocation, directory, port, nodeOptions, output });
   }
 
   #connect(send: (message: SupervisorMessage) => void): HookConnection {

@@ -23,22 +23,22 @@ const FLAGS = {
 } as const;
 
 /** Each as one word, with absolute paths. */
-export function flagsOfTasks(runtime: keyof typeof FLAGS, folder: string): readonly string[] {
-  const project = findProject(folder, ({ tasks }) => tasks.size > 0);
+export function flagsOfTasks(runtime: keyof typeof FLAGS, directory: string): readonly string[] {
+  const project = findProject(directory, ({ tasks }) => tasks.size > 0);
   const { program, plain, withFile, withValue } = FLAGS[runtime];
   const rank = (name: string): number => [...PREFERRED_TASKS, name].indexOf(name);
   const flagsByName = new Map<string, readonly string[]>();
   for (const [, { command }] of [...(project?.tasks ?? [])].sort(([a], [b]) => rank(a) - rank(b))) {
-    const words = (command.match(WORD) ?? []).map((word) => word.replace(/["']/g, ""));
-    const at = words.findIndex((word) => program.test(word));
-    const found = (at < 0 ? [] : words.slice(at)).flatMap((word, i, rest): (readonly [string, string])[] => {
+    const args = (command.match(WORD) ?? []).map((word) => word.replace(/["']/g, ""));
+    const at = args.findIndex((word) => program.test(word));
+    const found = (at < 0 ? [] : args.slice(at)).flatMap((word, i, rest): (readonly [string, string])[] => {
       const [, given = "", inline] = /^([^=]*)(?:=(.*))?$/.exec(word) ?? [];
       const name = { "-c": "--config", "-C": "--conditions", "--env": "--env-file" }[given] ?? given;
       if (plain.test(word)) {
-        return [[name, name === "--env-file" ? `${name}=${resolve(project?.folder ?? "", ".env")}` : word]];
+        return [[name, name === "--env-file" ? `${name}=${resolve(project?.directory ?? "", ".env")}` : word]];
       }
       const value = inline ?? rest[i + 1] ?? "";
-      const file = resolve(project?.folder ?? "", value);
+      const file = resolve(project?.directory ?? "", value);
       const isUsable = withFile.test(given) ? existsSync(file) : withValue.test(given);
       return isUsable ? [[name, `${name}=${withFile.test(given) ? file : value}`]] : [];
     });

@@ -2,8 +2,9 @@
 
 import type { Comparison } from "@kvorum/scenario";
 import { checkTitle } from "@kvorum/scenario/check-title";
+import type { Column } from "@kvorum/scenario/table";
 import type { Paint } from "../output/paint.ts";
-import { type Column, formatTable } from "../output/table.ts";
+import { formatTable } from "../output/table.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "metric", align: "left" },

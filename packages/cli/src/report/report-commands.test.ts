@@ -13,7 +13,7 @@ import { createPaint } from "../output/paint.ts";
 import { openerFor } from "./open-page.ts";
 import { runReportOpen } from "./report-commands.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "kvorum-reports-"));
+const directory = mkdtempSync(join(tmpdir(), "kvorum-reports-"));
 
 /** The sample with doubled client latency in Virginia, and a failing result. */
 const SLOWER: Report = {
@@ -37,11 +37,11 @@ const SLOWER: Report = {
 };
 
 beforeAll(async () => {
-  await writeReport(SAMPLE_REPORT, join(folder, "reports", "before"));
-  await writeReport(SLOWER, join(folder, "reports", "after"));
-  utimesSync(join(folder, "reports", "before", "report.html"), 1, 1);
+  await writeReport(SAMPLE_REPORT, join(directory, "reports", "before"));
+  await writeReport(SLOWER, join(directory, "reports", "after"));
+  utimesSync(join(directory, "reports", "before", "report.html"), 1, 1);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Outcome {
   exitCode: ExitCode;
@@ -51,7 +51,7 @@ interface Outcome {
 function createContext(outcome: Outcome): CliContext {
   const sink = (write: (text: string) => void): CliContext["stdout"] => ({ write, isTty: false, columns: 100 });
   return {
-    folder,
+    directory,
     stdout: sink((text) => {
       outcome.stdout += text;
     }),
@@ -75,10 +75,10 @@ async function run(...words: readonly string[]): Promise<Outcome> {
 }
 
 test("report show: reprints a report's table, from its directory or its file", async () => {
-  const fromFolder = await run("show", "reports/before");
-  expect(fromFolder.stdout).toContain("1 of 2 checks failed.");
-  expect(fromFolder.exitCode).toBe(0);
-  expect(await run("show", "reports/before/report.json")).toEqual(fromFolder);
+  const fromDirectory = await run("show", "reports/before");
+  expect(fromDirectory.stdout).toContain("1 of 2 checks failed.");
+  expect(fromDirectory.exitCode).toBe(0);
+  expect(await run("show", "reports/before/report.json")).toEqual(fromDirectory);
   expect(JSON.parse((await run("show", "reports/before", "--json")).stdout)).toEqual(SAMPLE_REPORT);
 });
 
@@ -113,7 +113,7 @@ async function open(directory: string | undefined): Promise<unknown> {
 }
 
 test("report open: without a display it says where the page is, by default that of the newest report", async () => {
-  const page = join(folder, "reports", "after", "report.html");
+  const page = join(directory, "reports", "after", "report.html");
   const found = { page, url: pathToFileURL(page).href, opened: false };
   expect(await open(undefined)).toEqual(found);
   expect(await open("reports/after")).toEqual(found);

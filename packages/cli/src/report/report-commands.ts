@@ -1,12 +1,64 @@
 // Implements kvorum report open | show | compare.
+
+import { readdir, stat } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { compareReports, formatReportTable, formatVerdict } from "@kvorum/scenario";
+import { KvorumError } from "@kvorum/base";
+import { readTextFile } from "@kvorum/runtime/files";
+import { compareReports, formatReportTable, formatVerdict, type Report, reportSchema } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { mustFindPage } from "./find-page.ts";
+import { parseJson } from "../input/parse-json.ts";
+import { REPORT_BYTES_MAX } from "../limits.ts";
 import { formatComparison } from "./format-comparison.ts";
 import { type OpenerEnvironment, openerFor, startOpener } from "./open-page.ts";
-import { mustReadReport } from "./read-report.ts";
+
+const REPORTS_DIRECTORY = "reports";
+const PAGE = "report.html";
+
+/**
+ * @param directory the report's; undefined: the newest
+ * @throws KvorumError invalid_argument: not found
+ */
+async function mustFindPage(startDirectory: string, directory: string | undefined): Promise<string> {
+  if (directory === undefined) {
+    return await newestPage(resolve(startDirectory, REPORTS_DIRECTORY));
+  }
+  const page = resolve(startDirectory, directory, PAGE);
+  if ((await writtenAtMs(page)) === null) {
+    throw new KvorumError("invalid_argument", `${page} does not exist: kvorum run and kvorum demo create it`);
+  }
+  return page;
+}
+
+async function newestPage(reports: string): Promise<string> {
+  const names = await readdir(reports).catch(() => []);
+  const pages = await Promise.all(
+    names.map(async (name) => {
+      const page = join(reports, name, PAGE);
+      return { page, atMs: await writtenAtMs(page) };
+    }),
+  );
+  const [newest] = pages
+    .flatMap(({ page, atMs }) => (atMs === null ? [] : [{ page, atMs }]))
+    .sort((a, b) => b.atMs - a.atMs);
+  if (newest === undefined) {
+    throw new KvorumError(
+      "invalid_argument",
+      `no report found under ${reports}: specify its directory, or run a scenario`,
+    );
+  }
+  return newest.page;
+}
+
+/** Null when there is no such file. */
+async function writtenAtMs(path: string): Promise<number | null> {
+  try {
+    return (await stat(path)).mtimeMs;
+  } catch {
+    return null;
+  }
+}
 
 /** Opens the page, or prints its path if there is no display. */
 export async function runReportOpen(
@@ -15,7 +67,7 @@ export async function runReportOpen(
   options: OutputOptions & { readonly situation: OpenerEnvironment },
 ): Promise<void> {
   await runCommand(context, options, async () => {
-    const page = await mustFindPage(context.folder, directory);
+    const page = await mustFindPage(context.directory, directory);
     const opener = openerFor(page, options.situation);
     const opened = opener !== null && (await startOpener(opener));
     const url = pathToFileURL(page).href;
@@ -29,7 +81,7 @@ export async function runReportOpen(
 /** The table that the run ended with; its exit code is that of the command, not of the run. */
 export async function runReportShow(context: CliContext, path: string, options: OutputOptions): Promise<void> {
   await runCommand(context, options, async () => {
-    const report = await mustReadReport(context.folder, path);
+    const report = await mustReadReport(context.directory, path);
     const look = { color: context.colour, width: context.stdout.columns, details: true };
     return { document: report, text: `${formatReportTable(report, look)}\n\n${formatVerdict(report, look)}\n` };
   });
@@ -46,11 +98,33 @@ export async function runReportCompare(
   options: CompareOptions,
 ): Promise<void> {
   await runCommand(context, options, async () => {
-    const comparison = compareReports(await mustReadReport(context.folder, a), await mustReadReport(context.folder, b));
+    const comparison = compareReports(
+      await mustReadReport(context.directory, a),
+      await mustReadReport(context.directory, b),
+    );
     return {
       document: comparison,
       text: formatComparison(comparison, context.paint),
       exitCode: options.failOnDifference && comparison.isDifferent ? 1 : 0,
     };
   });
+}
+
+/**
+ * @param directory the working directory @param path a report's directory, or its report.json
+ * @throws KvorumError invalid_argument: not found, or not readable by this version
+ */
+async function mustReadReport(directory: string, path: string): Promise<Report> {
+  const file = await reportFileAt(resolve(directory, path));
+  return parseJson(readTextFile(file, file, REPORT_BYTES_MAX), reportSchema, (reason) => {
+    throw new KvorumError("invalid_argument", `${file} is not a report that this kvorum can read: ${reason}`);
+  });
+}
+
+async function reportFileAt(path: string): Promise<string> {
+  try {
+    return (await stat(path)).isDirectory() ? join(path, "report.json") : path;
+  } catch (cause) {
+    throw new KvorumError("invalid_argument", `there is no report at ${path}`, { cause });
+  }
 }

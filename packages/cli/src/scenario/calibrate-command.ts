@@ -2,7 +2,7 @@
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
-import { requireOutputFolder, writeFailure } from "@kvorum/runtime/files";
+import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -20,13 +20,13 @@ interface CalibrateOptions extends OutputOptions {
 export async function runCalibrateCommand(context: CliContext, options: CalibrateOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const { folder } = context;
+    const { directory } = context;
     const topology =
       options.file === undefined
-        ? loadTopology(folder, TOPOLOGY_DEFAULT)
+        ? loadTopology(directory, TOPOLOGY_DEFAULT)
         : (await loadScenarioFile(options.file)).topology;
-    const out = resolve(folder, options.out ?? ".");
-    requireOutputFolder(out);
+    const out = resolve(directory, options.out ?? ".");
+    requireOutputDirectory(out);
     const view = createRunView(context);
     const { machine, busy } = await calibrateMachine({ topology, interruption, onMessage: view.message }).finally(
       view.clear,
@@ -43,7 +43,7 @@ export async function runCalibrateCommand(context: CliContext, options: Calibrat
     const warning = busy === undefined ? "" : `${busy}: the measurements are unreliable\n`;
     return {
       document: { file, machine, busy },
-      text: `${lines}\n${warning}Name it in a topology: machine: ${relative(folder, file)}\n`,
+      text: `${lines}\n${warning}Name it in a topology: machine: ${relative(directory, file)}\n`,
     };
   });
 }

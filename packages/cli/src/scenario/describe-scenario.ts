@@ -8,8 +8,8 @@ import { type LoadedScenario, loadScenarioFile, shownPath } from "./load-scenari
 import { durationMsOf, durationText, expectationTexts, phaseText, stepText, workloadText } from "./scenario-texts.ts";
 
 /** @throws KvorumError invalid_config — as loadScenarioFile */
-export async function describeScenario({ folder, paint }: CliContext, name: string): Promise<CommandReport> {
-  const file = findScenario(folder, name);
+export async function describeScenario({ directory, paint }: CliContext, name: string): Promise<CommandReport> {
+  const file = findScenario(directory, name);
   const loaded = await loadScenarioFile(file);
   const header = headerOf(loaded.text);
   const { scenario, topology } = loaded;

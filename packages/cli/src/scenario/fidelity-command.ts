@@ -3,13 +3,14 @@
 
 import { join, relative, resolve } from "node:path";
 import { topologyFilesIn } from "@kvorum/cluster";
-import { requireOutputFolder } from "@kvorum/runtime/files";
+import { requireOutputDirectory } from "@kvorum/runtime/files";
 import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
+import type { Column } from "@kvorum/scenario/table";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { writeOutputFile } from "../output/output-file.ts";
-import { type Column, formatTable } from "../output/table.ts";
+import { formatTable } from "../output/table.ts";
 import { loadScenarioFile } from "./load-scenario-file.ts";
 import { runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
@@ -30,10 +31,10 @@ export async function runFidelityCommand(context: CliContext, options: FidelityO
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
     const written = await loadScenarioFile(options.file);
-    const machine = options.machine && topologyFilesIn(context.folder).readMachine(options.machine);
+    const machine = options.machine && topologyFilesIn(context.directory).readMachine(options.machine);
     const loaded = machine ? { ...written, topology: { ...written.topology, machine } } : written;
-    const out = resolve(context.folder, options.out ?? `reports/${loaded.scenario.name}-fidelity`);
-    requireOutputFolder(out);
+    const out = resolve(context.directory, options.out ?? `reports/${loaded.scenario.name}-fidelity`);
+    requireOutputDirectory(out);
     const view = createRunView(context);
     try {
       const run = {
@@ -83,7 +84,7 @@ interface Compared {
 }
 
 function describe(
-  { paint, folder }: CliContext,
+  { paint, directory }: CliContext,
   { fidelity, files, busy }: Compared,
   { failOnDifference = false }: FidelityOptions,
 ): CommandReport {
@@ -115,7 +116,7 @@ function describe(
       `${table}${faint(LEGEND)}\n\n${verdict}\n`,
       off === 0 || busy === undefined ? "" : `${busy}: the measurements are unreliable\n`,
       "\nreport\n",
-      ...files.map((file) => `  ${relative(folder, file)}\n`),
+      ...files.map((file) => `  ${relative(directory, file)}\n`),
     ].join(""),
     exitCode: failOnDifference && !fidelity.ok ? 1 : 0,
   };

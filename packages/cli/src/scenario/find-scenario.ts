@@ -1,10 +1,10 @@
 // Resolves a scenario name to a local or bundled file.
 import { existsSync, readdirSync } from "node:fs";
 import { basename, extname, join, resolve } from "node:path";
-import { KVORUM_FOLDER } from "@kvorum/runtime/files";
+import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
 
 /** The directory of the bundled scenarios. */
-export const LIBRARY_FOLDER: string = join(KVORUM_FOLDER, "scenarios");
+export const LIBRARY_DIRECTORY: string = join(KVORUM_DIRECTORY, "scenarios");
 
 /** Of scenarios that are programs. */
 export const MODULE_SUFFIXES: readonly string[] = [".ts", ".js", ".mjs"];
@@ -15,19 +15,19 @@ const BARE_NAME = /^[a-z0-9][a-z0-9-]*$/;
  * Resolves to an absolute path: the path itself, or for a bare NAME the first of NAME.yaml, NAME.ts, NAME.js and
  * NAME.mjs, here, in scenarios/, or in the library. loadScenarioFile reports a missing file.
  */
-export function findScenario(folder: string, name: string): string {
-  const path = resolve(folder, name);
+export function findScenario(directory: string, name: string): string {
+  const path = resolve(directory, name);
   if (!BARE_NAME.test(name)) {
     return path;
   }
-  const folders = [folder, join(folder, "scenarios"), LIBRARY_FOLDER];
-  const candidates = folders.flatMap((place) => SUFFIXES.map((suffix) => join(place, `${name}${suffix}`)));
+  const directories = [directory, join(directory, "scenarios"), LIBRARY_DIRECTORY];
+  const candidates = directories.flatMap((place) => SUFFIXES.map((suffix) => join(place, `${name}${suffix}`)));
   return candidates.find((candidate) => existsSync(candidate)) ?? path;
 }
 
-/** Valid arguments of `kvorum run` in `folder`: its scenario files, and the names of the bundled scenarios. */
-export function knownScenarios(folder: string): readonly string[] {
-  return [...readdirSync(folder).filter((file) => file.endsWith(".yaml")), ...libraryNames()];
+/** Valid arguments of `kvorum run` in `directory`: its scenario files, and the names of the bundled scenarios. */
+export function knownScenarios(directory: string): readonly string[] {
+  return [...readdirSync(directory).filter((file) => file.endsWith(".yaml")), ...libraryNames()];
 }
 
 /** The scenarios of the library, as they are called. */
@@ -37,8 +37,8 @@ export function libraryNames(): readonly string[] {
 
 /** The files of the library, by name. */
 export function libraryFiles(): readonly string[] {
-  return readdirSync(LIBRARY_FOLDER)
+  return readdirSync(LIBRARY_DIRECTORY)
     .filter((file) => SUFFIXES.some((suffix) => file.endsWith(suffix)))
     .toSorted()
-    .map((file) => join(LIBRARY_FOLDER, file));
+    .map((file) => join(LIBRARY_DIRECTORY, file));
 }

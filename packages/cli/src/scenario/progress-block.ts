@@ -1,9 +1,30 @@
 // Renders a run's progress as terminal lines: a bar, a row per client region, and the active faults. Pure; no line is
 // wider than the terminal.
+
+import { formatMs } from "@kvorum/base";
 import type { LiveRegion, Progress } from "@kvorum/scenario";
 import type { Paint } from "../output/paint.ts";
 import { BAR_COLUMNS, formatBar } from "../output/progress-line.ts";
-import { formatSparkline } from "../output/sparkline.ts";
+
+const BLOCKS = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"];
+
+/**
+ * A series of numbers as a row of blocks, the latest at the right.
+ * The last `width` values, from 0 to their largest; a gap where there was none. Exactly `width` characters.
+ */
+function formatSparkline(values: readonly (number | null)[], width: number): string {
+  const shown = values.slice(Math.max(0, values.length - width));
+  const largest = Math.max(0, ...shown.map((value) => value ?? 0));
+  return shown
+    .map((value) => (value === null ? " " : blockOf(value, largest)))
+    .join("")
+    .padStart(width);
+}
+
+function blockOf(value: number, largest: number): string {
+  const height = largest === 0 ? 0 : Math.ceil((value / largest) * BLOCKS.length) - 1;
+  return BLOCKS[Math.max(0, height)] ?? "";
+}
 
 export interface BlockOptions {
   readonly columns: number;
@@ -38,13 +59,13 @@ interface Column {
 
 const WRITE: Column = {
   title: "write p50",
-  number: ({ writeMsP50 }) => formatMs(writeMsP50),
+  number: ({ writeMsP50 }) => durationCell(writeMsP50),
   series: ({ points }) => points.map((point) => point.writeMsP50),
   isBad: () => false,
 };
 const EVENTUAL: Column = {
   title: "eventual",
-  number: ({ eventualReadMsP50 }) => formatMs(eventualReadMsP50),
+  number: ({ eventualReadMsP50 }) => durationCell(eventualReadMsP50),
   series: ({ points }) => points.map((point) => point.eventualReadMsP50),
   isBad: () => false,
 };
@@ -123,8 +144,8 @@ function faultLines(faults: readonly string[], { columns, paint }: BlockOptions)
   return left > 0 ? [...shown, paint.warning(cut(`and ${left} more faults`, columns - 1))] : shown;
 }
 
-function formatMs(durationMs: number): string {
-  return durationMs === 0 ? "–" : `${durationMs.toFixed(durationMs < 100 ? 1 : 0)} ms`;
+function durationCell(durationMs: number): string {
+  return durationMs === 0 ? "–" : formatMs(durationMs);
 }
 
 function cut(text: string, width: number): string {

@@ -42,7 +42,7 @@ export async function runOnSim(run: ClockedRun): Promise<Report> {
 export async function runLive(context: CliContext, run: ClockedRun, named: string | undefined): Promise<Report> {
   requireScale(run.loaded.scenario, 1);
   if (named !== undefined) {
-    const record = mustFindCluster(context.folder, named);
+    const record = mustFindCluster(context.directory, named);
     const { primaryRegion } = await readClusterStatus(record);
     await requireCapabilities({ record, primaryRegion }, run.loaded);
     await using cluster = new LiveCluster(record);

@@ -103,7 +103,7 @@ test("run view: on a terminal a bar, a row per region with its sparklines, and t
   expect(screen).toHaveLength(5);
   expect(screen[0]).toContain("50%  measure · 12.3 s · 99 writes");
   expect(screen[1]).toMatch(/^region +write p50 +eventual +failed$/);
-  expect(screen[2]).toMatch(/^us-east4 +7\.3 ms .*▂▄ █ .*0\.4 ms .*████ .* 3 .*▁▃▆█$/);
+  expect(screen[2]).toMatch(/^us-east4 +7\.3 ms .*▂▄ █ .*0\.40 ms .*████ .* 3 .*▁▃▆█$/);
   expect(screen[4]).toBe(`⚡ ${FAULT}`);
 });
 

@@ -2,7 +2,8 @@
 
 import { dirname, relative, resolve } from "node:path";
 import { shellWord } from "@kvorum/base";
-import { requireOutputFolder, writeFailure } from "@kvorum/runtime/files";
+import { encodeHistoryEvent, type HistoryEvent } from "@kvorum/checker";
+import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import {
   formatReportTable,
   formatVerdict,
@@ -15,7 +16,7 @@ import {
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { openHistoryFile } from "./history-file.ts";
+import { openOutputFile } from "../output/output-file.ts";
 import { loadScenarioFile } from "./load-scenario-file.ts";
 import { type ClockedRun, runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
@@ -42,9 +43,9 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
     const loaded = await loadScenarioFile(options.file);
-    const out = resolve(context.folder, options.out ?? `reports/${loaded.scenario.name}`);
-    requireOutputFolder(out);
-    const history = options.history === undefined ? null : openHistoryFile(resolve(context.folder, options.history));
+    const out = resolve(context.directory, options.out ?? `reports/${loaded.scenario.name}`);
+    requireOutputDirectory(out);
+    const history = options.history === undefined ? null : openHistoryFile(resolve(context.directory, options.history));
     const view = createRunView(context);
     const note = clockNote(loaded.scenario, options.on);
     const warn = (text: string): void => {
@@ -102,16 +103,41 @@ function clockNote({ clocks }: Pick<Scenario, "clocks">, on: ScenarioOptions["on
 }
 
 /** @throws KvorumError disk_full, disk_failed — one of the files could not be written */
-async function keepReport(report: Report, folder: string): Promise<ReportPaths> {
+async function keepReport(report: Report, directory: string): Promise<ReportPaths> {
   try {
-    return await writeReport(report, folder);
+    return await writeReport(report, directory);
   } catch (cause) {
-    throw writeFailure(folder, cause);
+    throw writeFailure(directory, cause);
   }
 }
 
 /** Kept short, so that the results stay on the screen. */
-function describeFiles({ folder, paint }: CliContext, { html }: ReportPaths): string {
-  const page = relative(folder, html);
+function describeFiles({ directory, paint }: CliContext, { html }: ReportPaths): string {
+  const page = relative(directory, html);
   return `${paint.faint("page      ")}${page}\n${paint.faint("details   ")}npx kvorum report show ${shellWord(dirname(page))}\n`;
+}
+
+export interface HistoryFile {
+  readonly write: (event: HistoryEvent) => void;
+  /**
+   * Resolves when every event is in the file.
+   * @throws KvorumError disk_full, disk_failed — one of them could not be written
+   */
+  close(): Promise<void>;
+}
+
+/**
+ * Streams a history to a file during the run, one JSON line per event.
+ * Replaces a file of the same name.
+ * @throws KvorumError invalid_argument — there can be no such file
+ */
+function openHistoryFile(path: string): HistoryFile {
+  const { stream, close } = openOutputFile(path, "w");
+  return {
+    // A write error must not abort the run: it is reported on close.
+    write: (event) => {
+      stream.write(`${encodeHistoryEvent(event)}\n`);
+    },
+    close,
+  };
 }

@@ -7,7 +7,7 @@ import { KvorumError, shellWord } from "@kvorum/base";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
-import { findScenario, LIBRARY_FOLDER, libraryFiles } from "./find-scenario.ts";
+import { findScenario, LIBRARY_DIRECTORY, libraryFiles } from "./find-scenario.ts";
 import { loadScenarioFile, shownPath } from "./load-scenario-file.ts";
 import { scenarioFromProfile } from "./scenario-from-profile.ts";
 import { durationMsOf, durationText } from "./scenario-texts.ts";
@@ -35,8 +35,11 @@ export async function listScenarios({ paint }: CliContext): Promise<CommandRepor
 }
 
 /** Loads every file. @throws KvorumError invalid_config — the problems of the invalid files, one per line */
-export async function checkScenarios({ folder, paint }: CliContext, names: readonly string[]): Promise<CommandReport> {
-  const files = names.map((name) => findScenario(folder, name));
+export async function checkScenarios(
+  { directory, paint }: CliContext,
+  names: readonly string[],
+): Promise<CommandReport> {
+  const files = names.map((name) => findScenario(directory, name));
   const outcomes = await Promise.allSettled(files.map(loadScenarioFile));
   const wrong = outcomes.flatMap((outcome) =>
     outcome.status === "rejected" ? [KvorumError.from(outcome.reason)] : [],
@@ -64,7 +67,7 @@ const NAME = /^[a-z][a-z0-9-]{0,62}$/;
  * @throws KvorumError invalid_argument — invalid name, or the file exists
  */
 export async function createScenario(
-  { folder }: CliContext,
+  { directory }: CliContext,
   { name, template, from, topology }: NewScenarioOptions & { readonly name: string },
 ): Promise<CommandReport> {
   if (!NAME.test(name)) {
@@ -74,12 +77,12 @@ export async function createScenario(
   if (topology !== undefined && from === undefined) {
     throw new KvorumError("invalid_argument", "--topology needs --from: a template has its own topology");
   }
-  const place = existsSync(join(folder, "scenarios")) ? join(folder, "scenarios") : folder;
+  const place = existsSync(join(directory, "scenarios")) ? join(directory, "scenarios") : directory;
   const file = join(place, `${name}.yaml`);
   const text =
     from === undefined
       ? readFileSync(new URL(`${template}.yaml`, TEMPLATES), "utf8").replace("name: NAME", `name: ${name}`)
-      : scenarioFromProfile({ folder, file, name, from, topology });
+      : scenarioFromProfile({ directory, file, name, from, topology });
   await writeNew(file, text.replace("SCHEMA", schemaSeenFrom(place)));
   const origin = from === undefined ? `the template ${template}` : `the traffic in ${from}`;
   const shown = shownPath(file);
@@ -91,7 +94,7 @@ export async function createScenario(
 
 /** As `$schema` wants it: a relative URL, or an absolute one for another Windows drive. */
 function schemaSeenFrom(place: string): string {
-  const path = relative(place, join(LIBRARY_FOLDER, "schema.json"));
+  const path = relative(place, join(LIBRARY_DIRECTORY, "schema.json"));
   if (isAbsolute(path)) {
     return pathToFileURL(path).href;
   }

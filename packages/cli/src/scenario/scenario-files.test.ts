@@ -8,7 +8,7 @@ import { SCENARIO_TEMPLATES } from "../commands/scenario.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { createPaint } from "../output/paint.ts";
 import { describeScenario, headerOf } from "./describe-scenario.ts";
-import { findScenario, LIBRARY_FOLDER } from "./find-scenario.ts";
+import { findScenario, LIBRARY_DIRECTORY } from "./find-scenario.ts";
 import { loadScenarioFile } from "./load-scenario-file.ts";
 import { checkScenarios, createScenario, listScenarios } from "./scenario-commands.ts";
 
@@ -20,21 +20,21 @@ workloads:
   - { clientRegion: local, ratePerSecond: 5, mix: { write: 100 }, keys: { count: 5 } }
 `;
 
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "kvorum-scenario-"));
+  directory = mkdtempSync(join(tmpdir(), "kvorum-scenario-"));
 });
 
 afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function context(): CliContext {
   const silent = { write: () => {}, isTty: false, columns: 100 };
   const paint = createPaint(false);
   return {
-    folder,
+    directory,
     stdout: silent,
     stderr: silent,
     paint,
@@ -46,7 +46,7 @@ function context(): CliContext {
 }
 
 function write(name: string, text: string): string {
-  const file = join(folder, name);
+  const file = join(directory, name);
   writeFileSync(file, text);
   return file;
 }
@@ -61,23 +61,26 @@ async function refusalOf(work: Promise<unknown>): Promise<KvorumError> {
 }
 
 test("findScenario: a name means a file here, then in scenarios/, then in the library; a path means itself", () => {
-  expect(findScenario(folder, "bank")).toBe(join(LIBRARY_FOLDER, "bank.yaml"));
-  mkdirSync(join(folder, "scenarios"));
+  expect(findScenario(directory, "bank")).toBe(join(LIBRARY_DIRECTORY, "bank.yaml"));
+  mkdirSync(join(directory, "scenarios"));
   const below = write("scenarios/bank.ts", "");
-  expect(findScenario(folder, "bank")).toBe(below);
+  expect(findScenario(directory, "bank")).toBe(below);
   const here = write("bank.yaml", "");
-  expect(findScenario(folder, "bank")).toBe(here);
-  expect(findScenario(folder, "./bank.yml")).toBe(join(folder, "bank.yml"));
-  expect(findScenario(folder, "no-such-story")).toBe(join(folder, "no-such-story"));
+  expect(findScenario(directory, "bank")).toBe(here);
+  expect(findScenario(directory, "./bank.yml")).toBe(join(directory, "bank.yml"));
+  expect(findScenario(directory, "no-such-story")).toBe(join(directory, "no-such-story"));
 });
 
 test("loadScenarioFile: a missing file gets a suggestion, or the list of scenarios", async () => {
-  const { code, message } = await refusalOf(loadScenarioFile(join(folder, "nothing.yaml")));
+  const { code, message } = await refusalOf(loadScenarioFile(join(directory, "nothing.yaml")));
   expect([code, message]).toEqual(["invalid_argument", expect.stringContaining("replication-lag")]);
-  const mistyped = await refusalOf(loadScenarioFile(join(folder, "leader-crsh")));
+  const mistyped = await refusalOf(loadScenarioFile(join(directory, "leader-crsh")));
   expect(mistyped.message).toMatch(/leader-crsh; did you mean leader-crash\?/);
-  const itsFolder = await refusalOf(loadScenarioFile(folder));
-  expect([itsFolder.code, itsFolder.message]).toEqual(["invalid_argument", expect.stringContaining("is not a file")]);
+  const itsDirectory = await refusalOf(loadScenarioFile(directory));
+  expect([itsDirectory.code, itsDirectory.message]).toEqual([
+    "invalid_argument",
+    expect.stringContaining("is not a file"),
+  ]);
 });
 
 test("loadScenarioFile: unknown places are reported with line and column", async () => {
@@ -126,7 +129,7 @@ export const scenario = defineScenario(
 
 test("scenario list: the library with titles, clocks and durations, and every one of them loads", async () => {
   const { document, text } = await listScenarios(context());
-  const files = readdirSync(LIBRARY_FOLDER).filter((name) => /\.(yaml|ts)$/.test(name));
+  const files = readdirSync(LIBRARY_DIRECTORY).filter((name) => /\.(yaml|ts)$/.test(name));
   expect(document).toMatchObject({ scenarios: expect.objectContaining({ length: files.length }) });
   expect(text).toMatch(/replication-lag +live, sim +25 s {2}Replication lag/);
 });
@@ -173,17 +176,17 @@ test("scenario new: every template is a scenario that an editor can check", asyn
   for (const template of SCENARIO_TEMPLATES) {
     const name = `my-${template}`;
     await createScenario(context(), { name, template });
-    const file = join(folder, `${name}.yaml`);
+    const file = join(directory, `${name}.yaml`);
     expect((await loadScenarioFile(file)).scenario.name).toBe(name);
     const [, schema = ""] = /^# yaml-language-server: \$schema=(.+)\n/.exec(readFileSync(file, "utf8")) ?? [];
-    expect(fileURLToPath(new URL(schema, pathToFileURL(file)))).toBe(join(LIBRARY_FOLDER, "schema.json"));
+    expect(fileURLToPath(new URL(schema, pathToFileURL(file)))).toBe(join(LIBRARY_DIRECTORY, "schema.json"));
   }
 });
 
 test("scenario new: writes into scenarios/ if it exists, never overwrites, and rejects invalid names", async () => {
-  mkdirSync(join(folder, "scenarios"));
+  mkdirSync(join(directory, "scenarios"));
   await createScenario(context(), { name: "mine", template: "lag" });
-  expect(readdirSync(join(folder, "scenarios"))).toEqual(["mine.yaml"]);
+  expect(readdirSync(join(directory, "scenarios"))).toEqual(["mine.yaml"]);
   const again = await refusalOf(createScenario(context(), { name: "mine", template: "bank" }));
   expect([again.code, again.message]).toEqual(["invalid_argument", expect.stringContaining("not overwritten")]);
   const bad = await refusalOf(createScenario(context(), { name: "../Mine", template: "lag" }));
@@ -208,7 +211,7 @@ test("scenario new: --from models a profile's traffic without its data, and refu
     "no KV calls",
   );
   await create({ version: 1, requests, traffic });
-  const { scenario, topology, text } = await loadScenarioFile(join(folder, "app.yaml"));
+  const { scenario, topology, text } = await loadScenarioFile(join(directory, "app.yaml"));
   expect(topology.name).toBe("three-continents");
   expect(scenario.workloads).toMatchObject([
     { ratePerSecond: 80, mix: { write: 25, strongRead: 75 }, valueSizeBytes: 300 },

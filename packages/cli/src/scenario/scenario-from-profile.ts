@@ -11,7 +11,7 @@ import { PROFILE_BYTES_MAX } from "../limits.ts";
 import { shownPath } from "./load-scenario-file.ts";
 
 interface ProfileOptions {
-  readonly folder: string;
+  readonly directory: string;
   /** Absolute path of the scenario that is to be written. */
   readonly file: string;
   readonly name: string;
@@ -30,8 +30,8 @@ const OPERATIONS_WANTED = 1_000;
 const DURATION_S = { min: 20, max: 300 };
 
 /** @throws KvorumError invalid_argument, invalid_config — no profile, no calls in it, or a region that the topology lacks */
-export function scenarioFromProfile({ folder, file, name, from, topology: given }: ProfileOptions): string {
-  const source = resolve(folder, from);
+export function scenarioFromProfile({ directory, file, name, from, topology: given }: ProfileOptions): string {
+  const source = resolve(directory, from);
   const { traffic, requests } = readProfile(source);
   const workloads = workloadsFromTraffic(traffic);
   if (workloads.length === 0) {
@@ -42,7 +42,7 @@ export function scenarioFromProfile({ folder, file, name, from, topology: given 
     given ??
     PRESET_NAMES.find((preset) => findPreset(preset)?.primaryRegion === requests[0]?.primaryRegion) ??
     TOPOLOGY_DEFAULT;
-  const topology = loadTopology(folder, named);
+  const topology = loadTopology(directory, named);
   const ratePerSecond = workloads.reduce((sum, workload) => sum + workload.ratePerSecond, 0);
   const durationS = Math.min(DURATION_S.max, Math.max(DURATION_S.min, Math.ceil(OPERATIONS_WANTED / ratePerSecond)));
   const workloadLines = workloads.flatMap((workload) =>
@@ -55,7 +55,7 @@ export function scenarioFromProfile({ folder, file, name, from, topology: given 
 #   kvorum sweep ${name} --vary 'workloads.*.ratePerSecond=10..200'
 #   kvorum sweep ${name} --placement
 name: ${name}
-topology: ${PRESET_NAMES.includes(named) ? named : JSON.stringify(relative(dirname(file), resolve(folder, named)))}
+topology: ${PRESET_NAMES.includes(named) ? named : JSON.stringify(relative(dirname(file), resolve(directory, named)))}
 warmup: 2s
 duration: ${durationS}s
 workloads:

@@ -1,9 +1,8 @@
 // Human-readable descriptions of a scenario's parts.
 
+import { formatCount, formatMs } from "@kvorum/base";
 import { labelPlannedFault, type PlannedFault } from "@kvorum/cluster";
-import { formatMs } from "@kvorum/drawing";
 import { describeCondition, formatExpectation, type Scenario, WORKLOAD_KINDS } from "@kvorum/scenario";
-import { counted } from "../output/counted.ts";
 
 type Workload = Scenario["workloads"][number];
 type TimelineStep = Scenario["timeline"][number];
@@ -31,7 +30,7 @@ export function phaseText({ durationMs, load, recorded }: Scenario["phases"][num
 /** A workload's rate and description: `30 a second from 2 clients in us-east4: …`. */
 export function workloadText(workload: Workload): string {
   const { clients, clientRegion, phases } = workload;
-  const who = `${counted(clients, "client")} in ${clientRegion}`;
+  const who = `${formatCount(clients, "client")} in ${clientRegion}`;
   const when = phases === undefined ? "" : `, in ${phases.join(" and ")}`;
   return `${rateText(workload)} from ${who}${when}: ${WORKLOAD_KINDS[workload.kind].describe(workload)}`;
 }

@@ -3,20 +3,20 @@
 import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
-import { KvorumError } from "@kvorum/base";
-import { requireOutputFolder } from "@kvorum/runtime/files";
+import { formatCount, KvorumError } from "@kvorum/base";
+import { requireOutputDirectory } from "@kvorum/runtime/files";
 import { type Report, type SeedSummary, summarizeSeeds, writeReport } from "@kvorum/scenario";
 import { checkTitle } from "@kvorum/scenario/check-title";
+import type { Column } from "@kvorum/scenario/table";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";
 import type { SeedRange } from "../input/options.ts";
 import { SCENARIO_RUNS_MAX, SCENARIO_SEEDS_MAX } from "../limits.ts";
-import { counted } from "../output/counted.ts";
 import { writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
-import { type Column, formatTable } from "../output/table.ts";
+import { formatTable } from "../output/table.ts";
 import type { SeedTask } from "./seed-worker.ts";
 
 export interface SeedsOptions extends OutputOptions {
@@ -37,7 +37,7 @@ interface SeedsFound {
 export async function runSeedsCommand(context: CliContext, options: SeedsOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    requireOutputFolder(resolve(context.folder, options.out ?? "reports"));
+    requireOutputDirectory(resolve(context.directory, options.out ?? "reports"));
     for (const file of options.files) {
       refusePipe(file, "--seeds");
     }
@@ -133,19 +133,19 @@ class FoundScenarios {
     if (worst === undefined) {
       return;
     }
-    const out = this.#folderOf(summary.scenario);
+    const out = this.#directoryOf(summary.scenario);
     const { html } = await writeReport(worst, out);
     await writeOutputFile(join(out, "seeds.json"), `${JSON.stringify(summary, null, 2)}\n`);
     this.#found.push({ summary, html });
   }
 
-  #folderOf(scenario: string): string {
+  #directoryOf(scenario: string): string {
     const { files, out } = this.#options;
-    const { folder } = this.#context;
+    const { directory } = this.#context;
     if (out === undefined) {
-      return resolve(folder, "reports", `${scenario}-seeds`);
+      return resolve(directory, "reports", `${scenario}-seeds`);
     }
-    return files.length === 1 ? resolve(folder, out) : resolve(folder, out, scenario);
+    return files.length === 1 ? resolve(directory, out) : resolve(directory, out, scenario);
   }
 }
 
@@ -174,7 +174,7 @@ function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: See
   const text = found.map((one) => verdictOn(context, one)).join("");
   const seconds = `in ${(wallMs / 1_000).toFixed(1)} s`;
   const took = complete
-    ? `${counted(runs, "run")} ${seconds}`
+    ? `${formatCount(runs, "run")} ${seconds}`
     : context.paint.bad(`stopped early, after ${runs} of ${runsPlanned} runs ${seconds}`);
   return {
     document: isOne
@@ -207,10 +207,10 @@ function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
   const verdict = summary.ok
     ? good(`all checks pass under ${summary.runs} seeds`)
     : bad(`${summary.failed.length} of ${summary.runs} seeds failed`);
-  const worst = `the worst is seed ${summary.worstSeed}, ${relative(context.folder, html)}`;
+  const worst = `the worst is seed ${summary.worstSeed}, ${relative(context.directory, html)}`;
   const unbounded = summary.unbounded.map(
     ({ region, figure, seeds }) =>
-      `  ${bad("∞")} ${`${region} ${figure}`.trim()} did not end under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
+      `  ${bad("∞")} ${`${region} ${figure}`.trim()} did not end under ${formatCount(seeds.length, "seed")}, such as ${seeds[0]}\n`,
   );
   return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${unbounded.join("")}`;
 }

@@ -50,9 +50,9 @@ export async function createCa(): Promise<Certified> {
 }
 
 /** With a new key. */
-export async function certify(authority: Certified, { name, expiresAt, datacenter }: Subject): Promise<Certified> {
-  const issuer = new X509Certificate(authority.cert);
-  const issuerKey = createPrivateKey(authority.key).export({ type: "pkcs8", format: "der" });
+export async function certify(ca: Certified, { name, expiresAt, datacenter }: Subject): Promise<Certified> {
+  const issuer = new X509Certificate(ca.cert);
+  const issuerKey = createPrivateKey(ca.key).export({ type: "pkcs8", format: "der" });
   const keys = await createKeys();
   const { clientAuth, serverAuth } = ExtendedKeyUsage;
   const certificate = await X509CertificateGenerator.create({

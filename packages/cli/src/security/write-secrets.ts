@@ -7,11 +7,11 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { createToken, peerName, readPemFile } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import { requireOutputFolder, writeFileAtomic } from "@kvorum/runtime/files";
+import { requireOutputDirectory, writeFileAtomic } from "@kvorum/runtime/files";
 import { type Certified, certify, createCa } from "./certificate-authority.ts";
 
 export interface SecretsPlan {
-  readonly folder: string;
+  readonly directory: string;
   readonly cluster: string;
   readonly datacenters: readonly string[];
   /** Each DATACENTER=HOST, or a HOST of all, in which {datacenter} stands for the name. */
@@ -31,21 +31,21 @@ const READ_BY_ALL = 0o644;
 
 /** @throws KvorumError invalid_argument — an invalid host, or an unusable directory; nothing was written */
 export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
-  const { folder, cluster, expiresAt } = plan;
+  const { directory, cluster, expiresAt } = plan;
   const datacenters = plan.datacenters.map((datacenter) => ({ datacenter, hosts: hostsOf(datacenter, plan) }));
-  requireOutputFolder(folder);
-  const isCaNew = !["ca.crt", "ca.key"].some((file) => existsSync(join(folder, file)));
+  requireOutputDirectory(directory);
+  const isCaNew = !["ca.crt", "ca.key"].some((file) => existsSync(join(directory, file)));
   if (isCaNew) {
-    await writePair(join(folder, "ca"), await createCa());
+    await writePair(join(directory, "ca"), await createCa());
   }
-  const authority = readCa(folder);
+  const ca = readCa(directory);
   for (const { datacenter: name, hosts } of datacenters) {
     const datacenter = { peerName: peerName({ cluster, datacenter: name }), hosts };
-    await writePair(join(folder, name), await certify(authority, { name, expiresAt, datacenter }));
+    await writePair(join(directory, name), await certify(ca, { name, expiresAt, datacenter }));
   }
-  await writePair(join(folder, "client"), await certify(authority, { name: "client", expiresAt, datacenter: null }));
-  await writeUnlessThere(join(folder, "root.token"), `${createToken("root")}\n`);
-  await writeUnlessThere(join(folder, ".gitignore"), "*.key\n*.token\n");
+  await writePair(join(directory, "client"), await certify(ca, { name: "client", expiresAt, datacenter: null }));
+  await writeUnlessThere(join(directory, "root.token"), `${createToken("root")}\n`);
+  await writeUnlessThere(join(directory, ".gitignore"), "*.key\n*.token\n");
   return { isCaNew, datacenters };
 }
 
@@ -74,15 +74,15 @@ function hostsOf(datacenter: string, { hosts, datacenters }: SecretsPlan): reado
   return [...new Set([datacenter, ...given, ...LOOPBACK])];
 }
 
-function readCa(folder: string): Certified {
-  const authority = { cert: readPemFile(join(folder, "ca.crt")), key: readPemFile(join(folder, "ca.key")) };
-  if (!canSign(authority)) {
+function readCa(directory: string): Certified {
+  const ca = { cert: readPemFile(join(directory, "ca.crt")), key: readPemFile(join(directory, "ca.key")) };
+  if (!canSign(ca)) {
     throw new KvorumError(
       "invalid_argument",
-      `ca.crt and ca.key in ${folder} are not a CA created by kvorum cert: choose another folder`,
+      `ca.crt and ca.key in ${directory} are not a CA created by kvorum cert: choose another directory`,
     );
   }
-  return authority;
+  return ca;
 }
 
 function canSign({ cert, key }: Certified): boolean {

@@ -1,8 +1,12 @@
 // Feeds lines to a shell: from a terminal, with history, completion and Ctrl-C, or from a pipe.
+
+import { readFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import { join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import { linesOf, readUtf8 } from "../data/read-utf8.ts";
 import { SHELL_HISTORY_LINES_MAX } from "../limits.ts";
-import { readHistory, writeHistory } from "./history-file.ts";
 import type { Shell } from "./shell.ts";
 
 /** Resolves when standard input ends, with whether every line succeeded. */
@@ -77,4 +81,27 @@ async function readLines(shell: Shell, lines: Interface): Promise<void> {
     lines.prompt();
   }
   process.stdout.write("\n");
+}
+
+/** KVORUM_HISTORY names another file. */
+function historyFile(): string {
+  return process.env.KVORUM_HISTORY ?? join(homedir(), ".kvorum_history");
+}
+
+function readHistory(): string[] {
+  try {
+    const lines = readFileSync(historyFile(), "utf8").split("\n");
+    return lines.filter((line) => line !== "").slice(0, SHELL_HISTORY_LINES_MAX);
+  } catch {
+    // History is optional: the file may not exist yet, or be unreadable.
+    return [];
+  }
+}
+
+async function writeHistory(lines: readonly string[]): Promise<void> {
+  try {
+    await writeFile(historyFile(), `${lines.slice(0, SHELL_HISTORY_LINES_MAX).join("\n")}\n`, { mode: 0o600 });
+  } catch {
+    // As above: the history is a convenience.
+  }
 }

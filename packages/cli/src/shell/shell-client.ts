@@ -27,7 +27,7 @@ export class ShellClient implements SharedClient, Disposable {
     );
   }
 
-  /** @param path a folder, or `:memory:` */
+  /** @param path a directory, or `:memory:` */
   static embedded(path: string): ShellClient {
     return new ShellClient((region) => {
       if (region !== undefined) {

@@ -39,10 +39,10 @@ export async function runShellCommand(
 /** @throws KvorumError invalid_argument — a cluster and a store at once; cluster_not_found */
 function openShellClient(context: CliContext, { embedded, cluster, timeout }: ShellOptions): ShellClient {
   if (embedded === undefined) {
-    return ShellClient.ofCluster(mustFindCluster(context.folder, cluster), timeout);
+    return ShellClient.ofCluster(mustFindCluster(context.directory, cluster), timeout);
   }
   if (cluster !== undefined) {
     throw new KvorumError("invalid_argument", "--embedded and --cluster cannot be used together");
   }
-  return ShellClient.embedded(embedded === ":memory:" ? embedded : resolve(context.folder, embedded));
+  return ShellClient.embedded(embedded === ":memory:" ? embedded : resolve(context.directory, embedded));
 }

@@ -7,7 +7,7 @@ import { argumentsAt, formatPlace, INITIAL_DEFAULTS, withConsistency } from "./s
 
 const silent = { write: () => {}, isTty: false, columns: 100 };
 const context: CliContext = {
-  folder: "/",
+  directory: "/",
   stdout: silent,
   stderr: silent,
   paint: createPaint(false),

@@ -1,11 +1,13 @@
 // Running seeds, as `kvorum sim` does it: one, a range, or a shard of a range.
-import { existsSync, mkdirSync } from "node:fs";
+
+import { execFileSync } from "node:child_process";
+import { createReadStream, existsSync, mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
-import { KVORUM_FOLDER, readTextFile } from "@kvorum/runtime/files";
+import { KVORUM_DIRECTORY, readTextFile } from "@kvorum/runtime/files";
 import {
   decodeRegression,
   describeTopology,
@@ -18,6 +20,7 @@ import {
   shrinkRun,
 } from "@kvorum/simulator";
 import { RUN_MINUTES_DEFAULT } from "@kvorum/simulator/limits";
+import { linesOf, readUtf8 } from "../data/read-utf8.ts";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -25,15 +28,51 @@ import type { SeedRange } from "../input/options.ts";
 import { SHRINK_MS_MAX } from "../limits.ts";
 import { resolveOutputPath, writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
+import { VERSION } from "../version.ts";
 import { probesMissedBy } from "./corpus.ts";
-import { findCommit } from "./find-commit.ts";
 import { describeShard, mergeShards } from "./merge-shards.ts";
-import { readShards, STANDARD_INPUT } from "./read-shards.ts";
 import { runCorpus } from "./run-corpus.ts";
 import { runTimed, type SeedTask, summarizeSeed } from "./seed-summary.ts";
 import { type Shard, seedsOfShard } from "./shard.ts";
-import { createShardResult } from "./shard-result.ts";
+import { createShardResult, type FoundShard, findShardResult } from "./shard-result.ts";
 import { reportCorpus, reportSeed, type SimReport } from "./sim-report.ts";
+
+/** The name of standard input among files. */
+const STANDARD_INPUT = "-";
+
+/** @throws KvorumError invalid_argument — a file cannot be read, or a result in it is damaged */
+async function readShards(directory: string, files: readonly string[]): Promise<readonly FoundShard[]> {
+  if (files.includes(STANDARD_INPUT) && process.stdin.isTTY) {
+    throw new KvorumError("invalid_argument", "--merge needs files, or the shards' output piped into it");
+  }
+  const found: (readonly FoundShard[])[] = [];
+  for (const file of files) {
+    const isPiped = file === STANDARD_INPUT;
+    const source = isPiped ? process.stdin : createReadStream(resolve(directory, file));
+    found.push(await shardsIn(source, isPiped ? "standard input" : file));
+  }
+  return found.flat();
+}
+
+async function shardsIn(source: AsyncIterable<Uint8Array>, name: string): Promise<readonly FoundShard[]> {
+  const shards: FoundShard[] = [];
+  let lineNumber = 0;
+  try {
+    for await (const line of linesOf(readUtf8(source, name))) {
+      lineNumber += 1;
+      const shard = findShardResult({ line, place: `${name}:${lineNumber}` });
+      if (shard !== undefined) {
+        shards.push(shard);
+      }
+    }
+  } catch (cause) {
+    if (cause instanceof KvorumError) {
+      throw cause;
+    }
+    throw new KvorumError("invalid_argument", `${name} cannot be read: ${KvorumError.from(cause).message}`, { cause });
+  }
+  return shards;
+}
 
 export interface SimOptions extends OutputOptions {
   readonly seed?: number;
@@ -52,7 +91,7 @@ export interface SimOptions extends OutputOptions {
 const SEED_DEFAULT = 1;
 const MS_PER_MINUTE = 60_000;
 /** The directory of regression test cases; an installed kvorum has none. */
-const REGRESSIONS_FOLDER = join(KVORUM_FOLDER, "test", "fuzz", "regressions");
+const REGRESSIONS_DIRECTORY = join(KVORUM_DIRECTORY, "test", "fuzz", "regressions");
 
 export async function runSimCommand(context: CliContext, options: SimOptions): Promise<void> {
   const { seeds } = options;
@@ -99,14 +138,14 @@ async function runOne(context: CliContext, options: SimOptions): Promise<SimRepo
   const plan =
     options.replay === undefined
       ? drawRunPlan({ ...planSettingsOf(context, options), seed: options.seed ?? SEED_DEFAULT })
-      : decodeRegression(readTextFile(resolve(context.folder, options.replay), options.replay), options.replay).plan;
+      : decodeRegression(readTextFile(resolve(context.directory, options.replay), options.replay), options.replay).plan;
   const timed = await runTimed(plan);
   const { result } = timed;
   if (options.shrink && result.outcome !== "ok") {
     return shrinkAndSave(context, result);
   }
   if (options.history !== undefined) {
-    await writeOutputFile(resolveOutputPath(context.folder, options.history), encodeHistory(result));
+    await writeOutputFile(resolveOutputPath(context.directory, options.history), encodeHistory(result));
   }
   const replay =
     options.replay === undefined
@@ -120,12 +159,12 @@ async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Si
   const startAtMs = performance.now();
   const { regression, result, runs, isCutShort } = await shrinkInTime(context, failed);
   const wallMs = performance.now() - startAtMs;
-  const folder = existsSync(join(KVORUM_FOLDER, "test")) ? REGRESSIONS_FOLDER : context.folder;
-  mkdirSync(folder, { recursive: true });
+  const directory = existsSync(join(KVORUM_DIRECTORY, "test")) ? REGRESSIONS_DIRECTORY : context.directory;
+  mkdirSync(directory, { recursive: true });
   const name = `${regression.judge.replaceAll(" ", "-")}-${regression.plan.seed}.json`;
-  const file = join(folder, name);
+  const file = join(directory, name);
   await writeOutputFile(file, encodeRegression(regression));
-  const replay = `npx kvorum sim --replay ${shellWord(relative(context.folder, file))}`;
+  const replay = `npx kvorum sim --replay ${shellWord(relative(context.directory, file))}`;
   const report = reportSeed(summarizeSeed({ result, wallMs }, replay), { paint: context.paint, commit: findCommit() });
   const { faults, workloads, topology } = regression.plan;
   const shrunk = `  shrunk in ${runs} runs to ${faults.length} faults, ${workloads.length} workloads; ${describeTopology(topology)}\n`;
@@ -185,7 +224,7 @@ async function runRange(
 }
 
 async function mergeFiles(context: CliContext, files: readonly string[]): Promise<SimReport> {
-  const { whole, corpus, doubled } = mergeShards(await readShards(context.folder, files));
+  const { whole, corpus, doubled } = mergeShards(await readShards(context.directory, files));
   for (const shard of doubled) {
     context.stderr.write(`duplicated with the same result, counted once: ${describeShard(shard)}\n`);
   }
@@ -195,7 +234,7 @@ async function mergeFiles(context: CliContext, files: readonly string[]): Promis
 function planSettingsOf(context: CliContext, options: SimOptions): Pick<SeedTask, "safetyMs" | "topology"> {
   return {
     safetyMs: (options.minutes ?? RUN_MINUTES_DEFAULT) * MS_PER_MINUTE,
-    ...(options.topology === undefined ? {} : { topology: loadTopology(context.folder, options.topology) }),
+    ...(options.topology === undefined ? {} : { topology: loadTopology(context.directory, options.topology) }),
   };
 }
 
@@ -205,4 +244,26 @@ function replayCommand({ minutes, topology }: SimOptions, seed: number): string 
     ...(topology === undefined ? [] : [` --topology ${shellWord(topology)}`]),
   ];
   return `npx kvorum sim --seed ${seed}${options.join("")}`;
+}
+
+/**
+ * Identifies the code version, without which a seed is not reproducible.
+ * The commit in a clone, the version anywhere else.
+ */
+function findCommit(): string {
+  // An installed kvorum may be inside an application's repository.
+  if (!existsSync(join(KVORUM_DIRECTORY, ".git"))) {
+    return `v${VERSION}`;
+  }
+  try {
+    const args = ["describe", "--always", "--dirty"];
+    return execFileSync("git", args, {
+      cwd: KVORUM_DIRECTORY,
+      encoding: "utf8",
+      stdio: ["ignore", "pipe", "ignore"],
+    }).trim();
+  } catch {
+    // No git on this machine.
+    return `v${VERSION}`;
+  }
 }

@@ -1,7 +1,8 @@
 // Formats current replication lag, one line per learner.
 import type { Distribution } from "@kvorum/measurements";
+import type { Column } from "@kvorum/scenario/table";
 import type { Paint } from "../output/paint.ts";
-import { type Column, formatTable } from "../output/table.ts";
+import { formatTable } from "../output/table.ts";
 import type { IntervalLags } from "./lag-interval.ts";
 
 /** By datacenter, of those that answered twice. */

@@ -2,11 +2,12 @@
 
 import { ClusterConnections, type ClusterRecord, mustFindCluster, runningNodes } from "@kvorum/cluster";
 import { isLinkAsConfigured, type LinkRow, measureLinks } from "@kvorum/scenario";
+import type { Column } from "@kvorum/scenario/table";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
-import { type Column, formatTable } from "../output/table.ts";
+import { formatTable } from "../output/table.ts";
 
 export interface LinksOptions extends OutputOptions {
   readonly cluster?: string;
@@ -26,7 +27,7 @@ export async function runLinksCommand(context: CliContext, options: LinksOptions
 }
 
 async function links(context: CliContext, options: LinksOptions, signal: AbortSignal): Promise<CommandReport> {
-  const record = mustFindCluster(context.folder, options.cluster);
+  const record = mustFindCluster(context.directory, options.cluster);
   const { wanEnabled, links: measured } = await measure(record, signal);
   const rows = measured.map((link) => checkLink(link, wanEnabled));
   const ok = rows.every((row) => row.ok);

@@ -1,13 +1,13 @@
 // The cluster status as text.
-import type { Region } from "@kvorum/base";
+import { formatCount, type Region } from "@kvorum/base";
 import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
 import type { RpoExposure } from "@kvorum/protocol";
+import type { Column } from "@kvorum/scenario/table";
 import { clusterAdvice } from "../advice/advice.ts";
 import { regionsCutOff } from "../advice/obstacle.ts";
 import type { Situation } from "../advice/situation.ts";
-import { counted } from "../output/counted.ts";
 import type { Paint } from "../output/paint.ts";
-import { type Column, formatTable } from "../output/table.ts";
+import { formatTable } from "../output/table.ts";
 import { statusNotes } from "./status-notes.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -75,7 +75,7 @@ function formatExposure(region: Region, exposures: readonly RpoExposure[], cutOf
   const age = ageMs === null ? "of unknown age" : `${ageMs.toFixed(1)} ms`;
   return entries === 0
     ? `${region} nothing`
-    : `${region} ${counted(entries, "entry", "entries")}, ${formatBytes(bytes)}, ${age}`;
+    : `${region} ${formatCount(entries, "entry", "entries")}, ${formatBytes(bytes)}, ${age}`;
 }
 
 function formatBytes(bytes: number): string {
@@ -113,6 +113,6 @@ function formatAge(ageMs: number | null, isCutOff: boolean): string {
 
 /** Bytes count entries that were received and not yet applied, not those still to arrive. */
 function formatLag(entries: number, bytes: number): string {
-  const text = counted(entries, "entry", "entries");
+  const text = formatCount(entries, "entry", "entries");
   return bytes === 0 ? text : `${text}, ${formatBytes(bytes)}`;
 }

@@ -2,8 +2,8 @@
 
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import { shellWord } from "@kvorum/base";
-import { requireOutputFolder, writeFailure } from "@kvorum/runtime/files";
+import { formatCount, shellWord } from "@kvorum/base";
+import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import {
   type Boundary,
   findBoundary,
@@ -19,7 +19,6 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import type { SeedRange } from "../input/options.ts";
-import { counted } from "../output/counted.ts";
 import { writeOutputFile } from "../output/output-file.ts";
 import { formatTable } from "../output/table.ts";
 import { findScenario } from "../scenario/find-scenario.ts";
@@ -41,13 +40,13 @@ const DEFAULT_SEEDS = { sim: 3, live: 1 };
 export async function runSweepCommand(context: CliContext, name: string, options: SweepOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const file = findScenario(context.folder, name);
+    const file = findScenario(context.directory, name);
     refusePipe(file, "a sweep");
     const loaded = await loadScenarioFile(file);
     const { scenario } = loaded;
     const plan = planSweep(loaded, options);
-    const out = resolve(context.folder, options.out ?? `reports/${scenario.name}-sweep`);
-    requireOutputFolder(out);
+    const out = resolve(context.directory, options.out ?? `reports/${scenario.name}-sweep`);
+    requireOutputDirectory(out);
     const { on, seeds: range = { first: scenario.seed, last: scenario.seed + DEFAULT_SEEDS[on] - 1 } } = options;
     const seeds = seedsFor(plan.kind === "grid" ? plan.points.length : 1, range);
     const command = commandOf(name, options);
@@ -107,17 +106,17 @@ function settingsOf(plan: SweepPlan, { finished }: PointRunner): Sweep["settings
 }
 
 /** A sweep without a finished point leaves the files of an earlier one alone. */
-async function writeSweep(sweep: Sweep, folder: string): Promise<void> {
+async function writeSweep(sweep: Sweep, directory: string): Promise<void> {
   if (sweep.points.length === 0) {
     return;
   }
-  await mkdir(folder, { recursive: true }).catch((cause: unknown) => Promise.reject(writeFailure(folder, cause)));
-  await writeOutputFile(join(folder, "sweep.json"), `${JSON.stringify(sweep)}\n`);
-  await writeOutputFile(join(folder, "sweep.csv"), renderSweepCsv(sweep));
-  await writeOutputFile(join(folder, "sweep.html"), renderSweepPage(sweep));
+  await mkdir(directory, { recursive: true }).catch((cause: unknown) => Promise.reject(writeFailure(directory, cause)));
+  await writeOutputFile(join(directory, "sweep.json"), `${JSON.stringify(sweep)}\n`);
+  await writeOutputFile(join(directory, "sweep.csv"), renderSweepCsv(sweep));
+  await writeOutputFile(join(directory, "sweep.html"), renderSweepPage(sweep));
 }
 
-function describe({ folder, paint }: CliContext, sweep: Sweep, out: string): CommandReport {
+function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): CommandReport {
   const { points, seeds, wallMs } = sweep;
   if (points.length === 0) {
     return { document: sweep, text: "The sweep stopped before any point had finished.\n", exitCode: 1 };
@@ -135,10 +134,10 @@ function describe({ folder, paint }: CliContext, sweep: Sweep, out: string): Com
   );
   const method = seeds.length === 1 ? "1 seed" : `means of ${seeds.length} seeds, ± the 95% confidence interval`;
   const lines = [
-    `${table}${paint.faint(`${counted(points.length, "point")} in ${(wallMs / 1_000).toFixed(1)} s; ${method}`)}`,
+    `${table}${paint.faint(`${formatCount(points.length, "point")} in ${(wallMs / 1_000).toFixed(1)} s; ${method}`)}`,
     findingsOf(sweep).join("\n"),
     ["html", "csv"]
-      .map((kind) => `${paint.faint(kind.padEnd(6))}${relative(folder, join(out, `sweep.${kind}`))}`)
+      .map((kind) => `${paint.faint(kind.padEnd(6))}${relative(directory, join(out, `sweep.${kind}`))}`)
       .join("\n"),
   ];
   return {

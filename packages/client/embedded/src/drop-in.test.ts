@@ -6,8 +6,8 @@ import { createDenoKv } from "@kvorum/hook";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { createCluster, openDenoPath, openKv } from "./index.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "kvorum-drop-in-"));
-afterAll(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
+const directory = mkdtempSync(join(tmpdir(), "kvorum-drop-in-"));
+afterAll(() => rmSync(directory, { recursive: true, maxRetries: 5 }));
 
 test.each([
   [25_000, 1],
@@ -20,17 +20,17 @@ test.each([
   expect([...new Set(versionstamps)].sort()).toEqual(versionstamps);
 });
 
-test.each([":memory:", "folder"])("store: %s opens, writes and delivers under fake timers", async (kind) => {
+test.each([":memory:", "directory"])("store: %s opens, writes and delivers under fake timers", async (kind) => {
   vi.useFakeTimers({ now: new Date("2100-01-01") });
   onTestFinished(() => void vi.useRealTimers());
-  using kv = await openKv(kind === "folder" ? join(folder, "faked") : kind);
+  using kv = await openKv(kind === "folder" ? join(directory, "faked") : kind);
   await kv.enqueue("tea", { delay: 3_600_000 });
   vi.advanceTimersByTime(3_600_000);
   expect(await new Promise((resolve) => void kv.listenQueue(resolve))).toBe("tea");
 });
 
 test("store: after its clock is corrected, an earlier message arrives and a new key is kept", async () => {
-  const path = join(folder, "corrected");
+  const path = join(directory, "corrected");
   vi.useFakeTimers({ now: new Date("2100-01-01"), toFake: ["Date"] });
   onTestFinished(() => void vi.useRealTimers());
   using ahead = await openKv(path);
@@ -46,7 +46,7 @@ test("store: after its clock is corrected, an earlier message arrives and a new 
 });
 
 test("hook: a write that is in flight at close() is applied", async () => {
-  const path = join(folder, "closed.db");
+  const path = join(directory, "closed.db");
   const kv = createDenoKv(await openDenoPath(path));
   const [{ versionstamp }] = await Promise.all([kv.set(["a"], 1), kv.close()]);
   using reopened = createDenoKv(await openDenoPath(path));
@@ -54,7 +54,7 @@ test("hook: a write that is in flight at close() is applied", async () => {
 });
 
 test("openDenoPath: an existing SQLite file is refused and left unchanged", async () => {
-  const path = join(folder, "kv.sqlite3");
+  const path = join(directory, "kv.sqlite3");
   writeFileSync(path, "SQLite format 3\0");
   await expect(openDenoPath(path)).rejects.toMatchObject({
     code: "data_mismatch",

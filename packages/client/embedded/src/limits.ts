@@ -11,7 +11,7 @@ export const TIMEOUT_MS_DEFAULT = 5_000;
 export const LOCAL_RAFT_TIMING = { heartbeatIntervalMs: 1_000, electionTimeoutMs: 3_000 } as const;
 
 /** Nothing is shipped, so the log serves only recovery: entries covered by a checkpoint are not needed. */
-export const FOLDER_SETTINGS: ReplicaSettings = {
+export const DIRECTORY_SETTINGS: ReplicaSettings = {
   reads: { kind: "read_index" },
   regionLeaseMs: 0,
   operationsOpenMax: OPERATIONS_OPEN_MAX,
@@ -21,7 +21,7 @@ export const FOLDER_SETTINGS: ReplicaSettings = {
 };
 
 /** An in-memory store is never recovered. It has a log only because the replica writes one. */
-export const MEMORY_SETTINGS: ReplicaSettings = { ...FOLDER_SETTINGS, logKeptBytesMax: 1 * MIB };
+export const MEMORY_SETTINGS: ReplicaSettings = { ...DIRECTORY_SETTINGS, logKeptBytesMax: 1 * MIB };
 
 /** Longest run of replica steps as microtasks, in ms. Bounds the delay of the program's timers; yielding is cheap. */
 export const MICROTASK_RUN_MS_MAX = 1;

@@ -17,10 +17,10 @@ const KILL_AFTER_COMMITS = 200;
 /** Timeout in ms for tests that start a process on a busy machine. */
 const PROCESS_TIMEOUT_MS = 60_000;
 
-async function temporaryFolder(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "kvorum-embedded-"));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
-  return folder;
+async function temporaryDirectory(): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), "kvorum-embedded-"));
+  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 /** The address of a server that is not a cluster and closes each connection. */
@@ -62,7 +62,7 @@ async function expectWritten(path: string, numbers: readonly number[]): Promise<
 }
 
 test("openKv: writes are visible immediately after close and reopen", async () => {
-  const path = await temporaryFolder();
+  const path = await temporaryDirectory();
   const kv = await openKv(path);
   const { versionstamp } = await kv.set(["a"], { text: "one", list: [1n, 2n] });
   kv.close();
@@ -73,7 +73,7 @@ test("openKv: writes are visible immediately after close and reopen", async () =
 test("openKv: a process that is killed loses nothing that was acknowledged", {
   timeout: PROCESS_TIMEOUT_MS,
 }, async () => {
-  const path = await temporaryFolder();
+  const path = await temporaryDirectory();
   const child = startProgram(path, "many");
   const ended = once(child, "exit");
   const numbers = await acknowledgedBy(child, (count) => count === KILL_AFTER_COMMITS);
@@ -85,7 +85,7 @@ test("openKv: a process that is killed loses nothing that was acknowledged", {
 test("openKv: a program that never calls close exits, and loses nothing", {
   timeout: PROCESS_TIMEOUT_MS,
 }, async () => {
-  const path = await temporaryFolder();
+  const path = await temporaryDirectory();
   const child = startProgram(path, "few");
   const ended = once(child, "exit");
   const numbers = await acknowledgedBy(child, () => false);
@@ -95,13 +95,13 @@ test("openKv: a program that never calls close exits, and loses nothing", {
 });
 
 test("openKv: a worker that is terminated right after a write exits", { timeout: PROCESS_TIMEOUT_MS }, async () => {
-  const worker = new Worker(PROGRAM, { argv: [await temporaryFolder(), "one"], stdout: true, execArgv: [] });
+  const worker = new Worker(PROGRAM, { argv: [await temporaryDirectory(), "one"], stdout: true, execArgv: [] });
   await once(worker.stdout, "data");
   expect(await worker.terminate()).toBe(1);
 });
 
 test("openKv: two modules of a process share one directory until both have closed it", async () => {
-  const path = await temporaryFolder();
+  const path = await temporaryDirectory();
   const [one, two] = await Promise.all([openKv(path), openKv(path)]);
   const received = Promise.withResolvers<unknown>();
   const left = one.listenQueue(() => undefined);
@@ -121,7 +121,7 @@ test("openKv: two modules of a process share one directory until both have close
 test("openKv: a directory in use by another process is rejected, naming that process", {
   timeout: PROCESS_TIMEOUT_MS,
 }, async () => {
-  const other = await temporaryFolder();
+  const other = await temporaryDirectory();
   const child = startProgram(other, "many");
   await once(child.stdout ?? child, "data");
   await expect(openKv(other)).rejects.toMatchObject({
@@ -186,7 +186,7 @@ test("openKv: lists a range in order, a batch at a time, backwards, and from a c
 });
 
 test("openKv: mutating a returned value or key does not change stored data", async () => {
-  for (const target of [":memory:", await temporaryFolder()]) {
+  for (const target of [":memory:", await temporaryDirectory()]) {
     using kv = await openKv(target);
     const key = Uint8Array.of(1, 2);
     await kv.set([key], Uint8Array.of(3, 4));
@@ -248,7 +248,7 @@ test("openKv: a handler that blocks for a minute does not cost other handlers th
 });
 
 test("openKv: databases are isolated, listed, and can be dropped", async () => {
-  const path = await temporaryFolder();
+  const path = await temporaryDirectory();
   using kv = await openKv(path, { database: "orders" });
   await kv.set(["a"], 1);
   expect((await kv.listDatabases()).map(({ name }) => name)).toContain("orders");
@@ -276,9 +276,9 @@ test("openKv: an address means a cluster, never a directory", async () => {
 });
 
 test("openKv: all paths to a directory open the same store", async () => {
-  const folder = await temporaryFolder();
-  const [path, link] = [join(folder, "store"), join(folder, "link")];
-  await symlink(folder, link, "junction");
+  const directory = await temporaryDirectory();
+  const [path, link] = [join(directory, "store"), join(directory, "link")];
+  await symlink(directory, link, "junction");
   const names = [path, `${path}/`, relative(process.cwd(), path), join(link, "store"), pathToFileURL(path)];
   const opened = await Promise.all(names.map((name) => openKv(name)));
   await opened[0]?.set(["a"], 1);
@@ -289,7 +289,7 @@ test("openKv: all paths to a directory open the same store", async () => {
 });
 
 test("openKv: another copy of the library in this process cannot open or damage the directory", async () => {
-  const path = await temporaryFolder();
+  const path = await temporaryDirectory();
   const copy = "./store/local-store.ts?copy";
   const { openFolderStore }: typeof import("./store/local-store.ts") = await import(copy);
   const kv = await openKv(path);
@@ -303,7 +303,7 @@ test("openKv: another copy of the library in this process cannot open or damage 
 });
 
 test("openKv: invalid options are rejected before opening, for every target", async () => {
-  const path = join(await temporaryFolder(), "store");
+  const path = join(await temporaryDirectory(), "store");
   const mistakes = [
     { consistency: "sometimes" as "strong" },
     { timeoutMs: 0 },
@@ -322,11 +322,11 @@ test("openKv: invalid options are rejected before opening, for every target", as
 });
 
 test("openKv: a flipped bit in the state is repaired from the log while the read that found it waits", async () => {
-  const folder = await temporaryFolder();
-  await using kv = await openKv(folder);
+  const directory = await temporaryDirectory();
+  await using kv = await openKv(directory);
   await kv.set(["account"], "balance=1000");
   await kv.get(["account"]);
-  const file = await open(join(folder, "state-0", "data.mdb"), "r+");
+  const file = await open(join(directory, "state-0", "data.mdb"), "r+");
   await file.write("9", (await file.readFile()).indexOf("balance=1000") + 8);
   await file.close();
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});

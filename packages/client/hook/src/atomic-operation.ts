@@ -1,15 +1,14 @@
 // Deno.AtomicOperation over the SDK's.
 
-import type {
-  AtomicCheck,
-  KvEnqueueOptions,
-  KvKey,
-  KvMutation,
-  AtomicOperation as SdkAtomicOperation,
+import {
+  type AtomicCheck,
+  type KvEnqueueOptions,
+  type KvKey,
+  type KvMutation,
+  KvU64,
+  type AtomicOperation as SdkAtomicOperation,
 } from "@kvorum/sdk";
-import { KvU64 } from "@kvorum/sdk";
 import { type CommitResult, plainResult, rethrow } from "./deno-shapes.ts";
-import { type AtomicSteps, formatAtomicSteps } from "./format-atomic-steps.ts";
 
 export class AtomicOperation {
   readonly #write: SdkAtomicOperation;
@@ -97,4 +96,39 @@ function plainMutation(mutation: KvMutation): KvMutation {
   }
   const ignoresExpiry = mutation.type === "set" && "expireIn" in mutation && typeof mutation.expireIn !== "number";
   return ignoresExpiry ? { ...mutation, expireIn: undefined } : mutation;
+}
+
+export interface AtomicSteps {
+  readonly checks: AtomicCheck[];
+  readonly mutations: KvMutation[];
+  readonly enqueues: (KvEnqueueOptions & { readonly message: unknown })[];
+}
+
+/** What console.log() prints for an atomic operation under Deno. */
+function formatAtomicSteps({ checks, mutations, enqueues }: AtomicSteps, inspect: (value: unknown) => string): string {
+  const line = (method: string, positional: readonly unknown[], named: object): string => {
+    const fields = Object.entries(named).flatMap(([name, value]) =>
+      value === undefined ? [] : `${name}: ${inspect(value)}`,
+    );
+    const last = fields.length === 0 ? [] : [`{ ${fields.join(", ")} }`];
+    return `\n  ${method}(${[...positional.map(inspect), ...last].join(", ")})`;
+  };
+  const lines = [
+    ...checks.map(({ key, versionstamp }) => line("check", [], { key, versionstamp })),
+    ...mutations.map((step) =>
+      line(
+        step.type,
+        step.type === "delete" ? [step.key] : [step.key, step.value],
+        step.type === "set" ? { expireIn: step.expireIn } : {},
+      ),
+    ),
+    ...enqueues.map(({ message, delay, keysIfUndelivered: keys, backoffSchedule }) =>
+      line("enqueue", [message], {
+        delay: delay || undefined,
+        keysIfUndelivered: keys?.length ? keys : undefined,
+        backoffSchedule,
+      }),
+    ),
+  ];
+  return `AtomicOperation${lines.join("") || " (empty)"}`;
 }

@@ -23,7 +23,6 @@ import {
   rethrow,
 } from "./deno-shapes.ts";
 import { KvListIterator } from "./kv-list-iterator.ts";
-import { mapStream } from "./map-stream.ts";
 
 /** What a handle needs of the SDK's Kv. */
 export interface KvBackend
@@ -123,4 +122,39 @@ export class Kv {
     // In Deno, a write that was not awaited before close() is still applied.
     this.#backend.closeGracefully();
   }
+}
+
+/**
+ * Unlike a TransformStream, this adds no buffer, which would give a slow reader of a watch one more outdated emission.
+ * Ends or fails when `source` does, also while nothing is being read.
+ */
+function mapStream<In, Out>(source: ReadableStream<In>, map: (chunk: In) => Out): ReadableStream<Out> {
+  const reader = source.getReader();
+  let pulled = Promise.resolve();
+  let isCancelled = false;
+  return new ReadableStream<Out>(
+    {
+      start(controller) {
+        reader.closed
+          .then(() => pulled)
+          .then(
+            () => isCancelled || controller.close(),
+            (error) => controller.error(error),
+          );
+      },
+      pull(controller) {
+        pulled = reader.read().then(({ done, value }) => {
+          if (!done && !isCancelled) {
+            controller.enqueue(map(value));
+          }
+        });
+        return pulled;
+      },
+      cancel() {
+        isCancelled = true;
+        return reader.cancel();
+      },
+    },
+    { highWaterMark: 0 },
+  );
 }

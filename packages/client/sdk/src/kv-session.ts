@@ -18,7 +18,7 @@ import type { KvCall, KvMethod, KvObserver } from "./observers/observer.ts";
 import { type KvAudit, SessionAudit } from "./observers/session-audit.ts";
 import { TRACING } from "./observers/tracing.ts";
 import { assertConsistency, assertDatabase, assertTimeout, consistencyFrom } from "./options.ts";
-import { pause } from "./polling.ts";
+import { pause } from "./remote/polling.ts";
 import { SessionBookmarks } from "./session-bookmarks.ts";
 import type { Submitter } from "./submitter.ts";
 

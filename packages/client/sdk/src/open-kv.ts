@@ -132,7 +132,7 @@ function refuseStore(target: KvTarget | undefined): OpenStore {
   return () => {
     throw new TypeError(
       'openKv of @kvorum/sdk has no storage engine and opens clusters only, by "host:port" or "kvorum://host:port"; ' +
-        `that of the package kvorum opens folders and ":memory:" too: received ${received}`,
+        `that of the package kvorum opens directories and ":memory:" too: received ${received}`,
     );
   };
 }

@@ -6,10 +6,10 @@ import { type ClientAccess, completeAccess, connectKv } from "@kvorum/protocol/c
 import { environment } from "@kvorum/runtime";
 import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { assertTimeout, clientRegionFrom } from "./options.ts";
+import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
 import type { Connect } from "./remote/discovery.ts";
 import { RemoteSubmitter } from "./remote/remote-submitter.ts";
 import { Router } from "./remote/router.ts";
-import { SYSTEM_CLOCK } from "./remote/system-clock.ts";
 import type { Submitter } from "./submitter.ts";
 import { type ClusterTarget, parseAddresses } from "./target.ts";
 

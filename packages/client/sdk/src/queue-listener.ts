@@ -10,7 +10,7 @@ import { errorFromOutcome } from "./deno-errors.ts";
 import type { KvSession } from "./kv-session.ts";
 import { POLL_RETRY_MS, QUEUE_HANDLERS_MAX, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
 import type { KvCall } from "./observers/observer.ts";
-import { isTransientFailure } from "./polling.ts";
+import { isTransientFailure } from "./remote/polling.ts";
 import { v8Serializer } from "./values/v8-serializer.ts";
 
 export type QueueHandler = (message: unknown) => unknown;

@@ -21,10 +21,10 @@ test("parseTarget: a path is a directory, and so is a file: URL", () => {
 });
 
 test("parseTarget: without one the environment decides, then the working directory", () => {
-  const folder = { kind: "folder", directory: join(".kvorum", "kv") };
+  const directory = { kind: "folder", directory: join(".kvorum", "kv") };
   expect(parseTarget(undefined, { KVORUM_KV_PATH: ":memory:" })).toEqual({ kind: "memory" });
   expect(parseTarget(undefined, { KVORUM_KV_PATH: "127.0.0.1:7001" })).toMatchObject({ kind: "cluster" });
-  expect([parse(undefined), parseTarget(undefined, { KVORUM_KV_PATH: "" })]).toEqual([folder, folder]);
+  expect([parse(undefined), parseTarget(undefined, { KVORUM_KV_PATH: "" })]).toEqual([directory, directory]);
   expect(parseTarget("data", { KVORUM_KV_PATH: ":memory:" })).toEqual({ kind: "folder", directory: "data" });
 });
 
@@ -64,8 +64,8 @@ test("parseTarget: anything else is rejected, with Deno's message where there is
   expect(() => parse(":x")).toThrow(new TypeError("Filename cannot start with ':' unless prefixed with './'"));
   expect(() => parse("redis://localhost:6379")).toThrow(/^openKv does not support redis: URLs/);
   const notAddresses = ["localhost:0", "localhost:65536", "localhost:123456", "kvorum://localhost", "a:1,localhost"];
-  const noFolders = ["us-east4-a=localhost:0", "localhost:7001/us-east4"];
-  for (const given of [...notAddresses, ...noFolders, ["./data"], ["http://localhost:1"]]) {
+  const noDirectories = ["us-east4-a=localhost:0", "localhost:7001/us-east4"];
+  for (const given of [...notAddresses, ...noDirectories, ["./data"], ["http://localhost:1"]]) {
     expect(() => parse(given), `${given}`).toThrow(/^an address is "host:port"/);
   }
   expect(() => parse("Not A Name=a:1")).toThrow(TypeError);

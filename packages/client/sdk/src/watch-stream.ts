@@ -9,7 +9,7 @@ import type { KvSession, ReadOutcome } from "./kv-session.ts";
 import type { KvEntryMaybe, KvKey, KvWatchConsistencyLevel } from "./kv-types.ts";
 import { POLL_RETRY_MS, WATCH_POLL_MS } from "./limits.ts";
 import type { KvCall } from "./observers/observer.ts";
-import { isTransientFailure } from "./polling.ts";
+import { isTransientFailure } from "./remote/polling.ts";
 
 export interface WatchPlan {
   readonly session: KvSession;

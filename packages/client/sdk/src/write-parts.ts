@@ -1,13 +1,20 @@
 // The parts of a write. As in Deno, values are serialized when they are given, while keys are encoded, sizes checked and delays
 // counted when the write is committed.
 import { createWallMs, type WallMs } from "@kvorum/base";
-import { type EncodedValue, encodeAnySize, parseVersionstampHex, type ValueSerializer } from "@kvorum/keyspace";
+import {
+  type EncodedValue,
+  encodeAnySize,
+  parseVersionstampHex,
+  QUEUE_BACKOFF_INTERVAL_MS_MAX,
+  QUEUE_BACKOFF_INTERVALS_MAX,
+  QUEUE_DELAY_MS_MAX,
+  type ValueSerializer,
+} from "@kvorum/keyspace";
 import type { Check, Enqueue, Mutation, SumBounds } from "@kvorum/kv";
 import { checkingArguments } from "./deno-errors.ts";
 import { encodeSetKey, encodeWriteKey } from "./encode-kv-key.ts";
 import type { AtomicCheck, KvEnqueueOptions, KvKey, KvMutation, KvSumMutation } from "./kv-types.ts";
-import { EXPIRY_WALL_MS_MAX } from "./limits.ts";
-import { backoffFrom, delayFrom } from "./queue-options.ts";
+import { BACKOFF_MS_DEFAULT, EXPIRY_WALL_MS_MAX } from "./limits.ts";
 import { v8Serializer } from "./values/v8-serializer.ts";
 
 /** A part of a write whose keys are yet to be encoded. @throws TypeError — a key that may not be written */
@@ -144,4 +151,44 @@ function parseCheckVersionstamp(text: string | null | undefined): Check["version
   } catch (error) {
     throw new TypeError("Invalid check", { cause: error });
   }
+}
+
+/**
+ * Validates the options of enqueue(), with Deno's rules and messages.
+ * Whole ms until the first delivery. @throws TypeError — not a number in 0..30 days
+ */
+function delayFrom(delay: number | undefined): number {
+  const delayMs = typeof delay === "bigint" ? Number(delay) : (delay ?? 0);
+  if (delayMs < 0) {
+    throw new TypeError(`Delay must be >= 0: received ${delayMs}`);
+  }
+  if (delayMs > QUEUE_DELAY_MS_MAX) {
+    throw new TypeError(`Delay cannot be greater than 30 days: received ${delayMs}`);
+  }
+  if (Number.isNaN(delayMs)) {
+    throw new TypeError("Delay cannot be NaN");
+  }
+  if (typeof delayMs !== "number") {
+    throw new TypeError(`Delay must be a number: received ${typeof delayMs}`);
+  }
+  return Math.trunc(delayMs);
+}
+
+/** Whole ms after each failed attempt. @throws TypeError — not up to five numbers in 0..1 hour */
+function backoffFrom(schedule: readonly number[] | undefined): readonly number[] {
+  if (schedule === undefined) {
+    return BACKOFF_MS_DEFAULT;
+  }
+  if (!Array.isArray(schedule)) {
+    throw new TypeError("Invalid backoffSchedule, it must be an array of intervals");
+  }
+  if (schedule.length > QUEUE_BACKOFF_INTERVALS_MAX) {
+    throw new TypeError(`Invalid backoffSchedule, max ${QUEUE_BACKOFF_INTERVALS_MAX} intervals allowed`);
+  }
+  return schedule.map((intervalMs: unknown, i) => {
+    if (typeof intervalMs !== "number" || !(intervalMs >= 0 && intervalMs <= QUEUE_BACKOFF_INTERVAL_MS_MAX)) {
+      throw new TypeError(`Invalid backoffSchedule, interval at index ${i} is invalid`);
+    }
+    return Math.trunc(intervalMs);
+  });
 }

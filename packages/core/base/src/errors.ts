@@ -145,13 +145,13 @@ export const ERROR_CODES = {
   data_mismatch: {
     retryable: false,
     exitCode: 2,
-    when: "a data folder belongs to another datacenter, cluster or program",
-    remedy: "point --data at this datacenter's own folder",
+    when: "a data directory belongs to another datacenter, cluster or program",
+    remedy: "point --data at this datacenter's own directory",
   },
   data_locked: {
     retryable: false,
     exitCode: 3,
-    when: "a data folder is in use by another running process",
+    when: "a data directory is in use by another running process",
     remedy: "stop the process named in the message",
   },
   data_corrupt: {

@@ -42,6 +42,16 @@ export {
   type KvorumErrorOptions,
 } from "./errors.ts";
 export { Fifo } from "./fifo.ts";
+export {
+  formatBytes,
+  formatCount,
+  formatLatency,
+  formatMoment,
+  formatMs,
+  formatNumber,
+  formatPercent,
+  formatRoughMs,
+} from "./format.ts";
 export { VOTERS_MAX } from "./limits.ts";
 export { createPrng, type Prng } from "./prng.ts";
 export { recreated } from "./recreated.ts";

@@ -46,11 +46,9 @@ export type {
   SumBounds,
   ValueEncoding,
 } from "./operations/command.ts";
-export { DISCOVERY_MEDIA_TYPE } from "./operations/discovery-media-type.ts";
+export { hasTimes, withTimesFrom } from "./operations/command.ts";
 export type { AppliedCommand, AppliedEntry, CommittedEntry, WrittenKey, WrittenVersion } from "./operations/entry.ts";
-export { isForLeader } from "./operations/is-for-leader.ts";
 export type {
-  Bookmark,
   ClientContext,
   Consistency,
   DatabaseInfo,
@@ -60,6 +58,7 @@ export type {
   Provenance,
   TokenId,
 } from "./operations/operation.ts";
+export { DISCOVERY_MEDIA_TYPE, isForLeader } from "./operations/operation.ts";
 export {
   attributesOfOperation,
   attributesOfOutcome,
@@ -70,11 +69,10 @@ export {
   type OperationLabel,
   type OutcomeLabel,
 } from "./operations/operation-labels.ts";
-export type { KvEntry, ReadRange } from "./operations/read.ts";
+export type { Bookmark, KvEntry, ReadRange } from "./operations/read.ts";
 export { includesSequence, type SequenceRange, SequenceRanges } from "./operations/sequence-ranges.ts";
 export { findTraceContext, isSampled, type TraceContext, traceparentOf } from "./operations/trace-context.ts";
 export { bookmarkOf, isWatchChange, seenIn, type WatchOperation, watchAfter } from "./operations/watch-polls.ts";
-export { hasTimes, withTimesFrom } from "./operations/write-times.ts";
 export {
   type ClusterState,
   readAppliedState,

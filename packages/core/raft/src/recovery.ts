@@ -33,44 +33,13 @@
 //
 // A replica with an empty log that is not a voter in its own configuration may be one in a later configuration. It asks
 // as soon as it hears a leader or candidate, and uses the configuration in the response.
-import {
-  addMs,
-  createLogIndex,
-  createTerm,
-  type DatacenterId,
-  type InstantMs,
-  type LogIndex,
-  type Term,
-} from "@kvorum/base";
+import { addMs, createLogIndex, createTerm, type DatacenterId } from "@kvorum/base";
 import { isVoter, votersOf } from "./configuration.ts";
-import type { ConfigurationAt } from "./configuration-history.ts";
 import type { RecoveryRequest, RecoveryResponse, VoteRequest } from "./message.ts";
 import { voteResultOf } from "./quorum.ts";
 import { isLogEndCovered, type LogEnd } from "./raft-log.ts";
 import type { HardState } from "./ready.ts";
-import type { RaftState } from "./state.ts";
-
-interface Asking {
-  readonly phase: "asking";
-  /** The configuration whose voters must respond. */
-  configurationAt: ConfigurationAt;
-  readonly answers: Map<DatacenterId, RecoveryResponse>;
-  /** When to retry the voters that have not responded. */
-  askAtMs: InstantMs;
-}
-
-interface CatchingUp {
-  readonly phase: "catching_up";
-  /** The highest term in the responses, and its possible leaders that have discarded this voter's acknowledgements. */
-  readonly term: Term;
-  readonly leadersOfTerm: ReadonlySet<DatacenterId>;
-  /** The greatest commit index in the responses. */
-  readonly commitIndexMin: LogIndex;
-  /** The most up-to-date log among the responders. */
-  readonly logEndMin: LogEnd;
-}
-
-export type Recovery = Asking | CatchingUp;
+import type { Asking, RaftState, Recovery } from "./state.ts";
 
 /**
  * Starts recovery if this disk may have lost data. A disk without a term may be new or wiped, even if it has entries

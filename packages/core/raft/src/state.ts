@@ -14,14 +14,36 @@ import type { ConfigurationAt, ConfigurationHistory } from "./configuration-hist
 import type { Entry } from "./entry.ts";
 import { HeartbeatRounds } from "./heartbeat-rounds.ts";
 import { FIRST_ELECTION_TIMEOUT_SHARE } from "./limits.ts";
-import type { RaftMessage } from "./message.ts";
+import type { RaftMessage, RecoveryResponse } from "./message.ts";
 import type { RaftTiming, ReadConfirmation } from "./options.ts";
 import { Outbox } from "./outbox.ts";
 import { Persistence } from "./persistence.ts";
-import type { RaftLog } from "./raft-log.ts";
+import type { LogEnd, RaftLog } from "./raft-log.ts";
 import type { HardState } from "./ready.ts";
-import type { Recovery } from "./recovery.ts";
 import type { Role } from "./role.ts";
+
+export interface Asking {
+  readonly phase: "asking";
+  /** The configuration whose voters must respond. */
+  configurationAt: ConfigurationAt;
+  readonly answers: Map<DatacenterId, RecoveryResponse>;
+  /** When to retry the voters that have not responded. */
+  askAtMs: InstantMs;
+}
+
+export interface CatchingUp {
+  readonly phase: "catching_up";
+  /** The highest term in the responses, and its possible leaders that have discarded this voter's acknowledgements. */
+  readonly term: Term;
+  readonly leadersOfTerm: ReadonlySet<DatacenterId>;
+  /** The greatest commit index in the responses. */
+  readonly commitIndexMin: LogIndex;
+  /** The most up-to-date log among the responders. */
+  readonly logEndMin: LogEnd;
+}
+
+/** The progress of recovery.ts. */
+export type Recovery = Asking | CatchingUp;
 
 export interface RaftStateFields {
   readonly id: DatacenterId;

@@ -35,8 +35,8 @@ import { ForwardedOperations } from "./requests/forwarded-operations.ts";
 import { ReadServer } from "./requests/read-server.ts";
 import { type LeaderView, Router } from "./requests/router.ts";
 import { type RoleChange, Roles, type RolesOptions } from "./roles/roles.ts";
+import { CatchUp } from "./roles/snapshot-catch-up.ts";
 import { Shipping } from "./shipping/shipping.ts";
-import { CatchUp } from "./snapshots/catch-up.ts";
 import { AgeProofs } from "./staleness/age-proofs.ts";
 
 /** Callbacks through which components schedule the loop. */
@@ -74,14 +74,14 @@ interface DataParts {
   readonly router: Router;
   readonly readServer: ReadServer;
   readonly forwarded: ForwardedOperations;
-  readonly ending: GracefulShutdown;
+  readonly gracefulShutdown: GracefulShutdown;
   readonly disk: FullDiskHandler;
   readonly work: LeaderWork;
 }
 
 interface EpochParts {
-  readonly questions: PendingRequests;
-  readonly line: SourceRanking;
+  readonly pendingRequests: PendingRequests;
+  readonly ranking: SourceRanking;
   readonly announcements: Announcements;
   readonly epochs: EpochCoordinator;
   readonly leaderless: LeaderlessProbe;
@@ -121,7 +121,7 @@ export function createReplicaParts(options: ReplicaOptions, membership: Membersh
     now: ports.clock.now(),
     getRoles: () => roles,
     want: (change) => roles.want(change),
-    onFatal: (error) => (data.ending.isStopped && isCausedByStop(error) ? undefined : options.onFatal(error)),
+    onFatal: (error) => (data.gracefulShutdown.isStopped && isCausedByStop(error) ? undefined : options.onFatal(error)),
   };
   ports.histories?.onSuperseded(hooks.requestTick);
   const data = createDataParts(wiring);
@@ -165,16 +165,16 @@ function createDataParts(wiring: Wiring): DataParts {
     activity: new Activity(),
     readServer: new ReadServer({ region, datacenter: self, state, readObserver, journal: observer.journal, adversary }),
     forwarded: new ForwardedOperations(transport),
-    ending: new GracefulShutdown({ self, membership, observer, router }),
+    gracefulShutdown: new GracefulShutdown({ self, membership, observer, router }),
     work: new LeaderWork({ clock, quorumClock, clusterVersion, state, applier, router, disk, capacity, pausesTimers }),
   };
 }
 
 function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
   const { self, membership, placement, settings, log, transport, observer, now, want, requestTick, onFatal } = wiring;
-  const questions = new PendingRequests(now);
-  const line = new SourceRanking();
-  const announcements = new Announcements({ self, membership, log, transport, line, want });
+  const pendingRequests = new PendingRequests(now);
+  const ranking = new SourceRanking();
+  const announcements = new Announcements({ self, membership, log, transport, ranking, want });
   const epochs = new EpochCoordinator({
     self: placement,
     membership,
@@ -189,10 +189,10 @@ function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
     onPersisted: requestTick,
     onFatal,
   });
-  const leaderless = new LeaderlessProbe({ self, membership, transport, announcements, questions, now });
+  const leaderless = new LeaderlessProbe({ self, membership, transport, announcements, pendingRequests, now });
   return {
-    questions,
-    line,
+    pendingRequests,
+    ranking,
     announcements,
     epochs,
     leaderless,
@@ -204,8 +204,8 @@ function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
 
 function createReplicationParts(
   wiring: Wiring,
-  { applier, compactor, alarm, ending, commitTimes, rpo, adversary, router }: DataParts,
-  { epochs, line, questions }: EpochParts,
+  { applier, compactor, alarm, gracefulShutdown, commitTimes, rpo, adversary, router }: DataParts,
+  { epochs, ranking, pendingRequests }: EpochParts,
 ): ReplicationParts {
   const { membership, clock, log, state, transport, capacity, observer, readObserver = null, leaderView } = wiring;
   const { getRoles: roles, want, requestTick: onPersisted, onFatal, settings } = wiring;
@@ -215,13 +215,13 @@ function createReplicationParts(
     capacity,
     transport,
     observer,
-    questions,
-    line,
+    pendingRequests,
+    ranking,
     want,
     onPersisted,
     onFatal,
   });
-  const participation = new Participation({ log, capacity, alarm, epochs, catchUp, ending, roles });
+  const participation = new Participation({ log, capacity, alarm, epochs, catchUp, gracefulShutdown, roles });
   const shipping = new Shipping({
     clock,
     log,
@@ -237,7 +237,7 @@ function createReplicationParts(
     ages,
     alarm,
     participation,
-    ending,
+    gracefulShutdown,
     roles,
   });
   const visible = new VisibleEntries({
@@ -261,7 +261,7 @@ function createReplicationParts(
 function createRoles(wiring: Wiring, components: Components): Roles {
   const { self, membership, timing, settings, clock, random, observer, requestStep, onFatal } = wiring;
   const { log, state, capacity, branches, transport } = wiring;
-  const { commitTimes, rpo, line, questions, writes } = components;
+  const { commitTimes, rpo, ranking, pendingRequests, writes } = components;
   return new Roles({
     self,
     membership,
@@ -272,8 +272,8 @@ function createRoles(wiring: Wiring, components: Components): Roles {
     observer,
     commitTimes,
     rpo,
-    line,
-    questions,
+    ranking,
+    pendingRequests,
     log,
     writes,
     state,
@@ -289,7 +289,8 @@ function createRoles(wiring: Wiring, components: Components): Roles {
 function createLoopParts(wiring: Wiring, components: Components, roles: Roles): LoopParts {
   const { self, membership, clock, capacity, transport } = wiring;
   const { applier, compactor, alarm, clusterVersion, quorumClock, activity, router, disk } = components;
-  const { questions, announcements, epochs, leaderless, controls, ages, catchUp, participation, shipping } = components;
+  const { pendingRequests, announcements, epochs, leaderless, controls, ages, catchUp, participation, shipping } =
+    components;
   const heartbeats = new PeerHeartbeats({
     self,
     membership,
@@ -317,7 +318,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     epochs,
     leaderless,
     announcements,
-    questions,
+    pendingRequests,
     ages,
     alarm,
     appliedIndex: () => applier.appliedIndex,
@@ -349,7 +350,7 @@ type RoleHooks = Pick<
   | "provenAsOfMs"
   | "appliedIndex"
   | "isStateBusy"
-  | "onAsked"
+  | "onRequestSent"
   | "onWanted"
   | "onEpochEnding"
   | "onStateLeaving"
@@ -366,7 +367,7 @@ function roleHooks({ log, clock, membership, requestTick }: Wiring, parts: Compo
     mayTakeFrom: (source, epoch) => epochs.mayTakeFrom(source, epoch),
     appliedIndex: () => applier.appliedIndex,
     isStateBusy: () => compactor.isRunning || catchUp.isBusy,
-    onAsked: (at) => ages.asked(at),
+    onRequestSent: (at) => ages.asked(at),
     onWanted: (change) => (change.kind === "install" ? undefined : catchUp.cancel()),
     onStateLeaving: () => shipping.closeSnapshots(),
     onStateReplaced: () => {
@@ -379,7 +380,7 @@ function roleHooks({ log, clock, membership, requestTick }: Wiring, parts: Compo
       parts.visible.stateReplaced();
     },
     onChanged: () => {
-      parts.questions.closeAll();
+      parts.pendingRequests.closeAll();
       ages.reset();
       alarm.reset(applier.digest);
       epochs.roleChanged(clock.now());

@@ -170,7 +170,7 @@ export class Replica implements Gateway {
     if (alarm.divergence !== null) {
       throw new KvorumError("replica_diverged", `read the log: ${alarm.description}`);
     }
-    if (roles.isRunning) {
+    if (roles.isChangeRunning) {
       throw new KvorumError("resource_exhausted", "read the log: the replica is changing its role");
     }
     const now = this.#clock.now();
@@ -185,13 +185,13 @@ export class Replica implements Gateway {
 
   /** @throws KvorumError invariant_broken — always a bug; for simulators, after every step */
   assertInvariants(): void {
-    if (this.#role.kind === "voter" && !this.#parts.roles.isRunning) {
+    if (this.#role.kind === "voter" && !this.#parts.roles.isChangeRunning) {
       this.#role.assertInvariants();
     }
     const { appliedIndex } = this.#parts.applier;
     const { base } = this.#options.ports.log;
     assert(
-      this.#parts.roles.isRunning || appliedIndex >= base.index,
+      this.#parts.roles.isChangeRunning || appliedIndex >= base.index,
       `applied ${appliedIndex} ≥ the log's base ${base.index}`,
     );
   }
@@ -201,14 +201,14 @@ export class Replica implements Gateway {
    * in-flight operations are answered, by their deadlines at the latest.
    */
   drain(): Promise<void> {
-    const drained = this.#parts.ending.begin(this.#clock.now());
+    const drained = this.#parts.gracefulShutdown.begin(this.#clock.now());
     this.#requestTick();
     return drained;
   }
 
   /** Stops permanently: no iteration runs after this. */
   stop(): void {
-    this.#parts.ending.stop();
+    this.#parts.gracefulShutdown.stop();
     this.#timer.cancel();
     this.#parts.disk.stop();
     this.#parts.shipping.closeSnapshots();
@@ -222,7 +222,7 @@ export class Replica implements Gateway {
     const { operation, clientRegion, source, isThere, fromPeer, onOutcome } = fields;
     const deadlineAtMs = addMs(this.#clock.now(), operation.timeoutMs);
     const request = new Request({ operation, clientRegion, source, isThere, fromPeer, onOutcome, deadlineAtMs });
-    if (this.#parts.ending.refuse(request, this.#role.leader)) {
+    if (this.#parts.gracefulShutdown.refuse(request, this.#role.leader)) {
       return;
     }
     if (this.#parts.alarm.divergence !== null) {
@@ -258,7 +258,7 @@ export class Replica implements Gateway {
 
   #iterate(): void {
     this.#isIterationDue = false;
-    if (this.#parts.ending.isStopped || this.#parts.alarm.divergence !== null) {
+    if (this.#parts.gracefulShutdown.isStopped || this.#parts.alarm.divergence !== null) {
       return;
     }
     try {
@@ -269,10 +269,10 @@ export class Replica implements Gateway {
       }
       this.#role.takePersisted(now);
       this.#takeInbox(now);
-      if (this.#parts.ending.isEnding) {
-        this.#parts.ending.handOver(this.#parts.participation.isTicking ? this.#role : null, now);
+      if (this.#parts.gracefulShutdown.isInProgress) {
+        this.#parts.gracefulShutdown.handOver(this.#parts.participation.isTicking ? this.#role : null, now);
       }
-      if (!this.#parts.roles.isRunning) {
+      if (!this.#parts.roles.isChangeRunning) {
         this.#step(now);
         this.#parts.housekeeping.tickIfDue(now);
         this.#parts.roles.pursue();
@@ -311,7 +311,7 @@ export class Replica implements Gateway {
     const inbox = this.#inbox;
     this.#inbox = [];
     for (const { from, message } of inbox) {
-      if (!this.#parts.roles.isRunning || message.kind === "forward_response") {
+      if (!this.#parts.roles.isChangeRunning || message.kind === "forward_response") {
         this.#dispatch(from, message, now);
       } else if (message.kind === "forward_request" || message.kind === "forward_inquiry") {
         this.#inbox.push({ from, message });
@@ -436,24 +436,24 @@ export class Replica implements Gateway {
   }
 
   #finishIteration(now: InstantMs): void {
-    this.#parts.ending.endIfDrained();
+    this.#parts.gracefulShutdown.endIfDrained();
     const needsPolling = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
     const roleWakeAtMs = this.#parts.participation.isTicking ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY;
     this.#tickAtMs = Math.min(
       this.#tickAtMs,
       this.#role.isLeader ? Number.POSITIVE_INFINITY : roleWakeAtMs,
       // A role change that holds the state schedules an iteration when it ends; an earlier wake-up would busy-loop.
-      this.#parts.router.wakeAtMs(!this.#parts.roles.isRunning) ?? Number.POSITIVE_INFINITY,
+      this.#parts.router.wakeAtMs(!this.#parts.roles.isChangeRunning) ?? Number.POSITIVE_INFINITY,
       this.#parts.epochs.wakeAtMs,
-      this.#parts.ending.wakeAtMs,
+      this.#parts.gracefulShutdown.wakeAtMs,
       this.#parts.catchUp.wakeAtMs,
       // No more entries become visible while a role change holds the state.
-      this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.adversary.wakeAtMs,
+      this.#parts.roles.isChangeRunning ? Number.POSITIVE_INFINITY : this.#parts.adversary.wakeAtMs,
       // A learner has no leader work, even if some was pending when it was the leader.
       this.#role.kind === "learner" || this.#parts.roles.isChanging
         ? Number.POSITIVE_INFINITY
         : this.#parts.work.wakeAtMs(now),
-      this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
+      this.#parts.roles.isChangeRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
       needsPolling ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
     );
     this.#timer.fireBy(createInstantMs(Math.max(now, Math.min(roleWakeAtMs, this.#tickAtMs))));

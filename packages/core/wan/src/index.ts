@@ -13,7 +13,7 @@ export {
 export { LinkQueue } from "./link-queue.ts";
 export { nearestName } from "./nearest-name.ts";
 export { checkTopology, createTopology, parseTopology, type TopologyFiles } from "./parse-topology.ts";
-export { PRESET_NAMES } from "./preset-files.ts";
+export { PRESET_NAMES, type TopologyInput } from "./preset-files.ts";
 export { findPreset } from "./presets.ts";
 export { CLOUD_REGIONS, findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
 export { ESTIMATE_ERROR_PERCENT } from "./region-rtt.ts";
@@ -34,6 +34,6 @@ export {
 } from "./topology.ts";
 export { withClientRegions, withDatacenter, withoutDatacenter } from "./topology-change.ts";
 export { findVotersProblem } from "./topology-problems.ts";
-export { type Machine, machineSchema, type TopologyInput, topologySchema } from "./topology-schema.ts";
+export { type Machine, machineSchema, topologySchema } from "./topology-schema.ts";
 export { type LinkCounters, WanModel, type WanModelOptions } from "./wan-model.ts";
 export { parseYamlFile, type YamlFile } from "./yaml-file.ts";

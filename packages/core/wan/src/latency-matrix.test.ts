@@ -2,11 +2,10 @@ import { expect, test } from "vitest";
 import { createLatencyMatrix } from "./latency-matrix.ts";
 import { linksOf } from "./link-effect.ts";
 import { createTopology } from "./parse-topology.ts";
-import { PRESET_NAMES } from "./preset-files.ts";
+import { PRESET_NAMES, type TopologyInput } from "./preset-files.ts";
 import { findPreset } from "./presets.ts";
 import { findMeasuredRttMs, MEASURED_REGIONS } from "./region-rtt.ts";
 import type { Topology } from "./topology.ts";
-import type { TopologyInput } from "./topology-schema.ts";
 
 function topologyWith(parts: Partial<TopologyInput>): Topology {
   const base = {

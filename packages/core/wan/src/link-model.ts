@@ -99,8 +99,8 @@ export function createLinkFlow(): LinkFlow {
 /** One directed link. Its results depend only on its random stream, its conditions and the calls so far. */
 export class LinkModel {
   #conditions: LinkConditions;
-  #weather: Prng;
-  #losses: Prng;
+  #delayRandom: Prng;
+  #lossRandom: Prng;
   readonly #sharedQueueOf: LinkModelOptions["sharedQueueOf"];
   readonly #ownQueue = new LinkQueue();
   /** That of the bottleneck. */
@@ -122,8 +122,8 @@ export class LinkModel {
   constructor(options: LinkModelOptions) {
     this.#conditions = options.conditions;
     this.#sharedQueueOf = options.sharedQueueOf;
-    this.#weather = options.prng.stream("weather");
-    this.#losses = options.prng.stream("losses");
+    this.#delayRandom = options.prng.stream("weather");
+    this.#lossRandom = options.prng.stream("losses");
     this.change(options.conditions);
   }
 
@@ -164,8 +164,8 @@ export class LinkModel {
 
   /** Restarts the random stream. */
   reseed(prng: Prng): void {
-    this.#weather = prng.stream("weather");
-    this.#losses = prng.stream("losses");
+    this.#delayRandom = prng.stream("weather");
+    this.#lossRandom = prng.stream("losses");
     this.#jitterIntervalIndex = Number.NEGATIVE_INFINITY;
   }
 
@@ -223,9 +223,9 @@ export class LinkModel {
     const intervalIndex = Math.floor(sentAtMs / JITTER_INTERVAL_MS);
     if (intervalIndex > this.#jitterIntervalIndex) {
       this.#jitterIntervalIndex = intervalIndex;
-      this.#bodyNormal = this.#weather.normal();
-      const spikes = this.#weather.float() < spikeProbability;
-      this.#spikeMs = spikes ? SPIKE_MS_MIN + this.#weather.float() * (SPIKE_MS_MAX - SPIKE_MS_MIN) : 0;
+      this.#bodyNormal = this.#delayRandom.normal();
+      const spikes = this.#delayRandom.float() < spikeProbability;
+      this.#spikeMs = spikes ? SPIKE_MS_MIN + this.#delayRandom.float() * (SPIKE_MS_MAX - SPIKE_MS_MIN) : 0;
     }
     const bodyMedianMs = Math.min(jitterMs, oneWayMs * JITTER_SHARE_MAX) / BODY_DEVIATION;
     return oneWayMs - bodyMedianMs + bodyMedianMs * Math.exp(BODY_SHAPE * this.#bodyNormal) + this.#spikeMs;
@@ -245,7 +245,7 @@ export class LinkModel {
     let lostProbability = 1 - (1 - lossPercent / 100) ** packets;
     let waitMs = Math.max(RETRANSMISSION_MS_MIN, 4 * oneWayMs);
     let lostMs = 0;
-    for (let attempt = 0; this.#losses.float() < lostProbability; attempt++) {
+    for (let attempt = 0; this.#lossRandom.float() < lostProbability; attempt++) {
       if (attempt === RETRANSMISSIONS_MAX) {
         return null;
       }

@@ -2,12 +2,12 @@
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import { type ConfigProblem, configError } from "./config-problem.ts";
 import { CLIENT_REGIONS_MAX } from "./limits.ts";
-import { PRESET_FILES } from "./preset-files.ts";
+import { extendingTopologySchema, PRESET_FILES } from "./preset-files.ts";
 import { estimateRttMs, MEASURED_REGIONS, pairKey } from "./region-rtt.ts";
 import { schemaProblems } from "./schema-problems.ts";
 import type { LinkOverride, Topology } from "./topology.ts";
 import { findFileProblems, findTopologyProblems } from "./topology-problems.ts";
-import { extendingTopologySchema, type Machine, type TopologyFile, topologySchema } from "./topology-schema.ts";
+import { type Machine, type TopologyFile, topologySchema } from "./topology-schema.ts";
 import { parseYamlFile } from "./yaml-file.ts";
 
 /** Reads the files that a topology names. Each throws a KvorumError that names its file. */

@@ -1,5 +1,7 @@
 // Named topologies. They use the topology file format, so a copy of one is a valid file.
-import type { WholeTopologyInput } from "./topology-schema.ts";
+
+import { z } from "zod";
+import { topologySchema, type WholeTopologyInput } from "./topology-schema.ts";
 
 /**
  * Deno KV as classic Deno Deploy ran it, in the regions of the published measurements: three voters in Northern
@@ -45,3 +47,11 @@ export const PRESET_FILES: ReadonlyMap<string, WholeTopologyInput> = new Map(
 
 /** The names that `findPreset` knows. */
 export const PRESET_NAMES: readonly string[] = [...PRESET_FILES.keys()];
+
+/** A topology file that extends a preset. Its fields replace the preset's; the profile is merged per setting. */
+export const extendingTopologySchema = z.strictObject({
+  extends: z.enum(PRESET_NAMES).describe("The preset that supplies all omitted fields."),
+  ...topologySchema.partial().shape,
+});
+
+export type TopologyInput = WholeTopologyInput | z.input<typeof extendingTopologySchema>;

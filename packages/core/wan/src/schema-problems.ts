@@ -70,7 +70,7 @@ function problemsOfIssue(
     case "invalid_value":
       return [problemAt(path, messageOfChoice(path, { issue, known: issue.values, value }))];
     default:
-      return [problemAt(path, `${nameOf(path)}: ${misfitMessage(issue, valueAt(path, value))}`)];
+      return [problemAt(path, `${nameOf(path)}: ${mismatchMessage(issue, valueAt(path, value))}`)];
   }
 }
 
@@ -78,7 +78,7 @@ const ZOD_WORDS = /^(Invalid input|Too small|Too big): /;
 const FOUND_CHARACTERS_MAX = 40;
 
 /** The schema's custom message if it has one; otherwise the expected and the actual value. */
-function misfitMessage(issue: Issue, found: unknown): string {
+function mismatchMessage(issue: Issue, found: unknown): string {
   if (!ZOD_WORDS.test(issue.message)) {
     return issue.message;
   }
@@ -129,9 +129,9 @@ function problemsOfUnion(issue: UnionIssue, path: ConfigPath, value: unknown): r
     const known = "options" in issue && Array.isArray(issue.options) ? issue.options : [];
     return [problemAt(path, messageOfChoice(path, { issue, known, value }))];
   }
-  const forms = issue.errors.map((issues) => ({ misfit: misfitOf(issues, { path, value }), issues }));
-  const [nearest] = forms.toSorted((a, b) => compareMisfits(a.misfit, b.misfit));
-  const isNoForm = nearest === undefined || nearest.misfit.isOfOtherType;
+  const forms = issue.errors.map((issues) => ({ mismatch: misfitOf(issues, { path, value }), issues }));
+  const [nearest] = forms.toSorted((a, b) => compareMisfits(a.mismatch, b.mismatch));
+  const isNoForm = nearest === undefined || nearest.mismatch.isOfOtherType;
   const expected = issue.errors.flatMap((issues) =>
     issues.flatMap((one) => ("expected" in one ? [TYPE_WORDS.get(one.expected) ?? one.expected] : [])),
   );

@@ -9,7 +9,6 @@ import {
   SERVICE_TIME_MS_MAX,
   START_MS_MAX,
 } from "./limits.ts";
-import { PRESET_NAMES } from "./preset-files.ts";
 
 /** Same rules as base's name parser, which also rules out capitals. */
 const name = z
@@ -128,12 +127,5 @@ export const topologySchema = z.strictObject({
     ),
 });
 
-/** A topology file that extends a preset. Its fields replace the preset's; the profile is merged per setting. */
-export const extendingTopologySchema = z.strictObject({
-  extends: z.enum(PRESET_NAMES).describe("The preset that supplies all omitted fields."),
-  ...topologySchema.partial().shape,
-});
-
-export type TopologyInput = WholeTopologyInput | z.input<typeof extendingTopologySchema>;
 export type WholeTopologyInput = z.input<typeof topologySchema>;
 export type TopologyFile = z.output<typeof topologySchema>;

@@ -8,7 +8,7 @@ export interface ClientAudit {
   /** While false, no other member is called, so requests have no overhead. */
   readonly isRunning: boolean;
   /** The audit metadata for a read that has just arrived. */
-  wordsOf(client: TaggedClient): AuditMetadata;
+  auditMetadataOf(client: TaggedClient): AuditMetadata;
   /**
    * Records that a response has just reached the client, with the versionstamp of its commit or of the state it read.
    * The time is exact on an emulated link. On a real one, a response and a request that cross within one round trip may

@@ -4,12 +4,12 @@ import { createAccessTokens } from "./access-tokens.ts";
 import { ClientTags, clientIn, withoutMark } from "./client-tags.ts";
 
 test("ClientTags: exchanges on one HTTP/2 connection share a client, and others each get their own", () => {
-  const marks = new ClientTags();
+  const tags = new ClientTags();
   const session = {};
-  const mark = marks.markFor(session, null);
+  const mark = tags.markFor(session, null);
   expect(mark).toMatch(/^[0-9a-f]{16}$/);
-  expect(marks.markFor(session, null)).toBe(mark);
-  expect(new Set([mark, marks.markFor({}, null), marks.markFor(null, null), marks.markFor(null, null)]).size).toBe(4);
+  expect(tags.markFor(session, null)).toBe(mark);
+  expect(new Set([mark, tags.markFor({}, null), tags.markFor(null, null), tags.markFor(null, null)]).size).toBe(4);
 });
 
 test("ClientTags: a client that presents a name is identified by it in every exchange", () => {

@@ -107,7 +107,7 @@ class NotedAudit implements ClientAudit {
   isRunning = true;
   readonly notes: string[] = [];
 
-  wordsOf({ name, clientName }: TaggedClient): AuditMetadata {
+  auditMetadataOf({ name, clientName }: TaggedClient): AuditMetadata {
     const remembered = { name, askedAtMs: createInstantMs(this.notes.length) };
     return { clientId: null, clientName, callSite: "", acknowledged: [], seen: null, remembered };
   }

@@ -8,6 +8,7 @@ import type { Guard } from "@kvorum/access";
 import { KvorumError, parseRegion, type Region } from "@kvorum/base";
 import {
   type AuditMetadata,
+  DISCOVERY_MEDIA_TYPE,
   EPHEMERAL_DATABASE_PREFIX,
   findTraceContext,
   type Gateway,
@@ -18,7 +19,6 @@ import type { ClientAudit } from "./client-audit.ts";
 import { type ClientConnection, ClientConnections } from "./client-connection.ts";
 import { arrival, BESIDE, type ClientLink, departure } from "./client-link.ts";
 import { ClientTags, clientIn, type TaggedClient } from "./client-tags.ts";
-import { endpointsReply, requestsEndpoints } from "./cluster-endpoints.ts";
 import { createDatabaseIds } from "./database-id.ts";
 import { rangesFromRequest, watchedKeysFromRequest, writeFromRequest } from "./datapath-requests.ts";
 import { encodeCheckFailed, encodeCommitted, encodeSnapshotRead } from "./datapath-responses.ts";
@@ -73,7 +73,7 @@ interface ClientRequest {
   readonly writer: ResponseWriter;
   readonly connection: ClientConnection;
   readonly target: Target;
-  readonly asker: Caller;
+  readonly caller: Caller;
   readonly link: ClientLink;
   readonly body: Uint8Array;
   /** null: no audit is running, or the client cannot be identified. */
@@ -88,7 +88,7 @@ export class KvConnect {
   readonly #databaseIdOf: (database: string) => string;
   readonly #operationHandler: OperationHandler;
   readonly #ephemeral = new EphemeralDatabases();
-  readonly #marks = new ClientTags();
+  readonly #tags = new ClientTags();
   readonly #connections = new ClientConnections();
   readonly #bodies = new RequestBodies(BODIES_BYTES_MAX);
 
@@ -132,7 +132,8 @@ export class KvConnect {
     }
     const { audit: operationHandler } = this.#options;
     const client = target.call !== null && operationHandler.isRunning ? clientIn(authorizationOf(request)) : null;
-    const audit = client !== null && target.door === "eventual" ? operationHandler.wordsOf(client) : null;
+    const audit =
+      client !== null && target.endpointKind === "eventual" ? operationHandler.auditMetadataOf(client) : null;
     const connection = this.#connections.of(sessionOf(request));
     if (target.call === "watch") {
       connection.addWatch(writer);
@@ -168,7 +169,7 @@ export class KvConnect {
   }
 
   /** Returns a Reply if the request is not admitted, before its body is buffered. */
-  #admit(request: HttpRequest, { region, database }: Target): Pick<ClientRequest, "asker" | "link"> | Reply {
+  #admit(request: HttpRequest, { region, database }: Target): Pick<ClientRequest, "caller" | "link"> | Reply {
     const { guard } = this.#options;
     const token = guard === undefined ? undefined : tokenIn(authorizationOf(request));
     // kvorum's own client may name its database later.
@@ -177,9 +178,9 @@ export class KvConnect {
       request.resume();
       return errorReply(new KvorumError(verdict.code, verdict.message));
     }
-    const caller = this.#callerAt(region);
+    const origin = this.#callerAt(region);
     const trace = findTraceContext(headerOf(request, "traceparent"));
-    return "status" in caller ? caller : { asker: { clientRegion: caller.region, token, trace }, link: caller.link };
+    return "status" in origin ? origin : { caller: { clientRegion: origin.region, token, trace }, link: origin.link };
   }
 
   /** The caller's region and link, or an error Reply for an invalid region. */
@@ -200,11 +201,13 @@ export class KvConnect {
   }
 
   /** null: the client has disconnected, or the watch has written its own response. */
-  async #replyTo(visit: ClientRequest): Promise<Reply | null> {
-    return visit.target.call === null ? this.#exchangeMetadata(visit) : await this.#serveData(visit, visit.target.call);
+  async #replyTo(clientRequest: ClientRequest): Promise<Reply | null> {
+    return clientRequest.target.call === null
+      ? this.#exchangeMetadata(clientRequest)
+      : await this.#serveData(clientRequest, clientRequest.target.call);
   }
 
-  #exchangeMetadata({ request, target, asker, body }: ClientRequest): Reply {
+  #exchangeMetadata({ request, target, caller, body }: ClientRequest): Reply {
     const verdict = this.#tokens.verifyAccess(authorizationOf(request));
     if (!verdict.ok) {
       return textReply(401, verdict.text);
@@ -215,7 +218,7 @@ export class KvConnect {
     }
     const database =
       target.database === EPHEMERAL_DATABASE_PREFIX ? this.#ephemeral.nameFor(sessionOf(request)) : target.database;
-    this.#touchIfEphemeral(database, asker);
+    this.#touchIfEphemeral(database, caller);
     if (requestsEndpoints(request)) {
       return endpointsReply({ ...target, database }, this.#options.grpcAddresses(), request);
     }
@@ -228,7 +231,7 @@ export class KvConnect {
         target: { ...target, database },
         token: this.#tokens.issue(
           databaseId,
-          this.#marks.markFor(sessionOf(request), nameShown),
+          this.#tags.markFor(sessionOf(request), nameShown),
           authorizationOf(request),
         ),
         origin: originOf(request),
@@ -237,31 +240,40 @@ export class KvConnect {
     );
   }
 
-  async #serveData(visit: ClientRequest, call: DataCall): Promise<Reply | null> {
-    const { target, asker, body } = visit;
-    const refusal = this.#refuseVisit(visit);
+  async #serveData(clientRequest: ClientRequest, call: DataCall): Promise<Reply | null> {
+    const { target, caller, body } = clientRequest;
+    const refusal = this.#refuseVisit(clientRequest);
     if (refusal !== null) {
       return refusal;
     }
-    this.#touchIfEphemeral(target.database, asker);
+    this.#touchIfEphemeral(target.database, caller);
     switch (call) {
       case "snapshot_read":
-        return await this.#read(visit);
+        return await this.#read(clientRequest);
       case "atomic_write": {
         const write = writeFromRequest(body, { nowMs: this.#options.wallNowMs() });
-        if (!(await visit.connection.admitCommit(body.length, visit.writer))) {
+        if (!(await clientRequest.connection.admitCommit(body.length, clientRequest.writer))) {
           return null;
         }
-        const outcome = await this.#operationHandler.commit({ ...write, database: target.database }, asker);
-        return { ...writeReply(outcome), ...this.#telling(visit.client, outcome) };
+        const outcome = await this.#operationHandler.commit({ ...write, database: target.database }, caller);
+        return { ...writeReply(outcome), ...this.#telling(clientRequest.client, outcome) };
       }
       case "watch": {
-        const { database, door } = target;
-        const { link, writer } = visit;
+        const { database, endpointKind } = target;
+        const { link, writer } = clientRequest;
         const keys = watchedKeysFromRequest(body);
-        const onPoll = (): void => this.#touchIfEphemeral(database, asker);
-        const client = clientIn(authorizationOf(visit.request));
-        const parts = { keys, database, door, asker, link, writer, operationHandler: this.#operationHandler, onPoll };
+        const onPoll = (): void => this.#touchIfEphemeral(database, caller);
+        const client = clientIn(authorizationOf(clientRequest.request));
+        const parts = {
+          keys,
+          database,
+          endpointKind,
+          caller,
+          link,
+          writer,
+          operationHandler: this.#operationHandler,
+          onPoll,
+        };
         const failure = await streamWatch({ ...parts, client, audit: this.#options.audit });
         return failure === null ? null : failureReply(failure);
       }
@@ -285,7 +297,7 @@ export class KvConnect {
     return databaseId?.toLowerCase() === expectedId ? null : textReply(400, "Invalid database id.");
   }
 
-  async #read({ target, asker, body, client, audit, connection, writer }: ClientRequest): Promise<Reply | null> {
+  async #read({ target, caller, body, client, audit, connection, writer }: ClientRequest): Promise<Reply | null> {
     const ranges = rangesFromRequest(body);
     const entries = ranges.reduce((sum, { limit }) => sum + limit, 0);
     if (!(await connection.admitRead(entries, writer))) {
@@ -295,18 +307,18 @@ export class KvConnect {
       {
         kind: "read",
         ranges,
-        consistency: { level: target.door },
+        consistency: { level: target.endpointKind },
         timeoutMs: OPERATION_TIMEOUT_MS,
         database: target.database,
         ...(audit === null ? {} : { audit }),
       },
-      asker,
+      caller,
     );
     if (outcome.kind !== "read") {
       return failureReply(outcome);
     }
     // An eventual read is not reported as strong even if the leader served it, since the next one may not be.
-    const strong = target.door === "strong" && outcome.provenance.strong;
+    const strong = target.endpointKind === "strong" && outcome.provenance.strong;
     return { ...protobufReply(encodeSnapshotRead(outcome.ranges, { strong })), ...this.#telling(client, outcome) };
   }
 
@@ -326,12 +338,12 @@ export class KvConnect {
    * An empty write counts as use and creates the database. It is not awaited, since a missing database reads as empty.
    * A failed touch is retried on the next call.
    */
-  #touchIfEphemeral(database: string, asker: Caller): void {
+  #touchIfEphemeral(database: string, caller: Caller): void {
     if (!this.#ephemeral.needsTouch(database, performance.now())) {
       return;
     }
     const forget = (): void => this.#ephemeral.forgetTouch(database);
-    this.#operationHandler.commit({ checks: [], mutations: [], database }, asker).then((outcome) => {
+    this.#operationHandler.commit({ checks: [], mutations: [], database }, caller).then((outcome) => {
       if (outcome.kind !== "committed") {
         forget();
       }
@@ -377,4 +389,26 @@ function failureReply(outcome: Outcome): Reply {
   return outcome.kind === "failed"
     ? errorReply(new KvorumError(outcome.code, outcome.message))
     : errorReply(new KvorumError("invariant_broken", `the gateway answered with another outcome: ${outcome.kind}`));
+}
+
+/**
+ * Lets kvorum's SDK discover the gRPC ports from a KV Connect URL, by requesting this media type from the metadata
+ * endpoint.
+ */
+function requestsEndpoints(request: HttpRequest): boolean {
+  return headerOf(request, "accept") === DISCOVERY_MEDIA_TYPE;
+}
+
+/** @param grpc host:port of each datacenter */
+function endpointsReply(
+  { region, endpointKind, database }: Omit<Target, "call">,
+  grpc: readonly string[],
+  request: HttpRequest,
+): Reply {
+  // TLS is enabled on both ports of a node, or on neither.
+  const tls = originOf(request).startsWith("https:") ? { tls: true } : {};
+  return {
+    ...jsonReply({ grpc, ...tls, region, consistency: endpointKind, database }),
+    contentType: DISCOVERY_MEDIA_TYPE,
+  };
 }

@@ -35,7 +35,7 @@ test.each(["{", "null", "[]", "{}", '{"supportedVersions":["3"]}', '{"supportedV
 test("metadataOf: relative URLs for versions 2 and 3, absolute ones for version 1, valid for at least ten minutes", () => {
   const options = {
     databaseId: "id",
-    target: { region: "us-east4", door: "strong", database: "shop" },
+    target: { region: "us-east4", endpointKind: "strong", database: "shop" },
     token: "t",
     origin: "http://localhost:8400",
     nowMs: Date.parse("2026-01-01T00:00:00Z"),
@@ -59,7 +59,7 @@ test("metadataOf: an eventual URL advertises the eventual endpoint as strong, si
   const metadata = metadataOf({
     version: 3,
     databaseId: "id",
-    target: { region: null, door: "eventual", database: "" },
+    target: { region: null, endpointKind: "eventual", database: "" },
     token: "t",
     origin: "http://",
     nowMs: 0,

@@ -47,7 +47,7 @@ function parseSupportedVersions(body: Uint8Array): readonly unknown[] | null {
 export interface MetadataOptions {
   readonly version: ProtocolVersion;
   readonly databaseId: string;
-  readonly target: Pick<Target, "region" | "door" | "database">;
+  readonly target: Pick<Target, "region" | "endpointKind" | "database">;
   readonly token: string;
   /** The origin of the metadata URL. */
   readonly origin: string;
@@ -62,12 +62,13 @@ export interface MetadataOptions {
  * For an /eventual URL the strong endpoint serves eventual reads, since native Deno has no other way to request them.
  */
 export function metadataOf({ version, databaseId, target, token, origin, nowMs }: MetadataOptions): object {
-  const url = (door: Target["door"]): string => `${version === 1 ? origin : ""}${endpointPath({ ...target, door })}`;
+  const url = (endpointKind: Target["endpointKind"]): string =>
+    `${version === 1 ? origin : ""}${endpointPath({ ...target, endpointKind })}`;
   const eventual = { url: url("eventual"), consistency: "eventual" };
   return {
     version,
     databaseId,
-    endpoints: [{ url: url(target.door), consistency: "strong" }, eventual],
+    endpoints: [{ url: url(target.endpointKind), consistency: "strong" }, eventual],
     token,
     expiresAt: new Date(nowMs + METADATA_VALID_MS).toISOString(),
   };

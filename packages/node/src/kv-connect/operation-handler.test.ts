@@ -6,7 +6,7 @@ import { COMMIT_MS_MAX } from "./limits.ts";
 import { OperationHandler } from "./operation-handler.ts";
 import { RecordingGateway } from "./testing/recording-gateway.ts";
 
-const asker = { clientRegion: parseRegion("us-east4") };
+const caller = { clientRegion: parseRegion("us-east4") };
 const write = { checks: [], mutations: [] };
 
 afterEach(() => {
@@ -25,7 +25,7 @@ test("commit: an unknown outcome is retried with the same commit id until it is 
   const gateway = new RecordingGateway();
   const answers = [failure("outcome_unknown"), failure("no_leader"), undefined];
   gateway.intercept = () => answers.shift();
-  expect(await new OperationHandler(gateway).commit(write, asker)).toMatchObject({ kind: "committed" });
+  expect(await new OperationHandler(gateway).commit(write, caller)).toMatchObject({ kind: "committed" });
   const [first, ...others] = commitIdsOf(gateway);
   expect(first).toMatchObject({ sequence: 1, finishedBelow: 1 });
   expect(others).toEqual([first, first]);
@@ -37,14 +37,14 @@ test.each(["disk_full", "unauthenticated"] as const)(
     const gateway = new RecordingGateway();
     const answers = [failure("outcome_unknown"), failure(code), undefined];
     gateway.intercept = () => answers.shift();
-    expect(await new OperationHandler(gateway).commit(write, asker)).toMatchObject({ kind: "committed" });
+    expect(await new OperationHandler(gateway).commit(write, caller)).toMatchObject({ kind: "committed" });
   },
 );
 
 test("commit: a definite rejection is left for the client to retry", async () => {
   const gateway = new RecordingGateway();
   gateway.intercept = () => failure("no_leader");
-  expect(await new OperationHandler(gateway).commit(write, asker)).toMatchObject(failure("no_leader"));
+  expect(await new OperationHandler(gateway).commit(write, caller)).toMatchObject(failure("no_leader"));
   expect(gateway.operations).toHaveLength(1);
 });
 
@@ -56,7 +56,7 @@ test("commit: an outcome that stays unknown is finally reported as unknown", asy
     vi.advanceTimersByTime(COMMIT_MS_MAX);
     return answers.shift() ?? failure("no_leader");
   };
-  expect(await new OperationHandler(gateway).commit(write, asker)).toMatchObject(failure("outcome_unknown"));
+  expect(await new OperationHandler(gateway).commit(write, caller)).toMatchObject(failure("outcome_unknown"));
 });
 
 test("drain: rejects new operations and waits for accepted ones, except watches", async () => {
@@ -64,11 +64,11 @@ test("drain: rejects new operations and waits for accepted ones, except watches"
   const operationHandler = new OperationHandler(gateway);
   const watch = { kind: "watch", keys: [], seen: [], consistency: { level: "strong" }, timeoutMs: 60_000 } as const;
   gateway.intercept = ({ kind }) => (kind === "watch" ? "never" : undefined);
-  void operationHandler.submit(watch, asker); // never answered
-  const taken = operationHandler.commit(write, asker);
+  void operationHandler.submit(watch, caller); // never answered
+  const taken = operationHandler.commit(write, caller);
   await operationHandler.drain();
   expect(await taken).toMatchObject({ kind: "committed" });
-  expect(await operationHandler.commit(write, asker)).toMatchObject({ code: "shutting_down" });
+  expect(await operationHandler.commit(write, caller)).toMatchObject({ code: "shutting_down" });
 });
 
 test("commit ids: a pending commit blocks only its own window, and a full window is followed by a new one", () => {

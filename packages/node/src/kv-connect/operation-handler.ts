@@ -68,13 +68,13 @@ export class OperationHandler {
    * Uses a node-generated commit id, so retries are idempotent. Once the outcome is unknown, only a definite result
    * ends the retries: an unreachable leader is not a rejection.
    */
-  async commit(write: Omit<AtomicWrite, "commitId">, asker: Caller): Promise<Outcome> {
+  async commit(write: Omit<AtomicWrite, "commitId">, caller: Caller): Promise<Outcome> {
     const { commitId, finish } = this.#commitIds.issue();
     const giveUpAtMs = performance.now() + COMMIT_MS_MAX;
     let unknown: Failure | null = null;
     for (;;) {
       const timeoutMs = Math.max(1, Math.ceil(giveUpAtMs - performance.now()));
-      const outcome = await this.submit({ kind: "commit", write: { ...write, commitId }, timeoutMs }, asker);
+      const outcome = await this.submit({ kind: "commit", write: { ...write, commitId }, timeoutMs }, caller);
       if (outcome.kind === "failed" && outcome.code === "outcome_unknown") {
         unknown = outcome;
       }

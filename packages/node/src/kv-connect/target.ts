@@ -17,7 +17,7 @@ export type DataCall = "snapshot_read" | "atomic_write" | "watch";
 export interface Target {
   /** The client's claimed region, not validated. null: local to the node. */
   readonly region: string | null;
-  readonly door: EndpointKind;
+  readonly endpointKind: EndpointKind;
   /** "": the default database. A bare ":memory:": an ephemeral database that has no name yet. */
   readonly database: string;
   /** null: the metadata exchange. */
@@ -35,15 +35,15 @@ export function parseTarget(url: string): Target | null {
     return null;
   }
   const region = isRegion(parts[0]) ? (parts.shift() ?? null) : null;
-  const door = DOORS.includes(parts[0] ?? "") ? (parts.shift() as EndpointKind) : "strong";
+  const endpointKind = DOORS.includes(parts[0] ?? "") ? (parts.shift() as EndpointKind) : "strong";
   const database = takeDatabase(parts);
   const call = CALLS.includes(parts[0] ?? "") ? (parts.shift() as DataCall) : null;
-  return database === null || parts.length > 0 ? null : { region, door, database, call };
+  return database === null || parts.length > 0 ? null : { region, endpointKind, database, call };
 }
 
 /** The data-path endpoint of a database, as a path. */
-export function endpointPath({ region, door, database }: Omit<Target, "call">): string {
-  const parts = [...(region === null ? [] : [region]), door, ...(database === "" ? [] : [DATABASE, database])];
+export function endpointPath({ region, endpointKind, database }: Omit<Target, "call">): string {
+  const parts = [...(region === null ? [] : [region]), endpointKind, ...(database === "" ? [] : [DATABASE, database])];
   return `/${parts.join("/")}`;
 }
 

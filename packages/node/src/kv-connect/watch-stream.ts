@@ -20,8 +20,8 @@ import type { EndpointKind } from "./target.ts";
 export interface WatchOptions {
   readonly keys: readonly Uint8Array[];
   readonly database: string;
-  readonly door: EndpointKind;
-  readonly asker: Caller;
+  readonly endpointKind: EndpointKind;
+  readonly caller: Caller;
   readonly link: ClientLink;
   readonly writer: ResponseWriter;
   readonly operationHandler: OperationHandler;
@@ -43,8 +43,12 @@ type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;
 export async function streamWatch(
   options: WatchOptions,
 ): Promise<Extract<Outcome, { readonly kind: "failed" }> | null> {
-  const { operationHandler, door } = options;
-  const first = await poll(options, { seen: null, consistency: { level: door }, timeoutMs: OPERATION_TIMEOUT_MS });
+  const { operationHandler, endpointKind } = options;
+  const first = await poll(options, {
+    seen: null,
+    consistency: { level: endpointKind },
+    timeoutMs: OPERATION_TIMEOUT_MS,
+  });
   if (first.kind === "failed") {
     return first;
   }
@@ -83,12 +87,12 @@ async function follow(options: WatchOptions, stream: FrameStream, first: ReadOut
 }
 
 function poll(
-  { keys, database, asker, operationHandler, onPoll, client, audit }: WatchOptions,
+  { keys, database, caller, operationHandler, onPoll, client, audit }: WatchOptions,
   step: Pick<WatchOperation, "seen" | "consistency" | "timeoutMs">,
 ): Promise<Outcome> {
   onPoll();
-  const words = client !== null && audit.isRunning ? { audit: audit.wordsOf(client) } : {};
-  return operationHandler.submit({ kind: "watch", keys, database, ...step, ...words }, asker);
+  const auditFields = client !== null && audit.isRunning ? { audit: audit.auditMetadataOf(client) } : {};
+  return operationHandler.submit({ kind: "watch", keys, database, ...step, ...auditFields }, caller);
 }
 
 /** Whether the client should restart the watch, on another node or on the surviving branch. */

@@ -1,9 +1,12 @@
-// Node-level Prometheus metrics: identity, certificate expiry and rejected callers.
+// Node-level Prometheus metrics: identity, certificate expiry, rejected callers, storage and queue length.
 import type { Certificates, Refusal } from "@kvorum/access";
+import { countMessages } from "@kvorum/kv";
+import type { StateStore, StorageStatus } from "@kvorum/replica";
 import type { NodeIdentity } from "@kvorum/transport";
 import { Counter, Gauge, type Registry } from "prom-client";
 import { VERSION } from "../version.ts";
 import { MS_PER_SECOND } from "./duration-buckets.ts";
+import { registerCounter, registerGauge } from "./scraped.ts";
 
 const REFUSAL_CODES: readonly Refusal["code"][] = ["unauthenticated", "permission_denied", "unreachable"];
 
@@ -40,4 +43,57 @@ export function registerRefusals(registry: Registry): (refusal: Refusal) => void
     refusals.inc({ code }, 0);
   }
   return ({ code }) => refusals.inc({ code });
+}
+
+/** Queue length over all databases. The cost of a scrape does not depend on the backlog. */
+export function registerQueueLength(registry: Registry, state: Pick<StateStore, "read" | "countRows">): void {
+  new Gauge({
+    name: "kvorum_queue_messages",
+    help: "Pending messages of all databases in this replica's state; waiting includes delayed ones.",
+    labelNames: ["state"],
+    registers: [registry],
+    collect() {
+      const { waiting, inFlight } = state.read((reader) => countMessages(reader, state.countRows("queue")));
+      this.set({ state: "waiting" }, waiting);
+      this.set({ state: "in_flight" }, inFlight);
+    },
+  });
+}
+
+/** Prometheus metrics of a node's state file, its checkpoints, its repairs and its archive. */
+export function registerStorage(
+  registry: Registry,
+  storage: () => StorageStatus,
+  { stateRepairs, archive }: { readonly stateRepairs: number; readonly archive: { readonly ageMs: number } },
+): void {
+  registerGauge(
+    registry,
+    "kvorum_archive_age_seconds",
+    "Time since the archive's newest restorable point. Infinite if it has none, and 0 without an archiver.",
+    () => archive.ageMs / MS_PER_SECOND,
+  );
+  registerGauge(
+    registry,
+    "kvorum_state_size_bytes",
+    "Size of the state file, and of a checkpoint.",
+    () => storage().usage.sizeBytes,
+  );
+  registerGauge(
+    registry,
+    "kvorum_state_in_use_bytes",
+    "Size of the state file without free pages.",
+    () => storage().usage.inUseBytes,
+  );
+  registerGauge(
+    registry,
+    "kvorum_state_repairs",
+    "Repairs of a corrupt state since the process started.",
+    () => stateRepairs,
+  );
+  registerCounter(
+    registry,
+    "kvorum_checkpoint_failures_total",
+    "Checkpoints that did not fit on the disk.",
+    () => storage().checkpointFailures,
+  );
 }

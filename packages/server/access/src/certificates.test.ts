@@ -8,8 +8,8 @@ import { Certificates, checkTlsFiles } from "./certificates.ts";
 const NAME = "kvorum://ours/a";
 const DAY_MS = 86_400_000;
 const hasOpenssl3 = /^OpenSSL [3-9]/.test(spawnSync("openssl", ["version"]).stdout?.toString() ?? "");
-const folder = mkdtempSync(join(tmpdir(), "kvorum-certificates-"));
-const pathOf = (name: string): string => join(folder, name);
+const directory = mkdtempSync(join(tmpdir(), "kvorum-certificates-"));
+const pathOf = (name: string): string => join(directory, name);
 const filesOf = (leaf: string, ca: string) => ({
   cert: pathOf(`${leaf}.crt`),
   key: pathOf(`${leaf}.key`),
@@ -23,7 +23,7 @@ function issue(name: string, options: { issuer?: string; days: number; extension
     "req -x509 -config empty.cnf -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes " +
     `-days ${days} -subj /CN=${name} -keyout ${name}.key -out ${name}.crt${signer}`;
   execFileSync("openssl", [...command.split(" "), ...extensions.flatMap((line) => ["-addext", line])], {
-    cwd: folder,
+    cwd: directory,
     stdio: "ignore",
   });
 }
@@ -49,7 +49,7 @@ beforeAll(() => {
   }
 });
 beforeEach(({ skip }) => skip(!hasOpenssl3, "needs OpenSSL 3"));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 test("checkTlsFiles: a chain expires with its intermediate certificate, if that expires first", async () => {
   const leftMs = (await checkTlsFiles(filesOf("node", "root"), NAME)).getTime() - Date.now();

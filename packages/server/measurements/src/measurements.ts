@@ -1,14 +1,38 @@
 // A replica's measurements (docs/reference/measurements.md): distributions, verdicts and events since the last reset,
 // running totals, and the step times of recent entries. Used by nodes, embedded clusters and simulated clusters.
 import type { InstantMs, LogIndex } from "@kvorum/base";
-import type { EntryTrace, NodeMeasurements } from "@kvorum/protocol";
+import type { EntryTrace, NodeEvent, NodeMeasurements } from "@kvorum/protocol";
 import type { EntryStep, ReplicaEventName } from "@kvorum/replica";
 import { DurationHistogram } from "./duration-histogram.ts";
 import { EntryTraces } from "./entry-traces.ts";
-import { EventLog } from "./event-log.ts";
 import { Journal } from "./journal.ts";
+import { EVENTS_KEPT_MAX } from "./limits.ts";
 import type { ReadVerdict, VerdictObserver } from "./read-verdict.ts";
 import { StaleReads } from "./stale-reads.ts";
+
+/** A replica's timestamped events since the last reset. Bounded: the oldest are dropped and counted. */
+class EventLog {
+  #events: NodeEvent[] = [];
+  #dropped = 0;
+
+  /** In chronological order. */
+  get events(): readonly NodeEvent[] {
+    return this.#events.slice(-EVENTS_KEPT_MAX);
+  }
+
+  get dropped(): number {
+    return this.#dropped + Math.max(0, this.#events.length - EVENTS_KEPT_MAX);
+  }
+
+  add(event: NodeEvent): void {
+    this.#events.push(event);
+    if (this.#events.length >= 2 * EVENTS_KEPT_MAX) {
+      // Drop half at a time: shifting the array for every event would be too costly.
+      this.#dropped += this.#events.length - EVENTS_KEPT_MAX;
+      this.#events = this.#events.slice(-EVENTS_KEPT_MAX);
+    }
+  }
+}
 
 /** Totals since the replica started. */
 export interface Totals {

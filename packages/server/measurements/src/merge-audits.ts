@@ -10,7 +10,6 @@ import type {
   AuditOpenRead,
   NodeAudit,
 } from "@kvorum/protocol";
-import { byWeight } from "./audit-order.ts";
 import { DeliveredResponses, findViolations } from "./delivered-responses.ts";
 import { DurationHistogram } from "./duration-histogram.ts";
 
@@ -172,4 +171,9 @@ function byFindings(one: AuditedReads, other: AuditedReads): number {
 
 function sumOf<Item>(items: readonly Item[], of: (item: Item) => number): number {
   return items.reduce((sum, item) => sum + of(item), 0);
+}
+
+/** Violations before merely stale reads, then the staler read first. */
+export function byWeight(one: AuditExample, other: AuditExample): number {
+  return Number(one.kind === "stale") - Number(other.kind === "stale") || other.stalenessMs - one.stalenessMs;
 }

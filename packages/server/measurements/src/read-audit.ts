@@ -18,9 +18,9 @@ import type { AuditMetadata } from "@kvorum/kv";
 import type { AuditGroup, AuditPlan, AuditResponse, NodeAudit } from "@kvorum/protocol";
 import type { Clock } from "@kvorum/replica";
 import { prefixText } from "./audit-key-text.ts";
-import { byWeight } from "./audit-order.ts";
 import { AuditedGroup } from "./audited-group.ts";
 import { AUDIT_GROUPS_MAX } from "./limits.ts";
+import { byWeight } from "./merge-audits.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
 import { RememberedClients } from "./remembered-clients.ts";
 
@@ -85,7 +85,7 @@ export class ReadAudit {
   }
 
   /** Audit metadata for a read that a tracked client sends now. @param clientName the user-supplied name */
-  wordsOf(client: { readonly name: string; readonly clientName: string }): AuditMetadata {
+  auditMetadataOf(client: { readonly name: string; readonly clientName: string }): AuditMetadata {
     const { name, clientName } = client;
     const remembered = { name, askedAtMs: this.#options.clock.now() };
     return { clientId: null, clientName, callSite: "", acknowledged: [], seen: null, remembered };

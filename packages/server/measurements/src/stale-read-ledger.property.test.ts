@@ -142,7 +142,7 @@ function readsOf(steps: readonly Step[], log: readonly EntryWrites[]): readonly 
       position: { epoch: createEpoch(0), index: createLogIndex(applied) },
       database: "",
       ranges: [rangeOf(each)],
-      audit: wordsOf(each, log),
+      audit: auditMetadataOf(each, log),
     });
   }
   return reads;
@@ -154,7 +154,7 @@ function rangeOf({ from, to, single }: Extract<Step, { readonly kind: "read" }>)
   return { start, end: Uint8Array.of(...last, 0), limit: 100, reverse: false };
 }
 
-function wordsOf(read: Extract<Step, { readonly kind: "read" }>, log: readonly EntryWrites[]): AuditMetadata {
+function auditMetadataOf(read: Extract<Step, { readonly kind: "read" }>, log: readonly EntryWrites[]): AuditMetadata {
   const clientId = mustExist(CLIENTS[read.reader], "a client");
   const own = log.flatMap(({ commands }) => commands.filter(({ commitId }) => commitId?.clientId === clientId)).length;
   const last = Math.floor(own * read.acknowledgedShare);

@@ -189,15 +189,15 @@ test("StaleReadLedger: databases are independent, and a drop affects all keys of
   ]);
 });
 
-function wordsOf(words: Partial<AuditMetadata>): { readonly audit: AuditMetadata } {
+function auditMetadataOf(words: Partial<AuditMetadata>): { readonly audit: AuditMetadata } {
   return { audit: { clientId: ada, clientName: "", callSite: "", acknowledged: [], seen: null, ...words } };
 }
 
 test("StaleReadLedger: missing one's own acknowledged write violates read-your-writes", () => {
   const ledger = new Ledger();
-  ledger.read(10, [point("a")], wordsOf({ acknowledged: [{ first: 2, last: 5 }] }));
-  ledger.read(10, [point("a")], wordsOf({ acknowledged: [{ first: 2, last: 4 }] }));
-  ledger.read(10, [point("a")], wordsOf({ clientId: bob, acknowledged: [{ first: 1, last: 9 }] }));
+  ledger.read(10, [point("a")], auditMetadataOf({ acknowledged: [{ first: 2, last: 5 }] }));
+  ledger.read(10, [point("a")], auditMetadataOf({ acknowledged: [{ first: 2, last: 4 }] }));
+  ledger.read(10, [point("a")], auditMetadataOf({ clientId: bob, acknowledged: [{ first: 1, last: 9 }] }));
   ledger.apply(3, [{ clientId: ada, sequence: 1 }, "a"], [{ clientId: ada, sequence: 5 }, "a"]);
   ledger.ledger.completeAsOf(at(10));
   const [first, ...others] = ledger.verdicts;
@@ -207,9 +207,9 @@ test("StaleReadLedger: missing one's own acknowledged write violates read-your-w
 
 test("StaleReadLedger: missing a previously seen version violates monotonic reads", () => {
   const ledger = new Ledger();
-  ledger.read(10, [point("a")], wordsOf({ seen: { epoch: createEpoch(0), index: createLogIndex(2) } }));
-  ledger.read(10, [point("a")], wordsOf({ seen: { epoch: createEpoch(0), index: createLogIndex(1) } }));
-  ledger.read(10, [point("a")], wordsOf({ seen: { epoch: createEpoch(1), index: createLogIndex(9) } }));
+  ledger.read(10, [point("a")], auditMetadataOf({ seen: { epoch: createEpoch(0), index: createLogIndex(2) } }));
+  ledger.read(10, [point("a")], auditMetadataOf({ seen: { epoch: createEpoch(0), index: createLogIndex(1) } }));
+  ledger.read(10, [point("a")], auditMetadataOf({ seen: { epoch: createEpoch(1), index: createLogIndex(9) } }));
   ledger.apply(3, [null, "b"]);
   ledger.apply(4, [{ clientId: bob, sequence: 1 }, "a"]);
   ledger.ledger.completeAsOf(at(10));

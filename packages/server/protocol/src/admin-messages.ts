@@ -2,12 +2,20 @@
 import { bytesToHex, hexToBytes, parseClientId, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { versionstampFromBytes } from "@kvorum/keyspace";
 import type { LinkChange, WanChange } from "@kvorum/wan";
-import type { CommitRecord, LinkMeasurement, NodeEvent, NodeMeasurements, StaleReadCounts } from "./connections.ts";
+import type {
+  ClusterView,
+  CommitRecord,
+  LinkMeasurement,
+  NodeEvent,
+  NodeMeasurements,
+  StaleReadCounts,
+} from "./connections.ts";
 import type { CommitRecord__Output, CommitRecord as CommitRecordInput } from "./gen/kvorum/v1/CommitRecord.ts";
 import type {
   ConfigureWanRequest__Output,
   ConfigureWanRequest as ConfigureWanRequestInput,
 } from "./gen/kvorum/v1/ConfigureWanRequest.ts";
+import type { DiscoverResponse } from "./gen/kvorum/v1/DiscoverResponse.ts";
 import type { Figures__Output, Figures as MeasurementsInput } from "./gen/kvorum/v1/Figures.ts";
 import type { Histogram__Output } from "./gen/kvorum/v1/Histogram.ts";
 import type { LinkChange__Output, LinkChange as LinkChangeInput } from "./gen/kvorum/v1/LinkChange.ts";
@@ -141,4 +149,21 @@ function eventFromMessage({ atMs, name, details }: NodeEvent__Output): NodeEvent
 
 function histogramFromMessage(message: Histogram__Output | null): string {
   return message?.hdr ?? "";
+}
+
+/** Discovery: a node's view of its cluster as a DiscoverResponse. */
+export function clusterViewToMessage(view: ClusterView): DiscoverResponse {
+  return {
+    cluster: view.cluster,
+    primaryRegion: view.primaryRegion,
+    leader: view.leader ?? "",
+    datacenters: view.datacenters.map(({ datacenter, region, grpc, http, voter }) => ({
+      datacenter,
+      region,
+      grpcAddress: grpc,
+      httpAddress: http,
+      voter,
+    })),
+    answeredBy: view.answeredBy,
+  };
 }

@@ -14,7 +14,7 @@ import {
   times,
 } from "@kvorum/base";
 import { type AuditMetadata, clientIdFromBytes, type SequenceRange } from "@kvorum/kv";
-import type { AuditWords__Output as AuditWordsMessage } from "./gen/kvorum/v1/AuditWords.ts";
+import type { AuditWords__Output as AuditMetadataMessage } from "./gen/kvorum/v1/AuditWords.ts";
 import { bookmarkFromMessage } from "./versionstamp-message.ts";
 
 const HAS_CLIENT_ID = 1;
@@ -23,8 +23,8 @@ const CLIENT_ID_BYTES = 16;
 /** Two varints. */
 const RANGE_BYTES_MIN = 2;
 
-export function writeAuditWords(writer: ByteWriter, words: AuditMetadata): void {
-  const { clientId, clientName, callSite, acknowledged, seen } = words;
+export function writeAuditMetadata(writer: ByteWriter, metadata: AuditMetadata): void {
+  const { clientId, clientName, callSite, acknowledged, seen } = metadata;
   writer.uint8((clientId === null ? 0 : HAS_CLIENT_ID) | (seen === null ? 0 : HAS_SEEN));
   if (clientId !== null) {
     writer.raw(hexToBytes(clientId));
@@ -58,7 +58,7 @@ export function readAuditMetadata(reader: ByteReader): AuditMetadata {
 }
 
 /** @throws KvorumError invalid_argument — a client id that is not 16 bytes, or a versionstamp that is not 10 */
-export function auditWordsFromMessage(message: AuditWordsMessage | null): { readonly audit?: AuditMetadata } {
+export function auditWordsFromMessage(message: AuditMetadataMessage | null): { readonly audit?: AuditMetadata } {
   if (message === null) {
     return {};
   }

@@ -2,7 +2,6 @@
 import type { ClientId, DatacenterId, InstantMs, Region, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { Bookmark, ClientSource } from "@kvorum/kv";
-import type { EncodedHistogram } from "./connections.ts";
 
 export interface AuditPlan {
   /** The same on every node. A node that returns another id, or none, missed the start request. */
@@ -123,3 +122,6 @@ export interface AuditCalls {
   stopAudit(): Promise<void>;
   takeAudit(): Promise<NodeAudit>;
 }
+
+/** HdrHistogram V2 compressed, base64, of microseconds; empty string: nothing recorded. */
+export type EncodedHistogram = string;

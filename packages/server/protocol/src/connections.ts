@@ -5,7 +5,7 @@ import type { Versionstamp } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { Configuration } from "@kvorum/raft";
 import type { LinkChange, LinkCounters, WanChange } from "@kvorum/wan";
-import type { AuditCalls } from "./audit-types.ts";
+import type { AuditCalls, EncodedHistogram } from "./audit-types.ts";
 import type { JournalCursor, JournalPage } from "./journal-messages.ts";
 
 export interface DatacenterAddress {
@@ -192,9 +192,6 @@ export interface LinkMeasurement {
   readonly roundTripsMs: readonly number[];
 }
 
-/** HdrHistogram V2 compressed, base64, of microseconds; empty string: nothing recorded. */
-export type EncodedHistogram = string;
-
 export interface StaleReadCounts {
   readonly clientRegion: Region;
   /** The prefix of the keys read (keyPrefixOf in keyspace), or KEY_PREFIX_OTHER. */
@@ -266,7 +263,7 @@ export interface CommitRecord {
   readonly finishedBelow: number;
 }
 
-/** All methods throw KvorumError unreachable or deadline_exceeded (default timeout 5 s). */
+/** The calls that a simulated node answers too. All methods throw KvorumError unreachable or deadline_exceeded (default timeout 5 s). */
 export interface AdminConnection extends AuditCalls {
   readonly address: string;
   getStatus(timeoutMs?: number): Promise<NodeStatus>;

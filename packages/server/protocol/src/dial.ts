@@ -6,14 +6,53 @@ import {
   type ChannelOptions,
   type ClientOptions,
   credentials,
+  experimental,
   InterceptingCall,
   type Interceptor,
 } from "@grpc/grpc-js";
 import { hasPeerName } from "@kvorum/access";
+import { assert } from "@kvorum/base";
 import { type ClientAccess, secureContextOf } from "./client/client-access.ts";
+import { lookUpHost } from "./client/host-lookup.ts";
 import { CHANNEL_OPTIONS } from "./grpc-call.ts";
-import { grpcTargetOf } from "./grpc-resolver.ts";
 import { AUTHORIZATION_KEY } from "./metadata-keys.ts";
+
+const SCHEME = "kvorum-dns";
+
+/**
+ * grpc-js's DNS resolver with the lookups of host-lookup.ts. It has a scheme of its own, so other channels of the
+ * process are unaffected.
+ * The target of a channel to host:port.
+ */
+function grpcTargetOf(address: string): string {
+  experimental.registerResolver(SCHEME, HostResolver);
+  return `${SCHEME}:${address}`;
+}
+
+class HostResolver implements experimental.Resolver {
+  readonly #resolver: experimental.Resolver;
+
+  static getDefaultAuthority({ path }: experimental.GrpcUri): string {
+    return path;
+  }
+
+  constructor({ path }: experimental.GrpcUri, listener: experimental.ResolverListener, options: ChannelOptions) {
+    this.#resolver = experimental.createResolver({ scheme: "dns", path }, listener, options);
+    assert(Reflect.has(this.#resolver, "lookup"), "grpc-js resolves a name in the method lookup");
+    const port = Reflect.get(this.#resolver, "port");
+    Reflect.set(this.#resolver, "lookup", async (host: string) =>
+      (await lookUpHost(host)).map(({ address }) => ({ host: address, port })),
+    );
+  }
+
+  updateResolution(): void {
+    this.#resolver.updateResolution();
+  }
+
+  destroy(): void {
+    this.#resolver.destroy();
+  }
+}
 
 export interface DialOptions extends ClientAccess {
   /** The name that the server's certificate must contain. Default: the host of the address. */

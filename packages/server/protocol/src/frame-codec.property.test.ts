@@ -5,10 +5,10 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { peerFrameCodec, sessionFrameCodec } from "./frame-codec.ts";
 
-const PROTO_FOLDER = fileURLToPath(new URL("../../../../proto/", import.meta.url));
+const PROTO_DIRECTORY = fileURLToPath(new URL("../../../../proto/", import.meta.url));
 const definition = loadSync(["kvorum/v1/kv.proto", "kvorum/v1/replication.proto"], {
   defaults: true,
-  includeDirs: [PROTO_FOLDER],
+  includeDirs: [PROTO_DIRECTORY],
 });
 const reference = {
   session: definition["kvorum.v1.SessionFrame"] as MessageTypeDefinition<object, object>,

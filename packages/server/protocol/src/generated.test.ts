@@ -8,19 +8,19 @@ import { expect, test } from "vitest";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 
-function filesIn(folder: string): Readonly<Record<string, string>> {
-  const names = globSync("**/*.ts", { cwd: folder }).sort();
-  return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
+function filesIn(directory: string): Readonly<Record<string, string>> {
+  const names = globSync("**/*.ts", { cwd: directory }).sort();
+  return Object.fromEntries(names.map((name) => [name, readFileSync(join(directory, name), "utf8")]));
 }
 
 test("generated types: a fresh run of npm run generate changes nothing", () => {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-gen-"));
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-gen-"));
   try {
-    execFileSync(process.execPath, [join(ROOT, "tools/generate-proto.mjs"), "--out", folder]);
-    const fresh = filesIn(folder);
+    execFileSync(process.execPath, [join(ROOT, "tools/generate-proto.mjs"), "--out", directory]);
+    const fresh = filesIn(directory);
     expect(Object.keys(fresh).length).toBeGreaterThan(10);
     expect(filesIn(join(ROOT, "packages/server/protocol/src/gen"))).toEqual(fresh);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

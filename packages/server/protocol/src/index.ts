@@ -1,11 +1,14 @@
+export type { OperatorConnection } from "./admin-connection.ts";
 export { connectAdmin } from "./admin-connection.ts";
 export {
+  clusterViewToMessage,
   commitRecordToMessage,
   linkChangeToMessage,
   linkMeasurementToMessage,
   measurementsToMessage,
   wanChangeFromMessage,
 } from "./admin-messages.ts";
+export { ADMIN_RPCS, type AdminHandlers, type AdminRpc } from "./admin-rpcs.ts";
 export { auditPlanFromMessage, auditToMessage } from "./audit-messages.ts";
 export type {
   AuditCalls,
@@ -17,6 +20,7 @@ export type {
   AuditPlan,
   AuditResponse,
   AuditStaleRead,
+  EncodedHistogram,
   NodeAudit,
 } from "./audit-types.ts";
 export { branchApplyProgressToMessage, branchCommandToMessage, branchToMessage } from "./branch-messages.ts";
@@ -24,14 +28,12 @@ export { CONNECTION_REASONS } from "./client/call-error.ts";
 export { type ClientAccess, type ClientTls, completeAccess } from "./client/client-access.ts";
 export { reserveLookupThreads, socketLookup } from "./client/host-lookup.ts";
 export { connectKv } from "./client/kv-connection.ts";
-export { clusterViewToMessage } from "./cluster-messages.ts";
 export type {
   AdminConnection,
   CatchUp,
   ClusterView,
   CommitRecord,
   DatacenterAddress,
-  EncodedHistogram,
   EntryTrace,
   KvConnection,
   KvConnectionOptions,
@@ -50,7 +52,6 @@ export type {
 } from "./connections.ts";
 export { databasesToMessage, operationFromDropDatabase, operationFromListDatabases } from "./database-messages.ts";
 export { type DialOptions, dial } from "./dial.ts";
-export type { AdminHandlers as AdminServiceHandlers } from "./gen/kvorum/v1/Admin.ts";
 export type { KvHandlers as KvServiceHandlers } from "./gen/kvorum/v1/Kv.ts";
 export type { PeerFrame as PeerFrameInput, PeerFrame__Output as PeerFrame } from "./gen/kvorum/v1/PeerFrame.ts";
 export type { ReplicationHandlers as ReplicationServiceHandlers } from "./gen/kvorum/v1/Replication.ts";
@@ -104,7 +105,6 @@ export type {
   LogRequest,
   MemberAddress,
   NodeLogPage,
-  OperatorConnection,
   StateChunk,
   StatePosition,
   StateRow,

@@ -30,7 +30,7 @@ import {
   type ReadRange,
   traceparentOf,
 } from "@kvorum/kv";
-import { readAuditMetadata, writeAuditWords } from "./audit-metadata-codec.ts";
+import { readAuditMetadata, writeAuditMetadata } from "./audit-metadata-codec.ts";
 import { levelOfConsistency, readConsistency, writeConsistency } from "./consistency-codec.ts";
 import type { PackedFrame } from "./frame-codec.ts";
 import { findOptions, type OperationOptions, readOptions, writeOptions } from "./operation-options.ts";
@@ -260,7 +260,7 @@ function writeRead(writer: ByteWriter, read: Extract<Operation, { readonly kind:
     writeRange(writer, range);
   }
   if (audit !== undefined) {
-    writeAuditWords(writer, audit);
+    writeAuditMetadata(writer, audit);
   }
 }
 
@@ -280,7 +280,7 @@ function writeWatch(writer: ByteWriter, { consistency, keys, seen, timeoutMs, da
     writer.raw(versionstamp ?? new Uint8Array());
   }
   if (audit !== undefined) {
-    writeAuditWords(writer, audit);
+    writeAuditMetadata(writer, audit);
   }
 }
 

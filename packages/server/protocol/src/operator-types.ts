@@ -3,8 +3,7 @@
 import type { DatacenterId, Epoch, LogIndex, Term, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { StateTable } from "@kvorum/kv";
-import type { AdminConnection, DatacenterAddress } from "./connections.ts";
-import type { QueueInspection, QueueQuery } from "./queue-inspection.ts";
+import type { DatacenterAddress } from "./connections.ts";
 
 /** A datacenter and its addresses. */
 export type MemberAddress = Omit<DatacenterAddress, "voter">;
@@ -134,65 +133,4 @@ export interface NodeLogPage {
   readonly stateDigest: string;
   readonly completeAtMs: number;
   readonly frames: readonly Uint8Array[];
-}
-
-/**
- * An operator's connection to one node. Every method throws KvorumError unreachable or deadline_exceeded. Leader-only
- * methods throw not_leader (details.leader) on other nodes.
- */
-export interface OperatorConnection extends AdminConnection {
-  /**
-   * Resolves when the new configuration is committed.
-   * @throws KvorumError change_in_flight — another change is in progress
-   */
-  changeConfiguration(change: {
-    readonly voters: readonly DatacenterId[];
-    readonly learners: readonly DatacenterId[];
-  }): Promise<LogPosition>;
-  /**
-   * Resolves when this node is no longer the leader.
-   * @throws KvorumError change_in_flight — another transfer or a configuration change is in progress
-   */
-  transferLeadership(to: DatacenterId): Promise<LogPosition>;
-  /**
-   * Called on a learner of the region that takes over. Resolves when it leads the new epoch.
-   * @throws KvorumError epoch_refused — some required datacenters did not promise; the message names them
-   */
-  beginEpoch(request: {
-    readonly voters: readonly DatacenterId[];
-    readonly isPrimaryDown: boolean;
-  }): Promise<LogPosition>;
-  /** At a voter: it leaves the current epoch for good. */
-  fence(claimant: DatacenterId): Promise<LogPosition>;
-  /** Registers a datacenter with this node. Idempotent. */
-  addMember(member: MemberAddress): Promise<LogPosition>;
-  /**
-   * Unregisters a datacenter from this node. @throws KvorumError invalid_argument — it is still in the configuration
-   */
-  removeMember(datacenter: DatacenterId): Promise<void>;
-  /**
-   * Pauses the node for this duration, starting PAUSE_LEAD_MS after the response.
-   * @throws KvorumError invalid_argument — longer than PAUSE_MS_MAX
-   */
-  pause(durationMs: number): Promise<void>;
-  /** Reads from the log and branches. No batches: the node cannot determine which entries it had. */
-  readEpochTail(fork: Fork): AsyncIterable<EpochTailBatch>;
-  listBranches(): Promise<readonly BranchInfo[]>;
-  /** Yields commands in log order. @throws KvorumError invalid_argument — this node has no such branch */
-  readBranch(id: string): AsyncIterable<readonly BranchCommand[]>;
-  /**
-   * Reapplies the branch's commands in order, each with its original bytes and commit id. The last value is the total.
-   * @throws KvorumError invalid_argument — this node has no such branch
-   */
-  applyBranch(id: string): AsyncIterable<BranchApplyProgress>;
-  /**
-   * The replica's full state as of the call. A slow reader blocks no other caller.
-   * @throws KvorumError resource_exhausted — the replica has applied nothing yet, or its state is being replaced
-   * @throws KvorumError replica_diverged — its state has diverged
-   */
-  readState(): AsyncIterable<StateChunk>;
-  /** @throws KvorumError resource_exhausted, replica_diverged, data_corrupt — another node may be able to answer */
-  readLog(request: LogRequest, timeoutMs: number): Promise<NodeLogPage>;
-  /** @throws KvorumError permission_denied — the token may not read the database */
-  inspectQueue(query: QueueQuery, timeoutMs: number): Promise<QueueInspection>;
 }

@@ -21,7 +21,7 @@ export interface ProtocolServices {
 }
 
 const PROTO_FILES = ["kv", "replication", "admin", "tokens"].map((name) => `kvorum/v1/${name}.proto`);
-const PROTO_FOLDER = fileURLToPath(new URL("../../../../proto/", import.meta.url));
+const PROTO_DIRECTORY = fileURLToPath(new URL("../../../../proto/", import.meta.url));
 
 /**
  * The run-time representation of messages; must match tools/generate-proto.mjs. uint64 fields are numbers: indexes stay
@@ -32,7 +32,7 @@ const LOADER_OPTIONS: Options = {
   enums: String,
   defaults: true,
   oneofs: true,
-  includeDirs: [PROTO_FOLDER],
+  includeDirs: [PROTO_DIRECTORY],
 };
 
 const FRAME_CODECS: Readonly<Record<string, FrameCodec<never, unknown>>> = {
@@ -57,7 +57,7 @@ export function loadSchema(): PackageDefinition {
 
 function load(): ProtocolServices {
   const root = new protobuf.Root();
-  root.resolvePath = (_importer, file) => join(PROTO_FOLDER, file);
+  root.resolvePath = (_importer, file) => join(PROTO_DIRECTORY, file);
   root.loadSync(PROTO_FILES).resolveAll();
   const clientOf = (name: keyof ProtocolServices): unknown => {
     const { methodsArray } = root.lookupService(`kvorum.v1.${name}`);

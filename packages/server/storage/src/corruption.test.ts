@@ -8,7 +8,7 @@ import { ownProcessIdentity } from "./disk/process-identity.ts";
 import type { LmdbStateStore } from "./lmdb/state-store.ts";
 import { type LmdbStores, openLmdbStores } from "./open-stores.ts";
 import { createTestEntry } from "./testing/entries.ts";
-import { createTemporaryFolder } from "./testing/temporary-folder.ts";
+import { createTemporaryDirectory } from "./testing/temporary-directory.ts";
 
 const IDENTITY = { cluster: "test", datacenter: parseDatacenterId("us-east4-a") };
 const KEY = Buffer.from("the account");
@@ -19,9 +19,9 @@ const open = (directory: string) => openLmdbStores({ directory, identity: IDENTI
 const read = ({ state }: LmdbStores) => state.read((reader) => reader.get("records", KEY));
 
 async function checkpointedDirectory(): Promise<string> {
-  const folder = await createTemporaryFolder();
-  onTestFinished(async () => await folder[Symbol.asyncDispose]());
-  const directory = join(folder.path, "data");
+  const temporary = await createTemporaryDirectory();
+  onTestFinished(async () => await temporary[Symbol.asyncDispose]());
+  const directory = join(temporary.path, "data");
   await using stores = await open(directory);
   stores.state.transact((writer) => writer.put("records", KEY, VALUE));
   await stores.state.checkpoint();

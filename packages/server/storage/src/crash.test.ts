@@ -12,7 +12,7 @@ import { expect, test } from "vitest";
 import { openLmdbStores } from "./open-stores.ts";
 import type { Stores } from "./stores.ts";
 import { appliedIndexOf, type CrashStep, crashSteps, recordsAfter } from "./testing/crash-script.ts";
-import { createTemporaryFolder } from "./testing/temporary-folder.ts";
+import { createTemporaryDirectory } from "./testing/temporary-directory.ts";
 
 const WRITER = fileURLToPath(new URL("./testing/crash-writer.ts", import.meta.url));
 const IDENTITY = { cluster: "crash-test", datacenter: parseDatacenterId("us-east4-a") };
@@ -24,25 +24,25 @@ const SEED = Number(process.env.KVORUM_SEED ?? 20261122);
 test("stores of a killed process: no acknowledged write is lost, and no torn write is accepted", {
   timeout: TIMEOUT_MS,
 }, async () => {
-  await using folder = await createTemporaryFolder();
+  await using directory = await createTemporaryDirectory();
   const random = createPrng(SEED).stream("kills");
   let doneSteps = 0;
   for (let round = 1; round <= ROUNDS; round++) {
     const killAfterStep = doneSteps + random.integer(1, STEPS_PER_ROUND_MAX);
-    const acknowledged = await runAndKill(folder.path, doneSteps, killAfterStep);
+    const acknowledged = await runAndKill(directory.path, doneSteps, killAfterStep);
     expect(acknowledged).toBeGreaterThanOrEqual(killAfterStep);
     const context = `round ${round}, ${acknowledged} steps acknowledged; replay: KVORUM_SEED=${SEED} npx vitest run crash`;
-    await using stores = await openLmdbStores({ directory: folder.path, identity: IDENTITY });
+    await using stores = await openLmdbStores({ directory: directory.path, identity: IDENTITY });
     doneSteps = verify(stores, acknowledged, context);
   }
 });
 
 test("log: an append is acknowledged after one flush of its own", { timeout: TIMEOUT_MS }, async ({ skip }) => {
   skip(!canTrace(), "needs strace");
-  await using folder = await createTemporaryFolder();
-  const trace = join(folder.path, "trace");
+  await using directory = await createTemporaryDirectory();
+  const trace = join(directory.path, "trace");
   const steps = 20;
-  const command = [process.execPath, WRITER, join(folder.path, "data"), `${SEED}`, "0", `${steps}`, "appends-only"];
+  const command = [process.execPath, WRITER, join(directory.path, "data"), `${SEED}`, "0", `${steps}`, "appends-only"];
   execFileSync("strace", ["-f", "-e", "trace=fdatasync,write", "-o", trace, ...command], { stdio: "ignore" });
   const events = (await readFile(trace, "utf8")).split("\n").flatMap(traceEvent);
   const firstAcknowledgement = events.indexOf("acknowledged");

@@ -7,14 +7,13 @@ import { join } from "node:path";
 import { KvorumError, parseDatacenterId } from "@kvorum/base";
 import { isOutOfSpace } from "@kvorum/replica";
 import { expect, onTestFinished, type TestContext, test, vi } from "vitest";
-import { FolderCapacity } from "./disk/folder-capacity.ts";
-import { volumeOf } from "./disk/folder-volume.ts";
+import { DirectoryCapacity, volumeOf } from "./disk/directory-capacity.ts";
 import { padFile } from "./disk/pad-file.ts";
 import { openLog } from "./log-file/open-log.ts";
 import { openLmdbStores } from "./open-stores.ts";
 import type { Stores } from "./stores.ts";
 import { createTestEntries, createTestEntry } from "./testing/entries.ts";
-import { createTemporaryFolder, type TemporaryFolder } from "./testing/temporary-folder.ts";
+import { createTemporaryDirectory, type TemporaryDirectory } from "./testing/temporary-directory.ts";
 
 const DISK_SIZE = "3m";
 const KEY = Uint8Array.of(1);
@@ -104,10 +103,10 @@ test("a full disk: a received state that does not fit leaves the active one inta
 });
 
 test("a full disk: a flush that fails for lack of space is never retried", async () => {
-  await using folder = await createTemporaryFolder();
+  await using directory = await createTemporaryDirectory();
   const flush = vi.fn(async () => undefined);
-  const capacity = new FolderCapacity(volumeOf(folder.path));
-  const log = await openLog(folder.path, async () => undefined, flush, capacity);
+  const capacity = new DirectoryCapacity(volumeOf(directory.path));
+  const log = await openLog(directory.path, async () => undefined, flush, capacity);
   onTestFinished(capacity.attend(() => undefined));
   flush.mockClear().mockRejectedValueOnce(Object.assign(new Error("full"), { code: "ENOSPC", syscall: "fdatasync" }));
   const append = { hardState: undefined, entries: createTestEntries(1, 1, 1) };
@@ -117,7 +116,7 @@ test("a full disk: a flush that fails for lack of space is never retried", async
   expect(flush).toHaveBeenCalledOnce();
 });
 
-function openOn({ path }: TemporaryFolder): ReturnType<typeof openLmdbStores> {
+function openOn({ path }: TemporaryDirectory): ReturnType<typeof openLmdbStores> {
   return openLmdbStores({ directory: path, identity: IDENTITY });
 }
 
@@ -129,15 +128,15 @@ function lengthOfValue(state: Pick<Stores["state"], "read">): number | undefined
   return state.read((reader) => reader.get("records", KEY)?.length);
 }
 
-function fillUp({ path }: TemporaryFolder): void {
+function fillUp({ path }: TemporaryDirectory): void {
   padFile(join(path, "filler"), 4_000_000);
 }
 
-function enlarge({ path }: TemporaryFolder): void {
+function enlarge({ path }: TemporaryDirectory): void {
   execFileSync("mount", ["-o", "remount,size=64m", path]);
 }
 
-function mountOrSkip(context: TestContext): Promise<TemporaryFolder> {
+function mountOrSkip(context: TestContext): Promise<TemporaryDirectory> {
   context.skip(!canMount(), "a small file system cannot be mounted here: not root, or no tmpfs");
   return mountSmallDisk();
 }
@@ -156,16 +155,16 @@ async function appendUntilRefused({ log }: Stores): Promise<number> {
   throw new Error(`the disk of ${DISK_SIZE} took ${APPENDS_MAX} entries`);
 }
 
-async function mountSmallDisk(): Promise<TemporaryFolder> {
-  const folder = await createTemporaryFolder();
-  const path = join(folder.path, "disk");
+async function mountSmallDisk(): Promise<TemporaryDirectory> {
+  const directory = await createTemporaryDirectory();
+  const path = join(directory.path, "disk");
   await mkdir(path);
   execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_SIZE}`, "kvorum-test", path]);
   return {
     path,
     [Symbol.asyncDispose]: async () => {
       execFileSync("umount", ["--lazy", path]);
-      await folder[Symbol.asyncDispose]();
+      await directory[Symbol.asyncDispose]();
     },
   };
 }

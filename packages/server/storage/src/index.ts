@@ -1,12 +1,12 @@
-export type { DataIdentity } from "./folder/data-identity.ts";
-export { findLockHolder } from "./folder/kernel-lock.ts";
+export type { DataIdentity } from "./directory/data-identity.ts";
+export { findLockHolder } from "./directory/kernel-lock.ts";
 export {
   hasProtectionExemption,
   removeProtectionExemption,
   saveProtectionExemption,
-} from "./folder/protection-exemption.ts";
+} from "./directory/protection-exemption.ts";
 export { MEMORY_MARGIN_BYTES } from "./limits.ts";
-export type { StateOrigin } from "./lmdb/state-folders.ts";
+export type { StateOrigin } from "./lmdb/state-directories.ts";
 export {
   createMemoryDisk,
   type DiskCounters,

@@ -7,7 +7,7 @@ import { ownProcessIdentity } from "./disk/process-identity.ts";
 import { openLogOffline } from "./offline-log.ts";
 import { openLmdbStores } from "./open-stores.ts";
 import { createTestEntries, createTestHardState, createTestLineage } from "./testing/entries.ts";
-import { createTemporaryFolder } from "./testing/temporary-folder.ts";
+import { createTemporaryDirectory } from "./testing/temporary-directory.ts";
 
 const at = createLogIndex;
 const HARD_STATE = createTestHardState(3, 8, "us-east4-a");
@@ -21,12 +21,12 @@ async function writeLog(directory: string): Promise<void> {
 }
 
 test("offline log: reads a stopped node's log, and changes nothing", async () => {
-  await using folder = await createTemporaryFolder();
-  await writeLog(folder.path);
-  await writeFile(join(folder.path, "lock"), JSON.stringify({ ...ownProcessIdentity(), pid: 0 })); // left by a kill
-  const file = join(folder.path, "log", "files", "000000000000001.log");
+  await using directory = await createTemporaryDirectory();
+  await writeLog(directory.path);
+  await writeFile(join(directory.path, "lock"), JSON.stringify({ ...ownProcessIdentity(), pid: 0 })); // left by a kill
+  const file = join(directory.path, "log", "files", "000000000000001.log");
   const before = await readFile(file);
-  await using log = await openLogOffline(folder.path);
+  await using log = await openLogOffline(directory.path);
   expect([log.hardState, log.lineage, log.base.index, log.lastIndex]).toEqual([HARD_STATE, LINEAGE, 4, 9]);
   expect([log.termAt(at(3)), log.termAt(at(4)), log.termAt(at(9)), log.termAt(at(10))]).toEqual([
     undefined,
@@ -39,14 +39,14 @@ test("offline log: reads a stopped node's log, and changes nothing", async () =>
   expect([log.slice(at(4), at(9), 1e6), log.slice(at(10), at(10), 1e6)]).toEqual([[], []]);
   await log.close();
   expect(Buffer.compare(before, await readFile(file))).toBe(0);
-  expect(JSON.parse(await readFile(join(folder.path, "lock"), "utf8"))).toMatchObject({ pid: 0 });
+  expect(JSON.parse(await readFile(join(directory.path, "lock"), "utf8"))).toMatchObject({ pid: 0 });
 });
 
 test("offline log: a directory that is in use or has no log is rejected", async () => {
-  await using folder = await createTemporaryFolder();
-  await expect(openLogOffline(folder.path)).rejects.toMatchObject({ code: "invalid_argument" });
-  await writeLog(folder.path);
-  await writeFile(join(folder.path, "lock"), JSON.stringify(ownProcessIdentity()));
+  await using directory = await createTemporaryDirectory();
+  await expect(openLogOffline(directory.path)).rejects.toMatchObject({ code: "invalid_argument" });
+  await writeLog(directory.path);
+  await writeFile(join(directory.path, "lock"), JSON.stringify(ownProcessIdentity()));
   const refused = { code: "data_locked", details: { pid: process.pid } };
-  await expect(openLogOffline(folder.path)).rejects.toMatchObject(refused);
+  await expect(openLogOffline(directory.path)).rejects.toMatchObject(refused);
 });

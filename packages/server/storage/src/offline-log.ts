@@ -2,10 +2,10 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
+import { assertNotLocked } from "./directory/directory-lock.ts";
 import { diskErrorFrom } from "./disk/disk-error.ts";
-import { assertNotLocked } from "./folder/folder-lock.ts";
 import { openOldLog } from "./lmdb/old-log.ts";
-import { openLogFolderReadOnly } from "./log-file/log-folder.ts";
+import { openLogDirectoryReadOnly } from "./log-file/log-directory.ts";
 import { logFilesIn } from "./log-file/open-log.ts";
 import { sliceEntries } from "./log-file/read-entries.ts";
 import { closeFiles, recoverLog } from "./log-file/recover-log.ts";
@@ -35,7 +35,7 @@ function readLog(directory: string): StoredLog {
   if (!existsSync(logFilesIn(directory))) {
     return openOldLog(directory);
   }
-  const { contents } = recoverLog(openLogFolderReadOnly(logFilesIn(directory)));
+  const { contents } = recoverLog(openLogDirectoryReadOnly(logFilesIn(directory)));
   const { hardState, lineage, base, terms } = contents;
   let isClosed = false;
   const close = async (): Promise<void> => {

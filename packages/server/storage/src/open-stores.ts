@@ -3,13 +3,12 @@ import { fdatasyncSync } from "node:fs";
 import { KvorumError } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
+import { type DataDirectory, openDataDirectory } from "./directory/data-directory.ts";
+import type { DataIdentity } from "./directory/data-identity.ts";
+import { DirectoryCapacity, volumeOf } from "./disk/directory-capacity.ts";
 import { diskErrorFrom } from "./disk/disk-error.ts";
-import { FolderCapacity } from "./disk/folder-capacity.ts";
-import { volumeOf } from "./disk/folder-volume.ts";
-import { type DataFolder, openDataFolder } from "./folder/data-folder.ts";
-import type { DataIdentity } from "./folder/data-identity.ts";
 import { LmdbBranchStore } from "./lmdb/branch-store.ts";
-import type { StateOrigin } from "./lmdb/state-folders.ts";
+import type { StateOrigin } from "./lmdb/state-directories.ts";
 import { LmdbStateStore } from "./lmdb/state-store.ts";
 import { createQuickFlush, type Flush } from "./log-file/flush.ts";
 import { openLog } from "./log-file/open-log.ts";
@@ -40,7 +39,7 @@ export interface LmdbStores extends Stores {
  * @throws KvorumError disk_full, disk_failed — an operating system error
  */
 export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbStores> {
-  const folder = await openDataFolder(options.directory, options.identity);
+  const directory = await openDataDirectory(options.directory, options.identity);
   const opened = new AsyncDisposableStack();
   try {
     let chosenFlush = createQuickFlush({ hasPeers: options.isAlone !== true });
@@ -48,21 +47,21 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     const onClosing = (): void => {
       chosenFlush = async (descriptor) => fdatasyncSync(descriptor);
     };
-    const capacity = new FolderCapacity(volumeOf(options.directory));
+    const capacity = new DirectoryCapacity(volumeOf(options.directory));
     const log = opened.adopt(
-      await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush, capacity),
+      await openLog(directory.logDirectory, directory.refuseEarlierReleases, flush, capacity),
       (store) => store.close(),
     );
     // Before the state gets a file (missing-files.ts).
-    await syncDirectory(folder.logDirectory);
-    const state = opened.adopt(await LmdbStateStore.open(folder.state, capacity), (store) => store.close());
-    const branches = opened.adopt(await LmdbBranchStore.open(folder.branchDirectory, capacity), (store) =>
+    await syncDirectory(directory.logDirectory);
+    const state = opened.adopt(await LmdbStateStore.open(directory.state, capacity), (store) => store.close());
+    const branches = opened.adopt(await LmdbBranchStore.open(directory.branchDirectory, capacity), (store) =>
       store.close(),
     );
-    return joinStores(folder, { log, state, branches }, onClosing);
+    return joinStores(directory, { log, state, branches }, onClosing);
   } catch (error) {
     await opened.disposeAsync();
-    await folder.putBack();
+    await directory.putBack();
     throw diskErrorFrom(error, { attempt: "open the stores", directory: options.directory });
   }
 }
@@ -74,32 +73,32 @@ interface OpenStores {
 }
 
 /** Closing uses no thread: Deno's close() returns nothing to await, and its test runner reports operations that outlast a test. */
-function joinStores(folder: DataFolder, stores: OpenStores, onClosing: () => void): LmdbStores {
+function joinStores(directory: DataDirectory, stores: OpenStores, onClosing: () => void): LmdbStores {
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     onClosing();
-    closing ??= closeAll(folder, stores);
+    closing ??= closeAll(directory, stores);
     return closing;
   };
   const closeAtExit = (): void => {
     try {
       stores.state.flushSync();
-      folder.markClean();
+      directory.markClean();
     } catch {
       // The next start then recovers as after a kill.
     }
   };
-  return { ...stores, stateOrigin: folder.state.origin, closeAtExit, close, [Symbol.asyncDispose]: close };
+  return { ...stores, stateOrigin: directory.state.origin, closeAtExit, close, [Symbol.asyncDispose]: close };
 }
 
 /** The directory counts as cleanly closed only once the state is flushed. */
-async function closeAll(folder: DataFolder, { log, state, branches }: OpenStores): Promise<void> {
+async function closeAll(directory: DataDirectory, { log, state, branches }: OpenStores): Promise<void> {
   const [stateClosed, ...others] = await Promise.allSettled([state.close(), log.close(), branches.close()]);
   if (stateClosed.status === "rejected") {
-    await folder.distrust();
+    await directory.distrust();
     throw KvorumError.from(stateClosed.reason);
   }
-  await folder.release();
+  await directory.release();
   const failed = others.find((closed) => closed.status === "rejected");
   if (failed !== undefined) {
     throw KvorumError.from(failed.reason);

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { ownProcessIdentity } from "./disk/process-identity.ts";
 import { type LmdbStores, openLmdbStores } from "./open-stores.ts";
 import { createTestEntries, createTestLineage } from "./testing/entries.ts";
-import { createTemporaryFolder } from "./testing/temporary-folder.ts";
+import { createTemporaryDirectory } from "./testing/temporary-directory.ts";
 
 const IDENTITY = { cluster: "test", datacenter: parseDatacenterId("us-east4-a") };
 const EARLIER_BOOT = "11111111-2222-3333-4444-555555555555";
@@ -50,8 +50,8 @@ function leaveLock(directory: string, bootId: string | null): Promise<void> {
 }
 
 test("power cut: the state rolls back to its last checkpoint every time, and the log is kept", async () => {
-  await using folder = await createTemporaryFolder();
-  const first = await openIn(folder.path);
+  await using directory = await createTemporaryDirectory();
+  const first = await openIn(directory.path);
   await first.log.append({ hardState: undefined, entries: createTestEntries(1, 9, 1) });
   write(first, 1);
   await first.state.checkpoint();
@@ -59,74 +59,74 @@ test("power cut: the state rolls back to its last checkpoint every time, and the
   await first.state.checkpoint();
   await first.log.compact(createLogIndex(5));
   write(first, 3);
-  await cutPower(folder.path, first);
-  const second = await openIn(folder.path);
+  await cutPower(directory.path, first);
+  const second = await openIn(directory.path);
   expect([second.stateOrigin, valueIn(second), second.log.firstIndex]).toEqual(["restored", 2, 6]);
   write(second, 4);
-  await cutPower(folder.path, second);
-  await using third = await openIn(folder.path);
+  await cutPower(directory.path, second);
+  await using third = await openIn(directory.path);
   expect([third.stateOrigin, valueIn(third)]).toEqual(["restored", 2]);
-  const folders = (await readdir(folder.path)).filter((name) => /^(state|checkpoint)-/.test(name));
-  expect(folders).toHaveLength(2);
+  const directories = (await readdir(directory.path)).filter((name) => /^(state|checkpoint)-/.test(name));
+  expect(directories).toHaveLength(2);
 });
 
 test("power cut: if a process is killed before it restores the state, the next one restores it", async () => {
-  await using folder = await createTemporaryFolder();
-  const first = await openIn(folder.path);
+  await using directory = await createTemporaryDirectory();
+  const first = await openIn(directory.path);
   write(first, 1);
   await first.state.checkpoint();
   write(first, 2);
-  await cutPower(folder.path, first);
-  await leaveLock(folder.path, ownProcessIdentity().bootId); // left by a process of this boot that only took the lock
-  await using second = await openIn(folder.path);
+  await cutPower(directory.path, first);
+  await leaveLock(directory.path, ownProcessIdentity().bootId); // left by a process of this boot that only took the lock
+  await using second = await openIn(directory.path);
   expect([second.stateOrigin, valueIn(second)]).toEqual(["restored", 1]);
 });
 
 test("power cut: nothing is lost after a clean shutdown, in any boot", async () => {
-  await using folder = await createTemporaryFolder();
-  const first = await openIn(folder.path);
+  await using directory = await createTemporaryDirectory();
+  const first = await openIn(directory.path);
   write(first, 1);
   await first.state.checkpoint();
   write(first, 2);
   await first.close();
-  await using second = await openIn(folder.path);
+  await using second = await openIn(directory.path);
   expect([second.stateOrigin, valueIn(second)]).toEqual(["kept", 2]);
 });
 
 test("power cut: a received state is its own checkpoint", async () => {
-  await using folder = await createTemporaryFolder();
-  const first = await openIn(folder.path);
+  await using directory = await createTemporaryDirectory();
+  const first = await openIn(directory.path);
   write(first, 1);
   await first.state.checkpoint();
   const install = await first.state.beginInstall();
   install.put([{ table: "records", key: KEY, value: Uint8Array.of(7) }]);
   await install.finish();
   write(first, 8);
-  await cutPower(folder.path, first);
-  await using second = await openIn(folder.path);
+  await cutPower(directory.path, first);
+  await using second = await openIn(directory.path);
   expect(valueIn(second)).toBe(7);
 });
 
 test("power cut: the state may be lost while the log is being reset", async () => {
-  await using folder = await createTemporaryFolder();
-  const first = await openIn(folder.path);
+  await using directory = await createTemporaryDirectory();
+  const first = await openIn(directory.path);
   await first.log.append({ hardState: undefined, entries: createTestEntries(1, 9, 1) });
   await first.log.compact(createLogIndex(5));
   await first.log.append({ hardState: undefined, entries: [], lineage: createTestLineage(1, null, true) });
-  await cutPower(folder.path, first);
-  await using second = await openIn(folder.path);
+  await cutPower(directory.path, first);
+  await using second = await openIn(directory.path);
   expect([second.stateOrigin, second.log.lineage.resetting]).toEqual(["lost", true]);
 });
 
-test("data folder: directories not named in state.json are removed, and a malformed state.json is rejected", async () => {
-  await using folder = await createTemporaryFolder();
-  const first = await openIn(folder.path);
+test("data directory: directories not named in state.json are removed, and a malformed state.json is rejected", async () => {
+  await using directory = await createTemporaryDirectory();
+  const first = await openIn(directory.path);
   write(first, 1);
   await first.close();
-  await writeFile(join(folder.path, "checkpoint-7"), "left over");
-  const second = await openIn(folder.path);
-  expect([valueIn(second), await readdir(folder.path)]).toEqual([1, expect.not.arrayContaining(["checkpoint-7"])]);
+  await writeFile(join(directory.path, "checkpoint-7"), "left over");
+  const second = await openIn(directory.path);
+  expect([valueIn(second), await readdir(directory.path)]).toEqual([1, expect.not.arrayContaining(["checkpoint-7"])]);
   await second.close();
-  await writeFile(join(folder.path, "state.json"), '{"state":"../elsewhere"}');
-  await expect(openIn(folder.path)).rejects.toMatchObject({ code: "data_corrupt" });
+  await writeFile(join(directory.path, "state.json"), '{"state":"../elsewhere"}');
+  await expect(openIn(directory.path)).rejects.toMatchObject({ code: "data_corrupt" });
 });

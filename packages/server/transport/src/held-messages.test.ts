@@ -22,7 +22,7 @@ function connect() {
   const leader = { leads: true };
   const held = new HeldMessages({
     clock,
-    line: {
+    connection: {
       pingProcess: (onAnswer) => void (link.computes || onAnswer()),
       pingHost: (onAnswer) => void (link.isCut || onAnswer()),
     },

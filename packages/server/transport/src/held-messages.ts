@@ -34,7 +34,7 @@ export interface ListenerConnection {
 
 export interface HeldMessagesOptions {
   readonly gateway: Gateway;
-  readonly line: ListenerConnection;
+  readonly connection: ListenerConnection;
   readonly clock: Pick<Clock, "now" | "callAt">;
 }
 
@@ -118,7 +118,7 @@ export class HeldMessages implements Gateway {
     if (this.#askedAtMs === null) {
       this.#askedAtMs = now;
       this.#resendAfterMs = QUEUE_LEASE_MS;
-      this.#options.line.pingProcess(() => this.#answered());
+      this.#options.connection.pingProcess(() => this.#answered());
     } else if (now - this.#askedAtMs >= LISTENER_ANSWER_MS_MAX) {
       this.#speakFor(late);
       this.#resendPingIfDue(now);
@@ -129,7 +129,7 @@ export class HeldMessages implements Gateway {
   #resendPingIfDue(now: InstantMs): void {
     if (this.#askedAtMs !== null && now - this.#askedAtMs >= this.#resendAfterMs) {
       this.#resendAfterMs *= 2;
-      this.#options.line.pingProcess(() => this.#answered());
+      this.#options.connection.pingProcess(() => this.#answered());
     }
   }
 
@@ -147,7 +147,7 @@ export class HeldMessages implements Gateway {
   /** If the keep-alive reaches no leader, the messages stay late and the next poll retries. */
   #speakFor(late: readonly Held[]): void {
     for (const [database, held] of Map.groupBy(late, (one) => one.database)) {
-      this.#options.line.pingHost(() => this.#keep(database, held.slice(0, QUEUE_DELIVERIES_MAX)));
+      this.#options.connection.pingHost(() => this.#keep(database, held.slice(0, QUEUE_DELIVERIES_MAX)));
     }
   }
 

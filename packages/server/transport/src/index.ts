@@ -9,7 +9,7 @@ export {
 } from "./emulated-wan/emulated-wan.ts";
 export type { Protection } from "./grpc/grpc-server.ts";
 export { type GrpcServer, type GrpcServerOptions, startGrpcServer } from "./grpc/grpc-server.ts";
-export type { AdminHandlers, NodeIdentity, NodeServices } from "./grpc/node-services.ts";
+export type { NodeIdentity, NodeServices } from "./grpc/node-services.ts";
 export {
   type AcceptedLane,
   GrpcPeerTransport,

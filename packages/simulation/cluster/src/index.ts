@@ -40,8 +40,7 @@ export {
   requireControls,
   resolveFault,
 } from "./faults/faults.ts";
-export { drawLink, drawOne } from "./faults/random-targets.ts";
-export { datacentersIn, type Place, type Places } from "./faults/targets.ts";
+export { datacentersIn, drawLink, drawOne, type Place, type Places } from "./faults/targets.ts";
 export {
   FLUSH_MS_MAX,
   HOST_PAUSE_MS_DEFAULT,
@@ -50,11 +49,12 @@ export {
 } from "./limits.ts";
 export { linksFromStatus } from "./live/active-faults.ts";
 export { awaitReady } from "./live/await-ready.ts";
-export { runningNodes, withAdmin } from "./live/call-nodes.ts";
+export { type LocatedNode, locateNodes, runningNodes, withAdmin } from "./live/call-nodes.ts";
 export { catchUpNode } from "./live/catch-up-node.ts";
 export type { ChangeRun } from "./live/change-run.ts";
 export { type ClockOffset, measureClockOffset } from "./live/clock-offset.ts";
 export { type Answered, ClusterConnections } from "./live/cluster-connections.ts";
+export type { FoundNode, Site } from "./live/cluster-record.ts";
 export {
   addressesOf,
   type ClusterRecord,
@@ -80,9 +80,8 @@ export { inspectQueue } from "./live/inspect-queue.ts";
 export { type KvConnectUrls, kvConnectUrlsOf } from "./live/kv-connect-urls.ts";
 export { liveClock } from "./live/live-clock.ts";
 export { LiveCluster } from "./live/live-cluster.ts";
-export { type LocatedNode, locateNodes } from "./live/locate-nodes.ts";
 export type { NodeSettings } from "./live/node-settings.ts";
-export { addDatacenter } from "./live/processes/add-datacenter.ts";
+export { addDatacenter, removeDatacenter } from "./live/processes/change-datacenters.ts";
 export { createRecord, planCluster } from "./live/processes/cluster-plan.ts";
 export { findProcess } from "./live/processes/cluster-processes.ts";
 export { type ClustersToStop, findClustersToStop, type SkippedCluster } from "./live/processes/clusters-to-stop.ts";
@@ -94,23 +93,20 @@ export { findLeftovers } from "./live/processes/leftovers.ts";
 export { NODE_PROGRAM } from "./live/processes/node-process.ts";
 export { PROCESS_SITE } from "./live/processes/process-site.ts";
 export { writeClusterRecord } from "./live/processes/record-file.ts";
-export { removeDatacenter } from "./live/processes/remove-datacenter.ts";
 export { removePointers } from "./live/processes/started-clusters.ts";
 export { killNow, removeCluster, runningDatacenters, type StoppedCluster } from "./live/processes/stop-cluster.ts";
 export { TemporaryCluster, type TemporaryClusterOptions } from "./live/processes/temporary-cluster.ts";
-export { temporaryStartFolder } from "./live/processes/temporary-folder.ts";
+export { temporaryStartDirectory } from "./live/processes/temporary-directory.ts";
 export { watchCluster } from "./live/processes/watch-cluster.ts";
 export { promoteDatacenter } from "./live/promote-datacenter.ts";
 export { removeFromCluster } from "./live/remove-from-cluster.ts";
 export { isServing } from "./live/serving.ts";
-export type { FoundNode, Site } from "./live/site.ts";
 export { configureWan, readWanSettings } from "./live/wan-settings.ts";
 export { certifyLater } from "./operator/certificate.ts";
 export { ClusterPoller, type PolledCluster, type PolledStatus, summarizeStatus } from "./operator/cluster-poller.ts";
 export { findLeader } from "./operator/find-leader.ts";
 export { forceFailover } from "./operator/forced-failover.ts";
-export { memberStatusFrom } from "./operator/member-status.ts";
-export { moveRegion } from "./operator/move-region.ts";
+export { memberStatusFrom, moveRegion } from "./operator/move-region.ts";
 export type { FailoverOperator, Operator } from "./operator/operator.ts";
 export { reconcile } from "./operator/reconcile.ts";
 export { transferLeadershipTo } from "./operator/transfer-leadership.ts";

@@ -10,7 +10,6 @@ export { Land } from "./map/land.ts";
 export { layOutMap, type MapLayout, ringAround } from "./map/lay-out-map.ts";
 export { type LabelledPoint, type PlacedLabel, placeLabels } from "./map/place-labels.ts";
 export { type Markup, markup } from "./markup.ts";
-export { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "./number-format.ts";
 export { FindingList } from "./profile/finding-list.ts";
 export { type RegionColors, RegionLabel, RequestLine } from "./profile/labels.ts";
 export { RouteTable } from "./profile/route-table.ts";

@@ -1,8 +1,9 @@
 // A space-time diagram: a column per place, time downwards, and arrows for causality. It is not to scale, since local
 // and WAN hops differ a thousandfold: each instant has its own labelled row, and a longer wait has a larger gap.
+
+import { formatMs } from "@kvorum/base";
 import { type Point, roundTo100 } from "./geometry.ts";
 import { type Markup, markup } from "./markup.ts";
-import { formatMs } from "./number-format.ts";
 import { ScrollArea } from "./scroll-area.ts";
 import type { SpaceTime, SpaceTimeStep } from "./space-time.ts";
 

@@ -8,7 +8,6 @@ export type {
 export { formatExpectation } from "./expectation/verify-expectation.ts";
 export { type Fidelity, type FidelityRow, verifyFidelity } from "./fidelity/verify-fidelity.ts";
 export { type Acknowledgement, indexOf } from "./recording/acknowledged-writes.ts";
-export { BORDERLESS } from "./report/borderless.ts";
 export { type Comparison, compareReports } from "./report/compare.ts";
 export { isLinkAsConfigured, measureLinks } from "./report/links.ts";
 export type { RegionRow } from "./report/region-schema.ts";

@@ -21,7 +21,7 @@ const report = baselinesReport(
     { operation: "get_eventual", name: "eventual reads", ...roundsOf(4_000, 80_000, 90_000) },
   ],
   {
-    floors: {
+    baselines: {
       fdatasync: rateOf(3_000),
       lmdbPuts: ratesOf(2_000, 40_000, 60_000),
       echo: {

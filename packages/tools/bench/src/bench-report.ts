@@ -20,9 +20,9 @@ export interface Baselines {
  */
 export function baselinesReport(
   rounds: readonly SideRounds[],
-  { floors, skipped }: { readonly floors: Baselines; readonly skipped: readonly string[] },
+  { baselines, skipped }: { readonly baselines: Baselines; readonly skipped: readonly string[] },
 ): BenchReport {
-  const { fdatasync, lmdbPuts, echo } = floors;
+  const { fdatasync, lmdbPuts, echo } = baselines;
   return {
     beside: "floor",
     rows: [
@@ -31,7 +31,7 @@ export function baselinesReport(
           what: name,
           levels,
           rates: kvorum.map(medianRate),
-          floors: operation === "set" ? lmdbPuts : echo.messages,
+          baselines: operation === "set" ? lmdbPuts : echo.messages,
         }),
       ),
       rateRow("floor: 4 KiB append + fdatasync, alone", fdatasync, null),

@@ -25,12 +25,12 @@ export function comparedRows(options: {
   readonly what: string;
   readonly levels: readonly number[];
   readonly rates: readonly Rate[];
-  readonly floors: readonly Rate[] | null;
+  readonly baselines: readonly Rate[] | null;
 }): readonly BenchRow[] {
-  const { what, levels, rates, floors } = options;
+  const { what, levels, rates, baselines } = options;
   return levels.flatMap((inFlight, i) => {
     const rate = mustExist(rates[i], `${what} at ${inFlight}`);
-    const floor = floors === null ? null : mustExist(floors[i], `what stands beside ${what} at ${inFlight}`);
+    const floor = baselines === null ? null : mustExist(baselines[i], `what stands beside ${what} at ${inFlight}`);
     const name = `${what}, ${inFlight} in flight`;
     return [
       rateRow(name, rate, floor),

@@ -56,3 +56,10 @@ function rateFrom(histogram: Histogram, durationMs: number): Rate {
     p99Ms: histogram.getValueAtPercentile(99) / US_PER_MS,
   };
 }
+
+/** Resolves after `durationMs`. */
+export function pause(durationMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    setTimeout(resolve, durationMs);
+  });
+}

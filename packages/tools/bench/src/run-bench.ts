@@ -3,9 +3,8 @@
 
 import { type Baselines, baselinesReport } from "./bench-report.ts";
 import type { BenchReport } from "./bench-row.ts";
-import { buildGoClient } from "./etcd/build-go-client.ts";
-import { findEtcd, startEtcd } from "./etcd/start-etcd.ts";
-import { inTemporaryFolder } from "./in-temporary-folder.ts";
+import { buildGoClient, findEtcd, startEtcd } from "./etcd/start-etcd.ts";
+import { inTemporaryDirectory } from "./in-temporary-directory.ts";
 import {
   CLUSTER_FULL_PLAN,
   CLUSTER_OPERATIONS,
@@ -14,8 +13,8 @@ import {
   IN_FLIGHT_LEVELS,
   SIDE_BY_SIDE_QUICK_PLAN,
 } from "./limits.ts";
-import { measure, startTask } from "./process/child-process.ts";
 import { startClusterProgram, startEtcdProgram, startExecutable } from "./process/program-client.ts";
+import { measure, startTask } from "./process/run-task.ts";
 import { measureSideBySide, type SideBySide, type SideRounds } from "./side-by-side/measure-side-by-side.ts";
 import { sideBySideReport } from "./side-by-side/side-by-side-report.ts";
 import { type BenchOptions, startCluster } from "./start-cluster.ts";
@@ -35,15 +34,15 @@ const NO_ETCD =
  */
 export async function runBench(options: ClusterBenchOptions): Promise<BenchReport> {
   const { signal } = options.interruption;
-  return await inTemporaryFolder(signal, async (folder) => {
+  return await inTemporaryDirectory(signal, async (directory) => {
     const etcdVersion = findEtcd();
     if (etcdVersion === null) {
-      const floors = await measureFloors(folder, options);
-      return baselinesReport(await measureCluster({ peer: null }, options), { floors, skipped: [NO_ETCD] });
+      const baselines = await measureFloors(directory, options);
+      return baselinesReport(await measureCluster({ peer: null }, options), { baselines, skipped: [NO_ETCD] });
     }
-    const go = options.goClient ? await buildGoClient(folder, options) : null;
+    const go = options.goClient ? await buildGoClient(directory, options) : null;
     options.onProgress("starting three nodes of etcd");
-    await using etcd = await startEtcd(folder, signal);
+    await using etcd = await startEtcd(directory, signal);
     using peer = startEtcdProgram(etcd.url, signal);
     using goClient = go?.status === "built" ? startExecutable(go.program, etcd.url, signal) : null;
     const secondPeer = goClient === null ? undefined : { name: "etcd's Go client", client: goClient };
@@ -55,13 +54,13 @@ export async function runBench(options: ClusterBenchOptions): Promise<BenchRepor
   });
 }
 
-async function measureFloors(folder: string, { quick, interruption, onProgress }: BenchOptions): Promise<Baselines> {
+async function measureFloors(directory: string, { quick, interruption, onProgress }: BenchOptions): Promise<Baselines> {
   const { signal } = interruption;
   const windows = { levels: IN_FLIGHT_LEVELS, ...(quick ? FLOOR_QUICK_PLAN : FLOOR_FULL_PLAN) };
   onProgress("floor: append + fdatasync");
-  const fdatasync = await measure({ kind: "fdatasync", folder, windowMs: windows.windowMs }, signal);
+  const fdatasync = await measure({ kind: "fdatasync", directory, windowMs: windows.windowMs }, signal);
   onProgress("floor: LMDB put + flush");
-  const lmdbPuts = await measure({ kind: "lmdb_puts", folder, ...windows }, signal);
+  const lmdbPuts = await measure({ kind: "lmdb_puts", directory, ...windows }, signal);
   onProgress("floor: gRPC echo, in three forms");
   await using server = await startTask({ kind: "echo_server" }, signal);
   const echo = await measure({ kind: "echo", address: server.result, ...windows }, signal);

@@ -10,7 +10,7 @@ import { promisify } from "node:util";
 import { KvorumError } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
 import { type BenchReport, type BenchRow, rowOf } from "./bench-row.ts";
-import { inTemporaryFolder } from "./in-temporary-folder.ts";
+import { inTemporaryDirectory } from "./in-temporary-directory.ts";
 import { BULK_FULL_RECORDS, BULK_QUICK_RECORDS, BULK_RANDOM_BYTES } from "./limits.ts";
 import { type BenchOptions, startCluster } from "./start-cluster.ts";
 
@@ -32,19 +32,21 @@ export async function runBulkBench(options: BulkBenchOptions): Promise<BenchRepo
   const { recordCounts, quick, interruption } = options;
   const rows: BenchRow[] = [];
   for (const records of recordCounts.length > 0 ? recordCounts : [quick ? BULK_QUICK_RECORDS : BULK_FULL_RECORDS]) {
-    rows.push(...(await inTemporaryFolder(interruption.signal, (folder) => measureCommands(folder, records, options))));
+    rows.push(
+      ...(await inTemporaryDirectory(interruption.signal, (directory) => measureCommands(directory, records, options))),
+    );
   }
   return { beside: "flushed copy", rows, skipped: [] };
 }
 
 async function measureCommands(
-  folder: string,
+  directory: string,
   records: number,
   options: BulkBenchOptions,
 ): Promise<readonly BenchRow[]> {
   const { signal } = options.interruption;
   const size = `${records.toLocaleString("en-US")} records of 1 kB`;
-  const [input, output] = [join(folder, "input.ndjson"), join(folder, "output")];
+  const [input, output] = [join(directory, "input.ndjson"), join(directory, "output")];
   options.onProgress(`generating ${size}`);
   await pipeline(linesOf(records), createWriteStream(input, { flush: true }), { signal });
   await using cluster = await startCluster({ voters: 1 }, options);
@@ -55,8 +57,8 @@ async function measureCommands(
     options.onProgress(name);
     copiesMs.push(await timeMs(() => copyFlushed({ input, output }, signal)));
     await rm(output);
-    const words = [command, file, "--cluster", cluster.record.folder];
-    results.push({ name, value: await timeMs(() => runCli(words, records, options)) });
+    const args = [command, file, "--cluster", cluster.record.directory];
+    results.push({ name, value: await timeMs(() => runCli(args, records, options)) });
     await rm(output, { force: true });
   }
   return results.map((result) => rowOf({ ...result, unit: "ms", floor: medianOf(copiesMs) }));
@@ -82,13 +84,13 @@ function copyFlushed(
 
 /** @throws KvorumError internal — the command failed, or transferred fewer records */
 async function runCli(
-  words: readonly string[],
+  args: readonly string[],
   records: number,
   { cliProgram, interruption: { signal } }: BulkBenchOptions,
 ): Promise<void> {
   const failure = (found: string): KvorumError =>
-    new KvorumError("internal", `kvorum ${words[0]} of ${records} records failed: ${found.trim()}`);
-  const { stdout } = await promisify(execFile)(process.execPath, [cliProgram, ...words, "--json"], { signal }).catch(
+    new KvorumError("internal", `kvorum ${args[0]} of ${records} records failed: ${found.trim()}`);
+  const { stdout } = await promisify(execFile)(process.execPath, [cliProgram, ...args, "--json"], { signal }).catch(
     (error: Error & { readonly stdout?: string }) => {
       throw failure(error.stdout || error.message);
     },

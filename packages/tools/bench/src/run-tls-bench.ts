@@ -1,7 +1,7 @@
 // One run of `kvorum bench tls`: two clusters of three voters, with and without TLS, interleaved.
 import type { ClusterRecord } from "@kvorum/cluster";
 import type { BenchReport } from "./bench-row.ts";
-import { inTemporaryFolder } from "./in-temporary-folder.ts";
+import { inTemporaryDirectory } from "./in-temporary-directory.ts";
 import { CLUSTER_OPERATIONS, IN_FLIGHT_LEVELS, SIDE_BY_SIDE_FULL_PLAN, SIDE_BY_SIDE_QUICK_PLAN } from "./limits.ts";
 import { startClusterProgram } from "./process/program-client.ts";
 import { measureSideBySide } from "./side-by-side/measure-side-by-side.ts";
@@ -10,7 +10,7 @@ import { type BenchOptions, startCluster } from "./start-cluster.ts";
 
 export interface TlsBenchOptions extends BenchOptions {
   /** Writes the files of `kvorum cert` for the cluster. */
-  readonly writeCertificates: (folder: string, record: ClusterRecord) => Promise<unknown>;
+  readonly writeCertificates: (directory: string, record: ClusterRecord) => Promise<unknown>;
 }
 
 /**
@@ -19,10 +19,10 @@ export interface TlsBenchOptions extends BenchOptions {
  */
 export function runTlsBench(options: TlsBenchOptions): Promise<BenchReport> {
   const { quick, interruption, onProgress, writeCertificates } = options;
-  return inTemporaryFolder(interruption.signal, async (folder) => {
+  return inTemporaryDirectory(interruption.signal, async (directory) => {
     onProgress("starting two clusters of three datacenters");
     const provideCertificates = (record: ClusterRecord): Promise<string> =>
-      writeCertificates(folder, record).then(() => folder);
+      writeCertificates(directory, record).then(() => directory);
     await using encrypted = await startCluster({ voters: 3, provideCertificates }, options);
     await using plain = await startCluster({ voters: 3 }, options);
     using kvorum = startClusterProgram(encrypted.record, interruption.signal);

@@ -2,10 +2,41 @@
 // layers: the caller disposes; the guard, a small process that outlives this one, removes leftovers however this one
 // exits; and the next start removes them if the guard was killed too. This replaces testcontainers' Ryuk, whose image
 // cannot be pulled everywhere (`withAutoCleanup(true)` on a KvorumContainer enables Ryuk as well).
+
+import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { type Guard, startGuard } from "./guard.ts";
+import { once } from "node:events";
+import { Socket } from "node:net";
+import { fileURLToPath } from "node:url";
 import { currentOwner } from "./owner.ts";
 import { CLAIM_LABEL, OWNER_LABEL, removeClaimed, removeLeftovers } from "./removal.ts";
+
+const GUARD_PROGRAM = fileURLToPath(new URL("./guard-process.ts", import.meta.url));
+
+export interface Guard {
+  /** Stops the guard without removing anything. */
+  stop(): void;
+}
+
+/**
+ * Starts the guard of a claim: guard-process.ts, at the other end of a pipe that breaks when this process ends.
+ * @throws Error — the process cannot be started
+ */
+async function startGuard(claim: string): Promise<Guard> {
+  // In a session of its own: a Ctrl-C that ends this process must not end the guard.
+  const child = spawn(process.execPath, [GUARD_PROGRAM, claim], {
+    detached: true,
+    stdio: ["pipe", "ignore", "ignore"],
+    windowsHide: true,
+  });
+  await once(child, "spawn");
+  // Neither the guard nor the pipe to it keeps this process alive.
+  child.unref();
+  if (child.stdin instanceof Socket) {
+    child.stdin.unref();
+  }
+  return { stop: () => void child.kill() };
+}
 
 const ID_BYTES = 6;
 

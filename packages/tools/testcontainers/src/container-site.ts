@@ -26,7 +26,7 @@ export function recordOf(parts: ContainerClusterParts): ClusterRecord {
   const { id, topology, seed, accessToken, datacenters } = parts;
   return {
     id,
-    folder: join(tmpdir(), `kvorum-containers-${id}`),
+    directory: join(tmpdir(), `kvorum-containers-${id}`),
     keepsData: false,
     startedAtMs: 0,
     launcherPid: process.pid,
@@ -66,7 +66,7 @@ function siteOf({ emulatedWan, datacenters }: ContainerClusterParts): Site {
       await started(datacenter).wipe();
       await catchUpNode(record, datacenter);
     },
-    dataFolderOf: () => null,
+    dataDirectoryOf: () => null,
     reread: (record) => record,
     saveMembership: async () => undefined,
   };

@@ -1,7 +1,7 @@
 // The image that the containers run. It is in no registry: if missing, it is built locally from the running kvorum.
 import { extname, join } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { KVORUM_FOLDER } from "@kvorum/runtime/files";
+import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
 import { GenericContainer, getContainerRuntimeClient, ImageName } from "testcontainers";
 import manifest from "../../../../package.json" with { type: "json" };
 
@@ -34,7 +34,7 @@ export async function ensureImage(image: string): Promise<void> {
 
 async function buildImage(): Promise<void> {
   const { BASE_IMAGE } = process.env;
-  await GenericContainer.fromDockerfile(KVORUM_FOLDER, DOCKERFILE)
+  await GenericContainer.fromDockerfile(KVORUM_DIRECTORY, DOCKERFILE)
     .withBuildArgs(BASE_IMAGE === undefined ? {} : { BASE_IMAGE })
     .build(IMAGE_DEFAULT, { deleteOnExit: false });
 }
@@ -47,7 +47,7 @@ export async function explainStartFailure(error: unknown, image: string): Promis
   }
   const message =
     image === IMAGE_DEFAULT
-      ? `image ${image} cannot be built from ${join(KVORUM_FOLDER, DOCKERFILE)}; without a registry set BASE_IMAGE`
+      ? `image ${image} cannot be built from ${join(KVORUM_DIRECTORY, DOCKERFILE)}; without a registry set BASE_IMAGE`
       : `image ${image} is not on this machine and cannot be pulled; without KVORUM_IMAGE kvorum builds its own`;
   return new KvorumError("invalid_argument", message, { cause: error });
 }

@@ -7,15 +7,29 @@ import { randomBytes } from "node:crypto";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { awaitReady } from "@kvorum/cluster";
 import { datacentersOf, findPreset, PRESET_NAMES, regionOf, type Topology } from "@kvorum/wan";
-import { getContainerRuntimeClient, RandomPortGenerator, StartedNetwork } from "testcontainers";
+import {
+  GenericContainer,
+  getContainerRuntimeClient,
+  type PortWithBinding,
+  RandomPortGenerator,
+  StartedNetwork,
+  type StartedTestContainer,
+  Wait,
+} from "testcontainers";
 import { Claim } from "./claim.ts";
 import { recordOf } from "./container-site.ts";
-import { startDatacenter } from "./datacenter-container.ts";
 import { onFreePorts } from "./free-ports.ts";
 import { ensureImage, explainStartFailure, kvorumImage } from "./image.ts";
-import { ACCESS_TOKEN_BYTES, CLUSTER_READY_TIMEOUT_MS } from "./limits.ts";
+import {
+  ACCESS_TOKEN_BYTES,
+  CLUSTER_READY_TIMEOUT_MS,
+  CONTAINER_START_TIMEOUT_MS,
+  HTTP_PORT,
+  UNPROTECTED,
+} from "./limits.ts";
 import { StartedDatacenter } from "./started-datacenter.ts";
 import { StartedKvorumCluster } from "./started-kvorum-cluster.ts";
+import { topologyFile } from "./topology-file.ts";
 
 export interface KvorumClusterOptions {
   /** A preset's name (deploy, local, three-continents), or a topology from `parseTopology()`. Default: deploy. */
@@ -132,4 +146,34 @@ async function createNetwork({ id, labels }: Claim): Promise<StartedNetwork> {
     Labels: { ...labels, "org.testcontainers": "true" },
   });
   return new StartedNetwork(client, name, network);
+}
+
+export interface DatacenterContainerOptions {
+  readonly image: string;
+  readonly datacenter: DatacenterId;
+  readonly topology: Topology;
+  /** KVORUM_… variables on top of topology and datacenter. */
+  readonly environment: Readonly<Record<string, string>>;
+  readonly labels: Readonly<Record<string, string>>;
+  /** The network on which peers reach it by name. */
+  readonly network: StartedNetwork;
+  readonly ports: readonly PortWithBinding[];
+}
+
+/** Resolves once the datacenter answers, with or without a leader. */
+function startDatacenter(options: DatacenterContainerOptions): Promise<StartedTestContainer> {
+  const { image, datacenter, environment, labels, network, ports } = options;
+  const { target, content } = topologyFile(options.topology);
+  // testcontainers puts a container with aliases on the default network as well, and maps its ports there.
+  return new GenericContainer(image)
+    .withCopyContentToContainer([{ target, content }])
+    .withEnvironment({ ...UNPROTECTED, ...environment, KVORUM_TOPOLOGY: target, KVORUM_DATACENTER: datacenter })
+    .withLabels({ ...labels })
+    .withNetwork(network)
+    .withNetworkAliases(datacenter)
+    .withExposedPorts(...ports)
+    .withWaitStrategy(Wait.forHttp("/healthz", HTTP_PORT))
+    .withStartupTimeout(CONTAINER_START_TIMEOUT_MS)
+    .withAutoCleanup(false)
+    .start();
 }

@@ -173,7 +173,7 @@ export class StartedKvorumCluster implements AsyncDisposable {
 
   /** Removes containers, data and network. Containers that joined the network must have left it. */
   async stop(): Promise<void> {
-    await rm(this.#record.folder, { recursive: true, force: true });
+    await rm(this.#record.directory, { recursive: true, force: true });
     await this.#claim.removeAll();
   }
 

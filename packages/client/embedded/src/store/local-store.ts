@@ -12,7 +12,7 @@ import {
   openMemoryStores,
   type Stores,
 } from "@kvorum/storage";
-import { FOLDER_SETTINGS, MEMORY_SETTINGS } from "../limits.ts";
+import { DIRECTORY_SETTINGS, MEMORY_SETTINGS } from "../limits.ts";
 import { LOCAL_DATACENTER } from "./local-replica.ts";
 import { SharedReplica, untilRecovered } from "./shared-replica.ts";
 
@@ -54,7 +54,7 @@ export async function openFolderReplica(
 ): Promise<{ readonly submitter: Submitter; readonly replica: SharedReplica }> {
   const path = await realPathOf(directory);
   for (;;) {
-    const opening = open.get(path) ?? openFolder(path);
+    const opening = open.get(path) ?? openDirectory(path);
     const replica = await opening;
     if (open.get(path) === opening) {
       return { submitter: await joinWhenRecovered(replica), replica };
@@ -63,7 +63,7 @@ export async function openFolderReplica(
   }
 }
 
-function openFolder(path: string): Promise<SharedReplica> {
+function openDirectory(path: string): Promise<SharedReplica> {
   const opening = openReplicaIn(path);
   open.set(path, opening);
   opening.catch(() => open.delete(path));
@@ -87,7 +87,7 @@ async function openReplicaIn(path: string): Promise<SharedReplica> {
       .finally(() => closing.delete(path));
     closing.set(path, closed);
   };
-  const replica = await SharedReplica.open({ openStores, settings: FOLDER_SETTINGS, onEnd });
+  const replica = await SharedReplica.open({ openStores, settings: DIRECTORY_SETTINGS, onEnd });
   if (!process.listeners("exit").includes(closeAllAtExit)) {
     process.on("exit", closeAllAtExit);
   }

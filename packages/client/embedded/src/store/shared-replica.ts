@@ -2,15 +2,14 @@
 // state from the checkpoint and the log; operations wait meanwhile.
 
 import { randomBytes } from "node:crypto";
-import { bytesToHex, KvorumError, parseClientId } from "@kvorum/base";
-import type { ClientContext, Operation, Outcome } from "@kvorum/kv";
-import { isStateCorrupt, type Replica, type ReplicaSettings } from "@kvorum/replica";
+import { bytesToHex, KvorumError, parseClientId, WeightedSemaphore } from "@kvorum/base";
+import type { ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
+import { isStateCorrupt, type Replica, type ReplicaSettings, sizeOfWrite } from "@kvorum/replica";
 import type { Stores } from "@kvorum/storage";
-import { TIMEOUT_MS_DEFAULT } from "../limits.ts";
+import { IN_FLIGHT_BYTES_MAX, OPERATION_BYTES_MIN, TIMEOUT_MS_DEFAULT } from "../limits.ts";
 import { createLocalClock } from "./local-clock.ts";
 import { LOCAL_REGION, openLocalReplica } from "./local-replica.ts";
 import { LocalSubmitter } from "./local-submitter.ts";
-import { createQueueingGateway } from "./queueing-gateway.ts";
 
 const CLIENT_ID_BYTES = 16;
 
@@ -177,4 +176,28 @@ async function openReplica(
     await stores.close().catch(() => undefined); // the first error is the cause
     throw error;
   }
+}
+
+/**
+ * A replica refuses operations when it is overloaded. A store's callers are in this process, so they wait instead.
+ * An operation's timeout starts when it leaves the queue.
+ */
+function createQueueingGateway(replica: Gateway): Gateway {
+  const queue = new WeightedSemaphore(IN_FLIGHT_BYTES_MAX);
+  return {
+    submit(operation, context, onOutcome) {
+      // Long polls would occupy a slot, and a lease must be renewed in time.
+      if (operation.kind === "watch" || operation.kind === "queue") {
+        replica.submit(operation, context, onOutcome);
+        return;
+      }
+      const sizeBytes = Math.max(OPERATION_BYTES_MIN, operation.kind === "commit" ? sizeOfWrite(operation.write) : 0);
+      queue.enter(sizeBytes, () =>
+        replica.submit(operation, context, (outcome) => {
+          onOutcome(outcome);
+          queue.leave(sizeBytes);
+        }),
+      );
+    },
+  };
 }

@@ -22,7 +22,7 @@ export interface HookConfig {
   /** A file of PortTable, which the supervisor keeps current. */
   readonly portTablePath: string;
   /** The cluster's files, which the application's watchers should not see. */
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly runsCron: boolean;
 }
 

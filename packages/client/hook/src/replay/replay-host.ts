@@ -1,5 +1,6 @@
 // One thread of an application that `kvorum races` has started: its servers take only replayed requests, and nothing leaves it.
 
+import { Buffer } from "node:buffer";
 import { deno, programName } from "../dev/deno-api.ts";
 import type { HttpObserver, ReceivedRequest, ServerAddress } from "../dev/hook-parts.ts";
 import { installPatches, type OpenDatabase } from "../dev/install-patches.ts";
@@ -11,8 +12,42 @@ import { ServerPorts } from "../dev/server-ports.ts";
 import { SupervisorLink } from "../dev/supervisor-link.ts";
 import { pinOpenKv } from "../install-open-kv.ts";
 import { isolate } from "./isolate.ts";
-import { findSavedFetch, responseOf } from "./recorded-fetch.ts";
 import { REPLAY_HEADER, type ReceivedResponse, ServerClient } from "./send-request.ts";
+
+const STATUSES_WITHOUT_BODY = [204, 205, 304];
+
+/**
+ * Answers an outbound fetch from the recording.
+ * The closest match first: a URL may hold an id or a port that differs in the replay.
+ * @param own those of the request that is being replayed, the unused ones first
+ */
+function findSavedFetch(
+  { method, url }: FetchTarget,
+  own: readonly SavedFetch[],
+  all: readonly SavedFetch[],
+): SavedFetch | undefined {
+  const find = (fetches: readonly SavedFetch[], ...parts: readonly ("href" | "origin" | "hostname" | "pathname")[]) =>
+    fetches.find((saved) => saved.method === method && parts.every((part) => new URL(saved.url)[part] === url[part]));
+  return (
+    find(own, "href") ??
+    find(all, "href") ??
+    find(own, "hostname", "pathname") ??
+    find(all, "origin", "pathname") ??
+    find(own, "origin")
+  );
+}
+
+/** @throws TypeError — as the recorded fetch did */
+function responseOf({ status, headers, body }: SavedFetch, url: URL): Response {
+  if (status === null) {
+    throw new TypeError("fetch failed");
+  }
+  const content = STATUSES_WITHOUT_BODY.includes(status) ? null : Buffer.from(body ?? "", "base64");
+  // The recorded body is already decompressed.
+  const kept = headers.flatMap(([name, value]) => (/^content-(?:encoding|length)$/.test(name) ? [] : [[name, value]]));
+  const response = new Response(content, { status, headers: kept as [string, string][] });
+  return Object.defineProperty(response, "url", { value: url.href });
+}
 
 export interface ReplayHostOptions {
   readonly openDatabase: OpenDatabase;

@@ -20,7 +20,7 @@ const DEPENDENCY = /^https?:|[\\/](?:node_modules|deno[\\/]npm|vendor[\\/](?:jsr
 /** The name of a package without its scope, in the path or URL of one of its files. */
 const PACKAGE =
   /.*(?:node_modules|jsr\.io|deno\.land\/x|esm\.sh|npm[\\/][^\\/]+)[\\/](?:@[^\\/]+[\\/])?(?<name>[^\\/@]+)/;
-const OWN_FILE = /^(?<packages>.*[\\/]packages[\\/])(?:sdk[\\/]src|kvorum[\\/]dist)[\\/]/;
+const OWN_FILE = /^(?<packages>.*[\\/]packages[\\/])(?:client[\\/]sdk[\\/]src|kvorum[\\/]dist)[\\/]/;
 
 /** The preload of `kvorum dev` is a second copy of kvorum in the process. Coverage tools leave out a file named like a test. */
 export const PRELOAD_SUFFIX = ".kvorum-preload.test.cjs";

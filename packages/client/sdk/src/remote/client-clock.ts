@@ -1,4 +1,8 @@
 // Time as the remote client sees it: the system's in production, virtual time on a simulated cluster.
+import { realTime } from "@kvorum/runtime";
+
+/** The production clock. It keeps running while a test runner fakes timers. */
+export const SYSTEM_CLOCK: ClientClock = createClientClock({ ...realTime, performance: { now: realTime.nowMs } });
 
 /** Harmless after the timer has fired. */
 export type CancelTimer = () => void;

@@ -2,7 +2,12 @@
 import type { AtomicWrite, Mutation, Operation, Outcome } from "@kvorum/kv";
 import type { Attempts } from "./attempts.ts";
 import type { CancelTimer } from "./client-clock.ts";
-import type { Session } from "./session.ts";
+
+/** The session on which an operation awaits its response. */
+interface AwaitedSession {
+  readonly datacenter: string;
+  forget(pending: PendingOperation, options: { readonly overdue: boolean }): void;
+}
 
 /** Mutable; owned by the RemoteSubmitter that made it. */
 export class PendingOperation {
@@ -20,7 +25,7 @@ export class PendingOperation {
   /** Place in the client's sequence of commits; null for anything else, and while a commit is queued. */
   sequence: number | null = null;
   /** The session on which it awaits a response, and its id there. */
-  session: Session | null = null;
+  session: AwaitedSession | null = null;
   requestId = 0;
   /** A write that may have been applied without an acknowledgement. */
   outcomeUnknown = false;

@@ -21,7 +21,6 @@ import {
   RETRY_PAUSE_MS_MIN,
   SESSION_IDLE_MS,
 } from "../limits.ts";
-import { pause } from "../polling.ts";
 import type { Submitter } from "../submitter.ts";
 import { Attempts } from "./attempts.ts";
 import type { CancelTimer, ClientClock } from "./client-clock.ts";
@@ -36,6 +35,7 @@ import {
 } from "./failure.ts";
 import { OperationQueue } from "./operation-queue.ts";
 import { changesData, isPoll, nameOfOperation, PendingOperation } from "./pending-operation.ts";
+import { pause } from "./polling.ts";
 import type { RemoteDatacenter } from "./remote-datacenter.ts";
 import { ResponsiveClock } from "./responsive-clock.ts";
 import type { Router } from "./router.ts";

@@ -15,7 +15,7 @@ import { createVersionstamp } from "@kvorum/keyspace";
 import { decodeCommand } from "../codec/command-codec.ts";
 import { clusterVersionOf, decodePayload } from "../codec/payload-codec.ts";
 import { DEDUP_CLIENTS_MAX } from "../limits.ts";
-import type { AppliedPosition } from "../operations/command.ts";
+import type { AppliedPosition, AtomicWrite, Command } from "../operations/command.ts";
 import type { AppliedCommand, AppliedEntry, CommittedEntry } from "../operations/entry.ts";
 import {
   type AppliedState,
@@ -28,11 +28,14 @@ import {
 import { DatabaseStage } from "../state/database-stage.ts";
 import type { StateReader, StateWriter } from "../state/state-access.ts";
 import { firstDueAtMs } from "../state/timers.ts";
-import { applyCommand } from "./apply-command.ts";
-import type { EntryChanges } from "./apply-context.ts";
+import type { ApplyContext, EntryChanges } from "./apply-context.ts";
+import { applyWrite } from "./apply-write.ts";
+import { dropDatabase } from "./database-lifetime.ts";
 import { type DedupStage, DedupTable } from "./dedup.ts";
 import { formatDigest, nextDigest } from "./digest.ts";
+import { applyQueueStep } from "./queue.ts";
 import { rewind } from "./rewind.ts";
+import { sweep } from "./sweep.ts";
 import { ChecksummedWriter } from "./write-checksum.ts";
 
 /** Entries applied in a transaction that may still fail. */
@@ -212,4 +215,36 @@ function applyEntry(
     databases.endEntry((key, row) => writer.count(key, row));
   }
   return { commands, ...changes, queuesChanged: [...changes.queuesChanged] };
+}
+
+/** Applies one command of an entry, or returns its deduplicated result. */
+function applyCommand(context: ApplyContext, dedup: DedupStage, command: Command): AppliedCommand {
+  switch (command.kind) {
+    case "write":
+      return applyOnce(context, dedup, command.write);
+    case "queue": {
+      const deliveries = applyQueueStep(context, command.database, command.step);
+      return { commitId: null, result: { kind: "queue", deliveries }, repeated: false };
+    }
+    case "sweep":
+      sweep(context);
+      return { commitId: null, result: { kind: "done" }, repeated: false };
+    case "drop_database":
+      dropDatabase(context, command.database);
+      return { commitId: null, result: { kind: "done" }, repeated: false };
+  }
+}
+
+/** A retried write is applied only once. */
+function applyOnce(context: ApplyContext, dedup: DedupStage, write: AtomicWrite): AppliedCommand {
+  const { commitId } = write;
+  const known = commitId === null ? undefined : dedup.recall(commitId, context.versionstamp);
+  if (known !== undefined) {
+    return { commitId, result: known, repeated: true };
+  }
+  const result = applyWrite(context, write);
+  if (commitId !== null) {
+    dedup.remember(commitId, result);
+  }
+  return { commitId, result, repeated: false };
 }

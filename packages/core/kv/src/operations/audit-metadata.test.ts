@@ -3,8 +3,8 @@ import { AUDIT_CALL_SITE_LENGTH_MAX, AUDIT_CLIENT_NAME_LENGTH_MAX, AUDIT_SEQUENC
 import { validateOperation } from "../validation/validate.ts";
 import type { AuditMetadata } from "./audit-metadata.ts";
 
-function validate(words: Partial<AuditMetadata>): void {
-  const audit = { clientId: null, clientName: "", callSite: "", acknowledged: [], seen: null, ...words };
+function validate(metadata: Partial<AuditMetadata>): void {
+  const audit = { clientId: null, clientName: "", callSite: "", acknowledged: [], seen: null, ...metadata };
   validateOperation({ kind: "read", ranges: [], consistency: { level: "eventual" }, timeoutMs: 1, audit });
 }
 
@@ -27,6 +27,6 @@ test.each<readonly [string, Partial<AuditMetadata>]>([
   ["more ranges", { acknowledged: ranges(AUDIT_SEQUENCE_RANGES_MAX + 1) }],
   ["a range that begins at 0", { acknowledged: [{ first: 0, last: 1 }] }],
   ["a range that ends before it begins", { acknowledged: [{ first: 2, last: 1 }] }],
-])("audit words: %s is refused", (_name, words) => {
-  expect(() => validate(words)).toThrow(expect.objectContaining({ code: "invalid_argument" }));
+])("audit words: %s is refused", (_name, metadata) => {
+  expect(() => validate(metadata)).toThrow(expect.objectContaining({ code: "invalid_argument" }));
 });

@@ -8,7 +8,7 @@ import {
   AUDIT_SEQUENCE_RANGES_MAX,
   SEQUENCE_MAX,
 } from "../limits.ts";
-import type { Bookmark } from "./operation.ts";
+import type { Bookmark } from "./read.ts";
 import { refuse } from "./refuse.ts";
 import type { SequenceRange } from "./sequence-ranges.ts";
 
@@ -51,11 +51,11 @@ export function seenAfter(seen: Bookmark | null, versionstamp: Versionstamp): Bo
 }
 
 /** @throws KvorumError invalid_argument — longer than a replica stores */
-export function validateAuditMetadata(words: AuditMetadata | undefined): void {
-  if (words === undefined) {
+export function validateAuditMetadata(metadata: AuditMetadata | undefined): void {
+  if (metadata === undefined) {
     return;
   }
-  const { clientName, callSite, acknowledged } = words;
+  const { clientName, callSite, acknowledged } = metadata;
   if (callSite.length > AUDIT_CALL_SITE_LENGTH_MAX) {
     refuse(`a call site has at most ${AUDIT_CALL_SITE_LENGTH_MAX} characters, found ${callSite.length}`);
   }

@@ -1,5 +1,5 @@
 // The state machine's domain types: commands and their results.
-import type { ClientId, Epoch, LogIndex, WallMs } from "@kvorum/base";
+import { type ClientId, createWallMs, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";
 import type { EncodedValue, Versionstamp } from "@kvorum/keyspace";
 
 export type { EncodedValue, ValueEncoding } from "@kvorum/keyspace";
@@ -125,4 +125,24 @@ export type CommandResult =
 export interface AppliedPosition {
   readonly epoch: Epoch;
   readonly index: LogIndex;
+}
+
+/** The expiries and delivery times of a write that its client gave as durations. */
+export function hasTimes({ mutations, enqueues = [] }: Pick<AtomicWrite, "mutations" | "enqueues">): boolean {
+  return enqueues.length > 0 || mutations.some((mutation) => "expireAtMs" in mutation);
+}
+
+/** @param resolve gives the time that is a duration from now */
+export function withTimesFrom(
+  write: AtomicWrite,
+  fromMs: WallMs,
+  resolve: (durationMs: number) => number,
+): AtomicWrite {
+  const resolved = (atMs: WallMs): WallMs =>
+    createWallMs(Math.min(Number.MAX_SAFE_INTEGER, Math.max(1, Math.ceil(resolve(atMs - fromMs)))));
+  const mutations = write.mutations.map((mutation) =>
+    "expireAtMs" in mutation ? { ...mutation, expireAtMs: resolved(mutation.expireAtMs) } : mutation,
+  );
+  const enqueues = write.enqueues?.map((enqueue) => ({ ...enqueue, deliverAtMs: resolved(enqueue.deliverAtMs) }));
+  return { ...write, mutations, ...(enqueues && { enqueues }) };
 }

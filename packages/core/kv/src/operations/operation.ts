@@ -1,16 +1,16 @@
 // Client requests and their outcomes: the same on the session stream, between nodes and in the simulator.
-import type { DatacenterId, Epoch, ErrorCode, LogIndex, Region, WallMs } from "@kvorum/base";
+import type { DatacenterId, ErrorCode, Region, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { AuditMetadata, ClientSource } from "./audit-metadata.ts";
 import type { AtomicWrite, Delivery, QueueStep } from "./command.ts";
-import type { KvEntry, ReadRange } from "./read.ts";
+import type { Bookmark, KvEntry, ReadRange } from "./read.ts";
 import type { TraceContext } from "./trace-context.ts";
 
-/** The log position that a session has seen, including its lineage. */
-export interface Bookmark {
-  readonly epoch: Epoch;
-  readonly index: LogIndex;
-}
+/**
+ * The media type with which kvorum's client and a node use the KV Connect metadata exchange to resolve a database URL
+ * to the cluster's gRPC ports.
+ */
+export const DISCOVERY_MEDIA_TYPE = "application/vnd.kvorum.directions+json";
 
 /** The consistency level of a read. */
 export type Consistency =
@@ -144,4 +144,25 @@ export interface ClientContext {
 /** A node's gateway: accepts any operation from any client at any node, and responds exactly once. */
 export interface Gateway {
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void;
+}
+
+/**
+ * Lets a client that knows the leader send leader-only operations directly to it.
+ * Whether only the leader can serve it. An empty session read validates its bookmark, and the leader knows of the
+ * latest failover.
+ */
+export function isForLeader(operation: Operation): boolean {
+  switch (operation.kind) {
+    case "read": {
+      const { consistency, ranges } = operation;
+      return consistency.level === "strong" || (consistency.level === "session" && ranges.length === 0);
+    }
+    case "watch":
+      return operation.consistency.level === "strong";
+    case "commit":
+    case "queue":
+    case "list_databases":
+    case "drop_database":
+      return true;
+  }
 }

@@ -1,5 +1,5 @@
-// The request and result types of a read: keys and values in their stored encoding.
-import type { WallMs } from "@kvorum/base";
+// The request and result types of a read, with keys and values in their stored encoding, and a session's bookmark.
+import type { Epoch, LogIndex, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { EncodedValue } from "./command.ts";
 
@@ -19,4 +19,10 @@ export interface KvEntry {
   readonly versionstamp: Versionstamp;
   /** Only for a read `withExpiry`. */
   readonly expireAtMs?: WallMs;
+}
+
+/** The log position that a session has seen, including its lineage. */
+export interface Bookmark {
+  readonly epoch: Epoch;
+  readonly index: LogIndex;
 }

@@ -1,6 +1,7 @@
 // A watch as a series of long polls: detects changes, and builds the next poll so that results are monotonic.
 import { isSameVersion, partsOfVersionstamp, type Versionstamp } from "@kvorum/keyspace";
-import type { Bookmark, Operation, Outcome } from "./operation.ts";
+import type { Operation, Outcome } from "./operation.ts";
+import type { Bookmark } from "./read.ts";
 
 export type WatchOperation = Extract<Operation, { readonly kind: "watch" }>;
 type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;

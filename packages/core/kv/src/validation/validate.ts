@@ -1,13 +1,13 @@
 // The gateway's validation of an operation against the limits of the data model; later stages trust it. Error messages
 // match Deno's (ext/kv), where Deno has one.
-import { KEY_READ_BYTES_MAX, READ_ENTRIES_MAX, READ_RANGES_MAX, WATCH_KEYS_MAX } from "@kvorum/keyspace";
-import { STALENESS_MS_MAX } from "../limits.ts";
+import { KEY_READ_BYTES_MAX, POSITION_MAX, READ_ENTRIES_MAX, READ_RANGES_MAX, WATCH_KEYS_MAX } from "@kvorum/keyspace";
+import { QUEUE_DELIVERIES_MAX, QUEUE_TAKE_MESSAGES_MAX, STALENESS_MS_MAX, UINT32_MAX } from "../limits.ts";
 import { validateAuditMetadata } from "../operations/audit-metadata.ts";
+import type { DeliveryId, QueueStep } from "../operations/command.ts";
 import type { Consistency, Operation } from "../operations/operation.ts";
 import type { ReadRange } from "../operations/read.ts";
 import { refuse } from "../operations/refuse.ts";
 import { validateDatabaseName } from "./validate-database.ts";
-import { validateQueueStep } from "./validate-queue.ts";
 import { validateAtomicWrite } from "./validate-write.ts";
 
 /**
@@ -93,5 +93,34 @@ function validateWatch({ keys, seen, consistency }: Extract<Operation, { readonl
 function validateReadKey(key: Uint8Array): void {
   if (key.length > KEY_READ_BYTES_MAX) {
     refuse(`Key too large for read (max ${KEY_READ_BYTES_MAX} bytes)`);
+  }
+}
+
+/** @throws KvorumError invalid_argument — a count outside the limits, or an invalid delivery id */
+function validateQueueStep(step: QueueStep): void {
+  switch (step.kind) {
+    case "take":
+      validateCount("messagesMax", step.messagesMax, QUEUE_TAKE_MESSAGES_MAX);
+      break;
+    case "keep":
+    case "finish":
+      if (step.deliveries.length > QUEUE_DELIVERIES_MAX) {
+        refuse(`Too many deliveries (max ${QUEUE_DELIVERIES_MAX})`);
+      }
+      step.deliveries.forEach(validateDeliveryId);
+      break;
+  }
+}
+
+function validateDeliveryId({ position, delivery }: DeliveryId): void {
+  if (!Number.isInteger(position) || position < 0 || position > POSITION_MAX) {
+    refuse(`a message's position is an integer in 0..${POSITION_MAX}, found ${position}`);
+  }
+  validateCount("delivery", delivery, UINT32_MAX);
+}
+
+function validateCount(name: string, count: number, max: number): void {
+  if (!Number.isInteger(count) || count < 1 || count > max) {
+    refuse(`${name} is an integer in 1..${max}, found ${count}`);
   }
 }

@@ -93,8 +93,8 @@ export class Applier {
   #applyKeeping(entry: Entry): VisibleEntry {
     const { position } = this;
     const { staged, rows } = this.#store.transact((writer) => {
-      const keeping = new UndoRowsWriter(writer);
-      return { staged: this.#machine.stage(keeping, [entry]), rows: keeping.rows };
+      const undoWriter = new UndoRowsWriter(writer);
+      return { staged: this.#machine.stage(undoWriter, [entry]), rows: undoWriter.rows };
     });
     staged.commit();
     const sizeBytes = rows.reduce(

@@ -15,11 +15,39 @@ import type { CommitTimes } from "../log/commit-times.ts";
 import type { ReadObserver, ReplicaObserver } from "../observer.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
+import type { AppliedCommands } from "../requests/command-queue.ts";
 import type { LeaderView, Router } from "../requests/router.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
-import { Acknowledgements } from "./acknowledgements.ts";
 import type { Applier, VisibleEntry } from "./applier.ts";
+
+/**
+ * Holds back commit results while the leader lacks the region lease. An applied commit may still be lost to a later
+ * epoch, so a region that may have been replaced must not acknowledge it.
+ * Applied entries with unacknowledged commits, in log order. Each is relevant only until its requests' deadlines.
+ */
+class Acknowledgements {
+  #held: AppliedCommands[] = [];
+
+  add(applied: AppliedCommands): void {
+    this.#held.push(applied);
+  }
+
+  /** Called when the epoch ends: its applied commits are answered elsewhere. */
+  drop(): void {
+    this.#held = [];
+  }
+
+  /** Removes and returns all held entries, in log order; none while the region may not serve. */
+  take(mayServe: boolean): readonly AppliedCommands[] {
+    if (!mayServe || this.#held.length === 0) {
+      return [];
+    }
+    const taken = this.#held;
+    this.#held = [];
+    return taken;
+  }
+}
 
 type TimedEntry = Omit<VisibleEntry, "term" | "former" | "digest" | "queuesChanged"> & {
   readonly commitAtMs: InstantMs;

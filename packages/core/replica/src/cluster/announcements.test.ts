@@ -18,7 +18,7 @@ function lineageTo(epoch: number): Lineage {
 }
 
 function startInEpoch(epoch: number, { knowsItsEpoch = true } = {}) {
-  const line = new SourceRanking();
+  const ranking = new SourceRanking();
   const told: string[] = [];
   const wanted: RoleChange[] = [];
   const lineage = lineageTo(epoch);
@@ -29,10 +29,10 @@ function startInEpoch(epoch: number, { knowsItsEpoch = true } = {}) {
     membership: membership as unknown as AnnouncementsOptions["membership"],
     log: { lineage: { epoch: createEpoch(epoch), promised: null, resetting: false } },
     transport: { send: (to, message) => told.push(`${to} ${message.kind}`) },
-    line,
+    ranking,
     want: (change) => wanted.push(change) > 0,
   });
-  return { announcements, told, wanted, line };
+  return { announcements, told, wanted, ranking };
 }
 
 test("Announcements: an announcement of a later epoch makes a replica join it, and names its source", () => {
@@ -42,10 +42,10 @@ test("Announcements: an announcement of a later epoch makes a replica join it, a
 });
 
 test("Announcements: the announcer is a source again, even if it just rejected this replica", () => {
-  const { announcements, line } = startInEpoch(0);
-  line.failed(A, at(0));
+  const { announcements, ranking } = startInEpoch(0);
+  ranking.failed(A, at(0));
   announcements.take(A, { lineage: lineageTo(1), voters: [A] }, at(1));
-  expect(line.first([A, B])).toBe(A);
+  expect(ranking.first([A, B])).toBe(A);
 });
 
 test("Announcements: a message from a later epoch triggers a query, not a join", () => {

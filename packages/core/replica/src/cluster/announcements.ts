@@ -19,7 +19,7 @@ export interface AnnouncementsOptions {
   readonly log: Pick<LogStore, "lineage">;
   readonly transport: Pick<PeerTransport, "send">;
   /** This replica's candidate sources. */
-  readonly line: { answered(source: DatacenterId): void };
+  readonly ranking: { answered(source: DatacenterId): void };
   /** @returns whether this replica will join the lineage's last epoch */
   readonly want: (change: { readonly kind: "rejoin"; readonly lineage: Lineage }) => boolean;
 }
@@ -35,7 +35,7 @@ export class Announcements {
   readonly #options: AnnouncementsOptions;
   readonly #reportedAtMs = new Map<DatacenterId, InstantMs>();
   #announceFromMs = createInstantMs(Number.NEGATIVE_INFINITY);
-  #told: LastAnnouncement | null = null;
+  #lastAnnounced: LastAnnouncement | null = null;
   #later: { readonly datacenter: DatacenterId; readonly epoch: Epoch } | null = null;
 
   constructor(options: AnnouncementsOptions) {
@@ -43,8 +43,8 @@ export class Announcements {
   }
 
   /** The sender of the latest announcement of this replica's epoch, and the voters it named; null if none arrived. */
-  get told(): LastAnnouncement | null {
-    return this.#told?.epoch === this.#options.log.lineage.epoch ? this.#told : null;
+  get lastAnnounced(): LastAnnouncement | null {
+    return this.#lastAnnounced?.epoch === this.#options.log.lineage.epoch ? this.#lastAnnounced : null;
   }
 
   /** A peer known to be in a later epoch, to query for an announcement. */
@@ -71,8 +71,12 @@ export class Announcements {
       return;
     }
     // It may have just rejected this replica, while it was about to begin the epoch.
-    this.#options.line.answered(from);
-    this.#told = { by: from, epoch, voters: voters.length === 0 ? (this.told?.voters ?? []) : voters };
+    this.#options.ranking.answered(from);
+    this.#lastAnnounced = {
+      by: from,
+      epoch,
+      voters: voters.length === 0 ? (this.lastAnnounced?.voters ?? []) : voters,
+    };
     if (epoch > own) {
       this.#options.want({ kind: "rejoin", lineage });
     }

@@ -26,7 +26,7 @@ export interface ParticipationOptions {
   readonly alarm: { readonly divergence: object | null };
   readonly epochs: { readonly isStartingBlank: boolean; readonly isFrozen: boolean };
   readonly catchUp: { readonly isBusy: boolean };
-  readonly ending: { readonly isEnding: boolean };
+  readonly gracefulShutdown: { readonly isInProgress: boolean };
   readonly roles: () => {
     readonly isChanging: boolean;
     readonly role: { readonly kind: "voter" | "learner"; readonly isLeader: boolean };
@@ -41,7 +41,7 @@ export class Participation {
   }
 
   get part(): Part {
-    const { log, alarm, epochs, catchUp, ending, roles } = this.#options;
+    const { log, alarm, epochs, catchUp, gracefulShutdown, roles } = this.#options;
     if (alarm.divergence !== null) {
       return { kind: "diverged" };
     }
@@ -57,7 +57,7 @@ export class Participation {
     if (catchUp.isBusy) {
       return { kind: "fetching" };
     }
-    return { kind: ending.isEnding ? "leaving" : "active" };
+    return { kind: gracefulShutdown.isInProgress ? "leaving" : "active" };
   }
 
   /** Whether the role is ticked: elections, heartbeats, pulls. A frozen voter waits to become a learner. */

@@ -6,21 +6,21 @@ import { PendingRequests } from "./pending-requests.ts";
 const [A, B] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b")];
 
 test("PendingRequests: a response is accepted from the queried peer, with the request's id, until it is closed", () => {
-  const questions = new PendingRequests(createInstantMs(0));
-  const [entries, announcements] = [questions.ask(A, "entries"), questions.ask(B, "announcement")];
-  expect(questions.purposeOf(A, { subscription: entries })).toBe("entries");
-  expect(questions.purposeOf(B, { subscription: announcements })).toBe("announcement");
-  expect(questions.purposeOf(B, { subscription: entries })).toBeNull();
-  questions.close(entries);
-  expect(questions.purposeOf(A, { subscription: entries })).toBeNull();
-  questions.closeAll();
-  expect(questions.purposeOf(B, { subscription: announcements })).toBeNull();
+  const pendingRequests = new PendingRequests(createInstantMs(0));
+  const [entries, announcements] = [pendingRequests.ask(A, "entries"), pendingRequests.ask(B, "announcement")];
+  expect(pendingRequests.purposeOf(A, { subscription: entries })).toBe("entries");
+  expect(pendingRequests.purposeOf(B, { subscription: announcements })).toBe("announcement");
+  expect(pendingRequests.purposeOf(B, { subscription: entries })).toBeNull();
+  pendingRequests.close(entries);
+  expect(pendingRequests.purposeOf(A, { subscription: entries })).toBeNull();
+  pendingRequests.closeAll();
+  expect(pendingRequests.purposeOf(B, { subscription: announcements })).toBeNull();
 });
 
 test("PendingRequests: unanswered requests are evicted, oldest first", () => {
-  const questions = new PendingRequests(createInstantMs(0));
-  const numbers = Array.from({ length: REQUESTS_PENDING_MAX + 1 }, () => questions.ask(A, "announcement"));
-  const open = numbers.filter((subscription) => questions.purposeOf(A, { subscription }) !== null);
+  const pendingRequests = new PendingRequests(createInstantMs(0));
+  const numbers = Array.from({ length: REQUESTS_PENDING_MAX + 1 }, () => pendingRequests.ask(A, "announcement"));
+  const open = numbers.filter((subscription) => pendingRequests.purposeOf(A, { subscription }) !== null);
   expect(open).toEqual(numbers.slice(1));
 });
 

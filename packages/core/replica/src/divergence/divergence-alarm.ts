@@ -20,12 +20,12 @@ export interface DivergenceAlarmOptions {
 
 export class DivergenceAlarm {
   readonly #options: DivergenceAlarmOptions;
-  readonly #watch: DigestComparison;
+  readonly #comparison: DigestComparison;
   #divergence: Divergence | null = null;
 
   constructor(options: DivergenceAlarmOptions) {
     this.#options = options;
-    this.#watch = new DigestComparison(options);
+    this.#comparison = new DigestComparison(options);
   }
 
   /** Set once divergence is detected; the state can no longer be trusted. */
@@ -35,7 +35,7 @@ export class DivergenceAlarm {
 
   /** The newest digest of this replica. */
   get newest(): DigestStatement | null {
-    return this.#watch.newest;
+    return this.#comparison.newest;
   }
 
   /** A one-sentence description. Precondition: the replica has diverged. */
@@ -48,17 +48,17 @@ export class DivergenceAlarm {
 
   /** An entry was applied here. */
   applied(statement: DigestStatement, now: InstantMs): void {
-    this.#watch.applied({ index: statement.index, digest: statement.digest }, now);
+    this.#comparison.applied({ index: statement.index, digest: statement.digest }, now);
   }
 
   /** Records the digest of another replica in this epoch. */
   stated(from: DatacenterId, statement: DigestStatement, now: InstantMs): void {
-    this.#watch.stated(from, statement, now);
+    this.#comparison.stated(from, statement, now);
   }
 
   /** The state was replaced by another. */
   reset(applied: DigestStatement | null): void {
-    this.#watch.reset(applied);
+    this.#comparison.reset(applied);
   }
 
   /**
@@ -87,7 +87,7 @@ export class DivergenceAlarm {
   }
 
   #findContradiction(now: InstantMs): Divergence | null {
-    const verdict = this.#watch.verdict(this.#options.membership.configuration.voters, now);
+    const verdict = this.#comparison.verdict(this.#options.membership.configuration.voters, now);
     if (verdict.kind !== "diverged") {
       return null;
     }

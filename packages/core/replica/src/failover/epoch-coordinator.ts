@@ -403,7 +403,7 @@ export class EpochCoordinator {
     const { log, membership, announcements } = this.#options;
     const configuration = configurationsIn(log, appliedIndex).at(-1) ?? membership.configuration;
     // Without an entry of the epoch, only its announcement names its voters.
-    const told = membership.knowsItsEpoch ? [] : (announcements.told?.voters ?? []);
+    const told = membership.knowsItsEpoch ? [] : (announcements.lastAnnounced?.voters ?? []);
     return {
       epoch: log.lineage.epoch,
       voters: [...new Set([...votersOf(configuration), ...told])],

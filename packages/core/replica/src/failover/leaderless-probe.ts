@@ -25,7 +25,7 @@ export interface LeaderlessProbeOptions {
   readonly membership: Membership;
   readonly transport: PeerTransport;
   readonly announcements: Pick<Announcements, "laterAt">;
-  readonly questions: PendingRequests;
+  readonly pendingRequests: PendingRequests;
   readonly now: InstantMs;
 }
 
@@ -84,7 +84,7 @@ export class LeaderlessProbe {
   /** Scans the committed entries of a probe response for this voter's removal. A voter with a leader ends the probe. */
   learn(from: DatacenterId, message: ShippedEntries, role: VoterRole): void {
     if (role.leader !== null && message.epoch === role.epoch) {
-      this.#options.questions.close(message.subscription);
+      this.#options.pendingRequests.close(message.subscription);
     }
     const [first] = message.entries;
     const last = message.entries.at(-1);
@@ -111,7 +111,7 @@ export class LeaderlessProbe {
   }
 
   #ask(role: VoterRole, now: InstantMs): void {
-    const { self, membership, transport, announcements, questions } = this.#options;
+    const { self, membership, transport, announcements, pendingRequests } = this.#options;
     const others = membership.members.map((member) => member.datacenter).filter((member) => member !== self);
     const to = announcements.laterAt ?? others[this.#asked % Math.max(1, others.length)];
     const known = { index: role.commitIndex, epoch: epochAt(membership.lineage, role.commitIndex) };
@@ -122,7 +122,7 @@ export class LeaderlessProbe {
     if (to !== undefined) {
       transport.send(to, {
         kind: "ship_pull",
-        subscription: questions.ask(to, "announcement"),
+        subscription: pendingRequests.ask(to, "announcement"),
         fromIndex: createLogIndex(from.index + 1),
         lastEpoch: from.epoch,
         epoch: role.epoch,

@@ -25,7 +25,7 @@ export class GracefulShutdown {
   }
 
   /** Whether shutdown has begun: peers should not start to rely on this replica. */
-  get isEnding(): boolean {
+  get isInProgress(): boolean {
     return this.#phase.kind !== "running";
   }
 

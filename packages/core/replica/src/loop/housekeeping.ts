@@ -18,8 +18,8 @@ import { epochAt } from "../log/lineage.ts";
 import type { ControlHandler } from "../operator/control-handler.ts";
 import type { Router } from "../requests/router.ts";
 import type { Roles } from "../roles/roles.ts";
+import type { CatchUp } from "../roles/snapshot-catch-up.ts";
 import type { Shipping } from "../shipping/shipping.ts";
-import type { CatchUp } from "../snapshots/catch-up.ts";
 import type { PeerHeartbeats } from "./peer-heartbeats.ts";
 
 interface HousekeepingOptions {

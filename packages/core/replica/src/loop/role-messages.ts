@@ -1,7 +1,8 @@
 // Dispatches Raft messages and responses from peers: each goes to the current role or triggers a role change. Responses
 // without an outstanding request are dropped.
-import { addMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
-import { isVoter, type RaftMessage } from "@kvorum/raft";
+
+import { addMs, type DatacenterId, type InstantMs, type LogIndex, type Term } from "@kvorum/base";
+import { type Append, isVoter, type RaftMessage } from "@kvorum/raft";
 import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
@@ -9,7 +10,7 @@ import type { PendingRequests, Purpose } from "../cluster/pending-requests.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
-import { VOTE_REQUEST_HELD_MS_MAX } from "../limits.ts";
+import { APPEND_QUOTA_BYTES, VOTE_REQUEST_HELD_MS_MAX } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type {
@@ -20,10 +21,45 @@ import type {
   ShippedEntries,
 } from "../ports/peer-transport.ts";
 import type { Roles } from "../roles/roles.ts";
+import type { CatchUp } from "../roles/snapshot-catch-up.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
-import type { CatchUp } from "../snapshots/catch-up.ts";
 import type { AgeProofs } from "../staleness/age-proofs.ts";
-import { AppendQuota } from "./append-quota.ts";
+
+/**
+ * Limits the appends that a follower accepts when only its disk reserve is left. To Raft, the rest look like lost
+ * messages.
+ *
+ * It accepts what a new leader must commit before it can serve strong reads, and the few writes that were in flight.
+ */
+class AppendQuota {
+  readonly #capacity: DiskCapacity;
+  #term: Term | null = null;
+  /**
+   * Remaining budget for that term's writes. If negative, all its appends are dropped, even empty ones, whose responses
+   * would make the leader resend everything.
+   */
+  #leftBytes = 0;
+
+  constructor(capacity: DiskCapacity) {
+    this.#capacity = capacity;
+  }
+
+  takes({ term, entries, commitIndex }: Append): boolean {
+    if (!this.#capacity.isExhausted) {
+      this.#term = null;
+      return true;
+    }
+    if (term !== this.#term) {
+      this.#term = term;
+      this.#leftBytes = APPEND_QUOTA_BYTES;
+    }
+    for (const entry of entries) {
+      const isNeeded = entry.index > commitIndex && (entry.term < term || entry.kind !== "commands");
+      this.#leftBytes -= isNeeded ? 0 : entry.frame.length;
+    }
+    return this.#leftBytes >= 0;
+  }
+}
 
 export interface RoleMessagesOptions {
   readonly membership: Membership;
@@ -35,7 +71,7 @@ export interface RoleMessagesOptions {
   readonly epochs: Pick<EpochCoordinator, "sourceDiverged">;
   readonly leaderless: LeaderlessProbe;
   readonly announcements: Announcements;
-  readonly questions: PendingRequests;
+  readonly pendingRequests: PendingRequests;
   readonly ages: AgeProofs;
   readonly alarm: DivergenceAlarm;
   readonly appliedIndex: () => LogIndex;
@@ -155,9 +191,9 @@ export class RoleMessages {
   }
 
   fromSource(from: DatacenterId, message: SourceAnswer, now: InstantMs): void {
-    const { roles, announcements, questions } = this.#options;
+    const { roles, announcements, pendingRequests } = this.#options;
     const { role } = roles;
-    const purpose = questions.purposeOf(from, message);
+    const purpose = pendingRequests.purposeOf(from, message);
     if (purpose === null && message.kind === "ship_entries") {
       // A probe has ended, or the first stop was lost, as in a partition. The source would keep filling the link.
       this.#options.transport.send(from, { kind: "ship_stop", subscription: message.subscription });

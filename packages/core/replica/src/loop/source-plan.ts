@@ -27,9 +27,9 @@ export class SourcePlan {
 
   list(leader: DatacenterId | null): SourceList {
     const { self, membership, epochs, leaderless, announcements } = this.#options;
-    const { told, laterAt } = announcements;
+    const { lastAnnounced, laterAt } = announcements;
     const { siblings } = membership;
-    const voters = [...new Set([...(told?.voters ?? []), ...membership.configuration.voters])];
+    const voters = [...new Set([...(lastAnnounced?.voters ?? []), ...membership.configuration.voters])];
     const bound = epochs.sourceBound;
     if (bound !== null) {
       const only = bound.source === null ? [] : [bound.source];
@@ -42,8 +42,8 @@ export class SourcePlan {
       leader,
       members: membership.members.map((member) => member.datacenter),
     });
-    const isEpochNew = told !== null && currentEpoch(membership.lineage) < told.epoch;
-    const hint = laterAt ?? leaderless.removalSource ?? (isEpochNew ? told.by : null);
+    const isEpochNew = lastAnnounced !== null && currentEpoch(membership.lineage) < lastAnnounced.epoch;
+    const hint = laterAt ?? leaderless.removalSource ?? (isEpochNew ? lastAnnounced.by : null);
     return hint === null || hint === self
       ? { byPreference, voters, siblings, relays: relaysOf(self, siblings) }
       : { byPreference: [...new Set([hint, ...byPreference])], voters: [...voters, hint], siblings, relays: [] };

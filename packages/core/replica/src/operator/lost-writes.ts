@@ -81,12 +81,12 @@ export function lostWrites(given: LostWritesInput): LostWrites {
   }
   const newest = withCompactedEntries(found, readable);
   const isChanging = input.wereVotersChanging === true || namesOtherVoters(newest, input);
-  const reach = isChanging ? reachWithoutQuorum(input, found) : reachOf(input, found);
+  const commitBounds = isChanging ? reachWithoutQuorum(input, found) : reachOf(input, found);
   const firstIndex = Math.max(input.forkIndex + 1, newest.log.firstIndex);
   // Compacted entries may have written any key, so the state before the first remaining entry is unknown.
   const lost = new LostCommits(firstIndex === input.forkIndex + 1 ? input : {});
-  for (let from = firstIndex; from <= reach.possibleIndex; ) {
-    const entries = newest.log.slice(createLogIndex(from), reach.possibleIndex, LOST_WRITES_SLICE_BYTES);
+  for (let from = firstIndex; from <= commitBounds.possibleIndex; ) {
+    const entries = newest.log.slice(createLogIndex(from), commitBounds.possibleIndex, LOST_WRITES_SLICE_BYTES);
     assert(entries.length > 0, `the log of ${newest.datacenter} has entry ${from}`);
     for (const entry of entries) {
       lost.apply(entry);
@@ -97,7 +97,7 @@ export function lostWrites(given: LostWritesInput): LostWrites {
     ...(isChanging && input.logs.length < input.voters.length
       ? ["the voters were changing, so the others may hold more"]
       : []),
-    ...uncertaintiesOf(input, { newest, reach, openCommits: lost.openCommits }),
+    ...uncertaintiesOf(input, { newest, commitBounds, openCommits: lost.openCommits }),
   ];
   return {
     entries: lost.entries,
@@ -218,12 +218,12 @@ function holdersOf({ logs }: LostWritesInput, newest: VoterLog, index: LogIndex)
 
 function uncertaintiesOf(
   input: LostWritesInput,
-  found: { readonly newest: VoterLog; readonly reach: CommitBounds; readonly openCommits: number },
+  found: { readonly newest: VoterLog; readonly commitBounds: CommitBounds; readonly openCommits: number },
 ): readonly string[] {
-  const { newest, reach, openCommits } = found;
+  const { newest, commitBounds, openCommits } = found;
   const uncertainties: string[] = [];
-  if (reach.possibleIndex > reach.certainIndex) {
-    uncertainties.push(`entries after ${reach.certainIndex} may not have been committed`);
+  if (commitBounds.possibleIndex > commitBounds.certainIndex) {
+    uncertainties.push(`entries after ${commitBounds.certainIndex} may not have been committed`);
   }
   if (newest.log.firstIndex > input.forkIndex + 1) {
     uncertainties.push(

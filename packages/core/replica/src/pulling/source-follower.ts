@@ -40,11 +40,11 @@ export interface SourceFollowerOptions {
   /** The sources, best first, given the leader known to the learner. */
   readonly sources: (leader: DatacenterId | null) => SourceList;
   /** Tracks failed sources; outlives this role. */
-  readonly line: SourceRanking;
-  readonly questions: PendingRequests;
+  readonly ranking: SourceRanking;
+  readonly pendingRequests: PendingRequests;
   readonly position: () => LogPosition;
   /** Called when a message with this local timestamp is sent. */
-  readonly onAsked: (at: InstantMs) => void;
+  readonly onRequestSent: (at: InstantMs) => void;
   readonly now: InstantMs;
 }
 
@@ -179,7 +179,7 @@ export class SourceFollower {
       // An idle learner ticks when a heartbeat wakes it. Its own timer matters only if the heartbeat is late.
       this.#wakeAtMs = now;
     }
-    this.#options.line.answered(this.#active.source);
+    this.#options.ranking.answered(this.#active.source);
     return true;
   }
 
@@ -239,7 +239,7 @@ export class SourceFollower {
   /** After message loss, pulls from the same source again, starting at the first missing entry. */
   pullAgain(now: InstantMs): void {
     if (this.#active !== null) {
-      this.#options.questions.close(this.#active.id);
+      this.#options.pendingRequests.close(this.#active.id);
       this.#active = this.#pull(this.#active.source, now);
     }
   }
@@ -261,7 +261,7 @@ export class SourceFollower {
     this.#leaveSilentSources(view, voters);
     this.#repeatUnansweredPulls(now);
     if (this.#active === null) {
-      this.#begin(this.#options.line.first(sources), now);
+      this.#begin(this.#options.ranking.first(sources), now);
       return;
     }
     const candidates = this.#candidates(sources, this.#active);
@@ -295,20 +295,20 @@ export class SourceFollower {
     active: Subscription,
     { now, asOfMs }: SourceView,
   ): Subscription | null {
-    const { line, position } = this.#options;
-    const better = line.better(sources, active.source, now);
+    const { ranking, position } = this.#options;
+    const better = ranking.better(sources, active.source, now);
     if (better !== undefined) {
       return this.#pull(better, now);
     }
     const failed = sources.slice(0, sources.indexOf(active.source));
     const relays =
       active.announcedIndex > position().receivedIndex ? failed.filter((it) => this.#relays.includes(it)) : [];
-    const early = line.first(now - asOfMs > SHIP_RELAY_AGE_MS_MAX ? failed : relays);
+    const early = ranking.first(now - asOfMs > SHIP_RELAY_AGE_MS_MAX ? failed : relays);
     return early === undefined ? null : { ...this.#pull(early, now), isEarly: true };
   }
 
   #sendCredit({ isIdle, now }: { readonly isIdle: boolean; readonly now: InstantMs }): void {
-    const { transport, position, onAsked } = this.#options;
+    const { transport, position, onRequestSent } = this.#options;
     const bytes = this.#creditBytes;
     this.#creditBytes = 0;
     this.#creditDueAtMs = Number.POSITIVE_INFINITY;
@@ -317,7 +317,7 @@ export class SourceFollower {
       const { durableIndex } = position();
       this.#active.isIdle = isIdle;
       this.#creditedAtMs = now;
-      onAsked(now);
+      onRequestSent(now);
       transport.send(source, { kind: "ship_credit", subscription, durableIndex, bytes, isIdle, askedAtMs: now });
     }
   }
@@ -381,7 +381,7 @@ export class SourceFollower {
   }
 
   #pull(source: DatacenterId, now: InstantMs): Subscription {
-    const id = this.#options.questions.ask(source, "entries");
+    const id = this.#options.pendingRequests.ask(source, "entries");
     const subscription = {
       id,
       source,
@@ -407,7 +407,7 @@ export class SourceFollower {
 
   #sendPull({ id, source }: Subscription, now: InstantMs): void {
     const { receivedIndex, receivedEpoch, epoch } = this.#options.position();
-    this.#options.onAsked(now);
+    this.#options.onRequestSent(now);
     this.#options.transport.send(source, {
       kind: "ship_pull",
       subscription: id,
@@ -420,13 +420,13 @@ export class SourceFollower {
   }
 
   #stop({ id, source }: Subscription): void {
-    this.#options.questions.close(id);
+    this.#options.pendingRequests.close(id);
     this.#options.transport.send(source, { kind: "ship_stop", subscription: id });
   }
 
   #failed({ id, source }: Subscription, now: InstantMs): void {
-    this.#options.questions.close(id);
-    this.#options.line.failed(source, now);
+    this.#options.pendingRequests.close(id);
+    this.#options.ranking.failed(source, now);
   }
 }
 

@@ -8,37 +8,37 @@ const SOURCES = [A, B, C];
 const at = createInstantMs;
 
 test("SourceRanking: failed sources come last, ordered by oldest failure", () => {
-  const line = new SourceRanking();
-  expect(line.first(SOURCES)).toBe(A);
-  line.failed(A, at(1));
-  line.failed(B, at(2));
-  expect(line.first(SOURCES)).toBe(C);
-  line.failed(C, at(3));
-  expect(line.first(SOURCES)).toBe(A);
-  line.failed(A, at(4));
-  expect(line.first(SOURCES)).toBe(B);
+  const ranking = new SourceRanking();
+  expect(ranking.first(SOURCES)).toBe(A);
+  ranking.failed(A, at(1));
+  ranking.failed(B, at(2));
+  expect(ranking.first(SOURCES)).toBe(C);
+  ranking.failed(C, at(3));
+  expect(ranking.first(SOURCES)).toBe(A);
+  ranking.failed(A, at(4));
+  expect(ranking.first(SOURCES)).toBe(B);
 });
 
 test("SourceRanking: a response restores a source's priority", () => {
-  const line = new SourceRanking();
-  line.failed(A, at(1));
-  line.answered(A);
-  expect(line.first(SOURCES)).toBe(A);
+  const ranking = new SourceRanking();
+  ranking.failed(A, at(1));
+  ranking.answered(A);
+  expect(ranking.first(SOURCES)).toBe(A);
 });
 
 test("SourceRanking: a better source is tried alongside the current one, but not right after it has failed", () => {
-  const line = new SourceRanking();
-  line.failed(A, at(0));
-  expect(line.better(SOURCES, C, at(1))).toBe(B);
-  expect(line.better(SOURCES, B, at(1))).toBeUndefined();
-  expect(line.better(SOURCES, B, at(SHIP_SUSPECT_MS))).toBe(A);
-  expect(line.better(SOURCES, A, at(SHIP_SUSPECT_MS))).toBeUndefined();
+  const ranking = new SourceRanking();
+  ranking.failed(A, at(0));
+  expect(ranking.better(SOURCES, C, at(1))).toBe(B);
+  expect(ranking.better(SOURCES, B, at(1))).toBeUndefined();
+  expect(ranking.better(SOURCES, B, at(SHIP_SUSPECT_MS))).toBe(A);
+  expect(ranking.better(SOURCES, A, at(SHIP_SUSPECT_MS))).toBeUndefined();
 });
 
 test("SourceRanking: a source that is no longer eligible yields to any other", () => {
-  const line = new SourceRanking();
-  line.failed(A, at(0));
-  expect(line.better([A], B, at(1))).toBe(A);
+  const ranking = new SourceRanking();
+  ranking.failed(A, at(0));
+  expect(ranking.better([A], B, at(1))).toBe(A);
 });
 
 test("source ranking: the source of a snapshot comes first and is not replaced, until it has responded", () => {

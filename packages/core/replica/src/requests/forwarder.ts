@@ -76,7 +76,7 @@ export class Forwarder {
    * guess.
    */
   takeRetries(leader: DatacenterId | null, now: InstantMs): readonly Request[] {
-    const misled: Request[] = [];
+    const misrouted: Request[] = [];
     for (const [requestId, request] of this.#pending) {
       const { stage } = request;
       if (request.answered || stage.kind !== "forwarded") {
@@ -87,7 +87,7 @@ export class Forwarder {
       const isQuiet = now - stage.askedAtMs >= quietMsMax(request.operation);
       if (request.repeatable && (leaderMoved || (isQuiet && leader === null))) {
         request.mayHaveApplied ||= isChange(request.operation);
-        misled.push(request);
+        misrouted.push(request);
         this.#pending.delete(requestId);
       } else if (request.repeatable && isQuiet) {
         request.stage = { ...stage, askedAtMs: now };
@@ -101,7 +101,7 @@ export class Forwarder {
         );
       }
     }
-    return misled;
+    return misrouted;
   }
 }
 

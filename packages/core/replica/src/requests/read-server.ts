@@ -11,14 +11,40 @@ import {
   type StateReader,
 } from "@kvorum/kv";
 import type { Adversary, HeldBackView } from "../adversary/adversary.ts";
+import { ANSWER_ENTRY_BYTES, ITERATION_RESPONSE_BYTES_MAX } from "../limits.ts";
 import { coveredRange } from "../log/covered-range.ts";
 import type { EntryWrites, JournalWriter, ReadObserver } from "../observer.ts";
 import { isStateCorrupt, type StateStore } from "../ports/state-store.ts";
 import { consistencyOf, type ReadContext, type ReadOperation } from "./read-context.ts";
 import type { ConfirmedAt, DueReads, Read } from "./read-queue.ts";
 import { outcomeFromError, type Request } from "./request.ts";
-import { ResponseBudget } from "./response-budget.ts";
 import { hasChanges } from "./watches.ts";
+
+/**
+ * Limits the bytes read per iteration. A tiny request may return 66 MB: a thousand at once would exhaust memory and
+ * block the loop for seconds. Lists have a separate budget, so that point reads do not wait behind them.
+ */
+class ResponseBudget {
+  readonly #spentBytes = { list: 0, keys: 0 };
+
+  allows(operation: ReadOperation): boolean {
+    return this.#spentBytes[kindOf(operation)] < ITERATION_RESPONSE_BYTES_MAX;
+  }
+
+  spend(operation: ReadOperation, outcome: Outcome): void {
+    let bytes = 0;
+    for (const range of outcome.kind === "read" ? outcome.ranges : []) {
+      for (const { key, value } of range) {
+        bytes += ANSWER_ENTRY_BYTES + key.length + value.data.length;
+      }
+    }
+    this.#spentBytes[kindOf(operation)] += bytes;
+  }
+}
+
+function kindOf(operation: ReadOperation): "list" | "keys" {
+  return operation.kind === "read" && operation.ranges.some(({ limit }) => limit > 1) ? "list" : "keys";
+}
 
 export interface ReadServerOptions {
   readonly region: Region;

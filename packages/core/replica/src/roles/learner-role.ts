@@ -24,8 +24,8 @@ import { type LogPosition, SourceFollower, type SourceFollowerOptions } from "..
 
 export interface LearnerRoleOptions {
   readonly sources: SourceFollowerOptions["sources"];
-  readonly line: SourceFollowerOptions["line"];
-  readonly questions: SourceFollowerOptions["questions"];
+  readonly ranking: SourceFollowerOptions["ranking"];
+  readonly pendingRequests: SourceFollowerOptions["pendingRequests"];
   readonly log: LogStore;
   readonly capacity: DiskCapacity;
   readonly writes: SerialLog;
@@ -40,7 +40,7 @@ export interface LearnerRoleOptions {
   readonly mayTakeFrom: (source: DatacenterId, epoch: Epoch) => boolean;
   /** When the log was last proven complete, by the local clock; NaN if unknown. */
   readonly provenAsOfMs: (now: InstantMs) => InstantMs;
-  readonly onAsked: SourceFollowerOptions["onAsked"];
+  readonly onRequestSent: SourceFollowerOptions["onRequestSent"];
   readonly onPersisted: () => void;
   readonly onDiskFailure: (error: unknown) => void;
 }

@@ -60,8 +60,8 @@ export interface RolesOptions {
   readonly rpo: RpoLedger;
   readonly observer: ReplicaObserver;
   readonly sources: SourceFollowerOptions["sources"];
-  readonly line: SourceRanking;
-  readonly questions: PendingRequests;
+  readonly ranking: SourceRanking;
+  readonly pendingRequests: PendingRequests;
   readonly provenAsOfMs: (now: InstantMs) => InstantMs;
   readonly mayTakeFrom: (source: DatacenterId, epoch: Epoch) => boolean;
   readonly appliedIndex: () => number;
@@ -78,7 +78,7 @@ export interface RolesOptions {
   /** Called after the role has changed. */
   readonly onChanged: () => void;
   /** Called when a message with this local timestamp is sent to a source. */
-  readonly onAsked: (at: InstantMs) => void;
+  readonly onRequestSent: (at: InstantMs) => void;
   readonly onPersisted: () => void;
   readonly onFatal: (error: unknown) => void;
 }
@@ -87,7 +87,7 @@ export class Roles {
   readonly #options: RolesOptions;
   #role: VoterRole | LearnerRole;
   #wanted: RoleChange | null = null;
-  #isRunning = false;
+  #isChangeRunning = false;
 
   constructor(options: RolesOptions) {
     this.#options = options;
@@ -103,9 +103,9 @@ export class Roles {
     return this.#wanted !== null;
   }
 
-  /** The change has started, and has exclusive access to log and state. */
-  get isRunning(): boolean {
-    return this.#isRunning;
+  /** A role change has started, and has exclusive access to log and state. */
+  get isChangeRunning(): boolean {
+    return this.#isChangeRunning;
   }
 
   /** Requests a change. The first request wins; others are dropped meanwhile, and requested again if still needed. */
@@ -126,12 +126,12 @@ export class Roles {
   pursue(): void {
     const change = this.#wanted;
     const isQuiet = this.#role.isAtRest && this.#options.writes.isIdle && !this.#options.isStateBusy();
-    if (change === null || this.#isRunning || !isQuiet) {
+    if (change === null || this.#isChangeRunning || !isQuiet) {
       return;
     }
-    this.#isRunning = true;
+    this.#isChangeRunning = true;
     this.#run(change).then(() => {
-      this.#isRunning = false;
+      this.#isChangeRunning = false;
       this.#wanted = null;
       this.#options.observer.event("role_changed", { change: change.kind, role: this.#role.kind });
       this.#options.onChanged();

@@ -36,7 +36,7 @@ export interface ShippingOptions {
   readonly alarm: DivergenceAlarm;
   readonly participation: Participation;
   readonly roles: () => Roles;
-  readonly ending: { readonly isEnding: boolean };
+  readonly gracefulShutdown: { readonly isInProgress: boolean };
 }
 
 type LearnerMessage = Extract<
@@ -104,8 +104,13 @@ export class Shipping {
    * are always sent: while any is queued, `wakeAtMs` schedules another loop iteration.
    */
   pump(now: InstantMs): void {
-    const { roles, ending, participation } = this.#options;
-    if (roles().isChanging || ending.isEnding || participation.isFallingBehind || participation.isFetching) {
+    const { roles, gracefulShutdown, participation } = this.#options;
+    if (
+      roles().isChanging ||
+      gracefulShutdown.isInProgress ||
+      participation.isFallingBehind ||
+      participation.isFetching
+    ) {
       this.#entries.stop(this.#refusal);
     } else if (this.#entries.hasLearners) {
       this.#pumpEntries(now);

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { AtomicFile, writeJsonAtomic } from "./atomic-file.ts";
 
-function createFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-atomic-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
+function createDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-atomic-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
 }
 
 test("writeJsonAtomic: replaces the file", async () => {
-  const file = join(createFolder(), "within", "cluster.json");
+  const file = join(createDirectory(), "within", "cluster.json");
   await writeJsonAtomic(file, { accessToken: "old" });
   await writeJsonAtomic(file, { accessToken: "new" });
   expect(JSON.parse(readFileSync(file, "utf8"))).toEqual({ accessToken: "new" });
@@ -19,7 +19,7 @@ test("writeJsonAtomic: replaces the file", async () => {
 
 test("writeJsonAtomic: only its owner can read the file", async ({ skip }) => {
   skip(process.platform === "win32", "Windows has no POSIX file modes");
-  const file = join(createFolder(), "cluster.json");
+  const file = join(createDirectory(), "cluster.json");
   await writeJsonAtomic(file, { accessToken: "secret" });
   expect(statSync(file).mode & 0o077).toBe(0);
 });

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { KVORUM_FOLDER } from "./kvorum-folder.ts";
+import { KVORUM_DIRECTORY } from "./kvorum-directory.ts";
 
 const PROGRAMS = { tsdown: "tsdown/dist/run.mjs", vite: "vite/bin/vite.js" } as const;
 
@@ -13,14 +13,14 @@ const PROGRAMS = { tsdown: "tsdown/dist/run.mjs", vite: "vite/bin/vite.js" } as 
  * @throws KvorumError unreachable — it is missing and cannot be installed
  */
 export async function provideBuildTool(name: keyof typeof PROGRAMS): Promise<string> {
-  const program = join(KVORUM_FOLDER, "node_modules", PROGRAMS[name]);
+  const program = join(KVORUM_DIRECTORY, "node_modules", PROGRAMS[name]);
   if (!existsSync(program)) {
-    const setup = join(KVORUM_FOLDER, "tools", "setup.mjs");
+    const setup = join(KVORUM_DIRECTORY, "tools", "setup.mjs");
     await once(spawn(process.execPath, [setup], { stdio: ["ignore", "ignore", "inherit"] }), "exit");
   }
   if (!existsSync(program)) {
     throw new KvorumError("unreachable", `this command needs ${name}, which could not be installed`, {
-      remedy: `run npm install in ${KVORUM_FOLDER}`,
+      remedy: `run npm install in ${KVORUM_DIRECTORY}`,
     });
   }
   return program;

@@ -1,7 +1,7 @@
 export { AtomicFile, OWNER_ONLY_MODE, READABLE_MODE, writeFileAtomic, writeJsonAtomic } from "./atomic-file.ts";
 export { provideBuildTool } from "./build-tool.ts";
 export { assertBackup, assertReplaceable, assertText, FILE_BEGINNING_BYTES, isGzip } from "./file-kind.ts";
-export { KVORUM_FOLDER } from "./kvorum-folder.ts";
-export { requireOutputFolder } from "./output-folder.ts";
+export { KVORUM_DIRECTORY } from "./kvorum-directory.ts";
+export { requireOutputDirectory } from "./output-directory.ts";
 export { readTextFile, STDIN_PATHS } from "./text-file.ts";
 export { noSuchPlace, writeFailure } from "./write-failure.ts";

@@ -5,11 +5,11 @@ import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { readTextFile, TEXT_FILE_BYTES_MAX } from "./text-file.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "kvorum-text-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "kvorum-text-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function fileOf(bytes: Uint8Array | string): string {
-  const path = join(folder, "x.yaml");
+  const path = join(directory, "x.yaml");
   writeFileSync(path, bytes);
   return path;
 }
@@ -34,6 +34,6 @@ test.for([
 });
 
 test("readTextFile: a path that is not a file gets a specific error", () => {
-  expect(() => readTextFile(folder, "x")).toThrow(/^x is a folder$/);
-  expect(() => readTextFile(join(folder, "nothing"), "x")).toThrow(/^there is no file x$/);
+  expect(() => readTextFile(directory, "x")).toThrow(/^x is a directory$/);
+  expect(() => readTextFile(join(directory, "nothing"), "x")).toThrow(/^there is no file x$/);
 });

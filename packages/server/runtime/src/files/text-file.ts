@@ -84,7 +84,7 @@ function reasonOf(name: string, cause: unknown): string {
     case "ENOENT":
       return `there is no file ${name}`;
     case "EISDIR":
-      return `${name} is a folder`;
+      return `${name} is a directory`;
     default:
       return `${name} cannot be read`;
   }

@@ -1,4 +1,21 @@
 // A file system as full-disk handling sees it: a real one, or a memory disk.
+import { type StatsFs, statfsSync } from "node:fs";
+import { MARGIN_BYTES_MAX, MARGIN_BYTES_MIN, MARGIN_SHARE } from "../limits.ts";
+
+const UNKNOWN: DiskSpace = { freeBytes: Number.POSITIVE_INFINITY, marginBytes: MARGIN_BYTES_MAX };
+
+/** The free space of a file system. */
+export function diskSpaceOf(directory: string): DiskSpace {
+  try {
+    // Blocks are counted in frsize (statvfs(3)). bsize is the transfer size, 1 MiB on some shared directories; older Nodes give only that.
+    const { bavail, blocks, bsize, frsize }: StatsFs & { readonly frsize?: number } = statfsSync(directory);
+    const blockBytes = frsize || bsize;
+    const marginBytes = Math.min(MARGIN_BYTES_MAX, Math.max(MARGIN_BYTES_MIN, blocks * blockBytes * MARGIN_SHARE));
+    return blocks === 0 ? UNKNOWN : { freeBytes: bavail * blockBytes, marginBytes };
+  } catch {
+    return UNKNOWN;
+  }
+}
 
 export interface DiskSpace {
   /** Infinite if the file system does not report it; then only a rejected write reveals a full disk. */

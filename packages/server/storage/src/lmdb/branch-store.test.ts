@@ -1,20 +1,20 @@
 import { join } from "node:path";
 import { branchStoreContract } from "../testing/branch-store-contract.ts";
-import { createTemporaryFolder } from "../testing/temporary-folder.ts";
+import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import { LmdbBranchStore } from "./branch-store.ts";
 
 branchStoreContract("lmdb", async () => {
-  const folder = await createTemporaryFolder();
+  const directory = await createTemporaryDirectory();
   let branches: LmdbBranchStore | undefined;
   return {
     open: async () => {
       await branches?.close();
-      branches = await LmdbBranchStore.open(join(folder.path, "branches"));
+      branches = await LmdbBranchStore.open(join(directory.path, "branches"));
       return branches;
     },
     [Symbol.asyncDispose]: async () => {
       await branches?.close();
-      await folder[Symbol.asyncDispose]();
+      await directory[Symbol.asyncDispose]();
     },
   };
 });

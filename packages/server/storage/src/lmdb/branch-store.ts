@@ -2,21 +2,60 @@
 // and index. A branch is saved in one transaction.
 import { access, mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
-import { assert, concatBytes, isError, type LogIndex } from "@kvorum/base";
+import {
+  assert,
+  ByteReader,
+  ByteWriter,
+  concatBytes,
+  createEpoch,
+  createLogIndex,
+  createWallMs,
+  isError,
+  type LogIndex,
+} from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
 import type { Branch, BranchStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import type { Database } from "lmdb";
-import { decodeBranch, encodeBranch } from "../branch-codec.ts";
 import { checkBranch, compareBranches } from "../check-branch.ts";
+import { checkedBody, withChecksum } from "../checksummed.ts";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { commitErrorOf, diskErrorFrom } from "../disk/disk-error.ts";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { DISK_BYTES_PER_ENTRY_BYTE, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
 import { StoreStatus } from "../store-status.ts";
-import { type Batch, commitBatch } from "./batch.ts";
 import { BINARY, type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 import { ENTRY_KEY_END, entryKeyFromIndex } from "./log-keys.ts";
 import { plainBytes } from "./plain-bytes.ts";
+
+type Table = Database<Uint8Array, Uint8Array>;
+
+/** Valid only inside its callback. The bytes must not be modified until the batch has resolved. */
+export interface Batch {
+  put(table: Table, key: Uint8Array, value: Uint8Array): void;
+  remove(table: Table, key: Uint8Array): void;
+}
+
+/** The individual promises carry no information: the batch's promise covers all of its writes. */
+const BATCH: Batch = {
+  put: (table, key, value) => void table.put(key, value),
+  remove: (table, key) => void table.remove(key),
+};
+
+/**
+ * Atomically commits the writes of `work` on a worker thread. Resolves once they are flushed, unless the environment is
+ * opened with noSync. `work` runs synchronously, before this returns.
+ * @throws LMDB's error for a failed commit; commitErrorOf extracts the cause
+ */
+async function commitBatch(environment: BinaryDatabase, work: (batch: Batch) => void): Promise<void> {
+  try {
+    await environment.batch(() => work(BATCH));
+  } catch (error) {
+    // lmdb-js also rejects its own promise for all writes of the tick. Without a handler, that unhandled rejection
+    // would crash the process (lmdb-js 3.5.6, measured).
+    environment.committed.then(undefined, () => undefined);
+    throw error;
+  }
+}
 
 interface Tables {
   readonly environment: BinaryDatabase;
@@ -26,7 +65,7 @@ interface Tables {
 
 export class LmdbBranchStore implements BranchStore {
   readonly #directory: string;
-  readonly #capacity: FolderCapacity | undefined;
+  readonly #capacity: DirectoryCapacity | undefined;
   readonly #status: StoreStatus;
   #tables: Tables | undefined;
   /** By id. */
@@ -34,7 +73,7 @@ export class LmdbBranchStore implements BranchStore {
   #saveInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(directory: string, capacity: FolderCapacity | undefined) {
+  private constructor(directory: string, capacity: DirectoryCapacity | undefined) {
     this.#capacity = capacity;
     this.#directory = directory;
     this.#status = new StoreStatus(`branch store of ${directory}`);
@@ -45,7 +84,7 @@ export class LmdbBranchStore implements BranchStore {
    * @throws KvorumError data_corrupt — a branch's metadata fails its checksum
    * @throws KvorumError disk_full, disk_failed — an operating system error
    */
-  static async open(directory: string, capacity?: FolderCapacity): Promise<LmdbBranchStore> {
+  static async open(directory: string, capacity?: DirectoryCapacity): Promise<LmdbBranchStore> {
     const store = new LmdbBranchStore(directory, capacity);
     if (await exists(directory)) {
       try {
@@ -172,4 +211,38 @@ async function exists(path: string): Promise<boolean> {
     }
     throw error;
   }
+}
+
+/**
+ * On-disk format of a branch's metadata: u32 crc32 of what follows · id as a string · varint epoch · varint fork index
+ * · varint first index · varint last index · varint commit index · varint bytes · f64 when it was quarantined, in ms.
+ */
+function encodeBranch(branch: Branch): Uint8Array {
+  const body = new ByteWriter();
+  body.string(branch.id);
+  body.varint(branch.epoch);
+  body.varint(branch.forkIndex);
+  body.varint(branch.firstIndex);
+  body.varint(branch.lastIndex);
+  body.varint(branch.commitIndex);
+  body.varint(branch.bytes);
+  body.float64(branch.quarantinedAtMs);
+  return withChecksum(body.take());
+}
+
+/** @throws KvorumError data_corrupt — a checksum mismatch or invalid fields */
+function decodeBranch(bytes: Uint8Array): Branch {
+  const reader = new ByteReader(checkedBody(bytes, "branch"), { what: "branch", code: "data_corrupt" });
+  const branch = {
+    id: reader.string(),
+    epoch: createEpoch(reader.varint()),
+    forkIndex: createLogIndex(reader.varint()),
+    firstIndex: createLogIndex(reader.varint()),
+    lastIndex: createLogIndex(reader.varint()),
+    commitIndex: createLogIndex(reader.varint()),
+    bytes: reader.varint(),
+    quarantinedAtMs: createWallMs(reader.float64()),
+  };
+  reader.end();
+  return branch;
 }

@@ -5,18 +5,18 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { isOutOfSpace, outOfSpace } from "@kvorum/replica";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
+import { DATA_FILE, type StateDirectories } from "./state-directories.ts";
 import type { StateEnvironment } from "./state-environment.ts";
-import { DATA_FILE, type StateFolders } from "./state-folders.ts";
 
 export class Checkpoints {
-  readonly #folders: StateFolders;
-  readonly #capacity: FolderCapacity;
+  readonly #directories: StateDirectories;
+  readonly #capacity: DirectoryCapacity;
   #sizeBytes: number;
 
-  constructor(folders: StateFolders, capacity: FolderCapacity) {
-    this.#folders = folders;
+  constructor(directories: StateDirectories, capacity: DirectoryCapacity) {
+    this.#directories = directories;
     this.#capacity = capacity;
     this.#sizeBytes = this.#measure();
   }
@@ -36,7 +36,7 @@ export class Checkpoints {
     if ((isHeld && !environment.isFrozen) || !this.#capacity.fits(usedBytes)) {
       throw noSpace;
     }
-    const checkpoint = await this.#folders.create("checkpoint").catch((error: unknown) => {
+    const checkpoint = await this.#directories.create("checkpoint").catch((error: unknown) => {
       throw isRefusedWrite(error) ? noSpace : error;
     });
     try {
@@ -44,7 +44,7 @@ export class Checkpoints {
     } catch (error) {
       // Classify while the disk is still full. Then remove the partial copy, since the next start needs some space.
       const failure = diskErrorFrom(error, { attempt: "copy the state", directory });
-      await this.#folders.remove(checkpoint);
+      await this.#directories.remove(checkpoint);
       throw failure.code === "disk_full" ? noSpace : failure;
     }
     try {
@@ -53,7 +53,7 @@ export class Checkpoints {
       if (!isRefusedWrite(error)) {
         throw error;
       }
-      await this.#folders.remove(checkpoint);
+      await this.#directories.remove(checkpoint);
       throw noSpace;
     }
   }
@@ -107,21 +107,21 @@ export class Checkpoints {
 
   /** A state that did not fit is fetched again once two copies fit in the place of the old state and its checkpoint. */
   demandSpaceFor({ usedBytes }: StateEnvironment, oldStateBytes: number): void {
-    const oldCopies = this.#folders.checkpointDirectory === undefined ? 1 : 2;
+    const oldCopies = this.#directories.checkpointDirectory === undefined ? 1 : 2;
     this.#capacity.demand(Math.max(0, 2 * usedBytes - oldCopies * oldStateBytes));
   }
 
   async #activate(state: string, checkpoint: string): Promise<void> {
-    const { stateDirectory, checkpointDirectory: previous } = this.#folders;
-    await this.#folders.replace({ checkpoint, ...(state === stateDirectory ? {} : { state }) });
+    const { stateDirectory, checkpointDirectory: previous } = this.#directories;
+    await this.#directories.replace({ checkpoint, ...(state === stateDirectory ? {} : { state }) });
     this.#sizeBytes = this.#measure();
     if (previous !== undefined && previous !== stateDirectory) {
-      await this.#folders.remove(previous);
+      await this.#directories.remove(previous);
     }
   }
 
   #measure(): number {
-    const { stateDirectory, checkpointDirectory = stateDirectory } = this.#folders;
+    const { stateDirectory, checkpointDirectory = stateDirectory } = this.#directories;
     return checkpointDirectory === stateDirectory
       ? 0
       : (statSync(join(checkpointDirectory, DATA_FILE), { throwIfNoEntry: false })?.size ?? 0);

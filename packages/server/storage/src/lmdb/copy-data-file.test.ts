@@ -2,10 +2,9 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { FolderCapacity } from "../disk/folder-capacity.ts";
-import { volumeOf } from "../disk/folder-volume.ts";
+import { DirectoryCapacity, volumeOf } from "../disk/directory-capacity.ts";
 import { COPY_STEP_BYTES } from "../limits.ts";
-import { createTemporaryFolder } from "../testing/temporary-folder.ts";
+import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import { StateEnvironment } from "./state-environment.ts";
 
 const VALUE_BYTES = 100_000;
@@ -14,7 +13,7 @@ const ALL = { start: Uint8Array.of(0), end: Uint8Array.of(2), limit: ROWS + 1, r
 
 function openIn(directory: string): Promise<StateEnvironment> {
   mkdirSync(directory, { recursive: true });
-  const capacity = new FolderCapacity(volumeOf(directory));
+  const capacity = new DirectoryCapacity(volumeOf(directory));
   return StateEnvironment.open({ directory, capacity, onCorrupt: () => undefined });
 }
 
@@ -28,11 +27,11 @@ function overwrite(state: StateEnvironment, round: number): void {
 }
 
 test("copyTo: has the rows that were committed at its start, although all are overwritten meanwhile", async () => {
-  await using folder = await createTemporaryFolder();
-  const state = await openIn(join(folder.path, "state"));
+  await using directory = await createTemporaryDirectory();
+  const state = await openIn(join(directory.path, "state"));
   overwrite(state, 1);
-  mkdirSync(join(folder.path, "copy"));
-  const copied = state.copyTo(join(folder.path, "copy"));
+  mkdirSync(join(directory.path, "copy"));
+  const copied = state.copyTo(join(directory.path, "copy"));
   // Without a read transaction, LMDB would reuse the first round's pages by the third.
   for (let round = 2; round <= 5; round++) {
     overwrite(state, round);
@@ -41,7 +40,7 @@ test("copyTo: has the rows that were committed at its start, although all are ov
   await copied;
   await state.close();
 
-  const copy = await openIn(join(folder.path, "copy"));
+  const copy = await openIn(join(directory.path, "copy"));
   const rounds = copy.range("records", ALL).map(([, value]) => value.at(-1));
   await copy.close();
   expect(rounds).toEqual(Array.from({ length: ROWS }, () => 1));

@@ -14,7 +14,7 @@ export function loadLmdb(): typeof Lmdb {
     return loaded;
   } catch (cause) {
     const [reason] = KvorumError.from(cause).message.split("\n");
-    throw new KvorumError("invalid_config", `a store in a folder needs the native module lmdb: ${reason}`, {
+    throw new KvorumError("invalid_config", `a store in a directory needs the native module lmdb: ${reason}`, {
       cause,
       remedy:
         "under Deno, run with --allow-all; with a bundler, keep kvorum external or install lmdb beside the bundle",

@@ -5,7 +5,7 @@ import { createLogIndex } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { PAGE_SIZE_BYTES, TAIL_VERIFIED_ENTRIES } from "../limits.ts";
 import { createTestEntries, createTestHardState } from "../testing/entries.ts";
-import { createTemporaryFolder } from "../testing/temporary-folder.ts";
+import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import { writeOldLog } from "../testing/write-old-log.ts";
 import type { BinaryDatabase } from "./environment.ts";
 import { entryKeyFromIndex, HARD_STATE_KEY } from "./log-keys.ts";
@@ -31,9 +31,9 @@ function flipBit(database: BinaryDatabase, key: Uint8Array): void {
 }
 
 test("old log: terms are recovered by binary search", async () => {
-  await using folder = await createTemporaryFolder();
-  await createDamagedLog(folder.path, () => undefined);
-  const log = openOldLog(folder.path);
+  await using directory = await createTemporaryDirectory();
+  await createDamagedLog(directory.path, () => undefined);
+  const log = openOldLog(directory.path);
   expect([1, 500, 501, 502, ENTRIES, ENTRIES + 1].map((index) => log.termAt(at(index)))).toEqual([
     1,
     1,
@@ -57,15 +57,15 @@ test.each([
     },
   ],
 ])("old log: %s is refused at open", async (_, damage) => {
-  await using folder = await createTemporaryFolder();
-  await createDamagedLog(folder.path, damage);
-  expect(() => openOldLog(folder.path)).toThrow(expect.objectContaining({ code: "data_corrupt" }));
+  await using directory = await createTemporaryDirectory();
+  await createDamagedLog(directory.path, damage);
+  expect(() => openOldLog(directory.path)).toThrow(expect.objectContaining({ code: "data_corrupt" }));
 });
 
 test("old log: a flipped bit before the verified tail is detected on read", async () => {
-  await using folder = await createTemporaryFolder();
-  await createDamagedLog(folder.path, (database) => flipBit(database, entryKeyFromIndex(9)));
-  const log = openOldLog(folder.path);
+  await using directory = await createTemporaryDirectory();
+  await createDamagedLog(directory.path, (database) => flipBit(database, entryKeyFromIndex(9)));
+  const log = openOldLog(directory.path);
   const refused = expect.objectContaining({ code: "data_corrupt" });
   expect(() => log.slice(at(5), at(12), 1e6)).toThrow(refused);
   expect(log.slice(at(5), at(8), 1e6)).toHaveLength(4);
@@ -77,9 +77,9 @@ test.each([
   ["ends within its first page", (whole: Uint8Array) => whole.subarray(0, 100)],
   ["ends within its second page", (whole: Uint8Array) => whole.subarray(0, PAGE_SIZE_BYTES + 10)],
 ])("old log: a file that %s is refused", async (_, damage) => {
-  await using folder = await createTemporaryFolder();
-  await createDamagedLog(folder.path, () => undefined);
-  const file = join(folder.path, "data.mdb");
+  await using directory = await createTemporaryDirectory();
+  await createDamagedLog(directory.path, () => undefined);
+  const file = join(directory.path, "data.mdb");
   await writeFile(file, damage(new Uint8Array(await readFile(file))));
-  expect(() => openOldLog(folder.path)).toThrow(expect.objectContaining({ code: "data_corrupt" }));
+  expect(() => openOldLog(directory.path)).toThrow(expect.objectContaining({ code: "data_corrupt" }));
 });

@@ -4,7 +4,7 @@
 // mdb_page_flush).
 import { join } from "node:path";
 import { assert } from "@kvorum/base";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { padFile } from "../disk/pad-file.ts";
 import { COMMIT_PAGES, PAGE_SIZE_BYTES, SPARE_BYTES_MAX, SPARE_BYTES_MIN } from "../limits.ts";
 import type { BinaryDatabase } from "./environment.ts";
@@ -25,13 +25,13 @@ const SPARE_SHARE = 1 / 8;
 export class PreallocatedPages {
   readonly #environment: BinaryDatabase;
   readonly #path: string;
-  readonly #capacity: FolderCapacity;
+  readonly #capacity: DirectoryCapacity;
   /** A lower bound on the file size. */
   #fileBytes = 0;
   /** An upper bound on the bytes in use. */
   #usedBytesMax = 0;
 
-  constructor(environment: BinaryDatabase, directory: string, capacity: FolderCapacity) {
+  constructor(environment: BinaryDatabase, directory: string, capacity: DirectoryCapacity) {
     this.#environment = environment;
     this.#path = join(directory, "data.mdb");
     this.#capacity = capacity;

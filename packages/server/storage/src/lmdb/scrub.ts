@@ -2,14 +2,13 @@
 import { join } from "node:path";
 import { isStateCorrupt, type StateRow } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
-import { FolderCapacity } from "../disk/folder-capacity.ts";
-import { volumeOf } from "../disk/folder-volume.ts";
+import { DirectoryCapacity, volumeOf } from "../disk/directory-capacity.ts";
 import { SCAN_STEP_BYTES } from "../limits.ts";
 import { type RowPosition, snapshotRows } from "../snapshot-rows.ts";
 import { isCutShort } from "./data-file.ts";
 import { RowCount } from "./row-count.ts";
+import { DATA_FILE } from "./state-directories.ts";
 import { StateEnvironment } from "./state-environment.ts";
-import { DATA_FILE } from "./state-folders.ts";
 
 /** Reads the next rows of a state that may change between calls; empty at the end. @throws KvorumError data_corrupt */
 export type ReadRows = (after: RowPosition | null) => readonly StateRow[];
@@ -33,7 +32,7 @@ export async function isStateIntact(directory: string): Promise<boolean> {
     return false;
   }
   try {
-    const capacity = new FolderCapacity(volumeOf(directory));
+    const capacity = new DirectoryCapacity(volumeOf(directory));
     const environment = await StateEnvironment.open({ directory, capacity, onCorrupt: () => undefined });
     const count = new RowCount(environment);
     const readRows: ReadRows = (after) => count.add(after, snapshotRows(environment, after, SCAN_STEP_BYTES));

@@ -4,24 +4,46 @@
 // Commits are not synced (noSync). The state is rebuilt from its checkpoint and the log, so a power failure costs a
 // replay, not data. After a process kill, the page cache still holds every commit intact.
 import { join } from "node:path";
-import { compareBytes, type KvorumError } from "@kvorum/base";
+import { compareBytes, type KvorumError, sharedCopy } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import { type StateUsage, stateCorrupt } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
 import type { Database, RangeOptions, Transaction } from "lmdb";
 import { BackgroundFlush } from "../disk/background-flush.ts";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { syncFile } from "../disk/synced-file.ts";
 import { PAGE_SIZE_BYTES, SNAPSHOT_AGE_MS_MAX } from "../limits.ts";
 import { TABLES } from "../snapshot-rows.ts";
 import { BatchedCommits } from "./batched-commits.ts";
-import { COPIED_ENCODING } from "./copied-encoding.ts";
 import { copyDataFile } from "./copy-data-file.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 import { PreallocatedPages } from "./preallocated-pages.ts";
 import { verifiedValue, withRowChecksum } from "./row-checksum.ts";
-import { DATA_FILE, markCorrupt } from "./state-folders.ts";
+import { DATA_FILE, markCorrupt } from "./state-directories.ts";
+
+const COPIED_ENCODING: { readonly encoder: object; readonly keyEncoder: object } = {
+  encoder: {
+    encode: (value: Uint8Array) => value,
+    // The `length` of a reused buffer is the value's length, not the buffer's capacity.
+    decode: (reused: Uint8Array) => copyOf(reused, 0, reused.length),
+  },
+  keyEncoder: {
+    writeKey: (key: Uint8Array, target: Uint8Array, start: number) => {
+      target.set(key, start);
+      return start + key.length;
+    },
+    readKey: copyOf,
+  },
+};
+
+/**
+ * An lmdb-js encoding for rows as plain bytes. lmdb-js reads into reused buffers, and by default creates two or three
+ * Buffers per row of a range (measured: 1.2 us per row, and 0.4 us with this encoding).
+ */
+function copyOf(reused: Uint8Array, start: number, end: number): Uint8Array {
+  return sharedCopy(new Uint8Array(reused.buffer, reused.byteOffset + start, end - start));
+}
 
 type Tables = Readonly<Record<StateTable, Database<Uint8Array, Uint8Array>>>;
 type RangeBounds = Parameters<StateReader["range"]>[1];
@@ -33,7 +55,7 @@ const NO_KEY = new Uint8Array(0);
 
 export interface StateEnvironmentOptions {
   readonly directory: string;
-  readonly capacity: FolderCapacity;
+  readonly capacity: DirectoryCapacity;
   /** Called before a read throws this error. */
   readonly onCorrupt: (error: KvorumError) => void;
 }

@@ -1,12 +1,12 @@
 // Schedules the background work of a state: the scrub, and a rewrite when the file has much free space or no checksums.
 import { isOutOfSpace, type StateUsage } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { MAINTENANCE_INTERVAL_MS, REWRITE_FREE_BYTES_MIN, REWRITE_RETRY_STEPS, SCRUB_PAUSE_STEPS } from "../limits.ts";
 import { PacedScrub, type ReadRows } from "./scrub.ts";
 
 export interface StateMaintenanceOptions {
-  readonly capacity: Pick<FolderCapacity, "isFull" | "marginBytes">;
+  readonly capacity: Pick<DirectoryCapacity, "isFull" | "marginBytes">;
   readonly readRows: ReadRows;
   readonly measure: () => StateUsage;
   readonly hasChecksums: () => boolean;

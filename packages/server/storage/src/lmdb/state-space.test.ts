@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { createPrng } from "@kvorum/base";
 import { expect, onTestFinished, test } from "vitest";
-import { FolderCapacity } from "../disk/folder-capacity.ts";
+import { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { STATE_SNAPSHOTS_MAX } from "../limits.ts";
-import { createTemporaryFolder } from "../testing/temporary-folder.ts";
+import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import { closeEnvironment, openEnvironment } from "./environment.ts";
 import { isStateIntact } from "./scrub.ts";
-import { type FolderEnd, StateFolders } from "./state-folders.ts";
+import { type DirectoryEnd, StateDirectories } from "./state-directories.ts";
 import { LmdbStateStore } from "./state-store.ts";
 
 const MB = 1024 * 1024;
@@ -32,19 +32,19 @@ function isFrozen(directory: string): boolean {
 }
 
 async function newDirectory(): Promise<string> {
-  const folder = await createTemporaryFolder();
-  onTestFinished(async () => await folder[Symbol.asyncDispose]());
-  return folder.path;
+  const directory = await createTemporaryDirectory();
+  onTestFinished(async () => await directory[Symbol.asyncDispose]());
+  return directory.path;
 }
 
-async function open(directory: string, capacityBytes = 1e12, lastEnd: FolderEnd = "closed") {
-  const capacity = new FolderCapacity({
+async function open(directory: string, capacityBytes = 1e12, lastEnd: DirectoryEnd = "closed") {
+  const capacity = new DirectoryCapacity({
     name: directory,
     space: () => ({ freeBytes: capacityBytes - bytesIn(directory), marginBytes: MB }),
     fillBallast: () => true,
     releaseBallast: () => false,
   });
-  const store = await LmdbStateStore.open(await StateFolders.open(directory, lastEnd, isStateIntact), capacity);
+  const store = await LmdbStateStore.open(await StateDirectories.open(directory, lastEnd, isStateIntact), capacity);
   onTestFinished(() => store.close());
   const expected = new Map<number, number>();
   const put = (number: number, mark: number, sizeBytes = 60_000) => {
@@ -146,7 +146,7 @@ test("state space: the disk is full while a checkpoint still fits, until a third
 
 test("state format: rows without checksums are read, and rewritten with them in the background", async () => {
   const directory = await newDirectory();
-  const { stateDirectory } = await StateFolders.open(directory, "closed", isStateIntact);
+  const { stateDirectory } = await StateDirectories.open(directory, "closed", isStateIntact);
   const environment = openEnvironment({ directory: stateDirectory, noSync: true });
   for (const name of ["records", "meta"]) {
     environment.openDB({ name, encoding: "binary", keyEncoding: "binary" }).putSync(keyOf(800), Uint8Array.of(5));

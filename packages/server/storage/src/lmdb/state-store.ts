@@ -17,8 +17,8 @@ import {
   type StateUsage,
 } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import {
   FROZEN_BYTES_MAX,
   JOINED_MS_MAX,
@@ -34,16 +34,16 @@ import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts
 import { StoreStatus } from "../store-status.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { forAllRows, type ReadRows } from "./scrub.ts";
+import { DATA_FILE, type StateDirectories } from "./state-directories.ts";
 import { StateEnvironment } from "./state-environment.ts";
-import { DATA_FILE, type StateFolders } from "./state-folders.ts";
 import { LmdbStateInstall } from "./state-install.ts";
 import { StateMaintenance } from "./state-maintenance.ts";
 import { StateRewrite, type TableChange } from "./state-rewrite.ts";
 import { LmdbStateSnapshot } from "./state-snapshot.ts";
 
 export class LmdbStateStore implements StateStore {
-  readonly capacity: FolderCapacity;
-  readonly #folders: StateFolders;
+  readonly capacity: DirectoryCapacity;
+  readonly #directories: StateDirectories;
   readonly #status: StoreStatus;
   readonly #writer: StateWriter;
   readonly #guard = new StateGuard();
@@ -57,37 +57,37 @@ export class LmdbStateStore implements StateStore {
   /** The running transaction's changes, recorded while a rewrite is in flight. */
   #changes: TableChange[] = [];
   /** Checkpoints, installs and rewrites that are queued or running. */
-  #folderJobs = 0;
+  #directoryJobs = 0;
   #install: LmdbStateInstall | undefined;
   #isCheckpointing = false;
   #isVerifying = false;
   /** Runs while transactions wait for their commit (batched-commits.ts). */
   #commitTimer: NodeJS.Timeout | undefined;
   /** Serializes changes to state.json: a checkpoint of the old state must not follow the install of a new one. */
-  #folderWork: Promise<void> = Promise.resolve();
+  #directoryWork: Promise<void> = Promise.resolve();
   /** Previously active states, which open snapshots may still read. */
   readonly #retired = new Set<StateEnvironment>();
   #closing: Promise<void> | undefined;
 
   private constructor(
-    folders: StateFolders,
+    directories: StateDirectories,
     environment: StateEnvironment,
-    capacity: FolderCapacity,
+    capacity: DirectoryCapacity,
     status: StoreStatus,
   ) {
     this.capacity = capacity;
-    this.#folders = folders;
+    this.#directories = directories;
     this.#environment = environment;
     this.#status = status;
     this.#usage = environment.usage;
-    this.#checkpoints = new Checkpoints(folders, capacity);
+    this.#checkpoints = new Checkpoints(directories, capacity);
     capacity.reserve(() => this.#reservedBytes());
     this.#maintenance = new StateMaintenance({
       capacity,
       readRows: this.#readRows,
       measure: () => this.#measure(),
       hasChecksums: () => this.#environment.hasChecksums,
-      isBusy: () => this.#folderJobs > 0 || this.#install !== undefined || this.#environment.snapshotCount > 0,
+      isBusy: () => this.#directoryJobs > 0 || this.#install !== undefined || this.#environment.snapshotCount > 0,
       rewrite: () => this.#enqueue(() => this.#rewriteState()),
       onError: (error) => this.#fail(error, "maintain the state"),
     });
@@ -114,11 +114,11 @@ export class LmdbStateStore implements StateStore {
    * @throws KvorumError data_corrupt — the file is damaged
    * @throws KvorumError disk_full, disk_failed — an operating system error
    */
-  static async open(folders: StateFolders, capacity: FolderCapacity): Promise<LmdbStateStore> {
-    const directory = folders.stateDirectory;
+  static async open(directories: StateDirectories, capacity: DirectoryCapacity): Promise<LmdbStateStore> {
+    const directory = directories.stateDirectory;
     const status = new StoreStatus(`state store of ${directory}`);
     const environment = await StateEnvironment.open({ directory, capacity, onCorrupt: (error) => status.fail(error) });
-    return new LmdbStateStore(folders, environment, capacity, status);
+    return new LmdbStateStore(directories, environment, capacity, status);
   }
 
   get usage(): StateUsage {
@@ -234,7 +234,7 @@ export class LmdbStateStore implements StateStore {
     if (this.#install !== undefined && this.#environment.isFrozen) {
       return 0; // The received state takes the place of the checkpoint.
     }
-    if (this.#folderJobs === 0 || this.#isVerifying) {
+    if (this.#directoryJobs === 0 || this.#isVerifying) {
       return Math.max(0, this.#usage.sizeBytes - this.#checkpoints.sizeBytes);
     }
     // A copy that is running has its space. It may have freed some for a moment, which must not end a full disk.
@@ -248,7 +248,7 @@ export class LmdbStateStore implements StateStore {
   }
 
   async #createEnvironment(): Promise<StateEnvironment> {
-    const directory = await this.#folders.create("state");
+    const directory = await this.#directories.create("state");
     const onCorrupt = (error: KvorumError): void => void this.#status.fail(error);
     return await StateEnvironment.open({ directory, capacity: this.capacity, onCorrupt });
   }
@@ -308,7 +308,7 @@ export class LmdbStateStore implements StateStore {
       await (isTight ? this.#checkpoints.giveUp(target) : this.#checkpoints.writeBeside(target));
     } catch (error) {
       this.#rewrite = undefined;
-      await (target.directory === this.#folders.stateDirectory ? target.close() : this.#discard(target));
+      await (target.directory === this.#directories.stateDirectory ? target.close() : this.#discard(target));
       throw error;
     }
     this.#rewrite = undefined;
@@ -345,7 +345,7 @@ export class LmdbStateStore implements StateStore {
       this.#environment.closeLimitedSnapshots();
     }
     const retired = this.#switchTo(environment);
-    await this.#folders.removeDamaged();
+    await this.#directories.removeDamaged();
     await (isTight && retired);
     await this.#restoreCheckpoint();
   }
@@ -374,7 +374,7 @@ export class LmdbStateStore implements StateStore {
 
   async #discard(environment: StateEnvironment): Promise<void> {
     await environment.close();
-    await this.#folders.remove(environment.directory);
+    await this.#directories.remove(environment.directory);
   }
 
   #commit(): void {
@@ -443,11 +443,11 @@ export class LmdbStateStore implements StateStore {
   }
 
   #enqueue(work: () => Promise<void>): Promise<void> {
-    this.#folderJobs += 1;
-    const done = this.#folderWork.then(work).finally(() => {
-      this.#folderJobs -= 1;
+    this.#directoryJobs += 1;
+    const done = this.#directoryWork.then(work).finally(() => {
+      this.#directoryJobs -= 1;
     });
-    this.#folderWork = done.catch(() => undefined); // the caller gets the error
+    this.#directoryWork = done.catch(() => undefined); // the caller gets the error
     return done;
   }
 
@@ -455,13 +455,13 @@ export class LmdbStateStore implements StateStore {
     if (isOutOfSpace(error)) {
       return error;
     }
-    return this.#status.fail(diskErrorFrom(error, { attempt, directory: this.#folders.stateDirectory }));
+    return this.#status.fail(diskErrorFrom(error, { attempt, directory: this.#directories.stateDirectory }));
   }
 
   async #closeOnce(): Promise<void> {
     this.#maintenance.stop();
     this.capacity.leave();
-    await Promise.allSettled([this.#folderWork, this.#install?.abort()]); // their callers get their errors
+    await Promise.allSettled([this.#directoryWork, this.#install?.abort()]); // their callers get their errors
     try {
       this.#status.assertUsable();
       await this.#environment.settle();

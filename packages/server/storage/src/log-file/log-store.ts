@@ -5,15 +5,15 @@ import { assert, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { checkAppend, checkCompaction, checkPromises, replacedFrom } from "../check-append.ts";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { LOG_FILE_BYTES, LOG_PREALLOCATED_BYTES, SMALL_GROUP_BYTES, TAIL_VERIFIED_ENTRIES } from "../limits.ts";
 import { logBaseFromEntry } from "../log-base.ts";
 import { StoreStatus } from "../store-status.ts";
 import { GROUP_HEADER_BYTES, groupHeader } from "./group.ts";
 import { encodeLogChange, type LogChange } from "./log-change.ts";
 import type { LogContents } from "./log-contents.ts";
-import type { LogFile, LogFolder } from "./log-folder.ts";
+import type { LogDirectory, LogFile } from "./log-directory.ts";
 import { readEntries, sliceEntries } from "./read-entries.ts";
 import { closeFiles, type RecoveredLog, recoverLog } from "./recover-log.ts";
 import { firstGroupOf, newSegmentHeader, segmentName } from "./segment.ts";
@@ -27,16 +27,16 @@ export interface FileLogOptions {
   /** The file size at which the log rolls over to a new file, in bytes. */
   readonly fileBytes?: number;
   /** Without it, a write that finds the disk full fails the store. */
-  readonly capacity?: FolderCapacity | undefined;
+  readonly capacity?: DirectoryCapacity | undefined;
   /** Keeps the number of the newest file (newest-file.ts). */
   readonly newest?: { check(groupNumber: number): void; record(groupNumber: number): Promise<void> } | undefined;
 }
 
 export class FileLogStore implements LogStore {
-  readonly #folder: LogFolder;
+  readonly #files: LogDirectory;
   readonly #directory: string;
   readonly #fileBytes: number;
-  readonly #capacity: FolderCapacity | undefined;
+  readonly #capacity: DirectoryCapacity | undefined;
   readonly #newest: FileLogOptions["newest"];
   readonly #status: StoreStatus;
   readonly #contents: LogContents;
@@ -54,11 +54,11 @@ export class FileLogStore implements LogStore {
   #isDropping = false;
   #closing: Promise<void> | undefined;
 
-  private constructor(folder: LogFolder, options: Required<FileLogOptions>, { contents, next }: RecoveredLog) {
+  private constructor(files: LogDirectory, options: Required<FileLogOptions>, { contents, next }: RecoveredLog) {
     const { directory, fileBytes, capacity, newest } = options;
     this.#newest = newest;
     this.#capacity = capacity;
-    this.#folder = folder;
+    this.#files = files;
     this.#directory = directory;
     this.#fileBytes = SLOTS_END_OFFSET + fileBytes;
     this.#status = new StoreStatus(`log store of ${directory}`);
@@ -68,17 +68,17 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * Opens or creates the log in `folder`.
+   * Opens or creates the log in `files`.
    * @throws KvorumError data_corrupt — acknowledged data is missing, or damaged near the end
    * @throws KvorumError disk_full, disk_failed — an operating system error
    */
   static async open(
-    folder: LogFolder,
+    files: LogDirectory,
     { directory, fileBytes = LOG_FILE_BYTES, capacity, newest }: FileLogOptions,
   ): Promise<FileLogStore> {
     try {
-      const recovered = recoverLog(folder);
-      const log = new FileLogStore(folder, { directory, fileBytes, capacity, newest }, recovered);
+      const recovered = recoverLog(files);
+      const log = new FileLogStore(files, { directory, fileBytes, capacity, newest }, recovered);
       try {
         await log.#begin(recovered);
       } catch (error) {
@@ -180,7 +180,7 @@ export class FileLogStore implements LogStore {
   async #begin({ next, leftovers }: RecoveredLog): Promise<void> {
     this.#newest?.check(this.#newestNumber);
     for (const name of leftovers) {
-      await this.#folder.remove(name);
+      await this.#files.remove(name);
     }
     if (this.#contents.segments.length === 0) {
       await this.#beginFile();
@@ -298,7 +298,7 @@ export class FileLogStore implements LogStore {
     const name = segmentName(this.#nextNumber);
     const { bytes, mark } = newSegmentHeader();
     await this.#withSpace(bytes.length, () => {
-      const file = this.#folder.create(name);
+      const file = this.#files.create(name);
       this.#contents.segments.push({ name, file, mark, hasSlots: true, firstIndex: lastIndex + 1, copies: [] });
     });
     const { file } = this.#contents.lastSegment;
@@ -323,7 +323,7 @@ export class FileLogStore implements LogStore {
   }
 
   async #recordNewest(): Promise<void> {
-    await this.#folder.flushNames();
+    await this.#files.flushNames();
     await this.#newest?.record(this.#newestNumber);
   }
 
@@ -333,7 +333,7 @@ export class FileLogStore implements LogStore {
     for (const { file } of dropped) {
       file.close();
     }
-    const removed = dropped.reduce((done, { name }) => done.then(() => this.#folder.remove(name)), Promise.resolve());
+    const removed = dropped.reduce((done, { name }) => done.then(() => this.#files.remove(name)), Promise.resolve());
     this.#removed = removed.catch(() => {}); // the caller gets the error
     return removed;
   }

@@ -1,19 +1,54 @@
 // Opens a datacenter's log in the `files` subdirectory, migrating the LMDB log of earlier releases. The old log is
 // authoritative until the files are complete and durable, so an interrupted migration restarts.
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
-import { join } from "node:path";
-import type { LogIndex } from "@kvorum/base";
+import { rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { KvorumError, type LogIndex } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { MOVED_BYTES } from "../limits.ts";
 import { openOldLog } from "../lmdb/old-log.ts";
 import type { Flush } from "./flush.ts";
-import { openLogFolder } from "./log-folder.ts";
+import { openLogDirectory } from "./log-directory.ts";
 import { FileLogStore } from "./log-store.ts";
-import { checkNewestFile, recordNewestFile } from "./newest-file.ts";
 import { firstGroupOf } from "./segment.ts";
+
+const PREFIX = "newest-";
+
+/**
+ * Records which log file is the newest. Without it, a log that has lost that file would look as if it had ended
+ * earlier. The record is the name of an empty file beside the log's directory, so it changes atomically and needs no
+ * free space.
+ * Precondition: the file and its name are durable.
+ */
+async function recordNewestFile(filesDirectory: string, groupNumber: number): Promise<void> {
+  const directory = dirname(filesDirectory);
+  const recorded = findRecorded(directory);
+  if (recorded !== groupNumber) {
+    const path = join(directory, PREFIX + groupNumber);
+    await (recorded === undefined ? writeFile(path, "") : rename(join(directory, PREFIX + recorded), path));
+    await syncDirectory(directory);
+  }
+}
+
+/** @param groupNumber of the first group in the newest readable file @throws KvorumError data_corrupt */
+function checkNewestFile(filesDirectory: string, groupNumber: number): void {
+  const recorded = findRecorded(dirname(filesDirectory)) ?? 0;
+  if (groupNumber < recorded) {
+    throw new KvorumError(
+      "data_corrupt",
+      `the newest log file of ${filesDirectory}, number ${recorded}, is missing or empty; the directory was left unchanged`,
+      { remedy: "put the file back; otherwise wipe this datacenter, or restore a backup" },
+    );
+  }
+}
+
+function findRecorded(directory: string): number | undefined {
+  const names = readdirSync(directory).filter((name) => name.startsWith(PREFIX));
+  const numbers = names.map((name) => Number(name.slice(PREFIX.length))).filter(Number.isInteger);
+  return numbers.length === 0 ? undefined : Math.max(...numbers);
+}
 
 const LMDB_FILES = ["data.mdb", "lock.mdb"];
 
@@ -37,7 +72,7 @@ export async function openLog(
   directory: string,
   shutOut: () => Promise<void>,
   flush?: Flush,
-  capacity?: FolderCapacity,
+  capacity?: DirectoryCapacity,
 ): Promise<LogStore> {
   const files = logFilesIn(directory);
   const isInLmdb = !existsSync(files) && existsSync(join(directory, "data.mdb"));
@@ -45,7 +80,7 @@ export async function openLog(
   for (const name of LMDB_FILES) {
     await rm(join(directory, name), { force: true });
   }
-  return await FileLogStore.open(openLogFolder(files, flush), {
+  return await FileLogStore.open(openLogDirectory(files, flush), {
     directory,
     capacity,
     newest: { check: (number) => checkNewestFile(files, number), record: (number) => recordNewestFile(files, number) },
@@ -56,7 +91,7 @@ async function moveLog(directory: string, files: string, shutOut: () => Promise<
   const draft = `${files}.new`;
   await rm(draft, { recursive: true, force: true });
   await using old = openOldLog(directory);
-  const log = await FileLogStore.open(openLogFolder(draft), { directory: draft });
+  const log = await FileLogStore.open(openLogDirectory(draft), { directory: draft });
   try {
     await log.reset(old.base, { hardState: old.hardState, lineage: old.lineage });
     while (log.lastIndex < old.lastIndex) {

@@ -4,7 +4,7 @@ import type { Entry } from "@kvorum/raft";
 import { expect, test } from "vitest";
 import { INITIAL_LOG_BASE } from "../log-base.ts";
 import { createTestEntry, createTestHardState } from "../testing/entries.ts";
-import { PowerCutFolder } from "../testing/power-cut-folder.ts";
+import { PowerCutDirectory } from "../testing/power-cut-directory.ts";
 import { FileLogStore } from "./log-store.ts";
 
 const CUTS = 1_000;
@@ -63,11 +63,11 @@ function contentsOf(log: FileLogStore): Expected {
 
 test("power cuts: no acknowledged write is lost, and unacknowledged ones are atomic", async () => {
   const random = createPrng(SEED).stream("power cuts");
-  const folder = new PowerCutFolder(random);
+  const directory = new PowerCutDirectory(random);
   let known = EMPTY;
   for (let cut = 1; cut <= CUTS; cut++) {
-    const isCut = folder.cutAtFlush(random.integer(1, FLUSHES_MAX)).then(() => "cut" as const);
-    let log = await Promise.race([FileLogStore.open(folder, OPTIONS), isCut]);
+    const isCut = directory.cutAtFlush(random.integer(1, FLUSHES_MAX)).then(() => "cut" as const);
+    let log = await Promise.race([FileLogStore.open(directory, OPTIONS), isCut]);
     let possible = known;
     while (log !== "cut") {
       const step = drawStep(random, known);
@@ -76,7 +76,7 @@ test("power cuts: no acknowledged write is lost, and unacknowledged ones are ato
       known = end === "cut" ? known : step.after;
       log = end === "cut" ? end : log;
     }
-    const found = contentsOf(await FileLogStore.open(folder, OPTIONS));
+    const found = contentsOf(await FileLogStore.open(directory, OPTIONS));
     expect([known, possible], `cut ${cut}; again: KVORUM_SEED=${SEED}`).toContainEqual(found);
     known = found;
   }

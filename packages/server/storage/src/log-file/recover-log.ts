@@ -5,7 +5,7 @@ import { ENTRY_HEADER_BYTES, peekEntry } from "@kvorum/raft";
 import { findGroups, type Group, type GroupStart } from "./group.ts";
 import { decodeLogChange, type FramePlace } from "./log-change.ts";
 import { LogContents, type PlacedEntry } from "./log-contents.ts";
-import type { LogFolder } from "./log-folder.ts";
+import type { LogDirectory } from "./log-directory.ts";
 import { firstGroupOf, segmentHeaderOf } from "./segment.ts";
 import { applyTailCopies, flushedEndOffsetOf } from "./tail-copies.ts";
 
@@ -21,8 +21,8 @@ export interface RecoveredLog {
 }
 
 /** Read-only. @throws KvorumError data_corrupt — acknowledged data is missing or damaged */
-export function recoverLog(folder: LogFolder): RecoveredLog {
-  const names = folder.names().filter((name) => firstGroupOf(name) !== undefined);
+export function recoverLog(directory: LogDirectory): RecoveredLog {
+  const names = directory.names().filter((name) => firstGroupOf(name) !== undefined);
   const leftovers: string[] = [];
   let contents = new LogContents();
   let next: GroupStart = { number: 1, offset: 0 };
@@ -36,7 +36,7 @@ export function recoverLog(folder: LogFolder): RecoveredLog {
         contents = new LogContents();
         next = { number, offset: 0 };
       }
-      const found = recoverFile(contents, folder, { name, number, isLast: name === names.at(-1) });
+      const found = recoverFile(contents, directory, { name, number, isLast: name === names.at(-1) });
       leftovers.push(...(found === null ? [name] : []));
       next = found ?? next;
     }
@@ -64,10 +64,10 @@ interface NumberedFile {
 /** @returns the end of the file's groups; null if it has none */
 function recoverFile(
   contents: LogContents,
-  folder: LogFolder,
+  directory: LogDirectory,
   { name, number, isLast }: NumberedFile,
 ): GroupStart | null {
-  const file = folder.open(name);
+  const file = directory.open(name);
   const stored = file.read(0, file.sizeBytes);
   const header = segmentHeaderOf(stored);
   const { bytes, repairs } = isLast && header?.hasSlots ? applyTailCopies(stored) : { bytes: stored, repairs: [] };

@@ -4,7 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { concatBytes } from "@kvorum/base";
 import { MARK_BYTES } from "./group.ts";
-import type { LogFile } from "./log-folder.ts";
+import type { LogFile } from "./log-directory.ts";
 import { SLOTS_END_OFFSET, type TailCopy } from "./tail-copies.ts";
 
 const MAGIC = new TextEncoder().encode("kvorumlog");

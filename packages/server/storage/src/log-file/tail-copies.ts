@@ -8,7 +8,7 @@
 //
 //   slot: u32 crc32 of the rest · u32 offset at which the log ends · the bytes of the last block up to there
 import { concatBytes, crc32Of, equalBytes } from "@kvorum/base";
-import type { LogFile } from "./log-folder.ts";
+import type { LogFile } from "./log-directory.ts";
 
 /** The largest physical sector of common disks, and the page size of their file systems. */
 const BLOCK_BYTES = 4096;

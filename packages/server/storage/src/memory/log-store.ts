@@ -4,7 +4,7 @@ import { assert, createLogIndex, createTerm, KvorumError, type LogIndex, type Te
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { checkAppend, checkCompaction, checkPromises, replacedFrom } from "../check-append.ts";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { MEMORY_RECORD_BYTES } from "../limits.ts";
 import { StoreStatus } from "../store-status.ts";
 import type { DiskSession } from "./disk.ts";
@@ -13,7 +13,7 @@ import type { LogDrop, LogFile } from "./log-file.ts";
 export class MemoryLogStore implements LogStore {
   readonly #file: LogFile;
   readonly #session: DiskSession;
-  readonly #capacity: FolderCapacity | undefined;
+  readonly #capacity: DirectoryCapacity | undefined;
   readonly #status = new StoreStatus("memory log store");
   /** The last entry that reads see. Invariant: no later than the file's; earlier while an append replaces the rest. */
   #lastIndex: number;
@@ -21,7 +21,7 @@ export class MemoryLogStore implements LogStore {
   #dropInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(file: LogFile, session: DiskSession, capacity: FolderCapacity | undefined) {
+  constructor(file: LogFile, session: DiskSession, capacity: DirectoryCapacity | undefined) {
     this.#capacity = capacity;
     this.#file = file;
     this.#session = session;

@@ -1,7 +1,7 @@
 // Opens the stores that a memory disk holds, and closes them together. Mirrors ../open-stores.ts.
 import { addMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
-import { FolderCapacity } from "../disk/folder-capacity.ts";
+import { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import type { Stores } from "../stores.ts";
 import { MemoryBranchStore } from "./branch-store.ts";
 import type { MemoryDisk } from "./disk.ts";
@@ -18,7 +18,7 @@ import { MemoryStateStore } from "./state-store.ts";
 export function openMemoryStores(disk: MemoryDisk, clock?: Clock): Stores {
   const session = disk.beginSession();
   const capacity =
-    clock && new FolderCapacity(disk.volume, (delayMs, poll) => clock.callAt(addMs(clock.now(), delayMs), poll));
+    clock && new DirectoryCapacity(disk.volume, (delayMs, poll) => clock.callAt(addMs(clock.now(), delayMs), poll));
   const log = new MemoryLogStore(disk.log, session, capacity);
   const state = new MemoryStateStore(disk.state, session, capacity);
   const branches = new MemoryBranchStore(disk.branches, session);

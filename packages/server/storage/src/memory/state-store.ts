@@ -1,19 +1,116 @@
 // The applied state on a memory disk. A transaction builds new trees and installs them when its work is done; work that
 // throws leaves the old ones. Mirrors lmdb/state-store.ts.
-import { assert } from "@kvorum/base";
+import { assert, KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
-import { outOfSpace, type StateInstall, type StateSnapshot, type StateStore, type StateUsage } from "@kvorum/replica";
-import type { FolderCapacity } from "../disk/folder-capacity.ts";
+import {
+  outOfSpace,
+  type StateInstall,
+  type StateRow,
+  type StateSnapshot,
+  type StateStore,
+  type StateUsage,
+} from "@kvorum/replica";
+import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
+import { snapshotRows } from "../snapshot-rows.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
 import type { DiskSession } from "./disk.ts";
 import type { OrderedTree } from "./ordered-tree.ts";
-import { type StateFile, type StateImage, sizeBytesOf } from "./state-file.ts";
-import { MemoryStateInstall } from "./state-install.ts";
-import { MemoryStateSnapshot } from "./state-snapshot.ts";
+import { EMPTY_IMAGE, type StateFile, type StateImage, sizeBytesOf } from "./state-file.ts";
+
+/** A snapshot of the state on a memory disk: its trees never change. Mirrors lmdb/state-snapshot.ts. */
+class MemoryStateSnapshot implements StateSnapshot {
+  readonly #guard: StateGuard;
+  readonly #reader: StateReader;
+  readonly #assertStoreUsable: () => void;
+  #isClosed = false;
+
+  constructor(image: StateImage, guard: StateGuard, assertStoreUsable: () => void) {
+    this.#guard = guard;
+    this.#assertStoreUsable = assertStoreUsable;
+    this.#reader = {
+      get: (table, key) => {
+        guard.assertReading();
+        assertStateKey(key);
+        return image[table].get(key);
+      },
+      range: (table, bounds) => {
+        guard.assertReading();
+        return image[table].range(bounds);
+      },
+    };
+  }
+
+  get isOpen(): boolean {
+    return !this.#isClosed;
+  }
+
+  read<T>(work: (reader: StateReader) => T): T {
+    this.#assertStoreUsable();
+    if (this.#isClosed) {
+      throw new KvorumError("closed", "a snapshot of the state was used after it was closed");
+    }
+    return this.#guard.run("reading", () => assertSynchronous(work(this.#reader)));
+  }
+
+  rows(after: Pick<StateRow, "table" | "key"> | null, bytesMax: number): readonly StateRow[] {
+    return this.read((reader) => snapshotRows(reader, after, bytesMax));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+}
+
+/** The store's callbacks for an install. */
+export interface InstallActions {
+  readonly ingest: (image: StateImage) => Promise<void>;
+  readonly onEnd: () => void;
+}
+
+/** A state that is being received on a memory disk. Mirrors lmdb/state-install.ts. */
+class MemoryStateInstall implements StateInstall {
+  readonly #actions: InstallActions;
+  /** Undefined after it was handed over or discarded. */
+  #tables: Record<StateTable, OrderedTree> | undefined = { ...EMPTY_IMAGE };
+
+  constructor(actions: InstallActions) {
+    this.#actions = actions;
+  }
+
+  put(rows: readonly StateRow[]): void {
+    const tables = this.#mustBeOpen();
+    for (const { table, key, value } of rows) {
+      assertStateKey(key);
+      tables[table] = tables[table].with(key.slice(), value.slice());
+    }
+  }
+
+  async finish(): Promise<void> {
+    const tables = this.#mustBeOpen();
+    this.#tables = undefined;
+    try {
+      await this.#actions.ingest(tables);
+    } finally {
+      this.#actions.onEnd();
+    }
+  }
+
+  async abort(): Promise<void> {
+    if (this.#tables !== undefined) {
+      this.#tables = undefined;
+      this.#actions.onEnd();
+    }
+  }
+
+  #mustBeOpen(): Record<StateTable, OrderedTree> {
+    assert(this.#tables !== undefined, "a received state was finished or aborted already");
+    return this.#tables;
+  }
+}
 
 export class MemoryStateStore implements StateStore {
-  readonly capacity: FolderCapacity | undefined;
+  readonly capacity: DirectoryCapacity | undefined;
   readonly #file: StateFile;
   readonly #session: DiskSession;
   readonly #status = new StoreStatus("memory state store");
@@ -25,7 +122,7 @@ export class MemoryStateStore implements StateStore {
   #checkpointInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(file: StateFile, session: DiskSession, capacity: FolderCapacity | undefined) {
+  constructor(file: StateFile, session: DiskSession, capacity: DirectoryCapacity | undefined) {
     this.capacity = capacity;
     this.#file = file;
     this.#session = session;

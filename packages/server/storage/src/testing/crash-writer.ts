@@ -14,7 +14,7 @@ const ROWS_BYTES_MAX = 20_000;
 const [directory, seed, doneSteps, stepsMax, mode] = process.argv.slice(2);
 
 const stores = await openLmdbStores({
-  directory: mustExist(directory, "folder"),
+  directory: mustExist(directory, "directory"),
   identity: { cluster: "crash-test", datacenter: parseDatacenterId("us-east4-a") },
 });
 let housekeeping: Promise<void> | undefined;

@@ -1,6 +1,6 @@
 // Tests the Admin service through an operator's connection: cluster changes and streaming reads.
 import { createLogIndex, type Epoch, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { connectAdmin } from "@kvorum/protocol";
+import { ADMIN_RPCS, connectAdmin, loadServices } from "@kvorum/protocol";
 import { expect, test } from "vitest";
 import { createFakeServices, FAKE_BRANCH, FAKE_POSITION, NO_WAN } from "../testing/fake-services.ts";
 import { startGrpcServer } from "./grpc-server.ts";
@@ -61,4 +61,16 @@ test("Admin: a state is read in chunks, and the first carries the position", asy
     { position: null, rows: [], checksum: 6, chainedChecksum: 2 ** 32 - 1, isLast: true },
   ]);
   admin.close();
+});
+
+test("Admin: the table has a row of the right kind for every RPC of admin.proto", () => {
+  const rpcs = Object.entries(loadServices().Admin.service).map(([name, { responseStream }]) => [
+    name,
+    responseStream ? "stream" : "unary",
+  ]);
+  expect(
+    Object.values(ADMIN_RPCS)
+      .map(({ name, kind }) => [name, kind])
+      .sort(),
+  ).toEqual(rpcs.sort());
 });

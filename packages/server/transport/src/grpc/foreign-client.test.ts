@@ -8,9 +8,11 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { createFakeServices, NO_WAN } from "../testing/fake-services.ts";
 import { type GrpcServer, startGrpcServer } from "./grpc-server.ts";
 
-const PROTO_FOLDER = fileURLToPath(new URL("../../../../../proto/", import.meta.url));
-const HEALTH_FOLDER = fileURLToPath(new URL("../../../../../node_modules/grpc-health-check/proto/", import.meta.url));
-const REFLECTION_FOLDER = fileURLToPath(
+const PROTO_DIRECTORY = fileURLToPath(new URL("../../../../../proto/", import.meta.url));
+const HEALTH_DIRECTORY = fileURLToPath(
+  new URL("../../../../../node_modules/grpc-health-check/proto/", import.meta.url),
+);
+const REFLECTION_DIRECTORY = fileURLToPath(
   new URL("../../../../../node_modules/@grpc/reflection/build/proto/", import.meta.url),
 );
 
@@ -31,9 +33,9 @@ afterAll(() => server.stop(0));
 
 /** Loads a service by its full name and dials it. */
 // biome-ignore lint/suspicious/noExplicitAny: a foreign client is untyped; what it gets is checked by the assertions
-function dial(file: string, folder: string, service: string): any {
+function dial(file: string, directory: string, service: string): any {
   // biome-ignore lint/suspicious/noExplicitAny: see above
-  let found: any = loadPackageDefinition(loadSync(file, { includeDirs: [folder], longs: String, enums: String }));
+  let found: any = loadPackageDefinition(loadSync(file, { includeDirs: [directory], longs: String, enums: String }));
   for (const part of service.split(".")) {
     found = found[part];
   }
@@ -55,7 +57,7 @@ function deliveriesOf(response: unknown): readonly { readonly id: unknown; reado
 }
 
 test("foreign client: unary Kv accepts typed keys and returns what was written", async () => {
-  const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
+  const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
   const key = {
     parts: {
       parts: [
@@ -94,7 +96,7 @@ const u64 = (value: bigint): unknown => {
 };
 
 test("foreign client: sum, min and max of counters, in a separate database that is listed and dropped", async () => {
-  const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
+  const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
   const database = "counters";
   const write = (mutation: unknown): Promise<unknown> => call(kv, "AtomicWrite", { database, mutations: [mutation] });
   const key = keyOf("visits");
@@ -114,7 +116,7 @@ test("foreign client: sum, min and max of counters, in a separate database that 
 });
 
 test("foreign client: a drop that names no database is rejected, since it would empty the default one", async () => {
-  const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
+  const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
   await expect(call(kv, "DropDatabase", {})).rejects.toMatchObject({
     code: 3,
     details: expect.stringMatching(/^database: /),
@@ -123,7 +125,7 @@ test("foreign client: a drop that names no database is rejected, since it would 
 });
 
 test("foreign client: a message is taken, kept alive, failed, redelivered under another id and finished", async () => {
-  const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
+  const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
   const payload = Buffer.from([255, 15, 34, 2, 104, 105]); // "hi" in V8's serialization format
   const taken = call(kv, "TakeMessages", {});
   await call(kv, "AtomicWrite", { enqueues: [{ payload }] });
@@ -138,7 +140,7 @@ test("foreign client: a message is taken, kept alive, failed, redelivered under 
 });
 
 test("foreign client: watch sends the current state, then each change of a watched key, until it is cancelled", async () => {
-  const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
+  const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
   const [watched, other] = [keyOf("watched"), keyOf("other")];
   const set = (key: unknown, text: string): Promise<unknown> =>
     call(kv, "AtomicWrite", {
@@ -161,7 +163,7 @@ test("foreign client: watch sends the current state, then each change of a watch
 });
 
 test("foreign client: a watch with too many keys or bounded consistency ends with a descriptive error", async () => {
-  const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
+  const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
   for (const request of [
     { keys: Array.from({ length: 11 }, (_, i) => keyOf(`${i}`)) },
     { keys: [keyOf("a")], consistency: "CONSISTENCY_BOUNDED" },
@@ -175,7 +177,7 @@ test("foreign client: a watch with too many keys or bounded consistency ends wit
 });
 
 test("foreign client: malformed input is rejected as a whole, with status, code and the invalid field", async () => {
-  const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
+  const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
   const good = {
     set: { key: { parts: { parts: [{ string: "half" }] } }, value: { encoding: "VALUE_ENCODING_BYTES" } },
   };
@@ -199,7 +201,7 @@ test("foreign client: malformed input is rejected as a whole, with status, code 
 });
 
 test("foreign client: the health service reports SERVING, or NOT_SERVING once the node sets it", async () => {
-  const health = dial("health/v1/health.proto", HEALTH_FOLDER, "grpc.health.v1.Health");
+  const health = dial("health/v1/health.proto", HEALTH_DIRECTORY, "grpc.health.v1.Health");
   expect(await call(health, "check", { service: "kvorum.v1.Kv" })).toEqual({ status: "SERVING" });
   server.setServing(false);
   expect(await call(health, "check", { service: "" })).toEqual({ status: "NOT_SERVING" });
@@ -210,7 +212,7 @@ test("foreign client: the health service reports SERVING, or NOT_SERVING once th
 test("foreign client: reflection lists the services and returns their schema", async () => {
   const reflection = dial(
     "grpc/reflection/v1/reflection.proto",
-    REFLECTION_FOLDER,
+    REFLECTION_DIRECTORY,
     "grpc.reflection.v1.ServerReflection",
   );
   const stream = reflection.ServerReflectionInfo();

@@ -24,10 +24,10 @@ export interface GateOptions {
 }
 
 /** Matched by path prefix; the first match wins. Kv operations are authorized individually, later. */
-const CALLERS: readonly (readonly [path: string, who: "anybody" | "peer" | readonly Right[]])[] = [
-  ["/grpc.health.v1.Health/", "anybody"],
+const CALLERS: readonly (readonly [path: string, who: "public" | "peer" | readonly Right[]])[] = [
+  ["/grpc.health.v1.Health/", "public"],
   // A client with an expired token should get that error, not conclude that every datacenter is down.
-  ["/kvorum.v1.Kv/Ping", "anybody"],
+  ["/kvorum.v1.Kv/Ping", "public"],
   ["/kvorum.v1.Replication/", "peer"],
   ["/kvorum.v1.Kv/", []],
   ["/grpc.reflection.", []],
@@ -54,7 +54,7 @@ export function createGate(options: GateOptions, connectionLimit?: ConnectionLim
             );
             if (refusal === null) {
               const who = callerOf(path);
-              if (who !== "anybody") {
+              if (who !== "public") {
                 connectionLimit?.keep(call.getPeer(), who === "peer" ? "peer" : "client");
               }
               accept(reported);
@@ -75,7 +75,7 @@ function refusalOf(
   { guard, tls, onRefused }: GateOptions,
 ): Refusal | null {
   const who = callerOf(path);
-  if (who === "anybody") {
+  if (who === "public") {
     return null;
   }
   if (tls !== null && (who === "peer" || tls.wantsClientCertificates)) {

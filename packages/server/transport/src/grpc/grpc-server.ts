@@ -1,8 +1,16 @@
 // The gRPC server of a node: Kv, Replication, Admin and Tokens, with health checks and reflection.
 
 import { isIPv6 } from "node:net";
-import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
-import { NO_GUARD } from "@kvorum/access";
+import {
+  type handleBidiStreamingCall,
+  logVerbosity,
+  type MethodDefinition,
+  Server,
+  ServerCredentials,
+  setLogVerbosity,
+} from "@grpc/grpc-js";
+import { ReflectionService } from "@grpc/reflection";
+import { NO_GUARD, type ServerTls } from "@kvorum/access";
 import { KvorumError, mustExist } from "@kvorum/base";
 import { errorToStatus, loadSchema, loadServices, MESSAGE_BYTES_MAX } from "@kvorum/protocol";
 import type { PeerLane } from "@kvorum/replica";
@@ -19,11 +27,66 @@ import { Handshakes } from "./handshakes.ts";
 import { createKvService, type KvServiceOptions } from "./kv-service.ts";
 import type { NodeIdentity, NodeServices } from "./node-services.ts";
 import type { AcceptedLane, PeerInbox } from "./peer-transport.ts";
-import { addReflection } from "./reflection.ts";
 import { onConnection, widenWindows } from "./server-connections.ts";
-import { ReplaceableCredentials } from "./server-credentials.ts";
 import type { Session } from "./session.ts";
 import { createTokenService, type TokenHandlers } from "./token-service.ts";
+
+/**
+ * TLS for the gRPC port, shared by peers and clients. The handshake requests a certificate but never rejects a caller;
+ * the gate does, with an explanatory status.
+ */
+class ReplaceableCredentials extends ServerCredentials {
+  constructor({ certificates }: ServerTls) {
+    super({ requestCert: true, rejectUnauthorized: false }, certificates.current);
+    certificates.onReplaced(() => this.updateSecureContextOptions(certificates.current));
+  }
+
+  override _equals(other: ServerCredentials): boolean {
+    return other === this;
+  }
+}
+
+type Schema = ConstructorParameters<typeof ReflectionService>[0];
+
+interface Method extends MethodDefinition<unknown, unknown> {
+  readonly handle: handleBidiStreamingCall<unknown, unknown>;
+}
+
+const PATHS = ["v1", "v1alpha"].map((version) => `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`);
+
+/** gRPC server reflection, set up at its first call: indexing the schema would take a tenth of a node's start-up. */
+function addReflection(server: Server, loadSchema: () => Schema): void {
+  let methods: readonly Method[] | undefined;
+  for (const path of PATHS) {
+    const load = (): Method => {
+      methods ??= createMethods(loadSchema());
+      return mustExist(
+        methods.find((method) => method.path === path),
+        `the method ${path}`,
+      );
+    };
+    const handle: Method["handle"] = (call) => load().handle(call);
+    server.register(
+      path,
+      handle,
+      (response) => load().responseSerialize(response),
+      (bytes) => load().requestDeserialize(bytes),
+      "bidi",
+    );
+  }
+}
+
+function createMethods(schema: Schema): readonly Method[] {
+  const methods: Method[] = [];
+  new ReflectionService(schema).addToServer({
+    addService: (service, handlers) => {
+      for (const [name, method] of Object.entries(service)) {
+        methods.push({ ...method, handle: handlers[name] as Method["handle"] });
+      }
+    },
+  });
+  return methods;
+}
 
 export interface Protection extends GateOptions {
   readonly tokens: TokenHandlers;

@@ -140,7 +140,7 @@ function openStream(
 function openSession({ intake, sessions, connections }: KvServiceOptions, call: SessionCall, caller: Caller): void {
   const held = new HeldMessages({
     gateway: intake,
-    line: {
+    connection: {
       pingProcess: (onAnswer) => connections.ping(call.getPeer(), onAnswer),
       // On a real network, a cut link closes the connection.
       pingHost: (onAnswer) => void roundTripTo(caller).then(onAnswer),

@@ -19,10 +19,9 @@ import {
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { decodeSharedUse } from "../emulated-wan/shared-use.ts";
 import { CLOCK_POLL_INTERVAL_MS, SAME_CLOCK_MS_MAX } from "../limits.ts";
+import { fromVersion1, toVersion1, toVersion2 } from "../peer-codec/older-versions.ts";
 import { decodePeerFrame } from "../peer-codec/peer-frame.ts";
 import { rowOf } from "../peer-codec/peer-messages.ts";
-import { fromVersion1, toVersion1 } from "../peer-codec/version-1.ts";
-import { toVersion2 } from "../peer-codec/version-2.ts";
 import { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 import { byOwnClock, clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";

@@ -11,10 +11,10 @@ import {
   parseRegion,
 } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
-import type { AuditGroup, BranchInfo, NodeAudit, NodeStatus, StatePosition } from "@kvorum/protocol";
+import type { AdminHandlers, AuditGroup, BranchInfo, NodeAudit, NodeStatus, StatePosition } from "@kvorum/protocol";
 import { MemoryReplica } from "@kvorum/storage/testing";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
-import type { AdminHandlers, NodeServices } from "../grpc/node-services.ts";
+import type { NodeServices } from "../grpc/node-services.ts";
 import type { GrpcPeerTransportOptions } from "../grpc/peer-transport.ts";
 
 /** A disabled WAN: every client is local. */
@@ -266,12 +266,12 @@ function createFakeAdmin(): AdminHandlers {
         yield { commits: [{ versionstamp, clientId: null, sequence: 0, finishedBelow: 0 }], appliedIndex: 7 };
       }
     },
-    control: async (request) => {
-      if (request.kind === "transfer_leadership") {
-        throw new KvorumError("not_leader", "dc-a follows", { details: { leader: "dc-b" } });
-      }
-      return { epoch: createEpoch(request.kind === "begin_epoch" ? 3 : 2), index: createLogIndex(8) };
+    changeConfiguration: () => ({ epoch: createEpoch(2), index: createLogIndex(8) }),
+    transferLeadership: () => {
+      throw new KvorumError("not_leader", "dc-a follows", { details: { leader: "dc-b" } });
     },
+    beginEpoch: () => ({ epoch: createEpoch(3), index: createLogIndex(8) }),
+    fence: () => ({ epoch: createEpoch(2), index: createLogIndex(8) }),
     addMember: async () => ({ epoch: createEpoch(2), index: createLogIndex(8) }),
     removeMember: (datacenter) => {
       throw new KvorumError("invalid_argument", `${datacenter} is in the configuration`);

@@ -5,10 +5,10 @@
 import type { DatacenterId } from "@kvorum/base";
 import type { ReplicaStatus } from "@kvorum/replica";
 import { VOTERS_TO_LOSE_ONE_MIN } from "../limits.ts";
-import type { VirtualControls } from "./fault-controls.ts";
+import type { SimControls } from "./fault-controls.ts";
 
 /** Every node is up, has recovered, and has the same committed configuration in the same epoch. */
-export function isHealthy(cluster: VirtualControls): boolean {
+export function isHealthy(cluster: SimControls): boolean {
   const statuses = cluster.replicas.map(({ status }) => status);
   const views = new Set(
     statuses.map(({ configuration, epoch }) => `${epoch} ${configuration.voters.toSorted().join()}`),
@@ -20,7 +20,7 @@ export function isHealthy(cluster: VirtualControls): boolean {
   );
 }
 
-export function areAllUp({ replicas, datacenters }: VirtualControls): boolean {
+export function areAllUp({ replicas, datacenters }: SimControls): boolean {
   return (
     replicas.length === datacenters.length &&
     datacenters.every(({ process, isDiskBroken }) => process?.isPaused === false && !isDiskBroken)
@@ -40,7 +40,7 @@ export function hasRecovered(
 }
 
 /** A node that is down may know of voters that the others do not, so all must be up. */
-export function toleratesDiskLoss(cluster: VirtualControls, id: DatacenterId): boolean {
+export function toleratesDiskLoss(cluster: SimControls, id: DatacenterId): boolean {
   const configurations = cluster.replicas.map(({ status }) => status.configuration);
   return configurations.some(({ voters, outgoing }) => voters.includes(id) || outgoing.includes(id))
     ? isHealthy(cluster) && configurations.every(({ voters }) => voters.length >= VOTERS_TO_LOSE_ONE_MIN)

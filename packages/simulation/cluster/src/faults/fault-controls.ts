@@ -25,13 +25,13 @@ export interface FaultControls {
   fillDisks?(datacenters: Datacenters, freeBytes: number | null): Promise<void>;
   /** Attaches the containers of a region or datacenter to their networks, or detaches them. */
   setConnected?(place: string, isConnected: boolean): Promise<void>;
-  readonly virtual?: VirtualControls;
+  readonly virtual?: SimControls;
   readonly simulator?: SimulatorControls;
 }
 
 /** The internals of the virtual cluster. Every call takes effect synchronously. */
-export interface VirtualControls {
-  readonly datacenters: readonly VirtualDatacenter[];
+export interface SimControls {
+  readonly datacenters: readonly SimDatacenterControls[];
   /** Of the nodes that are up. */
   readonly replicas: readonly Replica[];
   /** A returned function removes the fault. */
@@ -40,10 +40,10 @@ export interface VirtualControls {
     stallConnections(link: Pick<LinkChange, "from" | "to">): () => void;
     breakConnections(link: Pick<LinkChange, "from" | "to">): void;
   };
-  datacenter(id: DatacenterId): VirtualDatacenter;
+  datacenter(id: DatacenterId): SimDatacenterControls;
 }
 
-interface VirtualDatacenter {
+interface SimDatacenterControls {
   readonly id: DatacenterId;
   readonly region: Region;
   readonly isLost: boolean;

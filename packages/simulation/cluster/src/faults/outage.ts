@@ -2,10 +2,10 @@
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { ReplicaStatus } from "@kvorum/replica";
 import { OUTAGE_POLL_MS, OUTAGE_RETRY_MS } from "../limits.ts";
-import type { PrimaryLoss, SimulatorControls, VirtualControls } from "./fault-controls.ts";
+import type { PrimaryLoss, SimControls, SimulatorControls } from "./fault-controls.ts";
 
 export interface Simulation {
-  readonly virtual: VirtualControls;
+  readonly virtual: SimControls;
   readonly simulator: SimulatorControls;
 }
 
@@ -15,16 +15,16 @@ export async function pollUntil({ simulator }: Simulation, condition: () => bool
   } while (!condition());
 }
 
-export function findAnyLeader({ replicas }: VirtualControls): ReplicaStatus | undefined {
+export function findAnyLeader({ replicas }: SimControls): ReplicaStatus | undefined {
   return replicas.map(({ status }) => status).find(({ role }) => role === "leader");
 }
 
-export function voterRegions(virtual: VirtualControls, leader: ReplicaStatus | undefined): readonly Region[] {
+export function voterRegions(virtual: SimControls, leader: ReplicaStatus | undefined): readonly Region[] {
   return [...new Set(leader?.configuration.voters.map((id) => virtual.datacenter(id).region))];
 }
 
 /** Without power a node stays down, even when another fault is healed. */
-export function setPower(virtual: VirtualControls, ids: readonly DatacenterId[], isOn: boolean): void {
+export function setPower(virtual: SimControls, ids: readonly DatacenterId[], isOn: boolean): void {
   for (const node of ids.map((id) => virtual.datacenter(id))) {
     node.setLost(!isOn);
     void (isOn ? node.start() : node.kill()); // Neither rejects.
@@ -104,7 +104,7 @@ export async function recoverByForce(
 }
 
 /** A node that is down may return with a promise or a later epoch, and a corrupt disk will be replaced. */
-function isSettled({ replicas, datacenters }: VirtualControls): boolean {
+function isSettled({ replicas, datacenters }: SimControls): boolean {
   return (
     replicas.length === datacenters.filter(({ isLost }) => !isLost).length &&
     datacenters.every(({ isLost, isRotten }) => isLost || !isRotten) &&
@@ -114,7 +114,7 @@ function isSettled({ replicas, datacenters }: VirtualControls): boolean {
 }
 
 /** A node has promised an epoch that has not begun, or the latest epoch has lost half of its voters or their disks. */
-function needsOperator(virtual: VirtualControls): boolean {
+function needsOperator(virtual: SimControls): boolean {
   const statuses = virtual.replicas.map(({ status }) => status);
   const epoch = Math.max(...statuses.map((status) => status.epoch));
   const isUnfinished = virtual.datacenters.some(({ process }) => {
@@ -135,7 +135,7 @@ function needsOperator(virtual: VirtualControls): boolean {
 }
 
 /** The intended region, unless half of it is gone by now. */
-function findNewPrimary({ datacenters }: VirtualControls, to: Region): Region {
+function findNewPrimary({ datacenters }: SimControls, to: Region): Region {
   const usable = [...Map.groupBy(datacenters, ({ region }) => region)]
     .filter(([, own]) => 2 * own.filter(({ isLost }) => isLost).length < own.length)
     .map(([region]) => region);

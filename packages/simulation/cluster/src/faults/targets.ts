@@ -1,6 +1,6 @@
 // The targets of faults, datacenters or links: in an action, in a scenario file, and as text.
-import { type DatacenterId, parseDatacenterId, parseRegion } from "@kvorum/base";
-import type { Topology } from "@kvorum/wan";
+import { type DatacenterId, mustExist, type Prng, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { datacentersOf, type Topology } from "@kvorum/wan";
 import { z } from "zod";
 import { FAULT_TARGETS_MAX, PLACE_CHARACTERS_MAX } from "../limits.ts";
 
@@ -62,4 +62,19 @@ export function linkText({ a, b }: LinkEnds): string {
 /** "us-east4-a is", "us-east4-a, us-east4-b are". */
 export function subjectText(ids: readonly DatacenterId[]): string {
   return `${ids.join(", ")} ${ids.length === 1 ? "is" : "are"}`;
+}
+
+/** Random targets, for the planners of the simulator and of scenarios. */
+export function drawOne<T>(random: Prng, from: readonly T[]): T {
+  return mustExist(from[random.integer(0, from.length - 1)], "drawn item");
+}
+
+/** A datacenter and everyone else, two datacenters, a region and everyone else, or two regions. */
+export function drawLink(random: Prng, topology: Topology, drawDatacenter: () => DatacenterId): LinkEnds {
+  const regions = topology.regions.map(({ region }) => region);
+  const isRegional = regions.length > 1 && random.float() < 0.35;
+  const places: readonly string[] = isRegional ? regions : datacentersOf(topology);
+  const a = isRegional ? drawOne(random, regions) : drawDatacenter();
+  const others = places.filter((place) => place !== a);
+  return { a, b: others.length === 0 || random.float() < 0.5 ? null : drawOne(random, others) };
 }

@@ -43,5 +43,5 @@ export async function forgetAdversary(record: ClusterRecord): Promise<void> {
 }
 
 function settingsFile(record: ClusterRecord): string {
-  return join(record.folder, "adversary.json");
+  return join(record.directory, "adversary.json");
 }

@@ -24,7 +24,7 @@ export async function awaitReady(record: ClusterRecord, signal: AbortSignal): Pr
     await commitOnce(record);
     return await pollStatus(readStatus, giveUp, allCaughtUp);
   } catch (error) {
-    throw new KvorumError("no_leader", `the cluster in ${record.folder} started but is not ready to serve`, {
+    throw new KvorumError("no_leader", `the cluster in ${record.directory} started but is not ready to serve`, {
       cause: error,
     });
   }

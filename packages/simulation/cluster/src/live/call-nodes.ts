@@ -1,8 +1,7 @@
 // Admin calls to individual nodes, each over its own connection.
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, mustExist } from "@kvorum/base";
 import { connectAdmin, type OperatorConnection } from "@kvorum/protocol";
-import { type ClusterRecord, type DatacenterRecord, grpcAddressOf } from "./cluster-record.ts";
-import { locateNodes } from "./locate-nodes.ts";
+import { type ClusterRecord, type DatacenterRecord, type FoundNode, grpcAddressOf } from "./cluster-record.ts";
 import { findRefusal, isGone } from "./refusal.ts";
 import { isServing } from "./serving.ts";
 
@@ -51,4 +50,14 @@ function nodeCallError(error: KvorumError, { datacenter }: DatacenterRecord): Kv
         cause: error,
       })
     : error;
+}
+
+export interface LocatedNode extends FoundNode {
+  readonly node: DatacenterRecord;
+}
+
+/** In the order of the record. */
+export async function locateNodes(record: ClusterRecord): Promise<readonly LocatedNode[]> {
+  const found = await record.site.find(record);
+  return record.datacenters.map((node, i) => ({ node, ...mustExist(found[i], node.datacenter) }));
 }

@@ -4,7 +4,7 @@ import type { Configuration } from "@kvorum/raft";
 import { type DesiredConfiguration, nextConfigurationMove } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import { findNewest } from "../operator/find-leader.ts";
-import { memberStatusFrom } from "../operator/member-status.ts";
+import { memberStatusFrom } from "../operator/move-region.ts";
 import { type NextStep, reconcile } from "../operator/reconcile.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
@@ -16,7 +16,7 @@ export interface ChangeRun extends Run {
 
 /**
  * Applies the configuration that `want` derives from the current one, and records it for nodes that start later.
- * @throws KvorumError unreachable, deadline_exceeded — as reach does
+ * @throws KvorumError unreachable, deadline_exceeded — as reconcile does
  */
 export async function changeConfiguration(
   run: ChangeRun,

@@ -1,9 +1,9 @@
 // The record of a cluster of real datacenters: its members, their addresses, and where they run.
+
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { ClientAccess } from "@kvorum/protocol";
 import { placeSuggestion, type Topology } from "@kvorum/wan";
 import type { NodeSettings } from "./node-settings.ts";
-import type { Site } from "./site.ts";
 
 /** One datacenter: one node. */
 export interface DatacenterRecord {
@@ -19,7 +19,7 @@ export interface DatacenterRecord {
 export interface ClusterRecord {
   readonly id: string;
   /** Absolute. Holds the settings sent to the nodes and, for a process cluster, the data. */
-  readonly folder: string;
+  readonly directory: string;
   /** The user named the directory with --data: `down` keeps it. */
   readonly keepsData: boolean;
   readonly startedAtMs: number;
@@ -50,8 +50,8 @@ export interface Membership {
 }
 
 /** For messages: its directory, unless it runs on other hosts. */
-export function nameOfCluster({ site, id, folder }: ClusterRecord): string {
-  return site.kind === "hosts" ? id : folder;
+export function nameOfCluster({ site, id, directory }: ClusterRecord): string {
+  return site.kind === "hosts" ? id : directory;
 }
 
 /** host:port of a node's gRPC listener. */
@@ -92,4 +92,52 @@ export function mustFindDatacenter(record: ClusterRecord, name: string): Datacen
     throw new KvorumError("invalid_argument", `no datacenter ${JSON.stringify(name)}; ${hint}`);
   }
   return found;
+}
+
+export type ProcessState = "running" | "paused" | "gone";
+
+/** A datacenter's process. */
+export interface FoundNode {
+  /** Its most recent process; null if there was none, or it is unknown. */
+  readonly pid: number | null;
+  readonly state: ProcessState;
+}
+
+/** No known process. */
+export const GONE: FoundNode = { pid: null, state: "gone" };
+/** A datacenter whose state is unknown is assumed to be running. */
+export const TAKEN_FOR_RUNNING: FoundNode = { pid: null, state: "running" };
+
+/**
+ * Where a cluster's datacenters run, and how they are controlled: local processes by signals, containers by their
+ * engine, remote nodes only by RPC.
+ */
+export interface Site {
+  readonly kind: "processes" | "containers" | "hosts";
+  /** Whether a node starts with the emulated WAN enabled. */
+  readonly startsWithWan: boolean;
+  /** Every datacenter, in the order of the record. */
+  find(record: ClusterRecord): Promise<readonly FoundNode[]>;
+  /** Why processes cannot be signalled or started from here; null if they can. */
+  whyOutOfReach(): Promise<string | null>;
+  /** Freezes it; on another host for `forMs` only. @throws KvorumError unreachable — it does not run */
+  pause(record: ClusterRecord, node: DatacenterRecord, forMs?: number): Promise<void>;
+  /** Resumes it. @throws KvorumError unreachable — it does not run */
+  resume(record: ClusterRecord, node: DatacenterRecord): Promise<void>;
+  /** Kills it; returns when it has exited. @throws KvorumError unreachable — it does not run */
+  kill(record: ClusterRecord, node: DatacenterRecord): Promise<void>;
+  /** Starts it again on its disk, and stops it first if it runs; returns when it serves. `signal` ends the waiting. */
+  restart(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void>;
+  /** Ends it, empties its disk and starts it again; returns when it serves. `signal` ends the waiting. */
+  wipe(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void>;
+  /** Takes effect at the node's next start. */
+  readonly setWallOffset?: (record: ClusterRecord, node: DatacenterRecord, offsetMs: number) => Promise<void>;
+  /** @throws KvorumError invalid_argument — no such region or datacenter */
+  readonly setConnected?: (record: ClusterRecord, place: string, isConnected: boolean) => Promise<void>;
+  /** A datacenter's local data directory; null if it is elsewhere. */
+  dataDirectoryOf(record: ClusterRecord, datacenter: DatacenterId): string | null;
+  /** Rereads the record: membership may have changed. */
+  reread(record: ClusterRecord): ClusterRecord;
+  /** Saves the membership for nodes that start later; a no-op for externally managed nodes. */
+  saveMembership(record: ClusterRecord): Promise<void>;
 }

@@ -2,9 +2,9 @@
 import { learnersOf, votersOf } from "@kvorum/wan";
 import type { ClusterStatus } from "../cluster.ts";
 import { type DatacenterAnswer, describeCluster } from "../operator/describe-cluster.ts";
+import { locateNodes } from "./call-nodes.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
-import { locateNodes } from "./locate-nodes.ts";
 
 /**
  * Queries every running node; those that are paused, gone or unresponsive for a second are down.

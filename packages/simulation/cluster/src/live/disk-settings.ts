@@ -54,5 +54,5 @@ export function readSlowDisks(record: ClusterRecord): SlowDisks {
 }
 
 function settingsFile(record: ClusterRecord): string {
-  return join(record.folder, "disks.json");
+  return join(record.directory, "disks.json");
 }

@@ -11,25 +11,29 @@ import { mustFindCluster } from "./find-cluster.ts";
 import { writePid } from "./processes/cluster-processes.ts";
 import { pathsOf } from "./processes/datacenter-paths.ts";
 import { readClusterRecord } from "./processes/process-site.ts";
-import { clustersFolderOf, findClusters, removePointers, writePointer } from "./processes/started-clusters.ts";
+import { clustersDirectoryOf, findClusters, removePointers, writePointer } from "./processes/started-clusters.ts";
 import { stopCluster } from "./processes/stop-cluster.ts";
 
-let folder = "";
+let directory = "";
 const children: ChildProcess[] = [];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "kvorum-find-"));
+  directory = mkdtempSync(join(tmpdir(), "kvorum-find-"));
 });
 
 afterEach(() => {
   for (const child of children.splice(0)) {
     child.kill("SIGKILL");
   }
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
-function record(id: string, startedAtMs: number, where = join(clustersFolderOf(folder), id)): Promise<ClusterRecord> {
-  return writeLocalCluster({ id, startedAtMs, folder: where });
+function record(
+  id: string,
+  startedAtMs: number,
+  where = join(clustersDirectoryOf(directory), id),
+): Promise<ClusterRecord> {
+  return writeLocalCluster({ id, startedAtMs, directory: where });
 }
 
 async function start(cluster: ClusterRecord): Promise<ChildProcess> {
@@ -40,14 +44,14 @@ async function start(cluster: ClusterRecord): Promise<ChildProcess> {
 
 test("cluster record: round-trips", async () => {
   const written = await record("local-1", 5);
-  expect(readClusterRecord(written.folder)).toEqual(written);
+  expect(readClusterRecord(written.directory)).toEqual(written);
 });
 
 test("mustFindCluster: finds the newest running cluster, also from a subdirectory", async () => {
   await start(await record("old", 1));
   await start(await record("new", 2));
   await record("newest-but-dead", 3);
-  const below = join(folder, "a", "b");
+  const below = join(directory, "a", "b");
   mkdirSync(below, { recursive: true });
   expect(mustFindCluster(below, undefined).id).toBe("new");
   expect(findClusters(below).map(({ id }) => id)).toEqual(["newest-but-dead", "new", "old"]);
@@ -56,22 +60,22 @@ test("mustFindCluster: finds the newest running cluster, also from a subdirector
 test("mustFindCluster: a named directory takes precedence, running or not", async () => {
   await start(await record("running", 2));
   const dead = await record("dead", 1);
-  expect(mustFindCluster(folder, dead.folder).id).toBe("dead");
+  expect(mustFindCluster(directory, dead.directory).id).toBe("dead");
 });
 
 test("mustFindCluster: none runs", async () => {
   await record("dead", 1);
-  expect(() => mustFindCluster(folder, undefined)).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
-  expect(() => mustFindCluster(folder, ".")).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
+  expect(() => mustFindCluster(directory, undefined)).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
+  expect(() => mustFindCluster(directory, ".")).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
 });
 
 test("mustFindCluster: follows the pointer to an external data directory", async () => {
-  const elsewhere = await record("elsewhere", 1, join(folder, "my-data"));
+  const elsewhere = await record("elsewhere", 1, join(directory, "my-data"));
   await start(elsewhere);
-  await writePointer(folder, elsewhere);
-  expect(mustFindCluster(folder, undefined).folder).toBe(elsewhere.folder);
-  await removePointers(folder, "elsewhere");
-  expect(findClusters(folder)).toEqual([]);
+  await writePointer(directory, elsewhere);
+  expect(mustFindCluster(directory, undefined).directory).toBe(elsewhere.directory);
+  await removePointers(directory, "elsewhere");
+  expect(findClusters(directory)).toEqual([]);
 });
 
 test("mustFindCluster: a process that merely has the same pid does not count", async () => {
@@ -79,7 +83,7 @@ test("mustFindCluster: a process that merely has the same pid does not count", a
   await writePid(cluster, LOCAL_A, process.pid);
   // Without /proc, any process with a recent pid file counts as a node that is starting.
   utimesSync(pathsOf(cluster, LOCAL_A).pid, 0, 0);
-  expect(() => mustFindCluster(folder, undefined)).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
+  expect(() => mustFindCluster(directory, undefined)).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
 });
 
 test("stopCluster: ends a paused process, and does nothing the second time", async ({ skip }) => {
@@ -97,7 +101,7 @@ test("stopCluster: ends a paused process, and does nothing the second time", asy
 
 test.each(["::1", "[::1]"])("mustFindCluster: the IPv6 host %s of a cluster file has brackets in addresses", (host) => {
   const datacenters = [{ datacenter: "a", region: "local", host, grpcPort: 7400, httpPort: 8400 }];
-  writeFileSync(join(folder, "ours.json"), JSON.stringify({ id: "ours", topology: "local", datacenters }));
-  const nodes = mustFindCluster(folder, "ours.json").datacenters;
+  writeFileSync(join(directory, "ours.json"), JSON.stringify({ id: "ours", topology: "local", datacenters }));
+  const nodes = mustFindCluster(directory, "ours.json").datacenters;
   expect(nodes.flatMap((node) => [grpcAddressOf(node), httpUrlOf(node)])).toEqual(["[::1]:7400", "http://[::1]:8400"]);
 });

@@ -15,21 +15,21 @@ import { findClusters } from "./processes/started-clusters.ts";
  * @param named the value of --cluster: the directory that `kvorum up` printed, `compose`, or a cluster file
  * @throws KvorumError cluster_not_found — none was named and none runs, or the named directory holds none
  */
-export function mustFindCluster(startFolder: string, named: string | undefined): ClusterRecord {
+export function mustFindCluster(startDirectory: string, named: string | undefined): ClusterRecord {
   if (named === COMPOSE_CLUSTER) {
     return readComposeCluster();
   }
   if (named !== undefined) {
-    const path = resolve(startFolder, named);
+    const path = resolve(startDirectory, named);
     return statSync(path, { throwIfNoEntry: false })?.isFile() === true
       ? readHostCluster(path)
       : readClusterRecord(path);
   }
-  const [newest] = findRunningClusters(startFolder);
+  const [newest] = findRunningClusters(startDirectory);
   if (newest === undefined) {
     throw new KvorumError(
       "cluster_not_found",
-      `no running cluster was started in ${startFolder} or in a parent directory`,
+      `no running cluster was started in ${startDirectory} or in a parent directory`,
       { remedy: "to start one: kvorum up --detach\nto use another one: --cluster DIR" },
     );
   }
@@ -37,6 +37,6 @@ export function mustFindCluster(startFolder: string, named: string | undefined):
 }
 
 /** Process clusters started in this directory or a parent; commands default to the first. */
-export function findRunningClusters(startFolder: string): readonly ClusterRecord[] {
-  return findClusters(startFolder).filter(isClusterAlive);
+export function findRunningClusters(startDirectory: string): readonly ClusterRecord[] {
+  return findClusters(startDirectory).filter(isClusterAlive);
 }

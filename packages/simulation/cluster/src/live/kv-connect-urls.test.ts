@@ -13,7 +13,7 @@ function recordOf(): ClusterRecord {
   }
   return {
     id: "c",
-    folder: "/c",
+    directory: "/c",
     keepsData: false,
     startedAtMs: 0,
     launcherPid: null,

@@ -32,17 +32,22 @@ import { DEFAULT_RUN } from "../operator/operator.ts";
 import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
 import { linksFromStatus, slowDisksFromStatus } from "./active-faults.ts";
 import { configureAdversary } from "./adversary-settings.ts";
+import { locateNodes } from "./call-nodes.ts";
 import { catchUpNode } from "./catch-up-node.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
-import { addressesOf, type ClusterRecord, type DatacenterRecord, mustFindDatacenter } from "./cluster-record.ts";
+import {
+  addressesOf,
+  type ClusterRecord,
+  type DatacenterRecord,
+  mustFindDatacenter,
+  type ProcessState,
+  type Site,
+} from "./cluster-record.ts";
 import { readStatusOver } from "./cluster-status.ts";
 import { configureDisks, readSlowDisks } from "./disk-settings.ts";
 import { LiveOperator } from "./failover/live-operator.ts";
-import { failOverAsPlanned } from "./failover/planned-failover.ts";
-import { recordPrimaryRegion } from "./failover/record-primary-region.ts";
+import { failOverAsPlanned, recordPrimaryRegion } from "./failover/planned-failover.ts";
 import { liveClock } from "./live-clock.ts";
-import { locateNodes } from "./locate-nodes.ts";
-import type { ProcessState, Site } from "./site.ts";
 import { configureWan, readWanSettings } from "./wan-settings.ts";
 
 /** Closing it closes its connections; the cluster keeps running. */

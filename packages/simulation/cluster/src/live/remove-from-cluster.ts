@@ -16,7 +16,7 @@ const VOTERS_SAFE_MIN = 3;
  * Returns once its peers have removed it.
  * @param options.stop stops its process, if that is possible from here
  * @throws KvorumError invalid_argument — it is the last voter, or removing it is unsafe and `force` is not set
- * @throws KvorumError unreachable, deadline_exceeded — as reach does
+ * @throws KvorumError unreachable, deadline_exceeded — as reconcile does
  */
 export async function removeFromCluster(
   run: ChangeRun,

@@ -53,5 +53,5 @@ export function readWanSettings(record: ClusterRecord): WanSettings {
 }
 
 function settingsFile(record: ClusterRecord): string {
-  return join(record.folder, "wan.json");
+  return join(record.directory, "wan.json");
 }

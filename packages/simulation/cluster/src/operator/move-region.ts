@@ -1,9 +1,8 @@
 // The primary region moves and nothing is lost: the target region's datacenters become voters, one of them takes leadership,
 // the old voters become learners. Each step is a committed configuration; the order is @kvorum/replica's.
-import type { DatacenterId, Region } from "@kvorum/base";
-import { nextRegionMove } from "@kvorum/replica";
-import type { Run } from "../cluster.ts";
-import { memberStatusFrom } from "./member-status.ts";
+import { createEpoch, createLogIndex, createTerm, type DatacenterId, type Region } from "@kvorum/base";
+import { type MemberStatus, nextRegionMove } from "@kvorum/replica";
+import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import type { Operator } from "./operator.ts";
 import { reconcile } from "./reconcile.ts";
 
@@ -13,7 +12,23 @@ export interface RegionMove {
   readonly members: readonly { readonly datacenter: DatacenterId; readonly region: Region }[];
 }
 
-/** Returns when a datacenter of the region leads and the old voters are learners. @throws KvorumError as reach does */
+/** Returns when a datacenter of the region leads and the old voters are learners. @throws KvorumError as reconcile does */
 export function moveRegion(operator: Operator, { region, members }: RegionMove, run: Run): Promise<void> {
   return reconcile(operator, (statuses) => nextRegionMove(region, members, statuses.map(memberStatusFrom)), run);
+}
+
+/** Converts a node's wire status for the membership rules of @kvorum/replica. */
+export function memberStatusFrom(status: ClusterNodeStatus): MemberStatus {
+  const { datacenter, region, role, configuration } = status;
+  return {
+    datacenter,
+    region,
+    role,
+    epoch: createEpoch(status.epoch),
+    term: createTerm(status.term),
+    commitIndex: createLogIndex(status.commitIndex),
+    lastIndex: createLogIndex(status.lastIndex),
+    configuration,
+    configurationIndex: createLogIndex(status.configurationIndex),
+  };
 }

@@ -10,7 +10,7 @@ import { type NextStep, reconcile } from "./reconcile.ts";
  * @param to null: the voter with the longest log, other than the leader
  * @throws KvorumError invalid_argument — it is not a voter
  * @throws KvorumError no_leader, unreachable — with `to` null: there is no leader, or no other voter responds
- * @throws KvorumError unreachable, deadline_exceeded — as reach does
+ * @throws KvorumError unreachable, deadline_exceeded — as reconcile does
  */
 export async function transferLeadershipTo(operator: Operator, to: DatacenterId | null, run: Run): Promise<void> {
   const statuses = await operator.statuses();

@@ -3,9 +3,11 @@ import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { DenoKv, installOpenKv, type Route, RoutedBackend, Router } from "@kvorum/hook";
+import { realTime } from "@kvorum/runtime";
 import type { EmulatedCluster } from "../simulated/emulated-cluster.ts";
-import { createClusterClock } from "./cluster-clock.ts";
-import { replaceClocks } from "./replace-clocks.ts";
+import { ApplicationTimers, type Timer } from "./application-timers.ts";
+import { TIMER_SKIP_AFTER_MS } from "./limits.ts";
+import { type ApplicationClock, replaceClocks } from "./replace-clocks.ts";
 import { replaceProperties } from "./replace-properties.ts";
 
 export interface RouteOpenKvOptions {
@@ -97,4 +99,43 @@ function refuseNativeHandle(): never {
     "invalid_argument",
     'this handle is on Deno\'s own store and cannot be routed: import "kvorum/testing/register" before the module that opened it',
   );
+}
+
+/**
+ * An application's clock on a cluster's time. A timer fires when the cluster's time reaches it. An application that
+ * only sleeps would wait forever, so time skips to the next timer after a short real delay. Skipping at once would
+ * fire every timeout while the application waits for real I/O.
+ * @param ended cancels the pending timers
+ */
+function createClusterClock(cluster: EmulatedCluster, ended: AbortSignal): ApplicationClock {
+  const dueAtMs = new Map<Timer, number>();
+  let skipTimer: NodeJS.Timeout | undefined;
+  const scheduleSkip = (): void => {
+    realTime.clearTimeout(skipTimer);
+    const { nowMs } = cluster;
+    let nextAtMs = Number.POSITIVE_INFINITY;
+    for (const [timer, atMs] of dueAtMs) {
+      nextAtMs = timer.hasRef() ? Math.min(nextAtMs, atMs) : nextAtMs;
+    }
+    if (Number.isFinite(nextAtMs) && !ended.aborted) {
+      const skip = (): void => (cluster.nowMs === nowMs ? void cluster.sleepUntil(nextAtMs, ended) : scheduleSkip());
+      skipTimer = realTime.setTimeout(skip, Math.max(0, Math.min(nextAtMs - nowMs, TIMER_SKIP_AFTER_MS)));
+    }
+  };
+  const timers = new ApplicationTimers((delayMs, callback, timer) => {
+    const atMs = cluster.nowMs + delayMs;
+    const cancel = cluster.callAt(atMs, callback);
+    dueAtMs.set(timer, atMs);
+    return () => {
+      dueAtMs.delete(timer);
+      cancel();
+    };
+  }, scheduleSkip);
+  ended.addEventListener("abort", () => {
+    for (const timer of dueAtMs.keys()) {
+      timers.clear(Number(timer));
+    }
+  });
+  const offsetMs = performance.now() - cluster.nowMs;
+  return { timers, wallNowMs: () => cluster.wallNowMs, nowMs: () => cluster.nowMs + offsetMs };
 }

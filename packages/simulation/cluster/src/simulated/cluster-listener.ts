@@ -1,7 +1,22 @@
-// Hooks through which the simulator traces a cluster and checks its invariants.
+// Hooks that report a simulated cluster's events and traffic, for traces, invariant checks and the playground.
 import type { DatacenterId } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
+import type { FlowKind } from "@kvorum/measurements";
 import type { MessagePart, PeerMessage } from "@kvorum/replica";
+
+/** A message, or a part of a large one. Ends are datacenters, and regions for the clients in them. */
+export interface SimMessage {
+  readonly kind: FlowKind;
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface TrafficObserver {
+  /** @param arrivesAtMs null if the message is dropped. A message in flight is also lost if its process dies. */
+  sent(message: SimMessage, sentAtMs: number, arrivesAtMs: number | null): void;
+  /** Called before the message is handled. */
+  arrived(message: SimMessage, sizeBytes: number, atMs: number): void;
+}
 
 export interface ClusterListener {
   /** Whether or not the message will arrive. */

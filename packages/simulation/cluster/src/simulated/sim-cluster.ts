@@ -34,11 +34,12 @@ import { findLeader, findNewest } from "../operator/find-leader.ts";
 import { forceFailover } from "../operator/forced-failover.ts";
 import { moveRegion } from "../operator/move-region.ts";
 import { DEFAULT_RUN, type FailoverOperator } from "../operator/operator.ts";
-import type { ClusterListener } from "./cluster-listener.ts";
+import type { ClusterListener, TrafficObserver } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import { type ClockSettings, DatacenterClock } from "./datacenter-clock.ts";
 import { CLUSTER_SETTINGS, LEASED_REGIONS_MIN, REGION_LEASE_MS, SIM_EPOCH_MS, START_MS_MAX } from "./limits.ts";
 import { PollActivity } from "./poll-activity.ts";
+import { RealTime } from "./real-time.ts";
 import { SimClient, type SimClientOptions } from "./sim-client.ts";
 import { type ConnectionContext, type Served, viewOf } from "./sim-connection.ts";
 import { SimDatacenter, slowDisksOf } from "./sim-datacenter.ts";
@@ -48,8 +49,7 @@ import { SimMachine } from "./sim-machine.ts";
 import { SimNetwork } from "./sim-network.ts";
 import { createNode, createNodeMetrics, type NodeMetrics } from "./sim-node.ts";
 import { createOperator } from "./sim-operator.ts";
-import { timeOf } from "./time-of.ts";
-import type { TrafficObserver } from "./traffic.ts";
+import { VirtualTime } from "./virtual-time.ts";
 
 export interface SimClusterOptions {
   readonly topology: Topology;
@@ -347,4 +347,12 @@ function isServing(statuses: readonly ReplicaStatus[]): boolean {
   const leader = findLeader(statuses);
   const mayServe = leader !== undefined && leader.lease?.held !== false && leader.commitIndex > 0;
   return mayServe && statuses.every((status) => status.leader === leader.datacenter && status.freshnessAgeMs !== null);
+}
+
+/** Maps names to an emulated cluster's time implementations. */
+function timeOf(time: "virtual" | "real" | ClusterTime = "virtual"): ClusterTime {
+  if (typeof time === "object") {
+    return time;
+  }
+  return time === "real" ? new RealTime() : new VirtualTime();
 }

@@ -189,7 +189,7 @@ export class SimConnection implements KvConnection {
     const gateway = new HeldMessages({
       gateway: process.intake,
       clock: clockBehind(process.gate, this.#datacenter.clock),
-      line: {
+      connection: {
         pingProcess: (onAnswer) => this.#toStream(stream, {}, () => reply(onAnswer)),
         pingHost: (onAnswer) =>
           this.#context.network.sendClient(this.#inbound, {}, () => this.#ifOpen(stream, () => reply(onAnswer))),

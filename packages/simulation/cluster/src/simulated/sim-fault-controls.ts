@@ -1,14 +1,14 @@
 // The fault primitives of a simulated cluster.
 
 import type { Cluster } from "../cluster.ts";
-import type { FaultControls, VirtualControls } from "../faults/fault-controls.ts";
+import type { FaultControls, SimControls } from "../faults/fault-controls.ts";
 import { failedOver } from "../operator/lost-writes-summary.ts";
 import { DEFAULT_RUN, type Operator } from "../operator/operator.ts";
 import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 import type { SimNetwork } from "./sim-network.ts";
 
-interface SimParts extends Pick<Cluster, "failOver">, VirtualControls {
+interface SimParts extends Pick<Cluster, "failOver">, SimControls {
   readonly network: SimNetwork;
   readonly operator: Operator;
   readonly datacenters: readonly SimDatacenter[];

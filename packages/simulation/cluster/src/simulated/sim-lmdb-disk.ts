@@ -6,8 +6,8 @@ import type { ClusterTime } from "./cluster-time.ts";
 import type { DiskOptions, SimDisk } from "./sim-disk.ts";
 
 /** A killed process leaves its files intact in the page cache, so closing them is equivalent. */
-export function createSimLmdbDisk(folder: string, { cluster, datacenter, time }: DiskOptions): SimDisk {
-  const directory = join(folder, datacenter);
+export function createSimLmdbDisk(parent: string, { cluster, datacenter, time }: DiskOptions): SimDisk {
+  const directory = join(parent, datacenter);
   let log: SlowLogStore | undefined;
   let flushDelayMs = 0;
   let closed = Promise.resolve();
@@ -49,8 +49,8 @@ function suspendingTime<T extends object>(store: T, time: ClusterTime): T {
       if (typeof member !== "function") {
         return member;
       }
-      return (...words: readonly unknown[]): unknown => {
-        const result: unknown = Reflect.apply(member, target, words);
+      return (...args: readonly unknown[]): unknown => {
+        const result: unknown = Reflect.apply(member, target, args);
         if (result instanceof Promise) {
           time.suspendDuring(result);
         }

@@ -22,9 +22,8 @@ import {
   type WanChange,
   WanModel,
 } from "@kvorum/wan";
-import type { ClusterListener } from "./cluster-listener.ts";
+import type { ClusterListener, TrafficObserver } from "./cluster-listener.ts";
 import { CLIENT_MESSAGE_BYTES, SCALED_PART_MS } from "./limits.ts";
-import type { TrafficObserver } from "./traffic.ts";
 
 /** The messages that advance a learner. */
 const SHIPPED: ReadonlySet<PeerMessage["kind"]> = new Set(["ship_entries", "snapshot_offer", "snapshot_chunk"]);

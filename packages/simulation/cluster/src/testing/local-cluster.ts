@@ -14,14 +14,14 @@ export const LOCAL_A: DatacenterId = parseDatacenterId("local-a");
 
 /** Writes the record of a cluster without processes; its other fields are arbitrary. */
 export async function writeLocalCluster(
-  its: Pick<ClusterRecord, "id" | "folder"> & Partial<ClusterRecord>,
+  its: Pick<ClusterRecord, "id" | "directory"> & Partial<ClusterRecord>,
 ): Promise<ClusterRecord> {
   const cluster: ClusterRecord = {
     keepsData: false,
     startedAtMs: 1,
     launcherPid: null,
     seed: 1,
-    topology: loadTopology(its.folder, "local"),
+    topology: loadTopology(its.directory, "local"),
     site: PROCESS_SITE,
     configuration: null,
     settings: {},

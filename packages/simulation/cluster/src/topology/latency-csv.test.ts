@@ -36,13 +36,13 @@ test.for([
 });
 
 test("latency CSV: a topology names it, its links override it, and its other regions can have clients", () => {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-test-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-test-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const csv = "\ufeff;Virginia;Frankfurt;Singapore\r\nFrankfurt;70;;\r\nSingapore;180;140\r\nOffice;5;60;170\r\n";
-  writeFileSync(join(folder, "rtt.csv"), Buffer.from(csv, "utf16le"));
+  writeFileSync(join(directory, "rtt.csv"), Buffer.from(csv, "utf16le"));
   const links = "[{ a: europe-west3, b: us-east4, lossPercent: 1 }, { a: us-east4, b: asia-southeast1, rttMs: 190 }]";
-  writeFileSync(join(folder, "ours.yaml"), `{ extends: deploy, latencies: rtt.csv, links: ${links} }`);
-  const { settings } = createLatencyMatrix(loadTopology(folder, "ours.yaml"));
+  writeFileSync(join(directory, "ours.yaml"), `{ extends: deploy, latencies: rtt.csv, links: ${links} }`);
+  const { settings } = createLatencyMatrix(loadTopology(directory, "ours.yaml"));
   expect(settings("us-east4", "europe-west3")).toMatchObject({ rttMs: 70, lossPercent: 1 });
   expect(["us-east4", "office"].map((from) => settings(from, "asia-southeast1-a").rttMs)).toEqual([190, 170]);
 });

@@ -23,12 +23,12 @@ export const TOPOLOGY_DEFAULT = "deploy";
  * @throws KvorumError invalid_argument — neither a preset nor a readable file
  * @throws KvorumError invalid_config — the file is not a valid topology
  */
-export function loadTopology(folder: string, nameOrFile: string): Topology {
+export function loadTopology(directory: string, nameOrFile: string): Topology {
   const preset = findPreset(nameOrFile);
   if (preset !== undefined) {
     return preset;
   }
-  const file = resolve(folder, nameOrFile);
+  const file = resolve(directory, nameOrFile);
   if (!existsSync(file)) {
     const nearest = nearestName(nameOrFile, PRESET_NAMES);
     const meant = nearest === undefined ? "" : `; did you mean ${nearest}?`;
@@ -40,8 +40,8 @@ export function loadTopology(folder: string, nameOrFile: string): Topology {
   return parseTopology(readTextFile(file, nameOrFile), { fileName: nameOrFile, files: topologyFilesIn(dirname(file)) });
 }
 
-export function topologyFilesIn(folder: string): TopologyFiles {
-  const read = (name: string): string => readTextFile(resolve(folder, name), name);
+export function topologyFilesIn(directory: string): TopologyFiles {
+  const read = (name: string): string => readTextFile(resolve(directory, name), name);
   return {
     readLatencies: (name, regions) => parseLatencyCsv(read(name), name, regions),
     readMachine: (name) => {

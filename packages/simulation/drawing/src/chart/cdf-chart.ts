@@ -1,6 +1,7 @@
 // A CDF chart: for each series, the fraction of samples (y) at or below a duration in ms (x). Static SVG.
+
+import { formatNumber } from "@kvorum/base";
 import { type Markup, markup } from "../markup.ts";
-import { formatNumber } from "../number-format.ts";
 import { linearScale, logarithmicScale, PLOT, type Scale, tickText, xOf, yOf } from "./axis.ts";
 
 export interface CdfSeries {

@@ -1,6 +1,7 @@
 // Metrics against a setting, with confidence intervals, and the saturated part of the axis shaded. Static SVG.
+
+import { formatNumber } from "@kvorum/base";
 import { type Markup, markup } from "../markup.ts";
-import { formatNumber } from "../number-format.ts";
 import { linearScale, logarithmicScale, PLOT, type Scale, tickText, xOf, yOf } from "./axis.ts";
 import { valueLines } from "./value-line.ts";
 

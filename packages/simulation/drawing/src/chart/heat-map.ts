@@ -1,7 +1,8 @@
 // One metric over two settings: a table whose cells are darker the larger their value.
+
+import { formatNumber } from "@kvorum/base";
 import { roundTo100 } from "../geometry.ts";
 import { type Markup, markup } from "../markup.ts";
-import { formatNumber } from "../number-format.ts";
 import { ScrollArea } from "../scroll-area.ts";
 
 interface HeatMapAxis {

@@ -1,7 +1,8 @@
 // Findings, each with its source line, its cost and the suggested fix.
+
+import { formatCount, formatMs } from "@kvorum/base";
 import type { FindingKind, FindingSummary } from "@kvorum/profile";
 import { type Markup, markup } from "../markup.ts";
-import { formatCount, formatMs } from "../number-format.ts";
 import { framesText } from "./labels.ts";
 
 const TITLES: Readonly<Record<FindingKind, string>> = {

@@ -1,7 +1,8 @@
 // Small labels that the parts of a request profile share.
+
+import { formatCount, formatMs } from "@kvorum/base";
 import type { ProfiledRequest } from "@kvorum/profile";
 import { type Markup, markup } from "../markup.ts";
-import { formatCount, formatMs } from "../number-format.ts";
 import { type ColoredRegion, regionClass } from "../region-color.ts";
 
 export interface RegionColors {

@@ -1,7 +1,8 @@
 // A request profile as one HTML file, for `kvorum dev --out`.
+
+import { formatCount, formatMs } from "@kvorum/base";
 import type { Profile } from "@kvorum/profile";
 import { type Markup, markup } from "../markup.ts";
-import { formatCount, formatMs } from "../number-format.ts";
 import { ScrollArea } from "../scroll-area.ts";
 import { FindingList } from "./finding-list.ts";
 import { RequestLine } from "./labels.ts";

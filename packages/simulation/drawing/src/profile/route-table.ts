@@ -1,7 +1,8 @@
 // Routes by region: the median duration of each, with a bar on a common scale.
+
+import { formatCount, formatMs } from "@kvorum/base";
 import type { Profile, RouteEstimate, RouteSummary } from "@kvorum/profile";
 import { type Markup, markup } from "../markup.ts";
-import { formatCount, formatMs } from "../number-format.ts";
 import { regionClass } from "../region-color.ts";
 import { type RegionColors, RegionLabel } from "./labels.ts";
 

@@ -1,7 +1,8 @@
 // The KV calls of one request on a time axis. Sequential round trips show as a staircase.
+
+import { formatCount, formatMs } from "@kvorum/base";
 import type { ProfiledCall, ProfiledRequest } from "@kvorum/profile";
 import { type Markup, markup } from "../markup.ts";
-import { formatCount, formatMs } from "../number-format.ts";
 import { framesText } from "./labels.ts";
 import { shortenKeys } from "./short-keys.ts";
 

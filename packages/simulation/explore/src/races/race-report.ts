@@ -1,8 +1,7 @@
 // The result of findRaces(), which is also the JSON of `kvorum races`, and its text.
-import { mustExist } from "@kvorum/base";
+import { formatCount, mustExist } from "@kvorum/base";
 import type { Cause } from "../report/diagnose.ts";
 import { formatRows, type TraceRow } from "../report/format-trace.ts";
-import { plural } from "../search/search.ts";
 
 /**
  * - race: results or data that no serial order gives.
@@ -119,15 +118,15 @@ export function summaryOfRaceReport({
   const count = (kind: FindingKind): number => open.filter((finding) => finding.kind === kind).length;
   const accepted = findings.length - open.length;
   const totals = [
-    count("race") === 0 ? "No races" : plural(count("race"), "race"),
-    ...(count("conflict") > 0 ? [plural(count("conflict"), "conflict error")] : []),
-    ...(count("stale-read") > 0 ? [plural(count("stale-read"), "legal stale read")] : []),
+    count("race") === 0 ? "No races" : formatCount(count("race"), "race"),
+    ...(count("conflict") > 0 ? [formatCount(count("conflict"), "conflict error")] : []),
+    ...(count("stale-read") > 0 ? [formatCount(count("stale-read"), "legal stale read")] : []),
     ...(accepted > 0 ? [`${accepted} accepted`] : []),
   ];
-  const reach = exhaustivePairs === pairs ? "exhaustive" : `exhaustive for ${plural(exhaustivePairs, "pair")}`;
-  const subject = `${plural(pairs, "pair")} of ${requests === undefined ? "actions" : "requests"}`;
+  const reach = exhaustivePairs === pairs ? "exhaustive" : `exhaustive for ${formatCount(exhaustivePairs, "pair")}`;
+  const subject = `${formatCount(pairs, "pair")} of ${requests === undefined ? "actions" : "requests"}`;
   const rest = notChecked.length === 0 ? "" : `; ${notChecked.length} not checked`;
-  return `${totals.join(", ")} in ${subject} (${plural(runs, "schedule")}, ${reach})${rest}.`;
+  return `${totals.join(", ")} in ${subject} (${formatCount(runs, "schedule")}, ${reach})${rest}.`;
 }
 
 function formatFinding(finding: Finding, report: RaceReport): string {

@@ -1,6 +1,6 @@
 // Checks an expectation against the results. A failure's message says by how much the bound was missed.
 
-import { formatMs } from "@kvorum/drawing";
+import { formatMs } from "@kvorum/base";
 import { type Check, leaveUnchecked } from "../report/report.ts";
 import type { Expectation } from "./expectation-schema.ts";
 import { type CheckedReport, findRange } from "./find-metric.ts";

@@ -1,7 +1,8 @@
 // Measures this machine's scheduling delay: how late a sleeping process wakes. In a live run it adds to every step of
 // an operation, in every client and datacenter, and is not caused by the cluster.
+
+import { formatMs } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
-import { formatMs } from "@kvorum/drawing";
 import { DurationHistogram } from "@kvorum/measurements";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import { BUSY_WAKE_DELAY_MS, BUSY_WAKES_PERCENT, WAKE_INTERVAL_MS } from "../limits.ts";

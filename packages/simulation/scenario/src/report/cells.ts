@@ -1,5 +1,5 @@
 // Formats the cells of a metrics table, for the terminal and for Markdown.
-import { formatNumber, formatPercent } from "@kvorum/drawing";
+import { formatNumber, formatPercent } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import { isMeasured } from "./metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";

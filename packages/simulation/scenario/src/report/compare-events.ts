@@ -1,6 +1,6 @@
 // Compares rare events side by side. They are never marked significant, since the variance of a single outage is
 // unknown. Use an expectation to bound them.
-import { formatMs } from "@kvorum/drawing";
+import { formatMs } from "@kvorum/base";
 import type { Report } from "./report.ts";
 
 export interface EventComparison {

@@ -1,8 +1,6 @@
 // The report on a terminal: what clients saw per region, what happened in a few lines, the checks. Fits 100 columns.
 
 import { styleText } from "node:util";
-import Table from "cli-table3";
-import { BORDERLESS } from "./borderless.ts";
 import { percentilesCell, staleCell } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
 import { columnsFor, distributionOf, REGION_METRICS, type RegionMetric } from "./metrics.ts";
@@ -22,6 +20,7 @@ import {
   verdictOf,
   workloadLine,
 } from "./summary.ts";
+import { type Column, layOutTable } from "./table.ts";
 
 export interface ReportTableOptions {
   /** Whether ANSI colours may be used; false for a file, a pipe or NO_COLOR. */
@@ -63,7 +62,7 @@ export function formatReportTable(report: Report, options: ReportTableOptions): 
         .flatMap((sentence) => (sentence === "" ? [] : wrap(sentence, columns))),
       ...report.regions.flatMap((row) => failureLines(row, { paint, columns })),
     ],
-    traceLines(report, { paint, columns, details: options.details }),
+    outageAndDetailLines(report, { paint, columns, details: options.details }),
     checkLines(report, { paint, columns }),
   ];
   return sections
@@ -125,18 +124,10 @@ function formatTable(
   [head = [], ...rows]: readonly (readonly string[])[],
   { paint, names }: { readonly paint: Paint; readonly names: number },
 ): string {
-  const table = new Table({
-    head: head.map((heading) => paint("bold", heading.replace(" ", "\n"))),
-    colAligns: head.map((_, i) => (i < names ? "left" : "right")),
-    style: { head: [], border: [], "padding-left": 0, "padding-right": 2 },
-    chars: BORDERLESS,
-  });
-  table.push(...rows.map((row) => [...row]));
-  return table
-    .toString()
-    .split("\n")
-    .map((line) => line.trimEnd())
-    .join("\n");
+  const columns = head.map(
+    (heading, i): Column => ({ title: paint("bold", heading.replace(" ", "\n")), align: i < names ? "left" : "right" }),
+  );
+  return layOutTable(columns, rows);
 }
 
 interface Lines {
@@ -145,7 +136,7 @@ interface Lines {
 }
 
 /** What happened: outages, failovers, and in detail stale keys and what the workloads counted. */
-function traceLines(
+function outageAndDetailLines(
   report: Report,
   { paint, columns, details }: Lines & { readonly details: boolean },
 ): readonly string[] {

@@ -1,6 +1,6 @@
 // The results as plain sentences, for the terminal report and the page.
 
-import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/drawing";
+import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { RECOVERIES_SHOWN_MAX, SATURATION } from "../limits.ts";
 import { isMeasured } from "./metrics.ts";
@@ -116,7 +116,7 @@ function unmeasuredLines({
   bounds,
 }: NonNullable<RegionMetrics["unmeasured"]>): readonly string[] {
   const counts = [
-    ...(entries > 0 ? [`the lag of ${entries.toLocaleString("en-US")} ${entries === 1 ? "entry" : "entries"}`] : []),
+    ...(entries > 0 ? [`the lag of ${formatCount(entries, "entry", "entries")}`] : []),
     ...(reads > 0 ? [`the staleness of ${formatCount(reads, "read")}`] : []),
     ...(probes > 0 ? [`the time to visible of ${formatCount(probes, "probe")}`] : []),
   ];

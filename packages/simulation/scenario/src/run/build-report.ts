@@ -1,11 +1,11 @@
 // Builds the report from a run's results. Pure: the same results always give the same report.
 import { versions } from "node:process";
-import { formatCount } from "@kvorum/drawing";
+import { formatCount } from "@kvorum/base";
+import { DurationHistogram } from "@kvorum/measurements";
 import type { NodeMeasurements } from "@kvorum/protocol";
 import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
-import { datacentersDurableMinOf, quorumOf } from "../measurements/cluster-measurements.ts";
 import { exposureSeriesOf } from "../measurements/exposure.ts";
 import { findSaturation } from "../measurements/find-saturation.ts";
 import { createPrediction } from "../measurements/predict-visibility.ts";
@@ -272,4 +272,19 @@ function runChecks(findings: Findings, { durability, faults }: Measured): readon
       detail: findings.aborted ? "stopped early: the results are partial" : "not interrupted",
     },
   ];
+}
+
+/** Time from append until durable in two datacenters, over all leaders. */
+function quorumOf(measurements: readonly NodeMeasurements[]): DurationHistogram {
+  const sum = new DurationHistogram();
+  for (const { quorum } of measurements) {
+    sum.addEncoded(quorum);
+  }
+  return sum;
+}
+
+/** The fewest datacenters that held a commit when it was acknowledged, as the leaders saw it; null: none acknowledged any. */
+function datacentersDurableMinOf(measurements: readonly NodeMeasurements[]): number | null {
+  const seen = measurements.map((node) => node.datacentersDurableAtAckMin).filter((count) => count > 0);
+  return seen.length === 0 ? null : Math.min(...seen);
 }

@@ -4,7 +4,6 @@ import { KvorumError } from "@kvorum/base";
 import type { ClusterClock, ClusterNode } from "@kvorum/cluster";
 import { QUIESCE_LOADS_MAX, QUIESCE_POLL_MS, QUIESCE_TIMEOUT_MS } from "../limits.ts";
 import { intervalIn } from "../schema/run-plan.ts";
-import { statusOf } from "./node-status.ts";
 
 export interface QuiesceOptions {
   readonly nodes: readonly ClusterNode[];
@@ -69,5 +68,17 @@ async function findUnsettled({ nodes, throughIndex }: QuiesceOptions): Promise<U
     return pending > 0 ? { reason: `${pending} eventual reads are not yet checked` } : null;
   } catch (thrown) {
     return { reason: KvorumError.from(thrown).message };
+  }
+}
+
+/** @throws KvorumError the node's error, with the datacenter's name instead of its address */
+export async function statusOf(node: ClusterNode): ReturnType<ClusterNode["status"]> {
+  try {
+    return await node.status();
+  } catch (cause) {
+    const { code, message } = KvorumError.from(cause);
+    const isRefused = code === "unauthenticated" || code === "permission_denied";
+    const what = isRefused ? `refuses: ${message}` : `does not answer (${code})`;
+    throw new KvorumError(code, `${node.datacenter} ${what}`, { cause });
   }
 }

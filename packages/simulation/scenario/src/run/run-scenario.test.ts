@@ -48,13 +48,13 @@ workloads:
 `);
 
 interface Setup extends Partial<RunOptions> {
-  readonly lies?: InjectedBugs;
+  readonly injectedBugs?: InjectedBugs;
 }
 
-async function runSim({ lies = {}, ...options }: Setup = {}): Promise<{ report: Report; openClients: number }> {
+async function runSim({ injectedBugs = {}, ...options }: Setup = {}): Promise<{ report: Report; openClients: number }> {
   const topology = mustExist(findPreset("deploy"), "the preset deploy");
   await using cluster = await createSimCluster({ topology, seed: options.seed ?? 1, regionLeaseMs: null });
-  const lying = createFaultyCluster(cluster, lies);
+  const lying = createFaultyCluster(cluster, injectedBugs);
   const report = await runScenario({
     scenario: SHORT,
     cluster: lying,
@@ -161,38 +161,38 @@ test("runScenario: the same seed gives the same report, another seed another one
 
 test("runScenario: a write that was acknowledged and is not in the log is lost, and the run fails", async () => {
   const { report: sound } = await soundRun;
-  const { report } = await runSim({ lies: { hiddenIndex: 20 } });
+  const { report } = await runSim({ injectedBugs: { hiddenIndex: 20 } });
   expect(sound.durability.lost).toBe(0);
   expect(report.durability.lost).toBeGreaterThan(0);
   expect(checkOf(report, "durability:")).toMatchObject({ ok: false });
 });
 
 test("runScenario: links that are out of tolerance once are measured again", async () => {
-  const { report } = await runSim({ lies: { linkErrorMs: 9, linkErrorTimes: 1 } });
+  const { report } = await runSim({ injectedBugs: { linkErrorMs: 9, linkErrorTimes: 1 } });
   expect(checkOf(report, "links:")).toMatchObject({ ok: true, detail: "42 directed links measured" });
 });
 
 test("runScenario: links that stay out of tolerance flag the run", async () => {
-  const { report } = await runSim({ lies: { linkErrorMs: 9 } });
+  const { report } = await runSim({ injectedBugs: { linkErrorMs: 9 } });
   const check = checkOf(report, "links:");
   expect(check?.ok).toBe(false);
   expect(check?.detail).toContain("42 of 42 are off");
 });
 
 test("runScenario: a replica that does not catch up flags the run and is named", async () => {
-  const { report } = await runSim({ lies: { stuckDatacenter: "europe-west3-b" } });
+  const { report } = await runSim({ injectedBugs: { stuckDatacenter: "europe-west3-b" } });
   const check = checkOf(report, "replicas:");
   expect(check?.ok).toBe(false);
   expect(check?.detail).toContain("europe-west3-b has applied index 0");
 });
 
 test("runScenario: an unresponsive replica flags the run and is identified by name, not by address", async () => {
-  const { report } = await runSim({ lies: { silencedDatacenter: "europe-west3-b" } });
+  const { report } = await runSim({ injectedBugs: { silencedDatacenter: "europe-west3-b" } });
   expect(checkOf(report, "replicas:")?.detail).toContain("europe-west3-b does not answer (unreachable)");
 });
 
 test("runScenario: failed operations are counted by code", async () => {
-  const { report } = await runSim({ lies: { failEvery: 10 } });
+  const { report } = await runSim({ injectedBugs: { failEvery: 10 } });
   const { operations } = rowOf(report, "us-east4");
   expect(operations.failed).toBeGreaterThan(2);
   expect(operations.errors).toEqual({ deadline_exceeded: operations.failed });

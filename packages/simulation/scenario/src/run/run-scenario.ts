@@ -33,12 +33,11 @@ import { buildReport } from "./build-report.ts";
 import { ConsistencyCheck } from "./consistency-check.ts";
 import type { Findings } from "./findings.ts";
 import { MeasurementWindows } from "./measurement-windows.ts";
-import { statusOf } from "./node-status.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
-import { quiesce } from "./quiesce.ts";
+import { quiesce, statusOf } from "./quiesce.ts";
 import { createStage, type Stage, StageNotes } from "./stage.ts";
 
 export interface RunOptions {

@@ -1,5 +1,5 @@
 // What a reader must know about a run's model before using its results.
-import { formatMs } from "@kvorum/drawing";
+import { formatMs } from "@kvorum/base";
 import { createLatencyMatrix, ESTIMATE_ERROR_PERCENT, type Topology } from "@kvorum/wan";
 import { PLAUSIBLE_OPERATIONS_PER_SECOND, SCALED_STEP_MS_MAX } from "../limits.ts";
 import type { RunPlan } from "../schema/run-plan.ts";

@@ -1,5 +1,7 @@
 // The pictures of a sweep: curves over one setting, heat maps over two, and bars for a ranking.
-import { CurveChart, type CurveSeries, formatNumber, HeatMap, type Markup, markup, regionClass } from "@kvorum/drawing";
+
+import { formatNumber } from "@kvorum/base";
+import { CurveChart, type CurveSeries, HeatMap, type Markup, markup, regionClass } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { regionMap } from "../report/html/map-section.ts";
 import { REGION_METRICS } from "../report/metrics.ts";

@@ -1,5 +1,7 @@
 // sweep.html: findings, pictures and the table in one file that runs no script and loads nothing.
-import { DRAWING_STYLE, formatCount, type Markup, markup, ScrollArea, STATIC_PAGE_POLICY } from "@kvorum/drawing";
+
+import { formatCount } from "@kvorum/base";
+import { DRAWING_STYLE, type Markup, markup, ScrollArea, STATIC_PAGE_POLICY } from "@kvorum/drawing";
 import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";
 import { REPORT_STYLE } from "../report/html/style.ts";

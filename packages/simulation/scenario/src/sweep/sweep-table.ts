@@ -1,6 +1,5 @@
 // A sweep with one row per point: a few columns for people, and all metrics as CSV.
-import { escapeControls } from "@kvorum/base";
-import { formatNumber } from "@kvorum/drawing";
+import { escapeControls, formatNumber } from "@kvorum/base";
 import { isPlacement, outcomeText, type Sweep } from "./sweep.ts";
 import { CLUSTER_METRICS, type ClusterMetric } from "./sweep-metrics.ts";
 import { findMetric, isUnboundedAt, type PointMetric, type SweepPoint } from "./sweep-point.ts";

@@ -1,6 +1,6 @@
 // The result of a sweep, as sweep.json has it, and its findings as sentences.
 
-import { formatCount, formatMs } from "@kvorum/drawing";
+import { formatCount, formatMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { checkTitle } from "../report/check-title.ts";
 import { saturationText } from "../report/summary.ts";

@@ -30,12 +30,12 @@ export interface FaultyCluster extends Cluster {
   readonly openClients: number;
 }
 
-export function createFaultyCluster(cluster: Cluster, lies: InjectedBugs): FaultyCluster {
+export function createFaultyCluster(cluster: Cluster, injectedBugs: InjectedBugs): FaultyCluster {
   let open = 0;
   let calls = 0;
   const mayFail = (): void => {
     calls += 1;
-    if (lies.failEvery !== undefined && calls % lies.failEvery === 0) {
+    if (injectedBugs.failEvery !== undefined && calls % injectedBugs.failEvery === 0) {
       throw new KvorumError("deadline_exceeded", "the test says so");
     }
   };
@@ -44,12 +44,12 @@ export function createFaultyCluster(cluster: Cluster, lies: InjectedBugs): Fault
     get openClients() {
       return open;
     },
-    nodes: cluster.nodes.map((node) => faultyNode(node, lies)),
+    nodes: cluster.nodes.map((node) => faultyNode(node, injectedBugs)),
     openClient: async (options) => {
-      if (options.region === lies.refusedRegion) {
+      if (options.region === injectedBugs.refusedRegion) {
         throw new KvorumError("unreachable", "the test says so");
       }
-      const kv = await cluster.openClient({ ...options, observer: tampered(options.observer, lies) });
+      const kv = await cluster.openClient({ ...options, observer: tampered(options.observer, injectedBugs) });
       open += 1;
       return faultyClient(kv, { mayFail, onClose: () => (open -= 1) });
     },
@@ -65,15 +65,15 @@ function tampered(observer: KvObserver | undefined, { tamper }: InjectedBugs): K
       };
 }
 
-function faultyNode(node: ClusterNode, lies: InjectedBugs): ClusterNode {
+function faultyNode(node: ClusterNode, injectedBugs: InjectedBugs): ClusterNode {
   let measured = 0;
   let asked = 0;
-  const { linkErrorMs = 0, linkErrorTimes = Number.POSITIVE_INFINITY, stuckDatacenter, hiddenIndex } = lies;
+  const { linkErrorMs = 0, linkErrorTimes = Number.POSITIVE_INFINITY, stuckDatacenter, hiddenIndex } = injectedBugs;
   return {
     ...node,
     status: async () => {
       asked += 1;
-      if (node.datacenter === lies.silencedDatacenter && asked > 1) {
+      if (node.datacenter === injectedBugs.silencedDatacenter && asked > 1) {
         throw new KvorumError("unreachable", "the test says so");
       }
       const status = await node.status();
@@ -110,14 +110,14 @@ function faultyClient(
       if (typeof member !== "function") {
         return member;
       }
-      return (...words: readonly unknown[]): unknown => {
+      return (...args: readonly unknown[]): unknown => {
         if (name === "get" || name === "set") {
           mayFail();
         }
         if (name === Symbol.dispose || name === "close") {
           onClose();
         }
-        return Reflect.apply(member, target, words);
+        return Reflect.apply(member, target, args);
       };
     },
   });

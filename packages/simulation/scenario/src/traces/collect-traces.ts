@@ -3,15 +3,16 @@
 // of recent entries.
 
 import { type Cluster, ClusterPoller } from "@kvorum/cluster";
-import type { SpaceTime } from "@kvorum/drawing";
+import type { SpaceTime, SpaceTimeStep } from "@kvorum/drawing";
 import type { NodeTraces } from "@kvorum/protocol";
 import { STALE_SPACE_TIMES_MAX, VIOLATION_SPACE_TIMES_MAX } from "../limits.ts";
 import { type AcknowledgedWrites, type Acknowledgement, indexOf } from "../recording/acknowledged-writes.ts";
-import type { StaleGroup } from "../report/trace-schema.ts";
+import type { StaleExample, StaleGroup } from "../report/trace-schema.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
 import {
   type DrawnWrite,
   isBetterKnown,
+  roundedMs,
   type SpaceTimeContext,
   spaceTimeOf,
   stepsKnown,
@@ -24,7 +25,6 @@ import {
   violationsFrom,
   worstFirst,
 } from "./stale-reads.ts";
-import { staleSpaceTimeOf } from "./stale-space-time.ts";
 import { typicalWrites } from "./typical-writes.ts";
 
 export interface Traces {
@@ -115,4 +115,42 @@ async function tracesFrom(nodes: Cluster["nodes"], writes: readonly Acknowledgem
 async function answersOf<T>(asked: readonly Promise<T>[]): Promise<readonly T[]> {
   const answers = await Promise.allSettled(asked);
   return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+}
+
+/**
+ * The diagram of a stale read and the in-flight write that it missed.
+ * The trace of the missed write, with the read added.
+ */
+function staleSpaceTimeOf(example: StaleExample, missed: DrawnWrite, context: SpaceTimeContext): SpaceTime {
+  const way = spaceTimeOf(missed, context);
+  const reader = `reader in ${example.clientRegion}: ${example.reader}`;
+  const read: SpaceTimeStep = { place: example.datacenter, what: "read", atMs: roundedMs(example.readAtMs) };
+  const answered: SpaceTimeStep = { place: reader, what: "answered", atMs: roundedMs(example.readAtMs) };
+  // Appended, so that the step indexes in the write's arrows stay valid.
+  const steps = [...way.steps, read, answered];
+  return {
+    title: titleOf(example),
+    sentence: sentenceOf(example),
+    places: [...way.places, reader],
+    steps,
+    arrows: [...way.arrows, [steps.length - 2, steps.length - 1]],
+  };
+}
+
+function titleOf({ violation, key }: StaleExample): string {
+  switch (violation) {
+    case null:
+      return `A stale read of ${key}`;
+    case "read-your-writes":
+      return `A client did not read its own write to ${key}`;
+    case "monotonic-reads":
+      return `A client read ${key} older than it had read before`;
+  }
+}
+
+function sentenceOf(example: StaleExample): string {
+  const { reader, clientRegion, datacenter, versionsMissed, stalenessMs, writer } = example;
+  const missed = versionsMissed === 1 ? "a version" : `${versionsMissed} versions, the first of them`;
+  const by = writer === null ? "" : ` by ${writer}`;
+  return `${reader} in ${clientRegion} was answered by ${datacenter} without ${missed} committed${by} ${Math.round(stalenessMs)} ms before.`;
 }

@@ -1,7 +1,7 @@
 // The space-time diagram of one write: its steps at each place and their causal order. One column per place, time
 // downwards, and an arrow per message.
 
-import { type DatacenterId, mustExist } from "@kvorum/base";
+import { type DatacenterId, formatMs, mustExist } from "@kvorum/base";
 import type { SpaceTime, SpaceTimeStep } from "@kvorum/drawing";
 import type { EntryTrace, NodeTraces } from "@kvorum/protocol";
 import { regionOf, type Topology } from "@kvorum/wan";
@@ -139,19 +139,15 @@ function arrowsBetween(
 function sentenceOf({ write, traces }: DrawnWrite, { topology, voters }: SpaceTimeContext): string {
   const committedAtMs = traces.find((trace) => trace.committedAtMs !== null)?.committedAtMs ?? null;
   const durable = `durable in ${write.datacentersDurable} datacenters when it was acknowledged`;
-  const latency = `acknowledged ${shownMs(write.ackedAtMs - write.sentAtMs)} after it was sent`;
+  const latency = `acknowledged ${formatMs(write.ackedAtMs - write.sentAtMs)} after it was sent`;
   const learners = traces.filter(({ datacenter, appliedAtMs }) => appliedAtMs !== null && !voters.includes(datacenter));
   const regions = [...new Set(learners.map(({ datacenter }) => regionOf(topology, datacenter)))];
   const lags = regions.map((region) => {
     const applied = learners.filter(({ datacenter }) => regionOf(topology, datacenter) === region);
     const lastMs = Math.max(...applied.map(({ appliedAtMs }) => appliedAtMs ?? 0));
-    return `in all of ${region} after ${shownMs(lastMs - (committedAtMs ?? write.ackedAtMs))}`;
+    return `in all of ${region} after ${formatMs(lastMs - (committedAtMs ?? write.ackedAtMs))}`;
   });
   const since = committedAtMs === null ? "the acknowledgement" : "the commit";
   const visible = lags.length === 0 ? "" : ` Counted from ${since}, it was visible ${lags.join(", ")}.`;
   return `Sent in ${write.region}, ${latency}, ${durable}.${visible}`;
-}
-
-function shownMs(durationMs: number): string {
-  return `${Math.round(durationMs * 10) / 10} ms`;
 }

@@ -2,6 +2,14 @@
 import { type KvConsistencyLevel, STALENESS_MS_MAX } from "@kvorum/sdk";
 import { z } from "zod";
 import { durationText } from "../common-schema.ts";
+import type { OperationKind } from "../recording/operation-kind.ts";
+
+export const READ_KIND = {
+  strong: "strongRead",
+  session: "sessionRead",
+  bounded: "boundedRead",
+  eventual: "eventualRead",
+} as const satisfies Record<Level, OperationKind>;
 
 export const levelSchema = z
   .enum(["strong", "session", "bounded", "eventual"])

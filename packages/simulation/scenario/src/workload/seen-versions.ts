@@ -28,12 +28,15 @@ export class SeenVersions {
   }
 
   /** @returns which guarantees the read met */
-  read(key: number, versionstamp: string | null, owed: RequiredVersions): Verdict {
+  read(key: number, versionstamp: string | null, requiredVersions: RequiredVersions): Verdict {
     if (versionstamp !== null) {
       raise(this.#seen, key, versionstamp);
     }
     const found = versionstamp ?? "";
-    return { readYourWrites: found >= (owed.written ?? ""), monotonicReads: found >= (owed.seen ?? "") };
+    return {
+      readYourWrites: found >= (requiredVersions.written ?? ""),
+      monotonicReads: found >= (requiredVersions.seen ?? ""),
+    };
   }
 
   /** Call when the cluster reports that the session's state was lost, as after a forced failover. */

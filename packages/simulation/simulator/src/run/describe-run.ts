@@ -1,5 +1,5 @@
 // Describes a run: one line for a success, and a sentence for a failure.
-import { mustExist } from "@kvorum/base";
+import { formatCount, mustExist } from "@kvorum/base";
 import { type Topology, votersOf } from "@kvorum/wan";
 import type { RunResult } from "./run.ts";
 
@@ -23,8 +23,7 @@ export function describeFailure(result: RunResult): string | null {
 /** `deploy: 7 datacenters in 3 regions, 3 voters`. */
 export function describeTopology(topology: Topology): string {
   const datacenters = topology.regions.reduce((sum, placement) => sum + placement.datacenters.length, 0);
-  const count = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? "" : "s"}`;
-  return `${topology.name}: ${count(datacenters, "datacenter")} in ${count(topology.regions.length, "region")}, ${count(votersOf(topology).length, "voter")}`;
+  return `${topology.name}: ${formatCount(datacenters, "datacenter")} in ${formatCount(topology.regions.length, "region")}, ${formatCount(votersOf(topology).length, "voter")}`;
 }
 
 const STUCK: Readonly<Record<RunResult["phase"], string>> = {

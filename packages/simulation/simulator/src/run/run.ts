@@ -1,19 +1,26 @@
 // One run of a plan: the safety phase, in which anything may fail; the liveness phase, in which everything is healed and the
 // cluster must serve and agree; then the final checks.
-import { createEpoch, createLogIndex, type DatacenterId, EPOCH_MAX, KvorumError, LOG_INDEX_MAX } from "@kvorum/base";
+import {
+  createEpoch,
+  createLogIndex,
+  type DatacenterId,
+  EPOCH_MAX,
+  KvorumError,
+  LOG_INDEX_MAX,
+  successorOf,
+} from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import { isHealthy, toleratesDiskLoss } from "@kvorum/cluster";
 import type { SimDatacenter } from "@kvorum/cluster/simulated";
+import type { StateReader, StateTable } from "@kvorum/kv";
 import type { StateStore } from "@kvorum/replica";
 import { isAbandoned } from "@kvorum/scenario/workloads";
 import { checkCatchUpRate } from "../checkers/catch-up-rate.ts";
 import { checkRun, type FinalLog } from "../checkers/check-run.ts";
 import { CommittedLog } from "../checkers/committed-log.ts";
-import { DigestChecker } from "../checkers/digest-checker.ts";
 import { ExportedBranches } from "../checkers/exported-branches.ts";
-import { LeaderChecker } from "../checkers/leader-checker.ts";
+import { DigestChecker, LeaderChecker } from "../checkers/invariants.ts";
 import { lostBranch, type VoterStores } from "../checkers/lost-branches.ts";
-import { hasPendingWork } from "../checkers/pending-work.ts";
 import { replay } from "../checkers/replay.ts";
 import { checkRestore } from "../checkers/restored-history.ts";
 import { RivalEpochs } from "../checkers/rival-epochs.ts";
@@ -25,6 +32,19 @@ import type { Violation } from "../trace/violation.ts";
 import { WorkloadRunner } from "../workloads/workload-runner.ts";
 import { World } from "../world/world.ts";
 import type { RunPlan } from "./run-plan.ts";
+
+const FIRST_KEY = new Uint8Array(0);
+/** Above every key of a table: those begin with a database's number or an instant. */
+const END_KEY = successorOf(new Uint8Array(8).fill(0xff));
+
+/** Whether a state still has queued messages or keys that will expire. */
+function hasPendingWork(reader: StateReader): boolean {
+  return !isEmpty(reader, "queue") || !isEmpty(reader, "timers");
+}
+
+function isEmpty(reader: StateReader, table: StateTable): boolean {
+  return reader.range(table, { start: FIRST_KEY, end: END_KEY, limit: 1, reverse: false }).length === 0;
+}
 
 /**
  * `wrong`: a safety violation. `stuck`: no violation, but the healed cluster made no progress, or too little. `crashed`: an assertion

@@ -1,8 +1,7 @@
 // Measures the echo service of another process in its three forms, at every level of operations in flight.
 import { type ClientDuplexStream, Metadata } from "@grpc/grpc-js";
-import { measureClosedLoop, type Rate } from "../closed-loop.ts";
+import { measureClosedLoop, pause, type Rate } from "../closed-loop.ts";
 import { SETTLE_MS, VALUE_BYTES } from "../limits.ts";
-import { pause } from "../pause.ts";
 import { createEchoClient, ECHO_SERVICE } from "./echo-service.ts";
 import { MessageEcho } from "./message-echo.ts";
 

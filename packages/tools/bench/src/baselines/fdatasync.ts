@@ -2,16 +2,16 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { measureClosedLoop, type Rate } from "../closed-loop.ts";
-import { inTemporaryFolder } from "../in-temporary-folder.ts";
+import { inTemporaryDirectory } from "../in-temporary-directory.ts";
 import { LARGE_APPEND_BYTES, PAGE_BYTES } from "../limits.ts";
 
-/** @param folder on the disk to be measured */
+/** @param directory on the disk to be measured */
 export async function measureFdatasync(
-  folder: string,
+  directory: string,
   windowMs: number,
   sizeBytes: number = PAGE_BYTES,
 ): Promise<Rate> {
-  const file = openSync(join(folder, "fdatasync"), "w");
+  const file = openSync(join(directory, "fdatasync"), "w");
   const page = Buffer.alloc(sizeBytes, 1);
   try {
     return await measureClosedLoop({
@@ -32,9 +32,9 @@ export function measureDisk(
   windowMs: number,
   signal: AbortSignal,
 ): Promise<{ readonly flushMs: number; readonly diskBytesPerSecond: number }> {
-  return inTemporaryFolder(signal, async (folder) => {
-    const small = await measureFdatasync(folder, windowMs);
-    const large = await measureFdatasync(folder, windowMs, LARGE_APPEND_BYTES);
+  return inTemporaryDirectory(signal, async (directory) => {
+    const small = await measureFdatasync(directory, windowMs);
+    const large = await measureFdatasync(directory, windowMs, LARGE_APPEND_BYTES);
     return { flushMs: small.p50Ms, diskBytesPerSecond: Math.max(1 / windowMs, large.perSecond) * LARGE_APPEND_BYTES };
   });
 }

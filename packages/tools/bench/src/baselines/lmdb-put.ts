@@ -1,24 +1,23 @@
 // The baseline for a durable write to the store: plain LMDB with random keys, each put awaited until it is flushed.
 import { join } from "node:path";
 import { open } from "lmdb";
-import { measureClosedLoop, type Rate } from "../closed-loop.ts";
+import { measureClosedLoop, pause, type Rate } from "../closed-loop.ts";
 import { KEYS, SETTLE_MS, VALUE_BYTES } from "../limits.ts";
-import { pause } from "../pause.ts";
-import { spreadOver } from "../workload/spread-keys.ts";
+import { spreadOver } from "../store-task.ts";
 
 /** The same as in the store's environments. */
 const LMDB_PAGE_BYTES = 8_192;
 
-/** One rate per level, in order. @param folder on the disk to be measured */
+/** One rate per level, in order. @param directory on the disk to be measured */
 export async function measureLmdbPuts(options: {
-  readonly folder: string;
+  readonly directory: string;
   readonly levels: readonly number[];
   readonly warmupMs: number;
   readonly windowMs: number;
 }): Promise<readonly Rate[]> {
-  const { folder, levels, warmupMs, windowMs } = options;
+  const { directory, levels, warmupMs, windowMs } = options;
   const store = open({
-    path: join(folder, "lmdb"),
+    path: join(directory, "lmdb"),
     pageSize: LMDB_PAGE_BYTES,
     keyEncoding: "binary",
     encoding: "binary",

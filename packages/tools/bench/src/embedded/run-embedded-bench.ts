@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import type { BenchReport } from "../bench-row.ts";
-import { inTemporaryFolder } from "../in-temporary-folder.ts";
+import { inTemporaryDirectory } from "../in-temporary-directory.ts";
 import { findDeno } from "../kv-connect/find-peers.ts";
 import { EMBEDDED_LEVELS, SIDE_BY_SIDE_FULL_PLAN, SIDE_BY_SIDE_QUICK_PLAN } from "../limits.ts";
 import { startDenoProgram, startEmbeddedProgram } from "../process/program-client.ts";
@@ -26,9 +26,9 @@ const NO_DENO = "Deno's own store: Deno is not installed here (npm install deno)
 export async function runEmbeddedBench({ quick, interruption, onProgress }: BenchOptions): Promise<BenchReport> {
   const { signal } = interruption;
   const deno = findDeno();
-  return await inTemporaryFolder(signal, async (folder) => {
-    using kvorum = startEmbeddedProgram(join(folder, "kvorum"), signal);
-    using peer = deno === null ? null : startDenoProgram(deno, { path: join(folder, "deno.sqlite3") }, signal);
+  return await inTemporaryDirectory(signal, async (directory) => {
+    using kvorum = startEmbeddedProgram(join(directory, "kvorum"), signal);
+    using peer = deno === null ? null : startDenoProgram(deno, { path: join(directory, "deno.sqlite3") }, signal);
     const rounds = await measureSideBySide({
       operations: OPERATIONS,
       levels: EMBEDDED_LEVELS,

@@ -1,14 +1,14 @@
 // The etcd benchmark program: runs the same tasks as the cluster client, against the given etcd node.
 import { KvorumError } from "@kvorum/base";
 import { measureClosedLoop } from "../closed-loop.ts";
-import { serveProgramTasks } from "../workload/serve-program-tasks.ts";
-import { spreadOver } from "../workload/spread-keys.ts";
+import { serveTasks } from "../process/serve-tasks.ts";
+import { type StoreTask, spreadOver } from "../store-task.ts";
 import { EtcdClient } from "./etcd-client.ts";
 
 const [, , url = ""] = process.argv;
 const client = new EtcdClient(url);
 
-await serveProgramTasks(({ operation, inFlight, durationMs, operationsMin, keys, valueBytes }) => {
+await serveTasks<StoreTask>(({ operation, inFlight, durationMs, operationsMin, keys, valueBytes }) => {
   const value = Buffer.alloc(valueBytes, 1);
   const put = (key: string): Promise<void> => client.put(key, value);
   const get = async (key: string): Promise<void> => {

@@ -1,11 +1,40 @@
 // Three etcd nodes on loopback for the length of one run, with etcd's own defaults: every write is flushed by a majority.
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { KvorumError, mustExist } from "@kvorum/base";
 import { findFreePorts } from "@kvorum/cluster";
+import { pause } from "../closed-loop.ts";
 import { ETCD_START_MS_MAX } from "../limits.ts";
-import { pause } from "../pause.ts";
+import type { BenchOptions } from "../start-cluster.ts";
+
+const GO_MODULE = fileURLToPath(new URL("../../etcd-go-client/", import.meta.url));
+
+export type GoClient =
+  | { readonly status: "built"; readonly program: string }
+  | { readonly status: "skipped"; readonly reason: string };
+
+/**
+ * Go downloads the modules of go.sum at the first build.
+ * @param directory for the executable
+ * @throws the signal's reason, when it is aborted
+ */
+export async function buildGoClient(directory: string, { interruption, onProgress }: BenchOptions): Promise<GoClient> {
+  const { signal } = interruption;
+  const program = join(directory, "etcd-go-client.exe");
+  onProgress("building etcd's Go client");
+  try {
+    await promisify(execFile)("go", ["build", "-buildvcs=false", "-o", program, "."], { cwd: GO_MODULE, signal });
+    return { status: "built", program };
+  } catch (error) {
+    signal.throwIfAborted();
+    const { code, stderr = "" } = error as { readonly code?: unknown; readonly stderr?: string };
+    const cause = code === "ENOENT" ? "Go is not on the PATH (https://go.dev/dl)" : `go build failed: ${stderr.trim()}`;
+    return { status: "skipped", reason: `etcd's Go client: ${cause}` };
+  }
+}
 
 const HOST = "127.0.0.1";
 const NAMES = ["etcd-a", "etcd-b", "etcd-c"] as const;
@@ -23,11 +52,11 @@ export function findEtcd(): string | null {
 }
 
 /**
- * @param folder on the disk to be measured
+ * @param directory on the disk to be measured
  * @throws KvorumError deadline_exceeded — no leader is elected
  * @throws the signal's reason, when it is aborted
  */
-export async function startEtcd(folder: string, signal: AbortSignal): Promise<EtcdCluster> {
+export async function startEtcd(directory: string, signal: AbortSignal): Promise<EtcdCluster> {
   const ports = await findFreePorts(
     Array.from({ length: 2 * NAMES.length }, () => 0),
     HOST,
@@ -38,7 +67,7 @@ export async function startEtcd(folder: string, signal: AbortSignal): Promise<Et
     peerUrl: urlAt(ports[2 * i + 1]),
   }));
   const peers = nodes.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
-  const processes = nodes.map((node) => startNode(node, { folder, peers }));
+  const processes = nodes.map((node) => startNode(node, { directory, peers }));
   // Leaves no process behind, even on an abrupt exit.
   const killAll = (): void => processes.forEach((node) => void node.kill("SIGKILL"));
   process.once("exit", killAll);
@@ -72,11 +101,11 @@ function urlAt(port: number | undefined): string {
 
 function startNode(
   { name, clientUrl, peerUrl }: EtcdNode,
-  { folder, peers }: { readonly folder: string; readonly peers: string },
+  { directory, peers }: { readonly directory: string; readonly peers: string },
 ): ChildProcess {
   const settings = {
     name,
-    "data-dir": join(folder, name),
+    "data-dir": join(directory, name),
     "listen-client-urls": clientUrl,
     "advertise-client-urls": clientUrl,
     "listen-peer-urls": peerUrl,
@@ -84,8 +113,8 @@ function startNode(
     "initial-cluster": peers,
     "log-level": "error",
   };
-  const words = Object.entries(settings).map(([setting, value]) => `--${setting}=${value}`);
-  return spawn("etcd", words, { stdio: "ignore" });
+  const args = Object.entries(settings).map(([setting, value]) => `--${setting}=${value}`);
+  return spawn("etcd", args, { stdio: "ignore" });
 }
 
 async function end(node: ChildProcess): Promise<void> {

@@ -19,9 +19,9 @@ type Call = (request: Uint8Array) => Promise<Uint8Array>;
 const VALID_UNTIL = "2999-01-01T00:00:00Z";
 
 /** Serves on a free port of loopback for as long as the process lives. @returns the URL to open */
-export function startReferenceServer(folder: string): Promise<string> {
+export function startReferenceServer(directory: string): Promise<string> {
   const engine = createRequire(import.meta.url)(REFERENCE_PACKAGE) as ReferenceEngine;
-  const database = engine.open(join(folder, "reference.sqlite"), undefined, false);
+  const database = engine.open(join(directory, "reference.sqlite"), undefined, false);
   const calls: Readonly<Record<string, Call>> = {
     "/": () => Promise.resolve(metadata()),
     "/data/snapshot_read": (request) => engine.snapshotRead(database, request, false),

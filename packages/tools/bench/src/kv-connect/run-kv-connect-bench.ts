@@ -3,10 +3,10 @@
 
 import { httpUrlOf } from "@kvorum/cluster";
 import type { BenchReport } from "../bench-row.ts";
-import { inTemporaryFolder } from "../in-temporary-folder.ts";
+import { inTemporaryDirectory } from "../in-temporary-directory.ts";
 import { KV_CONNECT_LEVELS, SIDE_BY_SIDE_FULL_PLAN, SIDE_BY_SIDE_QUICK_PLAN } from "../limits.ts";
-import { startTask } from "../process/child-process.ts";
 import { type ProgramClient, startDenoProgram } from "../process/program-client.ts";
+import { startTask } from "../process/run-task.ts";
 import { measureSideBySide, type SideRounds } from "../side-by-side/measure-side-by-side.ts";
 import { sideBySideReport } from "../side-by-side/side-by-side-report.ts";
 import { type BenchOptions, startCluster } from "../start-cluster.ts";
@@ -32,7 +32,7 @@ export async function runKvConnectBench(options: BenchOptions): Promise<BenchRep
     return sideBySideReport([], { beside: BESIDE, skipped: [NO_DENO] });
   }
   const { signal } = options.interruption;
-  return await inTemporaryFolder(signal, async (folder) => {
+  return await inTemporaryDirectory(signal, async (directory) => {
     options.onProgress("starting a datacenter");
     await using cluster = await startCluster({ voters: 1 }, options);
     const { datacenters, accessToken } = cluster.record;
@@ -42,7 +42,7 @@ export async function runKvConnectBench(options: BenchOptions): Promise<BenchRep
       const rounds = await measureRounds(options, kvorum, null);
       return sideBySideReport(rounds, { beside: BESIDE, skipped: [NO_REFERENCE] });
     }
-    await using server = await startTask({ kind: "reference_server", folder }, signal);
+    await using server = await startTask({ kind: "reference_server", directory }, signal);
     using reference = startDenoProgram(deno, { path: server.result, accessToken: "any" }, signal);
     return sideBySideReport(await measureRounds(options, kvorum, reference), { beside: BESIDE, skipped: [] });
   });

@@ -10,15 +10,15 @@ interface Windows {
 }
 
 export type Task =
-  | { readonly kind: "fdatasync"; readonly folder: string; readonly windowMs: number }
-  | ({ readonly kind: "lmdb_puts"; readonly folder: string } & Windows)
+  | { readonly kind: "fdatasync"; readonly directory: string; readonly windowMs: number }
+  | ({ readonly kind: "lmdb_puts"; readonly directory: string } & Windows)
   /** Keeps serving after it has responded. */
   | { readonly kind: "echo_server" }
   /** The same. */
-  | { readonly kind: "reference_server"; readonly folder: string }
+  | { readonly kind: "reference_server"; readonly directory: string }
   | ({ readonly kind: "echo"; readonly address: string } & Windows)
   /** Opens the existing embedded store in the directory. */
-  | { readonly kind: "open_store"; readonly folder: string };
+  | { readonly kind: "open_store"; readonly directory: string };
 
 /** The answer to each kind of task. */
 export interface TaskResults {
@@ -32,7 +32,3 @@ export interface TaskResults {
   /** Until the first read was answered, in ms. */
   readonly open_store: number;
 }
-
-export type TaskAnswer<Kind extends Task["kind"]> =
-  | { readonly ok: true; readonly result: TaskResults[Kind] }
-  | { readonly ok: false; readonly code: string; readonly message: string };

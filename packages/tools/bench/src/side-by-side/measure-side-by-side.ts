@@ -1,9 +1,8 @@
 // Runs the same tasks on kvorum and on a peer. Their windows are interleaved, so both see the same machine conditions.
-import type { Rate } from "../closed-loop.ts";
+import { pause, type Rate } from "../closed-loop.ts";
 import { KEYS, SETTLE_MS, type SideBySidePlan, VALUE_BYTES, WARM_TASK_OPERATIONS } from "../limits.ts";
-import { pause } from "../pause.ts";
 import type { ProgramClient } from "../process/program-client.ts";
-import type { StoreOperation, StoreTask } from "../workload/store-task.ts";
+import type { StoreOperation, StoreTask } from "../store-task.ts";
 
 interface NamedOperation {
   readonly operation: StoreOperation;

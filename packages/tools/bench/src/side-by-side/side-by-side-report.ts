@@ -16,7 +16,7 @@ export function sideBySideReport(
         what: name,
         levels,
         rates: kvorum.map(medianRate),
-        floors: peer?.map(medianRate) ?? null,
+        baselines: peer?.map(medianRate) ?? null,
       }),
     ),
     skipped,

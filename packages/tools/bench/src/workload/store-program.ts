@@ -1,8 +1,7 @@
 // A program that measures a Kv which it has open. It runs in Deno and in Node, and knows the part of the API that both have.
 import { measureClosedLoop, type Rate } from "../closed-loop.ts";
-import { serveProgramTasks } from "./serve-program-tasks.ts";
-import { spreadOver } from "./spread-keys.ts";
-import { FILL_KEYS, type StoreTask } from "./store-task.ts";
+import { serveTasks } from "../process/serve-tasks.ts";
+import { FILL_KEYS, type StoreTask, spreadOver } from "../store-task.ts";
 
 /** The part of Deno's Kv API that is measured; Deno's own types are not those of the rest of the repository. */
 export interface StoreKv {
@@ -33,7 +32,7 @@ const LIST_PAGE_ROWS = 100;
 
 export async function runStoreProgram(kv: StoreKv): Promise<void> {
   const ownKeys: OwnKey[] = [];
-  await serveProgramTasks((task) => perform(kv, task, ownKeys));
+  await serveTasks<StoreTask>((task) => perform(kv, task, ownKeys));
 }
 
 async function perform(kv: StoreKv, task: StoreTask, ownKeys: OwnKey[]): Promise<Rate> {

@@ -23,8 +23,8 @@ async function onStage() {
     cluster,
     onUpdates: (published) => {
       updates.push(...published);
-      for (const look of waiting) {
-        look();
+      for (const check of waiting) {
+        check();
       }
     },
   });
@@ -37,15 +37,15 @@ async function onStage() {
   });
   const until = <T>(find: () => T | undefined): Promise<T> =>
     new Promise((resolve) => {
-      const look = (): void => {
+      const check = (): void => {
         const found = find();
         if (found !== undefined) {
-          waiting.delete(look);
+          waiting.delete(check);
           resolve(found);
         }
       };
-      waiting.add(look);
-      look();
+      waiting.add(check);
+      check();
     });
   const events = (): readonly Event[] => updates.flatMap((one) => (one.kind === "event" ? [one.event] : []));
   const scene = (): Scene | undefined => updates.flatMap((one) => (one.kind === "scene" ? [one.scene] : [])).at(-1);
@@ -102,8 +102,8 @@ test("write: its legs include a second datacenter, and its trace continues until
     "it is durable there",
     "acknowledged",
   ]);
-  const trace = await until(() => events().find((event) => event.kind === "story"));
-  const places = trace.kind === "story" ? trace.spaceTime.places : [];
+  const trace = await until(() => events().find((event) => event.kind === "trace"));
+  const places = trace.kind === "trace" ? trace.spaceTime.places : [];
   expect(places).toHaveLength(8); // its client and seven datacenters
 });
 
@@ -137,7 +137,7 @@ test("partition: is reported however it was injected, the region lags, and heali
 test("forced failover: the page receives the new leader, the lost writes and their branch", async () => {
   const { cluster, until, events, outcomeOf, inflict } = await onStage();
   await outcomeOf(set("kept"));
-  await until(() => events().find((event) => event.kind === "story"));
+  await until(() => events().find((event) => event.kind === "trace"));
   await inflict({ kind: "partition", a: VIRGINIA, b: null, oneWay: false });
   await outcomeOf(set("lost"));
   const voters = cluster.nodes.filter(({ region }) => region === VIRGINIA).map(({ datacenter }) => datacenter);

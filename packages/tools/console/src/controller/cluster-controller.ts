@@ -5,17 +5,49 @@ import type { Cluster, FaultEffect } from "@kvorum/cluster";
 import type { Scene } from "../protocol/scene.ts";
 import type { Event, Outcome, Update } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
-import { Branches } from "./branches.ts";
 import { ClientOperations, type EndedAction } from "./client-operations.ts";
 import { Clients } from "./clients.ts";
 import { eventsBetween } from "./conditions.ts";
 import { Latencies } from "./latencies.ts";
-import { LOST_SHOWN_MAX, POLL_MS_LIVE, POLL_MS_SIM, SAMPLE_MS } from "./limits.ts";
+import { LOST_SHOWN_MAX, POLL_MS_LIVE, POLL_MS_SIM, SAMPLE_MS, TRACE_MS_MAX } from "./limits.ts";
 import { LiveFlows } from "./live-flows.ts";
+import { responsesWithin } from "./responses-within.ts";
 import { ScenarioManager } from "./scenario-manager.ts";
 import { sceneOf } from "./scene-of.ts";
 import { WatchedKey } from "./watched-key.ts";
 import { WriteTracer } from "./write-tracer.ts";
+
+/** Reports each copy of a quarantined branch, which a datacenter creates when it returns after a forced failover. */
+class Branches {
+  readonly #cluster: Cluster;
+  readonly #onEvent: (event: Event) => void;
+  readonly #published = new Set<string>();
+
+  constructor(cluster: Cluster, onEvent: (event: Event) => void) {
+    this.#cluster = cluster;
+    this.#onEvent = onEvent;
+  }
+
+  /** Only a later epoch can have created a branch. Never rejects. */
+  async poll({ epoch, atMs }: Scene): Promise<void> {
+    if (epoch <= FIRST_EPOCH) {
+      return;
+    }
+    const { nodes, clock } = this.#cluster;
+    const asked = nodes.map(async (node) => ({ datacenter: node.datacenter, branches: await node.listBranches() }));
+    for (const { datacenter, branches } of await responsesWithin(asked, { clock, waitMs: TRACE_MS_MAX })) {
+      for (const { id: branch, firstIndex, lastIndex } of branches) {
+        const copy = `${datacenter} ${branch}`;
+        if (!this.#published.has(copy)) {
+          this.#published.add(copy);
+          this.#onEvent({ kind: "branch_kept", atMs, datacenter, branch, entries: lastIndex - firstIndex + 1 });
+        }
+      }
+    }
+  }
+}
+
+const FIRST_EPOCH = 0;
 
 export interface ClusterControllerOptions {
   /** Owned by the caller. */

@@ -57,9 +57,11 @@ function conditionsOf({ links, datacenters }: Scene): readonly Condition[] {
 
 function conditionsAt({ datacenter, state, flushMs }: SceneDatacenter): readonly Condition[] {
   const places = [datacenter];
-  const words = DATACENTER_SAYS[state];
+  const description = DATACENTER_SAYS[state];
   return [
-    ...(words === undefined ? [] : [{ id: `${state} ${datacenter}`, says: `${datacenter} ${words}`, places }]),
+    ...(description === undefined
+      ? []
+      : [{ id: `${state} ${datacenter}`, says: `${datacenter} ${description}`, places }]),
     ...(flushMs === null
       ? []
       : [{ id: `disk ${datacenter}`, says: `every flush at ${datacenter} takes ${flushMs} ms longer`, places }]),

@@ -17,13 +17,13 @@ const QUIET: SentMessages = {
   other: 0,
 };
 
-function look(atMs: number, sent: Partial<SentMessages> | null): Poll {
+function poll(atMs: number, sent: Partial<SentMessages> | null): Poll {
   const node = sent === null ? null : nodeStatus({ sentMessages: [{ ...QUIET, ...sent }] });
   return { atMs, status: { datacenters: [{ datacenter: HERE, node }] } as unknown as ClusterStatus };
 }
 
 test("live flows: messages sent between two polls are spread over the interval", () => {
-  const flows = flowsBetween(look(1_000, { ship: 10 }), look(1_300, { ship: 17 }), () => 80);
+  const flows = flowsBetween(poll(1_000, { ship: 10 }), poll(1_300, { ship: 17 }), () => 80);
   expect(flows).toEqual([
     { kind: "ship", from: HERE, to: "dc-far", messages: 2, sentAtMs: 1_050, arrivesAtMs: 1_130 },
     { kind: "ship", from: HERE, to: "dc-far", messages: 2, sentAtMs: 1_150, arrivesAtMs: 1_230 },
@@ -32,13 +32,13 @@ test("live flows: messages sent between two polls are spread over the interval",
 });
 
 test("live flows: messages on a cut link never arrive", () => {
-  const flows = flowsBetween(look(0, {}), look(200, { append: 1 }), () => null);
+  const flows = flowsBetween(poll(0, {}), poll(200, { append: 1 }), () => null);
   expect(flows).toMatchObject([{ kind: "append", messages: 1, sentAtMs: 100, arrivesAtMs: null }]);
 });
 
 test("live flows: a restarted process counts from zero, and an unresponsive one reports nothing", () => {
-  expect(flowsBetween(look(0, { other: 50 }), look(200, { other: 1 }), () => 1)).toMatchObject([{ messages: 1 }]);
-  expect(flowsBetween(look(0, null), look(200, { other: 50 }), () => 1)).toEqual([]);
+  expect(flowsBetween(poll(0, { other: 50 }), poll(200, { other: 1 }), () => 1)).toMatchObject([{ messages: 1 }]);
+  expect(flowsBetween(poll(0, null), poll(200, { other: 50 }), () => 1)).toEqual([]);
 });
 
 test("live flows: a write crosses the WAN once, to a region's relay, with the link's latency", async () => {

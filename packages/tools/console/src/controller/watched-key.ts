@@ -17,20 +17,24 @@ interface RegionReader {
 export class WatchedKey {
   readonly #cluster: Pick<Cluster, "clock">;
   readonly #clients: Clients;
-  readonly #eyes: readonly RegionReader[];
+  readonly #readers: readonly RegionReader[];
   #key: string | null = null;
 
   constructor(cluster: Pick<Cluster, "clock" | "topology">, clients: Clients) {
     this.#cluster = cluster;
     this.#clients = clients;
-    this.#eyes = cluster.topology.regions.map(({ region }) => ({ region, value: unknownAt(region), underWay: null }));
+    this.#readers = cluster.topology.regions.map(({ region }) => ({
+      region,
+      value: unknownAt(region),
+      underWay: null,
+    }));
   }
 
   /** Sets the watched key, as the user typed it; null: none. */
   set key(key: string | null) {
     this.#key = key;
-    for (const eye of this.#eyes) {
-      eye.value = unknownAt(eye.region);
+    for (const reader of this.#readers) {
+      reader.value = unknownAt(reader.region);
     }
   }
 
@@ -40,11 +44,11 @@ export class WatchedKey {
     if (key === null) {
       return null;
     }
-    const asked = this.#eyes.map((eye) => {
-      eye.underWay ??= this.#ask(eye, key).finally(() => {
-        eye.underWay = null;
+    const asked = this.#readers.map((reader) => {
+      reader.underWay ??= this.#ask(reader, key).finally(() => {
+        reader.underWay = null;
       });
-      return eye.underWay;
+      return reader.underWay;
     });
     await responsesWithin(asked, { clock: this.#cluster.clock, waitMs: VALUES_WAIT_MS });
     return this.latest;
@@ -52,17 +56,17 @@ export class WatchedKey {
 
   /** The last results, without a new read. */
   get latest(): Scene["watched"] {
-    return this.#key === null ? null : { key: this.#key, values: this.#eyes.map(({ value }) => value) };
+    return this.#key === null ? null : { key: this.#key, values: this.#readers.map(({ value }) => value) };
   }
 
   /** Never rejects: a failure marks the region as silent. */
-  async #ask(eye: RegionReader, key: string): Promise<void> {
-    const wanted = { name: `eye in ${eye.region}`, region: eye.region, timeoutMs: VALUE_MS_MAX };
+  async #ask(reader: RegionReader, key: string): Promise<void> {
+    const wanted = { name: `eye in ${reader.region}`, region: reader.region, timeoutMs: VALUE_MS_MAX };
     const found = await this.#clients
       .use(wanted, (kv) => kv.get(keyFromText(key), { consistency: "eventual" }))
       .catch(() => null);
     if (this.#key === key) {
-      eye.value = valueAt(eye.region, found);
+      reader.value = valueAt(reader.region, found);
     }
   }
 }

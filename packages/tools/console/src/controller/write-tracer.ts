@@ -50,7 +50,7 @@ export class WriteTracer {
     const traces = await traceWrite(cluster, write);
     const { voters } = configuration;
     const spaceTime = spaceTimeOf({ write, traces }, { topology: cluster.topology, voters, originAtMs });
-    onEvent({ kind: "story", id, atMs: cluster.clock.nowMs() - originAtMs, spaceTime });
+    onEvent({ kind: "trace", id, atMs: cluster.clock.nowMs() - originAtMs, spaceTime });
   }
 }
 

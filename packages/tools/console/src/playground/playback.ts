@@ -2,13 +2,14 @@
 // start. Independent of the page and the worker.
 import { assert, KvorumError } from "@kvorum/base";
 import { topologyFrom } from "@kvorum/cluster/simulated";
+import { loadScenario } from "@kvorum/scenario";
+import { createTopology } from "@kvorum/wan";
 import type { Command, Moment } from "../protocol/channel.ts";
 import type { TimeState, Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
 import { FRAME_MS_MAX, IN_TRANSIT_MS, JUMP_MS_MAX, RECORDING_MS_MAX, SPEED_MAX, SPEED_MIN } from "./limits.ts";
 import { momentAt } from "./moments.ts";
 import { type Recording, Replay } from "./replay.ts";
-import { clusterOf } from "./scenario-cluster.ts";
 import { UpdateCache } from "./update-cache.ts";
 
 export interface PlaybackOptions {
@@ -214,5 +215,19 @@ export class Playback {
   get #here(): Replay {
     assert(this.#replay !== null, "a moment is opened before anything else is sent");
     return this.#replay;
+  }
+}
+
+/** Null if the scenario is invalid; the error is reported when it is run. */
+function clusterOf(scenario: string): Omit<Moment, "acts" | "atMs"> | null {
+  try {
+    const { topology, seed, regionLeaseMs, operationsOpenMax } = loadScenario(scenario, "scenario");
+    return {
+      topology: typeof topology === "string" ? topology : createTopology(topology, { source: "topology" }),
+      seed,
+      settings: { regionLeaseMs, operationsOpenMax },
+    };
+  } catch {
+    return null;
   }
 }

@@ -4,8 +4,35 @@ import type { Update, World } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
 import { RECORDING_MS_MAX, STEP_MS_MAX } from "./limits.ts";
 import { SimWorld } from "./sim-world.ts";
-import { UpdateBatch } from "./update-batch.ts";
 import { UpdateCache } from "./update-cache.ts";
+
+/** Buffers updates until the next frame, keeping only the last scene. */
+class UpdateBatch {
+  #updates: Update[] = [];
+  #scene: Update | null = null;
+
+  add(updates: readonly Update[]): void {
+    for (const one of updates) {
+      if (one.kind === "scene") {
+        this.#scene = one;
+      } else if (one.kind !== "flows" || one.flows.length > 0) {
+        this.#updates.push(one);
+      }
+    }
+  }
+
+  /** Makes the page discard its state. */
+  get hasWorld(): boolean {
+    return this.#updates[0]?.kind === "world";
+  }
+
+  take(): readonly Update[] {
+    const updates = this.#scene === null ? this.#updates : [...this.#updates, this.#scene];
+    this.#updates = [];
+    this.#scene = null;
+    return updates;
+  }
+}
 
 /** All actions so far, including those after the current time when rewound. */
 export interface Recording {

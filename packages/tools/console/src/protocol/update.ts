@@ -90,7 +90,7 @@ export type Event =
   | ({ readonly kind: "acted" } & TimedAction)
   | { readonly kind: "ended"; readonly id: number; readonly atMs: number; readonly outcome: Outcome }
   /** A write's trace. `id` is that of the write action. */
-  | { readonly kind: "story"; readonly id: number; readonly atMs: number; readonly spaceTime: SpaceTime }
+  | { readonly kind: "trace"; readonly id: number; readonly atMs: number; readonly spaceTime: SpaceTime }
   /** A listening client received a message. */
   | { readonly kind: "delivered"; readonly id: number; readonly atMs: number; readonly value: string }
   /** A fault begins. The `healed` event with the same `id` ends it. */

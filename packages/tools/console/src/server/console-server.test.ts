@@ -16,7 +16,7 @@ const CUT_OFF: UserAction = { kind: "fault", action: { kind: "partition", a: SIN
 
 let cluster: Cluster;
 /** The number of status requests to the cluster. */
-let looks = 0;
+let dotStyles = 0;
 let shown: RunningConsole;
 
 beforeAll(async () => {
@@ -25,7 +25,7 @@ beforeAll(async () => {
   cluster = {
     ...emulated,
     status: () => {
-      looks += 1;
+      dotStyles += 1;
       return emulated.status();
     },
   };
@@ -68,8 +68,8 @@ function openPage(url = shown.url) {
   const waiting = new Set<() => void>();
   const close = channel.listen((updates) => {
     published.push(...updates);
-    for (const look of waiting) {
-      look();
+    for (const check of waiting) {
+      check();
     }
   });
   onTestFinished(close);
@@ -78,23 +78,23 @@ function openPage(url = shown.url) {
     isMeant: (updates: Extract<Update, { kind: Kind }>) => boolean = () => true,
   ): Promise<Extract<Update, { kind: Kind }>> =>
     new Promise((resolve) => {
-      const look = (): void => {
+      const check = (): void => {
         const found = published.find((updates): updates is Extract<Update, { kind: Kind }> => {
           return updates.kind === kind && isMeant(updates as Extract<Update, { kind: Kind }>);
         });
         if (found !== undefined) {
-          waiting.delete(look);
+          waiting.delete(check);
           resolve(found);
         }
       };
-      waiting.add(look);
-      look();
+      waiting.add(check);
+      check();
     });
   return { channel, published, until };
 }
 
 test("console: the cluster is not polled while no page is open", () => {
-  expect(looks).toBe(0);
+  expect(dotStyles).toBe(0);
 });
 
 test("console: a page sees another page's earlier actions", async () => {

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
-import { KVORUM_FOLDER } from "@kvorum/runtime/files";
+import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
 import { z } from "zod";
 import { loadTopology } from "../../topology/load-topology.ts";
 import type { ClusterRecord } from "../cluster-record.ts";
@@ -33,12 +33,12 @@ const fileSchema = z.object({
 /** With the addresses for this side: the service `scenario` sets KVORUM_CLUSTER_SIDE to `inside`. */
 export function readComposeCluster(): ClusterRecord & { readonly site: ComposeSite } {
   const side = process.env.KVORUM_CLUSTER_SIDE === "inside" ? "inside" : "outside";
-  const folder = join(KVORUM_FOLDER, "deploy", "compose");
-  const file = fileSchema.parse(JSON.parse(readFileSync(join(folder, "cluster.json"), "utf8")));
+  const directory = join(KVORUM_DIRECTORY, "deploy", "compose");
+  const file = fileSchema.parse(JSON.parse(readFileSync(join(directory, "cluster.json"), "utf8")));
   return {
     id: file.id,
     // Holds only the active faults; the data is in the containers.
-    folder: join(tmpdir(), `kvorum-compose-${file.compose.project}`),
+    directory: join(tmpdir(), `kvorum-compose-${file.compose.project}`),
     keepsData: true,
     startedAtMs: 0,
     launcherPid: null,
@@ -47,7 +47,7 @@ export function readComposeCluster(): ClusterRecord & { readonly site: ComposeSi
     regionPorts: {},
     accessToken: process.env.KVORUM_ACCESS_TOKEN ?? ACCESS_TOKEN_DEFAULT,
     seed: file.seed,
-    topology: loadTopology(folder, file.topology),
+    topology: loadTopology(directory, file.topology),
     datacenters: file.datacenters.map(({ inside, datacenter, region, ...outside }) => ({
       datacenter,
       region,

@@ -2,7 +2,7 @@
 // between versions.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
-import { type FoundNode, GONE, TAKEN_FOR_RUNNING } from "../site.ts";
+import { type FoundNode, GONE, TAKEN_FOR_RUNNING } from "../cluster-record.ts";
 import { hasEngine, runDocker } from "./docker.ts";
 
 /** Identifies a cluster's containers, and whether the command runs inside their network. */

@@ -32,9 +32,9 @@ test("findComposeLeftover: finds the state of removed containers, but not while 
   skip(process.platform === "win32", "the docker stub is a shell script");
   stubDocker("");
   expect(await findComposeLeftover()).toBeNull();
-  const { folder } = readComposeCluster();
-  mkdirSync(folder);
-  expect(await findComposeLeftover()).toBe(folder);
+  const { directory } = readComposeCluster();
+  mkdirSync(directory);
+  expect(await findComposeLeftover()).toBe(directory);
   stubDocker("us-east4-a 0123456789ab\n");
   expect(await findComposeLeftover()).toBeNull();
   stubDocker(null);

@@ -8,9 +8,9 @@ import { canReachEngine, hasContainers } from "./compose-containers.ts";
  * The state directory, if the project has no containers, not even stopped ones; null also if the engine is unreachable.
  */
 export async function findComposeLeftover(): Promise<string | null> {
-  const { folder, site } = readComposeCluster();
-  if (!existsSync(folder) || !(await canReachEngine(site.project))) {
+  const { directory, site } = readComposeCluster();
+  if (!existsSync(directory) || !(await canReachEngine(site.project))) {
     return null;
   }
-  return (await hasContainers(site.project)) ? null : folder;
+  return (await hasContainers(site.project)) ? null : directory;
 }

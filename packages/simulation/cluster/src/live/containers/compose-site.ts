@@ -3,10 +3,9 @@
 import { KvorumError } from "@kvorum/base";
 import { FREEZE_ATTEMPTS_MAX, NODE_START_TIMEOUT_MS } from "../../limits.ts";
 import { catchUpNode } from "../catch-up-node.ts";
-import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
+import type { ClusterRecord, DatacenterRecord, FoundNode, ProcessState, Site } from "../cluster-record.ts";
 import { readClusterStatus } from "../cluster-status.ts";
 import { waitUntilServing } from "../serving.ts";
-import type { FoundNode, ProcessState, Site } from "../site.ts";
 import {
   type ComposeProject,
   canReachEngine,
@@ -82,7 +81,7 @@ export class ComposeSite implements Site {
     }
   };
 
-  dataFolderOf(): null {
+  dataDirectoryOf(): null {
     return null;
   }
 

@@ -10,14 +10,14 @@ const execute = promisify(execFile);
  * Runs a docker command and returns its output.
  * @throws KvorumError unreachable — no docker, no engine, or the command failed; the message includes docker's own
  */
-export async function runDocker(...words: readonly string[]): Promise<string> {
+export async function runDocker(...args: readonly string[]): Promise<string> {
   try {
-    const { stdout } = await execute("docker", words);
+    const { stdout } = await execute("docker", args);
     return stdout;
   } catch (error) {
     const reported = error instanceof Error && "stderr" in error ? String(error.stderr).trim() : "";
     const why = reported === "" ? `the docker command cannot be run: ${KvorumError.from(error).message}` : reported;
-    throw new KvorumError("unreachable", `docker ${words.join(" ")}: ${why}`, { cause: error });
+    throw new KvorumError("unreachable", `docker ${args.join(" ")}: ${why}`, { cause: error });
   }
 }
 

@@ -1,11 +1,11 @@
 // The operator of a forced failover on real datacenters.
-import type { DatacenterId } from "@kvorum/base";
+import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
-import type { Fork } from "@kvorum/protocol";
+import { connectKv, type Fork } from "@kvorum/protocol";
+import type { Submitter } from "@kvorum/sdk";
 import type { FailoverOperator, VoterLogs } from "../../operator/operator.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
-import { type ClusterRecord, mustFindDatacenter } from "../cluster-record.ts";
-import { submitAt } from "./submit-at.ts";
+import { type ClusterRecord, type DatacenterRecord, grpcAddressOf, mustFindDatacenter } from "../cluster-record.ts";
 import { openVoterLogs } from "./voter-logs.ts";
 
 export class LiveOperator extends ClusterConnections implements FailoverOperator {
@@ -32,4 +32,33 @@ export class LiveOperator extends ClusterConnections implements FailoverOperator
   openVoterLogs(voters: readonly DatacenterId[], fork: Fork): Promise<VoterLogs> {
     return openVoterLogs(this.#record, voters, fork);
   }
+}
+
+/**
+ * Submits operations to one specific datacenter. After a forced failover, leader discovery may find the old leader.
+ * Does not retry, and never rejects: errors become failed outcomes.
+ */
+function submitAt(node: DatacenterRecord): Pick<Submitter, "submit"> & Disposable {
+  const connection = connectKv({ address: grpcAddressOf(node), clientRegion: null }, node.access?.());
+  return {
+    submit: (operation) =>
+      new Promise((resolve) => {
+        const session = connection.openSession({
+          onOutcomes: ([first]) => {
+            if (first !== undefined) {
+              resolve(first.outcome);
+              session.close();
+            }
+          },
+          onEnd: (error) => resolve(failureOf(error ?? new KvorumError("unreachable", `${node.datacenter} hung up`))),
+        });
+        session.send([{ requestId: 1, operation }]);
+      }),
+    [Symbol.dispose]: () => connection.close(),
+  };
+}
+
+function failureOf(error: Error): Outcome {
+  const { code, message } = KvorumError.from(error);
+  return { kind: "failed", code, message, leader: null };
 }

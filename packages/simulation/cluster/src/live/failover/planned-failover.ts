@@ -1,17 +1,24 @@
 // Planned failover: moves the primary region without data loss, and measures write unavailability.
-import { KvorumError } from "@kvorum/base";
-import type { Failover } from "../../cluster.ts";
+
+import { KvorumError, type Region } from "@kvorum/base";
+import type { Configuration } from "@kvorum/raft";
+import type { Failover, Run } from "../../cluster.ts";
 import { findLeader, findNewest } from "../../operator/find-leader.ts";
 import { moveRegion } from "../../operator/move-region.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
-import type { FailoverRun } from "./failover-run.ts";
+import type { ClusterRecord } from "../cluster-record.ts";
+import { withConfiguration } from "../membership.ts";
 import { PauseProbe } from "./pause-probe.ts";
-import { recordPrimaryRegion } from "./record-primary-region.ts";
+
+export interface FailoverRun extends Run {
+  readonly record: ClusterRecord;
+  readonly toRegion: Region;
+}
 
 /**
  * Returns when a datacenter of the target region leads, the old voters are learners, and a write has been acknowledged.
  * @throws KvorumError no_leader — without a leader the region cannot move without data loss
- * @throws KvorumError unreachable, deadline_exceeded — as reach does
+ * @throws KvorumError unreachable, deadline_exceeded — as reconcile does
  */
 export async function failOverAsPlanned({ record, toRegion, signal, onProgress }: FailoverRun): Promise<Failover> {
   using connections = new ClusterConnections(record);
@@ -49,4 +56,14 @@ async function hasWritten(probe: PauseProbe): Promise<boolean> {
     }
     throw error;
   }
+}
+
+/** Records the new voters after a failover, for nodes that start with an empty disk. */
+export async function recordPrimaryRegion(
+  record: ClusterRecord,
+  primaryRegion: Region,
+  configuration: Configuration,
+): Promise<void> {
+  const topology = { ...record.topology, primaryRegion };
+  await record.site.saveMembership(withConfiguration({ ...record, topology }, configuration));
 }

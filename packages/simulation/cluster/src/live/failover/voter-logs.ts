@@ -49,16 +49,16 @@ export async function openVoterLogs(
 
 /** Null if the log is not on this machine, another process has it open, or it may be incomplete. */
 async function findOfflineLog(record: ClusterRecord, datacenter: DatacenterId): Promise<OfflineLog | null> {
-  const folder = record.site.dataFolderOf(record, datacenter);
-  if (folder === null) {
+  const directory = record.site.dataDirectoryOf(record, datacenter);
+  if (directory === null) {
     return null;
   }
   // Loaded on demand: other commands do not need the storage engine.
   const { openLogOffline } = await import("@kvorum/storage");
   try {
-    const log = await openLogOffline(folder);
+    const log = await openLogOffline(directory);
     // A voter that has promised the next epoch moves its last entries to a branch, which only the running node can read.
-    if (log.lineage.promised !== null && existsSync(join(folder, "branches"))) {
+    if (log.lineage.promised !== null && existsSync(join(directory, "branches"))) {
       await log.close();
       return null;
     }

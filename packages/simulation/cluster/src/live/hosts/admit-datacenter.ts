@@ -13,7 +13,7 @@ import { awaitCaughtUp } from "../promote-datacenter.ts";
 /**
  * Returns once it has caught up.
  * @throws KvorumError invalid_config — another datacenter responds at its address, or it considers itself a voter
- * @throws KvorumError unreachable, deadline_exceeded — it does not run; or as reach does
+ * @throws KvorumError unreachable, deadline_exceeded — it does not run; or as reconcile does
  */
 export async function admitDatacenter(
   run: ChangeRun,

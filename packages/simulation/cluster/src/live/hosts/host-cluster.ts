@@ -39,7 +39,7 @@ export function readHostCluster(path: string): ClusterRecord {
   return {
     ...file,
     datacenters: file.datacenters.map((node) => ({ ...node, access: () => access })),
-    folder: join(tmpdir(), `kvorum-remote-${file.id}`),
+    directory: join(tmpdir(), `kvorum-remote-${file.id}`),
     keepsData: true,
     startedAtMs: 0,
     launcherPid: null,
@@ -55,10 +55,10 @@ export function readHostCluster(path: string): ClusterRecord {
 
 function accessFrom(
   { tls, tokenFile }: Pick<z.output<typeof fileSchema>, "tls" | "tokenFile">,
-  folder: string,
+  directory: string,
 ): ClientAccess {
-  const beside = (file: string | undefined): string | undefined => file && resolve(folder, file);
-  const accessToken = process.env.KVORUM_TOKEN || (tokenFile && readTextFile(resolve(folder, tokenFile), tokenFile));
+  const beside = (file: string | undefined): string | undefined => file && resolve(directory, file);
+  const accessToken = process.env.KVORUM_TOKEN || (tokenFile && readTextFile(resolve(directory, tokenFile), tokenFile));
   return completeAccess(
     { accessToken, tls: tls && { ca: beside(tls.ca), cert: beside(tls.cert), key: beside(tls.key) } },
     process.env,

@@ -4,8 +4,7 @@ import { KvorumError } from "@kvorum/base";
 import { PAUSE_LEAD_MS, PAUSE_MS_MAX } from "@kvorum/protocol";
 import { HOST_DIAL_TIMEOUT_MS, HOST_PAUSE_MS_DEFAULT } from "../../limits.ts";
 import { withAdmin } from "../call-nodes.ts";
-import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
-import { type Site, TAKEN_FOR_RUNNING } from "../site.ts";
+import { type ClusterRecord, type DatacenterRecord, type Site, TAKEN_FOR_RUNNING } from "../cluster-record.ts";
 
 export const HOST_SITE: Site = {
   kind: "hosts",
@@ -16,8 +15,8 @@ export const HOST_SITE: Site = {
   resume,
   kill: refusing("stop its process on its host; from here, kvorum fault isolate or pause has a similar effect"),
   restart: refusing("restart it on its host, with its process manager"),
-  wipe: refusing("stop it on its host, empty its data folder and start it: it catches up from the others"),
-  dataFolderOf: () => null,
+  wipe: refusing("stop it on its host, empty its data directory and start it: it catches up from the others"),
+  dataDirectoryOf: () => null,
   reread: (record) => record,
   saveMembership: async () => undefined,
 };

@@ -9,8 +9,8 @@ import { isClusterAlive } from "./cluster-processes.ts";
 import { listForeignFiles } from "./foreign-files.ts";
 import { findFreePorts } from "./free-ports.ts";
 import { PROCESS_SITE, readClusterRecord } from "./process-site.ts";
-import { isClusterFolder } from "./record-file.ts";
-import { clustersFolderOf } from "./started-clusters.ts";
+import { isClusterDirectory } from "./record-file.ts";
+import { clustersDirectoryOf } from "./started-clusters.ts";
 
 const LOOPBACK = "127.0.0.1";
 /** Whether processes can share a port, with connections going only to live ones. Node 20 lacks reusePort. */
@@ -23,10 +23,10 @@ const NAMES_SHOWN_MAX = 5;
 /** What the user decides about a cluster. */
 export interface ClusterSettings {
   /** The working directory: commands in it and its subdirectories find the cluster. */
-  readonly startFolder: string;
+  readonly startDirectory: string;
   readonly topology: Topology;
   /** Keep the data in this directory, and resume from any data in it. */
-  readonly dataFolder?: string | undefined;
+  readonly dataDirectory?: string | undefined;
   readonly seed: number;
   readonly settings: NodeSettings;
   /** The cluster outlives this command. */
@@ -36,7 +36,7 @@ export interface ClusterSettings {
 /** What stays the same when the ports have to be chosen again. */
 export interface ClusterPlan {
   readonly id: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly keepsData: boolean;
   /** That of the earlier cluster, which may have grown or shrunk since it was first started. */
   readonly topology: Topology;
@@ -52,21 +52,21 @@ export interface ClusterPlan {
  * @throws KvorumError data_locked — the data directory's cluster is already running
  * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology, or unrelated files
  */
-export function planCluster({ startFolder, topology, dataFolder }: ClusterSettings): ClusterPlan {
+export function planCluster({ startDirectory, topology, dataDirectory }: ClusterSettings): ClusterPlan {
   const id = `${topology.name}-${randomBytes(4).toString("hex")}`;
   const accessToken = randomBytes(ACCESS_TOKEN_BYTES).toString("base64url");
   const fresh = { id, topology, configuration: null, accessToken, earlier: null };
-  if (dataFolder === undefined) {
-    return { ...fresh, folder: join(clustersFolderOf(startFolder), id), keepsData: false };
+  if (dataDirectory === undefined) {
+    return { ...fresh, directory: join(clustersDirectoryOf(startDirectory), id), keepsData: false };
   }
-  const folder = resolve(startFolder, dataFolder);
-  if (!isClusterFolder(folder)) {
-    requireEmpty(folder);
-    return { ...fresh, folder, keepsData: true };
+  const directory = resolve(startDirectory, dataDirectory);
+  if (!isClusterDirectory(directory)) {
+    requireEmpty(directory);
+    return { ...fresh, directory, keepsData: true };
   }
-  const earlier = readClusterRecord(folder);
+  const earlier = readClusterRecord(directory);
   if (isClusterAlive(earlier)) {
-    throw new KvorumError("data_locked", `the cluster of ${folder} is already running; stop it with: kvorum down`);
+    throw new KvorumError("data_locked", `the cluster of ${directory} is already running; stop it with: kvorum down`);
   }
   // A cluster whose members an operator has changed is no longer as its topology file says.
   if (earlier.configuration === null || earlier.topology.name !== topology.name) {
@@ -74,7 +74,7 @@ export function planCluster({ startFolder, topology, dataFolder }: ClusterSettin
   }
   return {
     id: earlier.id,
-    folder,
+    directory,
     keepsData: true,
     topology: earlier.topology,
     configuration: earlier.configuration,
@@ -120,16 +120,16 @@ function portsAt(earlier: ClusterRecord | null, datacenter: DatacenterId): reado
   return [record?.grpcPort ?? 0, record?.httpPort ?? 0];
 }
 
-function requireEmpty(folder: string): void {
-  const names = listForeignFiles(folder);
+function requireEmpty(directory: string): void {
+  const names = listForeignFiles(directory);
   if (names.length === 0) {
     return;
   }
   const shown = [...names.slice(0, NAMES_SHOWN_MAX), ...(names.length > NAMES_SHOWN_MAX ? ["…"] : [])].join(", ");
   const remedy = names.includes("identity.json")
     ? "it holds one node's data or an embedded store; to move a store into a cluster: kvorum export --embedded DIR, then kvorum import"
-    : "name a new or empty folder with --data";
-  throw new KvorumError("data_mismatch", `${folder} holds files (${shown}) and no cluster; it was left unchanged`, {
+    : "name a new or empty directory with --data";
+  throw new KvorumError("data_mismatch", `${directory} holds files (${shown}) and no cluster; it was left unchanged`, {
     remedy,
   });
 }
@@ -142,7 +142,7 @@ function requireSameDatacenters(earlier: ClusterRecord, topology: Topology): voi
   if (held !== wanted) {
     throw new KvorumError(
       "data_mismatch",
-      `${earlier.folder} holds ${held}; the topology ${topology.name} has ${wanted}`,
+      `${earlier.directory} holds ${held}; the topology ${topology.name} has ${wanted}`,
     );
   }
 }

@@ -14,8 +14,7 @@ import {
 } from "@kvorum/runtime/platform";
 import { findLockHolder } from "@kvorum/storage";
 import { NODE_START_TIMEOUT_MS } from "../../limits.ts";
-import type { ClusterRecord } from "../cluster-record.ts";
-import { type FoundNode, GONE, type ProcessState } from "../site.ts";
+import { type ClusterRecord, type FoundNode, GONE, type ProcessState } from "../cluster-record.ts";
 import { type DatacenterPaths, pathsOf } from "./datacenter-paths.ts";
 
 const STOPPING_FILE = "stopping";
@@ -74,14 +73,14 @@ export function isClusterAlive(record: ClusterRecord): boolean {
 
 /** Tells a supervising launcher that its nodes are being stopped deliberately. */
 export function markStopping(record: ClusterRecord): Promise<void> {
-  return writeFileAtomic(join(record.folder, STOPPING_FILE), "");
+  return writeFileAtomic(join(record.directory, STOPPING_FILE), "");
 }
 
 export function isStopping(record: ClusterRecord): boolean {
-  return !existsSync(record.folder) || existsSync(join(record.folder, STOPPING_FILE));
+  return !existsSync(record.directory) || existsSync(join(record.directory, STOPPING_FILE));
 }
 
 /** The cluster is starting (again): an earlier mark does not count. */
 export function clearStopping(record: ClusterRecord): Promise<void> {
-  return rm(join(record.folder, STOPPING_FILE), { force: true });
+  return rm(join(record.directory, STOPPING_FILE), { force: true });
 }

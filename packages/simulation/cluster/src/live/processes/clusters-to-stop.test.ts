@@ -6,7 +6,7 @@ import { basename, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { startIdle, startLocalNode, writeLocalCluster } from "../../testing/local-cluster.ts";
 import { type ClustersToStop, findClustersToStop } from "./clusters-to-stop.ts";
-import { clustersFolderOf } from "./started-clusters.ts";
+import { clustersDirectoryOf } from "./started-clusters.ts";
 
 let root = "";
 let children: ChildProcess[] = [];
@@ -35,7 +35,7 @@ interface Made {
 }
 
 async function make({ id, startedIn, launcherPid = null, runs }: Made): Promise<void> {
-  const cluster = await writeLocalCluster({ id, folder: join(clustersFolderOf(startedIn), id), launcherPid });
+  const cluster = await writeLocalCluster({ id, directory: join(clustersDirectoryOf(startedIn), id), launcherPid });
   if (runs) {
     children.push(await startLocalNode(cluster));
   }

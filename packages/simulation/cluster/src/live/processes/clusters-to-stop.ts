@@ -20,23 +20,23 @@ export interface SkippedCluster {
 }
 
 /**
- * @param startFolder the working directory
- * @param temporaryFolder the directory of temporary clusters
+ * @param startDirectory the working directory
+ * @param temporaryDirectory the directory of temporary clusters
  */
-export function findClustersToStop(startFolder: string, temporaryFolder: string): ClustersToStop {
-  const ours = clustersIn(startFolder).filter((record) => !isLauncherAlive(record));
-  const ended = withoutRepeats([...ours, ...findLeftovers(startFolder, temporaryFolder)]);
-  const others = withoutRepeats([...findClusters(startFolder), ...clustersIn(temporaryFolder)]).filter(
-    (record) => !ended.some(({ folder }) => folder === record.folder),
+export function findClustersToStop(startDirectory: string, temporaryDirectory: string): ClustersToStop {
+  const ours = clustersIn(startDirectory).filter((record) => !isLauncherAlive(record));
+  const ended = withoutRepeats([...ours, ...findLeftovers(startDirectory, temporaryDirectory)]);
+  const others = withoutRepeats([...findClusters(startDirectory), ...clustersIn(temporaryDirectory)]).filter(
+    (record) => !ended.some(({ directory }) => directory === record.directory),
   );
   const spared = others.filter((record) => isLauncherAlive(record) || isClusterAlive(record));
   return { ended, spared: spared.map(skippedClusterOf) };
 }
 
 function skippedClusterOf(record: ClusterRecord): SkippedCluster {
-  return { cluster: record.folder, launcherPid: isLauncherAlive(record) ? record.launcherPid : null };
+  return { cluster: record.directory, launcherPid: isLauncherAlive(record) ? record.launcherPid : null };
 }
 
 function withoutRepeats(records: readonly ClusterRecord[]): readonly ClusterRecord[] {
-  return [...new Map(records.map((record) => [record.folder, record])).values()];
+  return [...new Map(records.map((record) => [record.directory, record])).values()];
 }

@@ -1,9 +1,9 @@
 // The bundle and the code cache of node processes.
 import { join } from "node:path";
-import { temporaryStartFolder } from "./temporary-folder.ts";
+import { temporaryStartDirectory } from "./temporary-directory.ts";
 
 export function nodeEnvironment(): NodeJS.ProcessEnv {
-  return { ...process.env, NODE_COMPILE_CACHE: cacheFolder() };
+  return { ...process.env, NODE_COMPILE_CACHE: cacheDirectory() };
 }
 
 /** In a clone, bundles the node's sources before a cluster starts: otherwise each of its nodes would. Never rejects. */
@@ -14,6 +14,6 @@ export async function prepareProgram(program: string): Promise<void> {
   }
 }
 
-function cacheFolder(): string {
-  return join(process.env.NODE_COMPILE_CACHE ?? temporaryStartFolder(), "kvorum-node");
+function cacheDirectory(): string {
+  return join(process.env.NODE_COMPILE_CACHE ?? temporaryStartDirectory(), "kvorum-node");
 }

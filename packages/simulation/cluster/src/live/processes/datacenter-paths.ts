@@ -4,7 +4,7 @@ import type { DatacenterId } from "@kvorum/base";
 import type { ClusterRecord } from "../cluster-record.ts";
 
 export interface DatacenterPaths {
-  readonly folder: string;
+  readonly directory: string;
   readonly config: string;
   readonly data: string;
   readonly log: string;
@@ -15,15 +15,15 @@ export interface DatacenterPaths {
   readonly control: string;
 }
 
-export function pathsOf(record: Pick<ClusterRecord, "folder">, datacenter: DatacenterId): DatacenterPaths {
-  const folder = join(record.folder, datacenter);
+export function pathsOf(record: Pick<ClusterRecord, "directory">, datacenter: DatacenterId): DatacenterPaths {
+  const directory = join(record.directory, datacenter);
   return {
-    folder,
-    config: join(folder, "config.json"),
-    data: join(folder, "data"),
-    log: join(folder, "node.log"),
-    stderr: join(folder, "stderr.log"),
-    pid: join(folder, "pid"),
-    control: join(folder, "control"),
+    directory,
+    config: join(directory, "config.json"),
+    data: join(directory, "data"),
+    log: join(directory, "node.log"),
+    stderr: join(directory, "stderr.log"),
+    pid: join(directory, "pid"),
+    control: join(directory, "control"),
   };
 }

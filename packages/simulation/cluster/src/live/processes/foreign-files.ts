@@ -15,7 +15,7 @@ export function listForeignFiles(directory: string): readonly string[] {
     return [];
   }
   if (!stats.isDirectory()) {
-    throw new KvorumError("invalid_argument", `nothing can be written to ${directory}: it is a file, not a folder`);
+    throw new KvorumError("invalid_argument", `nothing can be written to ${directory}: it is a file, not a directory`);
   }
   return readdirSync(directory)
     .filter((name) => !HARMLESS_NAME.test(name))

@@ -6,7 +6,7 @@ test("launchCluster: where nothing can be written, nothing is started", async ({
   skip(process.platform !== "linux", "needs /proc");
   const started: string[] = [];
   const launched = launchCluster({
-    startFolder: "/proc",
+    startDirectory: "/proc",
     topology: loadTopology("/", "local"),
     seed: 1,
     settings: {},

@@ -1,18 +1,20 @@
 // Starts a local cluster: creates its directory, picks ports, starts one process per datacenter concurrently, waits
 // until it serves, and enables the emulated WAN. A failure stops everything that was started.
+
+import { readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { requireOutputFolder } from "@kvorum/runtime/files";
+import { requireOutputDirectory } from "@kvorum/runtime/files";
 import type { ClusterStatus } from "../../cluster.ts";
 import { PORT_ATTEMPTS_MAX } from "../../limits.ts";
 import { configureAdversary, forgetAdversary } from "../adversary-settings.ts";
 import { awaitReady } from "../await-ready.ts";
-import type { ClusterRecord } from "../cluster-record.ts";
+import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
 import { forgetSlowDisks } from "../disk-settings.ts";
 import { configureWan } from "../wan-settings.ts";
 import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
 import { clearStopping } from "./cluster-processes.ts";
-import { tlsSettingsOf, withTls } from "./cluster-tls.ts";
 import { prepareProgram } from "./compiled-code.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
@@ -20,6 +22,24 @@ import { NODE_PROGRAM, startNode } from "./node-process.ts";
 import { writeClusterRecord } from "./record-file.ts";
 import { removePointers, writePointer } from "./started-clusters.ts";
 import { removeCluster } from "./stop-cluster.ts";
+
+const CA_FILE = "ca.crt";
+
+/**
+ * TLS for a temporary cluster of processes, from a directory of `kvorum cert`. The saved record does not include it,
+ * so other commands cannot operate such a cluster.
+ * The record through which clients reach the cluster with TLS.
+ */
+function withTls(record: ClusterRecord, directory: string): ClusterRecord {
+  const access = { tls: { ca: readFileSync(join(directory, CA_FILE), "utf8") } };
+  return { ...record, access, datacenters: record.datacenters.map((node) => ({ ...node, access: () => access })) };
+}
+
+/** What to add to the node's configuration file. */
+function tlsSettingsOf({ datacenter }: DatacenterRecord, directory: string): Readonly<Record<string, string>> {
+  const stem = join(directory, datacenter);
+  return { tlsCert: `${stem}.crt`, tlsKey: `${stem}.key`, tlsCa: join(directory, CA_FILE) };
+}
 
 export interface LaunchOptions extends ClusterSettings {
   /** Switch the emulated WAN on once the cluster serves. */
@@ -51,7 +71,7 @@ export interface LaunchedCluster {
  */
 export async function launchCluster(options: LaunchOptions): Promise<LaunchedCluster> {
   const plan = planCluster(options);
-  requireOutputFolder(plan.folder);
+  requireOutputDirectory(plan.directory);
   for (let attempt = 1; ; attempt++) {
     try {
       return await launchOnce(plan, options);
@@ -72,7 +92,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     // The launcher owns even a detached cluster during start-up, so that it is not mistaken for an orphan.
     await writeClusterRecord({ ...record, launcherPid: process.pid });
     await clearStopping(record);
-    await writePointerIfNeeded(record, options.startFolder);
+    await writePointerIfNeeded(record, options.startDirectory);
     options.onProgress(`starting ${record.datacenters.length} datacenters`);
     await startAllNodes(record, certificates, options.signal);
     options.onProgress("waiting for a leader");
@@ -91,14 +111,14 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     // A failed start keeps its logs for the user; `kvorum down --all` removes them.
     const keep = !options.signal.aborted && KvorumError.from(error).code !== "port_busy";
     await removeCluster(record, { keep });
-    await removePointers(options.startFolder, record.id);
+    await removePointers(options.startDirectory, record.id);
     throw error;
   }
 }
 
-async function writePointerIfNeeded(record: ClusterRecord, startFolder: string): Promise<void> {
+async function writePointerIfNeeded(record: ClusterRecord, startDirectory: string): Promise<void> {
   if (record.keepsData) {
-    await writePointer(startFolder, record);
+    await writePointer(startDirectory, record);
   }
 }
 

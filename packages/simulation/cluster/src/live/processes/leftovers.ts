@@ -7,11 +7,11 @@ import { clustersIn, findClusters } from "./started-clusters.ts";
 
 /**
  * Excludes clusters whose data is kept.
- * @param startFolder finds clusters started here or in a parent directory
- * @param temporaryFolder the directory of temporary clusters
+ * @param startDirectory finds clusters started here or in a parent directory
+ * @param temporaryDirectory the directory of temporary clusters
  */
-export function findLeftovers(startFolder: string, temporaryFolder: string): readonly ClusterRecord[] {
-  return [...findClusters(startFolder), ...clustersIn(temporaryFolder)].filter(isLeftover);
+export function findLeftovers(startDirectory: string, temporaryDirectory: string): readonly ClusterRecord[] {
+  return [...findClusters(startDirectory), ...clustersIn(temporaryDirectory)].filter(isLeftover);
 }
 
 /**

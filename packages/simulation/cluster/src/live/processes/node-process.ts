@@ -42,7 +42,7 @@ export async function startNode(
   const environment = nodeEnvironment();
   const stderr = openSync(paths.stderr, "w");
   const child = spawn(process.execPath, [NODE_PROGRAM, "--config", paths.config], {
-    cwd: paths.folder,
+    cwd: paths.directory,
     detached: true,
     windowsHide: true,
     env: usesControlFiles ? { ...environment, [CONTROL_DIRECTORY_VARIABLE]: paths.control } : environment,

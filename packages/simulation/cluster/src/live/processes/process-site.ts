@@ -6,15 +6,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
 import { NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, REMOVE_RETRIES_MAX, SIGNAL_POLL_MS } from "../../limits.ts";
 import { catchUpNode } from "../catch-up-node.ts";
-import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
+import type { ClusterRecord, DatacenterRecord, ProcessState, Site } from "../cluster-record.ts";
 import { readClusterStatus } from "../cluster-status.ts";
 import { withConfiguration } from "../membership.ts";
-import type { ProcessState, Site } from "../site.ts";
 import { findProcess, signalNode } from "./cluster-processes.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
 import { startNode } from "./node-process.ts";
-import { isClusterFolder, readRecordDocument, writeClusterRecord } from "./record-file.ts";
+import { isClusterDirectory, readRecordDocument, writeClusterRecord } from "./record-file.ts";
 
 export const PROCESS_SITE: Site = {
   kind: "processes",
@@ -58,15 +57,15 @@ export const PROCESS_SITE: Site = {
     await catchUpNode(record, node.datacenter);
   },
   setWallOffset: (record, node, wallOffsetMs) => writeNodeConfig(record, node, { wallOffsetMs }),
-  dataFolderOf: (record, datacenter) => pathsOf(record, datacenter).data,
+  dataDirectoryOf: (record, datacenter) => pathsOf(record, datacenter).data,
   // If the cluster was removed meanwhile, keep the last known record.
-  reread: (record) => (isClusterFolder(record.folder) ? readClusterRecord(record.folder) : record),
+  reread: (record) => (isClusterDirectory(record.directory) ? readClusterRecord(record.directory) : record),
   saveMembership,
 };
 
-/** The cluster of processes in `folder`, running or not. @throws KvorumError cluster_not_found, invalid_config */
-export function readClusterRecord(folder: string): ClusterRecord {
-  return { ...readRecordDocument(folder), site: PROCESS_SITE };
+/** The cluster of processes in `directory`, running or not. @throws KvorumError cluster_not_found, invalid_config */
+export function readClusterRecord(directory: string): ClusterRecord {
+  return { ...readRecordDocument(directory), site: PROCESS_SITE };
 }
 
 /** Writes the record and the settings of every node of it; a running node reads its own at its next start. */

@@ -38,33 +38,33 @@ const recordSchema = z.object({
   accessToken: z.string().nullable().default(null),
 });
 
-/** Whether `folder` is the folder of a cluster, running or not. */
-export function isClusterFolder(folder: string): boolean {
-  return existsSync(join(folder, RECORD_FILE));
+/** Whether `directory` is the directory of a cluster, running or not. */
+export function isClusterDirectory(directory: string): boolean {
+  return existsSync(join(directory, RECORD_FILE));
 }
 
 /**
- * The record in `folder`.
+ * The record in `directory`.
  * @throws KvorumError cluster_not_found — there is none
  * @throws KvorumError invalid_config — it was not written by this version of kvorum
  */
-export function readRecordDocument(folder: string): RecordDocument {
-  const file = join(folder, RECORD_FILE);
+export function readRecordDocument(directory: string): RecordDocument {
+  const file = join(directory, RECORD_FILE);
   try {
-    return { ...recordSchema.parse(JSON.parse(readFileSync(file, "utf8"))), folder };
+    return { ...recordSchema.parse(JSON.parse(readFileSync(file, "utf8"))), directory };
   } catch (cause) {
     if (cause instanceof Error && "code" in cause && (cause.code === "ENOENT" || cause.code === "ENOTDIR")) {
-      throw new KvorumError("cluster_not_found", `${folder} holds no cluster: there is no ${RECORD_FILE} in it`);
+      throw new KvorumError("cluster_not_found", `${directory} holds no cluster: there is no ${RECORD_FILE} in it`);
     }
     throw new KvorumError("invalid_config", `${file} is not a cluster record that this version can read`, { cause });
   }
 }
 
 export function writeClusterRecord({
-  folder,
+  directory,
   site: _site,
   access: _access,
   ...document
 }: ClusterRecord): Promise<void> {
-  return writeJsonAtomic(join(folder, RECORD_FILE), document);
+  return writeJsonAtomic(join(directory, RECORD_FILE), document);
 }

@@ -1,6 +1,6 @@
 // The process clusters that were started in a directory.
 //
-// They are listed in FOLDER/.kvorum/clusters: as the cluster's own directory or, with --data DIR, as a pointer file.
+// They are listed in DIRECTORY/.kvorum/clusters: as the cluster's own directory or, with --data DIR, as a pointer file.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -13,31 +13,31 @@ import { readClusterRecord } from "./process-site.ts";
 const POINTER_SUFFIX = ".pointer.json";
 const pointerSchema = z.object({ folder: z.string() });
 
-/** The directory that lists the clusters started in `startFolder`. */
-export function clustersFolderOf(startFolder: string): string {
-  return join(startFolder, ".kvorum", "clusters");
+/** The directory that lists the clusters started in `startDirectory`. */
+export function clustersDirectoryOf(startDirectory: string): string {
+  return join(startDirectory, ".kvorum", "clusters");
 }
 
-/** Lets commands in `startFolder` find a cluster whose directory is elsewhere. */
-export function writePointer(startFolder: string, record: ClusterRecord): Promise<void> {
-  return writeJsonAtomic(pointerFile(startFolder, record.id), { folder: record.folder });
+/** Lets commands in `startDirectory` find a cluster whose directory is elsewhere. */
+export function writePointer(startDirectory: string, record: ClusterRecord): Promise<void> {
+  return writeJsonAtomic(pointerFile(startDirectory, record.id), { folder: record.directory });
 }
 
-/** Removes what writePointer left, in `startFolder` and in every folder above it. */
-export async function removePointers(startFolder: string, id: string): Promise<void> {
-  for (const folder of foldersUpwards(startFolder)) {
-    await rm(pointerFile(folder, id), { force: true });
+/** Removes what writePointer left, in `startDirectory` and in every directory above it. */
+export async function removePointers(startDirectory: string, id: string): Promise<void> {
+  for (const directory of directoriesUpwards(startDirectory)) {
+    await rm(pointerFile(directory, id), { force: true });
   }
 }
 
-/** Every cluster started in `startFolder` or a parent, running or not; nearest directory first, then newest first. */
-export function findClusters(startFolder: string): readonly ClusterRecord[] {
-  return foldersUpwards(startFolder).flatMap((folder) => clustersIn(folder));
+/** Every cluster started in `startDirectory` or a parent, running or not; nearest directory first, then newest first. */
+export function findClusters(startDirectory: string): readonly ClusterRecord[] {
+  return directoriesUpwards(startDirectory).flatMap((directory) => clustersIn(directory));
 }
 
-/** Every cluster started in exactly this folder, running or not, newest first. */
-export function clustersIn(folder: string): readonly ClusterRecord[] {
-  const clusters = clustersFolderOf(folder);
+/** Every cluster started in exactly this directory, running or not, newest first. */
+export function clustersIn(directory: string): readonly ClusterRecord[] {
+  const clusters = clustersDirectoryOf(directory);
   if (!existsSync(clusters)) {
     return [];
   }
@@ -48,9 +48,9 @@ export function clustersIn(folder: string): readonly ClusterRecord[] {
 }
 
 /** Empty if another command has just removed it. */
-function recordsAt(folder: string): readonly ClusterRecord[] {
+function recordsAt(directory: string): readonly ClusterRecord[] {
   try {
-    return [readClusterRecord(folder)];
+    return [readClusterRecord(directory)];
   } catch (error) {
     if (KvorumError.from(error).code === "cluster_not_found") {
       return [];
@@ -63,11 +63,11 @@ function targetOf(file: string): string {
   return pointerSchema.parse(JSON.parse(readFileSync(file, "utf8"))).folder;
 }
 
-function pointerFile(startFolder: string, id: string): string {
-  return join(clustersFolderOf(startFolder), `${id}${POINTER_SUFFIX}`);
+function pointerFile(startDirectory: string, id: string): string {
+  return join(clustersDirectoryOf(startDirectory), `${id}${POINTER_SUFFIX}`);
 }
 
-function foldersUpwards(start: string): readonly string[] {
+function directoriesUpwards(start: string): readonly string[] {
   const parent = dirname(start);
-  return parent === start ? [start] : [start, ...foldersUpwards(parent)];
+  return parent === start ? [start] : [start, ...directoriesUpwards(parent)];
 }

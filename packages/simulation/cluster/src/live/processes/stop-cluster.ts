@@ -49,7 +49,7 @@ async function stopProcesses(record: ClusterRecord, gracePeriodMs: number): Prom
   if (isClusterAlive(record)) {
     throw new KvorumError(
       "internal",
-      `${runningDatacenters(record).join(", ")} of ${record.folder} did not exit after SIGKILL`,
+      `${runningDatacenters(record).join(", ")} of ${record.directory} did not exit after SIGKILL`,
     );
   }
   return killed;
@@ -70,7 +70,7 @@ export async function removeCluster(
 ): Promise<StoppedCluster> {
   const result = await stopCluster(record);
   if (!keep && !record.keepsData) {
-    await rm(record.folder, { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX });
+    await rm(record.directory, { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX });
   }
   return result;
 }

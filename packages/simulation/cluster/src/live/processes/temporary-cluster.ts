@@ -4,7 +4,7 @@ import type { ClusterRecord } from "../cluster-record.ts";
 import type { NodeSettings } from "../node-settings.ts";
 import { type LaunchOptions, launchCluster } from "./launch-cluster.ts";
 import { killNow, removeCluster } from "./stop-cluster.ts";
-import { temporaryStartFolder } from "./temporary-folder.ts";
+import { temporaryStartDirectory } from "./temporary-directory.ts";
 
 export interface TemporaryClusterOptions extends Pick<LaunchOptions, "provideCertificates"> {
   readonly topology: Topology;
@@ -16,7 +16,7 @@ export interface TemporaryClusterOptions extends Pick<LaunchOptions, "provideCer
   readonly onProgress: (message: string) => void;
 }
 
-/** A running cluster; disposing of it stops every process and removes its folder. */
+/** A running cluster; disposing of it stops every process and removes its directory. */
 export class TemporaryCluster implements AsyncDisposable {
   readonly record: ClusterRecord;
 
@@ -30,7 +30,7 @@ export class TemporaryCluster implements AsyncDisposable {
     const { record } = await launchCluster({
       ...rest,
       adversaryBoundMs: null,
-      startFolder: temporaryStartFolder(),
+      startDirectory: temporaryStartDirectory(),
       detached: false,
       signal: interruption.signal,
       onRecord: (started) => interruption.setLastResort(() => killNow(started)),

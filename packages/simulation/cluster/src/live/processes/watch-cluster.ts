@@ -3,8 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { DatacenterId } from "@kvorum/base";
 import { WATCH_INTERVAL_MS } from "../../limits.ts";
-import type { ClusterRecord } from "../cluster-record.ts";
-import type { ProcessState } from "../site.ts";
+import type { ClusterRecord, ProcessState } from "../cluster-record.ts";
 import { findProcess, isClusterAlive, isStopping } from "./cluster-processes.ts";
 
 export interface WatchEvents {

@@ -17,7 +17,7 @@ export function distributionsSection(report: Report): Markup | null {
     return null;
   }
   return markup`<p class="note">Cumulative distributions: the fraction of samples (vertical) at or below a duration in milliseconds (horizontal; logarithmic for wide ranges).${floorNote(report)}</p>
-<div class="charts">${metrics.map((words) => distributionFigure(report, words))}</div>`;
+<div class="charts">${metrics.map((metric) => distributionFigure(report, metric))}</div>`;
 }
 
 function floorNote({ failovers, regions, topology }: Report): string {
@@ -26,14 +26,14 @@ function floorNote({ failovers, regions, topology }: Report): string {
     : ` For remote regions, the dotted line is the lower bound: the one-way delay from ${placeOf(topology.primaryRegion)}.`;
 }
 
-function distributionFigure(report: Report, words: RegionMetric): Markup {
-  return markup`<figure id="${words.name}">
-<figcaption><strong>${capitalized(words.heading)}</strong> ${words.meaning}.</figcaption>
+function distributionFigure(report: Report, metric: RegionMetric): Markup {
+  return markup`<figure id="${metric.name}">
+<figcaption><strong>${capitalized(metric.heading)}</strong> ${metric.meaning}.</figcaption>
 ${CdfChart({
-  description: `Distribution of ${words.heading} per client region`,
-  series: report.regions.map((row, i) => cdfSeries(report, row, { i, name: words.name })),
+  description: `Distribution of ${metric.heading} per client region`,
+  series: report.regions.map((row, i) => cdfSeries(report, row, { i, name: metric.name })),
 })}
-<ul class="legend">${report.regions.flatMap((row, i) => legendItem(report, row, { i, words }))}</ul>
+<ul class="legend">${report.regions.flatMap((row, i) => legendItem(report, row, { i, metric }))}</ul>
 </figure>`;
 }
 
@@ -55,7 +55,7 @@ function cdfSeries(
 function legendItem(
   report: Report,
   row: RegionRow,
-  { i, words: { name } }: { readonly i: number; readonly words: RegionMetric },
+  { i, metric: { name } }: { readonly i: number; readonly metric: RegionMetric },
 ): readonly Markup[] {
   const distribution = distributionOf(row, name);
   if (!isMeasured(distribution)) {

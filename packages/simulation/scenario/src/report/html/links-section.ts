@@ -1,5 +1,7 @@
 // The busiest links, and round trips measured against configured for every directed pair of datacenters.
-import { formatBytes, formatPercent, type Markup, markup, ScrollArea } from "@kvorum/drawing";
+
+import { formatBytes, formatPercent } from "@kvorum/base";
+import { type Markup, markup, ScrollArea } from "@kvorum/drawing";
 import { isLinkAsConfigured } from "../links.ts";
 import type { LinkRow, Report } from "../report.ts";
 import { metricValue } from "./metric.ts";

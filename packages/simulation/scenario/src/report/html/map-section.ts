@@ -1,9 +1,9 @@
 // The regions on a world map.
 
+import { formatMs } from "@kvorum/base";
 import {
   arcBetween,
   type ColoredRegion,
-  formatMs,
   Land,
   layOutMap,
   type Markup,

@@ -1,5 +1,7 @@
 // A number from report.json on the page. It carries its path, so that a test can compare the page with the file.
-import { formatMoment, formatMs, formatNumber, type Markup, markup } from "@kvorum/drawing";
+
+import { formatMoment, formatMs, formatNumber } from "@kvorum/base";
+import { type Markup, markup } from "@kvorum/drawing";
 import type { Distribution } from "@kvorum/measurements";
 import { isMeasured } from "../metrics.ts";
 

@@ -1,8 +1,11 @@
-// Write outages with a breakdown of their duration, and failovers with their cost.
-import { type Markup, markup } from "@kvorum/drawing";
+// Write outages with a breakdown of their duration, failovers with their cost, and recoveries.
+
+import { formatBytes } from "@kvorum/base";
+import { type Markup, markup, ScrollArea } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
-import type { FailoverRow, Outage } from "../trace-schema.ts";
-import { count, duration, moment } from "./metric.ts";
+import { faultTitle, notableRecoveries } from "../summary.ts";
+import type { FailoverRow, Outage, Recovery } from "../trace-schema.ts";
+import { count, duration, metricValue, moment } from "./metric.ts";
 
 /** In the bar's own units; the page scales it to its width. */
 const BAR_WIDTH = 720;
@@ -92,4 +95,39 @@ function certificateOf(certificate: NonNullable<FailoverRow["certificate"]>, pat
       : markup`; the oldest was committed ${duration(`${path}.oldestAgeMs`, oldestAgeMs)} before`;
   return markup`<p>Lost-write certificate: ${lost}${size}${age}.</p>
 ${versionstamps.length === 0 ? null : markup`<details><summary>Their versionstamps</summary><p class="versionstamps">${versionstamps.map((versionstamp) => markup`<code>${versionstamp}</code> `)}</p></details>`}`;
+}
+
+/** Null if no fault set a region back. */
+export function recoveriesSection(report: Report): Markup | null {
+  const recoveries = notableRecoveries(report);
+  if (recoveries.length === 0) {
+    return null;
+  }
+  const rows = recoveries.map((it) => recoveryRow(report, it, `recoveries[${report.recoveries?.indexOf(it)}]`));
+  return markup`<section id="recovery">
+<h2>What the faults cost</h2>
+${ScrollArea({
+  name: "Recovery by fault and region",
+  children: markup`<table>
+<thead><tr><th>Region</th><th>after</th><th>caught up in</th><th>peak lag</th><th>entries at risk</th><th>data at risk</th><th>snapshot</th></tr></thead>
+<tbody>${rows}</tbody>
+</table>`,
+})}
+<p class="note">The time to catch up counts from the end of the fault until the region's lag is back to normal. Data at risk was committed and on no disk of the region.</p>
+</section>`;
+}
+
+function recoveryRow(report: Report, recovery: Recovery, path: string): Markup {
+  const { region, catchUpMs, peakLagMs, peakExposure: risk, neededSnapshot } = recovery;
+  const cells = [
+    faultTitle(report, recovery),
+    catchUpMs === null ? markup`<strong class="bad">not under load</strong>` : duration(`${path}.catchUpMs`, catchUpMs),
+    duration(`${path}.peakLagMs`, peakLagMs),
+    risk === null ? "–" : count(`${path}.peakExposure.entries`, risk.entries),
+    risk?.bytes == null
+      ? "–"
+      : metricValue({ path: `${path}.peakExposure.bytes`, value: risk.bytes, text: formatBytes(risk.bytes) }),
+    neededSnapshot ? "yes" : "no",
+  ];
+  return markup`<tr><th scope="row">${region}</th>${cells.map((cell) => markup`<td>${cell}</td>`)}</tr>`;
 }

@@ -1,6 +1,8 @@
 // The summary at the top: each region's latency, replication lag and stale-read rate. The farthest region comes first,
 // since it is the most memorable.
-import { formatMs, formatPercent, type Markup, markup, regionClass } from "@kvorum/drawing";
+
+import { formatMs, formatPercent } from "@kvorum/base";
+import { type Markup, markup, regionClass } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { isMeasured } from "../metrics.ts";
 import type { RegionRow } from "../region-schema.ts";

@@ -1,5 +1,7 @@
 // Every metric, by region.
-import { formatPercent, type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
+
+import { formatPercent } from "@kvorum/base";
+import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import type { Distribution } from "@kvorum/measurements";
 import { columnsFor, distributionOf, isMeasured, REGION_METRICS } from "../metrics.ts";
 import type { RegionMetrics, RegionRow } from "../region-schema.ts";

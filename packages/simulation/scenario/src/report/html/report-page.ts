@@ -1,25 +1,67 @@
 // report.html: one self-contained file without scripts, readable on a phone and printable. Verdict, summary and
 // expectations come first, and details are collapsed. Every number carries its path in report.json (metric.ts).
+
+import { formatMs } from "@kvorum/base";
 import { DRAWING_STYLE, type Markup, markup, STATIC_PAGE_POLICY } from "@kvorum/drawing";
 import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";
+import { checkTitle } from "../check-title.ts";
 import { isLinkAsConfigured } from "../links.ts";
-import type { Report } from "../report.ts";
-import { durabilitySection, footer, reproductionSection, workloadsSection } from "./closing-sections.ts";
+import { type Check, type CheckOutcome, isReportOk, outcomeOf, type PhaseRow, type Report } from "../report.ts";
+import { notesOf, saturationWarning, verdictOf } from "../summary.ts";
+import type { WorkloadRow } from "../trace-schema.ts";
 import { distributionsSection, visibilitySection } from "./distributions-section.ts";
 import { linksSection } from "./links-section.ts";
 import { mapSection } from "./map-section.ts";
-import { failoversSection, outagesSection } from "./outages-section.ts";
+import { count, member, metricValue, moment } from "./metric.ts";
+import { failoversSection, outagesSection, recoveriesSection } from "./outages-section.ts";
 import { overviewSection } from "./overview-section.ts";
-import { type PageSection, sectionMarkup } from "./page-section.ts";
-import { phasesSection } from "./phases-section.ts";
-import { recoveriesSection } from "./recoveries-section.ts";
-import { regionsSection } from "./regions-section.ts";
+import { metricsTable, regionsSection } from "./regions-section.ts";
 import { seriesSection } from "./series-section.ts";
 import { spaceTimeSection } from "./space-time-section.ts";
 import { staleSection } from "./stale-section.ts";
 import { REPORT_STYLE } from "./style.ts";
-import { checksSection, headerSection } from "./verdict-section.ts";
+
+/** The visible and screen-reader labels of each outcome, in display order. */
+const OUTCOMES: Readonly<
+  Record<CheckOutcome, { readonly mark: string; readonly tone: string; readonly spoken: string }>
+> = {
+  failed: { mark: "✗", tone: "bad", spoken: "failed" },
+  not_judged: { mark: "?", tone: "open", spoken: "inconclusive" },
+  holds: { mark: "✓", tone: "good", spoken: "passed" },
+};
+
+/** Title, verdict, description, and one line on the kind of run. */
+function headerSection(report: Report): Markup {
+  const ok = isReportOk(report);
+  const warning = saturationWarning(report);
+  return markup`<header>
+<p class="eyebrow">kvorum scenario report</p>
+<h1>${report.title}</h1>
+${warning === "" ? null : markup`<p class="warning">${warning}</p>`}
+${notesOf(report).map((note) => markup`<p class="note">${note}</p>`)}
+<p class="verdict ${ok ? "good" : "bad"}"><span aria-hidden="true">${ok ? "✓" : "✗"}</span> ${verdictOf(report)}</p>
+${report.aborted ? markup`<p class="note">The run was stopped early; its results are partial.</p>` : null}
+<p class="lede">${report.description}</p>
+<p class="facts">${report.mode === "live" ? "On processes" : "On virtual time"} · seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · topology ${report.topology.name} · kvorum ${report.versions.kvorum}</p>
+</header>`;
+}
+
+/** Each expectation and its result, failures first. */
+function checksSection(report: Report): Markup {
+  const order = Object.keys(OUTCOMES);
+  const rankOf = (check: Check): number => order.indexOf(outcomeOf(check));
+  const failedFirst = report.checks.toSorted((a, b) => rankOf(a) - rankOf(b));
+  return markup`<section id="checks">
+<h2>Expectations and checks</h2>
+<ul class="checks">${failedFirst.map(checkItem)}</ul>
+</section>`;
+}
+
+function checkItem(check: Check): Markup {
+  const { mark, tone, spoken } = OUTCOMES[outcomeOf(check)];
+  return markup`<li class="${tone}"><span class="mark" role="img" aria-label="${spoken}">${mark}</span><span>${checkTitle(check.name)}</span><span class="detail">${check.detail}</span></li>`;
+}
 
 const hasFaults = ({ faults }: Report): boolean => faults.length > 0;
 const never = (): boolean => false;
@@ -124,4 +166,89 @@ function style(): Markup {
 
 function contents(sections: readonly Pick<PageSection, "id" | "word">[]): Markup {
   return markup`<nav aria-label="Contents"><ul class="scroll">${sections.map(({ id, word }) => markup`<li><a href="#${id}">${word}</a></li>`)}</ul></nav>`;
+}
+
+/** The durability guarantee, and whether it was met. */
+function durabilitySection({ durability }: Report): Markup {
+  const { acknowledged, lost, lostUncertified, datacentersDurableAtAckMin } = durability;
+  return markup`<p class="note">After the run, every acknowledged write was looked up in the leader's log. Writes that a forced failover discarded count as lost, and are listed in its certificate.</p>
+<dl class="numbers">
+<div><dt>acknowledged</dt><dd>${count("durability.acknowledged", acknowledged)}</dd></div>
+<div><dt>lost</dt><dd class="${lost > 0 ? "bad" : "good"}">${count("durability.lost", lost)}</dd></div>
+<div><dt>lost and uncertified</dt><dd class="${lostUncertified > 0 ? "bad" : "good"}">${count("durability.lostUncertified", lostUncertified)}</dd></div>
+<div><dt>minimum durable copies at acknowledgement</dt><dd>${count("durability.datacentersDurableAtAckMin", datacentersDurableAtAckMin)}</dd></div>
+</dl>`;
+}
+
+/** Null without workloads. */
+function workloadsSection({ workloads }: Report): Markup | null {
+  return workloads.length === 0
+    ? null
+    : markup`<ul class="workloads">${workloads.map((workload, i) => workloadItem(workload, `workloads[${i}]`))}</ul>`;
+}
+
+function workloadItem({ name, kind, region, counts }: WorkloadRow, path: string): Markup {
+  const numbers = Object.entries(counts).map(
+    ([what, value]) =>
+      markup`<div><dt>${what}</dt><dd>${metricValue({ path: member(`${path}.counts`, what), value, text: value.toLocaleString("en-US") })}</dd></div>`,
+  );
+  return markup`<li><strong>${name}</strong> <small>${kind}, in ${region}</small><dl class="counts">${numbers}</dl></li>`;
+}
+
+/** How to reproduce the run. */
+function reproductionSection(report: Report): Markup {
+  return markup`<pre>${report.command}</pre>
+<p class="note">Seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} fixes the schedule, the keys and the emulated links; ${report.mode === "live" ? "real processes add their own timing" : "virtual time repeats exactly"}.</p>`;
+}
+
+/** What it was made of. */
+function footer(report: Report): Markup {
+  return markup`<footer>${report.scenario} · topology ${report.topology.name} · started ${report.startedAt} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · kvorum ${report.versions.kvorum} · Node ${report.versions.node}</footer>`;
+}
+
+export interface PageSection {
+  /** The anchor id. */
+  readonly id: string;
+  /** The label in the table of contents. */
+  readonly word: string;
+  readonly title: string;
+  /** The body; null if there is nothing to show. */
+  readonly render: (report: Report) => Markup | null;
+  /** Absent if it cannot be collapsed. */
+  readonly fold?: {
+    /** Describes the content while it is collapsed. */
+    readonly about: string;
+    /** Whether it starts expanded for this run. */
+    readonly isOpen: (report: Report) => boolean;
+  };
+}
+
+/** Browsers expand a collapsed element when navigating to an id inside it, so the id goes inside. */
+function sectionMarkup({ id, title, fold }: PageSection, body: Markup, report: Report): Markup {
+  return fold === undefined
+    ? markup`<section id="${id}">
+<h2>${title}</h2>
+${body}
+</section>`
+    : markup`<section class="folded"><details open=${fold.isOpen(report)}>
+<summary><h2>${title}</h2> <small>${fold.about}</small></summary>
+<div id="${id}">
+${body}
+</div>
+</details></section>`;
+}
+
+/** Null for a single phase, whose metrics are those of the run. */
+function phasesSection(report: Report): Markup | null {
+  if (report.phases.filter(({ recorded }) => recorded).length < 2) {
+    return null;
+  }
+  return markup`<p class="note">Milliseconds, p50 and p99. Lag counts in the phase of the commit, and a stale read in the phase of the read.</p>
+${report.phases.map((phase, i) => phaseTable(report, phase, i))}`;
+}
+
+function phaseTable(report: Report, phase: PhaseRow, i: number): Markup {
+  const { name, fromMs, toMs, recorded, regions } = phase;
+  const title = markup`<h3>${name} <small>${moment(`phases[${i}].fromMs`, fromMs)} to ${moment(`phases[${i}].toMs`, toMs)}${recorded ? "" : ", not recorded"}</small></h3>`;
+  return markup`<div class="phase">${title}${recorded ? metricsTable(report, { name: `Metrics of phase ${i + 1}, ${name}`, rows: regions, path: `phases[${i}].regions` }) : null}</div>`;
 }

@@ -1,9 +1,9 @@
 // Time series of the run, with faults as bands: latency, throughput, replication lag and exposure.
+
+import { formatMoment, formatMs, formatNumber } from "@kvorum/base";
 import {
   datacenterClass,
-  formatMoment,
-  formatMs,
-  formatNumber,
+  type FaultBand,
   hasValues,
   type Markup,
   markup,
@@ -15,8 +15,9 @@ import {
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../../limits.ts";
 import type { Report } from "../report.ts";
 import type { ClientPoint, ExposurePoint, ReplicaPoint } from "../series-schema.ts";
+import type { FaultRow } from "../trace-schema.ts";
 import { coloredRegions } from "./colored-regions.ts";
-import { endOfRunMs, faultBands, faultList } from "./fault-bands.ts";
+import { moment } from "./metric.ts";
 
 const LATENCIES = [
   { heading: "Writes", p50: "writeMsP50", p99: "writeMsP99" },
@@ -192,4 +193,46 @@ function exposureCharts(report: Report): readonly Chart[] {
       series: seriesOf(({ ageMs }) => ageMs),
     },
   ];
+}
+
+/** The time of the last event in the charts. */
+function endOfRunMs({ phases, faults, series }: Report): number {
+  const pointsOf = (rows: readonly { readonly points: readonly { readonly atMs: number }[] }[]): readonly number[] =>
+    rows.map(({ points }) => points.at(-1)?.atMs ?? 0);
+  return Math.max(
+    1,
+    ...phases.map(({ toMs }) => toMs),
+    ...faults.map(({ atMs, endedAtMs }) => endedAtMs ?? atMs),
+    ...pointsOf(series.clients).map((atMs) => atMs + series.bucketMs),
+    ...pointsOf(series.replicas),
+    ...pointsOf(series.exposure),
+  );
+}
+
+/** A failed injection has no band; an instantaneous or never healed fault is a line. */
+function faultBands(report: Report): readonly FaultBand[] {
+  return report.faults.flatMap((fault, i) =>
+    fault.failure === null
+      ? [{ number: i + 1, title: titleOf(fault), fromMs: fault.atMs, toMs: fault.endedAtMs ?? fault.atMs }]
+      : [],
+  );
+}
+
+/** Null without faults. */
+function faultList({ faults }: Report): Markup | null {
+  return faults.length === 0 ? null : markup`<ol class="faults">${faults.map(faultItem)}</ol>`;
+}
+
+function faultItem(fault: FaultRow, i: number): Markup {
+  const { atMs, endedAtMs, detail, failure } = fault;
+  const until = endedAtMs === null ? null : markup` to ${moment(`faults[${i}].endedAtMs`, endedAtMs)}`;
+  return markup`<li><strong>${nameOf(fault)}</strong>, ${moment(`faults[${i}].atMs`, atMs)}${until}${detail === "" ? "" : `: ${detail}`}${failure === null ? null : markup` <span class="bad">(not done: ${failure})</span>`}</li>`;
+}
+
+function titleOf(fault: FaultRow): string {
+  return `${nameOf(fault)}, from ${formatMoment(fault.atMs)}`;
+}
+
+function nameOf({ kind, target, name }: FaultRow): string {
+  return `${kind} ${target}${name === null ? "" : ` (${name})`}`;
 }

@@ -9,7 +9,7 @@ export function spaceTimeSection({ spaceTimes }: Report): Markup | null {
   }
   const main = mainPosition(spaceTimes);
   const diagrams = spaceTimes.map((spaceTime, i) => ({
-    words: markup`<strong>${spaceTime.title}</strong> ${spaceTime.sentence}`,
+    caption: markup`<strong>${spaceTime.title}</strong> ${spaceTime.sentence}`,
     diagram:
       spaceTime.steps.length === 0
         ? null
@@ -17,13 +17,13 @@ export function spaceTimeSection({ spaceTimes }: Report): Markup | null {
   }));
   return markup`<p class="note">Each column is a location, time runs downwards, and arrows point from cause to effect. Times are relative to the first step and not to scale.</p>
 ${diagrams.slice(main, main + 1).map(
-  ({ words, diagram }) => markup`<figure>
-<figcaption>${words}</figcaption>
+  ({ caption, diagram }) => markup`<figure>
+<figcaption>${caption}</figcaption>
 ${diagram}
 </figure>`,
 )}
 ${diagrams.toSpliced(main, 1).map(
-  ({ words, diagram }) => markup`<details><summary>${words}</summary>
+  ({ caption, diagram }) => markup`<details><summary>${caption}</summary>
 ${diagram}
 </details>`,
 )}`;

@@ -1,5 +1,7 @@
 // Stale reads by key prefix and region, with their age, and the worst examples.
-import { formatPercent, type Markup, markup, ScrollArea } from "@kvorum/drawing";
+
+import { formatPercent } from "@kvorum/base";
+import { type Markup, markup, ScrollArea } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 import type { StaleExample, StaleGroup } from "../trace-schema.ts";
 import { count, duration, moment } from "./metric.ts";

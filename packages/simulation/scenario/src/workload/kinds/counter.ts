@@ -1,7 +1,6 @@
 // Many clients increment a few counters. Each acknowledged increment counts exactly once, one of unknown outcome at most once.
-import { KvorumError, mustExist } from "@kvorum/base";
+import { formatCount, KvorumError, mustExist } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
-import { formatCount } from "@kvorum/drawing";
 import { type KvKey, KvU64 } from "@kvorum/sdk";
 import { z } from "zod";
 import { type Check, requireExamined } from "../../report/report.ts";

@@ -3,9 +3,8 @@
 import { z } from "zod";
 import { percentNumber } from "../../common-schema.ts";
 import type { OperationKind } from "../../recording/operation-kind.ts";
-import type { Level } from "../consistency-schema.ts";
+import { type Level, READ_KIND } from "../consistency-schema.ts";
 import type { Distribution } from "../keys-schema.ts";
-import { READ_KIND } from "../read-kind.ts";
 
 const share = percentNumber.default(0);
 

@@ -1,8 +1,8 @@
 // Single-key reads and writes, range reads and read-modify-writes: the load of most scenarios. It has no checks of its
 // own; the replicas measure the staleness of its reads.
 
+import { formatCount } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
-import { formatCount } from "@kvorum/drawing";
 import type { KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import {

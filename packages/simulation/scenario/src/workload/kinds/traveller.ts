@@ -9,10 +9,9 @@ import { positiveDurationText, regionText } from "../../common-schema.ts";
 import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
-import { consistencyOf, levelSchema, maxStalenessSchema } from "../consistency-schema.ts";
+import { consistencyOf, levelSchema, maxStalenessSchema, READ_KIND } from "../consistency-schema.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";
 import { type ClientOperation, planOperations } from "../plan-operations.ts";
-import { READ_KIND } from "../read-kind.ts";
 import { recordOperation } from "../record-operation.ts";
 import { SeenVersions } from "../seen-versions.ts";
 import { WorkloadDriver } from "../workload-driver.ts";
@@ -199,10 +198,10 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
   }
 
   async #read({ client, seen }: Traveller, key: number): Promise<void> {
-    const owed = seen.owedTo(key);
+    const requiredVersions = seen.owedTo(key);
     const consistency = consistencyOf(this.workload.consistency, this.workload);
     const { versionstamp } = await client.get(this.#keyOf(key), { consistency });
-    const kept = seen.read(key, versionstamp, owed);
+    const kept = seen.read(key, versionstamp, requiredVersions);
     this.#counts.reads += 1;
     this.#counts.readYourWrites += kept.readYourWrites ? 0 : 1;
     this.#counts.monotonicReads += kept.monotonicReads ? 0 : 1;

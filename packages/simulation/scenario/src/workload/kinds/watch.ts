@@ -1,8 +1,7 @@
 // One client writes a few keys and watchers elsewhere are notified. Measures latency, and checks order and delivery of
 // the last version. Watches may skip versions, but must not go backwards.
-import { KvorumError, LOG_INDEX_MAX, mustExist, parseRegion, type Region } from "@kvorum/base";
+import { formatCount, KvorumError, LOG_INDEX_MAX, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
-import { formatCount } from "@kvorum/drawing";
 import type { KvEntryMaybe, KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import { positiveDurationText, regionText } from "../../common-schema.ts";

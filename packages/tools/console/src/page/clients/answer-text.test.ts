@@ -23,7 +23,7 @@ function wordsOf(outcome: Outcome) {
 test("answer: a stale one shows the missed write and its commit time", () => {
   const missed = { value: "v2", versionstamp: "00000000000000020000", committedBeforeMs: 86.3 };
   expect(wordsOf({ ...READ, missed })).toMatchObject({
-    mood: "old",
+    severity: "old",
     headline: "Read in 1.2 ms",
     value: "v1",
     missed: "It missed v2, committed 86 ms before this answer.",
@@ -41,7 +41,7 @@ test("answer: shows the serving node and the age of its state", () => {
 
 test("answer: a failure shows the cluster's error message", () => {
   expect(wordsOf({ kind: "failed", code: "unreachable", message: "nobody answers" })).toMatchObject({
-    mood: "failed",
+    severity: "failed",
     lines: ["nobody answers"],
   });
 });

@@ -1,13 +1,12 @@
 // Describes the outcome of a client operation.
-import { formatCount } from "@kvorum/drawing";
+import { formatCount, formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import type { Outcome } from "../../protocol/update.ts";
 import type { ActionRecord } from "../model.ts";
-import { formatDuration } from "./format.ts";
 
 export interface AnswerText {
   /** `old`: a stale value. */
-  readonly mood: "waiting" | "good" | "old" | "failed";
+  readonly severity: "waiting" | "good" | "old" | "failed";
   readonly headline: string;
   /** The value read, for highlighting. Undefined: not a read. Null: the key does not exist. */
   readonly value?: string | null;
@@ -18,15 +17,15 @@ export interface AnswerText {
 
 export function answerText({ act, atMs, ended }: ActionRecord): AnswerText {
   if (ended === null) {
-    return { mood: "waiting", headline: waitingFor(act.kind), lines: [], missed: null };
+    return { severity: "waiting", headline: waitingFor(act.kind), lines: [], missed: null };
   }
   const tookMs = ended.atMs - atMs;
   const { outcome } = ended;
   switch (outcome.kind) {
     case "written":
       return {
-        mood: "good",
-        headline: `${act.kind === "delete" ? "Deleted" : "Saved"} in ${formatDuration(tookMs)}`,
+        severity: "good",
+        headline: `${act.kind === "delete" ? "Deleted" : "Saved"} in ${formatRoughMs(tookMs)}`,
         lines: [
           `It is on disk in ${formatCount(outcome.datacentersDurable, "datacenter")}; the others replicate it asynchronously.`,
         ],
@@ -36,14 +35,14 @@ export function answerText({ act, atMs, ended }: ActionRecord): AnswerText {
       return readWords(outcome, tookMs);
     case "failed":
       return {
-        mood: "failed",
-        headline: `Failed after ${formatDuration(tookMs)}`,
+        severity: "failed",
+        headline: `Failed after ${formatRoughMs(tookMs)}`,
         lines: [outcome.message],
         missed: null,
       };
     case "done":
     case "failed_over":
-      return { mood: "good", headline: `Done in ${formatDuration(tookMs)}`, lines: [], missed: null };
+      return { severity: "good", headline: `Done in ${formatRoughMs(tookMs)}`, lines: [], missed: null };
   }
 }
 
@@ -54,14 +53,14 @@ function waitingFor(kind: ActionRecord["act"]["kind"]): string {
 function readWords(read: Extract<Outcome, { kind: "read" }>, tookMs: number): AnswerText {
   const { value, datacenter, region, missed } = read;
   return {
-    mood: missed === null ? "good" : "old",
-    headline: `Read in ${formatDuration(tookMs)}`,
+    severity: missed === null ? "good" : "old",
+    headline: `Read in ${formatRoughMs(tookMs)}`,
     value,
     lines: [`${datacenter} in ${placeOf(region)} answered. ${formatAge(read)}`],
     missed:
       missed === null
         ? null
-        : `It missed ${missed.value === null ? "a deletion" : missed.value}, committed ${formatDuration(missed.committedBeforeMs)} before this answer.`,
+        : `It missed ${missed.value === null ? "a deletion" : missed.value}, committed ${formatRoughMs(missed.committedBeforeMs)} before this answer.`,
   };
 }
 
@@ -75,5 +74,5 @@ function formatAge({ ageMs, isStrong }: Extract<Outcome, { kind: "read" }>): str
   }
   return ageMs === 0
     ? "It had applied every commit known to it."
-    : `It was ${formatDuration(ageMs)} behind the latest commit known to it.`;
+    : `It was ${formatRoughMs(ageMs)} behind the latest commit known to it.`;
 }

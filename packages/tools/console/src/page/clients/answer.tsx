@@ -1,21 +1,22 @@
 // A client's last response: the result, the serving node and the path.
+
+import { formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import type { Leg } from "../../protocol/update.ts";
 import type { ActionRecord } from "../model.ts";
 import { answerText } from "./answer-text.ts";
-import { formatDuration } from "./format.ts";
 
 const MARKS = { waiting: "…", good: "✓", old: "◔", failed: "✕" } as const;
 
 export function Answer({ record }: { readonly record: ActionRecord }) {
-  const { mood, headline, value, lines, missed } = answerText(record);
+  const { severity, headline, value, lines, missed } = answerText(record);
   const outcome = record.ended?.outcome;
   const legs = outcome?.kind === "written" || outcome?.kind === "read" ? outcome.legs : [];
   return (
-    <div class={`clients-answer clients-${mood}`}>
+    <div class={`clients-answer clients-${severity}`}>
       <p class="clients-headline">
         <span class="clients-mark" aria-hidden="true">
-          {MARKS[mood]}
+          {MARKS[severity]}
         </span>{" "}
         {headline}
       </p>
@@ -52,7 +53,7 @@ function Legs({ legs, fromMs, tookMs }: LegsProps) {
             {placeOf(leg.from)} → {placeOf(leg.to)}
           </span>
           <span class="clients-leg-what">{leg.what}</span>
-          <span class="clients-leg-ms">{formatDuration(leg.arrivedAtMs - leg.sentAtMs)}</span>
+          <span class="clients-leg-ms">{formatRoughMs(leg.arrivedAtMs - leg.sentAtMs)}</span>
           <span class="clients-leg-track" aria-hidden="true">
             <span style={{ marginLeft: share(leg.sentAtMs - fromMs), width: share(leg.arrivedAtMs - leg.sentAtMs) }} />
           </span>

@@ -4,11 +4,11 @@ import type { UserAction } from "../../protocol/user-action.ts";
 import type { ActionRecord, Model } from "../model.ts";
 
 /** Resolves with the first non-null result of `look`, which runs again whenever a signal that it read changes. */
-export function found<T>(look: () => T | null, signal: AbortSignal): Promise<T> {
+export function found<T>(check: () => T | null, signal: AbortSignal): Promise<T> {
   const { promise, resolve, reject } = Promise.withResolvers<T>();
   const looking = new AbortController();
   const end = effect(() => {
-    const what = looking.signal.aborted ? null : look();
+    const what = looking.signal.aborted ? null : check();
     if (what !== null) {
       looking.abort();
       resolve(what);

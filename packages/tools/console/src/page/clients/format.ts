@@ -1,18 +1,5 @@
-// Formats durations, times and places.
+// Formats times and places.
 import { placeOf, type Topology } from "@kvorum/wan";
-
-/** Two or three digits, in the unit that people would use: 1.2 ms, 86 ms, 1.4 s, 3 min. */
-export function formatDuration(durationMs: number): string {
-  if (durationMs < 9.95) {
-    return `${Number(durationMs.toFixed(1))} ms`;
-  }
-  if (durationMs < 999.5) {
-    return `${Math.round(durationMs)} ms`;
-  }
-  return durationMs < 99_500
-    ? `${Number((durationMs / 1_000).toFixed(1))} s`
-    : `${Math.round(durationMs / 60_000)} min`;
-}
 
 /** Time since the start: 0:07.25. */
 export function formatTime(atMs: number): string {

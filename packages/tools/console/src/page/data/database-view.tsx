@@ -1,5 +1,7 @@
 // The Data view: browse and edit a database, and inspect its queue.
-import { type ColoredRegion, formatCount } from "@kvorum/drawing";
+
+import { formatCount } from "@kvorum/base";
+import type { ColoredRegion } from "@kvorum/drawing";
 import type { DatabaseInfo } from "@kvorum/kv";
 import { useEffect, useState } from "preact/hooks";
 import type { EntryKey, ReadSource } from "../../protocol/api.ts";

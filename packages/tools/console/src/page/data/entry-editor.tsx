@@ -1,6 +1,6 @@
 // Creates, edits and deletes one entry. The editor follows the stored value until the user types or presses Delete. From then on it
 // keeps the versionstamp of that moment, so a concurrent write becomes a conflict and is never overwritten.
-import { formatCount } from "@kvorum/drawing";
+import { formatCount } from "@kvorum/base";
 import { useState } from "preact/hooks";
 import type { EntryKey, ReadSource, ValueSummary, WriteResult } from "../../protocol/api.ts";
 import type { ApiClient } from "../api/api-client.ts";

@@ -1,5 +1,5 @@
 // The length of a database's queue, and its first pending messages.
-import { formatCount } from "@kvorum/drawing";
+import { formatCount } from "@kvorum/base";
 import type { QueueMessage } from "../../protocol/api.ts";
 import { type QueryContext, useQuery } from "../api/use-query.ts";
 import { Pane } from "../shell/pane.tsx";

@@ -1,9 +1,8 @@
 // Derives the active faults from a scene, each with the action that heals it.
-import { parseDatacenterId } from "@kvorum/base";
+import { formatRoughMs, parseDatacenterId } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import { type LinkChange, placeOf } from "@kvorum/wan";
 import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
-import { durationText } from "../labels/place-labels.ts";
 
 export interface ActiveFault {
   /** Stable while the fault is unchanged. */
@@ -46,7 +45,7 @@ function describeLinkChange(change: LinkChange): string {
     return isCutOff ? `${source} is cut off` : `${ends}: cut`;
   }
   const parts = [
-    ...(rttMs === undefined ? [] : [`${durationText(rttMs)} round trip`]),
+    ...(rttMs === undefined ? [] : [`${formatRoughMs(rttMs)} round trip`]),
     ...(lossPercent === undefined ? [] : [`${lossPercent} % of packets lost`]),
     ...(bandwidthBytesPerSecond === undefined ? [] : [`${Math.round(bandwidthBytesPerSecond / 1_000)} kB/s`]),
   ];

@@ -71,7 +71,7 @@ export function FaultCard({ target, opener, scene, topology, inflict, onClose }:
 function Entry({ entry, choose }: { readonly entry: MenuEntry; readonly choose: (choice: Choice) => void }) {
   const { title, hint, choices } = entry;
   const only = choices.length === 1 ? choices[0] : undefined;
-  const words = (
+  const description = (
     <>
       <span class="faults-title">{title}</span>
       <span class="faults-hint">{hint}</span>
@@ -80,10 +80,10 @@ function Entry({ entry, choose }: { readonly entry: MenuEntry; readonly choose: 
   return (
     <li>
       {only === undefined ? (
-        words
+        description
       ) : (
         <button type="button" class="faults-only" onClick={() => choose(only)}>
-          {words}
+          {description}
         </button>
       )}
       {only === undefined ? (

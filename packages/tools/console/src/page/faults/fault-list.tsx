@@ -77,12 +77,12 @@ interface NoticeProps extends FaultNotice {
   readonly onRead: () => void;
 }
 
-function Notice({ mood, description, lostWrites, branches, onRead }: NoticeProps) {
+function Notice({ severity, description, lostWrites, branches, onRead }: NoticeProps) {
   return (
-    <div class={`faults-notice faults-${mood}`}>
+    <div class={`faults-notice faults-${severity}`}>
       <p>
         {description}{" "}
-        {mood === "waiting" ? null : (
+        {severity === "waiting" ? null : (
           <button type="button" onClick={onRead}>
             Dismiss
           </button>

@@ -1,5 +1,5 @@
 // The entries of the fault menu for a datacenter, region or link.
-import type { DatacenterId, Region } from "@kvorum/base";
+import { type DatacenterId, formatCount, type Region } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import { placeOf, type Topology } from "@kvorum/wan";
 import type { Scene } from "../../protocol/scene.ts";
@@ -200,8 +200,7 @@ function chosenOf(datacenters: readonly DatacenterId[], scene: Scene): Scene["da
 function primaryEntry(region: Region, scene: Scene): MenuEntry {
   const [name, primary] = [placeOf(region), placeOf(scene.primaryRegion)];
   const behind = scene.regions.find((one) => one.region === region)?.lagEntries ?? null;
-  const known =
-    behind === null || behind === 0 ? "" : ` It is ${behind} ${behind === 1 ? "entry" : "entries"} behind now.`;
+  const known = behind === null || behind === 0 ? "" : ` It is ${formatCount(behind, "entry", "entries")} behind now.`;
   return {
     title: `Fail over to ${name}`,
     hint: `Planned if ${primary} is reachable, forced if it is lost.`,

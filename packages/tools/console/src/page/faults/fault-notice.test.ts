@@ -19,7 +19,7 @@ test("faultNotice: counts the writes that a forced failover lost, and names thei
   };
   expect(faultNotice([write, record], [kept])).toEqual({
     id: record.id,
-    mood: "bad",
+    severity: "bad",
     description: "Frankfurt took over by force. 2 acknowledged writes were lost.",
     lostWrites: [
       { versionstamp: "0001", wrote: "cart = one" },
@@ -47,7 +47,7 @@ test("faultNotice: a failed fault shows its error", () => {
     code: "unavailable",
     message: "no majority of regions promised",
   });
-  expect(faultNotice([record], [])).toMatchObject({ mood: "bad", description: "no majority of regions promised" });
+  expect(faultNotice([record], [])).toMatchObject({ severity: "bad", description: "no majority of regions promised" });
 });
 
 test("faultNotice: a fault that is visible on the map has no notice", () => {

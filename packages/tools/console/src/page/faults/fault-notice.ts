@@ -12,7 +12,7 @@ export interface LostWrite {
 export interface FaultNotice {
   /** The id of the action. */
   readonly id: number;
-  readonly mood: "waiting" | "good" | "bad";
+  readonly severity: "waiting" | "good" | "bad";
   readonly description: string;
   /** What a forced failover lost. */
   readonly lostWrites: readonly LostWrite[];
@@ -28,7 +28,7 @@ export function faultNotice(records: readonly ActionRecord[], events: readonly E
     return latest;
   }
   const failover = noticeOf(faults.findLast(isFailover), records, events);
-  return failover?.mood === "good" ? null : failover;
+  return failover?.severity === "good" ? null : failover;
 }
 
 function isFailover({ act }: ActionRecord): boolean {
@@ -79,7 +79,7 @@ function failoverNotice(
       : `${commits} acknowledged ${commits === 1 ? "write was" : "writes were"} lost.`;
   return {
     id,
-    mood: "bad",
+    severity: "bad",
     description: `${region} took over by force. ${cost}`,
     lostWrites: versionstamps.map((versionstamp) => ({ versionstamp, wrote: wroteAt(versionstamp, records) })),
     branches,
@@ -111,6 +111,6 @@ function branchesSince(events: readonly Event[], sinceMs: number): readonly stri
   });
 }
 
-function plain(id: number, mood: FaultNotice["mood"], description: string): FaultNotice {
-  return { id, mood, description, lostWrites: [], branches: [] };
+function plain(id: number, severity: FaultNotice["severity"], description: string): FaultNotice {
+  return { id, severity, description, lostWrites: [], branches: [] };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Scene } from "../../protocol/scene.ts";
 import { SCENE } from "../testing/staged-updates.ts";
-import { behindOf, durationText, headlineOf } from "./place-labels.ts";
+import { behindOf, headlineOf } from "./place-labels.ts";
 
 function singaporeAged(ageMs: number | null): Scene {
   return {
@@ -26,15 +26,4 @@ test("headlineOf: without a leader, writes are unavailable", () => {
 
 test("behindOf: the lag of an unreachable region is unknown", () => {
   expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ description: "lag unknown", isMuch: true });
-});
-
-test.each([
-  [0.4, "<1 ms"],
-  [118.4, "118 ms"],
-  [1_000, "1 s"],
-  [2_340, "2.3 s"],
-  [59_000, "59 s"],
-  [130_000, "2 min"],
-])("durationText: %d ms is %s", (ms, text) => {
-  expect(durationText(ms)).toBe(text);
 });

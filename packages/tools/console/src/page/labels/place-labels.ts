@@ -1,4 +1,6 @@
 // Labels for regions and datacenters on the map and in its table.
+
+import { formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import type { Role, Scene, SceneDatacenter } from "../../protocol/scene.ts";
 
@@ -53,19 +55,7 @@ export function behindOf(scene: Scene, region: string): Behind {
   }
   return found.ageMs < 1
     ? { description: "up to date", isMuch: false }
-    : { description: `${durationText(found.ageMs)} behind`, isMuch: found.ageMs >= BEHIND_MS_MUCH };
-}
-
-/** Short, and steady enough to be read while it changes. */
-export function durationText(ms: number): string {
-  if (ms < 1) {
-    return "<1 ms";
-  }
-  if (ms < 1_000) {
-    return `${Math.round(ms)} ms`;
-  }
-  const seconds = ms / 1_000;
-  return ms < 60_000 ? `${Number(seconds.toFixed(ms < 10_000 ? 1 : 0))} s` : `${Math.floor(seconds / 60)} min`;
+    : { description: `${formatRoughMs(found.ageMs)} behind`, isMuch: found.ageMs >= BEHIND_MS_MUCH };
 }
 
 /** A one-sentence summary of the cluster: the primary region and its followers. */

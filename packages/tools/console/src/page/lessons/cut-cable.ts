@@ -1,5 +1,5 @@
 // Lesson: what a partitioned region can still serve.
-import { formatDuration } from "../clients/format.ts";
+import { formatRoughMs } from "@kvorum/base";
 import type { Lesson, Step } from "./lesson.ts";
 import { inject, read, until, untilEverywhere, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
@@ -52,7 +52,7 @@ function cut({ cast: { home, far } }: Observations): Step {
       return {
         isTrue: isWritten ? (isAsQuick ? 2 : 1) : 0,
         description: [
-          `${isWritten ? "Saved" : "Failed"} after *${formatDuration(afterMs)}*. Before the cut it had taken ${formatDuration(beforeMs)}.`,
+          `${isWritten ? "Saved" : "Failed"} after *${formatRoughMs(afterMs)}*. Before the cut it had taken ${formatRoughMs(beforeMs)}.`,
         ],
       };
     },
@@ -77,9 +77,9 @@ function ask({ cast: { far } }: Observations): Step {
         isTrue: answer === null ? 0 : answer.value === "10" ? 1 : answer.value === "20" ? 2 : null,
         description: [
           answer === null
-            ? `There was no answer within ${formatDuration(seen.tookMs("old"))}.`
-            : `*${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("old"))}, as if nothing had happened.`,
-          `The cables were cut *${formatDuration(seen.record("old").atMs - seen.record("cut").atMs)}* ago. Since then no message has reached ${far.name}, and none has left.`,
+            ? `There was no answer within ${formatRoughMs(seen.tookMs("old"))}.`
+            : `*${answer.value ?? "nothing"}*, in ${formatRoughMs(seen.tookMs("old"))}, as if nothing had happened.`,
+          `The cables were cut *${formatRoughMs(seen.record("old").atMs - seen.record("cut").atMs)}* ago. Since then no message has reached ${far.name}, and none has left.`,
         ],
       };
     },
@@ -107,8 +107,8 @@ function insist({ cast: { far } }: Observations): Step {
         isTrue: answer === null ? 1 : answer.value === "10" ? 0 : null,
         description: [
           answer === null
-            ? `It tried for *${formatDuration(seen.tookMs("strong"))}* and failed rather than return a stale value.`
-            : `*${answer.value ?? "nothing"}*, after ${formatDuration(seen.tookMs("strong"))}, from ${answer.datacenter}.`,
+            ? `It tried for *${formatRoughMs(seen.tookMs("strong"))}* and failed rather than return a stale value.`
+            : `*${answer.value ?? "nothing"}*, after ${formatRoughMs(seen.tookMs("strong"))}, from ${answer.datacenter}.`,
         ],
       };
     },
@@ -135,10 +135,10 @@ function healed({ cast: { far } }: Observations): Step {
     narration: (seen) => {
       const waitedMs = seen.reachedAfterMs("caught up", "heal");
       return waitedMs === null
-        ? { isTrue: null, description: [`Not within ${formatDuration(20_000)}. Another fault blocks replication.`] }
+        ? { isTrue: null, description: [`Not within ${formatRoughMs(20_000)}. Another fault blocks replication.`] }
         : {
             isTrue: 0,
-            description: [`After *${formatDuration(waitedMs)}*. It fetched everything that it had missed, in order.`],
+            description: [`After *${formatRoughMs(waitedMs)}*. It fetched everything that it had missed, in order.`],
           };
     },
   };

@@ -1,6 +1,5 @@
 // Lesson: what a forced failover loses.
-import { formatCount } from "@kvorum/drawing";
-import { formatDuration } from "../clients/format.ts";
+import { formatCount, formatRoughMs } from "@kvorum/base";
 import type { Lesson, Step } from "./lesson.ts";
 import { failOver, inject, read, switchOff, switchOn, until, untilEverywhere, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
@@ -49,8 +48,8 @@ function lastOrder({ cast: { home } }: Observations): Step {
         isTrue: isWritten ? 0 : 1,
         description: [
           isWritten
-            ? `Saved in *${formatDuration(seen.tookMs("second"))}*, on disks in ${home.name}, and nowhere else. The customer reads “thank you”.`
-            : `Failed after ${formatDuration(seen.tookMs("second"))}.`,
+            ? `Saved in *${formatRoughMs(seen.tookMs("second"))}*, on disks in ${home.name}, and nowhere else. The customer reads “thank you”.`
+            : `Failed after ${formatRoughMs(seen.tookMs("second"))}.`,
         ],
       };
     },
@@ -99,7 +98,7 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
       return {
         isTrue: isThere ? 0 : lost === null || lost.commits === null ? 1 : lost.commits > 0 ? 2 : null,
         description: [
-          `${near.name} took over in *${formatDuration(seen.tookMs("failover"))}*. Its newest order is *${answer?.value ?? "unknown"}*.`,
+          `${near.name} took over in *${formatRoughMs(seen.tookMs("failover"))}*. Its newest order is *${answer?.value ?? "unknown"}*.`,
           lost === null || lost.commits === null
             ? "The old disks could not be read, so the lost writes are unknown."
             : `The certificate of the failover lists *${formatCount(lost.commits, "write")}* as acknowledged and lost. The shop can contact the customer.`,
@@ -154,7 +153,7 @@ function recoveryStep({ cast: { home, near }, datacenters }: Observations): Step
                 `Its unreplicated writes are kept at ${branch.datacenter}, as the branch ${branch.branch}, for inspection.`,
               ]),
           isHome
-            ? `Then ${home.name} became the primary again in *${formatDuration(seen.tookMs("home"))}*. That was planned, so nothing was lost.`
+            ? `Then ${home.name} became the primary again in *${formatRoughMs(seen.tookMs("home"))}*. That was planned, so nothing was lost.`
             : `${near.name} remains the primary: ${failureOf(seen, "home")}`,
         ],
       };

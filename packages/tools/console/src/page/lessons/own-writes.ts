@@ -1,6 +1,7 @@
 // Lesson: how an eventual read misses the client's own write, and how a session prevents it.
+
+import { formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
-import { formatDuration } from "../clients/format.ts";
 import type { Lesson, Step } from "./lesson.ts";
 import { inject, read, untilEverywhere, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
@@ -45,8 +46,8 @@ function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
     narration: (seen) => ({
       isTrue: null,
       description: [
-        `“draft 1” was saved in *${formatDuration(seen.tookMs("first"))}*, one round trip to ${home.name}. It has now reached every region.`,
-        `From here on, a write takes about ${formatDuration(SLOW_RTT_MS / 2)} to get to ${near.name}.`,
+        `“draft 1” was saved in *${formatRoughMs(seen.tookMs("first"))}*, one round trip to ${home.name}. It has now reached every region.`,
+        `From here on, a write takes about ${formatRoughMs(SLOW_RTT_MS / 2)} to get to ${near.name}.`,
       ],
     }),
   };
@@ -79,7 +80,7 @@ function saveAndLook({ cast: { near } }: Observations): Step {
       return {
         isTrue: answer?.value === "draft 2" ? 0 : isOld ? 1 : null,
         description: [
-          `Your page showed *${answer?.value ?? "nothing"}*${answer?.missed == null ? "" : `, ${formatDuration(answer.missed.committedBeforeMs)} after “${answer.missed.value ?? "nothing"}” had been committed`}.`,
+          `Your page showed *${answer?.value ?? "nothing"}*${answer?.missed == null ? "" : `, ${formatRoughMs(answer.missed.committedBeforeMs)} after “${answer.missed.value ?? "nothing"}” had been committed`}.`,
           ...(isOld
             ? ["You would save again, or write to support. Nothing was lost, and still something is wrong."]
             : []),
@@ -125,8 +126,8 @@ function session({ cast: { near } }: Observations): Step {
         isTrue: answer === null ? null : answer.value !== "draft 3" ? 0 : sessionMs > 2 * lookMs ? 1 : 2,
         description: [
           answer === null
-            ? `This time there was no answer within ${formatDuration(sessionMs)}.`
-            : `*${answer.value ?? "nothing"}*, after *${formatDuration(sessionMs)}*, from ${placeOf(answer.region)}. Without the session it had been ${formatDuration(lookMs)}.`,
+            ? `This time there was no answer within ${formatRoughMs(sessionMs)}.`
+            : `*${answer.value ?? "nothing"}*, after *${formatRoughMs(sessionMs)}*, from ${placeOf(answer.region)}. Without the session it had been ${formatRoughMs(lookMs)}.`,
         ],
       };
     },

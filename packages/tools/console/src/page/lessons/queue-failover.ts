@@ -1,6 +1,5 @@
 // Lesson: queue delivery across a leadership change.
-import { formatCount } from "@kvorum/drawing";
-import { formatDuration } from "../clients/format.ts";
+import { formatCount, formatRoughMs } from "@kvorum/base";
 import type { Lesson, Move, Step } from "./lesson.ts";
 import type { LessonRegion } from "./lesson-regions.ts";
 import { type ActMove, failOver, switchOff, switchOn, until } from "./moves.ts";
@@ -38,8 +37,8 @@ function describeDelivery(seen: Observations, name: string, value: string): stri
   const deliveries = deliveriesOf(seen, value);
   const [first] = deliveries;
   return first === undefined
-    ? `${value} has not arrived within ${formatDuration(DELIVERY_MS_MAX)}.`
-    : `${value} arrived after *${formatDuration(first.atMs - seen.record(name).atMs)}*, *${deliveries.length === 1 ? "once" : formatCount(deliveries.length, "time")}*.`;
+    ? `${value} has not arrived within ${formatRoughMs(DELIVERY_MS_MAX)}.`
+    : `${value} arrived after *${formatRoughMs(first.atMs - seen.record(name).atMs)}*, *${deliveries.length === 1 ? "once" : formatCount(deliveries.length, "time")}*.`;
 }
 
 function listen({ cast: { home, near } }: Observations): Step {
@@ -99,7 +98,7 @@ function move({ cast: { home, near } }: Observations): Step {
           describeDelivery(seen, "second", "order 2"),
           seen.outcome("move", "failed_over") === null
             ? "The move itself did not succeed this time."
-            : `The move took *${formatDuration(seen.tookMs("move"))}*, and the way back *${formatDuration(seen.tookMs("home"))}*.`,
+            : `The move took *${formatRoughMs(seen.tookMs("move"))}*, and the way back *${formatRoughMs(seen.tookMs("home"))}*.`,
         ],
       };
     },
@@ -137,8 +136,8 @@ function crash({ cast: { home }, leader }: Observations): Step {
         isTrue: isSent || deliveries > 0 ? Math.min(2, deliveries) : null,
         description: [
           isSent
-            ? `The shop was told “sent” after *${formatDuration(seen.tookMs("third"))}*: a new leader had to be elected first.`
-            : `The enqueue failed after ${formatDuration(seen.tookMs("third"))}.`,
+            ? `The shop was told “sent” after *${formatRoughMs(seen.tookMs("third"))}*: a new leader had to be elected first.`
+            : `The enqueue failed after ${formatRoughMs(seen.tookMs("third"))}.`,
           describeDelivery(seen, "third", "order 3"),
         ],
       };

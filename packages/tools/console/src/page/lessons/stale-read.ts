@@ -1,5 +1,5 @@
 // Lesson: why the nearest replica may return a stale value.
-import { formatDuration } from "../clients/format.ts";
+import { formatRoughMs } from "@kvorum/base";
 import type { Explanation, Lesson, Step } from "./lesson.ts";
 import { read, until, untilEverywhere, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
@@ -36,10 +36,10 @@ function copies({ cast: { home, far } }: Observations): Step {
       return {
         isTrue: null,
         description: [
-          `Saved in *${formatDuration(seen.tookMs("blue"))}*, on disks in ${home.name}.`,
+          `Saved in *${formatRoughMs(seen.tookMs("blue"))}*, on disks in ${home.name}.`,
           crossedMs === null
             ? "It has not yet reached every region: a fault blocks replication."
-            : `Then it crossed the oceans, and about *${formatDuration(crossedMs)}* later every replica had blue.`,
+            : `Then it crossed the oceans, and about *${formatRoughMs(crossedMs)}* later every replica had blue.`,
         ],
       };
     },
@@ -86,7 +86,7 @@ function explainRace(seen: Observations): Explanation {
       description: [`This time there was no answer in ${far.name}.`],
     };
   }
-  const took = `${far.name} answered *${answer.value ?? "nothing"}* in *${formatDuration(seen.tookMs("race"))}*`;
+  const took = `${far.name} answered *${answer.value ?? "nothing"}* in *${formatRoughMs(seen.tookMs("race"))}*`;
   if (answer.missed === null) {
     return {
       isTrue: answer.value === "green" ? 0 : answer.value === "blue" ? 1 : null,
@@ -96,7 +96,7 @@ function explainRace(seen: Observations): Explanation {
   return {
     isTrue: answer.value === "blue" ? 1 : null,
     description: [
-      `${took}, from its own replica. *${answer.missed.value ?? "The deletion"}* had been committed ${formatDuration(answer.missed.committedBeforeMs)} before, in ${home.name}.`,
+      `${took}, from its own replica. *${answer.missed.value ?? "The deletion"}* had been committed ${formatRoughMs(answer.missed.committedBeforeMs)} before, in ${home.name}.`,
       "That is a *stale read*: an answer that was true a moment ago. Nothing is broken. Replication takes time, and this reader was faster.",
       ...(seen.isTimeOurs ? ["The simulation is paused: on the map, green is on its way."] : []),
     ],
@@ -120,13 +120,13 @@ function price({ cast: { home, far } }: Observations): Step {
       if (answer === null) {
         return {
           isTrue: null,
-          description: [`This time the leader did not answer, and the read failed after ${formatDuration(strongMs)}.`],
+          description: [`This time the leader did not answer, and the read failed after ${formatRoughMs(strongMs)}.`],
         };
       }
       return {
         isTrue: strongMs > 2 * nearMs ? 1 : 0,
         description: [
-          `*${answer.value ?? "nothing"}*, after *${formatDuration(strongMs)}*. The local replica had taken ${formatDuration(nearMs)}.`,
+          `*${answer.value ?? "nothing"}*, after *${formatRoughMs(strongMs)}*. The local replica had taken ${formatRoughMs(nearMs)}.`,
           `The request went to ${home.name}, where all writes go, and the answer came back.`,
         ],
       };

@@ -1,5 +1,5 @@
 // Lesson: why a write needs a majority, and what that buys.
-import { formatDuration } from "../clients/format.ts";
+import { formatRoughMs } from "@kvorum/base";
 import type { Lesson, Step } from "./lesson.ts";
 import { read, switchOff, switchOn, until, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
@@ -51,7 +51,7 @@ function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
       return {
         isTrue: isWritten ? 1 : 0,
         description: [
-          `${isWritten ? "Saved" : "Failed"} after *${formatDuration(seen.tookMs("without one"))}*.`,
+          `${isWritten ? "Saved" : "Failed"} after *${formatRoughMs(seen.tookMs("without one"))}*.`,
           ...(elected === undefined
             ? []
             : [
@@ -98,11 +98,11 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
         isTrue: isWritten ? 0 : 1,
         description: [
           isWritten
-            ? `Saved after ${formatDuration(seen.tookMs("alone"))}.`
-            : `After *${formatDuration(seen.tookMs("alone"))}* the client timed out. Without a majority, no write is acknowledged.`,
+            ? `Saved after ${formatRoughMs(seen.tookMs("alone"))}.`
+            : `After *${formatRoughMs(seen.tookMs("alone"))}* the client timed out. Without a majority, no write is acknowledged.`,
           answer === null
             ? "Reading did not work either."
-            : `Reading still works, with eventual consistency: *${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("read alone"))}.`,
+            : `Reading still works, with eventual consistency: *${answer.value ?? "nothing"}*, in ${formatRoughMs(seen.tookMs("read alone"))}.`,
         ],
       };
     },
@@ -128,7 +128,7 @@ function recoveryStep({ cast: { home }, datacenters }: Observations): Step {
       description: [
         seen.outcome("together", "written") === null
           ? "Not yet: this time it takes longer."
-          : `They elected a leader, caught up with each other, and saved the next write in *${formatDuration(seen.tookMs("together"))}*.`,
+          : `They elected a leader, caught up with each other, and saved the next write in *${formatRoughMs(seen.tookMs("together"))}*.`,
       ],
     }),
   };

@@ -26,10 +26,10 @@ interface Spot {
 export function drawDots(
   context: CanvasRenderingContext2D,
   dots: readonly Dot[],
-  looks: readonly DotStyle[],
+  dotStyles: readonly DotStyle[],
   findPath: (from: string, to: string) => Arc | null,
 ): void {
-  for (const { kinds, color } of looks) {
+  for (const { kinds, color } of dotStyles) {
     const spots = dots.flatMap((dot) => {
       const arc = !kinds.includes(dot.kind) || dot.travelled === 0 ? null : findPath(dot.from, dot.to);
       return arc === null ? [] : [spotOn(arc, dot)];

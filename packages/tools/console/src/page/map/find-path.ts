@@ -1,6 +1,7 @@
 // A message's path on the map: from its sender onto the link that the two regions share, and on to its receiver.
 import { type Arc, arcBetween, type Point } from "@kvorum/drawing";
-import type { MapLayout, PlacedRegion } from "./map-layout.ts";
+import type { MapLayout } from "./map-layout.ts";
+import type { PlacedRegion } from "./placed-regions.ts";
 
 interface End {
   readonly region: PlacedRegion;

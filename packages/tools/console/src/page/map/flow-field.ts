@@ -40,7 +40,7 @@ const DELAY_MS_MAX = 1_000;
 const DELAY_KEPT = 0.98;
 
 export class FlowField {
-  #journeys: OperationPath[] = [];
+  #travellingDots: OperationPath[] = [];
   #delayMs = 0;
   #clockMs = 0;
 
@@ -49,13 +49,13 @@ export class FlowField {
     const latestMs = isRunning ? Math.max(0, ...flows.map(({ sentAtMs }) => atMs - sentAtMs)) : 0;
     this.#delayMs = isRunning ? Math.min(DELAY_MS_MAX, Math.max(latestMs, this.#delayMs * DELAY_KEPT)) : 0;
     const seen = isRunning ? flows : flows.filter(({ arrivesAtMs }) => arrivesAtMs === null || arrivesAtMs > atMs);
-    for (const flow of seen.slice(0, Math.max(0, DOTS_MAX - this.#journeys.length))) {
+    for (const flow of seen.slice(0, Math.max(0, DOTS_MAX - this.#travellingDots.length))) {
       const { kind, from, to, messages, sentAtMs, arrivesAtMs } = flow;
       const isLost = arrivesAtMs === null;
       const flightMs = isLost ? FLIGHT_MS_LOST : Math.max(FLIGHT_MS_MIN, arrivesAtMs - sentAtMs);
       const departsAtMs = sentAtMs + this.#delayMs;
       const travelled = isRunning ? 0 : (atMs - sentAtMs) / flightMs;
-      this.#journeys.push({ kind, from, to, messages, isLost, departsAtMs, flightMs, travelled });
+      this.#travellingDots.push({ kind, from, to, messages, isLost, departsAtMs, flightMs, travelled });
     }
   }
 
@@ -64,22 +64,22 @@ export class FlowField {
     const passedMs = Math.max(0, clock.atMs - this.#clockMs);
     this.#clockMs = clock.atMs;
     const stepMs = clock.isRunning ? Math.min(passedMs, elapsedMs * SPEED_MAX) : passedMs;
-    for (const journey of this.#journeys) {
-      if (journey.departsAtMs <= clock.atMs) {
-        journey.travelled += stepMs / journey.flightMs;
+    for (const dot of this.#travellingDots) {
+      if (dot.departsAtMs <= clock.atMs) {
+        dot.travelled += stepMs / dot.flightMs;
       }
     }
-    this.#journeys = this.#journeys.filter(({ travelled, isLost }) => travelled < (isLost ? LOST_AT : 1));
+    this.#travellingDots = this.#travellingDots.filter(({ travelled, isLost }) => travelled < (isLost ? LOST_AT : 1));
   }
 
   /** Removes all dots, for a new timeline. */
   clear(): void {
-    this.#journeys = [];
+    this.#travellingDots = [];
     this.#delayMs = 0;
   }
 
   /** Those that have not departed are still at 0. */
   get dots(): readonly Dot[] {
-    return this.#journeys;
+    return this.#travellingDots;
   }
 }

@@ -1,8 +1,9 @@
 // The path of each client's latest operation, with the duration of each leg.
+
+import { formatRoughMs } from "@kvorum/base";
 import type { Arc, Point } from "@kvorum/drawing";
 import type { Leg } from "../../protocol/update.ts";
 import type { ClientName } from "../../protocol/user-action.ts";
-import { durationText } from "../labels/place-labels.ts";
 import type { ActionRecord } from "../model.ts";
 import { findPath, findRegion } from "./find-path.ts";
 import type { MapLayout } from "./map-layout.ts";
@@ -69,6 +70,6 @@ export function showLegs(legs: readonly Leg[], layout: MapLayout): readonly Show
 
 function labelOf(arc: Arc, durationMs: number): ShownLeg["label"] {
   const isEastwards = arc.pointAt(1).x >= arc.pointAt(0).x;
-  const time = durationText(durationMs);
+  const time = formatRoughMs(durationMs);
   return { ...arc.pointAt(LABEL_AT), text: isEastwards ? `${time} →` : `← ${time}` };
 }

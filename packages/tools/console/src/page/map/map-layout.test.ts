@@ -1,7 +1,8 @@
 import { createTopology, PRESET_NAMES, type Topology } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { mustFindPreset } from "../testing/staged-updates.ts";
-import { layoutMap, type MapLayout, type PlacedRegion } from "./map-layout.ts";
+import { layoutMap, type MapLayout } from "./map-layout.ts";
+import type { PlacedRegion } from "./placed-regions.ts";
 
 const SIZES = [
   { width: 362, height: 256 },

@@ -1,25 +1,9 @@
 // Pixel positions on the map: the visible part of the world, and each region's datacenters in a ring around its clients.
-import type { DatacenterId, Region } from "@kvorum/base";
 import { type Arc, arcBetween, layOutMap, type Point, ringAround } from "@kvorum/drawing";
 import { placeOf, type Topology } from "@kvorum/wan";
-import { type ClientRegion, placeClientRegions } from "./client-regions.ts";
 import { type Box, freestOf, spotsAround } from "./free-space.ts";
+import { type ClientRegion, type PlacedRegion, placeClientRegions } from "./placed-regions.ts";
 import { type Extent, spreadApart } from "./spread-apart.ts";
-
-export interface PlacedDatacenter extends Point {
-  readonly datacenter: DatacenterId;
-  /** Identifies it within its region, such as `a`. */
-  readonly letter: string;
-}
-
-export interface PlacedRegion extends Point {
-  readonly region: Region;
-  /** The display name. */
-  readonly name: string;
-  /** Of the circle around its datacenters. */
-  readonly radius: number;
-  readonly datacenters: readonly PlacedDatacenter[];
-}
 
 /** Between two regions with datacenters. */
 export interface PlacedLink {
@@ -65,8 +49,8 @@ export function layoutMap(topology: Topology, size: MapSize): MapLayout {
   const worldSpots = topology.regions.map(({ region }) => places.get(region) ?? { x: 0, y: 0 });
   const view = viewOf(worldSpots, size, Math.max(...circles));
   const inPixels = ({ x, y }: Point): Point => ({ x: x * view.scale + view.x, y: y * view.scale + view.y });
-  const things = worldSpots.map((spot, i) => ({ ...inPixels(spot), extent: extentOf(circles[i] ?? 0) }));
-  const spots = spreadApart(things, size);
+  const markers = worldSpots.map((spot, i) => ({ ...inPixels(spot), extent: extentOf(circles[i] ?? 0) }));
+  const spots = spreadApart(markers, size);
   const regions = topology.regions.map(({ region, datacenters }, i): PlacedRegion => {
     const spot = spots[i] ?? { x: 0, y: 0 };
     const around = ringAround(spot, { count: datacenters.length, radius: rings[i] ?? 0 });

@@ -1,23 +1,64 @@
 // The map: replicas, links and messages in flight.
-import { regionClass } from "@kvorum/drawing";
+import { Land, regionClass } from "@kvorum/drawing";
 import type { Topology } from "@kvorum/wan";
 import type { ComponentChildren } from "preact";
-import { useMemo, useRef, useState } from "preact/hooks";
-import type { Scene } from "../../protocol/scene.ts";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { Role, Scene } from "../../protocol/scene.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
 import type { Model } from "../model.ts";
 import { FlowCanvas } from "./flow-canvas.tsx";
 import { FlowCounts } from "./flow-counts.tsx";
-import { type FlowStyle, HIDDEN_AT_FIRST, hiddenKinds } from "./flow-kinds.ts";
-import { MapBackground } from "./map-background.tsx";
-import { layoutMap } from "./map-layout.ts";
-import { MapLegend } from "./map-legend.tsx";
+import { FLOW_STYLES, type FlowStyle, HIDDEN_AT_FIRST, hiddenKinds } from "./flow-kinds.ts";
+import { layoutMap, type MapLayout, type PlacedLink } from "./map-layout.ts";
 import { MapPaths } from "./map-paths.tsx";
 import { MapPlaces } from "./map-places.tsx";
 import "./map.css";
-import { useMedia } from "../hooks/use-media.ts";
 import { useSize } from "../hooks/use-size.ts";
+import { ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
+import { DatacenterMark } from "./datacenter-mark.tsx";
+import { linkStateOf } from "./link-state.ts";
 import { PlaceTable } from "./place-table.tsx";
+
+const PARTS: readonly Role[] = ["leader", "voter", "relay", "learner"];
+
+interface MapLegendProps {
+  /** Whether there are regions without datacenters. */
+  readonly hasClientRegions: boolean;
+  readonly hidden: ReadonlySet<FlowStyle>;
+  readonly onToggle: (flowStyle: FlowStyle) => void;
+}
+
+/** The map's legend, with a toggle for each message kind. */
+function MapLegend({ hasClientRegions, hidden, onToggle }: MapLegendProps) {
+  return (
+    <>
+      <ul aria-label="Datacenters">
+        {PARTS.map((part) => (
+          <li key={part} title={ROLE_HINTS[part]}>
+            <DatacenterMark part={part} state="up" letter="" />
+            {ROLE_LABELS[part]}
+          </li>
+        ))}
+        {hasClientRegions ? (
+          <li title="A region without datacenters: its clients ask the nearest one">
+            <span class="map-client-region-key" />
+            region of clients
+          </li>
+        ) : null}
+      </ul>
+      <fieldset>
+        <legend class="unseen">Messages that the map shows</legend>
+        {FLOW_STYLES.map((flowStyle) => (
+          <label key={flowStyle.name} title={flowStyle.hint}>
+            <input type="checkbox" checked={!hidden.has(flowStyle)} onChange={() => onToggle(flowStyle)} />
+            <span class="map-sample" style={{ background: `var(${flowStyle.color})` }} />
+            {flowStyle.name}
+          </label>
+        ))}
+      </fieldset>
+    </>
+  );
+}
 
 interface MapPanelProps {
   readonly model: Model;
@@ -40,8 +81,8 @@ export function MapPanel({ model, topology, scene, openMenu, children }: MapPane
   const isStill = useMedia("(prefers-reduced-motion: reduce)");
   const layout = useMemo(() => layoutMap(topology, size ?? SIZE_FIRST), [topology, size]);
   const seriesOf = useMemo(() => regionColors(topology), [topology]);
-  const toggle = (look: FlowStyle): void =>
-    setHidden(new Set(hidden.has(look) ? [...hidden].filter((one) => one !== look) : [...hidden, look]));
+  const toggle = (flowStyle: FlowStyle): void =>
+    setHidden(new Set(hidden.has(flowStyle) ? [...hidden].filter((one) => one !== flowStyle) : [...hidden, flowStyle]));
   return (
     <section class="map" aria-label="Map of the cluster">
       <div class="map-stage">
@@ -80,4 +121,66 @@ export function MapPanel({ model, topology, scene, openMenu, children }: MapPane
 function regionColors({ regions, clientRegions }: Topology): (region: string) => string {
   const all = [...regions, ...clientRegions.map((region) => ({ region, datacenters: [] }))];
   return (region) => regionClass(all, region);
+}
+
+/** Tracks a media query, such as prefers-reduced-motion. */
+function useMedia(query: string): boolean {
+  const [matches, setMatches] = useState(() => matchMedia(query).matches);
+  useEffect(() => {
+    const media = matchMedia(query);
+    const hear = (): void => setMatches(media.matches);
+    media.addEventListener("change", hear);
+    return () => media.removeEventListener("change", hear);
+  }, [query]);
+  return matches;
+}
+
+interface MapGroundProps {
+  readonly layout: MapLayout;
+  readonly topology: Topology;
+  readonly scene: Scene;
+  readonly seriesOf: (region: string) => string;
+}
+
+/** The static layer of the map: land, links and a circle for each region. */
+function MapBackground({ layout, topology, scene, seriesOf }: MapGroundProps) {
+  const { width, height, view, regions } = layout;
+  // A region without a geographic position has no display name other than its id.
+  const isInWorld = regions.some(({ region, name }) => name !== region);
+  return (
+    <svg class="map-ground" viewBox={`0 0 ${width} ${height}`} aria-hidden="true">
+      <g transform={`translate(${view.x} ${view.y}) scale(${view.scale})`}>{isInWorld ? <Land /> : null}</g>
+      {layout.links.map((link) => (
+        <Line key={`${link.a.region} ${link.b.region}`} link={link} topology={topology} scene={scene} />
+      ))}
+      {regions.map(({ region, x, y, radius }) => (
+        <g key={region} class={seriesOf(region)}>
+          <circle class="map-region" cx={x} cy={y} r={radius} />
+          <circle class="map-people" cx={x} cy={y} r="2.5" />
+        </g>
+      ))}
+    </svg>
+  );
+}
+
+interface LineProps {
+  readonly link: PlacedLink;
+  readonly topology: Topology;
+  readonly scene: Scene;
+}
+
+function Line({ link, topology, scene }: LineProps) {
+  const { cut, rttMs, lossPercent, bytesPerSecond, isPartly } = linkStateOf(scene.links, topology, {
+    a: link.a.region,
+    b: link.b.region,
+  });
+  const classes = [
+    "map-link",
+    cut === "no" ? "" : "map-cut",
+    rttMs === null ? "" : "map-slow",
+    lossPercent === null ? "" : "map-lossy",
+    bytesPerSecond === null ? "" : "map-narrow",
+    isPartly ? "map-partly" : "",
+  ];
+  return <path class={classes.filter((name) => name !== "").join(" ")} d={link.arc.path} />;
 }

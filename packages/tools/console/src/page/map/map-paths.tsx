@@ -7,11 +7,11 @@ import { latestPaths, type OperationPath, showLegs } from "./latest-paths.ts";
 import type { MapLayout } from "./map-layout.ts";
 
 export function MapPaths({ model, layout }: { readonly model: Model; readonly layout: MapLayout }) {
-  const journeys = useMemo(() => computed(() => latestPaths(model.records.value)), [model]).value;
+  const operationPaths = useMemo(() => computed(() => latestPaths(model.records.value)), [model]).value;
   return (
     <svg class="map-way" viewBox={`0 0 ${layout.width} ${layout.height}`} aria-hidden="true">
-      {journeys.map((journey) => (
-        <Path key={journey.id} journey={journey} layout={layout} />
+      {operationPaths.map((operationPath) => (
+        <Path key={operationPath.id} operationPath={operationPath} layout={layout} />
       ))}
     </svg>
   );
@@ -20,8 +20,8 @@ export function MapPaths({ model, layout }: { readonly model: Model; readonly la
 /** Offsets, since both clients may be in one region. */
 const CLIENT_ASIDE_PX: Readonly<Record<ClientName, number>> = { a: -5, b: 5 };
 
-function Path({ journey, layout }: { readonly journey: OperationPath; readonly layout: MapLayout }) {
-  const shown = useMemo(() => showLegs(journey.legs, layout), [journey.id, layout]);
+function Path({ operationPath, layout }: { readonly operationPath: OperationPath; readonly layout: MapLayout }) {
+  const shown = useMemo(() => showLegs(operationPath.legs, layout), [operationPath.id, layout]);
   const start = shown[0]?.arc.pointAt(0);
   return (
     <g>
@@ -47,10 +47,10 @@ function Path({ journey, layout }: { readonly journey: OperationPath; readonly l
         ),
       )}
       {start === undefined ? null : (
-        <g transform={`translate(${start.x + CLIENT_ASIDE_PX[journey.client]} ${start.y})`}>
+        <g transform={`translate(${start.x + CLIENT_ASIDE_PX[operationPath.client]} ${start.y})`}>
           <circle r="7" />
           <text class="map-client" y="4" text-anchor="middle">
-            {journey.client.toUpperCase()}
+            {operationPath.client.toUpperCase()}
           </text>
         </g>
       )}

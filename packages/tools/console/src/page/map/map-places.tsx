@@ -1,15 +1,17 @@
 // Everything on the map that can be clicked: datacenters, names of regions, and the labels of links. Each opens its menu.
+
+import { formatRoughMs } from "@kvorum/base";
 import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import { useMemo } from "preact/hooks";
 import type { Scene } from "../../protocol/scene.ts";
 import type { Target } from "../faults/fault-menu.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
-import { behindOf, durationText, ROLE_LABELS, STATE_LABELS } from "../labels/place-labels.ts";
-import type { ClientRegion } from "./client-regions.ts";
+import { behindOf, ROLE_LABELS, STATE_LABELS } from "../labels/place-labels.ts";
 import { DatacenterMark } from "./datacenter-mark.tsx";
 import { describeLinkState, linkStateOf } from "./link-state.ts";
-import type { MapLayout, PlacedDatacenter, PlacedLink, PlacedRegion } from "./map-layout.ts";
+import type { MapLayout, PlacedLink } from "./map-layout.ts";
 import { describeConditions, linkFaultAt } from "./place-faults.ts";
+import type { ClientRegion, PlacedDatacenter, PlacedRegion } from "./placed-regions.ts";
 
 interface MapPlacesProps {
   readonly layout: MapLayout;
@@ -112,11 +114,11 @@ function ClientRegionButton({
   openMenu,
 }: ClientRegionButtonProps) {
   const isCut = linkFaultAt(scene, region) === "cut";
-  const looks = ["map-client-region", `map-${side}`, isNamed ? "map-named" : "", isCut ? "map-unreached" : ""];
+  const classes = ["map-client-region", `map-${side}`, isNamed ? "map-named" : "", isCut ? "map-unreached" : ""];
   return (
     <button
       type="button"
-      class={looks.filter((look) => look !== "").join(" ")}
+      class={classes.filter((name) => name !== "").join(" ")}
       style={{ left: `${x}px`, top: `${y}px` }}
       aria-label={`${name}, clients only${isCut ? ", cut off" : ""}`}
       aria-haspopup="dialog"
@@ -137,10 +139,10 @@ interface LinkButtonProps {
 }
 
 function LinkButton({ link: { a, b, label }, rttMs, topology, scene, openMenu }: LinkButtonProps) {
-  const words = describeLinkState(linkStateOf(scene.links, topology, { a: a.region, b: b.region }), { a, b });
-  const description = words === "" ? (rttMs === null ? "link" : durationText(rttMs)) : words;
-  const look =
-    words !== ""
+  const faults = describeLinkState(linkStateOf(scene.links, topology, { a: a.region, b: b.region }), { a, b });
+  const description = faults === "" ? (rttMs === null ? "link" : formatRoughMs(rttMs)) : faults;
+  const stateClass =
+    faults !== ""
       ? " map-changed"
       : a.region === scene.primaryRegion || b.region === scene.primaryRegion
         ? ""
@@ -148,9 +150,9 @@ function LinkButton({ link: { a, b, label }, rttMs, topology, scene, openMenu }:
   return (
     <button
       type="button"
-      class={`map-middle${look}`}
+      class={`map-middle${stateClass}`}
       style={{ left: `${label.x}px`, top: `${label.y}px` }}
-      aria-label={`Link ${a.name} – ${b.name}: ${words === "" ? `round trip ${description}` : description}`}
+      aria-label={`Link ${a.name} – ${b.name}: ${faults === "" ? `round trip ${description}` : description}`}
       aria-haspopup="dialog"
       onClick={({ currentTarget }) => openMenu({ kind: "link", a: a.region, b: b.region }, currentTarget)}
     >

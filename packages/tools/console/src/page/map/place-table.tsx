@@ -1,8 +1,10 @@
 // The map as a table: always present for screen readers, and visible on request.
+
+import { formatCount, formatRoughMs } from "@kvorum/base";
 import { placeOf, type Topology } from "@kvorum/wan";
 import type { Scene } from "../../protocol/scene.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
-import { durationText, ROLE_LABELS } from "../labels/place-labels.ts";
+import { ROLE_LABELS } from "../labels/place-labels.ts";
 import { describeLinkState, linkStateOf } from "./link-state.ts";
 import type { MapLayout } from "./map-layout.ts";
 import { describeConditions } from "./place-faults.ts";
@@ -87,9 +89,8 @@ function behindText(ageMs: number | null, lagEntries: number | null): string {
   if (ageMs === null && lagEntries === null) {
     return "unknown";
   }
-  const entries =
-    lagEntries === null || lagEntries === 0 ? [] : [`${lagEntries} ${lagEntries === 1 ? "entry" : "entries"}`];
-  return [...(ageMs === null ? [] : [durationText(ageMs)]), ...entries].join(", ") || "nothing";
+  const entries = lagEntries === null || lagEntries === 0 ? [] : [formatCount(lagEntries, "entry", "entries")];
+  return [...(ageMs === null ? [] : [formatRoughMs(ageMs)]), ...entries].join(", ") || "nothing";
 }
 
 interface NameProps {

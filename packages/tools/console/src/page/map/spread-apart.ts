@@ -18,14 +18,14 @@ const ROUNDS_MAX = 200;
 
 /** Returns the positions in input order. */
 export function spreadApart(
-  things: readonly Marker[],
+  markers: readonly Marker[],
   frame: { readonly width: number; readonly height: number },
 ): readonly Point[] {
-  const spots = things.map((thing) => inside(thing, thing.extent, frame));
+  const spots = markers.map((thing) => inside(thing, thing.extent, frame));
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     let isSettled = true;
-    for (const [i, a] of things.entries()) {
-      for (const [j, b] of things.entries()) {
+    for (const [i, a] of markers.entries()) {
+      for (const [j, b] of markers.entries()) {
         const [one, other] = [spots[i], spots[j]];
         const push =
           j <= i || one === undefined || other === undefined ? null : pushBetween(one, a.extent, other, b.extent);

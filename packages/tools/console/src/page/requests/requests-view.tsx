@@ -1,7 +1,9 @@
 // The Requests view: the profile of the application that `kvorum dev` runs.
+
+import { formatMs } from "@kvorum/base";
 import {
   FindingList,
-  formatMs,
+  RaceFindings,
   type RegionColors,
   RegionLabel,
   RequestLine,
@@ -13,8 +15,6 @@ import type { ProfileOverview, RequestOverview } from "../../protocol/api.ts";
 import type { ApiClient } from "../api/api-client.ts";
 import { type QueryContext, useQuery } from "../api/use-query.ts";
 import { Alert, Pane } from "../shell/pane.tsx";
-import { filterRequests, type RequestFilter } from "./filter-requests.ts";
-import { RacesPane } from "./races-pane.tsx";
 
 export function RequestsView({ context, colors: clusterColors }: RegionColors & { readonly context: QueryContext }) {
   const { data: profile, error } = useQuery(context, "getProfile", {});
@@ -148,5 +148,65 @@ function WaterfallPane({ api, request, colors }: PanesProps & { readonly request
       {data === null && <p class="empty">The calls of this request were discarded to make space for newer ones.</p>}
       {data && <Waterfall request={data} />}
     </Pane>
+  );
+}
+
+export interface RequestFilter {
+  /** Every word must occur in the name, route, region, status or a finding's source lines. Ignores case. */
+  readonly text: string;
+  /** Exactly this route; null: any. */
+  readonly route: string | null;
+}
+
+/** The filter of the request list. */
+function filterRequests(requests: readonly RequestOverview[], filter: RequestFilter): RequestOverview[] {
+  const words = filter.text.toLowerCase().split(/\s+/);
+  return requests.filter(({ name, route, region, status, failed, findings }) => {
+    const fields = [name, route, region, status, failed ? "error" : "", ...findings.flatMap(({ frames }) => frames)];
+    const text = fields.join(" ").toLowerCase();
+    return (filter.route === null || filter.route === route) && words.every((word) => text.includes(word));
+  });
+}
+
+/** Starts a search for races in the requests so far, and shows its result. */
+function RacesPane({ context }: { readonly context: QueryContext }) {
+  const [revision, setRevision] = useState(0);
+  const [startError, setStartError] = useState<string>();
+  const [isHidden, hide] = useState(false);
+  const { data: search } = useQuery({ ...context, revision }, "getRaces", {});
+  if (!search) {
+    return null;
+  }
+  const start = async (): Promise<void> => {
+    hide(false);
+    setStartError(
+      await context.api.call("findRaces", {}).then(
+        () => undefined,
+        (error: Error) => error.message,
+      ),
+    );
+    setRevision(revision + 1);
+  };
+  const header = (
+    <>
+      <button type="button" disabled={search.kind === "running"} onClick={start}>
+        Find races
+      </button>
+      <span class="muted">
+        {search.kind === "running" ? search.step : "replays these requests in pairs, on a copy of their data"}
+      </span>
+      {search.kind === "done" && (
+        <button type="button" class="push-right" onClick={() => hide(!isHidden)}>
+          {isHidden ? "Show result" : "Hide result"}
+        </button>
+      )}
+    </>
+  );
+  return (
+    <div class="pane-grid requests-races">
+      <Pane name="Races" header={header} error={search.kind === "failed" ? search.message : startError}>
+        {search.kind === "done" && !isHidden && <RaceFindings view={search.view} />}
+      </Pane>
+    </div>
   );
 }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { aboutScenario } from "./about-scenario.ts";
 
-const FOLDER = join(import.meta.dirname, "../../../../../../scenarios");
+const DIRECTORY = join(import.meta.dirname, "../../../../../../scenarios");
 
 test("scenario: its title, description and points are read from the file as written", () => {
   const yaml = `# yaml-language-server: $schema=./schema.json
@@ -30,8 +30,8 @@ regionLease: 2s
 });
 
 test("library: every scenario has a name, a title and a description", () => {
-  const files = readdirSync(FOLDER).filter((name) => name.endsWith(".yaml"));
-  const abouts = files.map((file) => aboutScenario(readFileSync(join(FOLDER, file), "utf8")));
+  const files = readdirSync(DIRECTORY).filter((name) => name.endsWith(".yaml"));
+  const abouts = files.map((file) => aboutScenario(readFileSync(join(DIRECTORY, file), "utf8")));
   expect(abouts.map(({ name }) => `${name}.yaml`)).toEqual(files);
   expect(abouts.filter(({ title, description }) => title === "" || description === "")).toEqual([]);
 });

@@ -1,6 +1,6 @@
 // A scenario run: start and stop, progress, and the result of each expectation.
 
-import { formatCount } from "@kvorum/drawing";
+import { formatCount } from "@kvorum/base";
 import type { Check, RunStep } from "@kvorum/scenario";
 import { checkTitle } from "@kvorum/scenario/check-title";
 import type { SceneRun } from "../../protocol/scene.ts";

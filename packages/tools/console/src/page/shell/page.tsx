@@ -7,15 +7,16 @@ import { FaultCard } from "../faults/fault-card.tsx";
 import { FaultList } from "../faults/fault-list.tsx";
 import type { Target } from "../faults/fault-menu.ts";
 import "../faults/faults.css";
+import { formatRoughMs } from "@kvorum/base";
 import { headlineOf } from "../labels/place-labels.ts";
 import { MapPanel } from "../map/map-panel.tsx";
-import { startingScene } from "../map/starting-scene.ts";
 import type { Model } from "../model.ts";
 import { TimelinePanel } from "../timeline/timeline-panel.tsx";
 import "./controls.css";
 import "./shell.css";
+import type { Topology } from "@kvorum/wan";
+import type { Scene } from "../../protocol/scene.ts";
 import { useSize } from "../hooks/use-size.ts";
-import { Notices } from "./notices.tsx";
 import { SideTabs } from "./side-tabs.tsx";
 
 /** The playground has only this view. */
@@ -98,5 +99,59 @@ export function ClusterView({ model }: { readonly model: Model }) {
         />
       )}
     </>
+  );
+}
+
+/** A placeholder scene from the topology, shown while the cluster starts. */
+function startingScene({ primaryRegion, regions }: Topology): Scene {
+  const unknown = { lagEntries: null, ageMs: null } as const;
+  return {
+    atMs: 0,
+    leader: null,
+    term: 0,
+    epoch: 0,
+    primaryRegion,
+    datacenters: regions.flatMap(({ region, datacenters }) =>
+      datacenters.map((datacenter) => ({
+        datacenter,
+        region,
+        part: region === primaryRegion ? "voter" : "learner",
+        state: "up",
+        flushMs: null,
+        ...unknown,
+      })),
+    ),
+    regions: regions.map(({ region }) => ({ region, ...unknown })),
+    links: [],
+    watched: null,
+    run: null,
+  };
+}
+
+/** Status messages: the progress of a replay, or why something could not be shown. */
+function Notices({ model }: { readonly model: Model }) {
+  const [time, notice] = [model.time.value, model.notice.value];
+  return (
+    <div role="status" class="shell-notices">
+      {time?.way === undefined ? null : (
+        <p class="shell-way">
+          Replaying up to {formatRoughMs(time.way.toMs)}…
+          <progress max={time.way.toMs} value={time.way.atMs} aria-hidden="true" />
+        </p>
+      )}
+      {notice === null ? null : (
+        <p>
+          {notice}{" "}
+          <button
+            type="button"
+            onClick={() => {
+              model.notice.value = null;
+            }}
+          >
+            Dismiss
+          </button>
+        </p>
+      )}
+    </div>
   );
 }

@@ -2,7 +2,8 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
-import { formatDuration, formatTime } from "../clients/format.ts";
+import { formatRoughMs } from "@kvorum/base";
+import { formatTime } from "../clients/format.ts";
 import type { Curve, Curves } from "./curves.ts";
 import type { TimeRange } from "./time-range.ts";
 
@@ -82,7 +83,7 @@ function LineKey({ dash }: Pick<Curve, "dash">) {
 
 function latestOf({ valuesMs }: Curve): string {
   const latest = valuesMs.findLast((value) => value !== null);
-  return latest === undefined || latest === null ? "" : formatDuration(latest);
+  return latest === undefined || latest === null ? "" : formatRoughMs(latest);
 }
 
 function tableOf({ atMs, curves }: Curves): uPlot.AlignedData {
@@ -117,7 +118,7 @@ function optionsFor(curves: readonly Curve[], { shown, colorOf, width }: Look): 
         incrs: AXIS_STEPS_MS,
         values: (_, all) => all.map((atMs) => formatTime(atMs).replace(/\.00$/, "")),
       },
-      { stroke: soft, grid, size: SCALE_WIDTH, ticks: { show: false }, values: (_, all) => all.map(formatDuration) },
+      { stroke: soft, grid, size: SCALE_WIDTH, ticks: { show: false }, values: (_, all) => all.map(formatRoughMs) },
     ],
     series: [
       {},

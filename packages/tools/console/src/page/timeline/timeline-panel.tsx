@@ -1,15 +1,16 @@
 // Charts and events on one time axis, with the playback controls in the playground.
+
+import { formatRoughMs } from "@kvorum/base";
 import { regionClass } from "@kvorum/drawing";
-import { useComputed, useSignal } from "@preact/signals";
-import { useMemo } from "preact/hooks";
-import { formatDuration, formatTime } from "../clients/format.ts";
+import { effect, type ReadonlySignal, useComputed, useSignal } from "@preact/signals";
+import { useEffect, useMemo } from "preact/hooks";
+import { formatTime } from "../clients/format.ts";
 import type { Model } from "../model.ts";
 import { Annotations } from "./annotations.tsx";
 import { ageCurves, type Curves, downsample, latencyCurves } from "./curves.ts";
 import { CurvesChart } from "./curves-chart.tsx";
 import { PlaybackControls } from "./playback-controls.tsx";
 import { reachOf, type TimeRange, timeRangeTo } from "./time-range.ts";
-import { useThrottled } from "./use-throttled.ts";
 import "./timeline.css";
 
 /** Numbers that change more often cannot be read. */
@@ -111,5 +112,27 @@ function CurvesTable({ title, curves: { atMs, curves } }: { readonly title: stri
 }
 
 function formatOptional(valueMs: number | null | undefined): string {
-  return valueMs === null || valueMs === undefined ? "–" : formatDuration(valueMs);
+  return valueMs === null || valueMs === undefined ? "–" : formatRoughMs(valueMs);
+}
+
+/** Throttles a signal to a rate that can be read. */
+function useThrottled<T>(source: ReadonlySignal<T>, everyMs: number): ReadonlySignal<T> {
+  const throttled = useSignal(source.peek());
+  useEffect(() => {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const take = (): void => {
+      timer = undefined;
+      throttled.value = source.peek();
+    };
+    const end = effect(() => {
+      if (source.value !== throttled.peek()) {
+        timer ??= setTimeout(take, everyMs);
+      }
+    });
+    return () => {
+      end();
+      clearTimeout(timer);
+    };
+  }, [source, throttled, everyMs]);
+  return throttled;
 }

@@ -1,10 +1,12 @@
 // The list of the clients' writes, and the trace of the selected one.
+
+import { formatRoughMs } from "@kvorum/base";
 import { type SpaceTime, SpaceTimeDiagram } from "@kvorum/drawing";
 import { placeOf, type Topology } from "@kvorum/wan";
 import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 import type { UserAction } from "../../protocol/user-action.ts";
-import { formatDuration, formatPlaces, formatTime } from "../clients/format.ts";
+import { formatPlaces, formatTime } from "../clients/format.ts";
 import type { Model } from "../model.ts";
 import { tracesOf, type WriteTrace } from "./write-traces.ts";
 import "./trace.css";
@@ -56,7 +58,7 @@ function WriteName({ record, spaceTime, isLost }: WriteTrace) {
       ? "being saved…"
       : ended.outcome.kind === "failed"
         ? "not saved"
-        : `saved in ${formatDuration(ended.atMs - atMs)}${isLost ? ", lost by a forced failover" : spaceTime === null ? ", still replicating…" : ""}`;
+        : `saved in ${formatRoughMs(ended.atMs - atMs)}${isLost ? ", lost by a forced failover" : spaceTime === null ? ", still replicating…" : ""}`;
   return (
     <>
       <strong>{nameOf(act)}</strong>

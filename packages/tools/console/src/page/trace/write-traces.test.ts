@@ -9,7 +9,7 @@ const WRITTEN: Outcome = { kind: "written", versionstamp: VERSIONSTAMP, datacent
 const WRITE: ActionRecord = { id: 1, atMs: 10, act: SET, ended: { atMs: 12, outcome: WRITTEN } };
 
 function published(atMs: number, title: string): Event {
-  return { kind: "story", id: 1, atMs, spaceTime: { title, sentence: "", places: [], steps: [], arrows: [] } };
+  return { kind: "trace", id: 1, atMs, spaceTime: { title, sentence: "", places: [], steps: [], arrows: [] } };
 }
 
 test("traces: of two traces of a write, the later one is used", () => {

@@ -27,11 +27,11 @@ export function tracesOf(records: readonly ActionRecord[], events: readonly Even
       // Another write has replaced a lost one in the log, so later traces belong to the replacement.
       const published = events.findLast(
         (event) =>
-          event.kind === "story" && event.id === record.id && event.atMs < (untilMs ?? Number.POSITIVE_INFINITY),
+          event.kind === "trace" && event.id === record.id && event.atMs < (untilMs ?? Number.POSITIVE_INFINITY),
       );
       return {
         record,
-        spaceTime: published?.kind === "story" ? published.spaceTime : null,
+        spaceTime: published?.kind === "trace" ? published.spaceTime : null,
         isLost: untilMs !== undefined,
       };
     });

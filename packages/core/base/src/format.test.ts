@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { formatCount, formatRoughMs } from "./format.ts";
+
+test("durations: two or three digits, in a readable unit", () => {
+  expect([0.04, 1.23, 9.97, 86.4, 999.6, 1_449, 99_999, 200_000].map(formatRoughMs)).toEqual([
+    "0 ms",
+    "1.2 ms",
+    "10 ms",
+    "86 ms",
+    "1 s",
+    "1.4 s",
+    "2 min",
+    "3 min",
+  ]);
+});
+
+test("counts: singular for one, plural for any other count", () => {
+  expect([0, 1, 1200].map((count) => formatCount(count, "key"))).toEqual(["0 keys", "1 key", "1,200 keys"]);
+  expect([1, 2].map((count) => formatCount(count, "entry", "entries"))).toEqual(["1 entry", "2 entries"]);
+});

@@ -1,0 +1,56 @@
+// Durations, sizes and counts for display. duration.ts has the syntax in which users write durations.
+
+/** A measurement: 0.42 ms, 3.1 ms, 121 ms, 12.3 s. */
+export function formatMs(durationMs: number): string {
+  if (durationMs >= 600_000) {
+    return durationMs >= 7_200_000
+      ? `${formatNumber(durationMs / 3_600_000)} h`
+      : `${formatNumber(durationMs / 60_000)} min`;
+  }
+  return durationMs >= 10_000 ? `${formatNumber(durationMs / 1_000)} s` : `${formatNumber(durationMs)} ms`;
+}
+
+/** A rounded duration, for sentences and labels: 1.2 ms, 86 ms, 1.4 s, 3 min. */
+export function formatRoughMs(durationMs: number): string {
+  if (durationMs < 999.5) {
+    return `${durationMs < 9.95 ? Number(durationMs.toFixed(1)) : Math.round(durationMs)} ms`;
+  }
+  return durationMs < 99_500
+    ? `${Number((durationMs / 1_000).toFixed(1))} s`
+    : `${Math.round(durationMs / 60_000)} min`;
+}
+
+/** Always in ms, so that the values of a column compare: 2.1 ms, 231 ms, 1400 ms. */
+export function formatLatency(durationMs: number): string {
+  return `${durationMs < 10 ? durationMs.toFixed(1) : Math.round(durationMs)} ms`;
+}
+
+/** A measured number with two or three digits: 0, 0.42, 3.1, 44.7, 121. */
+export function formatNumber(value: number): string {
+  const size = Math.abs(value);
+  if (size === 0 || size >= 100) {
+    return value.toFixed(0);
+  }
+  return value.toFixed(size >= 1 ? 1 : 2);
+}
+
+/** A size in decimal units: 512 B, 4.1 kB, 400 kB, 12.0 MB. */
+export function formatBytes(bytes: number): string {
+  const [unit, size] = bytes >= 1e9 ? ["GB", 1e9] : bytes >= 1e6 ? ["MB", 1e6] : ["kB", 1e3];
+  return bytes < 1e3 ? `${Math.round(bytes)} B` : `${formatNumber(bytes / size)} ${unit}`;
+}
+
+/** A share in percent: 0%, 0.4%, 12.3%. */
+export function formatPercent(part: number, whole: number): string {
+  return `${whole === 0 ? 0 : formatNumber((100 * part) / whole)}%`;
+}
+
+/** A count with its noun: 1 read, 2 reads, 1,200 reads. */
+export function formatCount(count: number, noun: string, plural = `${noun}s`): string {
+  return `${count.toLocaleString("en-US")} ${count === 1 ? noun : plural}`;
+}
+
+/** Time since the start of a run: 9.13 s. */
+export function formatMoment(atMs: number): string {
+  return atMs >= 600_000 ? formatMs(atMs) : `${(atMs / 1_000).toFixed(2)} s`;
+}

@@ -1,5 +1,0 @@
-// The root of the kvorum clone or installed package, from which scenarios and container files are located.
-import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
-
-export const KVORUM_FOLDER: string = resolve(fileURLToPath(new URL("../../../../../", import.meta.url)));

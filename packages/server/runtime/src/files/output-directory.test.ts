@@ -1,0 +1,33 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { requireOutputDirectory } from "./output-directory.ts";
+
+function createDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-output-directory-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+test("requireOutputDirectory: accepts an existing or creatable directory, and leaves nothing behind", () => {
+  const directory = createDirectory();
+  requireOutputDirectory(directory);
+  requireOutputDirectory(join(directory, "reports", "mine"));
+  expect(readdirSync(directory)).toEqual([]);
+});
+
+test("requireOutputDirectory: rejects a file, and a directory under a file, with the reason", () => {
+  const file = join(createDirectory(), "file");
+  writeFileSync(file, "");
+  for (const path of [file, join(file, "reports", "mine")]) {
+    expect(() => requireOutputDirectory(path)).toThrow(
+      expect.objectContaining({ code: "invalid_argument", cause: new Error(`${file} is not a directory`) }),
+    );
+  }
+});
+
+test("requireOutputDirectory: rejects an unwritable location, also for root", ({ skip }) => {
+  skip(process.platform !== "linux", "needs /proc");
+  expect(() => requireOutputDirectory("/proc/reports")).toThrow(expect.objectContaining({ code: "invalid_argument" }));
+});

@@ -1,0 +1,122 @@
+// One datacenter's data directory: its owner, its lock, and whether unflushed data can be trusted.
+//
+//   identity.json   the owning cluster and datacenter, written once, before anything else
+//   lock            the process that has it open (directory-lock.ts)
+//   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts), and newest-N (newest-file.ts)
+//   state.json …    the state and its checkpoint (state-directories.ts)
+//   ballast         space reserved for a full disk (disk/ballast.ts)
+//   protection-exemption   only in a directory of release 32358b2 (protection-exemption.ts)
+//   branches/       the LMDB environment of quarantined branches, once there is one
+
+import { existsSync } from "node:fs";
+import { access, constants, mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import { KvorumError } from "@kvorum/base";
+import { isThisBoot, syncDirectory } from "@kvorum/runtime/platform";
+import { Ballast } from "../disk/ballast.ts";
+import { diskErrorFrom } from "../disk/disk-error.ts";
+import { diskSpaceOf } from "../disk/volume.ts";
+import { BALLAST_STEP_BYTES } from "../limits.ts";
+import { isStateIntact } from "../lmdb/scrub.ts";
+import { type DirectoryEnd, findStateFiles, POINTER_FILE, StateDirectories } from "../lmdb/state-directories.ts";
+import { hasLog } from "../log-file/open-log.ts";
+import { checkIdentity, type DataIdentity, readIdentity, writeIdentity } from "./data-identity.ts";
+import { acquireDirectoryLock, type DirectoryLock } from "./directory-lock.ts";
+
+export interface DataDirectory {
+  readonly logDirectory: string;
+  readonly state: StateDirectories;
+  readonly branchDirectory: string;
+  /** Resolves once releases that predate the current log format would refuse to open the directory. */
+  readonly refuseEarlierReleases: () => Promise<void>;
+  /** Marks the directory as cleanly closed, for a process that exits with the state flushed. */
+  markClean(): void;
+  /** Releases the directory as cleanly closed, after the state was flushed. */
+  release(): Promise<void>;
+  /** Releases the directory in its original state, if its stores could not be opened or flushed. */
+  putBack(): Promise<void>;
+  /** Releases the directory with an untrusted state: the next open restores the checkpoint. */
+  distrust(): Promise<void>;
+}
+
+/**
+ * Creates the directory if needed, verifies its owner, and locks it.
+ * @throws KvorumError data_mismatch — it belongs to another cluster or datacenter, or has an unknown format
+ * @throws KvorumError data_corrupt — its files are damaged or missing
+ * @throws KvorumError data_locked — another live process has it open, in this container or another one
+ * @throws KvorumError disk_full, disk_failed — it cannot be created, read or written
+ */
+export async function openDataDirectory(directory: string, identity: DataIdentity): Promise<DataDirectory> {
+  try {
+    await mkdir(directory, { recursive: true });
+    await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
+    await checkIdentity(directory, identity);
+    if (diskSpaceOf(directory).freeBytes < BALLAST_STEP_BYTES / 2) {
+      new Ballast(directory).release(BALLAST_STEP_BYTES);
+    }
+    const lock = await acquireDirectoryLock(directory);
+    try {
+      return await prepareDirectory(directory, identity, lock);
+    } catch (error) {
+      await lock.putBack().finally(lock.release);
+      throw error;
+    }
+  } catch (error) {
+    throw diskErrorFrom(error, { attempt: "open the data directory", directory });
+  }
+}
+
+async function prepareDirectory(
+  directory: string,
+  identity: DataIdentity,
+  lock: DirectoryLock,
+): Promise<DataDirectory> {
+  // Check again under the lock: another process may have created the directory meanwhile.
+  await checkIdentity(directory, identity);
+  if ((await readIdentity(directory)) === undefined) {
+    await writeIdentity(directory, identity);
+  }
+  const logDirectory = join(directory, "log");
+  await checkNoFileMissing(directory, logDirectory);
+  const state = await StateDirectories.open(directory, lastEndOf(lock), isStateIntact);
+  await syncDirectory(directory);
+  return {
+    logDirectory,
+    state,
+    branchDirectory: join(directory, "branches"),
+    refuseEarlierReleases: () => writeIdentity(directory, identity),
+    markClean: lock.markClean,
+    release: () => Promise.resolve().then(lock.markClean).finally(lock.release),
+    putBack: () => lock.putBack().finally(lock.release),
+    distrust: () => lock.distrust().finally(lock.release),
+  };
+}
+
+function lastEndOf({ abandonedBy }: DirectoryLock): DirectoryEnd {
+  if (abandonedBy === undefined) {
+    return "closed";
+  }
+  return isThisBoot(abandonedBy.bootId) ? "killed" : "unknown";
+}
+
+/**
+ * Detects a data directory that has lost files, for example to a cleanup or a copy that leaves out `*.log`. Opening it
+ * would take the missing part for a new one, and discard the rest.
+ * The log is durable before any state has a file, and state.json before any checkpoint. Does not modify the directory.
+ * @throws KvorumError data_corrupt
+ */
+async function checkNoFileMissing(directory: string, logDirectory: string): Promise<void> {
+  const kinds = await findStateFiles(directory);
+  if (kinds.length > 0 && !hasLog(logDirectory)) {
+    throw missing(directory, `the *.log files of ${logDirectory} are missing or empty`);
+  }
+  if (kinds.includes("checkpoint") && !existsSync(join(directory, POINTER_FILE))) {
+    throw missing(directory, `${POINTER_FILE} is missing`);
+  }
+}
+
+function missing(directory: string, found: string): KvorumError {
+  return new KvorumError("data_corrupt", `${directory} has a state, but ${found}; it was left unchanged`, {
+    remedy: "put the missing files back; otherwise wipe this datacenter, or restore a backup",
+  });
+}

@@ -1,0 +1,118 @@
+// One process per data directory. The kernel lock (kernel-lock.ts) excludes others. The file `lock` records which
+// process has the directory open, and in which boot. If it still exists at the next start, the last shutdown was
+// unclean.
+import { rmSync } from "node:fs";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { isError, KvorumError } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
+import { isRunning, NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
+import { LOCK_POLL_INTERVAL_MS, LOCK_WAIT_MS } from "../limits.ts";
+import { findLockHolder, tryKernelLock } from "./kernel-lock.ts";
+
+export interface DirectoryLock {
+  /** The previous holder, if it shut down uncleanly. */
+  readonly abandonedBy: ProcessIdentity | undefined;
+  /** Records a clean shutdown. Precondition: the state is flushed and will not change. */
+  markClean(): void;
+  /** Restores the original record, so that an unclean shutdown is still detected. */
+  putBack(): Promise<void>;
+  /** Records an unknown boot, so that the next holder does not trust unflushed data. */
+  distrust(): Promise<void>;
+  release(): Promise<void>;
+}
+
+/** Waits up to LOCK_WAIT_MS for the holder to end. @throws KvorumError data_locked */
+export async function acquireDirectoryLock(directory: string): Promise<DirectoryLock> {
+  const path = join(directory, "lock");
+  const release = await waitForKernelLock(directory, path);
+  // Read after the attempt: the previous holder may have ended, or a contender may have won, in the meantime.
+  const abandonedBy = await readMark(path);
+  if (release === null) {
+    throw lockedBy(path, abandonedBy);
+  }
+  const write = (mark: ProcessIdentity): Promise<void> => writeFile(path, JSON.stringify(mark));
+  const markClean = (): void => rmSync(path, { force: true });
+  try {
+    await write({ ...ownProcessIdentity(), hasKernelLock: true });
+  } catch (error) {
+    await release();
+    throw error;
+  }
+  return {
+    abandonedBy,
+    markClean,
+    putBack: async () => (abandonedBy === undefined ? markClean() : await write(abandonedBy)),
+    distrust: () => write({ pid: NO_PROCESS, startTicks: null, bootId: null }),
+    release,
+  };
+}
+
+/** Does not acquire the lock. @throws KvorumError data_locked */
+export async function assertNotLocked(directory: string): Promise<void> {
+  const path = join(directory, "lock");
+  const mark = await readMark(path);
+  if (mark !== undefined && isRunning(mark) && (isCertainlyHeld(mark) || findLockHolder(directory) !== undefined)) {
+    throw lockedBy(path, mark);
+  }
+}
+
+async function waitForKernelLock(directory: string, markPath: string): ReturnType<typeof tryKernelLock> {
+  const deadlineMs = realTime.nowMs() + LOCK_WAIT_MS;
+  for (;;) {
+    const mark = await readMark(markPath);
+    const release = mark !== undefined && isCertainlyHeld(mark) ? null : await tryKernelLock(directory);
+    if (release !== null || realTime.nowMs() >= deadlineMs) {
+      return release;
+    }
+    await new Promise((resolve) => realTime.setTimeout(resolve, LOCK_POLL_INTERVAL_MS));
+  }
+}
+
+/** Without a start time the pid may have been reused, and the kernel lock decides. A process of 32358b2 holds none. */
+function isCertainlyHeld(mark: ProcessIdentity): boolean {
+  return isRunning(mark) && (mark.startTicks !== null || mark.hasKernelLock !== true);
+}
+
+async function readMark(path: string): Promise<ProcessIdentity | undefined> {
+  try {
+    return parseMark(await readFile(path, "utf8"));
+  } catch (error) {
+    if (isError(error) && "code" in error && error.code === "ENOENT") {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** A malformed mark was torn by a crash, and counts as a dead process. */
+function parseMark(text: string): ProcessIdentity {
+  const gone: ProcessIdentity = { pid: NO_PROCESS, startTicks: null, bootId: null };
+  try {
+    const fields: unknown = JSON.parse(text);
+    return isMark(fields) ? fields : gone;
+  } catch {
+    return gone;
+  }
+}
+
+function isMark(fields: unknown): fields is ProcessIdentity {
+  return (
+    typeof fields === "object" &&
+    fields !== null &&
+    "pid" in fields &&
+    typeof fields.pid === "number" &&
+    "startTicks" in fields &&
+    (fields.startTicks === null || typeof fields.startTicks === "string") &&
+    "bootId" in fields &&
+    (fields.bootId === null || typeof fields.bootId === "string")
+  );
+}
+
+function lockedBy(path: string, mark: ProcessIdentity | undefined): KvorumError {
+  return mark !== undefined && isRunning(mark)
+    ? new KvorumError("data_locked", `${path} is held by the running process ${mark.pid}`, {
+        details: { pid: mark.pid },
+      })
+    : new KvorumError("data_locked", `${path} is held by a process of another container`);
+}

@@ -1,0 +1,80 @@
+// Translation to and from peer protocol versions 1 and 2. Replicas use only the current messages; the codecs read all versions.
+
+import type { Operation } from "@kvorum/kv";
+import type { PeerHeartbeat, PeerMessage } from "@kvorum/replica";
+import { EMPTY_HEARTBEAT } from "./control-codec.ts";
+
+/** Version 1 sends an inquiry about a forwarded operation as a ping whose id is the request id plus this. */
+const INQUIRY_PING_ID_MIN = 2 ** 40;
+/** Version 1 reports a full disk as a ping with this id. */
+const DISK_FULL_PING_ID = 2 ** 47;
+
+/** Messages with the same effect, all of which a version 1 peer can decode. */
+export function toVersion1(message: PeerMessage): readonly PeerMessage[] {
+  switch (message.kind) {
+    case "raft": {
+      const { commits, ...raft } = message;
+      return commits === undefined ? [raft] : [{ kind: "commit_times", ...commits }, raft];
+    }
+    case "heartbeat":
+      return splitHeartbeat(message);
+    case "ship_credit":
+      return [{ ...message, isIdle: false }];
+    case "forward_request": {
+      const { tokenId: _tokenId, ...operation } = message.operation;
+      return [{ ...message, operation }];
+    }
+    case "forward_inquiry":
+      return [{ kind: "ping", pingId: INQUIRY_PING_ID_MIN + message.requestId }];
+    case "forward_missing":
+      return [{ kind: "pong", pingId: INQUIRY_PING_ID_MIN + message.requestId }];
+    default:
+      return [message];
+  }
+}
+
+/** Applies to every stream: a current peer also sends version 1 until the negotiation completes. */
+export function fromVersion1(message: PeerMessage): PeerMessage {
+  if ((message.kind !== "ping" && message.kind !== "pong") || message.pingId < INQUIRY_PING_ID_MIN) {
+    return message;
+  }
+  if (message.kind === "ping" && message.pingId === DISK_FULL_PING_ID) {
+    return { ...EMPTY_HEARTBEAT, isDiskFull: true };
+  }
+  const requestId = message.pingId - INQUIRY_PING_ID_MIN;
+  return { kind: message.kind === "ping" ? "forward_inquiry" : "forward_missing", requestId };
+}
+
+function splitHeartbeat({ digest, announcement, isDiskFull }: PeerHeartbeat): readonly PeerMessage[] {
+  const messages: PeerMessage[] = [];
+  if (announcement !== null) {
+    messages.push({ kind: "epoch_notice", ...announcement });
+  }
+  if (digest !== null) {
+    messages.push({ ...EMPTY_HEARTBEAT, digest });
+  }
+  if (isDiskFull) {
+    messages.push({ kind: "ping", pingId: DISK_FULL_PING_ID });
+  }
+  return messages;
+}
+
+/** A forwarded write keeps the times of its client's clock, and a read returns no expiries. */
+export function toVersion2(message: PeerMessage): PeerMessage {
+  if (message.kind === "heartbeat") {
+    return { ...message, acceptsBatches: false };
+  }
+  return message.kind === "forward_request" ? { ...message, operation: withoutOptions(message.operation) } : message;
+}
+
+function withoutOptions(operation: Operation): Operation {
+  if (operation.kind === "commit") {
+    const { timesFromMs: _timesFromMs, ...commit } = operation;
+    return commit;
+  }
+  if (operation.kind === "read") {
+    const { withExpiry: _withExpiry, ...read } = operation;
+    return read;
+  }
+  return operation;
+}

@@ -1,8 +1,0 @@
-// Waiting between windows.
-
-/** Resolves after `durationMs`. */
-export function pause(durationMs: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, durationMs);
-  });
-}
