@@ -106,6 +106,11 @@ export class Replica implements Gateway {
     return this.#options.ports.branches;
   }
 
+  /** Such as a claim of an epoch, which continues when its caller has lost the connection. */
+  get hasOperatorRequests(): boolean {
+    return this.#parts.controls.isBusy;
+  }
+
   get status(): ReplicaStatus {
     const now = this.#clock.now();
     const { log } = this.#options.ports;

@@ -103,11 +103,12 @@ export async function recoverByForce(
   }
 }
 
-/** A node that is down may return with a promise or a later epoch, and a corrupt disk will be replaced. */
+/** A node that is down may return with a promise or a later epoch, a claim may still freeze nodes, and a corrupt disk will be replaced. */
 function isSettled({ replicas, datacenters }: SimControls): boolean {
   return (
     replicas.length === datacenters.filter(({ isLost }) => !isLost).length &&
     datacenters.every(({ isLost, isRotten }) => isLost || !isRotten) &&
+    !replicas.some(({ hasOperatorRequests }) => hasOperatorRequests) &&
     new Set(replicas.map(({ status }) => status.epoch)).size === 1 &&
     replicas.some(({ status }) => status.role === "leader")
   );
