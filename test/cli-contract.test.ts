@@ -132,7 +132,7 @@ test("leader and branch list: show the leader, its term, and no quarantined bran
   expect(await ask(workplace, "branch", "list")).toEqual({ branches: [] });
 });
 
-test("links: every ordered pair is measured, none faster than it is configured", async () => {
+test("links: every ordered pair is measured, none faster than it is configured", { tags: ["full"] }, async () => {
   interface LinksDocument {
     readonly wanEnabled: boolean;
     readonly links: readonly { from: string; to: string; configuredRttMs: number; measuredRttMs: number }[];

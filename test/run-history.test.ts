@@ -20,7 +20,7 @@ workloads:
     valueSizeBytes: 100
 `;
 
-test("run --history: every operation is in it, and the checkers find nothing wrong", async () => {
+test("run --history: every operation is in it, and the checkers find nothing wrong", { tags: ["full"] }, async () => {
   await using workplace = new Workplace();
   writeFileSync(join(workplace.directory, "recorded.yaml"), SCENARIO);
   const words = ["run", "recorded.yaml", "--out", "out", "--history", "history.ndjson"];

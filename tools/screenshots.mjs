@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
 import { fragmentOf } from "../packages/tools/console/src/playground/link.ts";
 import { servePlayground } from "../packages/tools/console/src/server/index.ts";
-import { findBrowser } from "./find-browser.mjs";
+import { findBrowser, howToGetBrowser } from "./find-browser.mjs";
 import { screenshotDev } from "./screenshot-dev.mjs";
 
 const directory = join(dirname(dirname(fileURLToPath(import.meta.url))), "docs", "images");

@@ -37,7 +37,9 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-test("the primary region dies: another takes over, and the old datacenters rejoin one at a time", async () => {
+test("the primary region dies: another takes over, and the old datacenters rejoin one at a time", {
+  tags: ["full"],
+}, async () => {
   const live = new LiveCluster(record);
   let failover: FailoverDocument | undefined;
   await underLoad("lost", async () => {

@@ -106,7 +106,9 @@ async function reportOf(command: Promise<string>, file: string): Promise<Report>
   return JSON.parse(readFileSync(file, "utf8")) as Report;
 }
 
-test("scenario: replication lag, measured from inside the networks, leaves its report in ./reports", async () => {
+test("scenario: replication lag, measured from inside the networks, leaves its report in ./reports", {
+  tags: ["full"],
+}, async () => {
   const out = join(ROOT, "reports", "replication-lag");
   rmSync(out, { recursive: true, force: true });
   const file = join(directory, "short.yaml");

@@ -10,7 +10,7 @@ import { withoutTimings } from "./support/without-timings.ts";
 const workplace = new Workplace();
 afterAll(() => workplace[Symbol.asyncDispose]());
 
-test("shards: merged from files or from piped logs, in any order, they equal one run", async () => {
+test("shards: merged from files or from piped logs, in any order, they equal one run", { tags: ["full"] }, async () => {
   const words = ["sim", "--seeds", "1..5", "--minutes", "0.05", "--json"];
   const expected = withoutTimings((await runInProcess(workplace, ...words)).stdout);
   let logs = "";

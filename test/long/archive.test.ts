@@ -41,6 +41,7 @@ const addressesOf = (up: UpDocument, region: string) =>
   up.datacenters.filter((one) => one.region === region).map(({ grpc }) => grpc);
 
 test("archive: restores from S3 equal the history, with the archiver and the leader killed and a forced failover", {
+  tags: ["full"],
   timeout: 400_000,
 }, async ({ skip }) => {
   skip(!HAS_S3_SERVER, "SeaweedFS is not installed: micromamba create -p DIR -c conda-forge seaweedfs");

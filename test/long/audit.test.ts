@@ -99,6 +99,7 @@ test("audit: an SDK program that reads back its write is reported with its line,
 
 test.each(["deno", "npm"] as const)(
   "audit: an unmodified program over KV Connect (%s) is checked like one of the SDK",
+  { tags: ["full"] },
   async (runtime) => {
     const { url = "", eventualUrl = "" } = cluster.kvConnect.north ?? {};
     await using program = new ClientProcess(runtime, {
@@ -126,7 +127,9 @@ test.each(["deno", "npm"] as const)(
   },
 );
 
-test("audit: a KV Connect program that writes in one region and reads in another is checked as one client, by name", async () => {
+test("audit: a KV Connect program that writes in one region and reads in another is checked as one client, by name", {
+  tags: ["full"],
+}, async () => {
   await workplace.json("audit", "start");
   const accessToken = `${cluster.accessToken}~shop`;
   const { url = "" } = cluster.kvConnect.east ?? {};

@@ -9,7 +9,9 @@ import { NodeProcess } from "../support/node-process.ts";
 
 const PROGRAM = join(import.meta.dirname, "../../packages/client/sdk/src/testing/computing-listener.ts");
 
-test("listenQueue: a handler that computes keeps its message for as long as its process lives, and no longer", async () => {
+test("listenQueue: a handler that computes keeps its message for as long as its process lives, and no longer", {
+  tags: ["full"],
+}, async () => {
   await using node = await NodeProcess.create();
   node.start();
   await node.untilServing();

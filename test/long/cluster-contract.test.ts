@@ -41,9 +41,10 @@ testCluster("other hosts", {
     return new LiveCluster(mustFindCluster(workplace.directory, file));
   },
   hasProcesses: false,
+  tags: ["full"],
 });
 
-testCluster("emulated cluster, real time", {
+testCluster("simulated cluster, real time", {
   open: () =>
     createSimCluster({
       topology: parseTopology(THREE_REGIONS, { fileName: "three-regions.yaml" }),

@@ -75,7 +75,9 @@ test("up: interrupted while it starts, it leaves nothing", async () => {
   expect(clusters.filter(({ cluster }) => cluster.startsWith(workplace.directory))).toEqual([]);
 });
 
-test("down --all: shows what it would end, and leaves a cluster alone whose `up` still runs", async () => {
+test("down --all: shows what it would end, and leaves a cluster alone whose `up` still runs", {
+  tags: ["full"],
+}, async () => {
   await using workplace = new Workplace();
   const up = workplace.start("up", "--topology", "local", "--json");
   const attached = JSON.parse(await firstLine(up)) as UpDocument;
@@ -94,7 +96,9 @@ test("down --all: shows what it would end, and leaves a cluster alone whose `up`
   expect(attached.datacenters.filter(({ pid }) => isAlive(pid))).toEqual([]);
 });
 
-test("up --data: resumes from an earlier cluster's data, and rejects another topology's", async () => {
+test("up --data: resumes from an earlier cluster's data, and rejects another topology's", {
+  tags: ["full"],
+}, async () => {
   await using workplace = new Workplace();
   const words = ["up", "--topology", "local", "--data", "kept", "--detach"];
   await workplace.json(...words);
@@ -142,7 +146,9 @@ test("run: an invalid scenario is rejected with line and column", async () => {
   expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/wrong\.yaml:8:20/)]);
 });
 
-test("links: with the WAN off it prints the network itself, also of a cluster that a file of addresses describes", async () => {
+test("links: with the WAN off it prints the network itself, also of a cluster that a file of addresses describes", {
+  tags: ["full"],
+}, async () => {
   await using workplace = new Workplace();
   const up = await workplace.json<UpDocument>("up", "--topology", "local", "--no-wan", "--detach");
   const datacenters = up.datacenters.map(({ datacenter, region, grpc, http }) => ({

@@ -25,7 +25,9 @@ function runProgram(directory: string, source: string) {
   return promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], { cwd: directory });
 }
 
-test("without /proc: a cluster pauses, resumes and stops gracefully, and a reused pid is not signalled", async () => {
+test("without /proc: a cluster pauses, resumes and stops gracefully, and a reused pid is not signalled", {
+  tags: ["full"],
+}, async () => {
   await using workplace = new Workplace();
   const { datacenters } = await workplace.json<UpDocument>("up", "--detach", "--topology", "local", "--data", "data");
   const pathOf = (datacenter: string, name: string) => join(workplace.directory, "data", datacenter, name);

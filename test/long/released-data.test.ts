@@ -70,6 +70,9 @@ const releases = readdirSync(RELEASES, { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
+/** The oldest release needs every migration. */
+const tagsOf = (release: string) => (release === "32358b2" ? [] : ["full"]);
+
 function fileOf(release: string, name: string): string {
   return join(RELEASES, release, name);
 }
@@ -101,9 +104,10 @@ async function expectRecords(workplace: Workplace, expected: Expected & Contents
 
 afterEach(() => void vi.useRealTimers());
 
-test.each(releases)(
-  "up --data: a cluster directory of %s has its records, epoch and branch, and accepts writes",
-  async (release) => {
+for (const release of releases) {
+  test(`up --data: a cluster directory of ${release} has its records, epoch and branch, and accepts writes`, {
+    tags: tagsOf(release),
+  }, async () => {
     await using workplace = new Workplace();
     const expected = expectedOf(release);
     unpack(release, "cluster.tgz", workplace.directory);
@@ -121,12 +125,13 @@ test.each(releases)(
     });
     await workplace.json("set", '["more"]', "1", "--database", "sessions");
     expect(await workplace.json("get", '["more"]', "--database", "sessions")).toMatchObject({ value: 1 });
-  },
-);
+  });
+}
 
-test.each(releases)(
-  "restore, import: a backup of %s starts a cluster, and its export imports into that",
-  async (release) => {
+for (const release of releases) {
+  test(`restore, import: a backup of ${release} starts a cluster, and its export imports into that`, {
+    tags: tagsOf(release),
+  }, async () => {
     await using workplace = new Workplace();
     const expected = expectedOf(release);
     await workplace.json("restore", fileOf(release, "cluster.backup"), "--data", "restored", "--topology", "local");
@@ -137,8 +142,8 @@ test.each(releases)(
     const imported = await entriesOf(workplace, "imported");
     const withoutVersionstamp = ({ key, value }: Entry) => ({ key, value });
     expect(imported.map(withoutVersionstamp)).toEqual(expected.entries.map(withoutVersionstamp));
-  },
-);
+  });
+}
 
 test.each(releases)(
   "openKv: an embedded store of %s has its records, and its expiries and delayed messages fire",

@@ -120,7 +120,7 @@ test("remote: a rejected token or certificate is not reported as an unreachable 
   expect(await printed("doctor", untrusting)).toMatch(/^exit 1.*✓ reachability.*✗ TLS.*not trusted/s);
 });
 
-test("remote: a token for one database allows data access and nothing else", async () => {
+test("remote: a token for one database allows data access and nothing else", { tags: ["full"] }, async () => {
   const shop = await fileFor("shop", "--database shop");
   for (const line of ["set [1] 7", "export shop.ndjson", "delete [1]", "import shop.ndjson"]) {
     await json(`${line} --database shop`, shop);

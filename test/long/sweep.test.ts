@@ -56,14 +56,14 @@ test("sweep: a grid marks the saturated points, in JSON, CSV and a heat map", as
   expect(written(workplace, "html")).not.toContain("<b>");
 });
 
-test("sweep: --find lands at bandwidth divided by bytes per write", async () => {
+test("sweep: --find lands at bandwidth divided by bytes per write", { tags: ["full"] }, async () => {
   await using workplace = createWorkplace();
   const { boundary } = await workplace.json<Sweep>("sweep", "pair", "--find", `${RATE}=2..20`, "--seeds", "1..1");
   expect(boundary).toMatchObject({ monotonic: true, value: expect.toSatisfy((rate: number) => rate > 9 && rate < 11) });
   expect(written(workplace, "html")).toContain(">saturated</text>");
 });
 
-test("sweep: --placement ranks the region of the clients first", async () => {
+test("sweep: --placement ranks the region of the clients first", { tags: ["full"] }, async () => {
   await using workplace = createWorkplace("east");
   const { stdout } = await workplace.run("sweep", "pair", "--placement");
   expect(stdout).toMatch(/^1\. east .*\n2\. west /m);

@@ -20,10 +20,10 @@ test("corpus: every seed passes every check, and all rare situations are covered
 });
 
 test("corpus: the first seeds pass every check", () => {
-  expect(sim<CorpusResult>("--seeds", "1..25")).toMatchObject({ failed: [], ok: true, runs: 25 });
+  expect(sim<CorpusResult>("--seeds", "1..16")).toMatchObject({ failed: [], ok: true, runs: 16 });
 });
 
-test("corpus: the result does not depend on the process or on the number of jobs", () => {
+test("corpus: the result does not depend on the process or on the number of jobs", { tags: ["full"] }, () => {
   const resultOf = (jobs: string) => ({ ...sim<CorpusResult>("--seeds", "1..4", "--jobs", jobs), wallMs: 0 });
   expect(resultOf("2")).toEqual({ ...resultOf("1"), runs: 4 });
 });

@@ -3,7 +3,7 @@ import { test } from "vitest";
 import { expectFluidQueue, expectReportToBeTrue } from "../support/generated-runs.ts";
 
 const SCENARIOS = 300;
-const ALWAYS_RUN = 10;
+const ALWAYS_RUN = 6;
 
 for (let seed = 3; seed <= SCENARIOS; seed++) {
   const tags = seed <= ALWAYS_RUN ? [] : ["full"];

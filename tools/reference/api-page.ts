@@ -50,12 +50,18 @@ export function apiPage(): string {
       const path = join(import.meta.dirname, "../../packages/kvorum/src", file);
       return [
         `## ${code(entryPoint)}`,
-        ...[...load(path).exports.keys()]
-          .sort()
-          .flatMap((name) => [`### ${name}`, `\`\`\`\`ts\n${declarationOf(path, name)}\n\`\`\`\``]),
+        ...[...load(path).exports.keys()].sort().flatMap((name) => [`### ${name}`, blockOf(declarationOf(path, name))]),
       ];
     }),
   ]);
+}
+
+/** A type that is derived from the scenario schema has no readable declaration. */
+function blockOf(declaration: string): string {
+  const [, summary] = /^\/\*\* (.*) \*\/\ntype \w+ = .*\bz\.(?:input|output)</.exec(declaration) ?? [];
+  return summary === undefined
+    ? `\`\`\`\`ts\n${declaration}\n\`\`\`\``
+    : `${summary} The type follows the fields of a [scenario file](scenario-file.md).`;
 }
 
 function parseModule(path: string): Module {

@@ -72,8 +72,8 @@ function errorsPage(): string {
   const sentence = (text: string): string => `${prose(capitalize(text))}.`;
   return page("Errors and exit codes", [
     "## Error codes",
-    "A `KvorumError` has a stable `code`; do not parse its message. *Retryable* means that the call had no effect and " +
-      "is safe to repeat. With `--json` a command prints `{ error: { code, message, remedy, retryable, details } }`.",
+    "A `KvorumError` has a stable `code`; do not parse its message. *Retryable* means that the call had no effect, and " +
+      "that a retry may succeed without anyone's intervention. With `--json` a command prints `{ error: { code, message, remedy, retryable, details } }`.",
     table(
       ["Code", "Cause", "Remedy", "Retryable", "Exit code"],
       Object.entries(ERROR_CODES).map(([name, { when, remedy, retryable, exitCode }]) => [
@@ -96,6 +96,10 @@ function errorsPage(): string {
         ["127", "`kvorum sim` only: a simulated node crashed."],
         ["128", "`kvorum sim` only: the cluster made no progress after all faults were healed."],
         ["129", "`kvorum sim` only: a guarantee was violated."],
+        [
+          "130",
+          "A second Ctrl-C ended the command before it had cleaned up, or Ctrl-C ended `kvorum dev` while a copy had no server.",
+        ],
       ],
     ),
   ]);

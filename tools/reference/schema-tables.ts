@@ -106,9 +106,16 @@ function fieldTable(schema: Schema, path: string, sections: Sections): string {
         code(name),
         linkedTypeText(field, path === "" ? name : `${path}.${name}`, sections),
         defaultText(schema, name),
-        prose(field.description ?? ""),
+        prose(mustDescribe(field, `${path}.${name}`)),
       ]),
   );
+}
+
+function mustDescribe({ description }: Schema, path: string): string {
+  if (description === undefined) {
+    throw new Error(`the field ${path} has no description: add .describe() to its schema`);
+  }
+  return description;
 }
 
 function linkedTypeText(schema: Schema, path: string, sections: Sections): string {

@@ -1,4 +1,4 @@
-// kvorum/testing: an emulated cluster inside a test, and the search for races.
+// kvorum/testing: a simulated cluster inside a test, and the search for races.
 
 export {
   type ClientOptions,

@@ -31,7 +31,7 @@ export function createConsoleCommands(context: CliContext): readonly Command[] {
       .examples("kvorum console --open", "kvorum console --cluster compose")
       .action((options: ConsoleOptions) => runConsole(context, options)),
     new CliCommand("playground")
-      .description("serve an emulated cluster that runs in the browser and can be rewound")
+      .description("serve a simulated cluster that runs in the browser and can be rewound")
       .addOption(openOption())
       .addOption(portOption())
       .sharedOptions("json")

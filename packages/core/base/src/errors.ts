@@ -5,7 +5,7 @@
 
 /** Properties of an error code: whether to retry, the CLI's exit code, and the suggested fix. */
 export interface ErrorCodeInfo {
-  /** The call is safe to retry: it had no effect, and a retry may succeed. */
+  /** The call had no effect, and a retry may succeed without anyone's intervention. */
   readonly retryable: boolean;
   /** Exit code of the command line: 1 a check failed, 2 usage, 3 unreachable, 4 internal. */
   readonly exitCode: 1 | 2 | 3 | 4;
@@ -163,7 +163,7 @@ export const ERROR_CODES = {
   disk_full: {
     retryable: false,
     exitCode: 4,
-    when: "the disk refused a write for lack of space",
+    when: "a disk has no space for the write, which had no effect",
     remedy: "free disk space and retry; nothing acknowledged is lost",
   },
   disk_failed: {

@@ -38,7 +38,7 @@ const link = z.strictObject({
   a: name.describe("A region or a datacenter."),
   b: name.describe("A region or a datacenter; the same region as a for the links inside it."),
   rttMs: rttMs.exactOptional().describe("Round-trip time; each direction takes half."),
-  lossPercent: lossPercent.exactOptional(),
+  lossPercent: lossPercent.exactOptional().describe("Packet loss on this link. Default: the profile's."),
   lossModel,
   bandwidthBytesPerSecond: z
     .number()
@@ -104,7 +104,7 @@ export type Machine = Readonly<z.output<typeof machineSchema>>;
 export const topologySchema = z.strictObject({
   name: name.describe("The topology's name in reports."),
   primaryRegion: name.describe("The region whose datacenters are voters."),
-  regions: z.array(placement).min(1).max(DATACENTERS_MAX),
+  regions: z.array(placement).min(1).max(DATACENTERS_MAX).describe("The regions that have datacenters."),
   clientRegions: z
     .array(name)
     .max(CLIENT_REGIONS_MAX)
@@ -118,7 +118,7 @@ export const topologySchema = z.strictObject({
     .string()
     .exactOptional()
     .describe("A CSV file, relative to this one, with a matrix of round-trip times in ms. Links override it."),
-  profile: profile.prefault({}),
+  profile: profile.prefault({}).describe("Settings of all links."),
   machine: z
     .union([z.string(), machineSchema])
     .exactOptional()

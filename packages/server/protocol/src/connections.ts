@@ -119,7 +119,7 @@ export interface NodeStatus {
   readonly sentMessages: readonly SentMessages[];
   /** The node accepts no entries until space is freed. */
   readonly isDiskFull: boolean;
-  /** Absent for emulated datacenters and older versions. */
+  /** Absent for simulated datacenters and older versions. */
   readonly runtime?: NodeRuntime;
 }
 

@@ -52,7 +52,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
       await openLog(directory.logDirectory, directory.refuseEarlierReleases, flush, capacity),
       (store) => store.close(),
     );
-    // Before the state gets a file (missing-files.ts).
+    // Before the state gets a file (data-directory.ts).
     await syncDirectory(directory.logDirectory);
     const state = opened.adopt(await LmdbStateStore.open(directory.state, capacity), (store) => store.close());
     const branches = opened.adopt(await LmdbBranchStore.open(directory.branchDirectory, capacity), (store) =>

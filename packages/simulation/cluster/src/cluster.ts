@@ -1,5 +1,5 @@
 // The interface for operating a cluster: its clients, datacenters, faults and clock. Implemented for processes,
-// containers, remote hosts and the in-process emulated cluster; callers do not depend on which.
+// containers, remote hosts and the in-process simulated cluster; callers do not depend on which.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { AdminConnection, BranchInfo, LinkMeasurement, NodeStatus, RpoExposure } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";

@@ -2,7 +2,7 @@
 //
 //   identity.json   the owning cluster and datacenter, written once, before anything else
 //   lock            the process that has it open (directory-lock.ts)
-//   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts), and newest-N (newest-file.ts)
+//   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts), and newest-N (open-log.ts)
 //   state.json …    the state and its checkpoint (state-directories.ts)
 //   ballast         space reserved for a full disk (disk/ballast.ts)
 //   protection-exemption   only in a directory of release 32358b2 (protection-exemption.ts)

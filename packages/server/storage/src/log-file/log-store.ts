@@ -28,7 +28,7 @@ export interface FileLogOptions {
   readonly fileBytes?: number;
   /** Without it, a write that finds the disk full fails the store. */
   readonly capacity?: DirectoryCapacity | undefined;
-  /** Keeps the number of the newest file (newest-file.ts). */
+  /** Keeps the number of the newest file (open-log.ts). */
   readonly newest?: { check(groupNumber: number): void; record(groupNumber: number): Promise<void> } | undefined;
 }
 

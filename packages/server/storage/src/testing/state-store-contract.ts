@@ -1,4 +1,4 @@
-// Contract tests for every state store adapter (replica/ports/state-store.ts, kv/state-access.ts).
+// Contract tests for every state store adapter (replica/ports/state-store.ts, kv/state/state-access.ts).
 import { compareBytes, KvorumError, mustExist } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import type { StateRow, StateSnapshot, StateStore } from "@kvorum/replica";

@@ -1,4 +1,4 @@
-// When the virtual cluster tolerates a lost disk or a change of voters: one at a time.
+// When the simulated cluster tolerates a lost disk or a change of voters: one at a time.
 //
 // A voter that lost its disk cannot vote until it has caught up. A second such voter, or a configuration change that needs its vote,
 // would leave no quorum.

@@ -29,7 +29,7 @@ export interface FaultControls {
   readonly simulator?: SimulatorControls;
 }
 
-/** The internals of the virtual cluster. Every call takes effect synchronously. */
+/** The internals of the simulated cluster. Every call takes effect synchronously. */
 export interface SimControls {
   readonly datacenters: readonly SimDatacenterControls[];
   /** Of the nodes that are up. */

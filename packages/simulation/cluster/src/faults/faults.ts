@@ -33,10 +33,10 @@ export const plannedFaultSchema: z.ZodType<PlannedFault, z.input<NonNullable<Def
 
 /** Where the optional controls exist. */
 const AVAILABLE_ON: Partial<Record<keyof FaultControls, string>> = {
-  setWallOffset: "local processes or a virtual cluster (kvorum run --on sim)",
-  fillDisks: "a virtual cluster (kvorum run --on sim)",
+  setWallOffset: "local processes or a simulated cluster (kvorum run --on sim)",
+  fillDisks: "a simulated cluster (kvorum run --on sim)",
   setConnected: "containers (--cluster compose); elsewhere use partition",
-  virtual: "a virtual cluster (kvorum run --on sim)",
+  virtual: "a simulated cluster (kvorum run --on sim)",
   simulator: "the simulator (kvorum sim)",
 };
 

@@ -1,4 +1,4 @@
-// Time in an emulated cluster: real time, or virtual time that advances only while a caller waits.
+// Time in a simulated cluster: real time, or virtual time that advances only while a caller waits.
 import type { WallMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 

@@ -1,4 +1,4 @@
-// createCluster(): an emulated cluster for Node, with its data in memory or in a directory.
+// createCluster(): a simulated cluster for Node, with its data in memory or in a directory.
 
 import { KvorumError } from "@kvorum/base";
 import type { VerdictObserver } from "@kvorum/measurements";

@@ -1,4 +1,4 @@
-// The status of an emulated cluster's datacenters, for tests.
+// The status of a simulated cluster's datacenters, for tests.
 import type { ReplicaStatus } from "@kvorum/replica";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 

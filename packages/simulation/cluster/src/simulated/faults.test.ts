@@ -1,4 +1,4 @@
-// Faults in an emulated cluster, as its clients observe them.
+// Faults in a simulated cluster, as its clients observe them.
 import { KvorumError } from "@kvorum/base";
 import type { ReplicaObserver } from "@kvorum/replica";
 import { SILENT_OBSERVER } from "@kvorum/replica";

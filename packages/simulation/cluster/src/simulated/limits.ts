@@ -1,13 +1,13 @@
-// Limits and constants of the emulated cluster, with units and rationale.
+// Limits and constants of the simulated cluster, with units and rationale.
 import { OPERATIONS_OPEN_MAX, type ReplicaSettings } from "@kvorum/replica";
 
 /** Wall time at virtual time zero, in ms since 1970: a fixed date, so that equal seeds give equal reports. */
 export const SIM_EPOCH_MS: number = Date.UTC(2026, 0, 1);
 
-/** Raft's timing in an emulated cluster: production's. */
+/** Raft's timing in a simulated cluster: production's. */
 export const CLUSTER_RAFT_TIMING = { heartbeatIntervalMs: 100, electionTimeoutMs: 1_000 } as const;
 
-/** An emulated cluster is small and ships to every learner. */
+/** A simulated cluster is small and ships to every learner. */
 export const CLUSTER_SETTINGS: ReplicaSettings = {
   reads: { kind: "read_index" },
   regionLeaseMs: 0,
@@ -25,7 +25,7 @@ export const DRAIN_MS_MAX = 5_000;
 /** How long it then takes to close its servers, in ms. Its replica still responds to peers meanwhile. */
 export const CLOSE_MS = 2;
 
-/** How long a flush of an emulated disk takes, in ms: a common disk's median (docs/reference/benchmark.md). */
+/** How long a flush of a simulated disk takes, in ms: a common disk's median (docs/reference/benchmark.md). */
 export const FLUSH_MS = 0.3;
 /** Approximate size of a client request or response, without its keys and values. */
 export const CLIENT_MESSAGE_BYTES = 100;

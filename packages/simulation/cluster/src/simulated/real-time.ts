@@ -1,4 +1,4 @@
-// Real time for an emulated cluster, for demonstrations: a 200 ms delay takes 200 ms.
+// Real time for a simulated cluster, for demonstrations: a 200 ms delay takes 200 ms.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { createInstantMs } from "@kvorum/base";

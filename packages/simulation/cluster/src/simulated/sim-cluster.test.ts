@@ -5,7 +5,7 @@ import { createSimCluster } from "./sim-cluster.ts";
 
 const topology = mustExist(findPreset("deploy"), "deploy");
 
-testCluster("emulated cluster, virtual time", {
+testCluster("simulated cluster, virtual time", {
   open: () => createSimCluster({ topology, seed: 1, regionLeaseMs: null }),
   hasProcesses: true,
 });

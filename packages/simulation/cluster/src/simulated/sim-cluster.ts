@@ -349,7 +349,7 @@ function isServing(statuses: readonly ReplicaStatus[]): boolean {
   return mayServe && statuses.every((status) => status.leader === leader.datacenter && status.freshnessAgeMs !== null);
 }
 
-/** Maps names to an emulated cluster's time implementations. */
+/** Maps names to a simulated cluster's time implementations. */
 function timeOf(time: "virtual" | "real" | ClusterTime = "virtual"): ClusterTime {
   if (typeof time === "object") {
     return time;

@@ -1,4 +1,4 @@
-// An emulated datacenter's disk in a local directory: real LMDB, with real latency.
+// A simulated datacenter's disk in a local directory: real LMDB, with real latency.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { openLmdbStores, SlowLogStore } from "@kvorum/storage";

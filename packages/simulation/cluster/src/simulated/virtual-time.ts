@@ -1,4 +1,4 @@
-// Virtual time for an emulated cluster: it jumps from event to event while a call is awaited, and is suspended while
+// Virtual time for a simulated cluster: it jumps from event to event while a call is awaited, and is suspended while
 // the caller's own code runs. So there is no real waiting, and a seed determines the run.
 //
 // For background work alone, such as a watch, time advances only while that work has a result coming, and for at most

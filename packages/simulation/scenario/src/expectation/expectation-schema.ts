@@ -28,12 +28,13 @@ const boundFields = {
   equals: z.number().optional().describe("the metric equals this"),
   near: z
     .strictObject({
-      value: z.number(),
+      value: z.number().describe("the expected value"),
       within: z.number().gt(0).describe("absolute tolerance, in the metric's unit"),
       percent: z.number().gt(0).optional().describe("relative tolerance in percent; the larger tolerance applies"),
     })
     .readonly()
-    .optional(),
+    .optional()
+    .describe("the metric is within a tolerance of a value"),
 };
 
 const regionFields = {
@@ -45,7 +46,9 @@ const distributionExpectation = z
   .strictObject({
     metric: z.enum(REGION_METRICS.map(({ name }) => name)).describe("a distribution in ms"),
     ...regionFields,
-    percentile: z.enum([...PERCENTILES, "count"]),
+    percentile: z
+      .enum([...PERCENTILES, "count"])
+      .describe("which statistic of the distribution; count: the number of samples"),
     timesRttTo: z
       .string()
       .optional()
@@ -70,7 +73,7 @@ const visibilityExpectation = z
         "P(visible after t): the fraction of probes, 0..1, that are visible this long after their acknowledgement",
       ),
     region: regionFields.region,
-    after: durationText,
+    after: durationText.describe("time since the acknowledgement"),
     ...boundFields,
   })
   .readonly();
@@ -110,7 +113,7 @@ const linkExpectation = z
 const errorExpectation = z
   .strictObject({
     metric: z.literal("operations.errors").describe("operations that failed with one code"),
-    code: z.enum(Object.keys(ERROR_CODES) as [string, ...string[]]),
+    code: z.enum(Object.keys(ERROR_CODES) as [string, ...string[]]).describe("the error code"),
     ...regionFields,
     ...boundFields,
   })
@@ -119,7 +122,7 @@ const errorExpectation = z
 const workloadExpectation = z
   .strictObject({
     metric: z.literal("workload").describe("a counter of a workload"),
-    workload: nameText,
+    workload: nameText.describe("the workload's name"),
     count: z.string().describe("such as undelivered of a queue, brokenSums of a bank, drift of counters"),
     ...boundFields,
   })

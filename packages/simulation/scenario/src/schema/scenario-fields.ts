@@ -28,7 +28,7 @@ const probesSchema = z
         duration: positiveDurationText
           .optional()
           .describe("window after the measured time, under the same load; default: all the measured time"),
-        ratePerSecond: z.number().gt(0).max(PROBE_RATE_PER_SECOND_MAX).default(2),
+        ratePerSecond: z.number().gt(0).max(PROBE_RATE_PER_SECOND_MAX).default(2).describe("probe writes per second"),
         writerRegion: regionText.optional().describe("where the probe writes; default: the primary region"),
       })
       .transform(({ duration, ...rest }) => ({ ...rest, windowMs: duration ?? null }))
@@ -53,8 +53,8 @@ const probesSchema = z
 
 const phaseSchema = z
   .strictObject({
-    name: nameText,
-    duration: positiveDurationText,
+    name: nameText.describe("names the phase in reports and expectations"),
+    duration: positiveDurationText.describe("how long the phase lasts"),
     load: z.number().gt(0).max(1_000).default(1).describe("every rate is multiplied by this"),
     recorded: z.boolean().default(true).describe("false: not measured, like the warm-up"),
   })
@@ -62,7 +62,7 @@ const phaseSchema = z
   .readonly();
 
 export const scenarioFields = z.strictObject({
-  name: nameText,
+  name: nameText.describe("also names the directory of the report"),
   title: z.string().overwrite(escapeControls).optional().describe("a one-line title"),
   description: z.string().overwrite(escapeControls).optional().describe("what the scenario demonstrates"),
   clocks: z
@@ -108,9 +108,11 @@ export const scenarioFields = z.strictObject({
     .readonly()
     .optional()
     .describe("consecutive parts of the measured time"),
-  workloads: listUpTo(WORKLOADS_MAX, workloadSchema).default([]),
+  workloads: listUpTo(WORKLOADS_MAX, workloadSchema)
+    .default([])
+    .describe("the clients and what they do; they run concurrently"),
   timeline: listUpTo(TIMELINE_STEPS_MAX, timelineStepSchema).default([]).describe("faults, at times or on conditions"),
-  probes: probesSchema.prefault({}),
+  probes: probesSchema.prefault({}).describe("measurements that make writes of their own"),
   expectations: listUpTo(EXPECTATIONS_MAX, expectationSchema)
     .default([])
     .describe("bounds on metrics; `figure` is an alias of `metric`"),

@@ -8,14 +8,22 @@ const regionOrLearners = z.string().optional().describe("default: all learners")
 
 const conditionSchema = z
   .discriminatedUnion("event", [
-    z.strictObject({ event: z.enum(["leader-elected", "leader-lost"]) }),
-    z.strictObject({ event: z.literal("caught-up"), region: regionOrLearners }),
     z.strictObject({
-      event: z.literal("behind"),
+      event: z.enum(["leader-elected", "leader-lost"]).describe("a leader was elected, or there is none"),
+    }),
+    z.strictObject({
+      event: z.literal("caught-up").describe("the region has applied everything that was committed a second ago"),
+      region: regionOrLearners,
+    }),
+    z.strictObject({
+      event: z.literal("behind").describe("the region's most advanced datacenter lags"),
       region: regionOrLearners,
       entries: z.int().min(1).default(1).describe("minimum number of entries"),
     }),
-    z.strictObject({ event: z.literal("fault-ended"), fault: nameText.describe("the name of the fault") }),
+    z.strictObject({
+      event: z.literal("fault-ended").describe("a fault was healed or has finished"),
+      fault: nameText.describe("the name of the fault"),
+    }),
   ])
   .readonly();
 
@@ -28,7 +36,7 @@ const whenSchema = z.union([
 ]);
 
 const stepFields = {
-  name: nameText.optional(),
+  name: nameText.optional().describe("names the fault in reports, conditions and expectations"),
   for: positiveDurationText.optional().describe("the fault is healed after this time"),
 };
 
@@ -38,7 +46,7 @@ const timedStep = z.strictObject({
   at: durationText.describe("since the start of the load"),
   every: positiveDurationText.optional().describe("interval between repeated injections"),
   times: repeats.optional().describe("number of injections; default: one, or with `every` until the load ends"),
-  fault: plannedFaultSchema,
+  fault: plannedFaultSchema.describe("what is injected, and where"),
   ...stepFields,
 });
 
@@ -46,17 +54,17 @@ const conditionalStep = z.strictObject({
   when: whenSchema.describe("a condition, awaited after the previous step"),
   after: durationText.prefault("0s").describe("delay after the condition is met"),
   times: repeats.default(1).describe("how often: the condition is awaited again after every injection"),
-  fault: plannedFaultSchema,
+  fault: plannedFaultSchema.describe("what is injected, and where"),
   ...stepFields,
 });
 
 const randomStep = z.strictObject({
   random: z
     .strictObject({
-      from: durationText.prefault("0s"),
-      until: durationText,
-      count: z.int().min(1).max(RANDOM_FAULTS_MAX),
-      kinds: z.array(z.enum(RANDOM_FAULT_NAMES)).min(1).readonly(),
+      from: durationText.prefault("0s").describe("the earliest injection, since the start of the load"),
+      until: durationText.describe("the end of the period of injections"),
+      count: z.int().min(1).max(RANDOM_FAULTS_MAX).describe("number of faults"),
+      kinds: z.array(z.enum(RANDOM_FAULT_NAMES)).min(1).readonly().describe("the kinds to draw from"),
       for: positiveDurationText.prefault("2s").describe("each is healed after this time"),
       chaos: z
         .boolean()

@@ -8,7 +8,10 @@ export const valueSizeSchema = z
   .union([
     sizeBytes,
     z
-      .strictObject({ min: sizeBytes, max: sizeBytes })
+      .strictObject({
+        min: sizeBytes.describe("the smallest size in bytes"),
+        max: sizeBytes.describe("the largest size in bytes"),
+      })
       .readonly()
       .refine(({ min, max }) => min <= max, "the smallest value is no larger than the largest"),
   ])

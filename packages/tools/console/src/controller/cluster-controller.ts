@@ -68,7 +68,7 @@ export class ClusterController {
   readonly #watched: WatchedKey;
   readonly #branches: Branches;
   readonly #latencies = new Latencies();
-  /** Null for an emulated cluster, which reports its messages itself. */
+  /** Null for a simulated cluster, which reports its messages itself. */
   readonly #liveFlows: LiveFlows | null;
   #scene: Scene | null = null;
   #sampledAtMs = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,4 @@
-// One deterministic run of an emulated cluster: the same actions at the same times produce the same messages. The caller
+// One deterministic run of a simulated cluster: the same actions at the same times produce the same messages. The caller
 // advances time, in ms since the start.
 import { RunningHash } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";

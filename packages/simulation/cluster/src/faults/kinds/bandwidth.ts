@@ -5,7 +5,7 @@ import { defineFault } from "../fault-kind.ts";
 import { linkEnds, linkTargets, linkText, resolveLink } from "../targets.ts";
 
 const kind = z.literal("bandwidth");
-const bytesPerSecond = z.number().min(BANDWIDTH_BYTES_PER_SECOND_MIN);
+const bytesPerSecond = z.number().min(BANDWIDTH_BYTES_PER_SECOND_MIN).describe("the capacity of the link");
 
 export const bandwidth = defineFault({
   action: z.strictObject({ kind, ...linkEnds, bytesPerSecond }),

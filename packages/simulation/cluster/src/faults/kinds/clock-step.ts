@@ -5,7 +5,11 @@ import { defineFault } from "../fault-kind.ts";
 import { datacenters, resolveTarget, target } from "../targets.ts";
 
 const kind = z.literal("clock-step");
-const stepMs = z.int().min(-CLOCK_STEP_MS_MAX).max(CLOCK_STEP_MS_MAX);
+const stepMs = z
+  .int()
+  .min(-CLOCK_STEP_MS_MAX)
+  .max(CLOCK_STEP_MS_MAX)
+  .describe("the offset; negative: the clock is behind");
 
 export const clockStep = defineFault({
   action: z.strictObject({ kind, datacenters, stepMs }),

@@ -4,7 +4,7 @@ import { defineFault } from "../fault-kind.ts";
 import { linkEnds, linkTargets, linkText, resolveLink } from "../targets.ts";
 
 const kind = z.literal("drop-messages");
-const percent = z.number().min(0).max(100);
+const percent = z.number().min(0).max(100).describe("the share of messages that are dropped");
 
 export const dropMessages = defineFault({
   action: z.strictObject({ kind, ...linkEnds, percent }),

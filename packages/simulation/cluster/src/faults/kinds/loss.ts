@@ -4,7 +4,7 @@ import { defineFault } from "../fault-kind.ts";
 import { linkEnds, linkTargets, linkText, resolveLink } from "../targets.ts";
 
 const kind = z.literal("loss");
-const percent = z.number().min(0).max(100);
+const percent = z.number().min(0).max(100).describe("the share of packets that are lost and retransmitted");
 
 export const loss = defineFault({
   action: z.strictObject({ kind, ...linkEnds, percent }),

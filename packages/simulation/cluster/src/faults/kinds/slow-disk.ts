@@ -9,7 +9,9 @@ const flushMs = z.number().max(FLUSH_MS_MAX);
 
 export const slowDisk = defineFault({
   action: z.strictObject({ kind, datacenters, flushMs: flushMs.min(0).nullable() }),
-  step: z.strictObject({ kind, target, flushMs: flushMs.gt(0) }).describe("delays every flush by flushMs"),
+  step: z
+    .strictObject({ kind, target, flushMs: flushMs.gt(0).describe("the added delay of each flush") })
+    .describe("delays every flush by flushMs"),
   resolve: (step, places) => resolveTarget(step, places),
   needs: ["slowDisks"],
   describe: ({ datacenters, flushMs }) => `a flush at ${datacenters.join(", ")} takes ${flushMs ?? 0} ms longer`,

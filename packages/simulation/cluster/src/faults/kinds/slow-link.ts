@@ -5,7 +5,7 @@ import { defineFault } from "../fault-kind.ts";
 import { linkEnds, linkTargets, linkText, resolveLink } from "../targets.ts";
 
 const kind = z.literal("slow-link");
-const rttMs = z.number().min(0).max(RTT_MS_MAX);
+const rttMs = z.number().min(0).max(RTT_MS_MAX).describe("the link's round-trip time");
 
 export const slowLink = defineFault({
   action: z.strictObject({ kind, ...linkEnds, rttMs }),

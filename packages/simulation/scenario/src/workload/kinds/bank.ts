@@ -23,8 +23,8 @@ const bankSchema = z
   .strictObject({
     kind: z.literal("bank"),
     ...loadFields,
-    accounts: z.int().min(2).max(BANK_ACCOUNTS_MAX).default(8),
-    initialBalance: z.int().min(1).max(1_000_000).default(100),
+    accounts: z.int().min(2).max(BANK_ACCOUNTS_MAX).default(8).describe("number of accounts"),
+    initialBalance: z.int().min(1).max(1_000_000).default(100).describe("of each account"),
     snapshotPercent: percentNumber
       .default(50)
       .describe("percent of operations that read all accounts; the others transfer"),

@@ -19,7 +19,7 @@ const counterSchema = z
   .strictObject({
     kind: z.literal("counter"),
     ...loadFields,
-    counters: z.int().min(1).max(1_000).default(1),
+    counters: z.int().min(1).max(1_000).default(1).describe("number of counters"),
     method: z
       .enum(["sum", "sum-min-max", "read-modify-write"])
       .default("sum")

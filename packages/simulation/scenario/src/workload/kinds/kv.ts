@@ -33,10 +33,10 @@ const kvSchema = z
   .strictObject({
     kind: z.literal("kv").default("kv").describe("reads and writes of single keys"),
     ...loadFields,
-    mix: mixSchema.optional(),
+    mix: mixSchema.optional().describe("the relative weights of the operations"),
     ycsb: ycsbSchema,
     readConsistency: levelSchema.optional().describe("consistency level of a ycsb workload's reads; default: eventual"),
-    keys: keysSchema,
+    keys: keysSchema.describe("which keys are used, and how often"),
     valueSizeBytes: valueSizeSchema.default(100),
     preload: z
       .boolean()

@@ -72,7 +72,7 @@ const queueSchema = z
     kind: z.literal("queue"),
     ...loadFields,
     listenerRegion: regionText.optional().describe("where the listeners are; default: clientRegion"),
-    listeners: z.int().min(1).max(CLIENTS_PER_WORKLOAD_MAX).default(1),
+    listeners: z.int().min(1).max(CLIENTS_PER_WORKLOAD_MAX).default(1).describe("number of clients that listen"),
     handling: durationText.prefault("0s").describe("how long a listener takes for a message"),
     unreliable: z
       .boolean()
