@@ -1,7 +1,7 @@
 // A lock that the kernel releases when its process ends, on every platform and across containers that share a directory.
 //
 // Node has no flock. LMDB keeps a table of its readers under such locks, so the holder is the only reader of an empty environment.
-// It works everywhere, and earlier releases use it. Its holder also takes the lock of lockDescriptor, below, which it cannot lose.
+// It works everywhere, and earlier releases use it. Its holder also takes the lock of tryDescriptorLock, which it cannot lose.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, existsSync, openSync } from "node:fs";
