@@ -65,6 +65,8 @@ interface Recovery {
 
 /** Failed attempts after which the operator passes --primary-down: a datacenter that must promise may be gone for good. */
 const ATTEMPTS_WITH_ALL_PROMISES = 2;
+/** Failed attempts after which each operator waits a different time: claims that are retried in step refuse each other, as in Paxos. */
+const ATTEMPTS_WITHOUT_BACKOFF = 8;
 
 /**
  * The operator forces a failover until one succeeds or the loss ends, and again whenever the cluster cannot recover by itself.
@@ -99,6 +101,9 @@ export async function recoverByForce(
         isInterrupted,
       });
       hasBegun ||= hasSucceeded;
+      if (!hasSucceeded && lateAttempts > ATTEMPTS_WITHOUT_BACKOFF) {
+        await simulator.sleep(OUTAGE_RETRY_MS * (simulator.primaryLosses.indexOf(loss) + 1));
+      }
     }
   }
 }
