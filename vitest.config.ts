@@ -47,16 +47,17 @@ const builtNodeProgram: Plugin = {
 
 const QUICK_INTEGRATION = ["test/{replica,faults,deno-types}/**/*.test.ts", "test/open-kv.test.ts"];
 
-/** Tests beside the code that take ten seconds or more: on virtual time, and with processes. */
+/** Tests that take about ten seconds or more, and so stay out of `npm test`: on virtual time, and with processes. */
 const SLOW_SIMULATED = [
   "packages/simulation/simulator/src/run/run.test.ts",
-  "packages/simulation/scenario/src/run/{run-scenario,consistency-check}.test.ts",
+  "packages/simulation/scenario/src/run/{run-scenario,consistency-check,scaled-runs}.test.ts",
+  "test/replica/{true-reports,link-use}.test.ts",
   "packages/tools/console/src/playground/playback.test.ts",
 ];
 const SLOW_PROCESSES = [
   "packages/tools/bench/src/process/run-task.test.ts",
   "packages/client/embedded/src/drop-in.test.ts",
-  "packages/server/storage/src/crash.test.ts",
+  "packages/server/storage/src/{crash,directory/data-directory}.test.ts",
 ];
 
 /** Loading the same modules again for each of 300 files took two fifths of the time. */
@@ -108,6 +109,7 @@ export default defineConfig({
         test: {
           name: "integration",
           include: QUICK_INTEGRATION,
+          exclude: SLOW_SIMULATED,
           ...sharedModules,
           testTimeout: processTestTimeoutMs,
           hookTimeout: processTestTimeoutMs,

@@ -1,4 +1,5 @@
 // The SDK's guarantees against real processes while datacenters crash.
+// @module-tag full
 import { mustExist } from "@kvorum/base";
 import { openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,5 @@
 // The Data view on a real cluster, checked against what the SDK reads and writes.
+// @module-tag full
 import { type Kv, KvU64, openKv } from "@kvorum/sdk";
 import type { Locator } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -81,7 +81,13 @@ async function measure(clients: ReadonlyMap<string, Kv>, figures: Measurements):
   const far = clients.get(FAR);
   const burst = Array.from({ length: Math.ceil((4 * MEGABYTE) / VALUE.length) }, (_, i) => i);
   await figures.time("4 MB from far", () => Promise.all(burst.map((i) => far?.set(["burst", i], VALUE))));
-  await cluster.untilEqual();
-  cluster.breakConnections();
-  await figures.time("first write from far after a loss", () => far?.set(["single"], "again"));
+  // After every second loss the client falls back to a node whose own connection is broken, and waits for a timeout there.
+  for (let loss = 0; loss < 2; loss++) {
+    for (let i = 0; i < SINGLE_WRITES / 2; i++) {
+      await far?.set(["single"], i);
+    }
+    await cluster.untilEqual();
+    cluster.breakConnections();
+    await figures.time("first write from far after a loss", () => far?.set(["single"], "again"));
+  }
 }

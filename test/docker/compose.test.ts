@@ -177,7 +177,9 @@ test("a datacenter paused and resumed: writes continue, and it catches up", { ta
   await untilStatus(allUpAndEqual);
 });
 
-test("a region's network disconnected: eventual reads are stale, strong reads fail with a reason; then it catches up", async () => {
+test("a region's network disconnected: eventual reads are stale, strong reads fail with a reason; then it catches up", {
+  tags: ["full"],
+}, async () => {
   await kvorum("set", '["cut"]', '"before"');
   await untilStatus(allUpAndEqual);
   using singapore = await clientIn(REGION);

@@ -1,5 +1,6 @@
 // Audits programs that read their own writes at eventual consistency far from the leader: through the SDK, KV Connect
 // (Deno and npm) and plain gRPC. The test knows each read's result and compares the report with it.
+// @module-tag full
 import { readFileSync } from "node:fs";
 import { openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -99,7 +100,6 @@ test("audit: an SDK program that reads back its write is reported with its line,
 
 test.each(["deno", "npm"] as const)(
   "audit: an unmodified program over KV Connect (%s) is checked like one of the SDK",
-  { tags: ["full"] },
   async (runtime) => {
     const { url = "", eventualUrl = "" } = cluster.kvConnect.north ?? {};
     await using program = new ClientProcess(runtime, {
@@ -127,9 +127,7 @@ test.each(["deno", "npm"] as const)(
   },
 );
 
-test("audit: a KV Connect program that writes in one region and reads in another is checked as one client, by name", {
-  tags: ["full"],
-}, async () => {
+test("audit: a KV Connect program that writes in one region and reads in another is checked as one client, by name", async () => {
   await workplace.json("audit", "start");
   const accessToken = `${cluster.accessToken}~shop`;
   const { url = "" } = cluster.kvConnect.east ?? {};

@@ -1,5 +1,6 @@
 // Runs the cluster contract in real time: on processes, first as their owner and then by address only, and on the
 // emulated cluster.
+// @module-tag full
 import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -41,7 +42,6 @@ testCluster("other hosts", {
     return new LiveCluster(mustFindCluster(workplace.directory, file));
   },
   hasProcesses: false,
-  tags: ["full"],
 });
 
 testCluster("simulated cluster, real time", {

@@ -9,7 +9,7 @@ const ROOT = join(import.meta.dirname, "..", "..");
 const ELSEWHERE = new Set(["docs/guides/containers.md", "docs/reference/benchmark.md"]);
 
 /** The pages that every CI run tries; all of them take over two minutes. */
-const SAMPLE = new Set(["README.md", "docs/guides/run-a-cluster.md"]);
+const SAMPLE = new Set(["README.md"]);
 
 const pages = ["README.md", ...readdirSync(join(ROOT, "docs"), { recursive: true }).map((name) => `docs/${name}`)]
   .filter((page) => page.endsWith(".md") && !ELSEWHERE.has(page))

@@ -28,6 +28,7 @@ test.each([
   { from: "west", to: "east", voters: ["east-a", "east-b", "east-c"] },
 ])(
   "failover: a planned one to $to keeps the writes of every region, reports the outage, and has no certificate",
+  { tags: ["full"] },
   async ({ from, to, voters }) => {
     const regions = ["east", "west", "north"];
     const prefixOf = (region: string) => `to ${to}, from ${region}`;

@@ -1,4 +1,5 @@
 // A cluster grows, shrinks and loses disks while it serves, on real processes.
+// @module-tag full
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   isConverged,
@@ -64,9 +65,7 @@ test("datacenter remove: what would leave too few voters, or a region without an
   expect(datacenters.map(({ region }) => region)).not.toContain("north");
 });
 
-test("fault wipe: a learner and then a voter recover all data after losing their disks", {
-  tags: ["full"],
-}, async () => {
+test("fault wipe: a learner and then a voter recover all data after losing their disks", async () => {
   const before = await workplace.json<StatusDocument>("status");
   const voter = before.configuration.voters.find((datacenter) => datacenter !== before.leader) ?? "";
   for (const datacenter of ["west-a", voter]) {

@@ -143,7 +143,7 @@ test.each([
   expect(exitCode).toBe(2);
 });
 
-test("explore: an endless retry loop is reported with its line", async () => {
+test("explore: an endless retry loop is reported with its line", { tags: ["full"] }, async () => {
   const search = explore((world) =>
     world.together({
       ada: async (kv) => {

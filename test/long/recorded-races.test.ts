@@ -1,4 +1,5 @@
 // `kvorum races` on what `kvorum dev` recorded, with real applications under Deno and Node.
+// @module-tag full
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
@@ -141,16 +142,14 @@ test("recorded races: a run fails if no request replays to its recorded status",
   });
 });
 
-test("recorded races: --no-record writes no recording", { tags: ["full"] }, async () => {
+test("recorded races: --no-record writes no recording", async () => {
   const project = createProject(application('{ hit: () => count("hits") }'));
   await record(project, ["--no-record", "--", ...COMMANDS.deno], { hit: {} });
   expect(existsSync(join(project.directory, ".kvorum", "recording", "requests.json"))).toBe(false);
   expect(await project.run("races")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("kvorum dev") });
 });
 
-test("recorded races: dev --races fails on a race in what the command requested, and passes once it is fixed", {
-  tags: ["full"],
-}, async () => {
+test("recorded races: dev --races fails on a race in what the command requested, and passes once it is fixed", async () => {
   const source = `${application('{ hit: () => count("hits") }')}
     server.on("listening", async () => {
       await (await fetch("http://127.0.0.1:" + server.address().port + "/hit", { method: "POST" })).text();
@@ -169,9 +168,7 @@ test("recorded races: dev --races fails on a race in what the command requested,
   expect(await project.run(...words)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("No races") });
 });
 
-test("recorded races: the emitted test fails under Node and Deno until the race is fixed", { tags: ["full"] }, async ({
-  skip,
-}) => {
+test("recorded races: the emitted test fails under Node and Deno until the race is fixed", async ({ skip }) => {
   skip(process.platform === "win32", "npx finds kvorum through a symbolic link");
   const source = application('{ hit: () => count("hits") }');
   const project = createProject(source);
@@ -189,9 +186,7 @@ test("recorded races: the emitted test fails under Node and Deno until the race 
   expect(runTests()).toEqual(Array(2).fill({ status: 0, hasRace: false }));
 });
 
-test("recorded races: a handler that hashes a password leaves time for the other pairs", {
-  tags: ["full"],
-}, async () => {
+test("recorded races: a handler that hashes a password leaves time for the other pairs", async () => {
   const project = createProject(
     application(`{
       login: async () => {
@@ -207,7 +202,7 @@ test("recorded races: a handler that hashes a password leaves time for the other
   expect(pairs + notChecked.length).toBe(2);
 });
 
-test("recorded races: Ctrl-C stops the replayed application", { tags: ["full"] }, async () => {
+test("recorded races: Ctrl-C stops the replayed application", async () => {
   const project = createProject(application('{ hit: () => count("hits") }'));
   await record(project, ["--", ...COMMANDS.deno], { hit: {} });
   writeFileSync(

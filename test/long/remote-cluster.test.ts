@@ -1,4 +1,5 @@
 // The command line against a protected cluster of which it knows only the addresses. One cluster: each test continues from the last.
+// @module-tag full
 import { spawnSync } from "node:child_process";
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { mustExist } from "@kvorum/base";
@@ -120,7 +121,7 @@ test("remote: a rejected token or certificate is not reported as an unreachable 
   expect(await printed("doctor", untrusting)).toMatch(/^exit 1.*✓ reachability.*✗ TLS.*not trusted/s);
 });
 
-test("remote: a token for one database allows data access and nothing else", { tags: ["full"] }, async () => {
+test("remote: a token for one database allows data access and nothing else", async () => {
   const shop = await fileFor("shop", "--database shop");
   for (const line of ["set [1] 7", "export shop.ndjson", "delete [1]", "import shop.ndjson"]) {
     await json(`${line} --database shop`, shop);
@@ -186,7 +187,7 @@ test("remote: a scenario runs with its faults on the real links, and the console
   shown.kill();
 });
 
-test("remote: a datacenter that was started on its host joins, votes and leaves", { tags: ["full"] }, async () => {
+test("remote: a datacenter that was started on its host joins, votes and leaves", async () => {
   expect(await printed("datacenter add east-d --region east")).toContain("start it on its host");
   const [grpcPort = 0, httpPort = 0] = await findFreePorts([0, 0], "127.0.0.1");
   cluster.datacenters.push({ datacenter: "east-d", region: "east", host: "127.0.0.1", grpcPort, httpPort });
@@ -216,9 +217,7 @@ async function writeBehindCut(region: string): Promise<string> {
   return (await json<{ versionstamp: string }>(`set ["${region}"] 1 --region ${region}`)).versionstamp;
 }
 
-test("remote: a forced failover reports what is known, and produces the certificate when the old voters return", {
-  tags: ["full"],
-}, async () => {
+test("remote: a forced failover reports what is known, and produces the certificate when the old voters return", async () => {
   const versionstamp = await writeBehindCut("east");
   // These commands wait for every datacenter of their file.
   const east = rewrite("ours.json", { datacenters: cluster.datacenters.slice(0, EAST.length) }, "east.json");
@@ -247,9 +246,7 @@ test("remote: a forced failover reports what is known, and produces the certific
   expect(await json("token list")).toEqual({ tokens: [] });
 });
 
-test("remote: old voters that answer give the certificate at once; the right to operate is enough to fail over", {
-  tags: ["full"],
-}, async () => {
+test("remote: old voters that answer give the certificate at once; the right to operate is enough to fail over", async () => {
   const operator = await fileFor("operator", "--rights operate");
   const versionstamp = await writeBehindCut("west");
   expect(await json("failover --to north --force --primary-down", operator)).toMatchObject({
@@ -260,7 +257,7 @@ test("remote: old voters that answer give the certificate at once; the right to 
   expect(await json("failover --to east", operator)).toMatchObject({ forced: false, pauseMs: null });
 });
 
-test("remote: a backup is restored onto the hosts, with its tokens", { tags: ["full"] }, async () => {
+test("remote: a backup is restored onto the hosts, with its tokens", async () => {
   await json("backup ours.backup", "operator.json");
   await json("set [1] 8 --database shop");
   await json("restore ours.backup --data restored");

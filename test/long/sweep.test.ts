@@ -33,7 +33,7 @@ function createWorkplace(clientRegion = "west"): Workplace {
 const written = ({ directory }: Workplace, kind: string): string =>
   readFileSync(join(directory, "reports/pair-sweep", `sweep.${kind}`), "utf8");
 
-test("sweep: a grid marks the saturated points, in JSON, CSV and a heat map", async () => {
+test("sweep: a grid marks the saturated points, in JSON, CSV and a heat map", { tags: ["full"] }, async () => {
   await using workplace = createWorkplace();
   const size = "workloads.0.valueSizeBytes";
   const { points } = await workplace.json<Sweep>(

@@ -116,15 +116,16 @@ test("package: publint and are-the-types-wrong find nothing", async () => {
   expect(await tools.run([join(bin, "attw"), "--profile", "esm-only", packed])).toMatchObject({ exitCode: 0 });
 });
 
-test.each(OLDEST_AND_NEWEST)(
-  "package: npx kvorum demo on Node %s",
-  async (major) => {
+for (const [i, major] of OLDEST_AND_NEWEST.entries()) {
+  test(`package: npx kvorum demo on Node ${major}`, {
+    tags: i === 0 ? [] : ["full"],
+    timeout: DEMO_TIMEOUT_MS,
+  }, async () => {
     const { exitCode, output } = await project.run(["npx", "kvorum", "demo"], nodeOf(major));
     expect(output).toContain("asia-southeast1");
     expect({ exitCode, output }).toMatchObject({ exitCode: 0 });
-  },
-  DEMO_TIMEOUT_MS,
-);
+  });
+}
 
 test("package: a git URL gives the same files as the tarball", {
   tags: ["full"],

@@ -1,4 +1,5 @@
 // TLS between real processes: certificate authentication, and rotation of certificates and CAs.
+// @module-tag full
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";

@@ -20,7 +20,7 @@ test("corpus: every seed passes every check, and all rare situations are covered
 });
 
 test("corpus: the first seeds pass every check", () => {
-  expect(sim<CorpusResult>("--seeds", "1..16")).toMatchObject({ failed: [], ok: true, runs: 16 });
+  expect(sim<CorpusResult>("--seeds", "1..10")).toMatchObject({ failed: [], ok: true, runs: 10 });
 });
 
 test("corpus: the result does not depend on the process or on the number of jobs", { tags: ["full"] }, () => {

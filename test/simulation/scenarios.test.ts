@@ -9,10 +9,12 @@ import { loadScenarioFile } from "../../packages/cli/src/scenario/load-scenario-
 /** A day of virtual time takes minutes. */
 const LONG = { tags: ["full"], timeout: 1_800_000 };
 
-for (const path of libraryFiles()) {
+for (const [position, path] of libraryFiles().entries()) {
   const { scenario, play, topology } = await loadScenarioFile(path);
   const { seed, regionLeaseMs, operationsOpenMax, scale, phases } = scenario;
-  const options = phases.some(({ durationMs }) => durationMs >= 3_600_000) ? LONG : {};
+  const options = phases.some(({ durationMs }) => durationMs >= 3_600_000)
+    ? LONG
+    : { tags: position % 2 === 0 ? [] : ["full"] };
   test(`scenarios: ${basename(path)} meets its expectations`, options, async () => {
     await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax, scale });
     const report = await runScenario({

@@ -1,6 +1,6 @@
 // Warns about a second cluster in one directory, and explains how to address each.
 import { relative } from "node:path";
-import { formatCount } from "@kvorum/base";
+import { counted } from "@kvorum/base";
 import type { ClusterRecord } from "@kvorum/cluster";
 import { clusterFlagOf } from "./situation.ts";
 
@@ -26,6 +26,6 @@ function formatAgo(agoMs: number): string {
     return "just now";
   }
   return minutes < MINUTES_PER_HOUR
-    ? `${formatCount(minutes, "minute")} ago`
-    : `${formatCount(Math.floor(minutes / MINUTES_PER_HOUR), "hour")} ago`;
+    ? `${counted(minutes, "minute")} ago`
+    : `${counted(Math.floor(minutes / MINUTES_PER_HOUR), "hour")} ago`;
 }

@@ -1,6 +1,6 @@
 // Formats an audit's findings as text: a table of reads by reader, and the worst examples.
 
-import { formatCount, formatLatency } from "@kvorum/base";
+import { counted, formatLatency } from "@kvorum/base";
 import type { AuditedReads, AuditFindings, FoundExample } from "@kvorum/measurements";
 import type { Column } from "@kvorum/scenario/table";
 import { AUDIT_EXAMPLES_SHOWN_MAX } from "../limits.ts";
@@ -90,7 +90,7 @@ function sentenceOf(example: FoundExample): string {
     case "monotonic_reads":
       return `${read}, and did not ${see} a write of ${writer}, ${committed}, that it had already seen`;
     case "stale": {
-      const more = versionsMissed === 1 ? "" : `, and ${formatCount(versionsMissed - 1, "later one")}`;
+      const more = versionsMissed === 1 ? "" : `, and ${counted(versionsMissed - 1, "later one")}`;
       return `${read}, ${formatLatency(stalenessMs)} after a write of ${writer} that it did not ${see}, ${committed}${more}`;
     }
   }
@@ -99,7 +99,7 @@ function sentenceOf(example: FoundExample): string {
 function verdictOn({ groups, totals, readsUnjudged }: AuditFindings, paint: Paint): string {
   const { reads, stale, readYourWrites, monotonicReads } = totals;
   const more = readsUnjudged === 0 ? "" : `, and up to ${readsUnjudged} more that could not be checked`;
-  const summary = `${formatCount(reads, "eventual read")}: ${stale} stale${more}`;
+  const summary = `${counted(reads, "eventual read")}: ${stale} stale${more}`;
   const isWatchStale = groups.some(({ group, stale: ofGroup }) => group.readKind === "watch" && ofGroup > 0);
   const hint = isWatchStale ? `${HINT}, and is the only level that helps a watch` : HINT;
   if (readYourWrites + monotonicReads > 0) {
@@ -127,15 +127,15 @@ function notesOn({ silent, restarted, waiting }: ClusterAudit, findings: AuditFi
     ),
     ...(readsUngrouped === 0
       ? []
-      : [`${formatCount(readsUngrouped, "read")} are not grouped: the group limit was reached`]),
+      : [`${counted(readsUngrouped, "read")} are not grouped: the group limit was reached`]),
     ...(readsUnjudged === 0
       ? []
       : [
-          `${formatCount(readsUnjudged, "read")} could not be checked: a snapshot or a failover skipped what they missed, or too many were pending`,
+          `${counted(readsUnjudged, "read")} could not be checked: a snapshot or a failover skipped what they missed, or too many were pending`,
         ]),
     ...(readsUncompared === 0
       ? []
-      : [`${formatCount(readsUncompared, "stale read")} were not compared with the responses of other datacenters`]),
+      : [`${counted(readsUncompared, "stale read")} were not compared with the responses of other datacenters`]),
     ...(hasNameless ? [NAMELESS] : []),
   ];
 }

@@ -1,6 +1,6 @@
 // Formats a failover's result: the primary regions, how long writes were unavailable, and what was lost.
 import { TOKEN_DATABASE } from "@kvorum/access";
-import { formatCount, formatRoughMs } from "@kvorum/base";
+import { counted, formatSeconds } from "@kvorum/base";
 import type { Failover } from "@kvorum/cluster";
 import { LOST_KEYS_SHOWN_MAX } from "../limits.ts";
 import type { Paint } from "../output/paint.ts";
@@ -31,8 +31,8 @@ function formatPause({ fromRegion, forced, pauseMs, silenceMs }: Failover): stri
   if (!forced) {
     return `no write was acknowledged for ${Math.round(pauseMs)} ms`;
   }
-  const took = `${formatRoughMs(pauseMs)} from the command to the next acknowledged write`;
-  return silenceMs === null ? took : `${fromRegion} had been unresponsive for ${formatRoughMs(silenceMs)}; ${took}`;
+  const took = `${formatSeconds(pauseMs)} from the command to the next acknowledged write`;
+  return silenceMs === null ? took : `${fromRegion} had been unresponsive for ${formatSeconds(silenceMs)}; ${took}`;
 }
 
 /** Next steps for when the old region is back. */
@@ -51,10 +51,10 @@ function formatNext({ lost, ended, fromRegion }: Failover, clusterFlag: string):
 
 /** The certificate, a line each. */
 export function formatLost(lost: Lost): readonly string[] {
-  const commits = lost.commits === null ? "an unknown number of commits" : formatCount(lost.commits, "commit");
+  const commits = lost.commits === null ? "an unknown number of commits" : counted(lost.commits, "commit");
   const age = lost.oldestAgeMs === null ? "" : `, the oldest ${Math.round(lost.oldestAgeMs)} ms before the end`;
-  const bytes = lost.bytes === null ? "an unknown size" : formatCount(lost.bytes, "byte");
-  const size = `${formatCount(lost.entries, "entry", "entries")}, ${bytes}, ${formatCount(lost.keys.length, "key")}${age}`;
+  const bytes = lost.bytes === null ? "an unknown size" : counted(lost.bytes, "byte");
+  const size = `${counted(lost.entries, "entry", "entries")}, ${bytes}, ${counted(lost.keys.length, "key")}${age}`;
   const doubt = lost.exact ? "" : " (approximate)";
   const headline = lost.commits === 0 && lost.exact ? "no acknowledged commit was lost" : `lost: ${commits} (${size})`;
   return [`${headline}${doubt}: ${lost.reason}`, ...formatKeys(lost.keys)];

@@ -1,6 +1,6 @@
 // kvorum archive: continuous backup to S3 or a directory.
 import { setTimeout as delay } from "node:timers/promises";
-import { findDurationMs, formatCount } from "@kvorum/base";
+import { counted, findDurationMs } from "@kvorum/base";
 import { type ClusterClock, mustFindCluster } from "@kvorum/cluster";
 import { InvalidArgumentError, Option } from "commander";
 import type { Point } from "../archive/archive-format.ts";
@@ -98,7 +98,7 @@ function describeEvent(event: ArchiverEvent): string {
     case "base":
       return `base at ${describePoint(event)}`;
     case "removed":
-      return `removed ${formatCount(event.objects, "object")} past the retention period`;
+      return `removed ${counted(event.objects, "object")} past the retention period`;
     case "failed":
       return `retrying: ${event.message}`;
   }
@@ -140,6 +140,6 @@ function describeRange({ history, bases: [base], pieces, to, branchIndex }: Rang
 const verify: Work<OutputOptions> = async (_context, store, { signal }) => {
   const { objects, problems } = await verifyArchive(store, signal);
   const ok = problems.length === 0;
-  const summary = `${formatCount(objects, "object")} read, ${ok ? "all intact" : formatCount(problems.length, "problem")}`;
+  const summary = `${counted(objects, "object")} read, ${ok ? "all intact" : counted(problems.length, "problem")}`;
   return { document: { ok, objects, problems }, text: `${[...problems, summary].join("\n")}\n`, exitCode: ok ? 0 : 1 };
 };

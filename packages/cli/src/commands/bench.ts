@@ -1,5 +1,5 @@
 // kvorum bench: benchmarks kvorum on this machine, against another store or the machine's baseline in the same run.
-import { formatCount, KvorumError, mustExist } from "@kvorum/base";
+import { counted, KvorumError, mustExist } from "@kvorum/base";
 import type { BenchReport, GrowthBenchOptions } from "@kvorum/bench";
 import type { ClusterRecord } from "@kvorum/cluster";
 import type { Column } from "@kvorum/scenario/table";
@@ -88,7 +88,7 @@ async function runBenchCommand(context: CliContext, part: Part, options: BenchCo
       throw new KvorumError("invalid_argument", `${misplaced.flag} is for \`kvorum bench ${misplaced.part}\``);
     }
     const chartFile = chart === undefined ? null : openOutputFile(resolveOutputPath(context.directory, chart), "w");
-    context.stderr.write(`this takes about ${formatCount(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
+    context.stderr.write(`this takes about ${counted(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
     const progress = createProgressLine(context.stderr, context.errorPaint);
     const onProgress = (message: string): void => progress.show(message, null);
     const report = await measure(

@@ -1,6 +1,6 @@
 // kvorum branch list | show | export | apply | certificate: inspects and recovers quarantined branches.
 
-import { EPOCH_MAX, formatCount } from "@kvorum/base";
+import { counted, EPOCH_MAX } from "@kvorum/base";
 import {
   type ClusterRecord,
   certifyLater,
@@ -210,7 +210,7 @@ function formatCommands({ paint }: CliContext, branch: FoundBranch, commands: re
     const given = checks.length === 0 ? "" : ` given ${checks.length} checks`;
     return `${paint.faint(versionstamp)} ${committed ? "committed" : paint.warning("possibly uncommitted")}${given}  ${what}\n`;
   });
-  const count = formatCount(commands.length, "command");
+  const count = counted(commands.length, "command");
   return `${lines.join("")}${paint.faint(`${count} · kept by ${branch.datacenters.join(", ")}`)}\n`;
 }
 

@@ -1,6 +1,6 @@
 // kvorum down: stops a cluster and cleans up after it.
 import { rm } from "node:fs/promises";
-import { formatCount, KvorumError, shellWord } from "@kvorum/base";
+import { counted, KvorumError, shellWord } from "@kvorum/base";
 import {
   type ClusterRecord,
   type ClustersToStop,
@@ -104,7 +104,7 @@ function formatEnded(ended: readonly EndedCluster[], dryRun: boolean): string {
     : ["stopped", "kept", "removed"];
   const lines = ended.map((one) => {
     const force = one.killed.length === 0 ? "" : `, ${one.killed.join(", ")} by force`;
-    const datacenters = formatCount(one.stopped.length, "datacenter");
+    const datacenters = counted(one.stopped.length, "datacenter");
     return `${stopped} ${datacenters}${force}; ${one.cluster} ${one.dataKept ? kept : removed}\n`;
   });
   return lines.join("");

@@ -1,6 +1,6 @@
 // kvorum export: the records of a database as lines of JSON.
 import { statSync } from "node:fs";
-import { KvorumError, shellWord } from "@kvorum/base";
+import { counted, KvorumError, shellWord } from "@kvorum/base";
 import { parseKeyText } from "@kvorum/sdk/typed-json";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import { exportRecords } from "../data/export-records.ts";
@@ -150,7 +150,7 @@ function report(
   { file, path }: TargetName,
   { records, isWhole, isResumable }: Exported,
 ): CommandReport | null {
-  const count = records === 1 ? "1 record" : `${records} records`;
+  const count = counted(records, "record");
   const text = isWhole
     ? `${count} exported\n`
     : `interrupted after ${count}${isResumable ? `; continue with: kvorum export ${shellWord(file)} --resume` : ""}\n`;

@@ -2,7 +2,7 @@
 import { createReadStream, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { KvorumError } from "@kvorum/base";
+import { counted, KvorumError } from "@kvorum/base";
 import { STDIN_PATHS } from "@kvorum/runtime/files";
 import type { Command } from "commander";
 import { assertDenoFile } from "../data/deno-source.ts";
@@ -146,7 +146,7 @@ function report(
   { name, isCut, memory }: Pick<ImportInput<never>, "name" | "isCut" | "memory">,
   { written, isInterrupted }: { readonly written: number; readonly isInterrupted: boolean },
 ): CommandReport {
-  const count = written === 1 ? "1 record" : `${written} records`;
+  const count = counted(written, "record");
   const cut = !isInterrupted && isCut();
   const resumable = memory?.writer.isKept === true ? "; continue with --resume" : "";
   const text = isInterrupted

@@ -1,6 +1,6 @@
 // kvorum queue: the length of a database's queue and its first messages, without consuming them.
 
-import { formatCount } from "@kvorum/base";
+import { counted } from "@kvorum/base";
 import { inspectQueue, mustFindCluster } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
 import { type PendingMessage, QUEUE_INSPECT_MESSAGES_MAX } from "@kvorum/kv";
@@ -55,7 +55,7 @@ function formatQueue(
   { counts, messages, datacenter, isLeader }: QueueInspection,
   length: number,
 ): string {
-  const summary = `${formatCount(length, "message")}: ${counts.ready} ready, ${counts.delayed} delayed, ${counts.inFlight} in flight`;
+  const summary = `${counted(length, "message")}: ${counts.ready} ready, ${counts.delayed} delayed, ${counts.inFlight} in flight`;
   const columns = ["state", "due", "deliveries", "attempts left", "message"].map(
     (title) => ({ title, align: "left" }) as const,
   );

@@ -1,6 +1,6 @@
 // The request profile as the terminal shows it.
 
-import { formatCount, formatLatency } from "@kvorum/base";
+import { counted, formatWholeMs } from "@kvorum/base";
 import type { Finding, Profile, ProfiledRequest, RouteSummary } from "@kvorum/profile";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
@@ -11,13 +11,13 @@ export function formatRequest(request: ProfiledRequest, paint: Paint): string {
   const errors = new Set(
     calls.map(({ outcome }) => outcome).filter((code) => code !== "ok" && code !== "check_failed"),
   );
-  const trips = formatCount(roundTrips, roundTrips > 1 ? "sequential round trip" : "round trip");
+  const trips = counted(roundTrips, roundTrips > 1 ? "sequential round trip" : "round trip");
   const parts = [
     paint.strong(name),
     failed ? paint.bad("error") : status,
-    `${formatLatency(durationMs)} (KV ${formatLatency(kvMs)})`,
+    `${formatWholeMs(durationMs)} (KV ${formatWholeMs(kvMs)})`,
     roundTrips === 0 ? "served by the nearest replica" : `${trips} to ${primaryRegion}`,
-    staleReads > 0 && paint.warning(formatCount(staleReads, "stale read")),
+    staleReads > 0 && paint.warning(counted(staleReads, "stale read")),
     ...[...errors].map(paint.bad),
   ];
   return `${parts.filter(Boolean).join("  ")}\n${findings.map((finding) => formatFinding(finding, paint)).join("")}`;
@@ -32,7 +32,7 @@ export function formatSummary({ routes, estimates, findings }: Profile, paint: P
   const rows = [...Map.groupBy(routes, ({ route }) => route)].flatMap(([route, summaries]) => {
     const measured = summaries.map(
       ({ region, requests, durationMs: { p50, p99 }, kvMs, roundTripsMax, staleReads }) => [
-        ...[region, `${requests}`, ...[p50, p99, kvMs].map(formatLatency), `${roundTripsMax}`, `${staleReads}`],
+        ...[region, `${requests}`, ...[p50, p99, kvMs].map(formatWholeMs), `${roundTripsMax}`, `${staleReads}`],
       ],
     );
     const estimated = estimates
@@ -40,9 +40,9 @@ export function formatSummary({ routes, estimates, findings }: Profile, paint: P
       .map(({ region, durationMs, kvMs }) => [
         region,
         "estimate",
-        `~${formatLatency(durationMs)}`,
+        `~${formatWholeMs(durationMs)}`,
         "",
-        `~${formatLatency(kvMs)}`,
+        `~${formatWholeMs(kvMs)}`,
         "",
         "",
       ]);
@@ -65,12 +65,12 @@ export function roundTripViolations(routes: readonly RouteSummary[], limit: numb
     .filter(({ kind, roundTripsMax }) => roundTripsMax > (kind === "unattributed" ? 0 : limit))
     .map(({ kind, route, region, roundTripsMax }) => {
       const reason = kind === "unattributed" ? "cannot tell which request waited for that" : `is ${limit}`;
-      return `${route} made ${formatCount(roundTripsMax, "sequential round trip")} from ${region}; --max-round-trips ${reason}`;
+      return `${route} made ${counted(roundTripsMax, "sequential round trip")} from ${region}; --max-round-trips ${reason}`;
     });
 }
 
 function formatFinding({ summary, durationMs, savedMs, frames, advice }: Finding, paint: Paint): string {
-  const fix = savedMs >= 1 ? `${advice} (saves ${formatLatency(savedMs)})` : advice;
-  const parts = [paint.warning(summary), formatLatency(durationMs), frames.join(" < "), paint.faint(fix)];
+  const fix = savedMs >= 1 ? `${advice} (saves ${formatWholeMs(savedMs)})` : advice;
+  const parts = [paint.warning(summary), formatWholeMs(durationMs), frames.join(" < "), paint.faint(fix)];
   return `    ${parts.filter(Boolean).join("  ")}\n`;
 }

@@ -1,6 +1,6 @@
 // What `kvorum dev` prints while the application runs. With --json all of it goes to standard error.
 
-import { formatCount } from "@kvorum/base";
+import { counted } from "@kvorum/base";
 import type { ProfiledRequest } from "@kvorum/profile";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { Paint } from "../output/paint.ts";
@@ -70,7 +70,7 @@ export class Terminal {
     const omitted = this.#requestsThisSecond - REQUEST_LINES_PER_SECOND_MAX;
     this.#requestsThisSecond = 0;
     if (omitted > 0) {
-      this.out.write(`${this.paint.faint(`… and ${formatCount(omitted, "more request")}`)}\n`);
+      this.out.write(`${this.paint.faint(`… and ${counted(omitted, "more request")}`)}\n`);
     }
   }
 }

@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import { checkTlsFiles, hasPeerName, peerName } from "@kvorum/access";
-import { formatCount, KvorumError } from "@kvorum/base";
+import { counted, KvorumError } from "@kvorum/base";
 import { CERTIFICATE_DAYS_MIN, DAY_MS } from "../limits.ts";
 import type { Finding } from "./checks.ts";
 import type { Examination, Examined } from "./examine-cluster.ts";
@@ -52,7 +52,7 @@ export function accessFindings(examination: Examination): readonly Finding[] {
     ...findingsOf(
       "reachability",
       datacenters.flatMap(reachProblems),
-      `both ports of ${formatCount(datacenters.length, "datacenter")}`,
+      `both ports of ${counted(datacenters.length, "datacenter")}`,
     ),
     ...findingsOf("protection", datacenters.flatMap(exposureProblems), null),
     ...findingsOf("connections", datacenters.flatMap(connectionProblems), null),
@@ -146,7 +146,7 @@ function tlsProblems(
         return [{ verdict: "bad", where, what: `the certificate must name ${name}, found ${knock.names}`, remedy }];
       }
       const days = Math.ceil((knock.expiresAtMs - atMs) / DAY_MS);
-      const what = `the certificate or its CA expires within ${formatCount(days, "day")}`;
+      const what = `the certificate or its CA expires within ${counted(days, "day")}`;
       return days > CERTIFICATE_DAYS_MIN ? [] : [{ verdict: "warning", where, what, remedy: RENEW }];
     }
   }

@@ -1,6 +1,6 @@
 // Reports the result of a commit.
 
-import { formatCount, formatLatency } from "@kvorum/base";
+import { counted, formatLatency } from "@kvorum/base";
 import type { Kv, KvCommitError, KvCommitResult } from "@kvorum/sdk";
 import { timed } from "./client.ts";
 import type { CommandReport } from "./run-command.ts";
@@ -20,7 +20,7 @@ export async function reportCommit(
     };
   }
   const { ok, versionstamp, datacentersDurable } = result;
-  const durable = `durable in ${formatCount(datacentersDurable, "datacenter")}`;
+  const durable = `durable in ${counted(datacentersDurable, "datacenter")}`;
   return {
     document: { ok, versionstamp, datacentersDurable, bookmark, tookMs },
     text: `committed at versionstamp ${versionstamp} in ${formatLatency(tookMs)}, ${durable}\n`,

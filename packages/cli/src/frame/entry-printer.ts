@@ -1,6 +1,6 @@
 // Streams list entries as text lines or as one JSON document.
 
-import { formatCount } from "@kvorum/base";
+import { counted } from "@kvorum/base";
 import type { KvEntry, KvProvenance } from "@kvorum/sdk";
 import { encodeJsonValue } from "@kvorum/sdk/typed-json";
 import { formatValue, formatValueInLine } from "../output/format-value.ts";
@@ -36,7 +36,7 @@ export class EntryLines implements EntryPrinter {
   }
 
   end({ count, provenance }: ListEnd): string {
-    const entries = formatCount(count, "entry", "entries");
+    const entries = counted(count, "entry", "entries");
     return `${this.#paint.faint(provenance === null ? entries : `${entries} · ${formatProvenance(provenance)}`)}\n`;
   }
 }

@@ -1,6 +1,6 @@
 // Human-readable descriptions of a scenario's parts.
 
-import { formatCount, formatMs } from "@kvorum/base";
+import { counted, formatMs } from "@kvorum/base";
 import { labelPlannedFault, type PlannedFault } from "@kvorum/cluster";
 import { describeCondition, formatExpectation, type Scenario, WORKLOAD_KINDS } from "@kvorum/scenario";
 
@@ -30,7 +30,7 @@ export function phaseText({ durationMs, load, recorded }: Scenario["phases"][num
 /** A workload's rate and description: `30 a second from 2 clients in us-east4: …`. */
 export function workloadText(workload: Workload): string {
   const { clients, clientRegion, phases } = workload;
-  const who = `${formatCount(clients, "client")} in ${clientRegion}`;
+  const who = `${counted(clients, "client")} in ${clientRegion}`;
   const when = phases === undefined ? "" : `, in ${phases.join(" and ")}`;
   return `${rateText(workload)} from ${who}${when}: ${WORKLOAD_KINDS[workload.kind].describe(workload)}`;
 }

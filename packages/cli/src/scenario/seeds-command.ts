@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
-import { formatCount, KvorumError } from "@kvorum/base";
+import { counted, KvorumError } from "@kvorum/base";
 import { requireOutputDirectory } from "@kvorum/runtime/files";
 import { type Report, type SeedSummary, summarizeSeeds, writeReport } from "@kvorum/scenario";
 import { checkTitle } from "@kvorum/scenario/check-title";
@@ -174,7 +174,7 @@ function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: See
   const text = found.map((one) => verdictOn(context, one)).join("");
   const seconds = `in ${(wallMs / 1_000).toFixed(1)} s`;
   const took = complete
-    ? `${formatCount(runs, "run")} ${seconds}`
+    ? `${counted(runs, "run")} ${seconds}`
     : context.paint.bad(`stopped early, after ${runs} of ${runsPlanned} runs ${seconds}`);
   return {
     document: isOne
@@ -210,7 +210,7 @@ function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
   const worst = `the worst is seed ${summary.worstSeed}, ${relative(context.directory, html)}`;
   const unbounded = summary.unbounded.map(
     ({ region, figure, seeds }) =>
-      `  ${bad("∞")} ${`${region} ${figure}`.trim()} did not end under ${formatCount(seeds.length, "seed")}, such as ${seeds[0]}\n`,
+      `  ${bad("∞")} ${`${region} ${figure}`.trim()} did not end under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
   );
   return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${unbounded.join("")}`;
 }

@@ -51,7 +51,7 @@ test("formatStatus: a region that has everything, and one that was cut off for l
     exposure("europe-west3", { entries: 70_000, bytes: 14_000_000, ageMs: null }),
   ];
   expect(formatStatus(situationWith({ rpoExposure }), createPaint(false))).toContain(
-    "asia-southeast1 nothing · europe-west3 70,000 entries, 14.0 MB, of unknown age\n",
+    "asia-southeast1 nothing · europe-west3 70000 entries, 14.0 MB, of unknown age\n",
   );
 });
 

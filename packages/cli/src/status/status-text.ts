@@ -1,5 +1,5 @@
 // The cluster status as text.
-import { formatCount, type Region } from "@kvorum/base";
+import { counted, type Region } from "@kvorum/base";
 import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
 import type { RpoExposure } from "@kvorum/protocol";
 import type { Column } from "@kvorum/scenario/table";
@@ -75,7 +75,7 @@ function formatExposure(region: Region, exposures: readonly RpoExposure[], cutOf
   const age = ageMs === null ? "of unknown age" : `${ageMs.toFixed(1)} ms`;
   return entries === 0
     ? `${region} nothing`
-    : `${region} ${formatCount(entries, "entry", "entries")}, ${formatBytes(bytes)}, ${age}`;
+    : `${region} ${counted(entries, "entry", "entries")}, ${formatBytes(bytes)}, ${age}`;
 }
 
 function formatBytes(bytes: number): string {
@@ -113,6 +113,6 @@ function formatAge(ageMs: number | null, isCutOff: boolean): string {
 
 /** Bytes count entries that were received and not yet applied, not those still to arrive. */
 function formatLag(entries: number, bytes: number): string {
-  const text = formatCount(entries, "entry", "entries");
+  const text = counted(entries, "entry", "entries");
   return bytes === 0 ? text : `${text}, ${formatBytes(bytes)}`;
 }

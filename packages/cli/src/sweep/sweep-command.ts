@@ -2,7 +2,7 @@
 
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import { formatCount, shellWord } from "@kvorum/base";
+import { counted, shellWord } from "@kvorum/base";
 import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import {
   type Boundary,
@@ -134,7 +134,7 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
   );
   const method = seeds.length === 1 ? "1 seed" : `means of ${seeds.length} seeds, ± the 95% confidence interval`;
   const lines = [
-    `${table}${paint.faint(`${formatCount(points.length, "point")} in ${(wallMs / 1_000).toFixed(1)} s; ${method}`)}`,
+    `${table}${paint.faint(`${counted(points.length, "point")} in ${(wallMs / 1_000).toFixed(1)} s; ${method}`)}`,
     findingsOf(sweep).join("\n"),
     ["html", "csv"]
       .map((kind) => `${paint.faint(kind.padEnd(6))}${relative(directory, join(out, `sweep.${kind}`))}`)

@@ -25,6 +25,16 @@ export function formatLatency(durationMs: number): string {
   return `${durationMs < 10 ? durationMs.toFixed(1) : Math.round(durationMs)} ms`;
 }
 
+/** In whole ms, for totals: 2,733 ms. */
+export function formatWholeMs(durationMs: number): string {
+  return `${Math.round(durationMs).toLocaleString("en-US")} ms`;
+}
+
+/** 0.5 s, 21.0 s. */
+export function formatSeconds(durationMs: number): string {
+  return `${(durationMs / 1_000).toFixed(1)} s`;
+}
+
 /** A measured number with two or three digits: 0, 0.42, 3.1, 44.7, 121. */
 export function formatNumber(value: number): string {
   const size = Math.abs(value);
@@ -48,6 +58,11 @@ export function formatPercent(part: number, whole: number): string {
 /** A count with its noun: 1 read, 2 reads, 1,200 reads. */
 export function formatCount(count: number, noun: string, plural = `${noun}s`): string {
   return `${count.toLocaleString("en-US")} ${count === 1 ? noun : plural}`;
+}
+
+/** The same without separators, for output that a script may read: 1200 reads. */
+export function counted(count: number, noun: string, plural = `${noun}s`): string {
+  return `${count} ${count === 1 ? noun : plural}`;
 }
 
 /** Time since the start of a run: 9.13 s. */

@@ -43,6 +43,7 @@ export {
 } from "./errors.ts";
 export { Fifo } from "./fifo.ts";
 export {
+  counted,
   formatBytes,
   formatCount,
   formatLatency,
@@ -51,6 +52,8 @@ export {
   formatNumber,
   formatPercent,
   formatRoughMs,
+  formatSeconds,
+  formatWholeMs,
 } from "./format.ts";
 export { VOTERS_MAX } from "./limits.ts";
 export { createPrng, type Prng } from "./prng.ts";

@@ -1,5 +1,5 @@
 // explore(): reruns a test under the schedules that the consistency model allows, and reports the smallest one that fails.
-import { formatCount, isError, KvorumError } from "@kvorum/base";
+import { counted, isError, KvorumError } from "@kvorum/base";
 import type { Kv } from "@kvorum/sdk";
 import { RUNS_DEFAULT } from "./limits.ts";
 import { type CommonOptions, createWaits, describeFailure, functionsOf, invalid, validateOptions } from "./options.ts";
@@ -180,7 +180,7 @@ function failureError(trace: Trace, run: number): KvorumError {
   const isExplained = failure?.kind !== "endless" && (schedule.length > 0 || cause !== "order");
   const paragraphs = [
     `${failure === null ? "" : describeFailure(failure)}`.trimEnd(),
-    `Run ${run} failed, with ${formatCount(deviations, "deviation")} from the default schedule${rows.length > 0 ? ":" : "."}`,
+    `Run ${run} failed, with ${counted(deviations, "deviation")} from the default schedule${rows.length > 0 ? ":" : "."}`,
     formatRows(rows),
     isExplained ? `${explanation}\n${fix}` : "",
     `Replay it with { replay: ${JSON.stringify(replay)} }`,

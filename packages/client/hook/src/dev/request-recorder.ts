@@ -1,5 +1,6 @@
 // Attributes the SDK's round trips to the HTTP request, WebSocket message, queue message or cron run that caused them, and reports both.
 import { AsyncLocalStorage } from "node:async_hooks";
+import { counted } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { BusyTime, type CallEvent, type Origin, type RequestEvent, RoundTripCounter } from "@kvorum/profile";
 import { realTime } from "@kvorum/runtime";
@@ -37,7 +38,7 @@ class ServerTiming {
       return undefined;
     }
     const { count } = this.#roundTrips;
-    const trips = `${count} sequential round trip${count === 1 ? "" : "s"} to the primary region`;
+    const trips = `${counted(count, "sequential round trip")} to the primary region`;
     const sites = [...this.#sites].map(([site, time], i) => metric(`kv-${i + 1}`, time, `${time.calls} x ${site}`));
     return [metric("kv", this.#total, `KV: ${trips}`), ...sites].join(", ");
   }

@@ -1,5 +1,5 @@
 // The result of findRaces(), which is also the JSON of `kvorum races`, and its text.
-import { formatCount, mustExist } from "@kvorum/base";
+import { counted, mustExist } from "@kvorum/base";
 import type { Cause } from "../report/diagnose.ts";
 import { formatRows, type TraceRow } from "../report/format-trace.ts";
 
@@ -118,15 +118,15 @@ export function summaryOfRaceReport({
   const count = (kind: FindingKind): number => open.filter((finding) => finding.kind === kind).length;
   const accepted = findings.length - open.length;
   const totals = [
-    count("race") === 0 ? "No races" : formatCount(count("race"), "race"),
-    ...(count("conflict") > 0 ? [formatCount(count("conflict"), "conflict error")] : []),
-    ...(count("stale-read") > 0 ? [formatCount(count("stale-read"), "legal stale read")] : []),
+    count("race") === 0 ? "No races" : counted(count("race"), "race"),
+    ...(count("conflict") > 0 ? [counted(count("conflict"), "conflict error")] : []),
+    ...(count("stale-read") > 0 ? [counted(count("stale-read"), "legal stale read")] : []),
     ...(accepted > 0 ? [`${accepted} accepted`] : []),
   ];
-  const reach = exhaustivePairs === pairs ? "exhaustive" : `exhaustive for ${formatCount(exhaustivePairs, "pair")}`;
-  const subject = `${formatCount(pairs, "pair")} of ${requests === undefined ? "actions" : "requests"}`;
+  const reach = exhaustivePairs === pairs ? "exhaustive" : `exhaustive for ${counted(exhaustivePairs, "pair")}`;
+  const subject = `${counted(pairs, "pair")} of ${requests === undefined ? "actions" : "requests"}`;
   const rest = notChecked.length === 0 ? "" : `; ${notChecked.length} not checked`;
-  return `${totals.join(", ")} in ${subject} (${formatCount(runs, "schedule")}, ${reach})${rest}.`;
+  return `${totals.join(", ")} in ${subject} (${counted(runs, "schedule")}, ${reach})${rest}.`;
 }
 
 function formatFinding(finding: Finding, report: RaceReport): string {

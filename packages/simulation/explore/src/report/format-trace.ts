@@ -1,6 +1,6 @@
 // A schedule as a table: one column per actor, one row per step.
 
-import { formatCount } from "@kvorum/base";
+import { counted } from "@kvorum/base";
 import { isSingleKeyRange } from "@kvorum/keyspace";
 import type { AtomicWrite, KvEntry, Mutation, Operation, Outcome } from "@kvorum/kv";
 import { TRACE_ROWS_MAX, TRACE_VALUE_CHARS_MAX } from "../limits.ts";
@@ -124,7 +124,7 @@ function callLines(operation: Operation, outcome: Outcome | undefined): readonly
         const { length } = entriesAt(i);
         return isSingleKeyRange(range)
           ? point("get", range.start, i)
-          : `list ${formatKey(range.start)} → ${error ?? formatCount(length, "entry", "entries")}`;
+          : `list ${formatKey(range.start)} → ${error ?? counted(length, "entry", "entries")}`;
       });
     case "watch":
       return operation.keys.map((key, i) => point("watch", key, i));

@@ -1,5 +1,5 @@
 // Runs a program under many schedules, checks that it is repeatable, and shrinks a schedule that fails.
-import { createPrng, formatCount, KvorumError } from "@kvorum/base";
+import { counted, createPrng, KvorumError } from "@kvorum/base";
 import { minimalList } from "@kvorum/runtime";
 import { CHOICE_STEPS_MAX, ENUMERATION_FIRST_RUNS, SHRINK_RUNS_MAX } from "../limits.ts";
 import { type Chooser, follow, type Schedule, type Step, scheduleOf, siteOf, type Trace } from "../run/trace.ts";
@@ -130,9 +130,9 @@ function nondeterministic(finding: string, cause?: unknown): KvorumError {
 
 export function describeCoverage({ runs, sampledRuns, completeDeviations }: Coverage): string {
   if (completeDeviations === null) {
-    return `${formatCount(runs - sampledRuns, "schedule")} (exhaustive)`;
+    return `${counted(runs - sampledRuns, "schedule")} (exhaustive)`;
   }
   const complete =
-    completeDeviations < 1 ? "" : `, including all with up to ${formatCount(completeDeviations, "deviation")}`;
-  return `${formatCount(runs, "schedule")}${complete}; ${sampledRuns} sampled (not exhaustive)`;
+    completeDeviations < 1 ? "" : `, including all with up to ${counted(completeDeviations, "deviation")}`;
+  return `${counted(runs, "schedule")}${complete}; ${sampledRuns} sampled (not exhaustive)`;
 }

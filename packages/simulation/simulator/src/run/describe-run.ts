@@ -1,5 +1,5 @@
 // Describes a run: one line for a success, and a sentence for a failure.
-import { formatCount, mustExist } from "@kvorum/base";
+import { counted, mustExist } from "@kvorum/base";
 import { type Topology, votersOf } from "@kvorum/wan";
 import type { RunResult } from "./run.ts";
 
@@ -23,7 +23,7 @@ export function describeFailure(result: RunResult): string | null {
 /** `deploy: 7 datacenters in 3 regions, 3 voters`. */
 export function describeTopology(topology: Topology): string {
   const datacenters = topology.regions.reduce((sum, placement) => sum + placement.datacenters.length, 0);
-  return `${topology.name}: ${formatCount(datacenters, "datacenter")} in ${formatCount(topology.regions.length, "region")}, ${formatCount(votersOf(topology).length, "voter")}`;
+  return `${topology.name}: ${counted(datacenters, "datacenter")} in ${counted(topology.regions.length, "region")}, ${counted(votersOf(topology).length, "voter")}`;
 }
 
 const STUCK: Readonly<Record<RunResult["phase"], string>> = {
