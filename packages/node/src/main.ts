@@ -12,15 +12,6 @@ import { Supervisor } from "./supervise.ts";
 /** Bytes buffered while the log cannot be written: a few thousand lines. Later lines are dropped. */
 const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 
-/** Writes are synchronous, so the last lines before a crash are not lost. A full log disk does not stop the node. */
-function createLogger(config: NodeConfig): Logger {
-  const stream = destination({ dest: config.logFile ?? 1, sync: true, mkdir: true, maxLength: UNWRITTEN_BYTES_MAX });
-  // A failed write is retried with the next line, even if that line is dropped.
-  stream.on("error", () => undefined);
-  stream.on("drop", () => stream.write(""));
-  return pino({ level: config.logLevel, base: { datacenter: config.datacenter, pid: process.pid } }, stream);
-}
-
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
 
 /**
@@ -95,4 +86,13 @@ function fail(error: unknown): never {
   const { code, message } = KvorumError.from(error);
   process.stderr.write(`kvorum-node: ${code}: ${message}\n`);
   process.exit(ERROR_CODES[code].exitCode);
+}
+
+/** Writes are synchronous, so the last lines before a crash are not lost. A full log disk does not stop the node. */
+function createLogger(config: NodeConfig): Logger {
+  const stream = destination({ dest: config.logFile ?? 1, sync: true, mkdir: true, maxLength: UNWRITTEN_BYTES_MAX });
+  // A failed write is retried with the next line, even if that line is dropped.
+  stream.on("error", () => undefined);
+  stream.on("drop", () => stream.write(""));
+  return pino({ level: config.logLevel, base: { datacenter: config.datacenter, pid: process.pid } }, stream);
 }

@@ -17,6 +17,22 @@ const NETWORK_FAULTS = {
   reconnect: "reconnect a disconnected region or datacenter (containers)",
 };
 
+export function createFaultCommand(context: CliContext): Command {
+  const fault = new CliCommand("fault")
+    .description("inject and heal network, process and disk faults")
+    .examples(
+      "kvorum fault partition asia-southeast1",
+      "kvorum fault slow us-east4 europe-west3 --rtt 400",
+      "kvorum fault kill us-east4-a",
+      "kvorum fault heal",
+    );
+  const commands = [createLinkFaultCommands, createProcessFaultCommands, createNetworkFaultCommands];
+  for (const command of commands.flatMap((create) => create(context))) {
+    fault.addCommand(command);
+  }
+  return fault;
+}
+
 /** kvorum fault disconnect | reconnect: a container is detached from its networks, for clusters in containers. */
 function createNetworkFaultCommands(context: CliContext): readonly Command[] {
   return Object.entries(NETWORK_FAULTS).map(([kind, description]) =>
@@ -36,20 +52,4 @@ function createNetworkFaultCommands(context: CliContext): readonly Command[] {
         }),
       ),
   );
-}
-
-export function createFaultCommand(context: CliContext): Command {
-  const fault = new CliCommand("fault")
-    .description("inject and heal network, process and disk faults")
-    .examples(
-      "kvorum fault partition asia-southeast1",
-      "kvorum fault slow us-east4 europe-west3 --rtt 400",
-      "kvorum fault kill us-east4-a",
-      "kvorum fault heal",
-    );
-  const commands = [createLinkFaultCommands, createProcessFaultCommands, createNetworkFaultCommands];
-  for (const command of commands.flatMap((create) => create(context))) {
-    fault.addCommand(command);
-  }
-  return fault;
 }

@@ -29,19 +29,6 @@ const COLUMNS: readonly Column[] = [
   { title: "KV Connect", align: "left" },
 ];
 
-/** A client finds all datacenters from any of them. */
-function formatAddresses(record: ClusterRecord, urls: KvConnectUrls, paint: Paint): string {
-  const rows = record.topology.regions.map(({ region }) => {
-    const first = record.datacenters.find((node) => node.region === region);
-    return [region, first === undefined ? "" : addressOf(first), urls[region]?.url ?? ""];
-  });
-  return formatTable(COLUMNS, rows, paint);
-}
-
-function addressOf(node: DatacenterRecord): string {
-  return `${speaksTls(node) ? "kvorums://" : ""}${grpcAddressOf(node)}`;
-}
-
 interface StatusOptions extends OutputOptions {
   readonly cluster?: string;
   readonly watch?: boolean;
@@ -91,4 +78,17 @@ async function runWatch(context: CliContext, options: StatusOptions): Promise<vo
     });
     return null;
   });
+}
+
+/** A client finds all datacenters from any of them. */
+function formatAddresses(record: ClusterRecord, urls: KvConnectUrls, paint: Paint): string {
+  const rows = record.topology.regions.map(({ region }) => {
+    const first = record.datacenters.find((node) => node.region === region);
+    return [region, first === undefined ? "" : addressOf(first), urls[region]?.url ?? ""];
+  });
+  return formatTable(COLUMNS, rows, paint);
+}
+
+function addressOf(node: DatacenterRecord): string {
+  return `${speaksTls(node) ? "kvorums://" : ""}${grpcAddressOf(node)}`;
 }

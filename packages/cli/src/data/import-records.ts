@@ -41,11 +41,6 @@ class WriteBatch {
   }
 }
 
-/** The key of a mutation with a value counts twice. */
-function sizeOf(key: Uint8Array, value: Uint8Array): number {
-  return 2 * key.length + value.length;
-}
-
 /** A record, and the source position after it. */
 export interface SourcedRecord<Position> {
   readonly record: ImportedRecord;
@@ -119,4 +114,9 @@ async function write<Position>(
   if (outcome.kind === "failed") {
     throw new KvorumError(outcome.code, `writing ${mutations.length} records: ${outcome.message}`);
   }
+}
+
+/** The key of a mutation with a value counts twice. */
+function sizeOf(key: Uint8Array, value: Uint8Array): number {
+  return 2 * key.length + value.length;
 }

@@ -16,50 +16,6 @@ import { type OpenerEnvironment, openerFor, startOpener } from "./open-page.ts";
 const REPORTS_DIRECTORY = "reports";
 const PAGE = "report.html";
 
-/**
- * @param directory the report's; undefined: the newest
- * @throws KvorumError invalid_argument: not found
- */
-async function mustFindPage(startDirectory: string, directory: string | undefined): Promise<string> {
-  if (directory === undefined) {
-    return await newestPage(resolve(startDirectory, REPORTS_DIRECTORY));
-  }
-  const page = resolve(startDirectory, directory, PAGE);
-  if ((await writtenAtMs(page)) === null) {
-    throw new KvorumError("invalid_argument", `${page} does not exist: kvorum run and kvorum demo create it`);
-  }
-  return page;
-}
-
-async function newestPage(reports: string): Promise<string> {
-  const names = await readdir(reports).catch(() => []);
-  const pages = await Promise.all(
-    names.map(async (name) => {
-      const page = join(reports, name, PAGE);
-      return { page, atMs: await writtenAtMs(page) };
-    }),
-  );
-  const [newest] = pages
-    .flatMap(({ page, atMs }) => (atMs === null ? [] : [{ page, atMs }]))
-    .sort((a, b) => b.atMs - a.atMs);
-  if (newest === undefined) {
-    throw new KvorumError(
-      "invalid_argument",
-      `no report found under ${reports}: specify its directory, or run a scenario`,
-    );
-  }
-  return newest.page;
-}
-
-/** Null when there is no such file. */
-async function writtenAtMs(path: string): Promise<number | null> {
-  try {
-    return (await stat(path)).mtimeMs;
-  } catch {
-    return null;
-  }
-}
-
 /** Opens the page, or prints its path if there is no display. */
 export async function runReportOpen(
   context: CliContext,
@@ -126,5 +82,49 @@ async function reportFileAt(path: string): Promise<string> {
     return (await stat(path)).isDirectory() ? join(path, "report.json") : path;
   } catch (cause) {
     throw new KvorumError("invalid_argument", `there is no report at ${path}`, { cause });
+  }
+}
+
+/**
+ * @param directory the report's; undefined: the newest
+ * @throws KvorumError invalid_argument: not found
+ */
+async function mustFindPage(startDirectory: string, directory: string | undefined): Promise<string> {
+  if (directory === undefined) {
+    return await newestPage(resolve(startDirectory, REPORTS_DIRECTORY));
+  }
+  const page = resolve(startDirectory, directory, PAGE);
+  if ((await writtenAtMs(page)) === null) {
+    throw new KvorumError("invalid_argument", `${page} does not exist: kvorum run and kvorum demo create it`);
+  }
+  return page;
+}
+
+async function newestPage(reports: string): Promise<string> {
+  const names = await readdir(reports).catch(() => []);
+  const pages = await Promise.all(
+    names.map(async (name) => {
+      const page = join(reports, name, PAGE);
+      return { page, atMs: await writtenAtMs(page) };
+    }),
+  );
+  const [newest] = pages
+    .flatMap(({ page, atMs }) => (atMs === null ? [] : [{ page, atMs }]))
+    .sort((a, b) => b.atMs - a.atMs);
+  if (newest === undefined) {
+    throw new KvorumError(
+      "invalid_argument",
+      `no report found under ${reports}: specify its directory, or run a scenario`,
+    );
+  }
+  return newest.page;
+}
+
+/** Null when there is no such file. */
+async function writtenAtMs(path: string): Promise<number | null> {
+  try {
+    return (await stat(path)).mtimeMs;
+  } catch {
+    return null;
   }
 }

@@ -8,24 +8,6 @@ import { BAR_COLUMNS, formatBar } from "../output/progress-line.ts";
 
 const BLOCKS = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"];
 
-/**
- * A series of numbers as a row of blocks, the latest at the right.
- * The last `width` values, from 0 to their largest; a gap where there was none. Exactly `width` characters.
- */
-function formatSparkline(values: readonly (number | null)[], width: number): string {
-  const shown = values.slice(Math.max(0, values.length - width));
-  const largest = Math.max(0, ...shown.map((value) => value ?? 0));
-  return shown
-    .map((value) => (value === null ? " " : blockOf(value, largest)))
-    .join("")
-    .padStart(width);
-}
-
-function blockOf(value: number, largest: number): string {
-  const height = largest === 0 ? 0 : Math.ceil((value / largest) * BLOCKS.length) - 1;
-  return BLOCKS[Math.max(0, height)] ?? "";
-}
-
 export interface BlockOptions {
   readonly columns: number;
   readonly paint: Paint;
@@ -150,4 +132,22 @@ function durationCell(durationMs: number): string {
 
 function cut(text: string, width: number): string {
   return text.length <= width ? text : `${text.slice(0, Math.max(0, width - 1))}${width > 0 ? "…" : ""}`;
+}
+
+/**
+ * A series of numbers as a row of blocks, the latest at the right.
+ * The last `width` values, from 0 to their largest; a gap where there was none. Exactly `width` characters.
+ */
+function formatSparkline(values: readonly (number | null)[], width: number): string {
+  const shown = values.slice(Math.max(0, values.length - width));
+  const largest = Math.max(0, ...shown.map((value) => value ?? 0));
+  return shown
+    .map((value) => (value === null ? " " : blockOf(value, largest)))
+    .join("")
+    .padStart(width);
+}
+
+function blockOf(value: number, largest: number): string {
+  const height = largest === 0 ? 0 : Math.ceil((value / largest) * BLOCKS.length) - 1;
+  return BLOCKS[Math.max(0, height)] ?? "";
 }

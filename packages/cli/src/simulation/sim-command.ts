@@ -40,40 +40,6 @@ import { reportCorpus, reportSeed, type SimReport } from "./sim-report.ts";
 /** The name of standard input among files. */
 const STANDARD_INPUT = "-";
 
-/** @throws KvorumError invalid_argument — a file cannot be read, or a result in it is damaged */
-async function readShards(directory: string, files: readonly string[]): Promise<readonly FoundShard[]> {
-  if (files.includes(STANDARD_INPUT) && process.stdin.isTTY) {
-    throw new KvorumError("invalid_argument", "--merge needs files, or the shards' output piped into it");
-  }
-  const found: (readonly FoundShard[])[] = [];
-  for (const file of files) {
-    const isPiped = file === STANDARD_INPUT;
-    const source = isPiped ? process.stdin : createReadStream(resolve(directory, file));
-    found.push(await shardsIn(source, isPiped ? "standard input" : file));
-  }
-  return found.flat();
-}
-
-async function shardsIn(source: AsyncIterable<Uint8Array>, name: string): Promise<readonly FoundShard[]> {
-  const shards: FoundShard[] = [];
-  let lineNumber = 0;
-  try {
-    for await (const line of linesOf(readUtf8(source, name))) {
-      lineNumber += 1;
-      const shard = findShardResult({ line, place: `${name}:${lineNumber}` });
-      if (shard !== undefined) {
-        shards.push(shard);
-      }
-    }
-  } catch (cause) {
-    if (cause instanceof KvorumError) {
-      throw cause;
-    }
-    throw new KvorumError("invalid_argument", `${name} cannot be read: ${KvorumError.from(cause).message}`, { cause });
-  }
-  return shards;
-}
-
 export interface SimOptions extends OutputOptions {
   readonly seed?: number;
   readonly seeds?: SeedRange;
@@ -266,4 +232,38 @@ function findCommit(): string {
     // No git on this machine.
     return `v${VERSION}`;
   }
+}
+
+/** @throws KvorumError invalid_argument — a file cannot be read, or a result in it is damaged */
+async function readShards(directory: string, files: readonly string[]): Promise<readonly FoundShard[]> {
+  if (files.includes(STANDARD_INPUT) && process.stdin.isTTY) {
+    throw new KvorumError("invalid_argument", "--merge needs files, or the shards' output piped into it");
+  }
+  const found: (readonly FoundShard[])[] = [];
+  for (const file of files) {
+    const isPiped = file === STANDARD_INPUT;
+    const source = isPiped ? process.stdin : createReadStream(resolve(directory, file));
+    found.push(await shardsIn(source, isPiped ? "standard input" : file));
+  }
+  return found.flat();
+}
+
+async function shardsIn(source: AsyncIterable<Uint8Array>, name: string): Promise<readonly FoundShard[]> {
+  const shards: FoundShard[] = [];
+  let lineNumber = 0;
+  try {
+    for await (const line of linesOf(readUtf8(source, name))) {
+      lineNumber += 1;
+      const shard = findShardResult({ line, place: `${name}:${lineNumber}` });
+      if (shard !== undefined) {
+        shards.push(shard);
+      }
+    }
+  } catch (cause) {
+    if (cause instanceof KvorumError) {
+      throw cause;
+    }
+    throw new KvorumError("invalid_argument", `${name} cannot be read: ${KvorumError.from(cause).message}`, { cause });
+  }
+  return shards;
 }

@@ -19,16 +19,6 @@ import { AUTHORIZATION_KEY } from "./metadata-keys.ts";
 
 const SCHEME = "kvorum-dns";
 
-/**
- * grpc-js's DNS resolver with the lookups of host-lookup.ts. It has a scheme of its own, so other channels of the
- * process are unaffected.
- * The target of a channel to host:port.
- */
-function grpcTargetOf(address: string): string {
-  experimental.registerResolver(SCHEME, HostResolver);
-  return `${SCHEME}:${address}`;
-}
-
 class HostResolver implements experimental.Resolver {
   readonly #resolver: experimental.Resolver;
 
@@ -109,4 +99,14 @@ function showing(token: string): Interceptor {
         next(metadata, listener);
       },
     });
+}
+
+/**
+ * grpc-js's DNS resolver with the lookups of host-lookup.ts. It has a scheme of its own, so other channels of the
+ * process are unaffected.
+ * The target of a channel to host:port.
+ */
+function grpcTargetOf(address: string): string {
+  experimental.registerResolver(SCHEME, HostResolver);
+  return `${SCHEME}:${address}`;
 }

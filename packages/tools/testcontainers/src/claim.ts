@@ -18,26 +18,6 @@ export interface Guard {
   stop(): void;
 }
 
-/**
- * Starts the guard of a claim: guard-process.ts, at the other end of a pipe that breaks when this process ends.
- * @throws Error — the process cannot be started
- */
-async function startGuard(claim: string): Promise<Guard> {
-  // In a session of its own: a Ctrl-C that ends this process must not end the guard.
-  const child = spawn(process.execPath, [GUARD_PROGRAM, claim], {
-    detached: true,
-    stdio: ["pipe", "ignore", "ignore"],
-    windowsHide: true,
-  });
-  await once(child, "spawn");
-  // Neither the guard nor the pipe to it keeps this process alive.
-  child.unref();
-  if (child.stdin instanceof Socket) {
-    child.stdin.unref();
-  }
-  return { stop: () => void child.kill() };
-}
-
 const ID_BYTES = 6;
 
 export class Claim {
@@ -71,4 +51,24 @@ export class Claim {
   release(): void {
     this.#guard.stop();
   }
+}
+
+/**
+ * Starts the guard of a claim: guard-process.ts, at the other end of a pipe that breaks when this process ends.
+ * @throws Error — the process cannot be started
+ */
+async function startGuard(claim: string): Promise<Guard> {
+  // In a session of its own: a Ctrl-C that ends this process must not end the guard.
+  const child = spawn(process.execPath, [GUARD_PROGRAM, claim], {
+    detached: true,
+    stdio: ["pipe", "ignore", "ignore"],
+    windowsHide: true,
+  });
+  await once(child, "spawn");
+  // Neither the guard nor the pipe to it keeps this process alive.
+  child.unref();
+  if (child.stdin instanceof Socket) {
+    child.stdin.unref();
+  }
+  return { stop: () => void child.kill() };
 }

@@ -36,15 +36,6 @@ export function patchDenoKvPackage(open: (path: string | undefined) => Promise<K
   });
 }
 
-function canResolvePackage(fromFile: string): boolean {
-  try {
-    module.createRequire(fromFile).resolve("@deno/kv");
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 /** Symbol.for() of this is a global with the URL of a wrapped worker. */
 const WORKER_URL = "kvorum.workerUrl";
 
@@ -78,10 +69,6 @@ export function patchDenoWorker(preloadPath: string): void {
   }
 }
 
-function moduleOf(source: string): string {
-  return `data:text/javascript,${encodeURIComponent(source)}`;
-}
-
 /** Runs Deno.cron jobs in one copy only, and records them. */
 export function patchDenoCron(deno: DenoApi, { config, recorder }: HookParts): void {
   const { cron } = deno;
@@ -94,4 +81,17 @@ export function patchDenoCron(deno: DenoApi, { config, recorder }: HookParts): v
   replaceProperty(deno, "cron", (name: string, ...rest: (object | (() => unknown))[]) =>
     cron(name, ...rest.map((given) => (typeof given === "function" ? wrap(name, () => given()) : given))),
   );
+}
+
+function canResolvePackage(fromFile: string): boolean {
+  try {
+    module.createRequire(fromFile).resolve("@deno/kv");
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function moduleOf(source: string): string {
+  return `data:text/javascript,${encodeURIComponent(source)}`;
 }

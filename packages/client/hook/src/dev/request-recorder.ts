@@ -44,15 +44,6 @@ class ServerTiming {
   }
 }
 
-/** A file name may contain anything; a header's quoted string only printable ASCII. */
-function metric(name: string, { durationMs }: BusyTime, text: string): string {
-  const quoted = text
-    .slice(0, TIMING_TEXT_LENGTH_MAX)
-    .replace(/[^ -~]/g, "?")
-    .replace(/["\\]/g, "\\$&");
-  return `${name};dur=${durationMs.toFixed(1)};desc="${quoted}"`;
-}
-
 type Result = Pick<RequestEvent, "status" | "failed">;
 
 export interface RecordedRequest {
@@ -215,4 +206,13 @@ export class RequestRecorder implements KvObserver {
     }
     return this.#originMs + monotonicMs;
   }
+}
+
+/** A file name may contain anything; a header's quoted string only printable ASCII. */
+function metric(name: string, { durationMs }: BusyTime, text: string): string {
+  const quoted = text
+    .slice(0, TIMING_TEXT_LENGTH_MAX)
+    .replace(/[^ -~]/g, "?")
+    .replace(/["\\]/g, "\\$&");
+  return `${name};dur=${durationMs.toFixed(1)};desc="${quoted}"`;
 }

@@ -16,39 +16,6 @@ import { REPLAY_HEADER, type ReceivedResponse, ServerClient } from "./send-reque
 
 const STATUSES_WITHOUT_BODY = [204, 205, 304];
 
-/**
- * Answers an outbound fetch from the recording.
- * The closest match first: a URL may hold an id or a port that differs in the replay.
- * @param own those of the request that is being replayed, the unused ones first
- */
-function findSavedFetch(
-  { method, url }: FetchTarget,
-  own: readonly SavedFetch[],
-  all: readonly SavedFetch[],
-): SavedFetch | undefined {
-  const find = (fetches: readonly SavedFetch[], ...parts: readonly ("href" | "origin" | "hostname" | "pathname")[]) =>
-    fetches.find((saved) => saved.method === method && parts.every((part) => new URL(saved.url)[part] === url[part]));
-  return (
-    find(own, "href") ??
-    find(all, "href") ??
-    find(own, "hostname", "pathname") ??
-    find(all, "origin", "pathname") ??
-    find(own, "origin")
-  );
-}
-
-/** @throws TypeError — as the recorded fetch did */
-function responseOf({ status, headers, body }: SavedFetch, url: URL): Response {
-  if (status === null) {
-    throw new TypeError("fetch failed");
-  }
-  const content = STATUSES_WITHOUT_BODY.includes(status) ? null : Buffer.from(body ?? "", "base64");
-  // The recorded body is already decompressed.
-  const kept = headers.flatMap(([name, value]) => (/^content-(?:encoding|length)$/.test(name) ? [] : [[name, value]]));
-  const response = new Response(content, { status, headers: kept as [string, string][] });
-  return Object.defineProperty(response, "url", { value: url.href });
-}
-
 export interface ReplayHostOptions {
   readonly openDatabase: OpenDatabase;
   readonly onListening: () => void;
@@ -179,4 +146,37 @@ export class ReplayHost<Caller> implements HttpObserver {
     this.#options.onRefused(effect);
     return Object.assign(new Error(`kvorum races refused ${effect}`), { code: "ECONNREFUSED" });
   }
+}
+
+/**
+ * Answers an outbound fetch from the recording.
+ * The closest match first: a URL may hold an id or a port that differs in the replay.
+ * @param own those of the request that is being replayed, the unused ones first
+ */
+function findSavedFetch(
+  { method, url }: FetchTarget,
+  own: readonly SavedFetch[],
+  all: readonly SavedFetch[],
+): SavedFetch | undefined {
+  const find = (fetches: readonly SavedFetch[], ...parts: readonly ("href" | "origin" | "hostname" | "pathname")[]) =>
+    fetches.find((saved) => saved.method === method && parts.every((part) => new URL(saved.url)[part] === url[part]));
+  return (
+    find(own, "href") ??
+    find(all, "href") ??
+    find(own, "hostname", "pathname") ??
+    find(all, "origin", "pathname") ??
+    find(own, "origin")
+  );
+}
+
+/** @throws TypeError — as the recorded fetch did */
+function responseOf({ status, headers, body }: SavedFetch, url: URL): Response {
+  if (status === null) {
+    throw new TypeError("fetch failed");
+  }
+  const content = STATUSES_WITHOUT_BODY.includes(status) ? null : Buffer.from(body ?? "", "base64");
+  // The recorded body is already decompressed.
+  const kept = headers.flatMap(([name, value]) => (/^content-(?:encoding|length)$/.test(name) ? [] : [[name, value]]));
+  const response = new Response(content, { status, headers: kept as [string, string][] });
+  return Object.defineProperty(response, "url", { value: url.href });
 }

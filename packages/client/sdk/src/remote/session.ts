@@ -28,7 +28,7 @@ export interface SessionHandlers {
 type Liveness =
   | { readonly status: "unknown" }
   | { readonly status: "asked" }
-  | { readonly status: "felt"; readonly atMs: number };
+  | { readonly status: "answered"; readonly atMs: number };
 
 export class Session {
   readonly datacenter: DatacenterId;
@@ -45,7 +45,7 @@ export class Session {
   /** When the node was last heard from, or when the wait for it began. */
   #heardAtMs = 0;
   /** Operations have timed out since then, so the silence keeps counting while nothing is in flight. */
-  #owesAnswers = false;
+  #hasOverdueResponses = false;
   #liveness: Liveness = { status: "unknown" };
 
   constructor(options: {
@@ -66,8 +66,9 @@ export class Session {
 
   /** Sends `operation` for `pending`, batched with the others of this event loop iteration. */
   send(pending: PendingOperation, operation: Operation): void {
-    const owedAnyway = this.#owesAnswers || (pending.poll ? this.#unanswered.size : this.#unansweredSoon) > 0;
-    if (!owedAnyway) {
+    const wasAwaitingResponse =
+      this.#hasOverdueResponses || (pending.poll ? this.#unanswered.size : this.#unansweredSoon) > 0;
+    if (!wasAwaitingResponse) {
       this.#heardAtMs = this.#clock.nowMs();
       this.#liveness = { status: "unknown" };
     }
@@ -83,7 +84,7 @@ export class Session {
 
   /** Abandons an operation that is `overdue` or cancelled. A late response is ignored. */
   forget(pending: PendingOperation, { overdue }: { readonly overdue: boolean }): void {
-    this.#owesAnswers ||= overdue;
+    this.#hasOverdueResponses ||= overdue;
     this.#drop(pending);
   }
 
@@ -98,13 +99,13 @@ export class Session {
     }
     const nowMs = this.#clock.nowMs();
     const silentMs = nowMs - this.#heardAtMs;
-    const owing = this.#owesAnswers || this.#unansweredSoon > 0;
-    if (owing && this.#liveness.status === "felt" && silentMs >= SESSION_STUCK_MS) {
+    const isAwaitingResponse = this.#hasOverdueResponses || this.#unansweredSoon > 0;
+    if (isAwaitingResponse && this.#liveness.status === "answered" && silentMs >= SESSION_STUCK_MS) {
       const text = `the stream was silent for ${Math.round(silentMs)} ms although the node answers pings`;
       this.#end(new KvorumError("unreachable", text), { reachable: true });
       return;
     }
-    const quietMs = this.#liveness.status === "felt" ? nowMs - this.#liveness.atMs : silentMs;
+    const quietMs = this.#liveness.status === "answered" ? nowMs - this.#liveness.atMs : silentMs;
     if (quietMs >= SESSION_SILENT_MS) {
       void this.#sendPing();
     }
@@ -125,7 +126,7 @@ export class Session {
       return;
     }
     if (error === null) {
-      this.#liveness = { status: "felt", atMs: this.#clock.nowMs() };
+      this.#liveness = { status: "answered", atMs: this.#clock.nowMs() };
     } else {
       this.#end(error, { reachable: false });
     }
@@ -141,7 +142,7 @@ export class Session {
 
   #receive(outcomes: readonly { readonly requestId: number; readonly outcome: Outcome }[]): void {
     this.#heardAtMs = this.#clock.nowMs();
-    this.#owesAnswers = false;
+    this.#hasOverdueResponses = false;
     this.#liveness = { status: "unknown" };
     for (const { requestId, outcome } of outcomes) {
       const pending = this.#unanswered.get(requestId);

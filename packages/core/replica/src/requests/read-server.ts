@@ -42,10 +42,6 @@ class ResponseBudget {
   }
 }
 
-function kindOf(operation: ReadOperation): "list" | "keys" {
-  return operation.kind === "read" && operation.ranges.some(({ limit }) => limit > 1) ? "list" : "keys";
-}
-
 export interface ReadServerOptions {
   readonly region: Region;
   readonly datacenter: DatacenterId;
@@ -202,4 +198,8 @@ function rangesOf(operation: RangeOperation): readonly ReadRange[] {
   return operation.kind === "read"
     ? operation.ranges
     : operation.keys.map((key) => ({ ...singleKeyRange(key), limit: 1, reverse: false }));
+}
+
+function kindOf(operation: ReadOperation): "list" | "keys" {
+  return operation.kind === "read" && operation.ranges.some(({ limit }) => limit > 1) ? "list" : "keys";
 }

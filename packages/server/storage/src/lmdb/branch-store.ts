@@ -41,22 +41,6 @@ const BATCH: Batch = {
   remove: (table, key) => void table.remove(key),
 };
 
-/**
- * Atomically commits the writes of `work` on a worker thread. Resolves once they are flushed, unless the environment is
- * opened with noSync. `work` runs synchronously, before this returns.
- * @throws LMDB's error for a failed commit; commitErrorOf extracts the cause
- */
-async function commitBatch(environment: BinaryDatabase, work: (batch: Batch) => void): Promise<void> {
-  try {
-    await environment.batch(() => work(BATCH));
-  } catch (error) {
-    // lmdb-js also rejects its own promise for all writes of the tick. Without a handler, that unhandled rejection
-    // would crash the process (lmdb-js 3.5.6, measured).
-    environment.committed.then(undefined, () => undefined);
-    throw error;
-  }
-}
-
 interface Tables {
   readonly environment: BinaryDatabase;
   readonly branches: Database<Uint8Array, Uint8Array>;
@@ -245,4 +229,20 @@ function decodeBranch(bytes: Uint8Array): Branch {
   };
   reader.end();
   return branch;
+}
+
+/**
+ * Atomically commits the writes of `work` on a worker thread. Resolves once they are flushed, unless the environment is
+ * opened with noSync. `work` runs synchronously, before this returns.
+ * @throws LMDB's error for a failed commit; commitErrorOf extracts the cause
+ */
+async function commitBatch(environment: BinaryDatabase, work: (batch: Batch) => void): Promise<void> {
+  try {
+    await environment.batch(() => work(BATCH));
+  } catch (error) {
+    // lmdb-js also rejects its own promise for all writes of the tick. Without a handler, that unhandled rejection
+    // would crash the process (lmdb-js 3.5.6, measured).
+    environment.committed.then(undefined, () => undefined);
+    throw error;
+  }
 }

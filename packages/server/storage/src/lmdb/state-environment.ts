@@ -37,14 +37,6 @@ const COPIED_ENCODING: { readonly encoder: object; readonly keyEncoder: object }
   },
 };
 
-/**
- * An lmdb-js encoding for rows as plain bytes. lmdb-js reads into reused buffers, and by default creates two or three
- * Buffers per row of a range (measured: 1.2 us per row, and 0.4 us with this encoding).
- */
-function copyOf(reused: Uint8Array, start: number, end: number): Uint8Array {
-  return sharedCopy(new Uint8Array(reused.buffer, reused.byteOffset + start, end - start));
-}
-
 type Tables = Readonly<Record<StateTable, Database<Uint8Array, Uint8Array>>>;
 type RangeBounds = Parameters<StateReader["range"]>[1];
 
@@ -384,4 +376,12 @@ function pagesOf(stats: object): number {
 /** lmdb-js has no type for its statistics. */
 function statisticOf(stats: object, name: string): number {
   return Number(Reflect.get(stats, name));
+}
+
+/**
+ * An lmdb-js encoding for rows as plain bytes. lmdb-js reads into reused buffers, and by default creates two or three
+ * Buffers per row of a range (measured: 1.2 us per row, and 0.4 us with this encoding).
+ */
+function copyOf(reused: Uint8Array, start: number, end: number): Uint8Array {
+  return sharedCopy(new Uint8Array(reused.buffer, reused.byteOffset + start, end - start));
 }

@@ -41,10 +41,6 @@ export function saturationWarning({ saturation = [], phases }: Report): string {
   return `No steady state${when}: ${saturationText(worst)}.${more} A longer ${isLasting ? "run" : "overload"} would report ${worst.resource === undefined ? "more lag" : "worse results"}.`;
 }
 
-function nameOf({ from, to, resource }: Saturation): string {
-  return resource === undefined ? `${from} → ${to}` : `the ${RESOURCES[resource]} of ${from}`;
-}
-
 export function saturationText({ from, to, resource, lagGrowthMsPerSecond, bytesPerSecond }: Saturation): string {
   if (resource !== undefined) {
     return `operations queue or fail, and the ${RESOURCES[resource]} of ${from} is full`;
@@ -242,4 +238,8 @@ export function durabilityLine({ durability }: Report): string {
   }
   const certified = lost === 0 ? "" : `, ${lostUncertified} of them uncertified`;
   return `${formatCount(acknowledged, "acknowledged write")}, ${lost} lost${certified}; each on disk in at least ${formatCount(datacentersDurableAtAckMin, "datacenter")}`;
+}
+
+function nameOf({ from, to, resource }: Saturation): string {
+  return resource === undefined ? `${from} → ${to}` : `the ${RESOURCES[resource]} of ${from}`;
 }

@@ -28,32 +28,6 @@ const REGIONS: readonly string[] = [
   "asia-southeast1",
 ];
 
-/** The topology of a seed that was given none: often a preset, otherwise drawn from the measured regions. */
-function drawTopology(random: Prng): Topology {
-  if (random.float() < PRESET_SHARE) {
-    const name = mustExist(PRESET_NAMES[random.integer(0, PRESET_NAMES.length - 1)], "preset name");
-    return mustExist(findPreset(name), `preset ${name}`);
-  }
-  const regions = drawSome(REGIONS, random.integer(1, REGIONS_MAX), random);
-  let left = DATACENTERS_MAX;
-  const placements = regions.map((region, i) => {
-    const wanted =
-      i === 0
-        ? mustExist(VOTERS[random.integer(0, VOTERS.length - 1)], "voters")
-        : random.integer(1, LEARNERS_PER_REGION_MAX);
-    const count = Math.min(wanted, left);
-    left -= count;
-    return { region, datacenters: Array.from({ length: count }, (_, at) => `${region}-${LETTERS[at]}`) };
-  });
-  const primaryRegion = mustExist(placements[0], "primary region").region;
-  return createTopology({ name: "random", primaryRegion, regions: placements }, { source: "drawn topology" });
-}
-
-function drawSome<T>(from: readonly T[], count: number, random: Prng): readonly T[] {
-  const left = [...from];
-  return Array.from({ length: count }, () => left.splice(random.integer(0, left.length - 1), 1)).flat();
-}
-
 export interface RunPlan extends LoadPlan {
   readonly topology: Topology;
   /** How long faults may occur, in virtual ms; then they are healed and the cluster must make progress. */
@@ -133,4 +107,30 @@ function drawClocks(topology: Topology, random: Prng): Readonly<Record<string, C
       },
     ]),
   );
+}
+
+/** The topology of a seed that was given none: often a preset, otherwise drawn from the measured regions. */
+function drawTopology(random: Prng): Topology {
+  if (random.float() < PRESET_SHARE) {
+    const name = mustExist(PRESET_NAMES[random.integer(0, PRESET_NAMES.length - 1)], "preset name");
+    return mustExist(findPreset(name), `preset ${name}`);
+  }
+  const regions = drawSome(REGIONS, random.integer(1, REGIONS_MAX), random);
+  let left = DATACENTERS_MAX;
+  const placements = regions.map((region, i) => {
+    const wanted =
+      i === 0
+        ? mustExist(VOTERS[random.integer(0, VOTERS.length - 1)], "voters")
+        : random.integer(1, LEARNERS_PER_REGION_MAX);
+    const count = Math.min(wanted, left);
+    left -= count;
+    return { region, datacenters: Array.from({ length: count }, (_, at) => `${region}-${LETTERS[at]}`) };
+  });
+  const primaryRegion = mustExist(placements[0], "primary region").region;
+  return createTopology({ name: "random", primaryRegion, regions: placements }, { source: "drawn topology" });
+}
+
+function drawSome<T>(from: readonly T[], count: number, random: Prng): readonly T[] {
+  const left = [...from];
+  return Array.from({ length: count }, () => left.splice(random.integer(0, left.length - 1), 1)).flat();
 }

@@ -37,15 +37,6 @@ const FIRST_KEY = new Uint8Array(0);
 /** Above every key of a table: those begin with a database's number or an instant. */
 const END_KEY = successorOf(new Uint8Array(8).fill(0xff));
 
-/** Whether a state still has queued messages or keys that will expire. */
-function hasPendingWork(reader: StateReader): boolean {
-  return !isEmpty(reader, "queue") || !isEmpty(reader, "timers");
-}
-
-function isEmpty(reader: StateReader, table: StateTable): boolean {
-  return reader.range(table, { start: FIRST_KEY, end: END_KEY, limit: 1, reverse: false }).length === 0;
-}
-
 /**
  * `wrong`: a safety violation. `stuck`: no violation, but the healed cluster made no progress, or too little. `crashed`: an assertion
  * or an exception stopped a replica or the run.
@@ -373,4 +364,13 @@ class Run {
 
 function describeError(error: unknown): string {
   return error instanceof Error ? `${error.message}\n${error.stack ?? ""}` : String(error);
+}
+
+/** Whether a state still has queued messages or keys that will expire. */
+function hasPendingWork(reader: StateReader): boolean {
+  return !isEmpty(reader, "queue") || !isEmpty(reader, "timers");
+}
+
+function isEmpty(reader: StateReader, table: StateTable): boolean {
+  return reader.range(table, { start: FIRST_KEY, end: END_KEY, limit: 1, reverse: false }).length === 0;
 }

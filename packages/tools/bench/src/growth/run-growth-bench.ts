@@ -30,6 +30,43 @@ import type { GrowthCurve, GrowthPoint } from "./growth-curve.ts";
 /** Enough to saturate the leader with any number of followers. */
 const BUSY_IN_FLIGHT = 64;
 
+export interface GrowthBenchOptions extends BenchOptions {
+  /** Ten million keys as well. */
+  readonly large: boolean;
+}
+
+/**
+ * @throws KvorumError — the error of a cluster or a benchmark process
+ * @throws the signal's reason — on abort; no process is left running
+ */
+export async function runGrowthBench(options: GrowthBenchOptions): Promise<readonly GrowthCurve[]> {
+  return await inTemporaryDirectory(options.interruption.signal, async (directory) => {
+    return [
+      await measureVoters(options),
+      await measureLearners(options),
+      ...(await measureKeys(directory, options.large ? KEY_COUNTS_LARGE : KEY_COUNTS, options)),
+      await measureRestarts(directory, options),
+    ];
+  });
+}
+
+/** One point of a curve: the median of several short windows after a warm-up. */
+async function medianWindow(
+  client: ProgramClient,
+  load: Pick<StoreTask, "operation" | "inFlight" | "keys">,
+  { quick }: Pick<BenchOptions, "quick">,
+): Promise<Rate> {
+  const plan = quick ? GROWTH_QUICK_PLAN : GROWTH_FULL_PLAN;
+  const task = { ...load, operationsMin: 0, valueBytes: VALUE_BYTES };
+  await client.measure({ ...task, durationMs: plan.warmupMs });
+  const rates: Rate[] = [];
+  for (let round = 0; round < plan.rounds; round++) {
+    await pause(SETTLE_MS);
+    rates.push(await client.measure({ ...task, durationMs: plan.windowMs }));
+  }
+  return medianRate(rates);
+}
+
 /**
  * How one replica scales with data, measured on the embedded store: reads and writes by number of keys, and restart
  * time by log length.
@@ -127,41 +164,4 @@ async function takeLag({ record }: TemporaryCluster): Promise<DurationHistogram>
     lag.addEncoded(replicationLag);
   }
   return lag;
-}
-
-export interface GrowthBenchOptions extends BenchOptions {
-  /** Ten million keys as well. */
-  readonly large: boolean;
-}
-
-/**
- * @throws KvorumError — the error of a cluster or a benchmark process
- * @throws the signal's reason — on abort; no process is left running
- */
-export async function runGrowthBench(options: GrowthBenchOptions): Promise<readonly GrowthCurve[]> {
-  return await inTemporaryDirectory(options.interruption.signal, async (directory) => {
-    return [
-      await measureVoters(options),
-      await measureLearners(options),
-      ...(await measureKeys(directory, options.large ? KEY_COUNTS_LARGE : KEY_COUNTS, options)),
-      await measureRestarts(directory, options),
-    ];
-  });
-}
-
-/** One point of a curve: the median of several short windows after a warm-up. */
-async function medianWindow(
-  client: ProgramClient,
-  load: Pick<StoreTask, "operation" | "inFlight" | "keys">,
-  { quick }: Pick<BenchOptions, "quick">,
-): Promise<Rate> {
-  const plan = quick ? GROWTH_QUICK_PLAN : GROWTH_FULL_PLAN;
-  const task = { ...load, operationsMin: 0, valueBytes: VALUE_BYTES };
-  await client.measure({ ...task, durationMs: plan.warmupMs });
-  const rates: Rate[] = [];
-  for (let round = 0; round < plan.rounds; round++) {
-    await pause(SETTLE_MS);
-    rates.push(await client.measure({ ...task, durationMs: plan.windowMs }));
-  }
-  return medianRate(rates);
 }

@@ -25,28 +25,6 @@ const ownPagesOnly: MiddlewareHandler = async (context, next) => {
   return await next();
 };
 
-/** The page runs only its own scripts and contacts only this server, so keys and values cannot inject code. */
-function strictHeaders(): MiddlewareHandler {
-  const own = ["'self'"];
-  const none = ["'none'"];
-  return secureHeaders({
-    contentSecurityPolicy: {
-      defaultSrc: none,
-      scriptSrc: own,
-      styleSrc: own,
-      connectSrc: own,
-      imgSrc: [...own, "data:"],
-      workerSrc: own,
-      baseUri: none,
-      formAction: none,
-      frameAncestors: none,
-    },
-    xFrameOptions: "DENY",
-    // HSTS does not apply without TLS.
-    strictTransportSecurity: false,
-  });
-}
-
 export interface PageOptions {
   /** Receives progress messages about slow steps. */
   readonly onMessage: (message: string) => void;
@@ -73,5 +51,27 @@ export function addPage(app: Hono, first: "index.html" | "live.html", { onMessag
     context.header("cache-control", "no-store");
     const serve = serveStatic({ root: PAGE_DIRECTORY, index: first });
     return await serve(context, next);
+  });
+}
+
+/** The page runs only its own scripts and contacts only this server, so keys and values cannot inject code. */
+function strictHeaders(): MiddlewareHandler {
+  const own = ["'self'"];
+  const none = ["'none'"];
+  return secureHeaders({
+    contentSecurityPolicy: {
+      defaultSrc: none,
+      scriptSrc: own,
+      styleSrc: own,
+      connectSrc: own,
+      imgSrc: [...own, "data:"],
+      workerSrc: own,
+      baseUri: none,
+      formAction: none,
+      frameAncestors: none,
+    },
+    xFrameOptions: "DENY",
+    // HSTS does not apply without TLS.
+    strictTransportSecurity: false,
   });
 }

@@ -25,22 +25,6 @@ import { removeCluster } from "./stop-cluster.ts";
 
 const CA_FILE = "ca.crt";
 
-/**
- * TLS for a temporary cluster of processes, from a directory of `kvorum cert`. The saved record does not include it,
- * so other commands cannot operate such a cluster.
- * The record through which clients reach the cluster with TLS.
- */
-function withTls(record: ClusterRecord, directory: string): ClusterRecord {
-  const access = { tls: { ca: readFileSync(join(directory, CA_FILE), "utf8") } };
-  return { ...record, access, datacenters: record.datacenters.map((node) => ({ ...node, access: () => access })) };
-}
-
-/** What to add to the node's configuration file. */
-function tlsSettingsOf({ datacenter }: DatacenterRecord, directory: string): Readonly<Record<string, string>> {
-  const stem = join(directory, datacenter);
-  return { tlsCert: `${stem}.crt`, tlsKey: `${stem}.key`, tlsCa: join(directory, CA_FILE) };
-}
-
 export interface LaunchOptions extends ClusterSettings {
   /** Switch the emulated WAN on once the cluster serves. */
   readonly wan: boolean;
@@ -137,4 +121,20 @@ async function startAllNodes(record: ClusterRecord, certificates: string | null,
     // A busy port is retryable, so it takes precedence over other failures.
     throw failures.find((failure) => KvorumError.from(failure).code === "port_busy") ?? failures[0];
   }
+}
+
+/**
+ * TLS for a temporary cluster of processes, from a directory of `kvorum cert`. The saved record does not include it,
+ * so other commands cannot operate such a cluster.
+ * The record through which clients reach the cluster with TLS.
+ */
+function withTls(record: ClusterRecord, directory: string): ClusterRecord {
+  const access = { tls: { ca: readFileSync(join(directory, CA_FILE), "utf8") } };
+  return { ...record, access, datacenters: record.datacenters.map((node) => ({ ...node, access: () => access })) };
+}
+
+/** What to add to the node's configuration file. */
+function tlsSettingsOf({ datacenter }: DatacenterRecord, directory: string): Readonly<Record<string, string>> {
+  const stem = join(directory, datacenter);
+  return { tlsCert: `${stem}.crt`, tlsKey: `${stem}.key`, tlsCa: join(directory, CA_FILE) };
 }

@@ -31,87 +31,55 @@ const OUTCOMES: Readonly<
   holds: { mark: "✓", tone: "good", spoken: "passed" },
 };
 
-/** Title, verdict, description, and one line on the kind of run. */
-function headerSection(report: Report): Markup {
-  const ok = isReportOk(report);
-  const warning = saturationWarning(report);
-  return markup`<header>
-<p class="eyebrow">kvorum scenario report</p>
-<h1>${report.title}</h1>
-${warning === "" ? null : markup`<p class="warning">${warning}</p>`}
-${notesOf(report).map((note) => markup`<p class="note">${note}</p>`)}
-<p class="verdict ${ok ? "good" : "bad"}"><span aria-hidden="true">${ok ? "✓" : "✗"}</span> ${verdictOf(report)}</p>
-${report.aborted ? markup`<p class="note">The run was stopped early; its results are partial.</p>` : null}
-<p class="lede">${report.description}</p>
-<p class="facts">${report.mode === "live" ? "On processes" : "On virtual time"} · seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · topology ${report.topology.name} · kvorum ${report.versions.kvorum}</p>
-</header>`;
-}
-
-/** Each expectation and its result, failures first. */
-function checksSection(report: Report): Markup {
-  const order = Object.keys(OUTCOMES);
-  const rankOf = (check: Check): number => order.indexOf(outcomeOf(check));
-  const failedFirst = report.checks.toSorted((a, b) => rankOf(a) - rankOf(b));
-  return markup`<section id="checks">
-<h2>Expectations and checks</h2>
-<ul class="checks">${failedFirst.map(checkItem)}</ul>
-</section>`;
-}
-
-function checkItem(check: Check): Markup {
-  const { mark, tone, spoken } = OUTCOMES[outcomeOf(check)];
-  return markup`<li class="${tone}"><span class="mark" role="img" aria-label="${spoken}">${mark}</span><span>${checkTitle(check.name)}</span><span class="detail">${check.detail}</span></li>`;
-}
-
 const hasFaults = ({ faults }: Report): boolean => faults.length > 0;
 const never = (): boolean => false;
 
 /** The sections below the summary and checks, in reading order. */
 const SECTIONS: readonly PageSection[] = [
-  { id: "regions", word: "metrics", title: "Metrics by region", render: regionsSection },
+  { id: "regions", label: "metrics", title: "Metrics by region", render: regionsSection },
   {
     id: "phases",
-    word: "phases",
+    label: "phases",
     title: "Phase by phase",
     render: phasesSection,
     fold: { about: "the same metrics for each phase", isOpen: hasFaults },
   },
   {
     id: "series",
-    word: "over time",
+    label: "over time",
     title: "Over time",
     render: seriesSection,
     fold: { about: "latency, throughput, lag, and data at risk", isOpen: hasFaults },
   },
   {
     id: "distributions",
-    word: "distributions",
+    label: "distributions",
     title: "Distributions",
     render: distributionsSection,
     fold: { about: "the definition and distribution of each metric", isOpen: never },
   },
   {
     id: "visible",
-    word: "visible after t",
+    label: "visible after t",
     title: "P(visible after t)",
     render: visibilitySection,
     fold: { about: "the probability that a write is visible after a given time", isOpen: never },
   },
-  { id: "outages", word: "outages", title: "Outages", render: outagesSection },
-  { id: "failovers", word: "failovers", title: "Failovers", render: failoversSection },
-  { id: "stale", word: "stale reads", title: "Stale reads", render: staleSection },
-  { id: "space-time", word: "space and time", title: "Space and time", render: spaceTimeSection },
-  { id: "durability", word: "durability", title: "Durability", render: durabilitySection },
+  { id: "outages", label: "outages", title: "Outages", render: outagesSection },
+  { id: "failovers", label: "failovers", title: "Failovers", render: failoversSection },
+  { id: "stale", label: "stale reads", title: "Stale reads", render: staleSection },
+  { id: "space-time", label: "space and time", title: "Space and time", render: spaceTimeSection },
+  { id: "durability", label: "durability", title: "Durability", render: durabilitySection },
   {
     id: "workloads",
-    word: "workloads",
+    label: "workloads",
     title: "Workloads",
     render: workloadsSection,
     fold: { about: "the counters of each workload", isOpen: never },
   },
   {
     id: "links",
-    word: "links",
+    label: "links",
     title: "Links",
     render: linksSection,
     fold: {
@@ -121,12 +89,12 @@ const SECTIONS: readonly PageSection[] = [
   },
   {
     id: "map",
-    word: "map",
+    label: "map",
     title: "Where",
     render: mapSection,
     fold: { about: "the regions on a map", isOpen: never },
   },
-  { id: "repeat", word: "repeat it", title: "Reproduce this run", render: reproductionSection },
+  { id: "repeat", label: "repeat it", title: "Reproduce this run", render: reproductionSection },
 ];
 
 /** The whole page as text. The same report always gives the same page. */
@@ -146,7 +114,7 @@ ${style()}
 </head>
 <body>
 <a class="skip" href="#report">Skip to the report</a>
-${contents([{ id: "checks", word: "checks" }, ...sections.map(({ section }) => section)])}
+${contents([{ id: "checks", label: "checks" }, ...sections.map(({ section }) => section)])}
 <main id="report" tabindex="-1">
 ${headerSection(report)}
 ${overviewSection(report)}
@@ -164,8 +132,8 @@ function style(): Markup {
   return h(Fragment, null, h("style", { dangerouslySetInnerHTML: { __html: `${DRAWING_STYLE}${REPORT_STYLE}` } }));
 }
 
-function contents(sections: readonly Pick<PageSection, "id" | "word">[]): Markup {
-  return markup`<nav aria-label="Contents"><ul class="scroll">${sections.map(({ id, word }) => markup`<li><a href="#${id}">${word}</a></li>`)}</ul></nav>`;
+function contents(sections: readonly Pick<PageSection, "id" | "label">[]): Markup {
+  return markup`<nav aria-label="Contents"><ul class="scroll">${sections.map(({ id, label }) => markup`<li><a href="#${id}">${label}</a></li>`)}</ul></nav>`;
 }
 
 /** The durability guarantee, and whether it was met. */
@@ -210,7 +178,7 @@ export interface PageSection {
   /** The anchor id. */
   readonly id: string;
   /** The label in the table of contents. */
-  readonly word: string;
+  readonly label: string;
   readonly title: string;
   /** The body; null if there is nothing to show. */
   readonly render: (report: Report) => Markup | null;
@@ -251,4 +219,36 @@ function phaseTable(report: Report, phase: PhaseRow, i: number): Markup {
   const { name, fromMs, toMs, recorded, regions } = phase;
   const title = markup`<h3>${name} <small>${moment(`phases[${i}].fromMs`, fromMs)} to ${moment(`phases[${i}].toMs`, toMs)}${recorded ? "" : ", not recorded"}</small></h3>`;
   return markup`<div class="phase">${title}${recorded ? metricsTable(report, { name: `Metrics of phase ${i + 1}, ${name}`, rows: regions, path: `phases[${i}].regions` }) : null}</div>`;
+}
+
+/** Title, verdict, description, and one line on the kind of run. */
+function headerSection(report: Report): Markup {
+  const ok = isReportOk(report);
+  const warning = saturationWarning(report);
+  return markup`<header>
+<p class="eyebrow">kvorum scenario report</p>
+<h1>${report.title}</h1>
+${warning === "" ? null : markup`<p class="warning">${warning}</p>`}
+${notesOf(report).map((note) => markup`<p class="note">${note}</p>`)}
+<p class="verdict ${ok ? "good" : "bad"}"><span aria-hidden="true">${ok ? "✓" : "✗"}</span> ${verdictOf(report)}</p>
+${report.aborted ? markup`<p class="note">The run was stopped early; its results are partial.</p>` : null}
+<p class="lede">${report.description}</p>
+<p class="facts">${report.mode === "live" ? "On processes" : "On virtual time"} · seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · topology ${report.topology.name} · kvorum ${report.versions.kvorum}</p>
+</header>`;
+}
+
+/** Each expectation and its result, failures first. */
+function checksSection(report: Report): Markup {
+  const order = Object.keys(OUTCOMES);
+  const rankOf = (check: Check): number => order.indexOf(outcomeOf(check));
+  const failedFirst = report.checks.toSorted((a, b) => rankOf(a) - rankOf(b));
+  return markup`<section id="checks">
+<h2>Expectations and checks</h2>
+<ul class="checks">${failedFirst.map(checkItem)}</ul>
+</section>`;
+}
+
+function checkItem(check: Check): Markup {
+  const { mark, tone, spoken } = OUTCOMES[outcomeOf(check)];
+  return markup`<li class="${tone}"><span class="mark" role="img" aria-label="${spoken}">${mark}</span><span>${checkTitle(check.name)}</span><span class="detail">${check.detail}</span></li>`;
 }

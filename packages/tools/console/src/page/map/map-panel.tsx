@@ -28,38 +28,6 @@ interface MapLegendProps {
   readonly onToggle: (flowStyle: FlowStyle) => void;
 }
 
-/** The map's legend, with a toggle for each message kind. */
-function MapLegend({ hasClientRegions, hidden, onToggle }: MapLegendProps) {
-  return (
-    <>
-      <ul aria-label="Datacenters">
-        {PARTS.map((part) => (
-          <li key={part} title={ROLE_HINTS[part]}>
-            <DatacenterMark part={part} state="up" letter="" />
-            {ROLE_LABELS[part]}
-          </li>
-        ))}
-        {hasClientRegions ? (
-          <li title="A region without datacenters: its clients ask the nearest one">
-            <span class="map-client-region-key" />
-            region of clients
-          </li>
-        ) : null}
-      </ul>
-      <fieldset>
-        <legend class="unseen">Messages that the map shows</legend>
-        {FLOW_STYLES.map((flowStyle) => (
-          <label key={flowStyle.name} title={flowStyle.hint}>
-            <input type="checkbox" checked={!hidden.has(flowStyle)} onChange={() => onToggle(flowStyle)} />
-            <span class="map-sample" style={{ background: `var(${flowStyle.color})` }} />
-            {flowStyle.name}
-          </label>
-        ))}
-      </fieldset>
-    </>
-  );
-}
-
 interface MapPanelProps {
   readonly model: Model;
   readonly topology: Topology;
@@ -183,4 +151,36 @@ function Line({ link, topology, scene }: LineProps) {
     isPartly ? "map-partly" : "",
   ];
   return <path class={classes.filter((name) => name !== "").join(" ")} d={link.arc.path} />;
+}
+
+/** The map's legend, with a toggle for each message kind. */
+function MapLegend({ hasClientRegions, hidden, onToggle }: MapLegendProps) {
+  return (
+    <>
+      <ul aria-label="Datacenters">
+        {PARTS.map((part) => (
+          <li key={part} title={ROLE_HINTS[part]}>
+            <DatacenterMark part={part} state="up" letter="" />
+            {ROLE_LABELS[part]}
+          </li>
+        ))}
+        {hasClientRegions ? (
+          <li title="A region without datacenters: its clients ask the nearest one">
+            <span class="map-client-region-key" />
+            region of clients
+          </li>
+        ) : null}
+      </ul>
+      <fieldset>
+        <legend class="unseen">Messages that the map shows</legend>
+        {FLOW_STYLES.map((flowStyle) => (
+          <label key={flowStyle.name} title={flowStyle.hint}>
+            <input type="checkbox" checked={!hidden.has(flowStyle)} onChange={() => onToggle(flowStyle)} />
+            <span class="map-sample" style={{ background: `var(${flowStyle.color})` }} />
+            {flowStyle.name}
+          </label>
+        ))}
+      </fieldset>
+    </>
+  );
 }
