@@ -59,7 +59,7 @@ export { VOTERS_MAX } from "./limits.ts";
 export { createPrng, type Prng } from "./prng.ts";
 export { recreated } from "./recreated.ts";
 export { RunningHash } from "./running-hash.ts";
-export { sharedBytes, sharedCopy } from "./shared-bytes.ts";
+export { sharedBytes, sharedCopy, sharedUtf8 } from "./shared-bytes.ts";
 export { addMs, createInstantMs, createWallMs, type InstantMs, type WallMs } from "./time.ts";
 export { times } from "./times.ts";
 export { escapeControls, shellWord } from "./user-text.ts";

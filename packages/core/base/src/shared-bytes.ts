@@ -36,3 +36,16 @@ export function sharedCopy(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   copy.set(bytes);
   return copy;
 }
+
+/** Encodes a name into the pool. TextEncoder allocates a buffer per call, which costs several times as much. */
+export function sharedUtf8(text: string): Uint8Array {
+  const bytes = sharedBytes(text.length);
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit >= 0x80) {
+      return new TextEncoder().encode(text);
+    }
+    bytes[i] = unit;
+  }
+  return bytes;
+}

@@ -124,10 +124,14 @@ function sendEntries(state: RaftState, follower: DatacenterId, progress: Followe
 function sendAppend(
   state: RaftState,
   follower: DatacenterId,
-  slice: { readonly prevIndex: LogIndex; readonly prevTerm: Term; readonly entries: readonly Entry[] },
+  {
+    prevIndex,
+    prevTerm,
+    entries,
+  }: { readonly prevIndex: LogIndex; readonly prevTerm: Term; readonly entries: readonly Entry[] },
 ): void {
   const { id: from, term, log } = state;
-  state.send({ kind: "append", from, to: follower, term, ...slice, commitIndex: log.commitIndex });
+  state.send({ kind: "append", from, to: follower, term, prevIndex, prevTerm, entries, commitIndex: log.commitIndex });
 }
 
 /** The follower's next entry was compacted, so it must fetch a snapshot from elsewhere. */

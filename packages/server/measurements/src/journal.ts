@@ -3,7 +3,7 @@
 //
 // A journal that fills up is discarded and records nothing until it is read again, so a node that no one reads pays nothing. It
 // starts out recording, so that it has what a restarted node did before its reader reconnected.
-import { concatBytes, crc32Of, type InstantMs } from "@kvorum/base";
+import { concatBytes, crc32Of, type InstantMs, sharedUtf8 } from "@kvorum/base";
 import type { AppliedPosition } from "@kvorum/kv";
 import type { JournalCursor, JournalEntry, JournalPage, JournalRead, JournalStep } from "@kvorum/protocol";
 import type { JournalStepKind, JournalWriter, ServedRead } from "@kvorum/replica";
@@ -11,7 +11,6 @@ import { JOURNAL_BYTES_MAX, JOURNAL_PAGE_BYTES, JOURNAL_RECORD_BYTES, JOURNAL_UN
 
 type JournalRecord = JournalStep | JournalEntry | JournalRead;
 
-const TEXT_ENCODER = new TextEncoder();
 const NO_KEY = new Uint8Array(0);
 
 export class Journal implements JournalWriter {
@@ -116,7 +115,7 @@ export class Journal implements JournalWriter {
 
 /** A key with its database, ordered like the keys within it. A database name has no line feed. */
 export function journalKeyOf(database: string, key: Uint8Array): Uint8Array {
-  return concatBytes([TEXT_ENCODER.encode(`${database}\n`), key]);
+  return concatBytes([sharedUtf8(`${database}\n`), key]);
 }
 
 /** Lets a client find its read in the journal, and so the time at which it was served. */

@@ -1,8 +1,6 @@
 // Ranks datacenters for a client: by latency, with ties broken by preference.
-import { type ClientId, crc32Of, type DatacenterId, type Region } from "@kvorum/base";
+import { type ClientId, crc32Of, type DatacenterId, type Region, sharedUtf8 } from "@kvorum/base";
 import { RTT_TOLERANCE_MS } from "../limits.ts";
-
-const TEXT_ENCODER = new TextEncoder();
 
 export interface RankedDatacenter {
   readonly datacenter: DatacenterId;
@@ -43,7 +41,7 @@ function scoreOf(candidate: RankedDatacenter, place: ClientPlace, distanceMs: nu
 }
 
 function drawOf({ datacenter }: RankedDatacenter, { clientId }: ClientPlace): number {
-  return crc32Of(TEXT_ENCODER.encode(`${clientId}/${datacenter}`));
+  return crc32Of(sharedUtf8(`${clientId}/${datacenter}`));
 }
 
 function compareScores(a: readonly number[], b: readonly number[]): number {

@@ -16,6 +16,7 @@ import {
   OPERATIONS_IN_FLIGHT_MAX,
   OPERATIONS_QUEUED_MAX,
   POLL_GRACE_MS,
+  POLL_SWEEP_MS,
   POLLS_MAX,
   RETRY_PAUSE_MS_MAX,
   RETRY_PAUSE_MS_MIN,
@@ -69,7 +70,7 @@ export class RemoteSubmitter implements Submitter {
   readonly #window = new CommitWindow();
   /** Invariant: 0 ≤ #polls ≤ POLLS_MAX. */
   #polls = 0;
-  #cancelSweep: CancelTimer | null = null;
+  #nextSweep: { readonly intervalMs: number; readonly cancel: CancelTimer } | null = null;
   /** Runs while nothing is pending. */
   #cancelIdleTimer: CancelTimer | null = null;
   #closed = false;
@@ -152,10 +153,11 @@ export class RemoteSubmitter implements Submitter {
     const deadlineAtMs = this.#clock.now() + operation.timeoutMs + graceMs;
     const pending = new PendingOperation({ operation, deadlineAtMs, resolve });
     this.#pending.add(pending);
-    if (this.#cancelSweep === null) {
+    if (this.#nextSweep?.intervalMs !== DEADLINE_SWEEP_MS) {
       this.#clock.tick();
       this.#cancelIdleTimer?.();
-      this.#scheduleSweep();
+      this.#stopSweeping();
+      this.#scheduleSweep(DEADLINE_SWEEP_MS);
     }
     if (pending.poll) {
       this.#polls++;
@@ -295,8 +297,8 @@ export class RemoteSubmitter implements Submitter {
     pending.cancelRetry = this.#timers.callAfter(pauseMs, () => this.#dispatch(pending));
   }
 
-  #scheduleSweep(): void {
-    this.#cancelSweep = this.#timers.callAfter(DEADLINE_SWEEP_MS, () => this.#sweep());
+  #scheduleSweep(intervalMs: number): void {
+    this.#nextSweep = { intervalMs, cancel: this.#timers.callAfter(intervalMs, () => this.#sweep()) };
   }
 
   #sweep(): void {
@@ -306,7 +308,7 @@ export class RemoteSubmitter implements Submitter {
       this.#cancelIdleTimer = this.#timers.callAfter(SESSION_IDLE_MS, () => this.#closeSessions(), { unref: true });
       return;
     }
-    this.#scheduleSweep();
+    this.#scheduleSweep(this.#pending.size === this.#polls ? POLL_SWEEP_MS : DEADLINE_SWEEP_MS);
     this.#pending = recreated(this.#pending);
     const nowMs = this.#clock.now();
     for (const pending of this.#pending) {
@@ -329,8 +331,8 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #stopSweeping(): void {
-    this.#cancelSweep?.();
-    this.#cancelSweep = null;
+    this.#nextSweep?.cancel();
+    this.#nextSweep = null;
   }
 
   #giveUp(pending: PendingOperation, code: "deadline_exceeded" | "closed", text: string): void {

@@ -20,7 +20,7 @@ export class ResponsiveClock {
     return this.#tickedAtMs + Math.min(this.#realNowMs() - this.#tickedAtRealMs, TIME_UNHEARD_MS_MAX);
   }
 
-  /** Call every DEADLINE_SWEEP_MS while a response is pending. */
+  /** Call more often than every TIME_UNHEARD_MS_MAX while a response is pending. */
   tick(): void {
     this.#tickedAtMs = this.now();
     this.#tickedAtRealMs = this.#realNowMs();

@@ -128,7 +128,16 @@ export class StateMachine {
       const digest = nextDigest(state.digest, entry, { results, writesChecksum: checksummed.take() });
       const { epoch, index, term, leaderTimeMs } = entry;
       state = { position: { epoch, index }, term, leaderTimeMs, digest };
-      applied.push({ epoch, index, ...result, digest: formatDigest(digest) });
+      const { commands, writtenKeys, droppedDatabases, queuesChanged } = result;
+      applied.push({
+        epoch,
+        index,
+        commands,
+        writtenKeys,
+        droppedDatabases,
+        queuesChanged,
+        digest: formatDigest(digest),
+      });
     }
     databases.write(writer);
     dedup.write(writer);
@@ -214,7 +223,8 @@ function applyEntry(
     }
     databases.endEntry((key, row) => writer.count(key, row));
   }
-  return { commands, ...changes, queuesChanged: [...changes.queuesChanged] };
+  const { writtenKeys, droppedDatabases, queuesChanged } = changes;
+  return { commands, writtenKeys, droppedDatabases, queuesChanged: [...queuesChanged] };
 }
 
 /** Applies one command of an entry, or returns its deduplicated result. */

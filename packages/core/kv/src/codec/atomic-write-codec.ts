@@ -87,13 +87,8 @@ export function readAtomicWrite(reader: ByteReader): AtomicWrite {
   for (let i = 0; i < enqueueCount; i++) {
     enqueues.push(readEnqueue(reader));
   }
-  return {
-    commitId,
-    checks,
-    mutations,
-    ...(enqueueCount === 0 ? {} : { enqueues }),
-    ...(database === "" ? {} : { database }),
-  };
+  const write = database === "" ? { commitId, checks, mutations } : { commitId, checks, mutations, database };
+  return enqueueCount === 0 ? write : { ...write, enqueues };
 }
 
 function writeCommitId(writer: ByteWriter, commitId: CommitId | null): void {

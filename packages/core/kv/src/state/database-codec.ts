@@ -1,7 +1,7 @@
 // The rows of the table `databases`. 01 · name -> u8 version (1) · u32 number · f64 records · f64 bytes · f64 last use,
 // if ephemeral. 00 -> u8 version (1) · u32 next number · u32 databases. Numbers are never reused, so that the remaining
 // rows of a dropped database are never attributed to a new one of the same name.
-import { ByteReader, ByteWriter, createWallMs, type WallMs } from "@kvorum/base";
+import { ByteReader, ByteWriter, createWallMs, sharedUtf8, type WallMs } from "@kvorum/base";
 
 /** A database's stored metadata. */
 export interface DatabaseRow {
@@ -28,7 +28,7 @@ export const NAMES_START = DEFAULT_KEY;
 export const NAMES_END = Uint8Array.of(NAME_PREFIX + 1);
 
 export function databaseKey(name: string): Uint8Array {
-  return name === "" ? DEFAULT_KEY : new TextEncoder().encode(`\u0001${name}`);
+  return name === "" ? DEFAULT_KEY : sharedUtf8(`\u0001${name}`);
 }
 
 export function databaseNameOf(key: Uint8Array): string {

@@ -1,6 +1,6 @@
 // The table `timers`: the scheduled work of all databases, ordered by due time in leader time. f64 due · u8 kind · u32
 // database number · subject -> the database's name. A sweep processes it from the front.
-import { ByteReader, ByteWriter, createWallMs, successorOf, type WallMs } from "@kvorum/base";
+import { ByteReader, ByteWriter, createWallMs, sharedUtf8, successorOf, type WallMs } from "@kvorum/base";
 import { SWEEP_ROWS_MAX } from "../limits.ts";
 import { type MessageId, readMessageId, writeMessageId } from "./message-id.ts";
 import type { StateReader, StateWriter } from "./state-access.ts";
@@ -31,7 +31,7 @@ const AFTER_EVERY_KIND = 0xff;
 const CAPACITY_BYTES = 64;
 
 export function putTimer(writer: StateWriter, timer: Timer): void {
-  writer.put("timers", timerKey(timer), new TextEncoder().encode(timer.databaseName));
+  writer.put("timers", timerKey(timer), sharedUtf8(timer.databaseName));
 }
 
 export function removeTimer(writer: StateWriter, timer: Timer): void {

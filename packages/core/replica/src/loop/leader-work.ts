@@ -20,7 +20,10 @@ export interface LeaderWorkOptions {
   readonly clusterVersion: Pick<ClusterVersion, "current">;
   readonly state: Pick<StateStore, "read">;
   readonly applier: Pick<Applier, "appliedIndex" | "sweepDueAtMs">;
-  readonly router: Pick<Router, "takesWakeAtMs" | "takeDue" | "propose" | "refuseGrowth" | "proposedBytes">;
+  readonly router: Pick<
+    Router,
+    "takesWakeAtMs" | "takeDue" | "propose" | "rerouteProposals" | "refuseGrowth" | "proposedBytes"
+  >;
   readonly disk: Pick<FullDiskHandler, "transferIfDiskFull" | "acceptsDeletes">;
   readonly capacity: Pick<DiskCapacity, "expect">;
   readonly pausesTimers: boolean;
@@ -53,8 +56,14 @@ export class LeaderWork {
   /** On a voter that is not the leader, pending proposals are rerouted to the leader. */
   propose(role: VoterRole, view: LeaderView, now: InstantMs): void {
     const { router, state, quorumClock } = this.#options;
+    if (!view.isLeader) {
+      this.#mayServe = false;
+      router.rerouteProposals(view, now);
+      this.#sweeper.rest();
+      return;
+    }
     const wallNow = this.#wallNow(now);
-    const isBlocked = view.isLeader && this.#findBlockingDisks(role, now) !== null;
+    const isBlocked = this.#findBlockingDisks(role, now) !== null;
     const leaderTimeMs = this.#nextLeaderTimeMs(role, wallNow, now);
     // A sweep or a take at a leader time that is ahead would find things due early.
     const isTimeKnown = quorumClock.isConfirmed && leaderTimeMs - wallNow <= CLOCK_TOLERANCE_MS;
@@ -64,11 +73,7 @@ export class LeaderWork {
       router.takeDue((database) => state.read((reader) => queueReadyAtMs(reader, database)), wallNow);
     }
     router.propose(append, view, now);
-    if (view.isLeader) {
-      this.#sweep(role, append, { wallNow, leaderTimeMs }, now);
-    } else {
-      this.#sweeper.rest();
-    }
+    this.#sweep(role, append, { wallNow, leaderTimeMs }, now);
   }
 
   #wallNow(now: InstantMs): WallMs {

@@ -80,6 +80,9 @@ export class QueueWaiters {
 
   /** Removes all takes on loss of leadership, to be rerouted to the new leader. */
   takeAll(): readonly Request[] {
+    if (this.#queues.size === 0) {
+      return [];
+    }
     const requests = [...this.#queues.values()].flatMap(({ waiting }) => [...waiting]);
     this.#queues.clear();
     return requests;

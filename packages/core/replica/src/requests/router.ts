@@ -137,10 +137,13 @@ export class Router {
   }
 
   propose(append: Propose, view: LeaderView, now: InstantMs): void {
-    const displaced = view.isLeader
-      ? this.#commands.propose(append)
-      : [...this.#commands.takeWaiting(), ...this.#takes.takeAll()];
-    this.#routeAll(displaced, view, now);
+    this.#routeAll(this.#commands.propose(append), view, now);
+  }
+
+  /** On a voter that is not the leader: routes what waited to be proposed. */
+  rerouteProposals(view: LeaderView, now: InstantMs): void {
+    this.#routeAll(this.#commands.takeWaiting(), view, now);
+    this.#routeAll(this.#takes.takeAll(), view, now);
   }
 
   /** Wakes the requests that wait for what an entry changed. */

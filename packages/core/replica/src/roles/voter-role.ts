@@ -345,6 +345,9 @@ export class VoterRole implements CommittedLog {
   /** Processes completed disk writes; called at the start of an iteration. */
   takePersisted(now: InstantMs): void {
     this.#hasJustPersisted = this.#persisted.length > 0;
+    if (!this.#hasJustPersisted) {
+      return;
+    }
     for (const request of this.#persisted.splice(0)) {
       this.#writesPending -= 1;
       for (const entry of request.entries) {
@@ -365,8 +368,11 @@ export class VoterRole implements CommittedLog {
     const { commitIndex } = this;
     this.#committedBefore = commitIndex;
     if (!this.isLeader) {
-      this.#appendedAtMs.clear();
-      this.#reportedIndexes.clear();
+      // Clearing allocates a table, even for an empty Map.
+      if (this.#appendedAtMs.size + this.#reportedIndexes.size > 0) {
+        this.#appendedAtMs.clear();
+        this.#reportedIndexes.clear();
+      }
       this.#ledFromIndex = commitIndex;
       return;
     }

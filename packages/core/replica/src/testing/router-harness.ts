@@ -135,6 +135,10 @@ export class RouterHarness {
 
   /** Proposes the due takes as one entry; returns its number of commands. */
   propose(readyAtMs: WallMs | null): number {
+    if (!this.view.isLeader) {
+      this.router.rerouteProposals(this.view, this.now);
+      return 0;
+    }
     let commands = 0;
     this.router.takeDue(() => readyAtMs, createWallMs(this.now));
     this.router.propose(

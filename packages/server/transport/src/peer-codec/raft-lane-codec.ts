@@ -65,7 +65,7 @@ export function readRaftMessage(reader: ByteReader, ends: Ends): RaftLaneMessage
   const commits = first === WITH_COMMITS ? readCommitReport(reader) : null;
   const kind = commits === null ? first : reader.uint8();
   const epoch = readEpoch(reader);
-  const message = readConsensusMessage(reader, kind, { ...ends, term: readTerm(reader) });
+  const message = readConsensusMessage(reader, kind, { from: ends.from, to: ends.to, term: readTerm(reader) });
   return commits === null ? { kind: "raft", epoch, message } : { kind: "raft", epoch, message, commits };
 }
 
@@ -177,44 +177,53 @@ function writeRecoveryResponse(writer: ByteWriter, message: MessageOf<"recovery_
   writer.bytes(encodeConfiguration(message.configuration));
 }
 
-function readConsensusMessage(reader: ByteReader, kind: number, head: Head): RaftMessage {
+function readConsensusMessage(reader: ByteReader, kind: number, { from, to, term }: Head): RaftMessage {
   switch (kind) {
     case VOTE_REQUEST: {
       const preVote = readBoolean(reader);
       const isTransfer = readBoolean(reader);
       const lastIndex = readIndex(reader);
-      return { kind: "vote_request", ...head, preVote, isTransfer, lastIndex, lastTerm: readTerm(reader) };
+      return { kind: "vote_request", from, to, term, preVote, isTransfer, lastIndex, lastTerm: readTerm(reader) };
     }
     case VOTE_RESPONSE:
-      return { kind: "vote_response", ...head, preVote: readBoolean(reader), granted: readBoolean(reader) };
+      return { kind: "vote_response", from, to, term, preVote: readBoolean(reader), granted: readBoolean(reader) };
     case APPEND: {
       const prevIndex = readIndex(reader);
       const prevTerm = readTerm(reader);
       const commitIndex = readIndex(reader);
-      return { kind: "append", ...head, prevIndex, prevTerm, commitIndex, entries: readEntries(reader) };
+      return { kind: "append", from, to, term, prevIndex, prevTerm, commitIndex, entries: readEntries(reader) };
     }
     case APPEND_ACCEPTED:
-      return { kind: "append_response", ...head, ok: true, matchIndex: readIndex(reader) };
+      return { kind: "append_response", from, to, term, ok: true, matchIndex: readIndex(reader) };
     case APPEND_REJECTED: {
       const rejectedIndex = readIndex(reader);
       const hintIndex = readIndex(reader);
-      return { kind: "append_response", ...head, ok: false, rejectedIndex, hintIndex, hintTerm: readTerm(reader) };
+      return {
+        kind: "append_response",
+        from,
+        to,
+        term,
+        ok: false,
+        rejectedIndex,
+        hintIndex,
+        hintTerm: readTerm(reader),
+      };
     }
     case HEARTBEAT:
-      return { kind: "heartbeat", ...head, commitIndex: readIndex(reader), round: reader.varint() };
+      return { kind: "heartbeat", from, to, term, commitIndex: readIndex(reader), round: reader.varint() };
     case HEARTBEAT_RESPONSE:
     case LEAVING_HEARTBEAT_RESPONSE: {
       const isLeaving = kind === LEAVING_HEARTBEAT_RESPONSE;
-      return { kind: "heartbeat_response", ...head, round: reader.varint(), isLeaving };
+      return { kind: "heartbeat_response", from, to, term, round: reader.varint(), isLeaving };
     }
     case SNAPSHOT_NOTICE:
-      return { kind: "snapshot_notice", ...head, index: readIndex(reader), indexTerm: readTerm(reader) };
+      return { kind: "snapshot_notice", from, to, term, index: readIndex(reader), indexTerm: readTerm(reader) };
     case TIMEOUT_NOW:
-      return { kind: "timeout_now", ...head };
+      return { kind: "timeout_now", from, to, term };
     case RECOVERY_REQUEST:
-      return { kind: "recovery_request", ...head };
+      return { kind: "recovery_request", from, to, term };
     case RECOVERY_RESPONSE:
-      return readRecoveryResponse(reader, head);
+      return readRecoveryResponse(reader, { from, to, term });
     default:
       return reader.fail(`raft message of unknown kind ${kind}`);
   }

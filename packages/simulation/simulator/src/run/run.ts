@@ -136,9 +136,9 @@ class Run {
     const isLive =
       (await this.#until("drain", () => isDrained() && areFaultsDone())) &&
       (await this.#until("progress", this.#spawn(this.#workloads.proveProgress()))) &&
-      (await this.#until("agreement", () => this.#agree() && this.#anyState?.read(hasPendingWork) === false)) &&
+      (await this.#untilAgreement(() => this.#anyState?.read(hasPendingWork) === false)) &&
       (await this.#until("progress", this.#spawn(this.#finishWorkloads()))) &&
-      (await this.#until("agreement", () => this.#agree()));
+      (await this.#untilAgreement(() => true));
     if (this.#isOver) {
       return this.#crashes.length > 0 ? "crashed" : "wrong";
     }
@@ -217,6 +217,20 @@ class Run {
     const endAtMs = this.#world.timeline.nowMs + LIVENESS_MS_MAX;
     await this.#world.time.runUntil(endAtMs, () => this.#isOver || isDone());
     return !this.#isOver && isDone();
+  }
+
+  /** Compares the replicas at intervals: their statuses cost more than most events. */
+  #untilAgreement(isAlsoDone: () => boolean): Promise<boolean> {
+    let compareAtMs = 0;
+    return this.#until("agreement", () => {
+      const { nowMs } = this.#world.timeline;
+      if (nowMs < compareAtMs) {
+        return false;
+      }
+      const isDone = this.#agree() && isAlsoDone();
+      compareAtMs = isDone ? nowMs : nowMs + INSPECTION_INTERVAL_MS;
+      return isDone;
+    });
   }
 
   /** Precondition: the replicas agree. */
