@@ -1,6 +1,7 @@
 // A stream of lone writes: the follower that the quorum does not need gets batches, unless a client reads from it.
 import { mustExist } from "@kvorum/base";
 import { expect, test } from "vitest";
+import { FOLLOWER_BATCH_INTERVAL_MS } from "../../packages/core/raft/src/limits.ts";
 import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
 async function started() {
@@ -46,7 +47,7 @@ test.for([0, 1])("write stream: the loss of follower %i delays a write by one ba
   const { followers, stream } = await started();
   const { slowestMs } = await stream(50);
   await followers[lost]?.kill();
-  expect((await stream(50)).slowestMs).toBeLessThan(2 * slowestMs + 10);
+  expect((await stream(50)).slowestMs).toBeLessThan(2 * slowestMs + FOLLOWER_BATCH_INTERVAL_MS);
 });
 
 test.for([300, 3_000])("disk stall: a flush that blocks the leader for %i ms loses no write", async (stallMs) => {

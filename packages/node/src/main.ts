@@ -9,6 +9,9 @@ import { flagsHelp } from "./config-help.ts";
 import { SIGNAL_REPEAT_MS, STOP_MS_MAX } from "./limits.ts";
 import { Supervisor } from "./supervise.ts";
 
+/** For the launcher, which calls it after it has saved the code cache. */
+export { tuneGarbageCollector } from "@kvorum/runtime";
+
 /** Bytes buffered while the log cannot be written: a few thousand lines. Later lines are dropped. */
 const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 

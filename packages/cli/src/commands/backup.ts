@@ -13,6 +13,7 @@ import {
 } from "@kvorum/cluster";
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
+import { tuneGarbageCollector } from "@kvorum/runtime";
 import type { Command } from "commander";
 import { type WrittenBackup, writeBackup } from "../backup/write-backup.ts";
 import { embeddedOption, findStore, readStoreState, type StoreOptions } from "../data/embedded-store.ts";
@@ -47,6 +48,7 @@ export function createBackupCommand(context: CliContext): Command {
 
 async function runBackup(context: CliContext, target: string, options: BackupOptions): Promise<void> {
   using interruption = new Interruption();
+  tuneGarbageCollector();
   await runCommand(context, { ...options, interruption }, async () => {
     const path = resolveOutputPath(context.directory, target);
     assertTarget(context, path, options);

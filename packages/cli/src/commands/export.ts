@@ -1,6 +1,7 @@
 // kvorum export: the records of a database as lines of JSON.
 import { statSync } from "node:fs";
 import { counted, KvorumError, shellWord } from "@kvorum/base";
+import { tuneGarbageCollector } from "@kvorum/runtime";
 import { parseKeyText } from "@kvorum/sdk/typed-json";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import { exportRecords } from "../data/export-records.ts";
@@ -54,6 +55,7 @@ export function createExportCommand(context: CliContext): CliCommand {
 
 async function runExport(context: CliContext, file: string, options: ExportOptions): Promise<void> {
   using interruption = new Interruption();
+  tuneGarbageCollector();
   await runCommand(context, options, () => exportTo(context, file, { ...options, signal: interruption.signal }));
 }
 

@@ -3,6 +3,7 @@ import { createReadStream, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { counted, KvorumError } from "@kvorum/base";
+import { tuneGarbageCollector } from "@kvorum/runtime";
 import { STDIN_PATHS } from "@kvorum/runtime/files";
 import type { Command } from "commander";
 import { assertDenoFile } from "../data/deno-source.ts";
@@ -43,6 +44,7 @@ export function createImportCommand(context: CliContext): Command {
 
 async function runImport(context: CliContext, file: string, options: ImportOptions): Promise<void> {
   using interruption = new Interruption();
+  tuneGarbageCollector();
   await runCommand(context, options, () => importFrom(context, file, { ...options, signal: interruption.signal }));
 }
 

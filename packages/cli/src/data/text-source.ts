@@ -50,7 +50,11 @@ export async function* textSource(
       summary.form = "whole";
     } else {
       summary.records += 1;
-      yield { record: found.record, position: { ...position, records: summary.records, hasHeader } };
+      const { offset, lines, checksum, isInArray } = position;
+      yield {
+        record: found.record,
+        position: { offset, lines, checksum, isInArray, records: summary.records, hasHeader },
+      };
     }
   }
 }

@@ -5,6 +5,7 @@
 import { once } from "node:events";
 import { parentPort, Worker } from "node:worker_threads";
 import { type ErrorCode, KvorumError } from "@kvorum/base";
+import { tuneGarbageCollector } from "@kvorum/runtime";
 
 interface WorkerPoolOptions {
   /** A module that calls `serveTasks`. */
@@ -77,6 +78,7 @@ export class WorkerPool<Task, Result> implements AsyncDisposable {
   async #start(): Promise<Worker> {
     const worker = new Worker(this.#options.module);
     await once(worker, "message");
+    tuneGarbageCollector();
     return worker;
   }
 }

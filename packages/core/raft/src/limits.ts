@@ -72,4 +72,4 @@ export const FIRST_ELECTION_TIMEOUT_SHARE = 0.2;
  * The interval of appends to a follower that the quorum does not need and no client reads from, in ms. It also bounds how long
  * a commit waits when the follower that was needed fails.
  */
-export const FOLLOWER_BATCH_INTERVAL_MS = 10;
+export const FOLLOWER_BATCH_INTERVAL_MS = 40;

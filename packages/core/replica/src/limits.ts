@@ -312,8 +312,8 @@ export const CHECKPOINT_CHEAP_BYTES = 8 * 1024 * 1024;
 
 /** An offered snapshot is closed if no chunk is pulled within this time, in ms: several round trips behind a full queue. */
 export const SNAPSHOT_UNPULLED_MS_MAX = 10_000;
-/** How long a follower collects entries before it applies them, in ms: about ten lone writes, and no longer than a busy iteration. */
-export const FOLLOWER_APPLY_INTERVAL_MS = 10;
+/** How long a follower collects entries before it applies them, in ms: a larger batch would delay its next acknowledgement. */
+export const FOLLOWER_APPLY_INTERVAL_MS = 3;
 /** How long it waits for a moment without a flush in flight, in ms. Under the highest load there is none. */
 export const FOLLOWER_APPLY_WAIT_MS_MAX = 30;
 /** For this long after a read from a follower, in ms, the leader sends it every entry at once. */

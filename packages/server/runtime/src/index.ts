@@ -1,4 +1,5 @@
 export { environment } from "./environment.ts";
+export { tuneGarbageCollector } from "./garbage-collector.ts";
 export { minimalList } from "./minimal-list.ts";
 export { realTime } from "./real-time.ts";
 export { findCoarseTimerTickMs } from "./timer-resolution.ts";

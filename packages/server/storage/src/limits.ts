@@ -27,11 +27,11 @@ export const SMALL_GROUP_BYTES: number = LOG_PREALLOCATED_BYTES / 8;
  * Flushes faster than this, in ms, run on the event loop. A thread handoff would add about 50%, and the stall is no
  * longer than a busy loop iteration.
  */
-export const QUICK_FLUSH_MS_MAX = 2;
+export const QUICK_FLUSH_MS_MAX = 5;
 /** The share of time for which a disk that stalls again and again may block the event loop. */
 export const BLOCKED_SHARE_MAX = 0.2;
 /** How long state transactions wait to share a commit, in ms. A killed process replays this much. */
-export const JOINED_MS_MAX = 50;
+export const JOINED_MS_MAX = 250;
 /** Stores that keep a transaction open at once. On macOS a process can hold ten LMDB locks (kern.sysv.semume), in all its threads. */
 export const JOINED_STORES_MAX = 4;
 /** Row bytes that trigger an immediate commit: a few thousand small rows, each of which may pin a page in memory. */

@@ -1,0 +1,22 @@
+// Settings of V8's garbage collector for kvorum's own processes, never for an application's.
+
+/** V8's flags change between its versions, and it prints an error for one that it does not know. */
+const MEASURED_NODE_MAJOR = 24;
+
+const FLAGS = [
+  // With a small heap and many short-lived buffers, V8 would run several full collections per second.
+  "--external-memory-accounted-in-global-limit",
+  "--heap-growing-percent=200",
+  // A minor collection is too short to gain from threads that wait for a core.
+  "--no-parallel-scavenge",
+];
+
+/** Trades memory under load for throughput. Call it after loading: a changed flag makes V8 reject its code caches. */
+export function tuneGarbageCollector(): void {
+  const { node, deno, bun } = process.versions;
+  if (Number.parseInt(node, 10) === MEASURED_NODE_MAJOR && deno === undefined && bun === undefined) {
+    for (const flag of FLAGS) {
+      process.getBuiltinModule("node:v8").setFlagsFromString(flag);
+    }
+  }
+}
