@@ -33,8 +33,8 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/core/replica/src/cluster/pending-requests.ts",
-        find: "return question?.to === from ? question.purpose : null;",
-        replace: 'return question?.purpose ?? (from.length > 0 ? "entries" : null);',
+        find: "return request?.to === from ? request.purpose : null;",
+        replace: 'return request?.purpose ?? (from.length > 0 ? "entries" : null);',
       },
       {
         file: "packages/core/replica/src/loop/role-messages.ts",

@@ -200,8 +200,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/core/kv/src/apply/apply-write.ts",
-        find: "if (!holds(reader, databaseNumber, check)) {",
-        replace: "if (reader === undefined && holds(reader, databaseNumber, check)) {",
+        find: "if (!passes(reader, databaseNumber, check)) {",
+        replace: "if (reader === undefined && passes(reader, databaseNumber, check)) {",
       },
     ],
     killedBy: { checker: "strict-serializability" },

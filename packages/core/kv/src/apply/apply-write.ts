@@ -1,5 +1,6 @@
 // Applies one atomic write: all checks, then all mutations and messages in order, or nothing.
 
+import { successorOf } from "@kvorum/base";
 import { DATABASES_MAX } from "../limits.ts";
 import type { AtomicWrite, Check, CommandResult } from "../operations/command.ts";
 import { decodeRecord, recordIsAt, recordKey } from "../state/record-codec.ts";
@@ -49,14 +50,14 @@ export function applyWrite(context: ApplyContext, write: AtomicWrite): CommandRe
 function failedChecksOf(reader: StateReader, databaseNumber: number | undefined, checks: readonly Check[]): number[] {
   const failed: number[] = [];
   for (const [index, check] of checks.entries()) {
-    if (!holds(reader, databaseNumber, check)) {
+    if (!passes(reader, databaseNumber, check)) {
       failed.push(index);
     }
   }
   return failed;
 }
 
-function holds(reader: StateReader, databaseNumber: number | undefined, check: Check): boolean {
+function passes(reader: StateReader, databaseNumber: number | undefined, check: Check): boolean {
   const record = findRecord(reader, databaseNumber, check.key);
   if (record === undefined || check.versionstamp === null) {
     return record === undefined && check.versionstamp === null;
@@ -64,7 +65,14 @@ function holds(reader: StateReader, databaseNumber: number | undefined, check: C
   return recordIsAt(record, check.versionstamp);
 }
 
-/** A database without a number has no records. */
+/** A database without a number has no records. In a transaction only a range proves absence: a damaged key misleads `get`. */
 function findRecord(reader: StateReader, databaseNumber: number | undefined, key: Uint8Array): Uint8Array | undefined {
-  return databaseNumber === undefined ? undefined : reader.get("records", recordKey(databaseNumber, key));
+  if (databaseNumber === undefined) {
+    return undefined;
+  }
+  const start = recordKey(databaseNumber, key);
+  return (
+    reader.get("records", start) ??
+    reader.range("records", { start, end: successorOf(start), limit: 1, reverse: false })[0]?.[1]
+  );
 }

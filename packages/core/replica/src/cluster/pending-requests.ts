@@ -32,8 +32,8 @@ export class PendingRequests {
 
   /** The purpose of the request that a message answers; null if none is outstanding. */
   purposeOf(from: DatacenterId, { subscription }: { readonly subscription: number }): Purpose | null {
-    const question = this.#open.get(subscription);
-    return question?.to === from ? question.purpose : null;
+    const request = this.#open.get(subscription);
+    return request?.to === from ? request.purpose : null;
   }
 
   close(number: number): void {

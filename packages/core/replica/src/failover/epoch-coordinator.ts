@@ -433,9 +433,9 @@ export class EpochCoordinator {
   #answerClaim(from: DatacenterId, claim: Extract<ControlMessage, { kind: "epoch_claim" }>, view: EpochView): void {
     const { self, membership, log, transport } = this.#options;
     const isLeaderRemote = view.leader !== null && membership.findRegion(view.leader) !== self.region;
-    const isQuestion = claim.epoch === PROBE_EPOCH;
+    const isProbe = claim.epoch === PROBE_EPOCH;
     const mayPromise = view.isLearner || view.isLeaderless || isLeaderRemote || this.isFrozen;
-    if (!view.isSound || this.#isPromising || !(isQuestion || (mayPromise && !this.isStartingBlank))) {
+    if (!view.isSound || this.#isPromising || !(isProbe || (mayPromise && !this.isStartingBlank))) {
       return;
     }
     if (!view.isLearner && this.isFrozen) {

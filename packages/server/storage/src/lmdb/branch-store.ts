@@ -1,7 +1,9 @@
 // Quarantined branches in their own LMDB environment, created on first use. Metadata is keyed by id, and entries by id
 // and index. A branch is saved in one transaction.
+
+import { statSync } from "node:fs";
 import { access, mkdir } from "node:fs/promises";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import {
   assert,
   ByteReader,
@@ -11,6 +13,7 @@ import {
   createLogIndex,
   createWallMs,
   isError,
+  KvorumError,
   type LogIndex,
 } from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
@@ -23,9 +26,11 @@ import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { commitErrorOf, diskErrorFrom } from "../disk/disk-error.ts";
 import { DISK_BYTES_PER_ENTRY_BYTE, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
 import { StoreStatus } from "../store-status.ts";
+import { isCutShort } from "./data-file.ts";
 import { BINARY, type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 import { ENTRY_KEY_END, entryKeyFromIndex } from "./log-keys.ts";
 import { plainBytes } from "./plain-bytes.ts";
+import { DATA_FILE } from "./state-directories.ts";
 
 type Table = Database<Uint8Array, Uint8Array>;
 
@@ -65,13 +70,14 @@ export class LmdbBranchStore implements BranchStore {
 
   /**
    * Opens the branches in `directory`, if it exists.
-   * @throws KvorumError data_corrupt — a branch's metadata fails its checksum
+   * @throws KvorumError data_corrupt — the file is cut short, or a branch's metadata fails its checksum
    * @throws KvorumError disk_full, disk_failed — an operating system error
    */
   static async open(directory: string, capacity?: DirectoryCapacity): Promise<LmdbBranchStore> {
     const store = new LmdbBranchStore(directory, capacity);
     if (await exists(directory)) {
       try {
+        checkLength(join(directory, DATA_FILE));
         store.#load(store.#openTables());
       } catch (error) {
         await store.close();
@@ -162,6 +168,14 @@ export class LmdbBranchStore implements BranchStore {
     if (this.#tables !== undefined) {
       await closeEnvironment(this.#tables.environment);
     }
+  }
+}
+
+/** A crash during the first save may leave no file, or an empty one. */
+function checkLength(path: string): void {
+  const sizeBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  if (sizeBytes > 0 && isCutShort(path)) {
+    throw new KvorumError("data_corrupt", `${path} ends after ${sizeBytes} bytes, before its last page`);
   }
 }
 

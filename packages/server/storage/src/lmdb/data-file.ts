@@ -30,7 +30,7 @@ export function checkDataFile(path: string): void {
 
 /**
  * Whether the file is missing, or ends before its last page: reading that page would end the process with SIGBUS. LMDB may leave
- * freed pages at the end unwritten, but the files of states and checkpoints are padded past them.
+ * freed pages at the end unwritten, but the files of states and checkpoints are padded past them, and branches are never deleted.
  */
 export function isCutShort(path: string): boolean {
   const file = openIfThere(path);

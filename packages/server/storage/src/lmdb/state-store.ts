@@ -95,7 +95,7 @@ export class LmdbStateStore implements StateStore {
       get: (table, key) => {
         this.#guard.assertReading();
         assertStateKey(key);
-        // Only a range proves that a key is absent. Writes do not pay for that: the digests of the replicas would differ.
+        // Only a range proves that a key is absent. A transaction asks for one where its result depends on it.
         const value = this.#environment.get(table, key);
         return value === undefined && this.#guard.isReading
           ? this.#environment.range(table, { start: key, end: successorOf(key), limit: 1, reverse: false })[0]?.[1]
