@@ -20,6 +20,8 @@ export const AUDIT_EXAMPLES_SHOWN_MAX = 10;
 export const REDRAW_INTERVAL_MS = 200;
 /** Minimum interval between lines when the run view writes to a log. */
 export const PLAIN_LINE_INTERVAL_MS = 1_000;
+/** The longest interval: CI systems end a job that prints nothing for minutes. */
+export const PLAIN_LINE_INTERVAL_MS_MAX = 60_000;
 /** Default --timeout of get, set, delete and list. */
 export const OPERATION_TIMEOUT_MS = 5_000;
 export const OPERATION_TIMEOUT_MS_MAX = 600_000;

@@ -186,3 +186,12 @@ test("run view: without a terminal a line per step, phase and fault, one a secon
     `healing, and waiting for the replicas · ends: ${FAULT}\n`,
   ]);
 });
+
+test("run view: without a terminal a long phase gets a line a minute", () => {
+  const { view, written, pass } = viewOn({ isTty: false });
+  for (let second = 0; second < 150; second++) {
+    view.show(progress());
+    pass(1_000);
+  }
+  expect(written).toHaveLength(3);
+});

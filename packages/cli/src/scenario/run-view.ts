@@ -1,8 +1,8 @@
 // Live progress of a run: on a terminal a block that is redrawn in place and finally cleared; elsewhere a line per
-// step, phase and fault.
+// step, phase, fault and minute.
 import type { Progress } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
-import { PLAIN_LINE_INTERVAL_MS, REDRAW_INTERVAL_MS } from "../limits.ts";
+import { PLAIN_LINE_INTERVAL_MS, PLAIN_LINE_INTERVAL_MS_MAX, REDRAW_INTERVAL_MS } from "../limits.ts";
 import type { TextSink } from "../output/sink.ts";
 import { formatBlock, formatStep } from "./progress-block.ts";
 
@@ -80,10 +80,10 @@ function createPlainView(sink: TextSink, nowMs: Clock): RunView {
     show: (progress) => {
       const now: Printed = { place: `${progress.step} ${progress.phase}`, faults: progress.faults };
       const update = describeChanges(told, now);
-      if (update !== null && nowMs() - reportedAtMs >= PLAIN_LINE_INTERVAL_MS) {
+      if (nowMs() - reportedAtMs >= (update === null ? PLAIN_LINE_INTERVAL_MS_MAX : PLAIN_LINE_INTERVAL_MS)) {
         told = now;
         reportedAtMs = nowMs();
-        sink.write(`${formatStep(progress)}${update}\n`);
+        sink.write(`${formatStep(progress)}${update ?? ""}\n`);
       }
     },
     message: (text) => {
