@@ -8,7 +8,7 @@ import { type Caller, obstacleError } from "./advice.ts";
 import { obstacleTo } from "./obstacle.ts";
 import { readSituation } from "./situation.ts";
 
-export interface Question extends Caller {
+export interface AdviceRequest extends Caller {
   readonly record: ClusterRecord;
   /** The value of --cluster. */
   readonly named: string | undefined;
@@ -28,20 +28,20 @@ const CODES_OF_STATE: readonly ErrorCode[] = [
 ];
 
 /** Asking an engine for its containers takes longer than most commands. */
-function isKnownAtOnce({ record }: Question): boolean {
+function isKnownAtOnce({ record }: AdviceRequest): boolean {
   return record.site.kind === "processes";
 }
 
 /** @throws KvorumError no_leader, region_fenced — the cluster cannot currently serve the request; nothing was sent */
-export async function withAdvice<T>(question: Question, work: () => Promise<T>): Promise<T> {
+export async function withAdvice<T>(request: AdviceRequest, work: () => Promise<T>): Promise<T> {
   // A longer timeout than the default means that the user wants to wait for recovery.
-  if (question.isForLeader && isKnownAtOnce(question) && question.timeoutMs <= OPERATION_TIMEOUT_MS) {
-    await precheck(question);
+  if (request.isForLeader && isKnownAtOnce(request) && request.timeoutMs <= OPERATION_TIMEOUT_MS) {
+    await precheck(request);
   }
   try {
     return await work();
   } catch (error) {
-    throw await explain(error, question);
+    throw await explain(error, request);
   }
 }
 
@@ -50,8 +50,8 @@ export async function requireLeader(record: ClusterRecord, named: string | undef
   await precheck({ record, named, region: record.topology.primaryRegion, wants: "write" });
 }
 
-async function precheck(question: Omit<Question, "isForLeader" | "timeoutMs">): Promise<void> {
-  const { record, named, region } = question;
+async function precheck(request: Omit<AdviceRequest, "isForLeader" | "timeoutMs">): Promise<void> {
+  const { record, named, region } = request;
   const found = await record.site.find(record);
   const isQuiet = found.every(({ state }) => state === "running") && readWanSettings(record).active.length === 0;
   if (isQuiet) {
@@ -60,16 +60,16 @@ async function precheck(question: Omit<Question, "isForLeader" | "timeoutMs">): 
   const situation = await readSituation(record, named);
   const obstacle = obstacleTo({ region, isForecast: true }, situation);
   if (obstacle !== null) {
-    throw obstacleError(obstacle, question, situation);
+    throw obstacleError(obstacle, request, situation);
   }
 }
 
 /** Adds the cause found in the cluster's status to the error; returns it unchanged if there is none. */
-async function explain(thrown: unknown, question: Question): Promise<unknown> {
+async function explain(thrown: unknown, request: AdviceRequest): Promise<unknown> {
   if (!(thrown instanceof KvorumError) || !CODES_OF_STATE.includes(thrown.code)) {
     return thrown;
   }
-  const { record, named, region } = question;
+  const { record, named, region } = request;
   // A data-only token may not read the status, and a node that denies access is not down: keep the original error.
   const situation = await readSituation(record, named).catch(() => null);
   if (situation === null || situation.status.datacenters.some(({ refusal }) => refusal !== undefined)) {
@@ -79,7 +79,7 @@ async function explain(thrown: unknown, question: Question): Promise<unknown> {
   if (obstacle === null) {
     return thrown;
   }
-  const { message, remedy, details } = obstacleError(obstacle, question, situation);
+  const { message, remedy, details } = obstacleError(obstacle, request, situation);
   const doubt = thrown.code === "outcome_unknown" ? "; the write may or may not have been applied" : "";
   return new KvorumError(thrown.code, `${message}${doubt}`, {
     remedy,

@@ -14,7 +14,7 @@ import {
 /** A subset of ClusterConnections. */
 export interface AuditConnections {
   of(datacenter: DatacenterId): Pick<AuditCalls, "startAudit">;
-  askAll<Answer>(question: (node: AuditCalls) => Promise<Answer>): Promise<readonly Answered<Answer>[]>;
+  askAll<Answer>(call: (node: AuditCalls) => Promise<Answer>): Promise<readonly Answered<Answer>[]>;
 }
 
 /** The nodes' results for the most recent audit. */

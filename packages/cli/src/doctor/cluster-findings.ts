@@ -24,7 +24,7 @@ interface Answers extends Examination {
   readonly clusterFlag: string;
 }
 
-const QUESTIONS = [
+const CHECKS = [
   members,
   versions,
   history,
@@ -44,10 +44,10 @@ const QUESTIONS = [
 /** In display order. If the cluster is inaccessible, only the reason. */
 export function clusterFindings(examination: Examination, clusterFlag: string): readonly Finding[] {
   const statuses = examination.datacenters.flatMap(({ status }) => status ?? []);
-  const questions = statuses.length === 0 ? [] : QUESTIONS;
+  const checks = statuses.length === 0 ? [] : CHECKS;
   return [
     ...accessFindings(examination),
-    ...questions.flatMap((question) => question({ ...examination, statuses, clusterFlag })),
+    ...checks.flatMap((check) => check({ ...examination, statuses, clusterFlag })),
   ];
 }
 

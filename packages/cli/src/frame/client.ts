@@ -4,7 +4,7 @@ import { formatLatency, KvorumError, type Region, shellWord } from "@kvorum/base
 import { type ClusterRecord, grpcAddressOf, mustFindCluster, runningNodes } from "@kvorum/cluster";
 import { Kv, type KvProvenance, openSubmitter, type Submitter } from "@kvorum/sdk";
 import { clientRegionsOf } from "@kvorum/wan";
-import { type Question, withAdvice } from "../advice/advise.ts";
+import { type AdviceRequest, withAdvice } from "../advice/advise.ts";
 import type { ConsistencyOptions } from "../input/consistency-options.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
 import type { CliContext } from "./cli-context.ts";
@@ -33,12 +33,12 @@ export async function withClient<T>(context: CliContext, options: ClientOptions,
   const { shared, directory } = context;
   const run = (): Promise<T> => withOpenClient(context, options, work);
   if (shared === null) {
-    return await withAdvice(questionFrom(mustFindCluster(directory, options.cluster), options), run);
+    return await withAdvice(adviceRequestFrom(mustFindCluster(directory, options.cluster), options), run);
   }
-  return shared.record === null ? await run() : await withAdvice(questionFrom(shared.record, options), run);
+  return shared.record === null ? await run() : await withAdvice(adviceRequestFrom(shared.record, options), run);
 }
 
-function questionFrom(record: ClusterRecord, options: ClientOptions): Question {
+function adviceRequestFrom(record: ClusterRecord, options: ClientOptions): AdviceRequest {
   const { cluster, timeout, consistency } = options;
   const isForLeader = needsLeaderNow(options);
   const wants = consistency === undefined ? "write" : "read";
@@ -103,7 +103,7 @@ export async function withSubmitter<T>(
   work: (submitter: Submitter, record: ClusterRecord) => Promise<T>,
 ): Promise<T> {
   const record = mustFindCluster(context.directory, options.cluster);
-  return await withAdvice(questionFrom(record, options), async () => {
+  return await withAdvice(adviceRequestFrom(record, options), async () => {
     const submitter = await connect(record, options);
     try {
       return await work(submitter, record);

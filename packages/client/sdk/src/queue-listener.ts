@@ -19,7 +19,7 @@ export class QueueListener {
   readonly #session: KvSession;
   readonly #handler: QueueHandler;
   readonly #call: KvCall;
-  readonly #ending: AbortSignal;
+  readonly #stopSignal: AbortSignal;
   readonly #stopping = new AbortController();
   /** Being handled, or awaiting confirmation of the result. Invariant: at most QUEUE_HANDLERS_MAX. */
   readonly #held = new Set<Delivery>();
@@ -29,15 +29,15 @@ export class QueueListener {
     this.#session = session;
     this.#handler = handler;
     this.#call = session.beginCall("listenQueue");
-    this.#ending = AbortSignal.any([session.closing, this.#stopping.signal]);
+    this.#stopSignal = AbortSignal.any([session.closing, this.#stopping.signal]);
   }
 
   /** Resolves when the session or its client is closed; rejects on a non-retryable error. */
   async run(): Promise<void> {
     const kept = new AbortController();
-    const keeping = this.#continueKeeping(AbortSignal.any([this.#ending, kept.signal]));
+    const keeping = this.#continueKeeping(AbortSignal.any([this.#stopSignal, kept.signal]));
     try {
-      while (!this.#ending.aborted) {
+      while (!this.#stopSignal.aborted) {
         await this.#takeSome();
       }
     } finally {
@@ -67,7 +67,7 @@ export class QueueListener {
     } else if (isClosed(outcome)) {
       this.#stopping.abort();
     } else if (isTransientFailure(outcome)) {
-      await this.#session.pause(POLL_RETRY_MS, this.#ending);
+      await this.#session.pause(POLL_RETRY_MS, this.#stopSignal);
     } else {
       throw errorFromOutcome(outcome);
     }
@@ -101,19 +101,19 @@ export class QueueListener {
   /** Retries until the result is committed, or the message is left to be redelivered. */
   async #finish({ versionstamp, position, delivery }: Delivery, ok: boolean): Promise<void> {
     const step: QueueStep = { kind: "finish", deliveries: [{ versionstamp, position, delivery, ok }] };
-    while (!this.#ending.aborted) {
+    while (!this.#stopSignal.aborted) {
       const outcome = await this.#step(step, this.#session.timeoutMs);
       const waitsForSpace = outcome.kind === "failed" && outcome.code === "disk_full";
       if (!isTransientFailure(outcome) && !waitsForSpace) {
         return;
       }
-      await this.#session.pause(POLL_RETRY_MS, this.#ending);
+      await this.#session.pause(POLL_RETRY_MS, this.#stopSignal);
     }
   }
 
   /** A renewal is not retried: the next follows soon, and a message whose lease expires is redelivered. */
   #keep(): void {
-    if (this.#held.size > 0 && !this.#ending.aborted) {
+    if (this.#held.size > 0 && !this.#stopSignal.aborted) {
       const deliveries = [...this.#held].map(({ versionstamp, position, delivery }) => ({
         versionstamp,
         position,
@@ -126,7 +126,7 @@ export class QueueListener {
   #step(step: QueueStep, timeoutMs: number): Promise<Outcome> {
     const { database } = this.#session;
     // Cancelling an acknowledgement would deliver a handled message again.
-    const signal = step.kind === "finish" ? undefined : this.#ending;
+    const signal = step.kind === "finish" ? undefined : this.#stopSignal;
     return this.#session.submit(this.#call, { kind: "queue", step, timeoutMs, database }, signal);
   }
 
@@ -134,9 +134,9 @@ export class QueueListener {
     const { promise, resolve } = Promise.withResolvers<void>();
     const wake = (): void => resolve();
     this.#onPlaceFree = wake;
-    this.#ending.addEventListener("abort", wake);
+    this.#stopSignal.addEventListener("abort", wake);
     await promise;
-    this.#ending.removeEventListener("abort", wake);
+    this.#stopSignal.removeEventListener("abort", wake);
     this.#onPlaceFree = null;
   }
 }

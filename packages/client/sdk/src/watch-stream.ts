@@ -43,7 +43,7 @@ export function createWatchStream(plan: WatchPlan): ReadableStream<Entries> {
 class Watch {
   readonly #plan: WatchPlan;
   readonly #cancelling = new AbortController();
-  readonly #ending: AbortSignal;
+  readonly #stopSignal: AbortSignal;
   /** Per key, as it was emitted last; null before the first answer. */
   #seen: readonly (Versionstamp | null)[] | null = null;
   /** The log position of the last response. */
@@ -51,7 +51,7 @@ class Watch {
 
   constructor(plan: WatchPlan) {
     this.#plan = plan;
-    this.#ending = AbortSignal.any([plan.session.closing, this.#cancelling.signal]);
+    this.#stopSignal = AbortSignal.any([plan.session.closing, this.#cancelling.signal]);
   }
 
   get cancelled(): boolean {
@@ -64,9 +64,9 @@ class Watch {
 
   /** The next emission; null at the end of the stream. A watch of no keys never emits. */
   async next(): Promise<Entries | null> {
-    while (!this.#ending.aborted && this.#plan.keys.length > 0) {
+    while (!this.#stopSignal.aborted && this.#plan.keys.length > 0) {
       const consistency = await this.#consistency();
-      if (this.#ending.aborted) {
+      if (this.#stopSignal.aborted) {
         break;
       }
       const outcome = await this.#poll(consistency);
@@ -95,7 +95,7 @@ class Watch {
       timeoutMs: WATCH_POLL_MS,
       database,
     } as const;
-    return await session.submit(call, operation, this.#ending);
+    return await session.submit(call, operation, this.#stopSignal);
   }
 
   async #consistency(): Promise<Consistency> {
@@ -133,6 +133,6 @@ class Watch {
     } else if (!isTransientFailure(outcome)) {
       throw errorFromOutcome(outcome);
     }
-    await this.#plan.session.pause(POLL_RETRY_MS, this.#ending);
+    await this.#plan.session.pause(POLL_RETRY_MS, this.#stopSignal);
   }
 }

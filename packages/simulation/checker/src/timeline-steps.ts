@@ -32,7 +32,7 @@ export function timelineStepsOf(log: ReplicatedLog): readonly TimelineStep[] {
   let lineage: LogBranch | null = null;
   for (const { bound, commit, owner } of milestonesOf(log)) {
     if (owner !== lineage) {
-      steps.push(turn(log, { from: lineage, to: owner, bound }));
+      steps.push(transitionStep(log, { from: lineage, to: owner, bound }));
       lineage = owner;
     }
     if (commit !== null) {
@@ -72,7 +72,7 @@ interface Transition {
   readonly bound: string;
 }
 
-function turn(log: ReplicatedLog, { from, to, bound }: Transition): TimelineStep {
+function transitionStep(log: ReplicatedLog, { from, to, bound }: Transition): TimelineStep {
   const forks = [from?.after, to?.after].filter((after) => after !== undefined).sort();
   const fork = forks[0] ?? bound;
   const disputed = [...(from?.commits ?? log.commits), ...(to?.commits ?? log.commits)]

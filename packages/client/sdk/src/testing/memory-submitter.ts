@@ -19,14 +19,18 @@ export class MemorySubmitter implements Submitter {
   }
 
   async submit(operation: Operation, signal: AbortSignal = this.#closing.signal): Promise<Outcome> {
-    const ending = AbortSignal.any([signal, this.#closing.signal]);
-    if (ending.aborted) {
+    const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
+    if (stopSignal.aborted) {
       return CLOSED;
     }
     this.operations.push(operation);
     return await new Promise((resolve) => {
-      this.store.submit(operation, { clientRegion: this.store.member.region, isThere: () => !ending.aborted }, resolve);
-      ending.addEventListener("abort", () => resolve(CLOSED));
+      this.store.submit(
+        operation,
+        { clientRegion: this.store.member.region, isThere: () => !stopSignal.aborted },
+        resolve,
+      );
+      stopSignal.addEventListener("abort", () => resolve(CLOSED));
     });
   }
 

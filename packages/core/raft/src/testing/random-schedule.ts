@@ -199,7 +199,7 @@ class Schedule {
   }
 
   #settle(): void {
-    for (let turn = 0; turn < 20; turn++) {
+    for (let round = 0; round < 20; round++) {
       for (const voter of this.#voters) {
         for (const peer of this.#voters) {
           this.#deliver(peer.id, voter.id);

@@ -296,9 +296,9 @@ export class ScriptSession {
   #settle(command: ScriptCommand): void {
     const ids = this.#idsOf(command);
     this.#isVerbose = command.words.includes("trace");
-    for (let turn = 0; ids.map((id) => this.#settleVoter(id, ids)).some(Boolean); turn++) {
+    for (let round = 0; ids.map((id) => this.#settleVoter(id, ids)).some(Boolean); round++) {
       this.#noteRoles();
-      if (turn > SETTLE_STEPS_MAX) {
+      if (round > SETTLE_STEPS_MAX) {
         this.#output.push("does not settle");
         break;
       }

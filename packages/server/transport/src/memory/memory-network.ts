@@ -58,11 +58,11 @@ interface Connection {
   readonly number: number;
   readonly dialer: Attachment;
   readonly acceptor: Attachment;
-  readonly questions: Map<PeerLane, Stream>;
+  readonly requests: Map<PeerLane, Stream>;
   /** The response streams of the lanes on which a request has arrived. */
-  readonly answers: Map<PeerLane, Stream>;
-  readonly there: Path;
-  readonly back: Path;
+  readonly responses: Map<PeerLane, Stream>;
+  readonly outbound: Path;
+  readonly inbound: Path;
   isBroken: boolean;
 }
 
@@ -156,15 +156,15 @@ export class MemoryNetwork {
     if (receiver === undefined) {
       return;
     }
-    const { lane, isAnswer: isBack } = rowOf(message);
-    const connection = isBack
+    const { lane, isAnswer } = rowOf(message);
+    const connection = isAnswer
       ? this.#find(receiver, sender)
       : (this.#find(sender, receiver) ?? this.#dial(sender, receiver));
-    const stream = isBack ? connection?.answers.get(lane) : connection && this.#questionStream(connection, lane);
+    const stream = isAnswer ? connection?.responses.get(lane) : connection && this.#requestStream(connection, lane);
     if (connection === undefined || stream === undefined) {
       return;
     }
-    const path = isBack ? connection.back : connection.there;
+    const path = isAnswer ? connection.inbound : connection.outbound;
     const { sizeBytes, partBytesMax } = this.#options.sizesOf?.(message, sender.id, to) ?? {
       sizeBytes: messageBytes(message),
       partBytesMax: PEER_FRAME_BYTES,
@@ -231,10 +231,10 @@ export class MemoryNetwork {
       number: this.#dialed,
       dialer,
       acceptor,
-      questions: new Map(),
-      answers: new Map(),
-      there: open(dialer, acceptor),
-      back: open(acceptor, dialer),
+      requests: new Map(),
+      responses: new Map(),
+      outbound: open(dialer, acceptor),
+      inbound: open(acceptor, dialer),
       isBroken: false,
     };
     const dialed = this.#connections.get(dialer.id) ?? new Map<DatacenterId, Connection>();
@@ -243,21 +243,21 @@ export class MemoryNetwork {
     return connection;
   }
 
-  #questionStream(connection: Connection, lane: PeerLane): Stream {
-    const { questions, dialer, acceptor } = connection;
-    const stream = questions.get(lane) ?? this.#createStream(connection, { from: dialer.id, receiver: acceptor });
-    questions.set(lane, stream);
+  #requestStream(connection: Connection, lane: PeerLane): Stream {
+    const { requests, dialer, acceptor } = connection;
+    const stream = requests.get(lane) ?? this.#createStream(connection, { from: dialer.id, receiver: acceptor });
+    requests.set(lane, stream);
     return stream;
   }
 
   /** @returns false if a later connection has replaced this one on the lane */
   #acceptLane(connection: Connection, lane: PeerLane): boolean {
-    const { number, answers, dialer, acceptor } = connection;
+    const { number, responses, dialer, acceptor } = connection;
     const accepted = acceptor.accepted.get(dialer.id) ?? new Map<PeerLane, number>();
     const latest = accepted.get(lane) ?? 0;
     if (number > latest) {
       acceptor.accepted.set(dialer.id, accepted.set(lane, number));
-      answers.set(lane, this.#createStream(connection, { from: acceptor.id, receiver: dialer }));
+      responses.set(lane, this.#createStream(connection, { from: acceptor.id, receiver: dialer }));
     }
     return number >= latest;
   }

@@ -61,13 +61,13 @@ export class ClusterConnections implements Operator, Disposable {
 
   /** Asks every node at once. @throws KvorumError — as findRefusal finds it, when some node refuses and none answers */
   async askAll<Answer>(
-    question: (connection: OperatorConnection, datacenter: DatacenterId) => Promise<Answer>,
+    call: (connection: OperatorConnection, datacenter: DatacenterId) => Promise<Answer>,
   ): Promise<readonly Answered<Answer>[]> {
     const answers = await Promise.all(
       this.#record.datacenters.map(async (node): Promise<Answered<Answer>> => {
         const { datacenter } = node;
         try {
-          return { datacenter, answered: true, answer: await question(this.of(datacenter), datacenter) };
+          return { datacenter, answered: true, answer: await call(this.of(datacenter), datacenter) };
         } catch (error) {
           return { datacenter, answered: false, answer: null, refusal: findRefusal(error, node) };
         }

@@ -342,11 +342,11 @@ export class SimDatacenter {
     }
   }
 
-  async #ask<T>(question: (replica: Replica) => Promise<T>): Promise<T> {
+  async #ask<T>(call: (replica: Replica) => Promise<T>): Promise<T> {
     if (this.#process === null) {
       throw new KvorumError("unreachable", `${this.id} is down`);
     }
-    return await this.#options.time.passing(this.#process.ask(question));
+    return await this.#options.time.passing(this.#process.ask(call));
   }
 
   async #open(): Promise<void> {

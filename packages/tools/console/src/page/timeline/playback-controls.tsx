@@ -28,7 +28,7 @@ export function PlaybackControls({ model, timeRange }: TimeMachineProps) {
   }
   const isStopped = time.speed === 0;
   const wanted = isStopped ? speed.value : time.speed;
-  const turn = (): void => {
+  const togglePlayback = (): void => {
     speed.value = wanted;
     model.send({ kind: "speed", speed: isStopped ? wanted : 0 });
   };
@@ -39,7 +39,7 @@ export function PlaybackControls({ model, timeRange }: TimeMachineProps) {
   return (
     <div class="timeline-machine">
       <div class="timeline-buttons">
-        <button type="button" class="timeline-play" onClick={turn}>
+        <button type="button" class="timeline-play" onClick={togglePlayback}>
           {isStopped ? "▶ Play" : "❚❚ Pause"}
         </button>
         <button type="button" onClick={() => model.send({ kind: "step" })} title="To the next message that arrives">
@@ -66,17 +66,17 @@ export function PlaybackControls({ model, timeRange }: TimeMachineProps) {
         )}
         <CopyLink model={model} />
       </div>
-      <Slider model={model} time={time} timeRange={timeRange} onTurn={turn} />
+      <Slider model={model} time={time} timeRange={timeRange} onTogglePlayback={togglePlayback} />
     </div>
   );
 }
 
 interface SliderProps extends TimeMachineProps {
   readonly time: TimeState;
-  readonly onTurn: () => void;
+  readonly onTogglePlayback: () => void;
 }
 
-function Slider({ model, time, timeRange, onTurn }: SliderProps) {
+function Slider({ model, time, timeRange, onTogglePlayback }: SliderProps) {
   /** The slider's position during a drag; null: it shows the current time. */
   const draggedMs = useSignal<number | null>(null);
   const atMs = draggedMs.value ?? time.atMs;
@@ -85,7 +85,7 @@ function Slider({ model, time, timeRange, onTurn }: SliderProps) {
     model.send({ kind: "go", atMs: Math.min(time.endMs, Math.max(0, toMs)) });
   };
   const press = (event: KeyboardEvent): void => {
-    const act = keys({ ...time, onTurn, go })[event.key];
+    const act = keys({ ...time, onTogglePlayback, go })[event.key];
     if (act !== undefined) {
       event.preventDefault();
       act();
@@ -112,13 +112,13 @@ function Slider({ model, time, timeRange, onTurn }: SliderProps) {
 }
 
 interface Keyed extends Pick<TimeState, "atMs" | "endMs"> {
-  readonly onTurn: () => void;
+  readonly onTogglePlayback: () => void;
   readonly go: (toMs: number) => void;
 }
 
-function keys({ atMs, endMs, onTurn, go }: Keyed): Readonly<Record<string, () => void>> {
+function keys({ atMs, endMs, onTogglePlayback, go }: Keyed): Readonly<Record<string, () => void>> {
   return {
-    " ": onTurn,
+    " ": onTogglePlayback,
     ArrowLeft: () => go(atMs - ARROW_MS),
     ArrowDown: () => go(atMs - ARROW_MS),
     ArrowRight: () => go(atMs + ARROW_MS),

@@ -29,8 +29,8 @@ export async function openTestChannel(preset: string): Promise<TestChannel> {
     },
   });
   const world: Update = { kind: "world", world: { mode: "sim", topology, seed: 1 } };
-  const ending = new AbortController();
-  const ran = controller.run(ending.signal);
+  const stopController = new AbortController();
+  const ran = controller.run(stopController.signal);
   return {
     send: (command) => {
       if (command.kind === "act") {
@@ -44,7 +44,7 @@ export async function openTestChannel(preset: string): Promise<TestChannel> {
     },
     forget: () => tell([world]),
     [Symbol.asyncDispose]: async () => {
-      ending.abort();
+      stopController.abort();
       await ran;
       await cluster.close();
     },
