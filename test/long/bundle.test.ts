@@ -1,8 +1,20 @@
 import { execFileSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { ROOT } from "../support/run-tool.ts";
 
 const RUNNER = new URL("../../packages/node/bin/run-bundle.mjs", import.meta.url).href;
 
@@ -27,4 +39,31 @@ test("code cache: one that is damaged, or of another source of the same length, 
   writeFileSync(cache, damaged);
   expect(run()).toBe("two");
   expect(readFileSync(cache).includes("ten")).toBe(false);
+});
+
+test("bundle of a clone: it is rebuilt when a source or the bundle has changed, and only then", () => {
+  const clone = realpathSync(mkdtempSync(join(tmpdir(), "kvorum-bundle-")));
+  onTestFinished(() => rmSync(clone, { recursive: true }));
+  const write = (path: string, text: string): void => {
+    mkdirSync(dirname(join(clone, path)), { recursive: true });
+    writeFileSync(join(clone, path), text);
+  };
+  write("node_modules/.package-lock.json", "{}");
+  symlinkSync(join(ROOT, "node_modules/esbuild"), join(clone, "node_modules/esbuild"), "junction");
+  cpSync(join(ROOT, "packages/node/bin"), join(clone, "packages/node/bin"), { recursive: true });
+  write("packages/node/src/main.ts", 'export { answer } from "./answer.ts";');
+  const script = `const { compileSources } = await import("./packages/node/bin/bundle-sources.mjs");
+    console.log((await compileSources("node")).run().answer);`;
+  const run = () =>
+    execFileSync(process.execPath, ["--input-type=module", "-e", script], { cwd: clone }).toString().trim();
+  const bundle = "node_modules/.cache/kvorum/node.cjs";
+
+  write("packages/node/src/answer.ts", 'export const answer = "one";');
+  expect(run()).toBe("one");
+  const { mtimeMs } = statSync(join(clone, bundle));
+  expect([run(), statSync(join(clone, bundle)).mtimeMs]).toEqual(["one", mtimeMs]);
+  write("packages/node/src/answer.ts", 'export const answer = "two";');
+  expect(run()).toBe("two");
+  write(bundle, "damaged");
+  expect(run()).toBe("two");
 });
