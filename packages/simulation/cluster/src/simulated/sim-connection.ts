@@ -38,8 +38,15 @@ export interface ClientProcess {
   readonly clock: Clock;
 }
 
+/** One TCP connection. */
+interface Socket {
+  readonly outbound: Path;
+  readonly inbound: Path;
+}
+
 /** Both ends of a session stream. */
 interface Stream {
+  readonly socket: Socket;
   readonly events: SessionEvents;
   /** Null until the first request arrives. */
   server: { readonly process: SimProcess; readonly gateway: HeldMessages; readonly end: () => void } | null;
@@ -50,8 +57,8 @@ export class SimConnection implements KvConnection {
   readonly #context: ConnectionContext;
   readonly #client: ClientProcess;
   readonly #datacenter: SimDatacenter;
-  readonly #outbound: Path;
-  readonly #inbound: Path;
+  /** For new calls. As in the production client, a call that times out replaces it, and open streams keep theirs. */
+  #socket: Socket;
   /** Open at the client's end. */
   readonly #streams = new Set<Stream>();
   /** Fails each unary call in flight. */
@@ -64,9 +71,7 @@ export class SimConnection implements KvConnection {
     this.#context = context;
     this.#client = client;
     this.#datacenter = datacenter;
-    const isClosed = (): boolean => this.#isClosed;
-    this.#outbound = context.network.openPath({ from: client.region, to: datacenter.id }, isClosed);
-    this.#inbound = context.network.openPath({ from: datacenter.id, to: client.region }, isClosed);
+    this.#socket = this.#openSocket();
   }
 
   /** The process that accepts this connection now. */
@@ -96,13 +101,13 @@ export class SimConnection implements KvConnection {
   }
 
   openSession(events: SessionEvents): SessionStream {
-    const stream: Stream = { events, server: null };
+    const stream: Stream = { socket: this.#socket, events, server: null };
     this.#streams.add(stream);
     return {
       send: (requests) => {
         for (const { requestId, operation } of requests) {
           this.#context.listener.requested?.(this.#client.name, this.address, operation);
-          this.#toNode({ kind: "request", contentBytes: operationBytes({ operation }) }, () =>
+          this.#toNode(stream.socket, { kind: "request", contentBytes: operationBytes({ operation }) }, () =>
             this.#serve(stream, requestId, operation),
           );
         }
@@ -121,23 +126,30 @@ export class SimConnection implements KvConnection {
     }
   }
 
+  #openSocket(): Socket {
+    const open = (from: string, to: string): Path => this.#context.network.openPath({ from, to }, () => this.#isClosed);
+    return { outbound: open(this.#client.region, this.address), inbound: open(this.address, this.#client.region) };
+  }
+
   #requestStatus(timeoutMs: number): Promise<ReplicaStatus> {
+    const socket = this.#socket;
     const { clock } = this.#client;
     const { promise, resolve, reject } = Promise.withResolvers<ReplicaStatus>();
-    const cancel = clock.callAt(addMs(clock.now(), timeoutMs), () =>
-      reject(new KvorumError("deadline_exceeded", `no response within ${timeoutMs} ms`)),
-    );
+    const cancel = clock.callAt(addMs(clock.now(), timeoutMs), () => {
+      this.#socket = this.#socket === socket ? this.#openSocket() : this.#socket;
+      reject(new KvorumError("deadline_exceeded", `no response within ${timeoutMs} ms`));
+    });
     this.#calls.add(reject);
-    this.#toNode({}, () => {
+    this.#toNode(socket, {}, () => {
       const { server } = this;
       const replica = server?.replica ?? null;
       if (server === null || replica === null) {
-        this.#toClient({}, () => reject(REFUSED));
+        this.#toClient(socket, {}, () => reject(REFUSED));
         return;
       }
       server.gate.enter(() => {
         const { status } = replica;
-        this.#toClient({}, () => resolve(status));
+        this.#toClient(socket, {}, () => resolve(status));
       });
     });
     return promise.finally(() => {
@@ -185,14 +197,16 @@ export class SimConnection implements KvConnection {
     if (process === null) {
       return null;
     }
-    const reply = (onAnswer: () => void): void => this.#toNode({}, () => process.gate.enter(onAnswer));
+    const reply = (onAnswer: () => void): void => this.#toNode(stream.socket, {}, () => process.gate.enter(onAnswer));
     const gateway = new HeldMessages({
       gateway: process.intake,
       clock: clockBehind(process.gate, this.#datacenter.clock),
       connection: {
         pingProcess: (onAnswer) => this.#toStream(stream, {}, () => reply(onAnswer)),
         pingHost: (onAnswer) =>
-          this.#context.network.sendClient(this.#inbound, {}, () => this.#ifOpen(stream, () => reply(onAnswer))),
+          this.#context.network.sendClient(stream.socket.inbound, {}, () =>
+            this.#ifOpen(stream, () => reply(onAnswer)),
+          ),
       },
     });
     const removeOnExit = process.onExit(() => this.#reset(stream));
@@ -209,7 +223,7 @@ export class SimConnection implements KvConnection {
 
   #closeStream(stream: Stream): void {
     this.#streams.delete(stream);
-    this.#toNode({}, () => stream.server?.end());
+    this.#toNode(stream.socket, {}, () => stream.server?.end());
   }
 
   /** A message for a closed stream is answered with another close, since the first may have been lost. */
@@ -222,19 +236,19 @@ export class SimConnection implements KvConnection {
   }
 
   #toStream(stream: Stream, message: ClientMessage, deliver: () => void): void {
-    this.#toClient(message, () => this.#ifOpen(stream, deliver));
+    this.#toClient(stream.socket, message, () => this.#ifOpen(stream, deliver));
   }
 
-  #toClient(message: ClientMessage, deliver: () => void): void {
+  #toClient({ inbound }: Socket, message: ClientMessage, deliver: () => void): void {
     const { network, time } = this.#context;
-    network.sendClient(this.#inbound, message, () => {
+    network.sendClient(inbound, message, () => {
       this.#client.gate.enter(deliver);
       time.promiseSettled();
     });
   }
 
-  #toNode(message: ClientMessage, deliver: () => void): void {
-    this.#context.network.sendClient(this.#outbound, message, deliver);
+  #toNode({ outbound }: Socket, message: ClientMessage, deliver: () => void): void {
+    this.#context.network.sendClient(outbound, message, deliver);
   }
 }
 
