@@ -1,4 +1,4 @@
-export type { CommitRecord } from "./apply/commit-records.ts";
+export { type CommitRecord, commitRecordsOf } from "./apply/commit-records.ts";
 export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
 export { describeHistory, type History, HistoryGate } from "./cluster/history-gate.ts";
 export type { Member, Placement } from "./cluster/placement.ts";
@@ -29,7 +29,7 @@ export { SILENT_OBSERVER } from "./observer.ts";
 export type { ControlRequest, ControlResult } from "./operator/control.ts";
 export { readEpochTail, type TailSources } from "./operator/epoch-tail.ts";
 export type { LogPage } from "./operator/log-page.ts";
-export type { KeyAtFork } from "./operator/lost-commits.ts";
+export type { CommitsBeforeFork, KeyAtFork } from "./operator/lost-commits.ts";
 export {
   estimateLostWrites,
   type LostWrites,

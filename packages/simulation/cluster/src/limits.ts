@@ -82,3 +82,11 @@ export const VOTERS_TO_LOSE_ONE_MIN = 3;
 export const OUTAGE_POLL_MS = 100;
 /** The simulated operator's reaction time before each attempt at a forced failover. */
 export const OUTAGE_RETRY_MS = 1_000;
+/** How a certificate searches the log before a fork for the first attempts of retried commits. */
+export const RETRY_SEARCH = {
+  /** Twelve times the SDK's default timeout, after which it stops retrying. */
+  durationMs: 60_000,
+  /** About one page of small entries. */
+  spanEntries: 4_000,
+  pageTimeoutMs: 10_000,
+} as const;

@@ -18,7 +18,7 @@ export interface CommitRecord {
  * One record per command, in log order. Includes commands whose checks failed at apply, which were never acknowledged,
  * and commands that are not client commits, such as sweeps and queue steps.
  */
-function commitRecordsOf(entry: Entry): readonly CommitRecord[] {
+export function commitRecordsOf(entry: Entry): readonly CommitRecord[] {
   if (entry.kind !== "commands") {
     return [];
   }

@@ -1,5 +1,5 @@
 // Determines which commands after a fork committed, by replaying them against versionstamps only. A command whose
-// checks failed was rejected, not lost; a retried one counts once.
+// checks failed was rejected, not lost; a retried one counts once, and not at all if its first attempt precedes the fork.
 //
 // Versionstamps of keys written after the fork follow from the commands. Those at the fork must be supplied; the
 // surviving side knows most, since a record older than the failover is unchanged since the fork. A command with an
@@ -20,11 +20,22 @@ import {
   type WrittenKey,
 } from "@kvorum/kv";
 import type { Entry } from "@kvorum/raft";
+import type { CommitRecord } from "../apply/commit-records.ts";
 
 /** A key's record at the fork: null if absent, undefined if unknown. */
 export type KeyAtFork = { readonly versionstamp: Versionstamp; readonly isU64: boolean } | null | undefined;
 
+type Attempt = Omit<CommitRecord, "versionstamp">;
+
+export interface CommitsBeforeFork {
+  /** In any order. */
+  readonly records: readonly Attempt[];
+  /** If false, any commit after the fork may be the retry of one that is missing here. */
+  readonly isComplete: boolean;
+}
+
 export interface LostCommitsOptions {
+  readonly commitsBeforeFork: CommitsBeforeFork;
   /** Looks up a key at the fork. Called only for keys that are needed before any later write to them. */
   readonly keyAtFork?: (written: WrittenKey) => KeyAtFork;
 }
@@ -48,16 +59,23 @@ export class LostCommits {
   readonly #emptied = new Set<string>();
   /** Records were written or removed implicitly, so keys not written since are unknown. */
   #isForkForgotten = false;
-  readonly #commitIds = new Set<string>();
+  /** By client: the sequences in the log, and the lowest that it had not declared finished. */
+  readonly #sessions = new Map<string, { readonly sequences: Set<number>; floor: number }>();
+  readonly #areRetriesKnown: boolean;
   readonly #keys = new Set<string>();
   readonly #databasesDropped = new Set<string>();
   readonly #versionstamps: Versionstamp[] = [];
   #entries = 0;
   #bytes = 0;
   #openCommits = 0;
+  #possibleRetries = 0;
   #oldestTimeMs: WallMs | null = null;
 
-  constructor({ keyAtFork }: LostCommitsOptions) {
+  constructor({ keyAtFork, commitsBeforeFork }: LostCommitsOptions) {
+    this.#areRetriesKnown = commitsBeforeFork.isComplete;
+    for (const attempt of commitsBeforeFork.records) {
+      this.#recordAttempt(attempt);
+    }
     this.#keyAtFork = keyAtFork ?? (() => undefined);
   }
 
@@ -74,6 +92,11 @@ export class LostCommits {
   /** Commits that may have been rejected. */
   get openCommits(): number {
     return this.#openCommits;
+  }
+
+  /** Commits whose first attempt may have survived. */
+  get possibleRetries(): number {
+    return this.#possibleRetries;
   }
 
   /** Leader time of the first entry that carried a commit; null when none did. */
@@ -115,7 +138,7 @@ export class LostCommits {
     const command = decodeCommand(bytes);
     switch (command.kind) {
       case "write":
-        if (!this.#isRepeated(command.write) && this.#applyWrite(command.write, versionstamp)) {
+        if (this.#recordAttempt(command.write.commitId) && this.#applyWrite(command.write, versionstamp)) {
           this.#bytes += bytes.length;
         }
         break;
@@ -140,11 +163,13 @@ export class LostCommits {
       return false;
     }
     this.#openCommits += verdict === "open" ? 1 : 0;
+    const mayBeRetry = write.commitId !== null && !this.#areRetriesKnown;
+    this.#possibleRetries += mayBeRetry ? 1 : 0;
     this.#versionstamps.push(versionstamp);
     for (const mutation of mutations) {
       const name = nameOf({ database, key: writtenKey(mutation, versionstamp) });
       this.#keys.add(name);
-      this.#known.set(name, verdict === "open" ? OPEN : knownAfter(mutation, versionstamp));
+      this.#known.set(name, verdict === "open" || mayBeRetry ? OPEN : knownAfter(mutation, versionstamp));
     }
     return true;
   }
@@ -159,15 +184,18 @@ export class LostCommits {
     }
   }
 
-  /** A retry has the result of its first attempt, whether rejected or committed. */
-  #isRepeated({ commitId }: AtomicWrite): boolean {
-    if (commitId === null) {
-      return false;
+  /** @returns whether it was applied: a retry is not, nor an attempt that arrived after its client had abandoned it */
+  #recordAttempt(attempt: Attempt | null): boolean {
+    if (attempt === null || attempt.clientId === null) {
+      return true;
     }
-    const name = `${commitId.clientId} ${commitId.sequence}`;
-    const isKnown = this.#commitIds.has(name);
-    this.#commitIds.add(name);
-    return isKnown;
+    const { clientId, sequence, finishedBelow } = attempt;
+    const session = this.#sessions.get(clientId) ?? { sequences: new Set<number>(), floor: 1 };
+    this.#sessions.set(clientId, session);
+    session.floor = Math.max(session.floor, finishedBelow);
+    const isApplied = sequence >= session.floor && !session.sequences.has(sequence);
+    session.sequences.add(sequence);
+    return isApplied;
   }
 
   #verifyChecks(checks: readonly Check[], database: string): Verdict {

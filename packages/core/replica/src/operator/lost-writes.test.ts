@@ -69,7 +69,15 @@ function voterLog(datacenter: string, entries: readonly Entry[], { commitIndex =
 
 const SHARED = [entry(1, 1, []), entry(2, 1, [write("a")])];
 const certificate = (logs: readonly VoterLog[], options: Partial<LostWritesInput> = {}) =>
-  lostWrites({ epoch: EPOCH, forkIndex: FORK, voters: VOTERS, logs, endedAtMs: createWallMs(10_000), ...options });
+  lostWrites({
+    epoch: EPOCH,
+    forkIndex: FORK,
+    voters: VOTERS,
+    logs,
+    endedAtMs: createWallMs(10_000),
+    commitsBeforeFork: { records: [], isComplete: true },
+    ...options,
+  });
 const allHold = (...entries: readonly Entry[]): readonly VoterLog[] =>
   ["us-a", "us-b", "us-c"].map((datacenter) => voterLog(datacenter, [...SHARED, ...entries]));
 const hexOf = (found: { readonly versionstamps: readonly Uint8Array[] }) =>
@@ -178,6 +186,26 @@ test("lost writes: a retried commit counts once", () => {
   expect(hexOf(found)).toEqual([versionstampToHex(stamp(3))]);
 });
 
+/** The write at 4 would make the check at 5 fail, if it were applied. */
+const AROUND_A_RETRY = allHold(
+  entry(3, 1, [write("b")]),
+  entry(4, 1, [write("b", { sequence: 7 })]),
+  entry(5, 1, [write("b", { check: stamp(3) })]),
+);
+
+test.each([
+  ["retry of a commit", { clientId: CLIENT, sequence: 7, finishedBelow: 1 }],
+  ["late attempt of a commit that was abandoned", { clientId: CLIENT, sequence: 8, finishedBelow: 8 }],
+])("lost writes: the %s before the fork is not listed, and hides no other", (_, record) => {
+  const found = certificate(AROUND_A_RETRY, { commitsBeforeFork: { records: [record], isComplete: true } });
+  expect([hexOf(found), found.exact]).toEqual([[stamp(3), stamp(5)].map(versionstampToHex), true]);
+});
+
+test("lost writes: without the log before the fork, a possible retry is listed with what it would hide", () => {
+  const found = certificate(AROUND_A_RETRY, { commitsBeforeFork: { records: [], isComplete: false } });
+  expect(found).toMatchObject({ commits: 3, exact: false, reason: expect.stringContaining("may be retries") });
+});
+
 test("lost writes: a commit whose check failed against a lost commit was refused, and is not listed", () => {
   const found = certificate(
     allHold(
@@ -266,7 +294,13 @@ test("lost writes: without any disk, the estimate uses the commit index known to
 });
 
 test("lost writes: a wiped disk is no evidence that nothing was lost", () => {
-  const input = { epoch: EPOCH, forkIndex: FORK, voters: VOTERS, endedAtMs: createWallMs(0) };
+  const input = {
+    epoch: EPOCH,
+    forkIndex: FORK,
+    voters: VOTERS,
+    commitsBeforeFork: { records: [], isComplete: true },
+    endedAtMs: createWallMs(0),
+  };
   const shared = [entry(1, 1, []), entry(2, 1, [])];
   const logs = [voterLog("us-a", []), voterLog("us-b", shared)];
   expect(lostWrites({ ...input, logs })).toMatchObject({ commits: null, exact: false });

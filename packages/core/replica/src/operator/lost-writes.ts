@@ -84,7 +84,11 @@ export function lostWrites(given: LostWritesInput): LostWrites {
   const commitBounds = isChanging ? reachWithoutQuorum(input, found) : reachOf(input, found);
   const firstIndex = Math.max(input.forkIndex + 1, newest.log.firstIndex);
   // Compacted entries may have written any key, so the state before the first remaining entry is unknown.
-  const lost = new LostCommits(firstIndex === input.forkIndex + 1 ? input : {});
+  const lost = new LostCommits(
+    firstIndex === input.forkIndex + 1
+      ? input
+      : { commitsBeforeFork: { ...input.commitsBeforeFork, isComplete: false } },
+  );
   for (let from = firstIndex; from <= commitBounds.possibleIndex; ) {
     const entries = newest.log.slice(createLogIndex(from), commitBounds.possibleIndex, LOST_WRITES_SLICE_BYTES);
     assert(entries.length > 0, `the log of ${newest.datacenter} has entry ${from}`);
@@ -97,7 +101,7 @@ export function lostWrites(given: LostWritesInput): LostWrites {
     ...(isChanging && input.logs.length < input.voters.length
       ? ["the voters were changing, so the others may hold more"]
       : []),
-    ...uncertaintiesOf(input, { newest, commitBounds, openCommits: lost.openCommits }),
+    ...uncertaintiesOf(input, { newest, commitBounds, lost }),
   ];
   return {
     entries: lost.entries,
@@ -218,9 +222,10 @@ function holdersOf({ logs }: LostWritesInput, newest: VoterLog, index: LogIndex)
 
 function uncertaintiesOf(
   input: LostWritesInput,
-  found: { readonly newest: VoterLog; readonly commitBounds: CommitBounds; readonly openCommits: number },
+  found: { readonly newest: VoterLog; readonly commitBounds: CommitBounds; readonly lost: LostCommits },
 ): readonly string[] {
-  const { newest, commitBounds, openCommits } = found;
+  const { newest, commitBounds } = found;
+  const { openCommits, possibleRetries } = found.lost;
   const uncertainties: string[] = [];
   if (commitBounds.possibleIndex > commitBounds.certainIndex) {
     uncertainties.push(`entries after ${commitBounds.certainIndex} may not have been committed`);
@@ -233,6 +238,11 @@ function uncertaintiesOf(
   if (openCommits > 0) {
     uncertainties.push(
       `the checks or sums of ${openCommits} commits cannot be repeated; those commits may have been refused`,
+    );
+  }
+  if (possibleRetries > 0) {
+    uncertainties.push(
+      `the log before them could not be read, so ${possibleRetries} commits may be retries of commits that survived`,
     );
   }
   return uncertainties;

@@ -6,6 +6,7 @@ import type { EpochTailBatch, Fork } from "@kvorum/protocol";
 import { decodeEntry } from "@kvorum/raft";
 import { estimateLostWrites, type LostWrites, lostWrites, type VoterLog, votersNamedAfter } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
+import { readCommitsBeforeFork } from "./commits-before-fork.ts";
 import { findLeader } from "./find-leader.ts";
 import { readKeysAtFork } from "./keys-at-fork.ts";
 import type { FailoverOperator, VoterLogs } from "./operator.ts";
@@ -117,9 +118,11 @@ function mustFindFork({ lineage }: ClusterNodeStatus, wanted: number | undefined
 /** Twice where commits had checks: the first time finds the keys that `survivor` is asked about. */
 async function replay(
   operator: FailoverOperator,
-  facts: Parameters<typeof lostWrites>[0],
+  known: Omit<Parameters<typeof lostWrites>[0], "commitsBeforeFork">,
   survivor: DatacenterId,
 ): Promise<LostWrites> {
+  const commitsBeforeFork = await readCommitsBeforeFork((from) => operator.readLog(survivor, from), known.forkIndex);
+  const facts = { ...known, commitsBeforeFork };
   const checked: WrittenKey[] = [];
   const first = lostWrites({
     ...facts,

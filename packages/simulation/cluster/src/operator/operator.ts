@@ -1,7 +1,7 @@
 // The target of operator steps: a cluster's datacenters, wherever they run, and its clock.
 import type { DatacenterId, KvorumError, Region } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
-import type { Fork, LogPosition } from "@kvorum/protocol";
+import type { Fork, LogPosition, NodeLogPage } from "@kvorum/protocol";
 import type { ControlRequest, VoterLog } from "@kvorum/replica";
 import type { ClusterClock, ClusterNodeStatus, Run } from "../cluster.ts";
 
@@ -26,6 +26,8 @@ export interface FailoverOperator extends Operator {
   wallNowMs(): number;
   /** At one datacenter, without retries. Never rejects: errors become failed outcomes. */
   submit(datacenter: DatacenterId, operation: Operation): Promise<Outcome>;
+  /** @throws KvorumError — the node's error */
+  readLog(datacenter: DatacenterId, fromIndex: number): Promise<Pick<NodeLogPage, "firstIndex" | "frames">>;
   /** Those that cannot be read are left out. */
   openVoterLogs(voters: readonly DatacenterId[], fork: Fork): Promise<VoterLogs>;
 }

@@ -31,6 +31,13 @@ export function createOperator(
           const { code, message } = KvorumError.from(error);
           return { kind: "failed", code, message, leader: null };
         }),
+    readLog: async (datacenter, fromIndex) => {
+      const { replica } = named(datacenter);
+      if (replica === null) {
+        throw new KvorumError("unreachable", `read the log: ${datacenter} is not running`);
+      }
+      return replica.readLog(fromIndex);
+    },
     openVoterLogs: async (voters, fork) => {
       const logs: VoterLog[] = [];
       for (const voter of voters) {

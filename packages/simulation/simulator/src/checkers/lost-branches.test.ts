@@ -19,6 +19,7 @@ test("lost branch: the exported branch of a wiped voter counts, though an empty 
     {
       prefix: [shared],
       compacted: () => [],
+      onViolation: ({ message }) => expect.unreachable(message),
       history: { mutationsOf: () => [] },
       storesOf: () => ({ log, branches: { list: () => [exported], entries: () => [lost] } }),
     },

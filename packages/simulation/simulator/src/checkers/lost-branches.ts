@@ -8,12 +8,14 @@ import {
   type Branch,
   type BranchStore,
   branchEntries,
+  commitRecordsOf,
   type KeyAtFork,
   type LogStore,
   lostWrites,
   type VoterLog,
 } from "@kvorum/replica";
 import type { ForcedFailover } from "../faults/forced-failovers.ts";
+import type { OnViolation } from "../trace/violation.ts";
 import { findRecord, type Replay, replay } from "./replay.ts";
 
 export interface LostBranch {
@@ -40,11 +42,12 @@ export interface BranchSources {
   /** Also of a datacenter that is lost. */
   readonly storesOf: (datacenter: DatacenterId) => VoterStores | undefined;
   readonly history: Parameters<typeof replay>[1];
+  readonly onViolation: OnViolation;
 }
 
 export function lostBranch(
   failover: ForcedFailover,
-  { prefix, compacted, storesOf, history }: BranchSources,
+  { prefix, compacted, storesOf, history, onViolation }: BranchSources,
 ): LostBranch {
   const { oldEpoch, oldVoters, forkIndex } = failover;
   const logs = oldVoters.map((voter) => voterLogOf(voter, failover, storesOf(voter)));
@@ -55,6 +58,7 @@ export function lostBranch(
     voters: oldVoters,
     logs,
     endedAtMs: createWallMs(0),
+    commitsBeforeFork: { records: prefix.flatMap(commitRecordsOf), isComplete: true },
     keyAtFork: ({ database, key }) => (database === "" ? keyAt(atFork, key) : undefined),
   });
   const longest = logs.toSorted((a, b) => b.log.lastIndex - a.log.lastIndex)[0];
@@ -66,6 +70,13 @@ export function lostBranch(
   const left = replay([...prefix, ...gap, ...suffix], history).commits.filter(
     ({ versionstamp }) => versionstamp > after,
   );
+  const surplus = versionstamps.map(versionstampToHex).find((listed) => !left.some((it) => it.versionstamp === listed));
+  if (exact && surplus !== undefined) {
+    onViolation({
+      judge: "certificate",
+      message: `the exact certificate of epoch ${failover.epoch} lists ${surplus}, which did not commit`,
+    });
+  }
   // Entries that no log retains cannot be listed; the certificate is then marked inexact.
   const unlisted = exact ? [] : left.filter(({ versionstamp }) => versionstamp <= positionAfter(failover, gapEnd));
   const certified = [...versionstamps.map(versionstampToHex), ...unlisted.map(({ versionstamp }) => versionstamp)];

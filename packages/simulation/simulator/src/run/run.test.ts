@@ -222,6 +222,8 @@ test.each([
   ["lost writes are found in the branch of a later epoch that was begun and discarded", 80_569],
   ["the operator finishes a claim that continued after its command had failed", 100_982],
   ["one of two operators who claim the same epochs succeeds", 101_747],
+  ["the retry of a commit from before the fork hides no lost write", 200_921],
+  ["a client replaces a connection that is stuck in retransmission", 201_531],
 ])("run: %s (seed %i)", { tags: ["full"] }, async (_, seed) => {
   expect(describeFailure(await run(drawRunPlan({ seed, safetyMs: 60_000 })))).toBeNull();
 });

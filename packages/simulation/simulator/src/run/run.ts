@@ -311,8 +311,9 @@ class Run {
     const failovers = findForcedFailovers(this.#faults.primaryLosses, newest.lineage, (epoch) =>
       this.#log.ofEpoch(epoch),
     );
+    const onViolation = (violation: Violation): void => void this.#violations.push(violation);
     const lost = failovers.map((failover) =>
-      lostBranch(failover, { prefix: entries.slice(0, failover.forkIndex), compacted, storesOf, history }),
+      lostBranch(failover, { prefix: entries.slice(0, failover.forkIndex), compacted, storesOf, history, onViolation }),
     );
     return { ...replay(entries, history), lost };
   }

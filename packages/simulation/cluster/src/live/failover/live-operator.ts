@@ -1,8 +1,9 @@
 // The operator of a forced failover on real datacenters.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
-import { connectKv, type Fork } from "@kvorum/protocol";
+import { connectKv, type Fork, type NodeLogPage } from "@kvorum/protocol";
 import type { Submitter } from "@kvorum/sdk";
+import { RETRY_SEARCH } from "../../limits.ts";
 import type { FailoverOperator, VoterLogs } from "../../operator/operator.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf, mustFindDatacenter } from "../cluster-record.ts";
@@ -27,6 +28,10 @@ export class LiveOperator extends ClusterConnections implements FailoverOperator
   async submit(datacenter: DatacenterId, operation: Operation): Promise<Outcome> {
     using submitter = submitAt(mustFindDatacenter(this.#record, datacenter));
     return await submitter.submit(operation);
+  }
+
+  readLog(datacenter: DatacenterId, fromIndex: number): Promise<NodeLogPage> {
+    return this.of(datacenter).readLog({ fromIndex, archived: null }, RETRY_SEARCH.pageTimeoutMs);
   }
 
   openVoterLogs(voters: readonly DatacenterId[], fork: Fork): Promise<VoterLogs> {
