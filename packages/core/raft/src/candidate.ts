@@ -5,6 +5,7 @@ import { becomeFollower, notifyIfLeaving } from "./follower.ts";
 import { becomeLeader } from "./leader.ts";
 import type { VoteResponse } from "./message.ts";
 import { voteResultOf } from "./quorum.ts";
+import { endRecovery, mayVoteWhileRecovering } from "./recovery.ts";
 import type { CandidateRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
@@ -67,6 +68,7 @@ function countVote(state: RaftState, role: CandidateRole, voter: DatacenterId, g
   if (result === "lost") {
     becomeFollower(state, { term: state.term, leader: null });
   } else if (result === "won" && role.role === "candidate") {
+    endRecovery(state);
     becomeLeader(state);
   } else if (result === "won") {
     campaignInNextTerm(state, { isTransfer: false });
@@ -94,9 +96,10 @@ function becomeCandidate(state: RaftState, role: CandidateRole["role"]): Candida
  * A voter whose removal is not known to be committed may be needed to commit it: its log can be the longest (thesis §4.2.2).
  * Its own vote does not count then.
  */
-function isElectable({ configurations, log, id, recovery, isLeaving }: RaftState): boolean {
+function isElectable({ configurations, log, id, term, recovery, isLeaving }: RaftState): boolean {
   const isPossibleVoter = configurations.possibleAt(log.commitIndex).some((each) => isVoter(each, id));
-  return isPossibleVoter && recovery === undefined && !isLeaving;
+  const candidacy = { term: createTerm(term + 1), lastIndex: log.lastIndex, lastTerm: log.lastTerm };
+  return isPossibleVoter && !isLeaving && (recovery === undefined || mayVoteWhileRecovering(recovery, candidacy));
 }
 
 function requestVotes(

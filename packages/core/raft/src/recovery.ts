@@ -1,6 +1,6 @@
 // Recovery of a voter that lost its disk, and with it any votes and acknowledgements. Before it participates again, it
 // must find a term in which it cannot have voted differently, and obtain every entry that it may have helped commit.
-// Until then it neither campaigns nor votes, and while asking it acknowledges nothing.
+// While asking, it neither votes nor acknowledges anything.
 //
 // Asking. It queries every other voter of the newest configuration that it learns of. There are three outcomes:
 // - The leader reports that this voter was added in its own term and has never acknowledged or asked anything. The
@@ -18,7 +18,8 @@
 // Catching up. It accepts and acknowledges entries, which are durable again, but an election must not rely on its log,
 // which may lack entries committed with its lost acknowledgements. So it votes only in terms after T, and for
 // candidates whose logs are as up to date as every responder's: each entry that it helped commit is in one of those
-// logs, so such a candidate has it (Raft §5.4.3). It has caught up once the entry at its commit index is of the current
+// logs, so such a candidate has it (Raft §5.4.3). It campaigns under the same rule: its log may be the longest, and then no
+// other voter can get its vote. It has caught up once it is elected, or once the entry at its commit index is of the current
 // term t, and
 //  - t > T: the leader of t was elected without its vote, by voters that hold everything committed before (Raft
 //    §5.4.3), and whatever that log held at the start of t precedes any entry of t; or
@@ -210,7 +211,7 @@ function catchUp(state: RaftState, asking: Asking): void {
  * Whether a recovering voter may vote: only in a term in which it cannot have voted, and for a candidate whose log
  * covers those of all responders, and thus everything committed with the lost acknowledgements.
  */
-export function mayVoteWhileRecovering(recovery: Recovery, request: VoteRequest): boolean {
+export function mayVoteWhileRecovering(recovery: Recovery, request: Pick<VoteRequest, "term" | keyof LogEnd>): boolean {
   return (
     recovery.phase === "catching_up" && request.term > recovery.term && isLogEndCovered(recovery.logEndMin, request)
   );
@@ -218,7 +219,7 @@ export function mayVoteWhileRecovering(recovery: Recovery, request: VoteRequest)
 
 const NO_LOG: LogEnd = { lastIndex: createLogIndex(0), lastTerm: createTerm(0) };
 
-function endRecovery(state: RaftState): void {
+export function endRecovery(state: RaftState): void {
   state.recovery = undefined;
   state.persistence.markLoss(false);
 }
