@@ -47,6 +47,10 @@ export function isCommitIndexKnown(state: RaftState, role: LeaderRole): boolean 
  */
 function hasLease(state: RaftState, role: LeaderRole): boolean {
   const { readConfirmation, rounds, timing, now } = state;
+  // A leader that is being removed may leave a sole voter, which campaigns as soon as it restarts.
+  if (!state.isVoter) {
+    return false;
+  }
   if (readConfirmation.kind !== "lease" || role.isTakeoverInvited || !isCommitIndexKnown(state, role)) {
     return false;
   }

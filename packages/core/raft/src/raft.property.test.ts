@@ -35,6 +35,10 @@ for (const [idsCount, votersCount] of [
   });
 }
 
+test("raft: a leader that is being removed serves no stale read from its lease", () => {
+  expect(runSeed(406, { idsCount: 6, votersCount: 3 }).readsConfirmed).toBeGreaterThan(0);
+});
+
 function runSeed(seed: number, counts: { readonly idsCount: number; readonly votersCount: number }): ScheduleResult {
   try {
     return runSchedule({ seed, ...counts, stepsCount: STEPS_COUNT });

@@ -15,6 +15,7 @@ import {
 import { halvesOf, isVoter, votersOf } from "../configuration.ts";
 import { majorityOf } from "../quorum.ts";
 import type { SnapshotRequired } from "../ready.ts";
+import { MemoryDisk } from "./memory-disk.ts";
 import { RaftEnvironment, type TestVoter } from "./raft-environment.ts";
 import { SafetyChecker } from "./safety-checker.ts";
 
@@ -340,6 +341,10 @@ class Schedule {
       return;
     }
     this.#crash(voter);
+    if (voter.isWiped) {
+      // The marker with which a replica promotes a learner that has no term.
+      voter.disk = new MemoryDisk({ ...voter.disk.hardState, commitIndex: createLogIndex(LOG_INDEX_MAX) }, []);
+    }
     voter.disk.reset(base);
     voter.applied = { base, configuration };
     this.#restart(voter);
