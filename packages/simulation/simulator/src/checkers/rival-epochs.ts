@@ -32,7 +32,12 @@ export class RivalEpochs {
   }
 
   claimed(claimant: DatacenterId, isPrimaryDown: boolean): void {
-    this.#asserting[isPrimaryDown ? "add" : "delete"](claimant);
+    if (isPrimaryDown) {
+      this.#asserting.add(claimant);
+    } else if (this.#cluster().datacenter(claimant).replica?.hasOperatorRequests === false) {
+      // A node that is paused or still claiming refuses the request, and its earlier claim continues.
+      this.#asserting.delete(claimant);
+    }
   }
 
   /** Call whenever a node may have served: finds a leader that serves after an epoch began without waiting for it. */
