@@ -43,7 +43,7 @@ test("trace: shows a write's path from the client through the leader to every re
   );
 });
 
-test("scenarios: a library scenario runs, and its expectations pass", { tags: ["full"] }, async () => {
+test("scenarios: a library scenario runs, and its expectations pass", async () => {
   await using page = await openPage("Scenarios");
   await page.getByLabel("Speed").selectOption("50");
   await page.getByRole("button", { name: "Run", exact: true }).click();

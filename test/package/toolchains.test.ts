@@ -159,7 +159,7 @@ test(
   "pnpm: installs with the documented setting, and the embedded store and the command work",
   async () => {
     using other = new InstalledProject();
-    const page = readFileSync(join(REPOSITORY_DIRECTORY, "docs", "reference", "platforms.md"), "utf8");
+    const page = readFileSync(join(REPOSITORY_DIRECTORY, "docs", "guides", "install.md"), "utf8");
     writeFileSync(
       join(other.directory, "pnpm-workspace.yaml"),
       /```yaml\n(allowBuilds:[^`]*)```/.exec(page)?.[1] ?? "",

@@ -1,7 +1,7 @@
 // The YAML of the bundled scenarios, in a chunk that is loaded on demand.
 // A scaled scenario needs a cluster that was created for it.
 const FILES = import.meta.glob<string>(
-  ["../../../../../scenarios/*.yaml", "!**/{hour-partition,day-of-traffic,write-capacity}.yaml"],
+  ["../../../../../../scenarios/*.yaml", "!**/{hour-partition,day-of-traffic,write-capacity}.yaml"],
   {
     query: "?raw",
     import: "default",
