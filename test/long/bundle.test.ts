@@ -13,7 +13,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Workplace } from "../support/kvorum.ts";
 import { ROOT } from "../support/run-tool.ts";
 
 const RUNNER = new URL("../../packages/node/bin/run-bundle.mjs", import.meta.url).href;
@@ -39,6 +40,22 @@ test("code cache: one that is damaged, or of another source of the same length, 
   writeFileSync(cache, damaged);
   expect(run()).toBe("two");
   expect(readFileSync(cache).includes("ten")).toBe(false);
+});
+
+test("code cache: a node that is stopped right after its start leaves one", async () => {
+  await using workplace = new Workplace();
+  vi.stubEnv("NODE_COMPILE_CACHE", join(workplace.directory, "cache"));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const regions = [{ region: "us-east4", datacenters: ["a"] }];
+  writeFileSync(
+    join(workplace.directory, "one.yaml"),
+    JSON.stringify({ name: "one", primaryRegion: "us-east4", regions }),
+  );
+
+  await workplace.json("up", "--detach", "--topology", "one.yaml");
+  await workplace.json("down");
+
+  expect(globSync("cache/kvorum-node/**/*.cache", { cwd: workplace.directory })).toHaveLength(1);
 });
 
 test("bundle of a clone: it is rebuilt when a source or the bundle has changed, and only then", () => {
