@@ -43,6 +43,9 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
   const isWithinRegion = (a: string, b: string): boolean => mustFindRegion(a) === mustFindRegion(b);
   const mustFindRegion = (place: string): string => regionOfPlace(topology, regions, place);
   const findGiving = (setting: GivenSetting, a: string, b: string): readonly [string, string] | undefined => {
+    if (overrides.size === 0) {
+      return undefined;
+    }
     const [regionA, regionB] = [mustFindRegion(a), mustFindRegion(b)];
     const specificFirst = [
       [a, b],

@@ -20,9 +20,18 @@ export type KvConnectUrls = Readonly<
  * it is one datacenter's, and the leader is the last choice among equally near ones.
  */
 export function kvConnectUrlsOf(record: ClusterRecord, leader: DatacenterId | null): KvConnectUrls {
+  const model = new WanModel({ topology: record.topology, seed: record.seed, enabled: true });
+  const nearestTo = (region: Region): DatacenterRecord | undefined =>
+    record.datacenters
+      .map((node) => ({
+        node,
+        rttMs: model.configuredRttMs({ from: region, to: node.datacenter }),
+        leads: node.datacenter === leader ? 1 : 0,
+      }))
+      .toSorted((a, b) => a.rttMs - b.rttMs || a.leads - b.leads)[0]?.node;
   return Object.fromEntries(
     clientRegionsOf(record.topology).flatMap((region) => {
-      const node = nearestTo(region, record, leader);
+      const node = nearestTo(region);
       if (node === undefined) {
         return [];
       }
@@ -30,18 +39,6 @@ export function kvConnectUrlsOf(record: ClusterRecord, leader: DatacenterId | nu
       return [[region, { url, eventualUrl: `${url}/eventual` }]];
     }),
   );
-}
-
-function nearestTo(region: Region, record: ClusterRecord, leader: DatacenterId | null): DatacenterRecord | undefined {
-  const model = new WanModel({ topology: record.topology, seed: record.seed, enabled: true });
-  const [nearest] = record.datacenters
-    .map((node) => ({
-      node,
-      rttMs: model.configuredRttMs({ from: region, to: node.datacenter }),
-      leads: node.datacenter === leader ? 1 : 0,
-    }))
-    .toSorted((a, b) => a.rttMs - b.rttMs || a.leads - b.leads);
-  return nearest?.node;
 }
 
 function addressOf(node: DatacenterRecord, { regionPorts }: ClusterRecord): string {
