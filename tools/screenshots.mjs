@@ -48,7 +48,7 @@ const browser = await chromium.launch({ executablePath });
 try {
   await screenshotDev(browser, join(directory, "dev-requests.png"));
   for (const colorScheme of ["light", "dark"]) {
-    const page = await browser.newPage({ viewport: { width: 1_280, height: 1_060 }, colorScheme });
+    const page = await browser.newPage({ viewport: { width: 1_280, height: 1_140 }, colorScheme });
     const moment = { topology: "deploy", seed: 1, acts: staleRead, atMs: 3_060 };
     await page.goto(`${server.url}/#${await fragmentOf(moment)}`);
     await page.getByText("Stale read.").waitFor();

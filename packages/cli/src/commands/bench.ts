@@ -18,7 +18,7 @@ type Part = (typeof PARTS)[number];
 
 /** How long each takes, and with --quick. */
 const MINUTES: Readonly<Record<Part, readonly [full: number, quick: number]>> = {
-  cluster: [3, 1],
+  cluster: [6, 1],
   "kv-connect": [2, 1],
   embedded: [2, 1],
   growth: [4, 2],
