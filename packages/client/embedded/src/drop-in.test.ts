@@ -23,7 +23,7 @@ test.each([
 test.each([":memory:", "directory"])("store: %s opens, writes and delivers under fake timers", async (kind) => {
   vi.useFakeTimers({ now: new Date("2100-01-01") });
   onTestFinished(() => void vi.useRealTimers());
-  using kv = await openKv(kind === "folder" ? join(directory, "faked") : kind);
+  using kv = await openKv(kind === "directory" ? join(directory, "faked") : kind);
   await kv.enqueue("tea", { delay: 3_600_000 });
   vi.advanceTimersByTime(3_600_000);
   expect(await new Promise((resolve) => void kv.listenQueue(resolve))).toBe("tea");
