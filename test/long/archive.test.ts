@@ -3,10 +3,10 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
+import { openStore } from "@kvorum/backup";
 import { createPrng, mustExist } from "@kvorum/base";
 import { openKv } from "@kvorum/sdk";
 import { afterEach, expect, test, vi } from "vitest";
-import { openS3Store } from "../../packages/cli/src/archive/s3-store.ts";
 import { Bank, epochOf, indexOf } from "../support/archived-bank.ts";
 import { type UpDocument, Workplace } from "../support/kvorum.ts";
 import { HAS_S3_SERVER, startS3Server } from "../support/s3-server.ts";
@@ -54,7 +54,7 @@ test("archive: restores from S3 equal the history, with the archiver and the lea
   for (const [name, value] of Object.entries(s3.environment)) {
     vi.stubEnv(name, value);
   }
-  const store = openS3Store(BUCKET, new AbortController().signal);
+  const store = await openStore(".", BUCKET, new AbortController().signal);
   // They sort before the archive, so that all of it is past the first page of a listing.
   for (let first = 0; first < 1_100; first += 20) {
     await Promise.all(Array.from({ length: 20 }, (_, i) => store.create(`other/${first + i}`, Uint8Array.of(1))));

@@ -1,13 +1,11 @@
 // The production archiver on a simulated cluster.
+
+import type { ArchiveNode, ObjectStore } from "@kvorum/backup";
+import { Archiver, type ArchiverEvent, parseTarget, verifyArchive } from "@kvorum/backup";
 import { createPrng, KvorumError, mustExist } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import { createSimCluster, type SimCluster } from "@kvorum/cluster/simulated";
 import { expect, test } from "vitest";
-import { Archiver, type ArchiverEvent } from "../../packages/cli/src/archive/archiver.ts";
-import type { ArchiveNode } from "../../packages/cli/src/archive/log-sources.ts";
-import type { ObjectStore } from "../../packages/cli/src/archive/object-store.ts";
-import { parseTarget } from "../../packages/cli/src/archive/target.ts";
-import { verifyArchive } from "../../packages/cli/src/archive/verify-archive.ts";
 import { readState } from "../../packages/node/src/state-reading.ts";
 import { Bank, epochOf, indexOf, readRestored } from "../support/archived-bank.ts";
 

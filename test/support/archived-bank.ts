@@ -2,14 +2,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { ObjectStore } from "@kvorum/backup";
+import { parseTarget } from "@kvorum/backup";
+import { openArchivePoint, prepareRestoredStore } from "@kvorum/backup/restore";
 import type { Prng } from "@kvorum/base";
 import { openKv } from "@kvorum/embedded";
 import type { Kv } from "@kvorum/sdk";
 import { afterAll, expect } from "vitest";
-import type { ObjectStore } from "../../packages/cli/src/archive/object-store.ts";
-import { openArchivePoint } from "../../packages/cli/src/archive/restore-source.ts";
-import { parseTarget } from "../../packages/cli/src/archive/target.ts";
-import { prepareRestoredStore } from "../../packages/cli/src/backup/prepare-restored-cluster.ts";
 
 const CLIENTS = [0, 1, 2, 3];
 const DIRECTORIES: string[] = [];

@@ -1,16 +1,19 @@
 // kvorum archive: continuous backup to S3 or a directory.
 import { setTimeout as delay } from "node:timers/promises";
+import type { ObjectStore, Point, Range } from "@kvorum/backup";
+import {
+  Archiver,
+  type ArchiverEvent,
+  connectNodes,
+  describePoint,
+  mustReadRanges,
+  openStore,
+  verifyArchive,
+  versionstampOf,
+} from "@kvorum/backup";
 import { counted, findDurationMs } from "@kvorum/base";
 import { type ClusterClock, mustFindCluster } from "@kvorum/cluster";
 import { InvalidArgumentError, Option } from "commander";
-import type { Point } from "../archive/archive-format.ts";
-import { Archiver, type ArchiverEvent } from "../archive/archiver.ts";
-import type { Range } from "../archive/catalog.ts";
-import { connectNodes } from "../archive/live-nodes.ts";
-import type { ObjectStore } from "../archive/object-store.ts";
-import { openStore } from "../archive/open-store.ts";
-import { describePoint, mustReadRanges, versionstampOf } from "../archive/target.ts";
-import { verifyArchive } from "../archive/verify-archive.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand, writeReport } from "../frame/run-command.ts";

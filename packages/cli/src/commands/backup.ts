@@ -1,6 +1,7 @@
 // kvorum backup: writes the full state of one replica to a file.
 import { mkdirSync, statSync } from "node:fs";
 import { join, sep } from "node:path";
+import { type WrittenBackup, writeBackup } from "@kvorum/backup";
 import { KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,
@@ -14,15 +15,14 @@ import {
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { tuneGarbageCollector } from "@kvorum/runtime";
+import { resolveOutputPath, STDOUT_PATH } from "@kvorum/runtime/files";
 import type { Command } from "commander";
-import { type WrittenBackup, writeBackup } from "../backup/write-backup.ts";
 import { embeddedOption, findStore, readStoreState, type StoreOptions } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { createTransferProgress } from "../frame/transfer-progress.ts";
 import { CliCommand } from "../input/options.ts";
-import { resolveOutputPath, STDOUT_PATH } from "../output/output-file.ts";
 
 interface BackupOptions extends OutputOptions, StoreOptions {
   readonly datacenter?: string;

@@ -2,6 +2,7 @@
 import { counted, KvorumError, mustExist } from "@kvorum/base";
 import type { BenchReport, GrowthBenchOptions } from "@kvorum/bench";
 import type { ClusterRecord } from "@kvorum/cluster";
+import { type OutputFile, openOutputFile, resolveOutputPath } from "@kvorum/runtime/files";
 import type { Column } from "@kvorum/scenario/table";
 import { Argument, type Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -9,7 +10,6 @@ import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { CliCommand, integerBetween } from "../input/options.ts";
 import { BENCH_RECORDS_MAX, DAY_MS } from "../limits.ts";
-import { type OutputFile, openOutputFile, resolveOutputPath } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { formatTable } from "../output/table.ts";
 

@@ -10,6 +10,7 @@ import {
   withAdmin,
 } from "@kvorum/cluster";
 import type { BranchApplyProgress } from "@kvorum/protocol";
+import { resolveOutputPath, STDOUT_PATH, writeOutputFile } from "@kvorum/runtime/files";
 import { Option } from "commander";
 import { certificateDocument } from "../branch/certificate-document.ts";
 import { type CommandDocument, commandDocument } from "../branch/command-document.ts";
@@ -19,7 +20,6 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { CliCommand, integerBetween } from "../input/options.ts";
 import { BRANCH_LIMIT_DEFAULT, BRANCH_LIMIT_MAX } from "../limits.ts";
-import { resolveOutputPath, STDOUT_PATH, writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { formatTable } from "../output/table.ts";
 

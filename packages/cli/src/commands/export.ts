@@ -1,12 +1,26 @@
 // kvorum export: the records of a database as lines of JSON.
 import { statSync } from "node:fs";
+import {
+  type ExportPosition,
+  exportRecords,
+  formatEnd,
+  formatHeader,
+  type RecordsHeader,
+  resumeExport,
+} from "@kvorum/backup";
 import { counted, KvorumError, shellWord } from "@kvorum/base";
 import { tuneGarbageCollector } from "@kvorum/runtime";
+import {
+  isCompressedPath,
+  type OutputFile,
+  openOutputFile,
+  resolveOutputPath,
+  resumedPathOf,
+  STDOUT_PATH,
+  writeChunk,
+} from "@kvorum/runtime/files";
 import { parseKeyText } from "@kvorum/sdk/typed-json";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
-import { exportRecords } from "../data/export-records.ts";
-import { formatEnd, formatHeader, type RecordsHeader } from "../data/record-line.ts";
-import { type ExportPosition, resumeExport } from "../data/resume-export.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";
 import { Interruption } from "../frame/interruption.ts";
@@ -18,15 +32,6 @@ import {
   type ConsistencyOptions,
 } from "../input/consistency-options.ts";
 import { CliCommand } from "../input/options.ts";
-import {
-  isCompressedPath,
-  type OutputFile,
-  openOutputFile,
-  resolveOutputPath,
-  resumedPathOf,
-  STDOUT_PATH,
-  writeChunk,
-} from "../output/output-file.ts";
 
 type ExportOptions = ClientOptions &
   StoreOptions &

@@ -2,14 +2,13 @@
 import { createReadStream, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
+import { assertDenoFile, importRecords } from "@kvorum/backup";
 import { counted, KvorumError } from "@kvorum/base";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 import { STDIN_PATHS } from "@kvorum/runtime/files";
 import type { Command } from "commander";
-import { assertDenoFile } from "../data/deno-source.ts";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import { denoInput, fileInput, type ImportInput, pipeInput } from "../data/import-input.ts";
-import { importRecords } from "../data/import-records.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";
 import { Interruption } from "../frame/interruption.ts";

@@ -1,10 +1,10 @@
 // kvorum restore: creates a new cluster from a backup or an archive, without starting it.
 
 import { resolve } from "node:path";
+import type { PreparedCluster, Restored } from "@kvorum/backup/restore";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { type ClusterRecord, loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { type Command, Option } from "commander";
-import type { PreparedCluster, Restored } from "../backup/prepare-restored-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -83,8 +83,7 @@ async function restoreStore(
     readonly signal: AbortSignal;
   },
 ): Promise<CommandReport> {
-  const { prepareRestoredStore } = await import("../backup/prepare-restored-cluster.ts");
-  const { openSource } = await import("./restore-source.ts");
+  const { prepareRestoredStore, openSource } = await import("@kvorum/backup/restore");
   const restored = await prepareRestoredStore({
     ...options,
     open: (target) => openSource({ ...options, startDirectory: directory }, target),
@@ -104,8 +103,7 @@ export async function restoreBackup(
   options: Omit<RestoreOptions, "json"> & { readonly file: string; readonly interruption: Interruption },
 ): Promise<PreparedCluster> {
   // Storage is loaded on demand, so that other commands start faster.
-  const { prepareRestoredCluster } = await import("../backup/prepare-restored-cluster.ts");
-  const { openSource } = await import("./restore-source.ts");
+  const { prepareRestoredCluster, openSource } = await import("@kvorum/backup/restore");
   const progress = createProgressLine(context.stderr, context.errorPaint);
   try {
     return await prepareRestoredCluster({

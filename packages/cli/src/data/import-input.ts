@@ -1,8 +1,16 @@
 // Import inputs (a text file, a pipe, or a Deno KV SQLite file), and their resume state.
 import { createReadStream, statSync } from "node:fs";
 import type { Readable } from "node:stream";
+import type { SourcedRecord } from "@kvorum/backup";
+import {
+  type DenoPosition,
+  denoSource,
+  TEXT_BEGINNING,
+  type TextPosition,
+  type TextSourceSummary,
+  textSource,
+} from "@kvorum/backup";
 import { KvorumError } from "@kvorum/base";
-import { type DenoPosition, denoSource } from "./deno-source.ts";
 import {
   afterPosition,
   createPosition,
@@ -10,9 +18,7 @@ import {
   mustReadPosition,
   PositionWriter,
 } from "./import-position.ts";
-import type { SourcedRecord } from "./import-records.ts";
 import { readUtf8 } from "./read-utf8.ts";
-import { TEXT_BEGINNING, type TextPosition, type TextSourceSummary, textSource } from "./text-source.ts";
 
 export interface ImportInput<Position extends { readonly records: number }> {
   readonly name: string;

@@ -2,11 +2,11 @@
 // record is idempotent.
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
+import type { StreamPosition } from "@kvorum/backup";
 import { crc32Of, KvorumError } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
 import { z } from "zod";
 import { IMPORT_POSITION_INTERVAL_MS } from "../limits.ts";
-import type { StreamPosition } from "./record-reader.ts";
 
 const POSITION_VERSION = 1;
 

@@ -10,9 +10,10 @@ import {
   findUnfinishedFailover,
   finishFailoverAdvice,
 } from "../advice/unfinished-failover.ts";
-import { ARCHIVE_AGE_MS_MAX, CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
+import { CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
 import { VERSION } from "../version.ts";
 import { accessFindings } from "./access-findings.ts";
+import { archiveFindings } from "./archive-findings.ts";
 import type { Finding } from "./checks.ts";
 import type { Examination } from "./examine-cluster.ts";
 import { findingsOf, type Problem } from "./problems.ts";
@@ -37,7 +38,7 @@ const CHECKS = [
   clocks,
   leaderTime,
   disks,
-  archive,
+  archiveFindings,
   faults,
 ];
 
@@ -293,18 +294,6 @@ function disks({ statuses }: Answers): readonly Finding[] {
     ].flatMap(({ isFound, what, remedy }) => (isFound ? [{ verdict: "bad", where, what, remedy }] : [])),
   );
   return findingsOf("disks", problems, "none is full");
-}
-
-function archive({ statuses }: Answers): readonly Finding[] {
-  const ages = statuses.flatMap(({ runtime }) => runtime?.archiveAgeMs || []);
-  const ageMs = Math.min(...ages);
-  const detail = Number.isFinite(ageMs)
-    ? `the newest restorable point is ${(ageMs / 1000).toFixed(1)} s old`
-    : "it has no restorable point yet";
-  const remedy = "check that kvorum archive run is running, and read its output";
-  return ageMs > ARCHIVE_AGE_MS_MAX && ages.length > 0
-    ? [{ name: "archive", verdict: "bad", detail, remedy }]
-    : findingsOf("archive", [], ages.length === 0 ? null : detail);
 }
 
 function faults({ statuses, clusterFlag }: Answers): readonly Finding[] {

@@ -3,8 +3,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type RaceView, renderRacePage } from "@kvorum/drawing/race-page";
 import { headingOf, type RaceReport, summaryOfRaceReport } from "@kvorum/explore/reports";
-import { writeFailure } from "@kvorum/runtime/files";
-import { writeOutputFile } from "../output/output-file.ts";
+import { writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 
 export function raceViewOf(report: RaceReport): RaceView {
   const open = report.findings.filter(({ isAccepted }) => !isAccepted);

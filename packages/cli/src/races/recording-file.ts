@@ -4,10 +4,9 @@ import { dirname, join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { RECORDING_VERSION, type Recording } from "@kvorum/hook/recording";
 import { decodeCommand } from "@kvorum/kv";
-import { writeFailure } from "@kvorum/runtime/files";
+import { writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import { z } from "zod";
 import { RECORDING_FILE_BYTES_MAX } from "../limits.ts";
-import { writeOutputFile } from "../output/output-file.ts";
 
 /** Relative to the directory in which `kvorum dev` ran. */
 export const RECORDING_PATH: string = join(".kvorum", "recording", "requests.json");

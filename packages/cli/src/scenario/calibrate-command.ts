@@ -2,11 +2,10 @@
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
-import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
+import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { writeOutputFile } from "../output/output-file.ts";
 import { calibrateMachine } from "./calibrate-machine.ts";
 import { loadScenarioFile } from "./load-scenario-file.ts";
 import { createRunView } from "./run-view.ts";

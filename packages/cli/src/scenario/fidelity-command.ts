@@ -3,13 +3,12 @@
 
 import { join, relative, resolve } from "node:path";
 import { topologyFilesIn } from "@kvorum/cluster";
-import { requireOutputDirectory } from "@kvorum/runtime/files";
+import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
 import type { Column } from "@kvorum/scenario/table";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { writeOutputFile } from "../output/output-file.ts";
 import { formatTable } from "../output/table.ts";
 import { loadScenarioFile } from "./load-scenario-file.ts";
 import { runLive, runOnSim } from "./run-on-clock.ts";

@@ -3,7 +3,7 @@
 import { dirname, relative, resolve } from "node:path";
 import { shellWord } from "@kvorum/base";
 import { encodeHistoryEvent, type HistoryEvent } from "@kvorum/checker";
-import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
+import { openOutputFile, requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import {
   formatReportTable,
   formatVerdict,
@@ -16,7 +16,6 @@ import {
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { openOutputFile } from "../output/output-file.ts";
 import { loadScenarioFile } from "./load-scenario-file.ts";
 import { type ClockedRun, runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";

@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { counted, KvorumError } from "@kvorum/base";
-import { requireOutputDirectory } from "@kvorum/runtime/files";
+import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import { type Report, type SeedSummary, summarizeSeeds, writeReport } from "@kvorum/scenario";
 import { checkTitle } from "@kvorum/scenario/check-title";
 import type { Column } from "@kvorum/scenario/table";
@@ -14,7 +14,6 @@ import { type CommandReport, type OutputOptions, runCommand } from "../frame/run
 import { WorkerPool } from "../frame/worker-pool.ts";
 import type { SeedRange } from "../input/options.ts";
 import { SCENARIO_RUNS_MAX, SCENARIO_SEEDS_MAX } from "../limits.ts";
-import { writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { formatTable } from "../output/table.ts";
 import type { SeedTask } from "./seed-worker.ts";

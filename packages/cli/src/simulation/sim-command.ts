@@ -7,7 +7,7 @@ import { join, relative, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { KvorumError, shellWord } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
-import { KVORUM_DIRECTORY, readTextFile } from "@kvorum/runtime/files";
+import { KVORUM_DIRECTORY, readTextFile, resolveOutputPath, writeOutputFile } from "@kvorum/runtime/files";
 import {
   decodeRegression,
   describeTopology,
@@ -26,7 +26,6 @@ import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import type { SeedRange } from "../input/options.ts";
 import { SHRINK_MS_MAX } from "../limits.ts";
-import { resolveOutputPath, writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { VERSION } from "../version.ts";
 import { probesMissedBy } from "./corpus.ts";

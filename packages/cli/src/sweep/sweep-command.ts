@@ -3,7 +3,7 @@
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { counted, shellWord } from "@kvorum/base";
-import { requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
+import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import {
   type Boundary,
   findBoundary,
@@ -19,7 +19,6 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import type { SeedRange } from "../input/options.ts";
-import { writeOutputFile } from "../output/output-file.ts";
 import { formatTable } from "../output/table.ts";
 import { findScenario } from "../scenario/find-scenario.ts";
 import { loadScenarioFile } from "../scenario/load-scenario-file.ts";

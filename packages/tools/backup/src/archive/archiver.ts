@@ -15,11 +15,11 @@ import {
   ARCHIVE_RETRY_MS,
   ARCHIVE_UNFINISHED_MS_MAX,
 } from "../limits.ts";
+import type { ObjectStore } from "../stores/object-store.ts";
 import { encodeSegment, objectName, timeOf } from "./archive-format.ts";
 import { type Base, headerNameOf, partNamesOf, writeBase } from "./base.ts";
 import { emptyHistory, type History, isOn, piecesOn, rangesOf, readHistories, spansOf } from "./catalog.ts";
 import { type ArchiveNode, LogSources } from "./log-sources.ts";
-import type { ObjectStore } from "./object-store.ts";
 
 export type ArchiverEvent =
   | { readonly kind: "following"; readonly history: string; readonly epoch: number; readonly index: number }

@@ -22,15 +22,9 @@ import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 import { createGzip, gunzipSync, constants as zlib } from "node:zlib";
 import { KvorumError } from "@kvorum/base";
-import {
-  AtomicFile,
-  assertReplaceable,
-  isGzip,
-  noSuchPlace,
-  OWNER_ONLY_MODE,
-  READABLE_MODE,
-  writeFailure,
-} from "@kvorum/runtime/files";
+import { AtomicFile, OWNER_ONLY_MODE, READABLE_MODE } from "./atomic-file.ts";
+import { assertReplaceable, isGzip } from "./file-kind.ts";
+import { noSuchPlace, writeFailure } from "./write-failure.ts";
 
 export interface OutputFile {
   readonly stream: Writable;

@@ -1,11 +1,11 @@
 // Opens what a user has named as the source of a restore: a backup file or an archive.
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { isArchiveLocation, openStore } from "../archive/open-store.ts";
-import { openArchivePoint } from "../archive/restore-source.ts";
 import { parseTarget } from "../archive/target.ts";
-import { Backup } from "../backup/read-backup.ts";
-import type { RestoreSource } from "../backup/restore-cluster.ts";
+import { Backup } from "../file/read-backup.ts";
+import { isArchiveLocation, openStore } from "../stores/open-store.ts";
+import { openArchivePoint } from "./archive-point.ts";
+import type { RestoreSource } from "./restore-cluster.ts";
 
 interface SourceOptions {
   /** `-`: standard input. */

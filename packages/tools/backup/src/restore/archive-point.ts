@@ -6,10 +6,10 @@ import { parseDatacenterId } from "@kvorum/base";
 import { STORE_IDENTITY } from "@kvorum/embedded";
 import { SNAPSHOT_CHUNK_BYTES, type StateRow, type StateStore } from "@kvorum/replica";
 import { openLmdbStores } from "@kvorum/storage";
-import type { RestoreSource } from "../backup/restore-cluster.ts";
-import type { ObjectStore } from "./object-store.ts";
-import { replay } from "./replay.ts";
-import { type Found, findTarget, type Target } from "./target.ts";
+import { replay } from "../archive/replay.ts";
+import { type Found, findTarget, type Target } from "../archive/target.ts";
+import type { ObjectStore } from "../stores/object-store.ts";
+import type { RestoreSource } from "./restore-cluster.ts";
 
 /** @throws as findTarget and replay */
 export async function openArchivePoint(

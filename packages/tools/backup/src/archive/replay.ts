@@ -5,10 +5,10 @@ import { clusterVersionOf, createStateMachine, decodePayload, encodePayload, typ
 import { createEntry, type Entry } from "@kvorum/raft";
 import type { StateStore } from "@kvorum/replica";
 import { ARCHIVE_LOOKAHEAD_BYTES_MAX, ARCHIVE_REQUESTS_IN_FLIGHT } from "../limits.ts";
+import type { ObjectStore } from "../stores/object-store.ts";
 import { type Point, readSegment, type SegmentContents, timeOf } from "./archive-format.ts";
 import { readBase } from "./base.ts";
 import type { Piece } from "./catalog.ts";
-import type { ObjectStore } from "./object-store.ts";
 import { type Found, versionstampOf } from "./target.ts";
 
 export interface Replayed extends Point {

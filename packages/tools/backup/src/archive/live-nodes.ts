@@ -2,8 +2,8 @@
 import { type ClusterRecord, grpcAddressOf } from "@kvorum/cluster";
 import { connectAdmin, type StateChunk } from "@kvorum/protocol";
 import { writeFailure } from "@kvorum/runtime/files";
-import { CHUNK_HEAD_BYTES, decodeRows, encodeChunk } from "../backup/backup-format.ts";
-import { openSpool } from "../backup/spool.ts";
+import { CHUNK_HEAD_BYTES, decodeRows, encodeChunk } from "../file/backup-format.ts";
+import { openSpool } from "../file/spool.ts";
 import { ARCHIVE_CALL_MS_MAX } from "../limits.ts";
 import type { ArchiveNode } from "./log-sources.ts";
 

@@ -1,9 +1,9 @@
 // Parses the target of a restore, and finds it in an archive.
 import { createEpoch, createLogIndex, findDurationMs, KvorumError } from "@kvorum/base";
 import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
+import type { ObjectStore } from "../stores/object-store.ts";
 import { type Point, readSegment, timeOf } from "./archive-format.ts";
 import { findHoleAfter, type Range, rangesOf, readHistories } from "./catalog.ts";
-import type { ObjectStore } from "./object-store.ts";
 
 export type Target =
   | { readonly kind: "newest" }

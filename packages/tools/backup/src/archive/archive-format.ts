@@ -12,7 +12,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { ByteReader, ByteWriter, KvorumError } from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
 import { PROTOCOL_VERSION } from "@kvorum/replica";
-import type { ObjectStore } from "./object-store.ts";
+import type { ObjectStore } from "../stores/object-store.ts";
 
 export const ARCHIVE_VERSION = 1;
 const NAME = /^v(\d+)\/([^/]+@\d+-\d+)\/(epochs|log|idle|gaps|bases)\/(\d+(?:-\d+)+)(?:\/(part|header)-(\d+))?$/;

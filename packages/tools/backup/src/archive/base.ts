@@ -12,10 +12,10 @@ import {
   decodeRows,
   encodeChunk,
   encodeHeader,
-} from "../backup/backup-format.ts";
+} from "../file/backup-format.ts";
 import { ARCHIVE_PART_BYTES, BACKUP_HEADER_BYTES } from "../limits.ts";
+import type { ObjectStore } from "../stores/object-store.ts";
 import { compress, objectName, type Point, readObject, timeOf } from "./archive-format.ts";
-import type { ObjectStore } from "./object-store.ts";
 
 export interface Base extends Point {
   /** The prefix of its objects. */

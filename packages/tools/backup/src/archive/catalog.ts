@@ -1,8 +1,8 @@
 // What an archive holds, from the names of its objects, and the ranges that can be restored from them.
 import { KvorumError } from "@kvorum/base";
+import type { ObjectStore } from "../stores/object-store.ts";
 import { ARCHIVE_VERSION, type ParsedName, type Point, parseName, type Segment } from "./archive-format.ts";
 import type { Base } from "./base.ts";
-import type { ObjectStore } from "./object-store.ts";
 
 export type Mark = Point & { readonly name: string };
 

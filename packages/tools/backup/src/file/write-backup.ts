@@ -5,9 +5,8 @@ import { KvorumError } from "@kvorum/base";
 import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
-import { writeFailure } from "@kvorum/runtime/files";
+import { type OutputFile, openOutputFile, writeChunk, writeFailure } from "@kvorum/runtime/files";
 import { BACKUP_HEADER_BYTES } from "../limits.ts";
-import { type OutputFile, openOutputFile, writeChunk } from "../output/output-file.ts";
 import { type BackupMetadata, encodeChunk, encodeHeader } from "./backup-format.ts";
 import { openSpool, type Spool } from "./spool.ts";
 

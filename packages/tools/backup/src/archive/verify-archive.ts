@@ -1,11 +1,11 @@
 // Reads every object of an archive, and finds those that are missing or damaged.
 import { KvorumError } from "@kvorum/base";
-import { decodeHeader } from "../backup/backup-format.ts";
+import { decodeHeader } from "../file/backup-format.ts";
 import { ARCHIVE_REQUESTS_IN_FLIGHT } from "../limits.ts";
+import type { ObjectStore } from "../stores/object-store.ts";
 import { readObject, readSegment } from "./archive-format.ts";
 import { decodePart, headerNameOf, partNamesOf, readBase } from "./base.ts";
 import { findHoleAfter, rangesOf, readHistories } from "./catalog.ts";
-import type { ObjectStore } from "./object-store.ts";
 
 export interface Verification {
   readonly objects: number;

@@ -1,0 +1,17 @@
+export type { Point } from "./archive/archive-format.ts";
+export { Archiver, type ArchiverEvent } from "./archive/archiver.ts";
+export type { Range } from "./archive/catalog.ts";
+export { connectNodes } from "./archive/live-nodes.ts";
+export type { ArchiveNode } from "./archive/log-sources.ts";
+export { describePoint, mustReadRanges, parseTarget, versionstampOf } from "./archive/target.ts";
+export { verifyArchive } from "./archive/verify-archive.ts";
+export { type WrittenBackup, writeBackup } from "./file/write-backup.ts";
+export { assertDenoFile, type DenoPosition, denoSource } from "./records/deno-source.ts";
+export { exportRecords } from "./records/export-records.ts";
+export { importRecords, type SourcedRecord } from "./records/import-records.ts";
+export { formatEnd, formatHeader, type RecordsHeader } from "./records/record-line.ts";
+export type { StreamPosition } from "./records/record-reader.ts";
+export { type ExportPosition, resumeExport } from "./records/resume-export.ts";
+export { TEXT_BEGINNING, type TextPosition, type TextSourceSummary, textSource } from "./records/text-source.ts";
+export type { ObjectStore } from "./stores/object-store.ts";
+export { openStore } from "./stores/open-store.ts";

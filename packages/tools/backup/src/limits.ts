@@ -1,0 +1,43 @@
+// Limits and timeouts of records, backups and archives, with units and rationale.
+
+/** The longest record to import: a 64 KiB value in the most verbose typed form, at about 30 bytes per byte. */
+export const RECORD_TEXT_BYTES_MAX = 4 * 1024 * 1024;
+/** The earliest expiry to import (March 1973), in ms since 1970: a smaller value was written in seconds. */
+export const EXPIRE_AT_MS_MIN = 100_000_000_000;
+/** Records that an export reads at once: each read is one snapshot. */
+export const EXPORT_BATCH_RECORDS = 500;
+/** Records that an export formats per event loop iteration: a few ms of work. */
+export const EXPORT_FORMAT_RECORDS = 100;
+/** Records per import batch; Deno's byte limits also apply. */
+export const IMPORT_BATCH_RECORDS = 500;
+/** Size of a backup's header: a few hundred bytes of JSON, plus space for long names. */
+export const BACKUP_HEADER_BYTES = 4_096;
+/**
+ * A chunk is about 256 KiB of rows (SNAPSHOT_CHUNK_BYTES of replica), or a single row: a larger size means corruption.
+ */
+export const BACKUP_CHUNK_BYTES_MAX = 64 * 1024 * 1024;
+/**
+ * A restore skips up to this share of the log indexes that are left, at first 2^42. Two restores of a million entries each then overlap with
+ * a probability below one in a million, and a chain of a thousand restores leaves 10^11 indexes.
+ */
+export const RESTORE_SKIP_SHARE = 1 / 64;
+/** How often the archiver writes a segment, in ms: a commit is restorable within two seconds, at 86,400 objects a day. */
+export const ARCHIVE_INTERVAL_MS = 1_000;
+/** How often the archiver of an idle cluster records that nothing is missing, in ms. */
+export const ARCHIVE_IDLE_INTERVAL_MS = 5_000;
+/** The timeout of a call to a node, in ms: a page of the log crosses a continent within it. */
+export const ARCHIVE_CALL_MS_MAX = 5_000;
+/** Bytes of a base in one object. It bounds the archiver's memory, and no object needs a multipart upload. */
+export const ARCHIVE_PART_BYTES: number = 8 * 1024 * 1024;
+/** Bases per retention period. A restore replays at most this share of the period's log. */
+export const ARCHIVE_BASES_KEPT = 7;
+/** The parts of an unfinished base are removed after this time, in ms. Until then another archiver may be writing it. */
+export const ARCHIVE_UNFINISHED_MS_MAX: number = 24 * 3_600_000;
+/** The pause before a failed base or cleanup is retried, in ms. */
+export const ARCHIVE_RETRY_MS = 5_000;
+/** Objects that are read or removed at once. */
+export const ARCHIVE_REQUESTS_IN_FLIGHT = 4;
+/** Log after a restore's target that is replayed in memory to reach a digest, in bytes. */
+export const ARCHIVE_LOOKAHEAD_BYTES_MAX: number = 64 * 1024 * 1024;
+/** The timeout of one S3 request, in ms: a part at 70 kB/s. */
+export const S3_REQUEST_MS_MAX = 120_000;
