@@ -75,6 +75,10 @@ export { findTraceContext, isSampled, type TraceContext, traceparentOf } from ".
 export { bookmarkOf, isWatchChange, seenIn, type WatchOperation, watchAfter } from "./operations/watch-polls.ts";
 export {
   type ClusterState,
+  encodeOrigin,
+  findOriginIn,
+  type HistoryAncestor,
+  type HistoryOrigin,
   readAppliedState,
   readClusterState,
   writeAppliedState,

@@ -3,6 +3,7 @@ export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./
 export { describeHistory, type History, HistoryGate } from "./cluster/history-gate.ts";
 export type { Member, Placement } from "./cluster/placement.ts";
 export type { RegionExposure } from "./cluster/rpo-ledger.ts";
+export { historyOf } from "./history/history-id.ts";
 export {
   ADVERSARY_BOUND_MS_MAX,
   CHECKPOINT_INTERVAL_MS_MIN,
@@ -15,7 +16,7 @@ export {
   SNAPSHOT_IDLE_MS_MAX,
 } from "./limits.ts";
 export { coveredRange } from "./log/covered-range.ts";
-export { epochAt, epochsOf, historyIdOf } from "./log/lineage.ts";
+export { epochAt, epochsOf, restoreIndexOf } from "./log/lineage.ts";
 export type {
   EntryStep,
   EntryWrites,

@@ -315,7 +315,12 @@ export const ADMIN_RPCS = {
     attempt: "read the log",
     request: [(request: LogRequest) => request, validLogRequest],
     response: [
-      (page: NodeLogPage) => ({ ...page, lineage: [...page.lineage], frames: [...page.frames] }),
+      (page: NodeLogPage) => ({
+        ...page,
+        ancestors: [...page.ancestors],
+        lineage: [...page.lineage],
+        frames: [...page.frames],
+      }),
       (page): NodeLogPage => ({
         ...page,
         lineage: page.lineage.map((step) => ({

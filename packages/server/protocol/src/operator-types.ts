@@ -1,8 +1,9 @@
 // Operator types beyond node status (connections.ts): membership changes, failovers, and the branches left by a forced
 // failover.
+
 import type { DatacenterId, Epoch, LogIndex, Term, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
-import type { StateTable } from "@kvorum/kv";
+import type { HistoryAncestor, StateTable } from "@kvorum/kv";
 import type { DatacenterAddress } from "./connections.ts";
 
 /** A datacenter and its addresses. */
@@ -127,6 +128,8 @@ export interface LogRequest {
 export interface NodeLogPage {
   readonly cluster: string;
   readonly history: string;
+  readonly ancestors: readonly HistoryAncestor[];
+  readonly startedAtMs: number;
   readonly lineage: readonly { readonly epoch: Epoch; readonly startIndex: LogIndex }[];
   readonly firstIndex: number;
   readonly appliedIndex: number;

@@ -20,6 +20,7 @@ import type { AppliedCommand, AppliedEntry, CommittedEntry } from "../operations
 import {
   type AppliedState,
   type ClusterState,
+  findOriginIn,
   readAppliedState,
   readClusterState,
   writeAppliedState,
@@ -184,7 +185,14 @@ function clusterAfter(cluster: ClusterState, entry: CommittedEntry, previousTime
   const isNewEpoch = entry.epoch > current.epoch;
   const isStart = previousTimeMs === 0 && entry.leaderTimeMs > 0 && entry.epoch === 0;
   const version = entry.kind === "commands" ? clusterVersionOf(entry.payload) : cluster.version;
-  if (!isNewEpoch && !isStart && version === cluster.version && entry.kind !== "configuration") {
+  const origin = entry.index === 1 ? findOriginIn(entry) : cluster.origin;
+  if (
+    !isNewEpoch &&
+    !isStart &&
+    origin === cluster.origin &&
+    version === cluster.version &&
+    entry.kind !== "configuration"
+  ) {
     return cluster;
   }
   return {
@@ -192,6 +200,7 @@ function clusterAfter(cluster: ClusterState, entry: CommittedEntry, previousTime
     configuration: entry.kind === "configuration" ? entry.payload.slice() : cluster.configuration,
     version,
     startedAtMs: isStart ? entry.leaderTimeMs : cluster.startedAtMs,
+    origin,
   };
 }
 

@@ -1,5 +1,6 @@
 // A replica's applied position. Stored in the data's transaction, so that each entry is applied exactly once across
 // crashes.
+
 import {
   ByteReader,
   ByteWriter,
@@ -15,6 +16,7 @@ import {
 } from "@kvorum/base";
 import { appendUint48, readUint48 } from "../codec/uint48.ts";
 import type { AppliedPosition } from "../operations/command.ts";
+import type { CommittedEntry } from "../operations/entry.ts";
 import type { StateReader, StateWriter } from "./state-access.ts";
 
 export interface AppliedState {
@@ -37,6 +39,22 @@ export interface ClusterState {
   readonly version: number;
   /** When this history began: the time of the cluster's first commands, or of its restore. Null: not yet, or not recorded. */
   readonly startedAtMs: WallMs | null;
+  /** Null before the first entry, in an embedded store that was never restored, and in data of release 0.3.0 or earlier. */
+  readonly origin: HistoryOrigin | null;
+}
+
+/** The identity of a history: of a cluster since it was created, or since it was restored. */
+export interface HistoryOrigin {
+  readonly id: string;
+  /** The parent first, then its parent. Empty unless the history began with a restore. */
+  readonly ancestors: readonly HistoryAncestor[];
+}
+
+/** A history from which another was restored, and the fork point: the last position taken from it. */
+export interface HistoryAncestor {
+  readonly history: string;
+  readonly epoch: number;
+  readonly index: number;
 }
 
 const STATE_VERSION = 2;
@@ -45,6 +63,9 @@ const APPLIED_KEY = new TextEncoder().encode("applied");
 const CLUSTER_KEY = new TextEncoder().encode("cluster");
 /** u8 version · f64 start, 0: none. A row of its own, which earlier releases ignore. */
 const HISTORY_KEY = new TextEncoder().encode("history");
+/** u8 version · id · varint count · per ancestor its id, u16 epoch and u48 index. Earlier releases ignore this row too. */
+const ORIGIN_KEY = new TextEncoder().encode("origin");
+const ORIGIN_VERSION = 1;
 const LINEAGE_ROW_BYTES = 8;
 
 /** The position of a store before the first entry is applied. */
@@ -59,6 +80,7 @@ const FIRST_CLUSTER_STATE: ClusterState = {
   configuration: null,
   version: 1,
   startedAtMs: null,
+  origin: null,
 };
 
 /** @throws KvorumError data_corrupt — a record that writeAppliedState did not write, or an unknown version */
@@ -82,9 +104,15 @@ export function writeAppliedState(writer: StateWriter, state: AppliedState): voi
 export function readClusterState(reader: StateReader): ClusterState {
   const bytes = reader.get("meta", CLUSTER_KEY);
   const history = reader.get("meta", HISTORY_KEY);
+  const origin = reader.get("meta", ORIGIN_KEY);
   return bytes === undefined && history === undefined
     ? FIRST_CLUSTER_STATE
-    : { ...FIRST_CLUSTER_STATE, ...(bytes && decodeClusterState(bytes)), ...(history && decodeHistory(history)) };
+    : {
+        ...FIRST_CLUSTER_STATE,
+        ...(bytes && decodeClusterState(bytes)),
+        ...(history && decodeHistory(history)),
+        ...(origin && { origin: decodeOrigin(origin) }),
+      };
 }
 
 export function writeClusterState(writer: StateWriter, state: ClusterState): void {
@@ -101,6 +129,41 @@ export function writeClusterState(writer: StateWriter, state: ClusterState): voi
   bytes.uint8(state.version);
   bytes.float64(state.startedAtMs ?? 0);
   writer.put("meta", HISTORY_KEY, bytes.take());
+  if (state.origin !== null) {
+    writer.put("meta", ORIGIN_KEY, encodeOrigin(state.origin));
+  }
+}
+
+/** The result is a row of the state, and the payload of the no-op that is a new cluster's first entry. */
+export function encodeOrigin({ id, ancestors }: HistoryOrigin): Uint8Array {
+  const bytes = new ByteWriter();
+  bytes.uint8(ORIGIN_VERSION);
+  bytes.string(id);
+  bytes.varint(ancestors.length);
+  for (const { history, epoch, index } of ancestors) {
+    bytes.string(history);
+    bytes.uint16(epoch);
+    appendUint48(bytes, index);
+  }
+  return bytes.take();
+}
+
+/** The identity that a cluster's first entry gives it; null for other entries. @throws KvorumError data_corrupt */
+export function findOriginIn({ kind, payload }: Pick<CommittedEntry, "kind" | "payload">): HistoryOrigin | null {
+  return kind === "noop" && payload.length > 0 ? decodeOrigin(payload) : null;
+}
+
+function decodeOrigin(bytes: Uint8Array): HistoryOrigin {
+  const reader = new ByteReader(bytes, { what: "origin of the history", code: "data_corrupt" });
+  expectVersion(reader, ORIGIN_VERSION);
+  const id = reader.string();
+  const ancestors = times(reader.count(LINEAGE_ROW_BYTES), () => ({
+    history: reader.string(),
+    epoch: reader.uint16(),
+    index: readUint48(reader),
+  }));
+  reader.end();
+  return { id, ancestors };
 }
 
 function decodeAppliedState(bytes: Uint8Array): AppliedState {

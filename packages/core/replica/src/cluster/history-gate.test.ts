@@ -27,7 +27,13 @@ function nodeOf({ id, startedAtMs }: History): HistoryGate {
   const lineage = steps.map(([epoch, index]) => ({ epoch: createEpoch(epoch), startIndex: createLogIndex(index) }));
   log.lastIndex = id + 9;
   gate.learn(
-    { lineage, configuration: null, version: 3, startedAtMs: startedAtMs === null ? null : createWallMs(startedAtMs) },
+    {
+      lineage,
+      configuration: null,
+      version: 3,
+      origin: null,
+      startedAtMs: startedAtMs === null ? null : createWallMs(startedAtMs),
+    },
     id + 9,
   );
   return gate;

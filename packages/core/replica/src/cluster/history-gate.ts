@@ -7,7 +7,7 @@
 import { createLogIndex, type DatacenterId } from "@kvorum/base";
 import { type ClusterState, readAppliedState, readClusterState } from "@kvorum/kv";
 import { isMarkedLost } from "../log/hard-state.ts";
-import { highestEpochOf, historyIdOf } from "../log/lineage.ts";
+import { highestEpochOf, restoreIndexOf } from "../log/lineage.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateStore } from "../ports/state-store.ts";
 
@@ -51,7 +51,7 @@ export class HistoryGate {
     if (appliedIndex === 0 || (own?.isLive === true && own.startedAtMs !== null)) {
       return;
     }
-    const id = historyIdOf(lineage);
+    const id = restoreIndexOf(lineage);
     const next = { id, startedAtMs: startedAtMs ?? own?.startedAtMs ?? null, isLive: appliedIndex > id };
     const isSame = own?.id === next.id && own.startedAtMs === next.startedAtMs && own.isLive === next.isLive;
     this.#own = isSame ? own : next;

@@ -9,8 +9,8 @@ import {
   epochsOf,
   extendLineage,
   forkIndexOf,
-  historyIdOf,
   placeOnLineage,
+  restoreIndexOf,
 } from "./lineage.ts";
 
 const lineageOf = (...steps: readonly (readonly [epoch: number, startIndex: number])[]): Lineage =>
@@ -134,8 +134,8 @@ test("checkBookmark: after a restore, only bookmarks from before the backup and 
   expect(checkBookmark(lineageOf([0, 1]), at(1, start), createLogIndex(0)).kind).toBe("ahead");
 });
 
-test("historyIdOf: a restore changes it, a forced failover does not", () => {
+test("restoreIndexOf: a restore changes it, a forced failover does not", () => {
   const restored = lineageOf([0, 1], [1, 11], [1, 500], [2, 600]);
-  expect([historyIdOf(LINEAGE), historyIdOf(restored)]).toEqual([0, 500]);
+  expect([restoreIndexOf(LINEAGE), restoreIndexOf(restored)]).toEqual([0, 500]);
   expect(epochsOf(restored)).toEqual(lineageOf([0, 1], [1, 11], [2, 600]));
 });

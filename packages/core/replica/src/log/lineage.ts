@@ -96,8 +96,8 @@ export function checkBookmark(lineage: Lineage, bookmark: Bookmark, lastIndex: L
   }
 }
 
-/** Identifies the history: the first index of its latest restore; 0 if it was never restored. */
-export function historyIdOf(lineage: Lineage): number {
+/** The random index at which the latest restore continued the log; 0 if it was never restored. */
+export function restoreIndexOf(lineage: Lineage): number {
   return lineage.findLast((_, step) => isSkipped(lineage, step - 1))?.startIndex ?? 0;
 }
 

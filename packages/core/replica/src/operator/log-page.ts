@@ -1,14 +1,17 @@
 // A replica's applied entries for an archiver, with what it needs to tell a gap, a failover and a restore.
 import { createLogIndex, type LogIndex, type WallMs } from "@kvorum/base";
-import type { ClusterState } from "@kvorum/kv";
+import type { ClusterState, HistoryAncestor } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
+import { historyOf } from "../history/history-id.ts";
 import { LOG_PAGE_BYTES } from "../limits.ts";
-import { historyIdOf } from "../log/lineage.ts";
 import type { LogStore } from "../ports/log-store.ts";
 
 export interface LogPage {
   /** Differs between clusters, and after every restore. Empty: nothing has been written yet. */
   readonly history: string;
+  readonly ancestors: readonly HistoryAncestor[];
+  /** The time of the first write or of the restore; 0 if unknown. */
+  readonly startedAtMs: number;
   readonly lineage: ClusterState["lineage"];
   readonly firstIndex: LogIndex;
   readonly appliedIndex: LogIndex;
@@ -32,9 +35,11 @@ export function readLogPage({ log, applier, wallNow, ageMs }: LogPageSources, fr
   const { appliedIndex, cluster, stateDigest } = applier;
   const isInLog = fromIndex >= log.firstIndex && fromIndex <= appliedIndex;
   const entries = isInLog ? log.slice(createLogIndex(fromIndex), appliedIndex, LOG_PAGE_BYTES) : [];
+  const { id, ancestors } = historyOf(cluster);
   return {
-    history:
-      applier.base.leaderTimeMs === 0 ? "" : `${Math.floor(cluster.startedAtMs ?? 0)}-${historyIdOf(cluster.lineage)}`,
+    history: applier.base.leaderTimeMs === 0 ? "" : id,
+    ancestors,
+    startedAtMs: Math.floor(cluster.startedAtMs ?? 0),
     lineage: cluster.lineage,
     firstIndex: log.firstIndex,
     appliedIndex,

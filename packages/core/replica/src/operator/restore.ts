@@ -4,10 +4,12 @@
 // The cluster continues in the next epoch, at a random index far past the backup. The original cluster and other restores of the
 // backup may use that epoch too, but not those indexes: their versionstamps, bookmarks and nodes are rejected (lineage.ts,
 // history-gate.ts).
+
 import { createEpoch, createLogIndex, createTerm, createWallMs, KvorumError, type LogIndex } from "@kvorum/base";
 import { readAppliedState, readClusterState, type StateWriter, writeAppliedState, writeClusterState } from "@kvorum/kv";
 import type { LogBase } from "@kvorum/raft";
 import { PROTOCOL_VERSION } from "../cluster/cluster-version.ts";
+import { formatHistoryId, historyOf } from "../history/history-id.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateRow, StateStore } from "../ports/state-store.ts";
 
@@ -46,7 +48,9 @@ export async function restoreStores(
 /** Membership comes from the new cluster's topology, not from the backup. */
 function beginHistory(writer: StateWriter, { startIndex, atMs }: Restore): LogBase {
   const applied = readAppliedState(writer);
-  const { lineage, startedAtMs } = readClusterState(writer);
+  const cluster = readClusterState(writer);
+  const { lineage } = cluster;
+  const parent = historyOf(cluster);
   const saved = applied.position;
   if (lineage.at(-1)?.epoch !== saved.epoch) {
     throw new KvorumError(
@@ -59,8 +63,8 @@ function beginHistory(writer: StateWriter, { startIndex, atMs }: Restore): LogBa
     lineage: [...lineage, { epoch, startIndex: createLogIndex(saved.index + 1) }, { epoch, startIndex }],
     configuration: null,
     version: PROTOCOL_VERSION,
-    // Later than the history that it replaces, whatever this machine's clock says.
-    startedAtMs: createWallMs(Math.max(atMs, (startedAtMs ?? 0) + 1)),
+    startedAtMs: createWallMs(atMs),
+    origin: { id: formatHistoryId(startIndex), ancestors: [{ history: parent.id, ...saved }, ...parent.ancestors] },
   });
   const position = { epoch, index: startIndex };
   writeAppliedState(writer, { ...applied, position });

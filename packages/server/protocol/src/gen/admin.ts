@@ -37,6 +37,7 @@ import type { FenceRequest as _kvorum_v1_FenceRequest, FenceRequest__Output as _
 import type { Figures as _kvorum_v1_Figures, Figures__Output as _kvorum_v1_Figures__Output } from './kvorum/v1/Figures.ts';
 import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest__Output as _kvorum_v1_GetStatusRequest__Output } from './kvorum/v1/GetStatusRequest.ts';
 import type { Histogram as _kvorum_v1_Histogram, Histogram__Output as _kvorum_v1_Histogram__Output } from './kvorum/v1/Histogram.ts';
+import type { HistoryAncestor as _kvorum_v1_HistoryAncestor, HistoryAncestor__Output as _kvorum_v1_HistoryAncestor__Output } from './kvorum/v1/HistoryAncestor.ts';
 import type { InspectQueueRequest as _kvorum_v1_InspectQueueRequest, InspectQueueRequest__Output as _kvorum_v1_InspectQueueRequest__Output } from './kvorum/v1/InspectQueueRequest.ts';
 import type { InspectQueueResponse as _kvorum_v1_InspectQueueResponse, InspectQueueResponse__Output as _kvorum_v1_InspectQueueResponse__Output } from './kvorum/v1/InspectQueueResponse.ts';
 import type { JournalCursor as _kvorum_v1_JournalCursor, JournalCursor__Output as _kvorum_v1_JournalCursor__Output } from './kvorum/v1/JournalCursor.ts';
@@ -128,6 +129,7 @@ export interface ProtoGrpcType {
       Figures: MessageTypeDefinition<_kvorum_v1_Figures, _kvorum_v1_Figures__Output>
       GetStatusRequest: MessageTypeDefinition<_kvorum_v1_GetStatusRequest, _kvorum_v1_GetStatusRequest__Output>
       Histogram: MessageTypeDefinition<_kvorum_v1_Histogram, _kvorum_v1_Histogram__Output>
+      HistoryAncestor: MessageTypeDefinition<_kvorum_v1_HistoryAncestor, _kvorum_v1_HistoryAncestor__Output>
       InspectQueueRequest: MessageTypeDefinition<_kvorum_v1_InspectQueueRequest, _kvorum_v1_InspectQueueRequest__Output>
       InspectQueueResponse: MessageTypeDefinition<_kvorum_v1_InspectQueueResponse, _kvorum_v1_InspectQueueResponse__Output>
       JournalCursor: MessageTypeDefinition<_kvorum_v1_JournalCursor, _kvorum_v1_JournalCursor__Output>

@@ -302,6 +302,8 @@ function createFakeReadings(): Pick<
     readLog: () => ({
       cluster: "",
       history: "",
+      ancestors: [],
+      startedAtMs: 0,
       lineage: [],
       firstIndex: 1,
       appliedIndex: 0,
