@@ -17,7 +17,8 @@ import {
 } from "@kvorum/base";
 
 /**
- * `noop` opens a leader's term (Raft §5.4.2, §8); `commands` carries atomic writes; `configuration` sets the membership
+ * `noop` opens a leader's term (Raft §5.4.2, §8) or probes the followers' disks;
+ * `commands` carries atomic writes; `configuration` sets the membership
  * from this entry on (configuration-codec.ts).
  */
 export type EntryKind = "noop" | "commands" | "configuration";

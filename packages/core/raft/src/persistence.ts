@@ -102,12 +102,12 @@ export class Persistence {
   }
 
   /**
-   * Defers a message until all pending changes are durable. Of consecutive acknowledgements to one leader, only the
-   * last is needed.
+   * Defers a message until all pending changes are durable. Of consecutive acknowledgements or heartbeat responses to one
+   * leader only the last is needed, so they do not accumulate while the disk is stalled.
    */
   defer(message: RaftMessage): void {
     const last = this.#deferred.at(-1);
-    if (last !== undefined && isAcknowledgement(last) && isAcknowledgement(message) && last.to === message.to) {
+    if (last !== undefined && last.to === message.to && supersedes(message, last)) {
       this.#deferred.pop();
     }
     this.#deferred.push(message);
@@ -155,6 +155,13 @@ export class Persistence {
   get #isDirty(): boolean {
     return !this.isHardStateDurable || this.#log.persistedIndex < this.#log.lastIndex;
   }
+}
+
+function supersedes(later: RaftMessage, earlier: RaftMessage): boolean {
+  if (later.kind === "heartbeat_response" && earlier.kind === "heartbeat_response") {
+    return later.round >= earlier.round;
+  }
+  return isAcknowledgement(later) && isAcknowledgement(earlier);
 }
 
 function isAcknowledgement(message: RaftMessage): boolean {

@@ -68,6 +68,8 @@ export interface Raft {
    * The entry is committed if `status.commitIndex` reaches its index while the entry there still has its term.
    */
   propose(payload: Uint8Array, leaderTimeMs: WallMs, now: InstantMs): Proposal;
+  /** Like `propose`, for an entry without any effect. */
+  proposeNoop(now: InstantMs): Proposal;
   /**
    * Starts a membership change at the leader, one at a time. It appends a joint configuration, and the final one once
    * that is committed; `index` is that of the first entry. Done when `status.configuration` is not joint and

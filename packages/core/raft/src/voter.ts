@@ -167,6 +167,14 @@ class RaftVoter implements Raft {
   }
 
   propose(payload: Uint8Array, leaderTimeMs: WallMs, now: InstantMs): Proposal {
+    return this.#propose({ kind: "commands", payload, leaderTimeMs }, now);
+  }
+
+  proposeNoop(now: InstantMs): Proposal {
+    return this.#propose({ kind: "noop", payload: new Uint8Array(0), leaderTimeMs: this.leaderTimeMs }, now);
+  }
+
+  #propose(fields: Pick<Entry, "kind" | "payload" | "leaderTimeMs">, now: InstantMs): Proposal {
     const state = this.#enter(now);
     if (state.role.role !== "leader") {
       return { ok: false, reason: "not_leader", leader: state.leader };
@@ -174,10 +182,10 @@ class RaftVoter implements Raft {
     if (state.role.transfer !== null) {
       return { ok: false, reason: "change_in_flight", leader: state.id };
     }
-    if (isOverloaded(state, payload.length)) {
+    if (isOverloaded(state, fields.payload.length)) {
       return { ok: false, reason: "overloaded", leader: state.id };
     }
-    const entry = appendEntry(state, state.role, { kind: "commands", payload, leaderTimeMs });
+    const entry = appendEntry(state, state.role, fields);
     return { ok: true, index: entry.index, term: entry.term };
   }
 

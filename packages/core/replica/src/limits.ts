@@ -70,6 +70,11 @@ export const LEADER_PAUSE_MS_MIN = 2_000;
  * dead target and one for the next. By then the others have elected a leader without it.
  */
 export const LEADERSHIP_TRANSFER_MS_MAX = 2_000;
+/**
+ * A leader with a stalled disk transfers leadership if its followers commit an entry within this share of an election
+ * timeout. An election takes two flushes in a row, so slower followers might not complete one.
+ */
+export const DISK_PROBE_ELECTION_TIMEOUTS = 0.5;
 
 /** The largest window of a transfer of the log or a snapshot: 100 MB/s at the matrix's longest round trip (0.4 s) is 40 MB. */
 export const TRANSFER_WINDOW_BYTES_MAX = 48 * 1024 * 1024;

@@ -5,7 +5,7 @@ export const REPLICA_EVENTS = {
   campaign_begun: "This voter requests votes: `role` is pre_candidate for a pre-vote, and candidate for an election.",
   leadership_won: "This replica is the leader of `term`.",
   leadership_lost: "This replica is no longer the leader of `term`.",
-  hand_over: "This leader is shutting down or has a full disk, and transfers leadership to `to`.",
+  hand_over: "This leader is shutting down or has a full or stalled disk, and transfers leadership to `to`.",
   handed_over: "The leadership transfer succeeded: `to` is the leader.",
   hand_over_failed: "The leadership transfer failed, for the reason `why`.",
   leader_seen: "This replica has learned that `leader` is the leader of `term`.",
@@ -26,6 +26,7 @@ export const REPLICA_EVENTS = {
   blank_start: "This replica started with an empty disk, and has learned whether the cluster exists.",
   disk_full_begun: "This replica's disk is full: it rejects writes that add data, and continues to serve reads.",
   disk_full_ended: "This replica's disk has free space again.",
+  disk_stalled: "This leader's disk is an election timeout behind its followers' disks, so it transfers leadership.",
   log_corrupt:
     "An applied log entry failed its checksum. The log is compacted past it, and learners that need it get a snapshot.",
   checkpoint_failed: "A checkpoint did not fit on the disk, so the log is not compacted. It is retried every second.",

@@ -26,6 +26,7 @@ import { LinkProbe } from "./loop/link-probe.ts";
 import { PeerHeartbeats } from "./loop/peer-heartbeats.ts";
 import { RoleMessages } from "./loop/role-messages.ts";
 import { SourcePlan } from "./loop/source-plan.ts";
+import { StalledDiskHandler } from "./loop/stalled-disk-handler.ts";
 import { ControlHandler } from "./operator/control-handler.ts";
 import { type DiskCapacity, isOutOfSpace, UNLIMITED_CAPACITY } from "./ports/disk-capacity.ts";
 import { SourceRanking } from "./pulling/source-ranking.ts";
@@ -149,6 +150,8 @@ function createDataParts(wiring: Wiring): DataParts {
   const readWallTime: ReadWallTime = (end) => quorumClock.read(clock.wallNow(), clock.now(), end);
   const router = new Router({ transport, clusterVersion, readWallTime, operationsOpenMax, now });
   const disk = new FullDiskHandler({ self, membership, observer, capacity, router, requestIteration: requestTick });
+  const { electionTimeoutMs } = wiring.timing;
+  const stalledDisk = new StalledDiskHandler({ self, membership, observer, electionTimeoutMs, router, disk });
   const limits = { logKeptBytesMax, checkpointIntervalMsMin, scale };
   return {
     commitTimes,
@@ -166,7 +169,18 @@ function createDataParts(wiring: Wiring): DataParts {
     readServer: new ReadServer({ region, datacenter: self, state, readObserver, journal: observer.journal, adversary }),
     forwarded: new ForwardedOperations(transport),
     gracefulShutdown: new GracefulShutdown({ self, membership, observer, router }),
-    work: new LeaderWork({ clock, quorumClock, clusterVersion, state, applier, router, disk, capacity, pausesTimers }),
+    work: new LeaderWork({
+      clock,
+      quorumClock,
+      clusterVersion,
+      state,
+      applier,
+      router,
+      disk,
+      stalledDisk,
+      capacity,
+      pausesTimers,
+    }),
   };
 }
 

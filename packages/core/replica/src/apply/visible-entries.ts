@@ -124,7 +124,7 @@ export class VisibleEntries {
     this.#unreported = [];
     this.#acknowledgements.drop();
     commitTimes.forget();
-    router.epochEnded();
+    router.abandonProposals("a forced failover ended the epoch in which it was proposed");
   }
 
   /**

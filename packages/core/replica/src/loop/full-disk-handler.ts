@@ -38,6 +38,10 @@ export class FullDiskHandler {
     return this.#options.capacity.isFull;
   }
 
+  isFullAt(voter: DatacenterId): boolean {
+    return voter === this.#options.self ? this.isFull : this.#reports.has(voter);
+  }
+
   heardFull(voter: DatacenterId, { acceptsDeletes }: { readonly acceptsDeletes: boolean }, now: InstantMs): void {
     this.#reports.set(voter, { untilMs: addMs(now, DISK_FULL_REPORT_TTL_MS), acceptsDeletes });
   }
@@ -66,7 +70,7 @@ export class FullDiskHandler {
       return null;
     }
     this.#dropExpiredReports(now);
-    const full = votersOf(leader.status.configuration).filter((voter) => this.#isFullAt(voter));
+    const full = votersOf(leader.status.configuration).filter((voter) => this.isFullAt(voter));
     if (!this.isFull) {
       return full.length === 0 || this.#hasMajorityWithSpace(leader) ? null : full;
     }
@@ -86,7 +90,7 @@ export class FullDiskHandler {
     const isStuck = status.persistedIndex < this.#committedBefore;
     this.#committedBefore = status.commitIndex;
     const line = transferTargets(status, this.#options);
-    const withSpace = this.#hasMajorityWithSpace(leader) ? line.find((voter) => !this.#isFullAt(voter)) : undefined;
+    const withSpace = this.#hasMajorityWithSpace(leader) ? line.find((voter) => !this.isFullAt(voter)) : undefined;
     const to = withSpace ?? (isStuck ? line[0] : undefined);
     if (to !== undefined && leader.transferLeadership(to, now).ok) {
       this.#options.observer.event("hand_over", { to, term: status.term });
@@ -94,11 +98,7 @@ export class FullDiskHandler {
   }
 
   #hasMajorityWithSpace(leader: VoterRole): boolean {
-    return hasMajorityWithout(leader, (voter) => this.#isFullAt(voter));
-  }
-
-  #isFullAt(voter: DatacenterId): boolean {
-    return voter === this.#options.self ? this.isFull : this.#reports.has(voter);
+    return hasMajorityWithout(leader, (voter) => this.isFullAt(voter));
   }
 
   #dropExpiredReports(now: InstantMs): void {

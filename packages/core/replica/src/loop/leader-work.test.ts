@@ -15,6 +15,7 @@ function workWithDueTake() {
     state: { read: () => null },
     applier: { appliedIndex: createLogIndex(1), sweepDueAtMs: null },
     disk: { transferIfDiskFull: () => null },
+    stalledDisk: { tick: () => undefined },
     router: {
       takeDue: () => looks.push("looked"),
       propose: () => undefined,

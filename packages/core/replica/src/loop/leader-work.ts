@@ -1,4 +1,4 @@
-// What a leader proposes in an iteration: client commands, takes whose message is due, and sweeps.
+// What a leader proposes in an iteration: client commands, takes whose message is due, sweeps, and disk probes.
 import { createWallMs, type DatacenterId, type InstantMs, type WallMs } from "@kvorum/base";
 import { encodePayload, isLeaseOver, queueReadyAtMs } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
@@ -13,6 +13,7 @@ import type { LeaderView, Router } from "../requests/router.ts";
 import { Sweeper } from "../requests/sweeper.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 import type { FullDiskHandler } from "./full-disk-handler.ts";
+import type { StalledDiskHandler } from "./stalled-disk-handler.ts";
 
 export interface LeaderWorkOptions {
   readonly clock: Pick<Clock, "wallNow">;
@@ -25,6 +26,7 @@ export interface LeaderWorkOptions {
     "takesWakeAtMs" | "takeDue" | "propose" | "rerouteProposals" | "refuseGrowth" | "proposedBytes"
   >;
   readonly disk: Pick<FullDiskHandler, "transferIfDiskFull" | "acceptsDeletes">;
+  readonly stalledDisk: Pick<StalledDiskHandler, "tick">;
   readonly capacity: Pick<DiskCapacity, "expect">;
   readonly pausesTimers: boolean;
 }
@@ -55,7 +57,8 @@ export class LeaderWork {
 
   /** On a voter that is not the leader, pending proposals are rerouted to the leader. */
   propose(role: VoterRole, view: LeaderView, now: InstantMs): void {
-    const { router, state, quorumClock } = this.#options;
+    const { router, state, quorumClock, stalledDisk } = this.#options;
+    stalledDisk.tick(role, now);
     if (!view.isLeader) {
       this.#mayServe = false;
       router.rerouteProposals(view, now);

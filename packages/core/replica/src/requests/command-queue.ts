@@ -64,7 +64,7 @@ export class CommandQueue {
   #waitingBytes = 0;
   /**
    * By log index, all in the current epoch. An index is removed when any leader's entry is applied there, or when it
-   * will not be applied here: the state was replaced by one that includes it, or the epoch ended.
+   * will not be applied here: the state was replaced by one that includes it, the epoch ended, or the disk stalled.
    */
   readonly #proposed = new Map<LogIndex, Proposed>();
   #proposedBytes = 0;
@@ -180,9 +180,9 @@ export class CommandQueue {
     return [];
   }
 
-  /** The epoch ended, and its proposals may be on a branch: their outcomes are unknown. */
-  epochEnded(): void {
-    this.#forgetUpTo(Number.POSITIVE_INFINITY, "a forced failover ended the epoch in which it was proposed");
+  /** Stops waiting for the proposed entries to be applied here: their outcomes are unknown. */
+  abandonProposals(why: string): void {
+    this.#forgetUpTo(Number.POSITIVE_INFINITY, why);
   }
 
   /** The state was replaced by one that includes the log up to here: these commits' results will not be observed. */

@@ -163,9 +163,9 @@ export class Router {
     this.#woken.push(...this.#watches.takeAll());
   }
 
-  /** Completes the current epoch's proposals before this replica joins another epoch. */
-  epochEnded(): void {
-    this.#commands.epochEnded();
+  /** Fails the commands that this replica proposed and has not applied, with `outcome_unknown`. */
+  abandonProposals(why: string): void {
+    this.#commands.abandonProposals(why);
   }
 
   /** Like `settle`, for when this replica may not acknowledge. */

@@ -259,6 +259,10 @@ export class VoterRole implements CommittedLog {
     return proposal;
   }
 
+  proposeNoop(now: InstantMs): Proposal {
+    return this.#raft.proposeNoop(now);
+  }
+
   readIndex(now: InstantMs): ReadTicket {
     return this.#raft.readIndex(now);
   }
