@@ -68,8 +68,8 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/core/replica/src/requests/command-queue.ts",
-        find: 'this.#forgetUpTo(Number.POSITIVE_INFINITY, "a forced',
-        replace: 'this.#forgetUpTo(Number.NEGATIVE_INFINITY, "a forced',
+        find: "this.#forgetUpTo(Number.POSITIVE_INFINITY, why)",
+        replace: "this.#forgetUpTo(Number.NEGATIVE_INFINITY, why)",
       },
       {
         file: "packages/core/replica/src/requests/command-queue.ts",

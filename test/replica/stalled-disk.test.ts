@@ -6,8 +6,8 @@ const STALL_MS = 8_000;
 /** One election timeout to detect the stall; then the probe, the transfer and the region lease. */
 const OUTAGE_MS_MAX = 2_000;
 
-async function started(topology = "local") {
-  const cluster = new ReplicaCluster({ seed: 1, topology });
+async function started(topology = "local", seed = 1) {
+  const cluster = new ReplicaCluster({ seed, topology });
   const leader = cluster.sim.datacenter(await cluster.untilLeader());
   await cluster.clock.advance(3_000);
   const followers = cluster.sim.datacenters.filter(({ status }) => status?.role === "follower");
@@ -76,4 +76,28 @@ test("stalled disk: the leader stays while the quorum needs its disk, and transf
   followers[0]?.resume();
   await writeFor(OUTAGE_MS_MAX);
   expect(followers.map(({ id }) => id)).toContain(cluster.leader);
+});
+
+test.for([
+  { slowCount: 3, flushMs: 1_200 },
+  { slowCount: 3, flushMs: 2_500 },
+  { slowCount: 3, flushMs: STALL_MS },
+  { slowCount: 2, flushMs: STALL_MS },
+])("stalled disk: $slowCount voters that block for $flushMs ms and stay slow get a leader that lasts", async (slow) => {
+  for (let seed = 1; seed <= 3; seed++) {
+    const { cluster, leader, followers, writeFor, termNow, termBefore } = await started("local", seed);
+    const voters = [leader, ...followers].slice(0, slow.slowCount);
+    // The first slow flush runs on the event loop.
+    for (const voter of voters) {
+      voter.slowDisk(slow.flushMs);
+      voter.pause();
+    }
+    await cluster.clock.advance(slow.flushMs);
+    for (const voter of voters) {
+      voter.resume();
+    }
+    await cluster.clock.advance(5 * slow.flushMs + OUTAGE_MS_MAX);
+    expect(await writeFor(3_000), `seed ${seed}`).toEqual(new Set(["committed"]));
+    expect(termNow(), `seed ${seed}`).toBeLessThanOrEqual(termBefore + 2);
+  }
 });

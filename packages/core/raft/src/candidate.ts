@@ -1,8 +1,13 @@
 // The candidate: runs a pre-vote (thesis §9.6), then enters the next term and requests votes (Raft §5.2).
-import { createTerm, type DatacenterId, type Term } from "@kvorum/base";
+//
+// An election takes two flushes in a row, the candidate's and a voter's, which together may exceed the election timeout. Three
+// rules let it complete on slow disks: no voter campaigns while its vote is being flushed, a candidate allows the other disks as
+// much time as its own took, and votes count until the candidate enters the next term.
+import { addMs, createTerm, type DatacenterId, type Term } from "@kvorum/base";
 import { isVoter, votersOf } from "./configuration.ts";
 import { becomeFollower, notifyIfLeaving } from "./follower.ts";
 import { becomeLeader } from "./leader.ts";
+import { VOTE_FLUSH_ELECTION_TIMEOUTS_MAX } from "./limits.ts";
 import type { VoteResponse } from "./message.ts";
 import { voteResultOf } from "./quorum.ts";
 import { endRecovery, mayVoteWhileRecovering } from "./recovery.ts";
@@ -14,11 +19,16 @@ import type { RaftState } from "./state.ts";
  * forgets the leader.
  */
 export function campaign(state: RaftState): void {
-  if (!isElectable(state)) {
+  const { role: previous, persistence } = state;
+  if (previous.role === "candidate" && !persistence.isHardStateDurable) {
+    previous.electionAtMs = state.drawElectionAtMs();
+    return;
+  }
+  if (!isElectable(state) || !persistence.isHardStateDurable) {
     becomeFollower(state, { term: state.term, leader: null });
     return;
   }
-  const role = becomeCandidate(state, "pre_candidate");
+  const role = becomeCandidate(state, "pre_candidate", findElection(state));
   requestVotes(state, { preVote: true, isTransfer: false, term: createTerm(state.term + 1) });
   countVote(state, role, state.id, true);
 }
@@ -49,17 +59,35 @@ export function leave(state: RaftState): void {
 export function handlePersistedVote(state: RaftState): void {
   const { role } = state;
   if (role.role === "candidate" && !role.votes.has(state.id) && state.persistence.isHardStateDurable) {
+    const flushMs = Math.min(
+      state.now - role.beganAtMs,
+      VOTE_FLUSH_ELECTION_TIMEOUTS_MAX * state.timing.electionTimeoutMs,
+    );
+    if (state.now + flushMs > role.electionAtMs) {
+      role.electionAtMs = addMs(state.drawElectionAtMs(), flushMs);
+    }
     countVote(state, role, state.id, true);
   }
 }
 
-/** A response counts only for its own election, and only while this voter is a candidate in it. */
+/** A response counts only for its own election, and only while this voter is campaigning. */
 export function handleVoteResponse(state: RaftState, message: VoteResponse): void {
   const { role } = state;
   const electionTerm = message.preVote && message.granted ? state.term + 1 : state.term;
-  if (role.role === (message.preVote ? "pre_candidate" : "candidate") && message.term === electionTerm) {
-    countVote(state, role, message.from, message.granted);
+  const preVote = role.role === "pre_candidate" ? role : null;
+  const election = message.preVote ? preVote : findElection(state);
+  // A late rejection must not end the pre-vote for the next term.
+  if (election !== null && message.term === electionTerm && (election === role || message.granted)) {
+    countVote(state, election, message.from, message.granted);
   }
+}
+
+/** This voter's undecided election of the current term. */
+function findElection({ role }: RaftState): CandidateRole | null {
+  if (role.role === "pre_candidate") {
+    return role.timedOut;
+  }
+  return role.role === "candidate" ? role : null;
 }
 
 function countVote(state: RaftState, role: CandidateRole, voter: DatacenterId, granted: boolean): void {
@@ -82,12 +110,18 @@ function countVote(state: RaftState, role: CandidateRole, voter: DatacenterId, g
 function campaignInNextTerm(state: RaftState, { isTransfer }: { readonly isTransfer: boolean }): void {
   state.persistence.adoptTerm(createTerm(state.term + 1));
   state.persistence.castVote(state.id);
-  becomeCandidate(state, "candidate");
+  becomeCandidate(state, "candidate", null);
   requestVotes(state, { preVote: false, isTransfer, term: state.term });
 }
 
-function becomeCandidate(state: RaftState, role: CandidateRole["role"]): CandidateRole {
-  const candidate: CandidateRole = { role, votes: new Map(), electionAtMs: state.drawElectionAtMs() };
+function becomeCandidate(state: RaftState, role: CandidateRole["role"], timedOut: CandidateRole | null): CandidateRole {
+  const candidate: CandidateRole = {
+    role,
+    votes: new Map(),
+    beganAtMs: state.now,
+    electionAtMs: state.drawElectionAtMs(),
+    timedOut,
+  };
   state.role = candidate;
   return candidate;
 }

@@ -73,3 +73,9 @@ export const FIRST_ELECTION_TIMEOUT_SHARE = 0.2;
  * a commit waits when the follower that was needed fails.
  */
 export const FOLLOWER_BATCH_INTERVAL_MS = 40;
+
+/**
+ * A candidate with a slow disk waits at most this many further election timeouts for votes. One long pause of its process
+ * looks like a slow disk, and must not delay the next election for as long again.
+ */
+export const VOTE_FLUSH_ELECTION_TIMEOUTS_MAX = 10;

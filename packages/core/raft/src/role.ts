@@ -14,8 +14,11 @@ export interface FollowerRole {
 export interface CandidateRole {
   readonly role: "candidate" | "pre_candidate";
   readonly votes: Map<DatacenterId, boolean>;
+  readonly beganAtMs: InstantMs;
   /** When the election times out and it campaigns again. */
-  readonly electionAtMs: InstantMs;
+  electionAtMs: InstantMs;
+  /** A pre-candidate's election of the current term, which timed out. Late votes can still win it. */
+  readonly timedOut: CandidateRole | null;
 }
 
 /** A leadership transfer in flight. */
