@@ -59,7 +59,20 @@ tests:
           - exp_labels: { severity: critical, job: kvorum, instance: a }
             exp_annotations:
               summary: a has diverged from the other replicas.
-              description: It has stopped serving. Keep a copy of its data directory for a bug report, then wipe it.
+              description: It has stopped serving. Keep its data directory, which may hold the only copy of some writes, and run kvorum doctor.
+
+  - interval: 1m
+    input_series:
+      - { series: 'kvorum_other_histories{job="kvorum",instance="a"}', values: "0 1 1" }
+    alert_rule_test:
+      - { alertname: KvorumOtherHistory, eval_time: 1m, exp_alerts: [] }
+      - alertname: KvorumOtherHistory
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: kvorum, instance: a }
+            exp_annotations:
+              summary: a hears from nodes of another history.
+              description: A restored or newly created cluster uses this cluster's addresses. kvorum status describes both.
 
   - interval: 1m
     input_series:

@@ -33,11 +33,59 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     pitfall: "a host with old data exchanges messages with a restored cluster",
     edits: [
       {
-        file: "packages/core/replica/src/cluster/history-gate.ts",
-        find: "const order = laterByMs || theirs.id - own.id;",
-        replace: "const order = 0;",
+        file: "packages/core/replica/src/history/history-id.ts",
+        find: "if (one === other) {",
+        replace: "if (one && other) {",
       },
     ],
     killedBy: { checker: "one-history" },
+  },
+  {
+    name: "other-history-stops-cluster",
+    pitfall: "a restore drill or an empty region stops the cluster that has the data",
+    edits: [
+      {
+        file: "packages/core/replica/src/history/history-gate.ts",
+        find: "this.#others.set(from, { history: theirs, heardAtMs: clock.now() });",
+        replace: "this.#history &&= { ...this.#history, stoppedBy: { datacenter: from, ...theirs } };",
+      },
+    ],
+    killedBy: { checker: "one-history" },
+  },
+  {
+    name: "provisional-writes-discarded",
+    pitfall: "a cluster that was bootstrapped by mistake joins the existing one, and discards its writes",
+    edits: [
+      {
+        file: "packages/core/replica/src/loop/history-conflict.ts",
+        find: "if (!this.#hasData()) {",
+        replace: "if (existing) {",
+      },
+    ],
+    killedBy: { checker: "data-kept" },
+  },
+  {
+    name: "client-changes-history",
+    pitfall: "a client moves silently to a restored cluster at the same addresses",
+    edits: [
+      {
+        file: "packages/client/sdk/src/remote/history-pin.ts",
+        find: "connection.openSession(events, pinned)",
+        replace: "connection.openSession(events)",
+      },
+    ],
+    killedBy: { checker: "one-history" },
+  },
+  {
+    name: "removed-member-counts",
+    pitfall: "a forced failover waits for the promise of a removed datacenter",
+    edits: [
+      {
+        file: "packages/core/replica/src/cluster/membership.ts",
+        find: "...this.#peers.filter(({ datacenter }) => names.includes(datacenter)),",
+        replace: "...this.#peers,",
+      },
+    ],
+    killedBy: { checker: "recovery-progress" },
   },
 ];

@@ -26,6 +26,8 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settings
   connectionsMax: "Maximum connections per port; on Linux the open-file limit may lower it.",
   logKeptBytes: "Log retained for lagging datacenters; beyond it they need a snapshot.",
   pauseTimers: "Expire no keys and deliver no queue messages, to inspect restored data. Set it on every voter.",
+  bootstrap:
+    "Whether a node with an empty disk may help to create a new cluster (default: true). Set it to false after the first start: the node then waits for a peer with data.",
   accessToken:
     "Token that KV Connect clients must present, the same on all nodes. If neither it nor a root token is set, any token is accepted.",
   tlsCert: "Path of this node's certificate (PEM). TLS needs the certificate, the key and the CA.",

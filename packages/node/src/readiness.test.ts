@@ -1,4 +1,4 @@
-import { createLogIndex } from "@kvorum/base";
+import { createLogIndex, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { createReadiness } from "./readiness.ts";
 
@@ -7,6 +7,7 @@ const RESTARTED = {
   appliedIndex: createLogIndex(7),
   lagEntries: 0,
   catchUp: null,
+  diverged: null,
   isRecovering: false,
   freshnessAgeMs: null,
 } as const;
@@ -35,4 +36,10 @@ test("readiness: a replica that needed a snapshot is not ready until it knows th
   const fetching = { ...learner, catchUp: { kind: "snapshot", rows: 1, rowsTotal: 9 } } as const;
   const steps = [learner, fetching, learner, { ...learner, freshnessAgeMs: 0 }, learner];
   expect(steps.map(createReadiness())).toEqual([true, false, false, true, true]);
+});
+
+test.for([0, 7])("readiness: a node that has stopped serving at index %i is not ready", (index) => {
+  const current = { ...RESTARTED, freshnessAgeMs: 0 };
+  const diverged = { index: createLogIndex(index), own: "a", others: "b", datacenter: parseDatacenterId("peer") };
+  expect([current, { ...current, diverged }].map(createReadiness())).toEqual([true, false]);
 });

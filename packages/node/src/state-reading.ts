@@ -89,7 +89,8 @@ export async function* readState({
 
 /** @throws KvorumError replica_diverged, resource_exhausted — the state has diverged, or is still empty */
 export function assertStateReadable(datacenter: DatacenterId, { appliedIndex, diverged }: Replica["status"]): void {
-  if (diverged !== null) {
+  // The state of a provisional cluster that has stopped (index 0) is intact, and holds the only copy of its writes.
+  if (diverged !== null && diverged.index > 0) {
     throw new KvorumError(
       "replica_diverged",
       `the state of ${datacenter} differs from the others' at ${diverged.index}`,

@@ -9,6 +9,7 @@ import {
   mustFindCluster,
   mustFindDatacenter,
   nameOfCluster,
+  ofOneHistory,
   readClusterStatus,
   withAdmin,
 } from "@kvorum/cluster";
@@ -79,9 +80,9 @@ async function chooseNode(record: ClusterRecord, named: string | undefined): Pro
     return mustFindDatacenter(record, named);
   }
   const { leader, datacenters } = await readClusterStatus(record);
-  const [furthest] = datacenters
-    .flatMap(({ node }) => (node === null ? [] : [node]))
-    .toSorted((a, b) => b.epoch - a.epoch || b.appliedIndex - a.appliedIndex);
+  const [furthest] = ofOneHistory(datacenters.flatMap(({ node }) => node ?? [])).toSorted(
+    (a, b) => b.epoch - a.epoch || b.appliedIndex - a.appliedIndex,
+  );
   const chosen = leader ?? furthest?.datacenter;
   if (chosen === undefined) {
     throw new KvorumError(

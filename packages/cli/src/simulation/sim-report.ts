@@ -1,5 +1,5 @@
 // Output of `kvorum sim` for one seed or many; detailed only for failures.
-import type { RunOutcome } from "@kvorum/simulator";
+import { countFaults, type RunOutcome } from "@kvorum/simulator";
 import type { ExitCode } from "../frame/cli-context.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
@@ -24,7 +24,7 @@ const EXIT_CODES = { ok: 0, wrong: 129, stuck: 128, crashed: 127 } as const sati
 /** A line, or a failure with its last events. */
 export function reportSeed(seed: SeedSummary, options: ReportOptions): SimReport {
   return {
-    document: { ...seed, lastEvents: undefined },
+    document: { ...seed, faultsByKind: countFaults(seed.probes), lastEvents: undefined },
     text: textOf(seed, options),
     exitCode: EXIT_CODES[seed.outcome],
   };
@@ -41,8 +41,19 @@ export function reportCorpus(corpus: Corpus, probesMissed: readonly string[], op
   const totals = `${runs} seeds, ${failures.length} failed, ${operations} operations; ${speedText(virtualMs, wallMs)}`;
   const worst = failures.map(({ exitCode }) => exitCode).toSorted((a, b) => b - a)[0];
   return {
-    document: { ok, runs, failed, probesMissed, virtualMs, wallMs, probes, operations, traceHash },
-    text: `${failures.map(({ text }) => text).join("\n")}${missed}${totals}; trace ${traceHash}\n`,
+    document: {
+      ok,
+      runs,
+      failed,
+      probesMissed,
+      virtualMs,
+      wallMs,
+      probes,
+      faultsByKind: countFaults(probes),
+      operations,
+      traceHash,
+    },
+    text: `${failures.map(({ text }) => text).join("\n")}${faultTable(probes, options.paint)}${missed}${totals}; trace ${traceHash}\n`,
     exitCode: worst ?? (ok ? 0 : 1),
   };
 }
@@ -51,7 +62,7 @@ function textOf(seed: SeedSummary, { paint, commit }: ReportOptions): string {
   const { topology, failure, traceHash, operations, faults, virtualMs, wallMs, replay } = seed;
   const totals = `${operations} operations, ${faults} faults; ${speedText(virtualMs, wallMs)}`;
   if (failure === null) {
-    return `${paint.good("✓")} seed ${seed.seed} (${topology}): ${totals}; trace ${traceHash}\n`;
+    return `${faultTable(seed.probes, paint)}${paint.good("✓")} seed ${seed.seed} (${topology}): ${totals}; trace ${traceHash}\n`;
   }
   const rows = seed.lastEvents.map(({ atMs, who, what, detail }) => [atMs.toFixed(3), who, what, detail]);
   const columns = [
@@ -66,6 +77,19 @@ function textOf(seed: SeedSummary, { paint, commit }: ReportOptions): string {
     `  the last events:\n${formatTable(columns, rows, paint)}`,
     `  replay: ${replay}\n`,
   ].join("");
+}
+
+function faultTable(probes: Corpus["probes"], paint: Paint): string {
+  const columns = [
+    { title: "fault", align: "left" },
+    { title: "injected", align: "right" },
+    { title: "skipped", align: "right" },
+  ] as const;
+  return formatTable(
+    columns,
+    countFaults(probes).map(({ kind, injected, skipped }) => [kind, `${injected}`, `${skipped}`]),
+    paint,
+  );
 }
 
 function speedText(virtualMs: number, wallMs: number): string {

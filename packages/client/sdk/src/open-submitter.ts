@@ -1,4 +1,5 @@
 // openSubmitter(): the remote client of a cluster, without the Kv API on top of it.
+
 import { randomBytes } from "node:crypto";
 import { bytesToHex, type ClientId, parseClientId, type Region } from "@kvorum/base";
 import type { KvConnection } from "@kvorum/protocol";
@@ -8,6 +9,7 @@ import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { assertTimeout, clientRegionFrom } from "./options.ts";
 import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
 import type { Connect } from "./remote/discovery.ts";
+import { pinHistory } from "./remote/history-pin.ts";
 import { RemoteSubmitter } from "./remote/remote-submitter.ts";
 import { Router } from "./remote/router.ts";
 import type { Submitter } from "./submitter.ts";
@@ -69,7 +71,7 @@ export async function openCluster(
     clientId,
     clientRegion,
     timeoutMs,
-    connect,
+    connect: pinHistory(connect),
     clock: SYSTEM_CLOCK,
   });
   return new RemoteSubmitter({ clientId, router, clock: SYSTEM_CLOCK, random: Math.random });

@@ -103,8 +103,8 @@ export const ERROR_CODES = {
   replica_diverged: {
     retryable: true,
     exitCode: 3,
-    when: "this replica's state differs from the others' at the same index: it has stopped serving",
-    remedy: "use another datacenter; wipe this one and let it catch up",
+    when: "this replica's state differs from the others', or has another history than the client has used: it does not serve the request",
+    remedy: "use another datacenter, and keep this one's data; kvorum status says whether another copy is healthy",
   },
   sequence_reused: {
     retryable: false,
@@ -158,7 +158,8 @@ export const ERROR_CODES = {
     retryable: false,
     exitCode: 4,
     when: "bytes on disk fail their checksum in a place where a torn write cannot be the cause",
-    remedy: "a datacenter: wipe it and let it catch up from the others; a backup: take an earlier one",
+    remedy:
+      "a datacenter: keep its directory, and run kvorum doctor to learn whether another copy is healthy; a backup: use an earlier one",
   },
   disk_full: {
     retryable: false,

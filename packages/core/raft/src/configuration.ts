@@ -75,3 +75,8 @@ export function configurationTowards(current: Configuration, next: Membership): 
 export function finalConfiguration({ voters, learners }: Configuration): Configuration {
   return { voters, outgoing: [], learners };
 }
+
+/** Every voter and learner, each once. */
+export function membersOf({ voters, outgoing, learners }: Configuration): readonly DatacenterId[] {
+  return [...new Set([...voters, ...outgoing, ...learners])];
+}

@@ -4,6 +4,7 @@ export {
   isJoint,
   isVoter,
   type Membership,
+  membersOf,
   votersOf,
 } from "./configuration.ts";
 export { decodeConfiguration, encodeConfiguration } from "./configuration-codec.ts";

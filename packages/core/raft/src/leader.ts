@@ -38,8 +38,9 @@ export function becomeLeader(state: RaftState): void {
   };
   state.role = role;
   followVoters(state, role, nextIndex);
+  const payload = nextIndex === 1 ? (state.firstPayload ?? EMPTY_PAYLOAD) : EMPTY_PAYLOAD;
   // Raft has no clock: the no-op repeats the last entry's time, which keeps leader time from decreasing.
-  appendEntry(state, role, { kind: "noop", payload: EMPTY_PAYLOAD, leaderTimeMs: state.log.lastLeaderTimeMs });
+  appendEntry(state, role, { kind: "noop", payload, leaderTimeMs: state.log.lastLeaderTimeMs });
 }
 
 /** Sends due heartbeats and runs check-quorum (thesis §6.2). */

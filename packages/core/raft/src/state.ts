@@ -51,6 +51,7 @@ export interface RaftStateFields {
   readonly timing: RaftTiming;
   readonly readConfirmation: ReadConfirmation;
   readonly epoch: Epoch;
+  readonly firstPayload?: Uint8Array | undefined;
   readonly random: Prng;
   readonly log: RaftLog;
   readonly hardState: HardState;
@@ -65,6 +66,7 @@ export class RaftState {
   readonly readConfirmation: ReadConfirmation;
   readonly epoch: Epoch;
   readonly log: RaftLog;
+  readonly firstPayload: Uint8Array | undefined;
   readonly persistence: Persistence;
   readonly outbox = new Outbox();
   readonly rounds = new HeartbeatRounds();
@@ -85,6 +87,7 @@ export class RaftState {
     this.timing = fields.timing;
     this.readConfirmation = fields.readConfirmation;
     this.epoch = fields.epoch;
+    this.firstPayload = fields.firstPayload;
     this.log = fields.log;
     this.persistence = new Persistence(fields.hardState, fields.log);
     this.now = fields.now;

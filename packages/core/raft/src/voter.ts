@@ -50,7 +50,18 @@ export function createRaft(options: RaftOptions): Raft {
   const configuration = createConfiguration(options.configuration);
   const configurations = loadConfigurations(log, { index: appliedIndex, configuration });
   const readConfirmation = options.reads;
-  const state = new RaftState({ id, configurations, timing, readConfirmation, epoch, random, log, hardState, now });
+  const state = new RaftState({
+    id,
+    configurations,
+    timing,
+    readConfirmation,
+    epoch,
+    random,
+    log,
+    hardState,
+    now,
+    firstPayload: options.firstPayload,
+  });
   beginRecoveryIfLost(state, hardState);
   return new RaftVoter(state);
 }

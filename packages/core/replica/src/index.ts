@@ -1,9 +1,10 @@
 export { type CommitRecord, commitRecordsOf } from "./apply/commit-records.ts";
 export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
-export { describeHistory, type History, HistoryGate } from "./cluster/history-gate.ts";
 export type { Member, Placement } from "./cluster/placement.ts";
 export type { RegionExposure } from "./cluster/rpo-ledger.ts";
-export { historyOf } from "./history/history-id.ts";
+export { createHistory, decodeHistory, encodeHistory, type History, type HistorySummary } from "./history/history.ts";
+export { HistoryGate, type HistoryStatus } from "./history/history-gate.ts";
+export { historyNumberOf, historyOf, isSameHistory, legacyHistoryId } from "./history/history-id.ts";
 export {
   ADVERSARY_BOUND_MS_MAX,
   CHECKPOINT_INTERVAL_MS_MIN,
@@ -48,11 +49,18 @@ export {
 } from "./operator/region-move.ts";
 export { type Restore, restoreStores } from "./operator/restore.ts";
 export type { StorageStatus } from "./operator/status.ts";
-export { type CatchUpStatus, type Divergence, isReadyForClients, type ReplicaStatus } from "./operator/status.ts";
+export {
+  type CatchUpStatus,
+  type Divergence,
+  historyForClients,
+  isReadyForClients,
+  type ReplicaStatus,
+} from "./operator/status.ts";
 export type { Branch, BranchStore } from "./ports/branch-store.ts";
 export { branchEntries } from "./ports/branch-store.ts";
 export type { CancelTimer, Clock } from "./ports/clock.ts";
 export { type DiskCapacity, isOutOfSpace, outOfSpace } from "./ports/disk-capacity.ts";
+export type { HistoryStore } from "./ports/history-store.ts";
 export type { LineageRecord, LogAppend, LogStore } from "./ports/log-store.ts";
 export type {
   Announcement,

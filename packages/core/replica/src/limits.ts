@@ -325,3 +325,9 @@ export const FOLLOWER_APPLY_WAIT_MS_MAX = 30;
 export const UNREAD_AFTER_MS = 10_000;
 /** Entries in one response to an archiver, in bytes: reading them holds up the loop for a few ms. */
 export const LOG_PAGE_BYTES: number = 2 * 1024 * 1024;
+
+/** A node updates the last commit and the size that it tells its peers this often, in ms. Each update is resent on every stream. */
+export const HISTORY_SUMMARY_INTERVAL_MS = 1_000;
+
+/** Another history is reported for this long after it was last heard from, in ms: many redials, and a scrape interval. */
+export const OTHER_HISTORY_SHOWN_MS = 30_000;

@@ -30,7 +30,8 @@ export const REPLICA_EVENTS = {
   log_corrupt:
     "An applied log entry failed its checksum. The log is compacted past it, and learners that need it get a snapshot.",
   checkpoint_failed: "A checkpoint did not fit on the disk, so the log is not compacted. It is retried every second.",
-  diverged: "This replica's state differs from the others', and it has stopped serving.",
+  diverged:
+    "This replica's state differs from the others' or, at `index` 0, its new cluster has met an existing one. It has stopped serving.",
 } as const;
 
 export type ReplicaEventName = keyof typeof REPLICA_EVENTS;

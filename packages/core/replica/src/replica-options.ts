@@ -2,8 +2,8 @@
 import type { Prng } from "@kvorum/base";
 import type { RaftOptions, RaftTiming } from "@kvorum/raft";
 import type { FindPeerVersion } from "./cluster/cluster-version.ts";
-import type { HistoryGate } from "./cluster/history-gate.ts";
 import type { Placement } from "./cluster/placement.ts";
+import type { HistoryGate } from "./history/history-gate.ts";
 import type { ReadObserver, ReplicaObserver } from "./observer.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
 import type { Clock } from "./ports/clock.ts";
@@ -20,7 +20,7 @@ export interface ReplicaPorts {
   readonly transport: PeerTransport;
   /** Default: all peers run this build, as they do within one process. */
   readonly findPeerVersion?: FindPeerVersion;
-  /** The one that the transport consults. Absent without peers. */
+  /** The gate that the transport consults too. Absent without peers. */
   readonly histories?: HistoryGate;
 }
 
@@ -35,6 +35,8 @@ export interface ReplicaSettings {
   readonly logKeptBytesMax: number;
   /** As the leader, it expires no keys and delivers no queue messages. Default: false. */
   readonly pausesTimers?: boolean;
+  /** Whether an empty replica may help to create a new cluster. If not, it waits for a peer with data. Default: true. */
+  readonly mayBootstrap?: boolean;
   /** Checkpoints of the state start at least this far apart, in ms, unless the log is past its bound. */
   readonly checkpointIntervalMsMin: number;
   /** The bytes that one byte stands for in a scaled simulation. It divides the sizes that count as small. Default: 1. */

@@ -1,4 +1,5 @@
 // Wires the replica's components together. All notifications between them are defined here.
+
 import { type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { Adversary } from "./adversary/adversary.ts";
 import { Applier } from "./apply/applier.ts";
@@ -19,6 +20,7 @@ import { CommitTimes } from "./log/commit-times.ts";
 import { SerialLog } from "./log/serial-log.ts";
 import { FullDiskHandler } from "./loop/full-disk-handler.ts";
 import { GracefulShutdown } from "./loop/graceful-shutdown.ts";
+import { HistoryConflict } from "./loop/history-conflict.ts";
 import { Housekeeping } from "./loop/housekeeping.ts";
 import { LeaderWork } from "./loop/leader-work.ts";
 import { LeadershipEvents } from "./loop/leadership-events.ts";
@@ -104,6 +106,7 @@ interface LoopParts {
   readonly messages: RoleMessages;
   readonly housekeeping: Housekeeping;
   readonly probe: LinkProbe;
+  readonly conflict: HistoryConflict;
 }
 
 type Components = DataParts & EpochParts & ReplicationParts;
@@ -124,7 +127,7 @@ export function createReplicaParts(options: ReplicaOptions, membership: Membersh
     want: (change) => roles.want(change),
     onFatal: (error) => (data.gracefulShutdown.isStopped && isCausedByStop(error) ? undefined : options.onFatal(error)),
   };
-  ports.histories?.onSuperseded(hooks.requestTick);
+  ports.histories?.onStopped(hooks.requestTick);
   const data = createDataParts(wiring);
   const epochs = createEpochParts(wiring, data);
   const components = { ...data, ...epochs, ...createReplicationParts(wiring, data, epochs) };
@@ -164,7 +167,7 @@ function createDataParts(wiring: Wiring): DataParts {
     writes: new SerialLog(log),
     rpo: new RpoLedger({ membership, commitTimes, region }),
     compactor: new Compactor({ ...limits, log, state, capacity, observer, now, onDone: requestTick, onFatal }),
-    alarm: new DivergenceAlarm({ self, membership, observer, histories: wiring.histories, applied: applier.digest }),
+    alarm: new DivergenceAlarm({ self, membership, observer, applied: applier.digest }),
     activity: new Activity(),
     readServer: new ReadServer({ region, datacenter: self, state, readObserver, journal: observer.journal, adversary }),
     forwarded: new ForwardedOperations(transport),
@@ -198,6 +201,8 @@ function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
     transport,
     observer,
     regionLeaseMs: settings.regionLeaseMs,
+    histories: wiring.histories,
+    mayBootstrap: settings.mayBootstrap ?? true,
     now,
     want,
     onPersisted: requestTick,
@@ -281,6 +286,7 @@ function createRoles(wiring: Wiring, components: Components): Roles {
     membership,
     timing,
     reads: settings.reads,
+    histories: wiring.histories,
     clock,
     random,
     observer,
@@ -354,7 +360,8 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     shipping,
     router,
   });
-  return { heartbeats, messages, housekeeping, probe: new LinkProbe(clock, transport) };
+  const conflict = new HistoryConflict({ ...wiring, applier, roles, alarm });
+  return { heartbeats, messages, housekeeping, conflict, probe: new LinkProbe(clock, transport) };
 }
 
 type RoleHooks = Pick<
@@ -367,13 +374,14 @@ type RoleHooks = Pick<
   | "onRequestSent"
   | "onWanted"
   | "onEpochEnding"
+  | "onAbandoned"
   | "onStateLeaving"
   | "onStateReplaced"
   | "onChanged"
 >;
 
 /** A role's dependencies on the other components, and their notifications on a role change. */
-function roleHooks({ log, clock, membership, requestTick }: Wiring, parts: Components): RoleHooks {
+function roleHooks({ log, clock, membership, histories, requestTick }: Wiring, parts: Components): RoleHooks {
   const { applier, adversary, alarm, ages, epochs, catchUp, compactor, sources, shipping } = parts;
   return {
     sources: (leader) => sources.list(leader),
@@ -383,6 +391,10 @@ function roleHooks({ log, clock, membership, requestTick }: Wiring, parts: Compo
     isStateBusy: () => compactor.isRunning || catchUp.isBusy,
     onRequestSent: (at) => ages.asked(at),
     onWanted: (change) => (change.kind === "install" ? undefined : catchUp.cancel()),
+    onAbandoned: (existing) => {
+      histories?.join(existing);
+      epochs.startIfBlank(clock.now());
+    },
     onStateLeaving: () => shipping.closeSnapshots(),
     onStateReplaced: () => {
       applier.reload();

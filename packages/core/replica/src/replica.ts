@@ -88,7 +88,7 @@ export class Replica implements Gateway {
    */
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
     const { clientRegion, source, isThere } = context;
-    this.#submit({ operation, clientRegion, source, isThere, fromPeer: false, onOutcome });
+    this.#submit({ operation, clientRegion, source, isThere, fromPeer: false, onOutcome }, context.history);
   }
 
   /**
@@ -96,6 +96,9 @@ export class Replica implements Gateway {
    * @throws KvorumError not_leader, change_in_flight, epoch_refused, invalid_argument, resource_exhausted, deadline_exceeded
    */
   control(request: ControlRequest): Promise<ControlResult> {
+    if (this.#parts.alarm.divergence !== null) {
+      return Promise.reject(new KvorumError("replica_diverged", `${request.kind}: ${this.#parts.alarm.description}`));
+    }
     const done = this.#parts.controls.submit(request, this.#clock.now());
     this.#requestTick();
     return done;
@@ -112,30 +115,7 @@ export class Replica implements Gateway {
   }
 
   get status(): ReplicaStatus {
-    const now = this.#clock.now();
-    const { log } = this.#options.ports;
-    return {
-      ...describeReplica({
-        placement: this.#options.placement,
-        membership: this.#parts.membership,
-        role: this.#role,
-        log,
-        applied: this.#parts.applier.position,
-        commitTimes: this.#parts.commitTimes,
-        completeAsOfMs: this.#parts.visible.completeAsOfMs,
-        rpo: this.#parts.rpo,
-        snapshot: this.#parts.catchUp.snapshotProgress,
-        now,
-      }),
-      stateDigest: this.#parts.applier.stateDigest,
-      diverged: this.#parts.alarm.divergence,
-      // Its loop has stopped, and with it any change of leader.
-      ...(this.#parts.alarm.divergence !== null && this.#role.isLeader && { role: "follower", leader: null }),
-      lease: this.#parts.epochs.leaseStatus(now),
-      isDiskFull: this.#parts.disk.isFull,
-      openOperations: this.#parts.router.openCount,
-      adversaryBoundMs: this.#parts.adversary.boundMs,
-    };
+    return describeReplica(this.#options, this.#parts, this.#clock.now());
   }
 
   /** @throws KvorumError data_corrupt — the state has failed a checksum */
@@ -223,7 +203,7 @@ export class Replica implements Gateway {
     return this.#parts.roles.role;
   }
 
-  #submit(fields: Omit<ConstructorParameters<typeof Request>[0], "deadlineAtMs">): void {
+  #submit(fields: Omit<ConstructorParameters<typeof Request>[0], "deadlineAtMs">, usedHistory?: string): void {
     const { operation, clientRegion, source, isThere, fromPeer, onOutcome } = fields;
     const deadlineAtMs = addMs(this.#clock.now(), operation.timeoutMs);
     const request = new Request({ operation, clientRegion, source, isThere, fromPeer, onOutcome, deadlineAtMs });
@@ -234,8 +214,10 @@ export class Replica implements Gateway {
       request.fail("replica_diverged", `operation refused: ${this.#parts.alarm.description}`);
       return;
     }
-    this.#submitted.push(request);
-    this.#requestIteration();
+    if (!this.#parts.conflict.refuse(request, usedHistory)) {
+      this.#submitted.push(request);
+      this.#requestIteration();
+    }
   }
 
   #receive(from: DatacenterId, message: PeerMessage | MessagePart): void {
@@ -243,6 +225,8 @@ export class Replica implements Gateway {
       this.#options.ports.transport.send(from, { kind: "pong", pingId: message.pingId });
     } else if (message.kind === "pong") {
       this.#parts.probe.returned(from, message.pingId);
+    } else if (this.#parts.alarm.divergence !== null) {
+      this.#parts.conflict.notify(from);
     } else {
       this.#inbox.push({ from, message });
       this.#requestIteration();
@@ -268,6 +252,11 @@ export class Replica implements Gateway {
     }
     try {
       const now = this.#clock.now();
+      if (!this.#parts.roles.isChangeRunning && this.#parts.conflict.resolve(now)) {
+        this.#takeSubmitted(now);
+        this.#parts.housekeeping.stopServing();
+        return;
+      }
       if (now >= this.#tickAtMs) {
         this.#tickAtMs = Number.POSITIVE_INFINITY;
         this.#parts.housekeeping.request();
@@ -304,6 +293,7 @@ export class Replica implements Gateway {
     if (when === "next_iteration" || (when === "now" && this.#parts.visible.advance(this.#role))) {
       this.#requestIteration();
     }
+    this.#options.ports.histories?.learn(this.#parts.applier, now);
     this.#serveReads();
     this.#parts.shipping.pump(now);
   }

@@ -165,5 +165,6 @@ export function clusterViewToMessage(view: ClusterView): DiscoverResponse {
       voter,
     })),
     answeredBy: view.answeredBy,
+    history: view.history ?? "",
   };
 }

@@ -24,6 +24,8 @@ export interface ClusterView {
   readonly leader: DatacenterId | null;
   readonly datacenters: readonly DatacenterAddress[];
   readonly answeredBy: DatacenterId;
+  /** The id of that node's history; absent or empty if it has none to offer. */
+  readonly history?: string;
 }
 
 /** One packed stream. Operations passed to one `send` call are sent in one message; the caller controls batching. */
@@ -40,7 +42,8 @@ export interface SessionEvents {
 
 export interface KvConnection {
   readonly address: string;
-  openSession(events: SessionEvents): SessionStream;
+  /** @param history the node refuses the operations unless it has this history */
+  openSession(events: SessionEvents, history?: string): SessionStream;
   /** @throws KvorumError unreachable, deadline_exceeded */
   discover(timeoutMs: number): Promise<ClusterView>;
   /** @throws KvorumError unreachable, deadline_exceeded */
@@ -56,6 +59,8 @@ export interface Pong {
   readonly ready: boolean;
   /** The leader, as known to the node. */
   readonly leader: DatacenterId | null;
+  /** As in ClusterView. */
+  readonly history?: string;
   /** Round-trip time in ms, including the emulated client link. */
   readonly rttMs: number;
 }
@@ -105,6 +110,10 @@ export interface NodeStatus {
   readonly lease: { readonly held: boolean; readonly expiresInMs: number } | null;
   /** Set if this replica's state diverged at an index; it then stops serving. The digests are hex. */
   readonly diverged: { readonly index: number; readonly own: string; readonly others: string } | null;
+  /** Null until the node has joined a history, and from release 0.3.0 or earlier. */
+  readonly history: NodeHistory | null;
+  /** The members that are missing from the node's settings. */
+  readonly unknownMembers: readonly string[];
   /** Catch-up progress, while catching up. */
   readonly catchUp: CatchUp | null;
   /** A voter that lost its disk and cannot vote yet. */
@@ -121,6 +130,19 @@ export interface NodeStatus {
   readonly isDiskFull: boolean;
   /** Absent for simulated datacenters and older versions. */
   readonly runtime?: NodeRuntime;
+}
+
+/** A history, as of one node's state. The fields are described in admin.proto. */
+export interface HistorySummary {
+  readonly id: string;
+  readonly lastIndex: number;
+  readonly lastCommitAtMs: number;
+  readonly sizeBytes: number;
+}
+
+export interface NodeHistory extends HistorySummary {
+  readonly unconfirmed: readonly string[];
+  readonly others: readonly (HistorySummary & { readonly datacenter: string })[];
 }
 
 /** A node's startup and runtime settings, and its clock readings. */

@@ -84,7 +84,14 @@ export {
   STREAM_WINDOW_BYTES,
   TRACED_INDEXES_MAX,
 } from "./limits.ts";
-export { AUTHORIZATION_KEY, CLIENT_REGION_KEY, CLUSTER_KEY, DATACENTER_KEY, FRAME_PARTS_KEY } from "./metadata-keys.ts";
+export {
+  AUTHORIZATION_KEY,
+  CLIENT_HISTORY_KEY,
+  CLIENT_REGION_KEY,
+  CLUSTER_KEY,
+  DATACENTER_KEY,
+  FRAME_PARTS_KEY,
+} from "./metadata-keys.ts";
 export { nodeStatusToMessage } from "./node-status-message.ts";
 export {
   decodeOperations,

@@ -3,6 +3,9 @@
 /** The client's claimed region (kv.proto). Absent: local to the datacenter that it calls. */
 export const CLIENT_REGION_KEY = "kvorum-client-region";
 
+/** The history that the client has used (kv.proto). Absent: any. */
+export const CLIENT_HISTORY_KEY = "kvorum-client-history";
+
 /** The datacenter and cluster that open a Replication lane (replication.proto). */
 export const DATACENTER_KEY = "kvorum-datacenter";
 export const CLUSTER_KEY = "kvorum-cluster";

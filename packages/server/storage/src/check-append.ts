@@ -35,16 +35,20 @@ export function checkAppend(
 
 /**
  * Within an epoch the term never decreases and a term's vote never changes; otherwise a replica could vote twice and
- * elect two leaders. A later epoch has its own voters and terms.
+ * elect two leaders. A later epoch has its own voters and terms, and so has another history.
  * @throws KvorumError invariant_broken — an earlier epoch or term, or another vote in the same term
  */
 export function checkPromises(
   before: Pick<LogStore, "hardState" | "lineage">,
-  { hardState, lineage }: Partial<Pick<LogAppend, "hardState" | "lineage">>,
+  {
+    hardState,
+    lineage,
+    leavesHistory,
+  }: Partial<Pick<LogAppend, "hardState" | "lineage">> & { readonly leavesHistory?: true },
 ): void {
   const epoch = lineage?.epoch ?? before.lineage.epoch;
   assert(epoch >= before.lineage.epoch, `epoch ${epoch} follows epoch ${before.lineage.epoch}`);
-  if (hardState === undefined || epoch > before.lineage.epoch) {
+  if (hardState === undefined || leavesHistory || epoch > before.lineage.epoch) {
     return;
   }
   const { term, vote } = before.hardState;

@@ -1,4 +1,5 @@
 export type { DataIdentity } from "./directory/data-identity.ts";
+export { HistoryFile } from "./directory/history-file.ts";
 export { findLockHolder } from "./directory/kernel-lock.ts";
 export {
   hasProtectionExemption,

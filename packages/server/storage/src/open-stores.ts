@@ -1,10 +1,12 @@
 // Opens a datacenter's stores in its data directory, and closes them together.
+
 import { fdatasyncSync } from "node:fs";
 import { KvorumError } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import { type DataDirectory, openDataDirectory } from "./directory/data-directory.ts";
 import type { DataIdentity } from "./directory/data-identity.ts";
+import { HistoryFile } from "./directory/history-file.ts";
 import { DirectoryCapacity, volumeOf } from "./disk/directory-capacity.ts";
 import { diskErrorFrom } from "./disk/disk-error.ts";
 import { LmdbBranchStore } from "./lmdb/branch-store.ts";
@@ -58,7 +60,8 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     const branches = opened.adopt(await LmdbBranchStore.open(directory.branchDirectory, capacity), (store) =>
       store.close(),
     );
-    return joinStores(directory, { log, state, branches }, onClosing);
+    const history = await HistoryFile.open(options.directory);
+    return joinStores(directory, { log, state, branches, history }, onClosing);
   } catch (error) {
     await opened.disposeAsync();
     await directory.putBack();
@@ -70,6 +73,7 @@ interface OpenStores {
   readonly log: LogStore;
   readonly state: LmdbStateStore;
   readonly branches: LmdbBranchStore;
+  readonly history: HistoryFile;
 }
 
 /** Closing uses no thread: Deno's close() returns nothing to await, and its test runner reports operations that outlast a test. */
@@ -92,8 +96,13 @@ function joinStores(directory: DataDirectory, stores: OpenStores, onClosing: () 
 }
 
 /** The directory counts as cleanly closed only once the state is flushed. */
-async function closeAll(directory: DataDirectory, { log, state, branches }: OpenStores): Promise<void> {
-  const [stateClosed, ...others] = await Promise.allSettled([state.close(), log.close(), branches.close()]);
+async function closeAll(directory: DataDirectory, { log, state, branches, history }: OpenStores): Promise<void> {
+  const [stateClosed, ...others] = await Promise.allSettled([
+    state.close(),
+    log.close(),
+    branches.close(),
+    history.close(),
+  ]);
   if (stateClosed.status === "rejected") {
     await directory.distrust();
     throw KvorumError.from(stateClosed.reason);

@@ -1,3 +1,4 @@
+export { countFaults } from "./faults/timed-fault.ts";
 export { CORPUS_PROBES, CORPUS_SEEDS_MIN } from "./run/corpus.ts";
 export { describeFailure, describeTopology } from "./run/describe-run.ts";
 export { encodeHistory } from "./run/encode-history.ts";

@@ -49,15 +49,30 @@ export const CATCH_UP = {
   logBytesMin: 16 * 1024 * 1024,
 } as const;
 
-/** The restore that ends one seed in `seeds`. Times in ms. */
-export const RESTORE = {
-  seeds: 4,
-  /** Far beyond any index of a run. */
-  startIndex: 2 ** 40,
-  prepareMs: 500,
-  /** The hosts start within this time, in any order: longer than an election. */
-  startsMs: 4_000,
-  settleMs: 30_000,
+/** A disk fault that the quorum cannot tolerate waits this long, in virtual ms. It is then postponed to the recovery phase. */
+export const DISK_FAULT_WAIT_MS_MAX = 10_000;
+
+/** The recovery phase that ends each run. Times in virtual ms. */
+export const RECOVERY = {
+  /** Between two operations of a client: several fall into every election and every link outage. */
+  operationIntervalMs: 150,
+  operationTimeoutMs: 2_000,
+  /** Until a postponed disk fault is healed. */
+  diskFaultMs: 500,
+  /** Hosts start within this time, in any order: longer than an election. */
+  startsMs: 3_000,
+  /** A rebuilt region's link returns within this time: before, during or after the bootstrap of a new cluster. */
+  linkDownMsMax: 10_000,
+  /** The target may be fetching a snapshot at the first attempts. */
+  failoverAttemptsMax: 5,
+  /** Where a restored log continues: far beyond any index of a run. */
+  restoreIndex: 2 ** 40,
+  /** Shares of the procedures in which the wiped region is the primary one, its link is late, and empty nodes may bootstrap. */
+  primaryShare: 0.85,
+  lateLinkShare: 0.85,
+  bootstrapShare: 0.8,
+  /** The share of the learners that restart with outdated settings after a removal. */
+  restartShare: 0.3,
 } as const;
 
 /** The error of a client's wall clock, in ms, which one client in `CLIENT_CLOCK_WRONG_SHARE` has. */

@@ -135,6 +135,8 @@ export interface ClientContext {
   readonly source?: ClientSource;
   /** The client's access token. It never leaves the node that received it. */
   readonly token?: string | undefined;
+  /** The id of the history that the client has used. A replica of another history refuses the operation. */
+  readonly history?: string | undefined;
   /**
    * Whether the client is still connected; no message is delivered to a disconnected client. Absent: always connected.
    */

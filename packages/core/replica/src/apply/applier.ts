@@ -24,6 +24,8 @@ export interface VisibleEntry extends AppliedEntry {
   readonly former: UndoRecord | null;
 }
 
+type ApplicableLog = Pick<CommittedLog, "applicableIndex" | "entries">;
+
 export class Applier {
   readonly #store: StateStore;
   #machine: StateMachine;
@@ -75,7 +77,7 @@ export class Applier {
    * Applies at most APPLY_BATCH_BYTES_MAX of entries in one transaction; call again while `behind`. With `keepsFormer`,
    * each entry runs in its own transaction, to record the rows that it replaced.
    */
-  applyNext(log: CommittedLog, { keepsFormer }: { readonly keepsFormer: boolean }): readonly VisibleEntry[] {
+  applyNext(log: ApplicableLog, { keepsFormer }: { readonly keepsFormer: boolean }): readonly VisibleEntry[] {
     if (!this.behind(log)) {
       return [];
     }
@@ -105,7 +107,7 @@ export class Applier {
     return visibleEntryOf(applied, entry, { position, rows, sizeBytes });
   }
 
-  behind(log: CommittedLog): boolean {
+  behind(log: ApplicableLog): boolean {
     return this.appliedIndex < log.applicableIndex;
   }
 }

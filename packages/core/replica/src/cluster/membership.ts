@@ -1,20 +1,24 @@
 // A replica's current view of the cluster: its members, the epoch, and where each epoch began.
 //
-// It has two sources. The applied state has the configuration and lineage as of the applied index; the log's own record
+// The configuration in the log says who the members are, so that all replicas count the same datacenters for leases, promises and
+// epochs. A node's settings only add their regions.
+//
+// The view has two sources. The applied state has the configuration and lineage as of the applied index; the log's own record
 // has the epoch that this replica has joined, which may be ahead of what it has applied.
 import { createLogIndex, type DatacenterId, KvorumError, type LogIndex, type Region } from "@kvorum/base";
 import type { ClusterState } from "@kvorum/kv";
-import { type Configuration, decodeConfiguration } from "@kvorum/raft";
+import { type Configuration, decodeConfiguration, membersOf } from "@kvorum/raft";
 import { APPLY_BATCH_BYTES_MAX } from "../limits.ts";
 import { currentEpoch, extendLineage } from "../log/lineage.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
-import type { Member, Placement } from "./placement.ts";
+import { type Member, type Placement, UNKNOWN_REGION } from "./placement.ts";
 
 export class Membership {
   readonly #placement: Placement;
-  /** Replaced on change, so that callers can compare by identity. */
-  #members: readonly Member[];
+  #peers: readonly Member[];
+  /** Replaced only on change, so that callers can compare by identity. */
+  #members: readonly Member[] = [];
   #cluster: ClusterState;
   #configuration: Configuration;
   readonly #log: LogStore;
@@ -22,9 +26,10 @@ export class Membership {
   constructor(placement: Placement, cluster: ClusterState, log: LogStore) {
     this.#placement = placement;
     this.#log = log;
-    this.#members = placement.members;
+    this.#peers = placement.members;
     this.#cluster = cluster;
     this.#configuration = configurationOf(cluster, placement);
+    this.#updateMembers();
   }
 
   /** Called when an applied entry changed the cluster, or the state was replaced. */
@@ -32,6 +37,7 @@ export class Membership {
     if (cluster !== this.#cluster) {
       this.#cluster = cluster;
       this.#configuration = configurationOf(cluster, this.#placement);
+      this.#updateMembers();
     }
   }
 
@@ -45,8 +51,18 @@ export class Membership {
     return this.#cluster.version;
   }
 
+  /** The voters and learners of the configuration. Those that are missing from the settings are in UNKNOWN_REGION. */
   get members(): readonly Member[] {
     return this.#members;
+  }
+
+  /** The datacenters that this replica can reach, itself included: also those that are about to join, or were removed. */
+  get peers(): readonly Member[] {
+    return this.#peers;
+  }
+
+  isMember(datacenter: DatacenterId): boolean {
+    return this.#members.some((member) => member.datacenter === datacenter);
   }
 
   /** The start index of each epoch in the log, applied or not. */
@@ -72,24 +88,41 @@ export class Membership {
     return currentEpoch(this.lineage) === this.#log.lineage.epoch;
   }
 
-  /** Adds a datacenter that joined after this replica started. Idempotent. */
-  addMember(member: Member): void {
-    if (this.findRegion(member.datacenter) === undefined) {
-      this.#members = [...this.#members, member];
+  /** Records the region of a datacenter that joins after this replica started. Idempotent. */
+  addPeer(peer: Member): void {
+    // The name of a removed datacenter may be used again, in another region.
+    if (this.findRegion(peer.datacenter) === undefined || !this.isMember(peer.datacenter)) {
+      this.#peers = [...this.#peers.filter(({ datacenter }) => datacenter !== peer.datacenter), peer];
+      this.#updateMembers();
     }
   }
 
   findRegion(datacenter: DatacenterId): Region | undefined {
-    return this.#members.find((member) => member.datacenter === datacenter)?.region;
+    return this.#peers.find((peer) => peer.datacenter === datacenter)?.region;
   }
 
   /** The learners of this replica's region in relay order, itself included. */
   get siblings(): readonly DatacenterId[] {
     const { datacenter: self, region } = this.#placement;
-    return this.#members
+    return this.#peers
       .filter((member) => member.region === region)
       .map((member) => member.datacenter)
-      .filter((datacenter) => datacenter === self || !this.#configuration.voters.includes(datacenter));
+      .filter(
+        (datacenter) =>
+          datacenter === self || (this.isMember(datacenter) && !this.#configuration.voters.includes(datacenter)),
+      );
+  }
+
+  #updateMembers(): void {
+    const names = membersOf(this.#configuration);
+    const unknown = names.filter((name) => this.findRegion(name) === undefined).toSorted();
+    const members = [
+      ...this.#peers.filter(({ datacenter }) => names.includes(datacenter)),
+      ...unknown.map((datacenter) => ({ datacenter, region: UNKNOWN_REGION })),
+    ];
+    if (JSON.stringify(members) !== JSON.stringify(this.#members)) {
+      this.#members = members;
+    }
   }
 
   /** Unapplied entries may begin epochs. This is rare: only right after a forced failover. */

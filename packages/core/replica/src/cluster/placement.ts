@@ -1,6 +1,9 @@
 // A replica's place in the cluster, and its peers.
-import type { DatacenterId, Region } from "@kvorum/base";
+import { type DatacenterId, parseRegion, type Region } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
+
+/** The region of a member that a node's settings do not list. It counts as a region, since it may be one that can promise an epoch. */
+export const UNKNOWN_REGION = parseRegion("unknown-region");
 
 export interface Member {
   readonly datacenter: DatacenterId;

@@ -1,8 +1,7 @@
 // The divergence alarm. Voters broadcast their digests, and a replica that a majority of them contradicts raises the
 // alarm permanently. Learners also receive all voters' digests, since their source may have diverged in the same way.
-// A replica whose history is superseded (history-gate.ts) raises it too.
-import { createLogIndex, type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
-import { describeHistory, type HistoryGate } from "../cluster/history-gate.ts";
+// A provisional cluster that has met an existing history raises it too (history-conflict.ts).
+import { type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
 import type { Membership } from "../cluster/membership.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { Divergence } from "../operator/status.ts";
@@ -13,7 +12,6 @@ export interface DivergenceAlarmOptions {
   readonly self: DatacenterId;
   readonly membership: Membership;
   readonly observer: ReplicaObserver;
-  readonly histories: Pick<HistoryGate, "own" | "successor"> | undefined;
   /** The initial digest; null if nothing was applied. */
   readonly applied: DigestStatement | null;
 }
@@ -42,7 +40,7 @@ export class DivergenceAlarm {
   get description(): string {
     const { index, own, others, datacenter } = mustExist(this.#divergence ?? undefined, "a divergence");
     return index === 0
-      ? `${this.#options.self} has the data of ${own}, which ${others} at ${datacenter} has replaced`
+      ? `${this.#options.self} belongs to a new cluster (history ${own}) that has stopped, because ${datacenter} has the existing history ${others}`
       : `the state of ${this.#options.self} differs from that of ${datacenter} at index ${index}: ${own} against ${others}`;
   }
 
@@ -66,24 +64,16 @@ export class DivergenceAlarm {
    * @returns whether the alarm was raised just now
    */
   tick(now: InstantMs): boolean {
-    this.#divergence = this.#findSuccessor() ?? this.#findContradiction(now);
-    if (this.#divergence !== null) {
-      this.#options.observer.event("diverged", { ...this.#divergence });
+    const found = this.#findContradiction(now);
+    if (found !== null) {
+      this.raise(found);
     }
-    return this.#divergence !== null;
+    return found !== null;
   }
 
-  /** Index 0: the two have no entry in common. */
-  #findSuccessor(): Divergence | null {
-    const { own = null, successor = null } = this.#options.histories ?? {};
-    return (
-      successor && {
-        index: createLogIndex(0),
-        own: describeHistory(own),
-        others: describeHistory(successor.history),
-        datacenter: successor.datacenter,
-      }
-    );
+  raise(divergence: Divergence): void {
+    this.#divergence = divergence;
+    this.#options.observer.event("diverged", { ...divergence });
   }
 
   #findContradiction(now: InstantMs): Divergence | null {

@@ -11,9 +11,16 @@ const MEMBERS = ["us-a", "us-b", "us-c", "eu-a", "eu-b", "asia-a", "asia-b"].map
 const AT_START = createInstantMs(0);
 const LATER = createInstantMs(BLANK_START_GRACE_MS);
 
-function startOf({ self = "us-a", isLeaseNeeded = true }): BlankStart {
+function startOf({ self = "us-a", isLeaseNeeded = true, mayBootstrap = true }): BlankStart {
   const voters = MEMBERS.slice(0, 3).map((member) => member.datacenter);
-  return new BlankStart({ self: parseDatacenterId(self), members: MEMBERS, voters, isLeaseNeeded, now: AT_START });
+  return new BlankStart({
+    self: parseDatacenterId(self),
+    members: MEMBERS,
+    voters,
+    isLeaseNeeded,
+    mayBootstrap: () => mayBootstrap,
+    now: AT_START,
+  });
 }
 
 function answer(to: BlankStart, from: string, lastIndex: number, promised = 0): void {
@@ -26,13 +33,28 @@ function answer(to: BlankStart, from: string, lastIndex: number, promised = 0): 
   });
 }
 
-test("blank start: a cluster is new once a majority of all datacenters is blank", () => {
+test("blank start: a cluster is new at once if every datacenter is blank, and after a grace period if most are", () => {
   const start = startOf({});
   answer(start, "eu-a", 0);
   answer(start, "eu-b", 0);
-  expect(start.outcome(AT_START)).toBeNull();
+  expect(start.outcome(LATER)).toBeNull();
   answer(start, "asia-a", 0);
-  expect(start.outcome(AT_START)?.kind).toBe("new");
+  expect(start.outcome(AT_START)).toBeNull();
+  expect(start.outcome(LATER)).toMatchObject({ kind: "new", unheard: ["us-b", "us-c", "asia-b"] });
+  for (const from of ["us-b", "us-c", "asia-b"]) {
+    answer(start, from, 0);
+  }
+  expect(start.outcome(AT_START)).toMatchObject({ kind: "new", unheard: [] });
+});
+
+test("blank start: a node that may not bootstrap keeps asking its blank peers, until one has data", () => {
+  const start = startOf({ mayBootstrap: false });
+  for (const { datacenter } of MEMBERS) {
+    answer(start, datacenter, 0);
+  }
+  expect([start.outcome(LATER), start.tick(LATER).length]).toEqual([null, 6]);
+  answer(start, "eu-a", 1);
+  expect(start.outcome(LATER)?.kind).toBe("existing");
 });
 
 test("blank start: a majority of blank voters alone is enough, after a grace period", () => {

@@ -6,8 +6,8 @@
 // names former voters; if all were wiped, they would bootstrap a second cluster. So the replica asks every peer whether
 // it has a log. If any does, the replica starts as a learner, and the cluster's configuration decides its role.
 //
-// Assumptions: fewer than half of all datacenters lose their disks at once; and if only a majority of blank voters
-// responds to a voter during the grace period, the cluster's learners have not started yet.
+// It bootstraps a new cluster once every member has reported an empty disk. After a grace period, a majority of the members or of the
+// voters is enough, and the new cluster is provisional towards the others (history-gate.ts).
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { Member } from "../cluster/placement.ts";
 import { BLANK_START_GRACE_MS } from "../limits.ts";
@@ -23,6 +23,7 @@ export interface BlankStartOptions {
   readonly voters: readonly DatacenterId[];
   /** Whether there may be promises to recover. */
   readonly isLeaseNeeded: boolean;
+  readonly mayBootstrap: () => boolean;
   readonly now: InstantMs;
 }
 
@@ -30,6 +31,8 @@ export interface BlankStartOptions {
 export interface BlankStartOutcome {
   readonly kind: "new" | "existing";
   readonly record: LineageRecord;
+  /** The members that have not reported an empty disk. */
+  readonly unheard: readonly DatacenterId[];
 }
 
 export class BlankStart {
@@ -50,7 +53,7 @@ export class BlankStart {
 
   /** The queries that are due. */
   tick(now: InstantMs): readonly ClaimMessage[] {
-    return this.#promises.tick(now);
+    return this.#promises.tick(now, !this.#isExisting && !this.#options.mayBootstrap());
   }
 
   answered(from: DatacenterId, answer: Extract<ControlMessage, { readonly kind: "epoch_refused" }>): void {
@@ -65,16 +68,20 @@ export class BlankStart {
   /** Null until enough peers have responded. */
   outcome(now: InstantMs): BlankStartOutcome | null {
     const { record } = this.#promises;
+    const unheard = this.#options.members
+      .map(({ datacenter }) => datacenter)
+      .filter((member) => !this.#blank.has(member));
     if (this.#isExisting) {
-      return this.#promises.isDone || !this.#options.isLeaseNeeded ? { kind: "existing", record } : null;
+      return this.#promises.isDone || !this.#options.isLeaseNeeded ? { kind: "existing", record, unheard } : null;
     }
-    return this.#isNew(now) ? { kind: "new", record } : null;
+    return this.#options.mayBootstrap() && this.#isNew(now) ? { kind: "new", record, unheard } : null;
   }
 
   #isNew(now: InstantMs): boolean {
     const { members, voters, now: startedAtMs } = this.#options;
     const blankVoters = voters.filter((voter) => this.#blank.has(voter)).length;
     const isLong = now >= addMs(startedAtMs, BLANK_START_GRACE_MS);
-    return 2 * this.#blank.size > members.length || (isLong && blankVoters >= 2 && 2 * blankVoters > voters.length);
+    const isMajority = 2 * this.#blank.size > members.length || (blankVoters >= 2 && 2 * blankVoters > voters.length);
+    return this.#blank.size >= members.length || (isLong && isMajority);
   }
 }

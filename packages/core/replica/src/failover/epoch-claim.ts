@@ -45,7 +45,7 @@ import {
   mustExist,
   type Region,
 } from "@kvorum/base";
-import type { Member } from "../cluster/placement.ts";
+import { type Member, UNKNOWN_REGION } from "../cluster/placement.ts";
 import { EPOCH_ANSWER_WAIT_MS, EPOCH_CLAIM_RETRY_MS } from "../limits.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
 import type { ControlMessage } from "../ports/peer-transport.ts";
@@ -63,7 +63,7 @@ export const PROBE_EPOCH = createEpoch(0);
 
 export interface EpochClaimOptions {
   readonly self: Member;
-  /** Every datacenter of the cluster, this one included. */
+  /** Every member of the cluster. */
   readonly members: readonly Member[];
   /** Distinguishes this claim from this replica's earlier ones. */
   readonly claimId: number;
@@ -72,6 +72,8 @@ export interface EpochClaimOptions {
   readonly isPrimaryDown: boolean;
   /** The cluster's isLeaseNeeded: without a lease, the claimant cannot know whether the old primary still serves. */
   readonly isLeaseNeeded: boolean;
+  /** Whether the claimant has joined the cluster; a response to the probe may make it. Default: it has. */
+  readonly hasJoined?: () => boolean;
   readonly now: InstantMs;
   /** When the claim times out, by the local clock. */
   readonly deadlineAtMs: InstantMs;
@@ -133,15 +135,9 @@ export class EpochClaim {
   readonly #ignoredLogs = new Set<DatacenterId>();
 
   constructor(options: EpochClaimOptions) {
-    assert(
-      options.members.some((member) => member.datacenter === options.self.datacenter),
-      `the claimant ${options.self.datacenter} is a member of the cluster`,
-    );
     this.#options = options;
     this.#phaseBeganAtMs = options.now;
-    if (!options.isPrimaryDown && !options.isLeaseNeeded) {
-      this.#refusal = NO_LEASE;
-    }
+    this.#refusal = findObstacle(options);
   }
 
   /** When `tick` next has a message to send. */
@@ -204,6 +200,14 @@ export class EpochClaim {
     this.#ignoredLogs.add(datacenter);
   }
 
+  /** Aborts if the log that the claimant has fetched names other members, since other promises are then needed. */
+  checkMembers(members: readonly Member[]): void {
+    if (members !== this.#options.members) {
+      this.#refusal ??=
+        "the claimant has only now learned that a datacenter was added or removed; run the command again";
+    }
+  }
+
   /** A leader has requested a lease since this claim began. */
   leaderHeard(): void {
     this.#isLeaderHeard = true;
@@ -251,6 +255,11 @@ export class EpochClaim {
   /** Once every required datacenter has answered the probe, claims the first epoch after the highest reported whose region has. */
   #claimIfAnswered(now: InstantMs): void {
     if (this.#epoch !== null || this.#refusal !== null || this.#missing(now, this.#seen).length > 0) {
+      return;
+    }
+    if (this.#options.hasJoined?.() === false) {
+      this.#refusal =
+        "no datacenter that responded has ever received anything from the cluster, so the epoch would be a new, empty cluster";
       return;
     }
     const highest = Math.max(...this.#seen.values());
@@ -360,6 +369,23 @@ export class EpochClaim {
       ? `with the primary down a majority of ${self.region} is needed${forLease}`
       : `every datacenter of a majority of regions is needed, ${self.region} among them`;
   }
+}
+
+function findObstacle({ self, members, isPrimaryDown, isLeaseNeeded }: EpochClaimOptions): string | null {
+  if (!members.some(({ datacenter }) => datacenter === self.datacenter)) {
+    return `${self.datacenter} is not a member of the cluster`;
+  }
+  if (isPrimaryDown) {
+    return null;
+  }
+  const unknown = members.filter(({ region }) => region === UNKNOWN_REGION).map(({ datacenter }) => datacenter);
+  if (unknown.length > 0) {
+    return (
+      `the settings of ${self.datacenter} lack the members ${unknown.join(", ")}, which may have granted a lease: ` +
+      "restart it with the whole topology, or pass --primary-down if the old primary region is certainly down"
+    );
+  }
+  return isLeaseNeeded ? null : NO_LEASE;
 }
 
 const NO_LEASE =

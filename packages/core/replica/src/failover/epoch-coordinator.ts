@@ -1,5 +1,6 @@
 // Region leases and epochs: a leader requests the lease, other replicas grant it and promise epochs to claimants, and an operator's
 // request starts a claim.
+
 import {
   addMs,
   assertNever,
@@ -15,6 +16,7 @@ import { isJoint, votersOf } from "@kvorum/raft";
 import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Member } from "../cluster/placement.ts";
+import type { HistoryGate } from "../history/history-gate.ts";
 import {
   CLOCK_DRIFT_SHARE_MAX,
   EPOCH_CLAIM_MS_MAX,
@@ -22,6 +24,7 @@ import {
   REGION_LEASE_ACQUIRE_MS_MAX,
 } from "../limits.ts";
 import { configurationsIn } from "../log/configurations.ts";
+import { isBlank } from "../log/hard-state.ts";
 import { highestEpochOf, isFrozen } from "../log/lineage.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
@@ -42,6 +45,8 @@ export interface EpochCoordinatorOptions {
   readonly writes: SerialLog;
   readonly transport: PeerTransport;
   readonly observer: ReplicaObserver;
+  readonly histories: Pick<HistoryGate, "id" | "blankStartEnded"> | undefined;
+  readonly mayBootstrap: boolean;
   /** 0: no region lease. */
   readonly regionLeaseMs: number;
   readonly now: InstantMs;
@@ -99,12 +104,12 @@ export class EpochCoordinator {
   #acquireUntilMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #claim: RunningClaim | null = null;
   #isPromising = false;
-  /** Cached per member count, since it is read several times per iteration. */
+  /** Cached per member list, since it is read several times per iteration. */
   #isNeeded = false;
-  #neededOf = -1;
+  #neededOf: readonly Member[] = [];
   #lastStep: ClaimStep["kind"] | null = null;
   /** Null once this replica knows whether the cluster is new, and has recovered any lost promise. */
-  #blankStart: BlankStart | null;
+  #blankStart: BlankStart | null = null;
 
   constructor(options: EpochCoordinatorOptions) {
     this.#options = options;
@@ -113,7 +118,7 @@ export class EpochCoordinator {
       startedAtMs: options.now,
       epoch: highestEpochOf(options.log.lineage),
     });
-    this.#blankStart = this.#createBlankStart();
+    this.startIfBlank(options.now);
   }
 
   /** Whether this replica has an empty disk and has yet to discover its cluster. It writes nothing until then. */
@@ -157,8 +162,8 @@ export class EpochCoordinator {
 
   get isLeaseNeeded(): boolean {
     const { members } = this.#options.membership;
-    if (members.length !== this.#neededOf) {
-      this.#neededOf = members.length;
+    if (members !== this.#neededOf) {
+      this.#neededOf = members;
       this.#isNeeded = isLeaseNeeded(members, this.#options.regionLeaseMs);
     }
     return this.#isNeeded;
@@ -261,6 +266,7 @@ export class EpochCoordinator {
       ends: this.#options.log.lineage.epoch,
       isPrimaryDown: request.isPrimaryDown,
       isLeaseNeeded: this.isLeaseNeeded,
+      hasJoined: () => this.#options.histories?.id !== null,
       now,
       deadlineAtMs: addMs(now, EPOCH_CLAIM_MS_MAX + this.#options.regionLeaseMs),
     });
@@ -290,19 +296,19 @@ export class EpochCoordinator {
     }
   }
 
-  #createBlankStart(): BlankStart | null {
-    const { self, log, membership, now } = this.#options;
-    const isBlank = log.lastIndex === 0 && log.hardState.term === 0 && this.epochMin === 0;
-    if (!isBlank || membership.members.length === 1) {
-      return null;
+  /** Queries the peers if the disk is empty. */
+  startIfBlank(now: InstantMs): void {
+    const { self, log, membership, histories, mayBootstrap } = this.#options;
+    if (isBlank(log) && (membership.peers.length > 1 || !mayBootstrap)) {
+      this.#blankStart = new BlankStart({
+        self: self.datacenter,
+        members: membership.peers,
+        voters: membership.configuration.voters,
+        isLeaseNeeded: this.isLeaseNeeded,
+        mayBootstrap: () => mayBootstrap && !histories?.id,
+        now,
+      });
     }
-    return new BlankStart({
-      self: self.datacenter,
-      members: membership.members,
-      voters: membership.configuration.voters,
-      isLeaseNeeded: this.isLeaseNeeded,
-      now,
-    });
   }
 
   #tickBlankStart({ isLearner, now }: EpochView): void {
@@ -316,6 +322,7 @@ export class EpochCoordinator {
     const outcome = start.outcome(now);
     if (outcome !== null) {
       this.#options.observer.event("blank_start", { cluster: outcome.kind });
+      this.#options.histories?.blankStartEnded(outcome.unheard);
       this.#endBlankStart(outcome, isLearner);
     }
   }
@@ -371,7 +378,8 @@ export class EpochCoordinator {
     if (running === null || running.begun !== null) {
       return;
     }
-    const { self, transport, log } = this.#options;
+    const { self, transport, log, membership } = this.#options;
+    running.claim.checkMembers(membership.members);
     for (const { to, message } of running.claim.tick(view.now)) {
       if (to === self.datacenter) {
         this.#answerClaim(to, message, view);

@@ -45,15 +45,15 @@ export class EpochRecovery {
     return addMs(this.#lastSentAtMs, EPOCH_CLAIM_RETRY_MS);
   }
 
-  /** The queries that are due. */
-  tick(now: InstantMs): readonly ClaimMessage[] {
+  /** The queries that are due. @param asksAll also those that have responded, which may have data by now */
+  tick(now: InstantMs, asksAll = false): readonly ClaimMessage[] {
     if (now < this.nextTickAtMs) {
       return [];
     }
     this.#lastSentAtMs = now;
     const message = { kind: "epoch_claim", epoch: PROBE_EPOCH, claimId: RECOVERY_CLAIM_ID } as const;
     return this.#members
-      .filter(({ datacenter }) => datacenter !== this.#self && !this.#answered.has(datacenter))
+      .filter(({ datacenter }) => datacenter !== this.#self && (asksAll || !this.#answered.has(datacenter)))
       .map(({ datacenter }) => ({ to: datacenter, message }));
   }
 

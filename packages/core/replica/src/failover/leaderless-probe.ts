@@ -112,7 +112,7 @@ export class LeaderlessProbe {
 
   #ask(role: VoterRole, now: InstantMs): void {
     const { self, membership, transport, announcements, pendingRequests } = this.#options;
-    const others = membership.members.map((member) => member.datacenter).filter((member) => member !== self);
+    const others = membership.peers.map((member) => member.datacenter).filter((member) => member !== self);
     const to = announcements.laterAt ?? others[this.#asked % Math.max(1, others.length)];
     const known = { index: role.commitIndex, epoch: epochAt(membership.lineage, role.commitIndex) };
     const from = this.#scanned !== null && this.#scanned.index > known.index ? this.#scanned : known;

@@ -76,8 +76,8 @@ export class RegionLease {
   #regionOf: ReadonlyMap<DatacenterId, Region> = new Map();
   /** When each round of requests was sent; the oldest are evicted. */
   readonly #sentAtMs = new Map<number, InstantMs>();
-  /** Per region, the send time of the latest request that it granted. */
-  readonly #grantedAtMs = new Map<Region, InstantMs>();
+  /** Per datacenter, the send time of the latest request that it granted. */
+  readonly #grantedAtMs = new Map<DatacenterId, InstantMs>();
   /** Cached when grants or members change, since it is read several times per iteration. */
   #expiresAtMs = NEVER;
   #lastRequestId = 0;
@@ -132,16 +132,15 @@ export class RegionLease {
 
   /** Records a grant. Grants may be late, duplicated or reordered. */
   granted(from: DatacenterId, grant: { readonly epoch: Epoch; readonly requestId: number }): void {
-    const region = this.#regionOf.get(from);
     const sentAtMs = this.#sentAtMs.get(grant.requestId);
-    if (region === undefined || sentAtMs === undefined || grant.epoch !== this.#options.epoch) {
+    if (!this.#regionOf.has(from) || sentAtMs === undefined || grant.epoch !== this.#options.epoch) {
       return;
     }
-    this.#grantedAtMs.set(region, later(sentAtMs, this.#grantedAtMs.get(region)));
+    this.#grantedAtMs.set(from, later(sentAtMs, this.#grantedAtMs.get(from)));
     this.#expiresAtMs = this.#expiry();
   }
 
-  /** Called when a datacenter is added or removed. Existing grants are unchanged. */
+  /** Called when a datacenter is added or removed. The grant of a removed one stops counting, since no claimant will ask for it. */
   changeMembers(members: readonly Member[]): void {
     if (members === this.#members) {
       return;
@@ -159,7 +158,11 @@ export class RegionLease {
     if (!this.#isNeeded) {
       return createInstantMs(Number.POSITIVE_INFINITY);
     }
-    const latestFirst = [...this.#grantedAtMs.values()].sort((a, b) => b - a);
+    const byRegion = new Map<Region, InstantMs>();
+    for (const [datacenter, region] of this.#regionOf) {
+      byRegion.set(region, later(this.#grantedAtMs.get(datacenter) ?? NEVER, byRegion.get(region)));
+    }
+    const latestFirst = [...byRegion.values()].filter((atMs) => atMs > NEVER).sort((a, b) => b - a);
     return addMs(latestFirst[this.#grantsNeeded - 1] ?? NEVER, this.#countedMs);
   }
 

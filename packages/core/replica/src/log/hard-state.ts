@@ -1,7 +1,9 @@
 // Hard state conversion between a learner, whose whole log is committed, and a voter.
+
 import { createLogIndex, LOG_INDEX_MAX, type LogIndex } from "@kvorum/base";
 import type { HardState } from "@kvorum/raft";
 import type { LogStore } from "../ports/log-store.ts";
+import { highestEpochOf } from "./lineage.ts";
 
 /**
  * A learner's whole log is committed, so a voter can start on it as is. The term is unchanged: an existing voter
@@ -32,4 +34,9 @@ export function hardStateAt(hardState: HardState, index: LogIndex): HardState {
   return isMarkedLost(hardState)
     ? hardState
     : { ...hardState, commitIndex: createLogIndex(Math.min(hardState.commitIndex, index)) };
+}
+
+/** Whether the disk holds no entry, vote or promise: it is new, or was wiped. */
+export function isBlank({ lastIndex, hardState, lineage }: LogStore): boolean {
+  return lastIndex === 0 && hardState.term === 0 && highestEpochOf(lineage) === 0;
 }

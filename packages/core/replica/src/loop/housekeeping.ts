@@ -7,12 +7,12 @@ import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
 import type { Applier } from "../apply/applier.ts";
 import type { Compactor } from "../apply/compactor.ts";
 import type { Activity } from "../cluster/activity.ts";
-import type { HistoryGate } from "../cluster/history-gate.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
 import type { EpochCoordinator, EpochView } from "../failover/epoch-coordinator.ts";
 import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
+import type { HistoryGate } from "../history/history-gate.ts";
 import { HOUSEKEEPING_INTERVAL_MS } from "../limits.ts";
 import { epochAt } from "../log/lineage.ts";
 import type { ControlHandler } from "../operator/control-handler.ts";
@@ -23,9 +23,9 @@ import type { Shipping } from "../shipping/shipping.ts";
 import type { PeerHeartbeats } from "./peer-heartbeats.ts";
 
 interface HousekeepingOptions {
-  readonly membership: Pick<Membership, "lineage">;
-  readonly applier: Pick<Applier, "appliedIndex" | "cluster">;
-  readonly histories: Pick<HistoryGate, "learn"> | undefined;
+  readonly membership: Pick<Membership, "lineage" | "isMember">;
+  readonly applier: Pick<Applier, "appliedIndex">;
+  readonly histories: Pick<HistoryGate, "retainUnconfirmed"> | undefined;
   readonly roles: Pick<Roles, "role" | "isChanging">;
   readonly participation: Pick<Participation, "isSound" | "isInItsEpoch">;
   readonly activity: Activity;
@@ -96,7 +96,7 @@ export class Housekeeping {
   #tick(now: InstantMs): void {
     const { roles, epochs, controls, catchUp, leaderless, heartbeats, alarm, histories, applier } = this.#options;
     const { role } = roles;
-    histories?.learn(applier.cluster, applier.appliedIndex);
+    histories?.retainUnconfirmed((member) => this.#options.membership.isMember(member));
     epochs.tick(this.epochView(now));
     const isLeaderless = this.#isLeaderless(now) || epochs.isFrozen;
     controls.tick({ role, isLeaderless, isChanging: roles.isChanging, now });
@@ -104,7 +104,7 @@ export class Housekeeping {
     leaderless.tick(role, now);
     heartbeats.tick(role, now);
     if (alarm.tick(now)) {
-      this.#stopServing();
+      this.stopServing();
     }
     if (!roles.isChanging) {
       const { compactor, shipping } = this.#options;
@@ -118,7 +118,7 @@ export class Housekeeping {
   }
 
   /** The state cannot be trusted: the replica stops serving and participating, and reports that in its status. */
-  #stopServing(): void {
+  stopServing(): void {
     const { shipping, catchUp, router, alarm } = this.#options;
     shipping.stop();
     catchUp.cancel();

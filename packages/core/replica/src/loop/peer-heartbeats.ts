@@ -24,7 +24,7 @@ import type { FullDiskHandler } from "./full-disk-handler.ts";
 
 interface PeerHeartbeatsOptions {
   readonly self: DatacenterId;
-  readonly membership: Pick<Membership, "members" | "lineage" | "configuration" | "version">;
+  readonly membership: Pick<Membership, "peers" | "lineage" | "configuration" | "version">;
   readonly announcements: Pick<Announcements, "mayAnnounce" | "heard">;
   readonly alarm: Pick<DivergenceAlarm, "newest" | "stated">;
   readonly epochs: Pick<EpochCoordinator, "receive" | "isFrozen">;
@@ -99,7 +99,7 @@ export class PeerHeartbeats {
     const intervalMs = isIdle ? PEER_HEARTBEAT_IDLE_INTERVAL_MS : PEER_HEARTBEAT_INTERVAL_MS;
     if (now >= this.#sentToAllAtMs + intervalMs || (isAnnouncing && !this.#wasAnnouncing)) {
       this.#sentToAllAtMs = now;
-      const members = membership.members.map(({ datacenter }) => datacenter);
+      const members = membership.peers.map(({ datacenter }) => datacenter);
       this.#send(members, role, isAnnouncing);
     } else if (capacity.isFull && now >= this.#reportedFullAtMs + DISK_FULL_REPEAT_MS) {
       this.#reportedFullAtMs = now;

@@ -40,7 +40,7 @@ export class SourcePlan {
       siblings,
       voters,
       leader,
-      members: membership.members.map((member) => member.datacenter),
+      members: membership.peers.map((member) => member.datacenter),
     });
     const isEpochNew = lastAnnounced !== null && currentEpoch(membership.lineage) < lastAnnounced.epoch;
     const hint = laterAt ?? leaderless.removalSource ?? (isEpochNew ? lastAnnounced.by : null);

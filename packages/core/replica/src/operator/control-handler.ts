@@ -229,7 +229,7 @@ export class ControlHandler {
     readonly datacenter: DatacenterId;
     readonly region: Region;
   }): (view: ControlView) => Answer {
-    this.#options.membership.addMember({ datacenter, region });
+    this.#options.membership.addPeer({ datacenter, region });
     return ({ role }) => resultOf(role);
   }
 

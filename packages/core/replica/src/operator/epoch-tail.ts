@@ -21,7 +21,7 @@ interface EpochTailBatch {
 export interface TailSources {
   readonly log: Pick<LogStore, "lineage" | "firstIndex" | "lastIndex" | "slice">;
   readonly branches: BranchStore;
-  readonly status: Pick<ReplicaStatus, "commitIndex" | "isRecovering">;
+  readonly status: Pick<ReplicaStatus, "commitIndex" | "isRecovering"> & Partial<Pick<ReplicaStatus, "diverged">>;
 }
 
 /**
@@ -29,6 +29,10 @@ export interface TailSources {
  * fork. No batches: unknown, because in a later epoch a disk that had nothing looks like a replaced one.
  */
 export function readEpochTail({ log, branches, status }: TailSources, fork: Fork): readonly EpochTailBatch[] {
+  if (status.diverged?.index === 0) {
+    // The log is that of a provisional cluster, which replaced the voter's.
+    return [];
+  }
   const isOfEpoch = log.lineage.epoch === fork.epoch && log.lastIndex > 0 && !status.isRecovering;
   // A branch is named after its last epoch, and may begin in an earlier one.
   const kept = branches

@@ -5,7 +5,7 @@
 // The sequence keeps the pause short and a majority of voters caught up at all times: new voters join the old ones once
 // nearly caught up; a remaining voter takes leadership, which is the only pause; then the old voters become learners.
 import { type DatacenterId, type Epoch, type LogIndex, type Region, type Term, VOTERS_MAX } from "@kvorum/base";
-import type { Configuration } from "@kvorum/raft";
+import { type Configuration, membersOf } from "@kvorum/raft";
 import type { Member } from "../cluster/placement.ts";
 import { VOTER_LAG_ENTRIES_MAX } from "../limits.ts";
 import type { ControlRequest } from "./control.ts";
@@ -36,15 +36,20 @@ export type Move =
 
 /**
  * The next step of a planned failover: all datacenters of `region` become voters, and all others learners.
- * @param members every datacenter of the cluster
+ * @param known the regions of the datacenters. The leader says which are members, since an operator's file may be out of date.
  * @param statuses of the reachable datacenters
  */
-export function nextRegionMove(region: Region, members: readonly Member[], statuses: readonly MemberStatus[]): Move {
-  const voters = members.filter((member) => member.region === region).map(({ datacenter }) => datacenter);
+export function nextRegionMove(region: Region, known: readonly Member[], statuses: readonly MemberStatus[]): Move {
+  const leader = findLeader(statuses);
+  const members = leader === undefined ? known.map(({ datacenter }) => datacenter) : membersOf(leader.configuration);
+  const listed = known.filter(({ datacenter }) => members.includes(datacenter));
+  const voters = listed.filter((member) => member.region === region).map(({ datacenter }) => datacenter);
   if (voters.length === 0) {
     return { kind: "impossible", why: `no datacenter is in region ${region}` };
   }
-  const learners = members.map(({ datacenter }) => datacenter).filter((datacenter) => !voters.includes(datacenter));
+  const learners = [...new Set([...listed.map(({ datacenter }) => datacenter), ...members])].filter(
+    (datacenter) => !voters.includes(datacenter),
+  );
   return nextConfigurationMove({ voters, learners }, statuses);
 }
 

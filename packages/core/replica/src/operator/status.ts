@@ -1,4 +1,5 @@
 // A replica's status report.
+
 import {
   createLogIndex,
   type DatacenterId,
@@ -12,13 +13,14 @@ import {
 import type { AppliedPosition } from "@kvorum/kv";
 import { type Configuration, isVoter } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
-import type { Placement } from "../cluster/placement.ts";
+import { UNKNOWN_REGION } from "../cluster/placement.ts";
 import type { RegionExposure, RpoLedger } from "../cluster/rpo-ledger.ts";
+import type { HistoryStatus } from "../history/history-gate.ts";
 import { APPLY_BATCH_BYTES_MAX, CATCH_UP_SHOWN_ENTRIES_MIN } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
-import type { LogStore } from "../ports/log-store.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
 import type { StateUsage } from "../ports/state-store.ts";
+import type { ReplicaOptions } from "../replica-options.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 import type { SnapshotProgress } from "../snapshots/snapshot-fetch.ts";
@@ -77,6 +79,10 @@ export interface ReplicaStatus {
   readonly lease: { readonly held: boolean; readonly expiresInMs: number } | null;
   /** Set once divergence is detected: the replica serves nothing. */
   readonly diverged: Divergence | null;
+  /** Null until the replica has joined a history or applied an entry, and in an embedded store. */
+  readonly history: HistoryStatus | null;
+  /** The members that are missing from this node's settings, so that it knows neither their addresses nor their regions. */
+  readonly unknownMembers: readonly DatacenterId[];
   /** Null when it is caught up, or nearly so. */
   readonly catchUp: CatchUpStatus | null;
   /** A voter that lost its disk and is still recovering (recovery.ts of raft). */
@@ -101,36 +107,44 @@ export interface StorageStatus {
   readonly leaderTimeMs: WallMs;
 }
 
-export interface ReplicaView {
-  readonly placement: Placement;
+/** The parts of a replica that its status is read from. */
+export interface StatusSources {
   readonly membership: Membership;
-  readonly log: LogStore;
-  /** Progress of the snapshot transfer in flight, or null. */
-  readonly snapshot: SnapshotProgress | null;
-  readonly role: VoterRole | LearnerRole;
-  readonly applied: AppliedPosition;
+  readonly roles: { readonly role: VoterRole | LearnerRole };
+  readonly applier: { readonly position: AppliedPosition; readonly stateDigest: string };
   readonly commitTimes: CommitTimes;
-  readonly completeAsOfMs: InstantMs | null;
+  readonly visible: { readonly completeAsOfMs: InstantMs | null };
   readonly rpo: RpoLedger;
-  readonly now: InstantMs;
+  readonly catchUp: { readonly snapshotProgress: SnapshotProgress | null };
+  readonly alarm: { readonly divergence: Divergence | null };
+  readonly epochs: { leaseStatus(now: InstantMs): ReplicaStatus["lease"] };
+  readonly disk: { readonly isFull: boolean };
+  readonly router: { readonly openCount: number };
+  readonly adversary: { readonly boundMs: number | null };
 }
 
-/** Derives the status from the log and the applied position. */
 export function describeReplica(
-  view: ReplicaView,
-): Omit<ReplicaStatus, "stateDigest" | "lease" | "diverged" | "isDiskFull" | "openOperations" | "adversaryBoundMs"> {
-  const { role, applied, commitTimes, membership, log, now } = view;
+  { placement, ports }: ReplicaOptions,
+  parts: StatusSources,
+  now: InstantMs,
+): ReplicaStatus {
+  const { commitTimes, membership } = parts;
+  const { log } = ports;
+  const { role } = parts.roles;
+  const applied = parts.applier.position;
+  // The loop of a diverged replica has stopped, and with it any change of leader.
+  const isStoppedLeader = parts.alarm.divergence !== null && role.isLeader;
   return {
-    datacenter: view.placement.datacenter,
-    region: view.placement.region,
-    role: role.kind === "voter" ? role.status.role : "learner",
+    datacenter: placement.datacenter,
+    region: placement.region,
+    role: isStoppedLeader ? "follower" : role.kind === "voter" ? role.status.role : "learner",
     term: role.term,
     epoch: role.epoch,
-    leader: role.leader,
+    leader: isStoppedLeader ? null : role.leader,
     lastIndex: role.lastIndex,
     commitIndex: role.commitIndex,
     appliedIndex: applied.index,
-    freshnessAgeMs: freshnessAgeMs(role, applied.index, commitTimes, now) ?? ageBoundMsOf(view),
+    freshnessAgeMs: freshnessAgeMs(role, applied.index, commitTimes, now) ?? ageBoundMsOf(parts, now),
     silenceMs: silenceMsOf(role, now),
     lagEntries: role.commitIndex - applied.index,
     lagBytes: bytesToApply(role, applied.index),
@@ -138,31 +152,48 @@ export function describeReplica(
     configuration: role.kind === "voter" ? role.status.configuration : membership.configuration,
     configurationIndex: role.kind === "voter" ? role.status.configurationIndex : applied.index,
     lineage: membership.readableLineage,
+    unknownMembers: membership.members
+      .filter(({ region }) => region === UNKNOWN_REGION)
+      .map(({ datacenter }) => datacenter),
     primaryRegion: membership.primaryRegion,
     firstIndex: log.firstIndex,
     logBytes: log.sizeBytes,
-    catchUp: catchUpOf(view),
-    rpoExposure: role.kind === "voter" ? view.rpo.exposures(role.commitIndex, now) : [],
+    catchUp: catchUpOf(parts),
+    rpoExposure:
+      role.kind === "voter"
+        ? parts.rpo
+            .exposures(role.commitIndex, now)
+            .filter(({ region }) => membership.members.some((member) => member.region === region))
+        : [],
     isRecovering:
-      role.kind === "voter" ? role.status.isRecovering : isVoter(membership.configuration, view.placement.datacenter),
+      role.kind === "voter" ? role.status.isRecovering : isVoter(membership.configuration, placement.datacenter),
+    stateDigest: parts.applier.stateDigest,
+    diverged: parts.alarm.divergence,
+    history: ports.histories?.status ?? null,
+    lease: parts.epochs.leaseStatus(now),
+    isDiskFull: parts.disk.isFull,
+    openOperations: parts.router.openCount,
+    adversaryBoundMs: parts.adversary.boundMs,
   };
 }
 
 /** A replica that is behind has not received the commit time of the next entry. That is no earlier than the last one's. */
-function ageBoundMsOf({ role, applied, completeAsOfMs, now }: ReplicaView): number | null {
-  return applied.index < role.commitIndex && completeAsOfMs !== null ? Math.max(0, now - completeAsOfMs) : null;
+function ageBoundMsOf({ roles, applier, visible: { completeAsOfMs } }: StatusSources, now: InstantMs): number | null {
+  return applier.position.index < roles.role.commitIndex && completeAsOfMs !== null
+    ? Math.max(0, now - completeAsOfMs)
+    : null;
 }
 
-function silenceMsOf(role: ReplicaView["role"], now: InstantMs): number | null {
+function silenceMsOf(role: VoterRole | LearnerRole, now: InstantMs): number | null {
   const asOfMs = role.asOfMs(now);
   return Number.isNaN(asOfMs) ? null : Math.max(0, now - asOfMs);
 }
 
-function catchUpOf({ snapshot, role, applied }: ReplicaView): CatchUpStatus | null {
+function catchUpOf({ catchUp: { snapshotProgress: snapshot }, roles, applier }: StatusSources): CatchUpStatus | null {
   if (snapshot !== null) {
     return { kind: "snapshot", rows: snapshot.rows, rowsTotal: snapshot.rowsTotal };
   }
-  const behindEntries = role.commitIndex - applied.index;
+  const behindEntries = roles.role.commitIndex - applier.position.index;
   return behindEntries > CATCH_UP_SHOWN_ENTRIES_MIN ? { kind: "log", behindEntries } : null;
 }
 
@@ -178,6 +209,12 @@ function bytesToApply(role: VoterRole | LearnerRole, appliedIndex: LogIndex): nu
  * The readiness that a node reports to a client's ping. A replica with state serves eventual reads even without a
  * leader.
  */
-export function isReadyForClients({ leader, appliedIndex }: ReplicaStatus): boolean {
-  return leader !== null || appliedIndex > 0;
+export function isReadyForClients({ leader, appliedIndex, diverged }: ReplicaStatus): boolean {
+  return diverged === null && (leader !== null || appliedIndex > 0);
+}
+
+/** The history that a client should stay with; empty if this node has stopped, or may still give up an empty provisional cluster. */
+export function historyForClients({ history, diverged }: ReplicaStatus): string {
+  const isLasting = history !== null && (history.unconfirmed.length === 0 || history.lastCommitAtMs > 0);
+  return isLasting && diverged === null ? history.id : "";
 }

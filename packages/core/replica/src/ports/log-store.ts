@@ -43,9 +43,12 @@ export interface LogStore extends LogReader {
   compact(through: LogIndex): Promise<void>;
   /**
    * Drops every entry: the log is empty and continues after `base`. Hard state and lineage change in the same atomic
-   * write. Must not be called while an append is in flight.
+   * write. Must not be called while an append is in flight. With `leavesHistory`, the term and the vote may be taken back.
    */
-  reset(base: LogBase, change: { readonly hardState?: HardState; readonly lineage?: LineageRecord }): Promise<void>;
+  reset(
+    base: LogBase,
+    change: { readonly hardState?: HardState; readonly lineage?: LineageRecord; readonly leavesHistory?: true },
+  ): Promise<void>;
   entryAt(index: LogIndex): Entry | undefined;
   close(): Promise<void>;
 }

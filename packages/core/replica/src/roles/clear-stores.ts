@@ -1,4 +1,4 @@
-// Empties the stores of a replica whose history a forced failover has discarded.
+// Empties the stores of a replica whose entries a forced failover has discarded, or that leaves a provisional cluster.
 import { createEpoch, createLogIndex, createTerm, createWallMs } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 import { hardStateAt } from "../log/hard-state.ts";
@@ -41,4 +41,13 @@ async function emptyState(state: StateStore): Promise<void> {
       await state.capacity.untilDemandFits();
     }
   }
+}
+
+/** Makes the disk of a cluster without writes a new one. After a crash between the two steps, the log rebuilds the state. */
+export async function eraseStores({ log, state }: Parameters<typeof clearStores>[0]): Promise<void> {
+  await emptyState(state);
+  await log.reset(LOG_BEGINNING, {
+    hardState: { term: LOG_BEGINNING.term, vote: null, commitIndex: LOG_BEGINNING.index },
+    leavesHistory: true,
+  });
 }

@@ -94,6 +94,8 @@ export interface EpochBeginning {
   readonly epoch: Epoch;
   readonly voters: readonly DatacenterId[];
   readonly learners: readonly DatacenterId[];
+  /** The identity of the cluster, for an empty log: a no-op at index 1 must record it. */
+  readonly origin: Uint8Array | undefined;
 }
 
 /**
@@ -102,22 +104,27 @@ export interface EpochBeginning {
  */
 export async function beginEpoch(
   { log, writes }: RoleChangeStores,
-  { epoch, voters, learners }: EpochBeginning,
-): Promise<{ readonly hardState: HardState; readonly startIndex: LogIndex }> {
+  { epoch, voters, learners, origin }: EpochBeginning,
+): Promise<{ readonly hardState: HardState }> {
   const last = log.entryAt(log.lastIndex) ?? log.base;
   const term = createTerm(last.term + 1);
-  const entry: Entry = createEntry({
-    epoch,
-    term,
-    index: createLogIndex(log.lastIndex + 1),
-    kind: "configuration",
-    leaderTimeMs: last.leaderTimeMs,
-    payload: encodeConfiguration({ voters, outgoing: [], learners }),
-  });
+  const contents = [
+    ...(log.lastIndex === 0 && origin !== undefined ? [{ kind: "noop", payload: origin } as const] : []),
+    { kind: "configuration", payload: encodeConfiguration({ voters, outgoing: [], learners }) } as const,
+  ];
+  const entries = contents.map((content, i) =>
+    createEntry({
+      ...content,
+      epoch,
+      term,
+      index: createLogIndex(log.lastIndex + 1 + i),
+      leaderTimeMs: last.leaderTimeMs,
+    }),
+  );
   const hardState: HardState = { term, vote: null, commitIndex: log.lastIndex };
   const promised = promisedAfter(log, epoch);
-  await writes.append(() => ({ hardState, entries: [entry], lineage: { epoch, promised, resetting: false } }));
-  return { hardState, startIndex: entry.index };
+  await writes.append(() => ({ hardState, entries, lineage: { epoch, promised, resetting: false } }));
+  return { hardState };
 }
 
 /** Resets the log to the base of a snapshot that the state store has installed. */

@@ -2,18 +2,22 @@
 //
 // A change is first requested: the role stops accepting input and its writes drain. The change then runs with exclusive
 // access to log and state, and the replica resumes in its new role.
+
 import { createLogIndex, type DatacenterId, type Epoch, type InstantMs, type Prng } from "@kvorum/base";
 import {
   type Configuration,
   type HardState,
   isVoter,
   type LogBase,
+  membersOf,
   type RaftOptions,
   type RaftTiming,
 } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
 import type { PendingRequests } from "../cluster/pending-requests.ts";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
+import type { OtherHistory } from "../history/history.ts";
+import type { HistoryGate } from "../history/history-gate.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import { configurationsIn } from "../log/configurations.ts";
 import { hardStateOfVoter } from "../log/hard-state.ts";
@@ -27,6 +31,7 @@ import type { Lineage, PeerTransport } from "../ports/peer-transport.ts";
 import type { StateInstall, StateStore } from "../ports/state-store.ts";
 import type { SourceFollowerOptions } from "../pulling/source-follower.ts";
 import type { SourceRanking } from "../pulling/source-ranking.ts";
+import { eraseStores } from "./clear-stores.ts";
 import { LearnerRole } from "./learner-role.ts";
 import { beginEpoch, type FormerPosition, prepareLearner, rejoin, startLogAfter } from "./role-change.ts";
 import { VoterRole } from "./voter-role.ts";
@@ -40,6 +45,8 @@ export type RoleChange =
   | { readonly kind: "rejoin"; readonly lineage: Lineage }
   /** This learner begins an epoch that it has claimed. */
   | { readonly kind: "begin"; readonly epoch: Epoch; readonly voters: readonly DatacenterId[] }
+  /** This replica leaves a provisional cluster without writes, to join the history that already existed. */
+  | { readonly kind: "abandon"; readonly existing: OtherHistory }
   /** A snapshot was received. */
   | { readonly kind: "install"; readonly base: LogBase; readonly install: StateInstall };
 
@@ -48,6 +55,7 @@ export interface RolesOptions {
   readonly membership: Membership;
   readonly timing: RaftTiming;
   readonly reads: RaftOptions["reads"];
+  readonly histories: Pick<HistoryGate, "firstPayload" | "joinedPayload"> | undefined;
   readonly clock: Clock;
   readonly random: Prng;
   readonly log: LogStore;
@@ -69,6 +77,8 @@ export interface RolesOptions {
   readonly onWanted: (change: RoleChange) => void;
   /** This replica is about to join a later epoch. */
   readonly onEpochEnding: () => void;
+  /** The stores were emptied, to join this history. */
+  readonly onAbandoned: (existing: OtherHistory) => void;
   /** The state is about to be replaced: open handles on it must be closed. */
   readonly onStateLeaving: () => void;
   /** The state was replaced: reload it before anything is applied or read. */
@@ -154,6 +164,9 @@ export class Roles {
       case "begin":
         await this.#begin(change);
         return;
+      case "abandon":
+        await this.#abandon(change.existing);
+        return;
       case "install":
         await this.#install(change);
         return;
@@ -169,6 +182,16 @@ export class Roles {
     if (stateGivenUp) {
       onStateReplaced();
     }
+    this.#role = this.#createLearner();
+  }
+
+  async #abandon(existing: OtherHistory): Promise<void> {
+    const { onEpochEnding, onStateLeaving, onStateReplaced, onAbandoned } = this.#options;
+    onEpochEnding();
+    onStateLeaving();
+    await eraseStores(this.#options);
+    onStateReplaced();
+    onAbandoned(existing);
     this.#role = this.#createLearner();
   }
 
@@ -188,10 +211,16 @@ export class Roles {
   }
 
   async #begin({ epoch, voters }: Extract<RoleChange, { kind: "begin" }>): Promise<void> {
-    const { self, membership, clock, onEpochEnding } = this.#options;
+    const { self, membership, log, clock, appliedIndex, onEpochEnding } = this.#options;
     onEpochEnding();
-    const others = membership.members.map((member) => member.datacenter).filter((member) => !voters.includes(member));
-    const { hardState } = await beginEpoch(this.#options, { epoch, voters, learners: others });
+    const latest = configurationsIn(log, appliedIndex()).at(-1) ?? membership.configuration;
+    const others = membersOf(latest).filter((member) => !voters.includes(member));
+    const { hardState } = await beginEpoch(this.#options, {
+      epoch,
+      voters,
+      learners: others,
+      origin: this.#options.histories?.joinedPayload,
+    });
     const role = this.#createVoter(hardState);
     // This epoch has no leader yet, so skip the election timeout.
     role.step({ kind: "timeout_now", from: self, to: self, term: hardState.term }, clock.now());
@@ -231,6 +260,7 @@ export class Roles {
     return new VoterRole({
       ...this.#options,
       id: self,
+      firstPayload: this.#options.histories?.firstPayload,
       configuration: membership.knowsItsEpoch ? membership.configuration : this.#voteless(),
       epoch: log.lineage.epoch,
       hardState,
@@ -248,7 +278,7 @@ export class Roles {
    */
   #voteless(): Configuration {
     const { self, membership } = this.#options;
-    const others = membership.members.map((member) => member.datacenter).filter((member) => member !== self);
+    const others = membership.peers.map((member) => member.datacenter).filter((member) => member !== self);
     return { voters: others.slice(0, 1), outgoing: [], learners: [self, ...others.slice(1)] };
   }
 

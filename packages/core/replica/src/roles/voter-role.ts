@@ -46,6 +46,7 @@ export interface VoterRoleOptions {
   readonly hardState: HardState;
   readonly timing: RaftTiming;
   readonly reads: RaftOptions["reads"];
+  readonly firstPayload: RaftOptions["firstPayload"];
   readonly log: LogStore;
   readonly writes: SerialLog;
   readonly transport: PeerTransport;
@@ -97,6 +98,7 @@ export class VoterRole implements CommittedLog {
       configuration: options.configuration,
       timing: options.timing,
       reads: options.reads,
+      firstPayload: options.firstPayload,
       epoch: options.epoch,
       hardState: options.hardState,
       log: options.log,

@@ -44,7 +44,7 @@ export async function repairState(options: StateRepairOptions): Promise<void> {
     "data_corrupt",
     `the state and its checkpoint are lost or corrupt, and the log starts only after entry ${log.base.index}` +
       (isAlone ? "" : `; no peer provided its state within ${STATE_REPAIR_WAIT_MS_MAX} ms`),
-    { remedy: isAlone ? "restore a backup" : "start it again when a peer is up, or wipe this datacenter" },
+    { remedy: isAlone ? "restore a backup" : "keep its directory, and start it again when a peer is up" },
   );
 }
 

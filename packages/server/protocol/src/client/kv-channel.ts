@@ -5,7 +5,7 @@ import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import type { KvConnectionOptions } from "../connections.ts";
 import { TIMER_LATE_MS_MAX } from "../limits.ts";
-import { AUTHORIZATION_KEY, CLIENT_REGION_KEY } from "../metadata-keys.ts";
+import { AUTHORIZATION_KEY, CLIENT_HISTORY_KEY, CLIENT_REGION_KEY } from "../metadata-keys.ts";
 import { OpenCalls } from "../open-calls.ts";
 import { callError, closedError, STATUS } from "./call-error.ts";
 import { type ClientAccess, secureContextOf } from "./client-access.ts";
@@ -31,14 +31,18 @@ export class KvChannel {
   }
 
   /** @throws KvorumError closed */
-  call(method: "Session" | "Discover" | "Ping", { onMessage, onEnd }: CallEvents): Call {
+  call(method: "Session" | "Discover" | "Ping", { onMessage, onEnd }: CallEvents, history?: string): Call {
     if (this.#calls.closed) {
       throw closedError(`${method.toLowerCase()} at ${this.address}`);
     }
     if (!this.#connection?.acceptsCalls) {
       this.#connection = new Http2Connection(this.address, this.#secureContext);
     }
-    const headers = { ":path": `/kvorum.v1.Kv/${method}`, ...this.#metadata };
+    const headers = {
+      ":path": `/kvorum.v1.Kv/${method}`,
+      ...this.#metadata,
+      ...(history && { [CLIENT_HISTORY_KEY]: history }),
+    };
     const call = this.#connection.call(headers, {
       onMessage,
       onEnd: (failure) => {

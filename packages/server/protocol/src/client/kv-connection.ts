@@ -24,7 +24,7 @@ export function connectKv(options: KvConnectionOptions, access: ClientAccess = {
   const channel = new KvChannel(options, access);
   return {
     address: options.address,
-    openSession: (events) => openSessionStream(channel, events),
+    openSession: (events, history) => openSessionStream(channel, events, history),
     discover: async (timeoutMs) =>
       decodeDiscoverResponse(new MessageFields(await channel.request("Discover", timeoutMs))),
     ping: async (timeoutMs) => {
@@ -45,6 +45,7 @@ function decodeDiscoverResponse(fields: MessageFields): ClusterView {
     leader: parseLeader(fields.string(3)),
     datacenters: fields.messages(4).map(decodeDatacenterInfo),
     answeredBy: parseDatacenterId(fields.string(5)),
+    history: fields.string(6),
   };
 }
 
@@ -62,6 +63,7 @@ function decodePingResponse(fields: MessageFields): Omit<Pong, "rttMs"> {
   return {
     datacenter: parseDatacenterId(fields.string(1)),
     ready: fields.bool(2),
+    history: fields.string(4),
     leader: parseLeader(fields.string(3)),
   };
 }
@@ -71,7 +73,7 @@ function parseLeader(name: string): Pong["leader"] {
 }
 
 /** The client end of one Session stream: packs operations into frames and dispatches outcomes. */
-function openSessionStream(channel: KvChannel, events: SessionEvents): SessionStream {
+function openSessionStream(channel: KvChannel, events: SessionEvents, history: string | undefined): SessionStream {
   let ended = false;
   const end = (error: Error | null): void => {
     if (!ended) {
@@ -79,18 +81,22 @@ function openSessionStream(channel: KvChannel, events: SessionEvents): SessionSt
       events.onEnd(error);
     }
   };
-  const call = channel.call("Session", {
-    onMessage: (message) => {
-      const decoded = decode(message);
-      if (decoded instanceof KvorumError) {
-        end(decoded);
-        call.cancel();
-      } else {
-        events.onOutcomes(decoded);
-      }
+  const call = channel.call(
+    "Session",
+    {
+      onMessage: (message) => {
+        const decoded = decode(message);
+        if (decoded instanceof KvorumError) {
+          end(decoded);
+          call.cancel();
+        } else {
+          events.onOutcomes(decoded);
+        }
+      },
+      onEnd: (failure) => end(failure === null ? null : callError(failure, `session at ${channel.address}`)),
     },
-    onEnd: (failure) => end(failure === null ? null : callError(failure, `session at ${channel.address}`)),
-  });
+    history,
+  );
   return {
     send: (operations) => {
       for (const frame of ended ? [] : packSessionFrames(operations, SESSION_FRAME_BYTES)) {

@@ -55,8 +55,10 @@ import type { LogPage as _kvorum_v1_LogPage, LogPage__Output as _kvorum_v1_LogPa
 import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from './kvorum/v1/MeasureLinksRequest.ts';
 import type { MeasureLinksResponse as _kvorum_v1_MeasureLinksResponse, MeasureLinksResponse__Output as _kvorum_v1_MeasureLinksResponse__Output } from './kvorum/v1/MeasureLinksResponse.ts';
 import type { NodeEvent as _kvorum_v1_NodeEvent, NodeEvent__Output as _kvorum_v1_NodeEvent__Output } from './kvorum/v1/NodeEvent.ts';
+import type { NodeHistory as _kvorum_v1_NodeHistory, NodeHistory__Output as _kvorum_v1_NodeHistory__Output } from './kvorum/v1/NodeHistory.ts';
 import type { NodeRuntime as _kvorum_v1_NodeRuntime, NodeRuntime__Output as _kvorum_v1_NodeRuntime__Output } from './kvorum/v1/NodeRuntime.ts';
 import type { NodeStatus as _kvorum_v1_NodeStatus, NodeStatus__Output as _kvorum_v1_NodeStatus__Output } from './kvorum/v1/NodeStatus.ts';
+import type { OtherHistory as _kvorum_v1_OtherHistory, OtherHistory__Output as _kvorum_v1_OtherHistory__Output } from './kvorum/v1/OtherHistory.ts';
 import type { PauseRequest as _kvorum_v1_PauseRequest, PauseRequest__Output as _kvorum_v1_PauseRequest__Output } from './kvorum/v1/PauseRequest.ts';
 import type { PauseResponse as _kvorum_v1_PauseResponse, PauseResponse__Output as _kvorum_v1_PauseResponse__Output } from './kvorum/v1/PauseResponse.ts';
 import type { PendingMessage as _kvorum_v1_PendingMessage, PendingMessage__Output as _kvorum_v1_PendingMessage__Output } from './kvorum/v1/PendingMessage.ts';
@@ -147,8 +149,10 @@ export interface ProtoGrpcType {
       MeasureLinksRequest: MessageTypeDefinition<_kvorum_v1_MeasureLinksRequest, _kvorum_v1_MeasureLinksRequest__Output>
       MeasureLinksResponse: MessageTypeDefinition<_kvorum_v1_MeasureLinksResponse, _kvorum_v1_MeasureLinksResponse__Output>
       NodeEvent: MessageTypeDefinition<_kvorum_v1_NodeEvent, _kvorum_v1_NodeEvent__Output>
+      NodeHistory: MessageTypeDefinition<_kvorum_v1_NodeHistory, _kvorum_v1_NodeHistory__Output>
       NodeRuntime: MessageTypeDefinition<_kvorum_v1_NodeRuntime, _kvorum_v1_NodeRuntime__Output>
       NodeStatus: MessageTypeDefinition<_kvorum_v1_NodeStatus, _kvorum_v1_NodeStatus__Output>
+      OtherHistory: MessageTypeDefinition<_kvorum_v1_OtherHistory, _kvorum_v1_OtherHistory__Output>
       PauseRequest: MessageTypeDefinition<_kvorum_v1_PauseRequest, _kvorum_v1_PauseRequest__Output>
       PauseResponse: MessageTypeDefinition<_kvorum_v1_PauseResponse, _kvorum_v1_PauseResponse__Output>
       PendingMessage: MessageTypeDefinition<_kvorum_v1_PendingMessage, _kvorum_v1_PendingMessage__Output>

@@ -1,6 +1,7 @@
 // One datacenter's data directory: its owner, its lock, and whether unflushed data can be trusted.
 //
 //   identity.json   the owning cluster and datacenter, written once, before anything else
+//   history         the id of the data's history, and whether the cluster is provisional (history-file.ts)
 //   lock            the process that has it open (directory-lock.ts)
 //   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts), and newest-N (open-log.ts)
 //   state.json …    the state and its checkpoint (state-directories.ts)
@@ -117,6 +118,7 @@ async function checkNoFileMissing(directory: string, logDirectory: string): Prom
 
 function missing(directory: string, found: string): KvorumError {
   return new KvorumError("data_corrupt", `${directory} has a state, but ${found}; it was left unchanged`, {
-    remedy: "put the missing files back; otherwise wipe this datacenter, or restore a backup",
+    remedy:
+      "put the missing files back; otherwise keep the directory, and run kvorum doctor to learn whether another copy is healthy; if none is, restore a backup",
   });
 }

@@ -4,11 +4,11 @@ import { dirname } from "node:path";
 import { syncDirectory } from "@kvorum/runtime/platform";
 
 /** Atomically creates or replaces a small file: a crash leaves either the old or the new contents. */
-export async function replaceFile(path: string, text: string): Promise<void> {
+export async function replaceFile(path: string, contents: string | Uint8Array): Promise<void> {
   const unfinished = `${path}.new`;
   const file = await open(unfinished, "w");
   try {
-    await file.writeFile(text);
+    await file.writeFile(contents);
     await file.sync();
   } finally {
     await file.close();

@@ -95,7 +95,10 @@ function checkNewestFile(filesDirectory: string, groupNumber: number): void {
     throw new KvorumError(
       "data_corrupt",
       `the newest log file of ${filesDirectory}, number ${recorded}, is missing or empty; the directory was left unchanged`,
-      { remedy: "put the file back; otherwise wipe this datacenter, or restore a backup" },
+      {
+        remedy:
+          "put the file back; otherwise keep the directory, and run kvorum doctor to learn whether another copy is healthy; if none is, restore a backup",
+      },
     );
   }
 }

@@ -102,6 +102,8 @@ export class MemoryDisk {
   #state = new StateFile();
   #branches = new BranchFile();
   #session: DiskSession | undefined;
+  /** The history record. Saving it takes no time. */
+  history: Uint8Array | null = null;
 
   constructor(options: MemoryDiskOptions) {
     this.#random = options.random;
@@ -139,6 +141,7 @@ export class MemoryDisk {
     this.#log = new LogFile();
     this.#state = new StateFile();
     this.#branches = new BranchFile();
+    this.history = null;
   }
 
   /** Flips a bit of this log entry on disk: reading it throws `data_corrupt` until it is replaced or dropped. */

@@ -22,10 +22,17 @@ export function openMemoryStores(disk: MemoryDisk, clock?: Clock): Stores {
   const log = new MemoryLogStore(disk.log, session, capacity);
   const state = new MemoryStateStore(disk.state, session, capacity);
   const branches = new MemoryBranchStore(disk.branches, session);
+  const history = {
+    saved: disk.history,
+    save: async (record: Uint8Array): Promise<void> => {
+      session.assertAlive();
+      disk.history = record;
+    },
+  };
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     closing ??= Promise.all([log.close(), state.close(), branches.close()]).then(session.end);
     return closing;
   };
-  return { log, state, branches, close, [Symbol.asyncDispose]: close };
+  return { log, state, branches, history, close, [Symbol.asyncDispose]: close };
 }

@@ -3,13 +3,21 @@ import type { Metadata } from "@grpc/grpc-js";
 import { findBearer } from "@kvorum/access";
 import { parseRegion, type Region } from "@kvorum/base";
 import { findTraceContext, type TraceContext } from "@kvorum/kv";
-import { AUTHORIZATION_KEY, CLIENT_REGION_KEY, CLUSTER_KEY, DATACENTER_KEY } from "@kvorum/protocol";
+import {
+  AUTHORIZATION_KEY,
+  CLIENT_HISTORY_KEY,
+  CLIENT_REGION_KEY,
+  CLUSTER_KEY,
+  DATACENTER_KEY,
+} from "@kvorum/protocol";
 import type { ClientLink, ClientMessage, EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 
 export interface Caller {
   readonly region: Region;
   readonly link: ClientLink;
   readonly token: string | undefined;
+  /** The history that the client has used. */
+  readonly history?: string | undefined;
   /** The call's trace. Each operation of a session has its own. */
   readonly trace?: TraceContext | undefined;
 }
@@ -27,12 +35,13 @@ export function callerFrom(
 ): Caller {
   const token = tokenFrom(metadata);
   const trace = findTraceContext(metadata.get("traceparent")[0]?.toString());
+  const history = metadata.get(CLIENT_HISTORY_KEY)[0]?.toString();
   const [text] = metadata.get(CLIENT_REGION_KEY);
   if (text === undefined) {
-    return { region: here.region, link: BESIDE, token, trace };
+    return { region: here.region, link: BESIDE, token, history, trace };
   }
   const region = parseRegion(text.toString());
-  return { region, link: here.emulatedWan.openClientLink(region), token, trace };
+  return { region, link: here.emulatedWan.openClientLink(region), token, history, trace };
 }
 
 export function tokenFrom(metadata: Metadata): string | undefined {

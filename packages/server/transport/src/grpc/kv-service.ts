@@ -75,7 +75,8 @@ export function createKvService(options: KvServiceOptions): KvServiceHandlers {
     }),
     Ping: unary(async (_request, call) => {
       await roundTripTo(callerOf(call.metadata));
-      return { datacenter: identity.datacenter, ready: services.isReady(), leader: services.discover().leader ?? "" };
+      const { leader, history = "" } = services.discover();
+      return { datacenter: identity.datacenter, ready: services.isReady(), leader: leader ?? "", history };
     }),
   };
 }

@@ -9,7 +9,7 @@ import { encodeSharedUse, type SharedUse } from "../emulated-wan/shared-use.ts";
 import { LANE_QUEUE_BYTES_MAX, LANE_SOCKET_BYTES, PEER_FRAME_BYTES } from "../limits.ts";
 import { PeerFrameWriter } from "../peer-codec/peer-frame.ts";
 import { isNote } from "../peer-codec/trace-note.ts";
-import { encodeHistory } from "./peer-history.ts";
+import { historyToFrame } from "./peer-history.ts";
 
 /** The subset of a gRPC stream's writable side that a lane uses. */
 export interface FrameStream {
@@ -114,7 +114,7 @@ export class LaneSender {
       const history = this.#options.history?.() ?? null;
       const isTold = history === null || history === this.#toldHistory;
       this.#toldHistory = history;
-      stream.write(isTold ? frame : { ...frame, history: encodeHistory(history) }, () => {
+      stream.write(isTold ? frame : { ...frame, history: historyToFrame(history) }, () => {
         if (this.#stream === stream) {
           this.#socketBytes -= packed.length;
           this.#flush();

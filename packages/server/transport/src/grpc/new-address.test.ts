@@ -55,6 +55,7 @@ test("new address: a peer that dials in is redialed promptly if the pending dial
     nowMs: () => createInstantMs(0),
     history: () => null,
     access: () => ({}),
+    onRefused: () => undefined,
     onUnreached: () => {},
     onDrop: () => expect.unreachable(),
     openReceiver: () => ({ receive: () => expect.unreachable() }),

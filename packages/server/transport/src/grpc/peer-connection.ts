@@ -4,7 +4,7 @@
 // gRPC's keepalive is off: its ping waits behind the data on a thin link, and would close a connection that is delivering. This
 // class probes only a connection that delivers nothing.
 import { type ClientDuplexStream, Metadata, status } from "@grpc/grpc-js";
-import { assert, type DatacenterId, type InstantMs } from "@kvorum/base";
+import { assert, type DatacenterId, type InstantMs, type KvorumError } from "@kvorum/base";
 import {
   CLUSTER_KEY,
   DATACENTER_KEY,
@@ -47,6 +47,8 @@ export interface PeerConnectionOptions {
   readonly access: () => DialOptions;
   /** Called when the peer does not accept a stream, if the reason has changed. */
   readonly onUnreached: (reason: string) => void;
+  /** Called with the error of every dial that fails. */
+  readonly onRefused: (error: KvorumError) => void;
   readonly nowMs: () => InstantMs;
   /** Called for each message dropped because the queue is full. */
   readonly onDrop: () => void;
@@ -197,7 +199,9 @@ export class PeerConnection {
     });
     call.on("error", (error) => {
       if (this.#isCurrent(link) && !link.answered) {
-        this.#tell(errorFromStatus(error, `dial ${this.#options.address}`).message);
+        const refusal = errorFromStatus(error, `dial ${this.#options.address}`);
+        this.#tell(refusal.message);
+        this.#options.onRefused(refusal);
       }
       this.#lose(link);
     });

@@ -1,32 +1,68 @@
-// Tells peers the history of this node's data (history-gate.ts of replica): in the first frame of a stream, and whenever it changes.
-// Bytes: f64 id · f64 start, 0: unknown · u8 is live. Release 0.2.0 sends and compares only the id, in a stream's metadata.
+// Tells peers the history of this node's data (history-gate.ts of replica): in a stream's metadata, in the first frame after each change,
+// and in the error with which a stream is refused.
+//
+// A frame starts with the fields of release 0.3.0: f64 number · f64 start, 0: unknown · u8 is live. The history record follows. Release
+// 0.2.0 sends and compares only the number, in the metadata.
 import type { Metadata } from "@grpc/grpc-js";
 import { ByteReader, ByteWriter } from "@kvorum/base";
-import type { History } from "@kvorum/replica";
+import {
+  createHistory,
+  decodeHistory,
+  encodeHistory,
+  type History,
+  historyNumberOf,
+  legacyHistoryId,
+} from "@kvorum/replica";
 
-const HISTORY_KEY = "kvorum-history";
+const NUMBER_KEY = "kvorum-history";
+const RECORD_KEY = "kvorum-history-record";
 const EMPTY = "empty";
+/** A node of release 0.3.0 would stop for a live history that it takes for a later one. */
+const NOT_LIVE = 0;
 
 export function advertiseHistory(metadata: Metadata, own: History | null): void {
-  metadata.set(HISTORY_KEY, String(own?.id ?? EMPTY));
+  metadata.set(NUMBER_KEY, own === null ? EMPTY : String(historyNumberOf(own.id)));
+  if (own !== null) {
+    metadata.set(RECORD_KEY, historyToText(own));
+  }
 }
 
-/** That of a caller, until a frame says more. Releases that send none were never restored. */
+/**
+ * The history of a caller, until a frame says more. Releases that send none were never restored.
+ * @throws KvorumError data_corrupt — malformed
+ */
 export function advertisedHistoryOf(metadata: Metadata): History | null {
-  const id = metadata.get(HISTORY_KEY)[0]?.toString() ?? "0";
-  return id === EMPTY ? null : { id: Number(id), startedAtMs: null, isLive: false };
+  const record = metadata.get(RECORD_KEY)[0]?.toString();
+  if (record !== undefined) {
+    return historyFromText(record);
+  }
+  const number = metadata.get(NUMBER_KEY)[0]?.toString() ?? "0";
+  return number === EMPTY ? null : createHistory(legacyHistoryId(null, Number(number)), "committed");
 }
 
-export function encodeHistory({ id, startedAtMs, isLive }: History): Uint8Array {
+export function historyToText(history: History): string {
+  return Buffer.from(encodeHistory(history)).toString("base64");
+}
+
+/** @throws KvorumError data_corrupt — malformed */
+export function historyFromText(text: string): History {
+  return decodeHistory(Buffer.from(text, "base64"));
+}
+
+export function historyToFrame(history: History): Uint8Array {
   const writer = new ByteWriter();
-  writer.float64(id);
-  writer.float64(startedAtMs ?? 0);
-  writer.uint8(isLive ? 1 : 0);
+  writer.float64(historyNumberOf(history.id));
+  writer.float64(history.startedAtMs);
+  writer.uint8(NOT_LIVE);
+  writer.raw(encodeHistory(history));
   return writer.take();
 }
 
 /** @throws KvorumError data_corrupt — malformed */
-export function decodeHistory(bytes: Uint8Array): History {
+export function historyFromFrame(bytes: Uint8Array): History {
   const reader = new ByteReader(bytes, { what: "history of a peer", code: "data_corrupt" });
-  return { id: reader.float64(), startedAtMs: reader.float64() || null, isLive: reader.uint8() === 1 };
+  const [number, startedAtMs] = [reader.float64(), reader.float64(), reader.uint8()];
+  return reader.remaining > 0
+    ? decodeHistory(reader.raw(reader.remaining))
+    : { ...createHistory(legacyHistoryId(startedAtMs, number), "committed"), startedAtMs };
 }

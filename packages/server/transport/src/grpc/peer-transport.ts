@@ -6,7 +6,6 @@ import { peerName, type ServerTls } from "@kvorum/access";
 import { assert, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { FRAME_PARTS_KEY, type PeerFrame, type PeerFrameInput } from "@kvorum/protocol";
 import {
-  describeHistory,
   type History,
   type HistoryGate,
   type MessageHandler,
@@ -26,14 +25,14 @@ import { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 import { byOwnClock, clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
 import { PeerConnection } from "./peer-connection.ts";
-import { advertisedHistoryOf, decodeHistory } from "./peer-history.ts";
+import { advertisedHistoryOf, historyFromFrame, historyFromText, historyToText } from "./peer-history.ts";
 import { advertiseVersion, negotiateVersion } from "./peer-version.ts";
 
 export type AcceptedLane = ServerDuplexStream<PeerFrame, PeerFrameInput>;
 
 /** Receives from the server the streams that peers open. */
 export interface PeerInbox {
-  /** @throws KvorumError data_mismatch — the caller is from another cluster, or is not a datacenter of this one */
+  /** @throws KvorumError data_mismatch — the caller is from another cluster or history, or is not a datacenter of this one */
   accept(caller: { readonly cluster: string; readonly datacenter: string }, lane: PeerLane, call: AcceptedLane): void;
   /** Ends the streams that peers opened; they may open new ones. */
   endAccepted(): void;
@@ -55,7 +54,7 @@ export interface GrpcPeerTransportOptions {
   /** Absent: plaintext. */
   readonly certificates?: ServerTls["certificates"] | undefined;
   /** Absent: every message is delivered. */
-  readonly histories?: Pick<HistoryGate, "own" | "admits">;
+  readonly histories?: Pick<HistoryGate, "own" | "admits" | "isOther" | "meetOther">;
   readonly onUnreached?: (peer: DatacenterId, reason: string) => void;
 }
 
@@ -66,8 +65,8 @@ interface Peer {
   readonly dialed: PeerConnection;
   /** The protocol version negotiated on the latest stream; undefined before the first. */
   version: number | undefined;
-  /** Its last frame was of another history. */
-  isRejected: boolean;
+  /** The id of the last other history that was logged for this name. */
+  otherHistory: string | null;
   readonly accepted: Map<PeerLane, { readonly call: AcceptedLane; readonly sender: LaneSender }>;
 }
 
@@ -130,9 +129,16 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
 
   accept(caller: { readonly cluster: string; readonly datacenter: string }, lane: PeerLane, call: AcceptedLane): void {
     const peer = this.#mustBePeer(caller);
+    const advertised = advertisedHistoryOf(call.metadata);
+    // A restore drill calls under the name of a production node, whose stream it must not replace.
+    if (this.#meetIfOther(peer, advertised)) {
+      throw this.#refusal(
+        `${this.#options.local} has history ${this.#history()?.id}, and its caller history ${advertised?.id}`,
+      );
+    }
     const before = peer.accepted.get(lane);
     const sender = new LaneSender({ nowMs: this.#options.nowMs, onDrop: this.#onDrop, history: this.#history });
-    const receiver = this.#openReceiver(peer, lane, call.metadata, advertisedHistoryOf(call.metadata));
+    const receiver = this.#openReceiver(peer, lane, call.metadata, advertised);
     const accepted = { call, sender };
     peer.accepted.set(lane, accepted);
     before?.call.end();
@@ -223,10 +229,15 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
         openReceiver,
         access: () => ({ tls: certificates?.current, peerName: peerName({ cluster, datacenter }) }),
         onUnreached: (reason) => onUnreached?.(datacenter, reason),
+        onRefused: ({ details: { history } }) => {
+          if (typeof history === "string") {
+            this.#unlessMalformed(() => this.#meetIfOther(peer, historyFromText(history)));
+          }
+        },
       }),
       accepted: new Map(),
       version: undefined,
-      isRejected: false,
+      otherHistory: null,
     };
     return peer;
   }
@@ -261,7 +272,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       emulatedWan: this.#options.emulatedWan,
       onFrame: (packed) => this.#deliver(peer, history, () => read(packed)),
       onHistory: (encoded) => {
-        history = this.#unlessMalformed(() => decodeHistory(encoded)) ?? history;
+        history = this.#unlessMalformed(() => historyFromFrame(encoded)) ?? history;
       },
       onSharedUse: (encoded) =>
         this.#unlessMalformed(() => this.#options.emulatedWan.addSharedUse(decodeSharedUse(encoded))),
@@ -272,23 +283,40 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
 
   /** Delivers nothing from a removed peer, or from another history. */
   #deliver(peer: Peer, history: History | null, read: () => readonly Parameters<MessageHandler>[1][]): void {
-    if (this.#closed || this.#peers.get(peer.id) !== peer) {
-      return;
-    }
-    const wasRejected = peer.isRejected;
-    peer.isRejected = this.#options.histories?.admits(peer.id, history) === false;
-    if (peer.isRejected && !wasRejected) {
-      const found = `${describeHistory(history)}, and this node of ${describeHistory(this.#history())}`;
-      this.#options.onUnreached?.(peer.id, `it has the data of ${found}: they are not from the same restore`);
-    }
-    if (peer.isRejected) {
+    if (this.#closed || this.#peers.get(peer.id) !== peer || this.#meetIfOther(peer, history)) {
       return;
     }
     const handler = this.#handler;
     assert(handler !== null, "onMessage is called before messages come in");
     for (const message of read()) {
-      handler(peer.id, message);
+      if (this.#options.histories?.admits(peer.id, history, message) !== false) {
+        handler(peer.id, message);
+      }
     }
+  }
+
+  /** @returns whether the peer has another history */
+  #meetIfOther(peer: Peer, history: History | null): boolean {
+    const { histories, emulatedWan, onUnreached } = this.#options;
+    if (history === null || !histories?.isOther(history)) {
+      return false;
+    }
+    // Opening a stream bypasses the emulated WAN, so an emulated partition is checked here.
+    if (!emulatedWan.isCut(peer.id)) {
+      histories.meetOther(peer.id, history);
+    }
+    if (peer.otherHistory !== history.id) {
+      peer.otherHistory = history.id;
+      const found = `a node of this name has history ${history.id}, and this node history ${this.#history()?.id}`;
+      onUnreached?.(peer.id, `${found}: they are not from the same restore or bootstrap, and ignore each other`);
+    }
+    return true;
+  }
+
+  /** The error tells this node's history, which a provisional cluster must learn even if none of its nodes is a peer here. */
+  #refusal(message: string): KvorumError {
+    const own = this.#history();
+    return new KvorumError("data_mismatch", message, { details: own === null ? {} : { history: historyToText(own) } });
   }
 
   #decode(peer: Peer, lane: PeerLane, packed: Uint8Array): readonly PeerMessage[] {
@@ -322,11 +350,12 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   #mustBePeer(caller: { readonly cluster: string; readonly datacenter: string }): Peer {
     const peer = [...this.#peers.values()].find(({ id }) => id === caller.datacenter);
     if (caller.cluster !== this.#options.cluster || peer === undefined || this.#closed) {
-      throw new KvorumError(
-        "data_mismatch",
+      const message =
         `a peer calls as ${caller.datacenter} of cluster ${caller.cluster}; this is ${this.#options.local} of ` +
-          `${this.#options.cluster}, whose peers are ${[...this.#peers.keys()].join(", ")}`,
-      );
+        `${this.#options.cluster}, whose peers are ${[...this.#peers.keys()].join(", ")}`;
+      throw caller.cluster === this.#options.cluster
+        ? this.#refusal(message)
+        : new KvorumError("data_mismatch", message);
     }
     return peer;
   }

@@ -101,8 +101,8 @@ export class Session {
       return;
     }
     this.#operationsInFlight += 1;
-    const { region, token } = this.#caller;
-    this.#gateway.submit(operation, { clientRegion: region, source: "sdk", token }, (outcome: Outcome) => {
+    const { region, token, history } = this.#caller;
+    this.#gateway.submit(operation, { clientRegion: region, source: "sdk", token, history }, (outcome: Outcome) => {
       this.#operationsInFlight -= 1;
       const isTooMuch = operation.kind === "read" && this.#outgoingBytes > UNREAD_BYTES_MAX;
       this.#complete({ requestId, outcome: isTooMuch ? TOO_MUCH_UNTAKEN : outcome }, arrivedAtMs);

@@ -1,6 +1,6 @@
 // One membership change made by a command.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import type { Configuration } from "@kvorum/raft";
+import { type Configuration, membersOf } from "@kvorum/raft";
 import { type DesiredConfiguration, nextConfigurationMove } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import { findNewest } from "../operator/find-leader.ts";
@@ -30,6 +30,27 @@ export async function changeConfiguration(
   const changed = withConfiguration(run.record, { ...wanted, outgoing: [] });
   await changed.site.saveMembership(changed);
   return changed;
+}
+
+/** Waits until every member that responds has the leader's member list, which a forced failover will count on. */
+export async function awaitMembersAgreed(run: ChangeRun): Promise<void> {
+  using connections = new ClusterConnections(run.record);
+  const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {
+    const behind = findOtherMemberLists(statuses);
+    return behind.length === 0
+      ? { kind: "done" }
+      : { kind: "wait", why: `${behind.join(", ")} have not yet applied the change of members` };
+  };
+  await reconcile(connections, next, run);
+}
+
+/** The members whose configuration names other datacenters than the newest one does. */
+export function findOtherMemberLists(statuses: readonly ClusterNodeStatus[]): readonly DatacenterId[] {
+  const members = membersOf(configurationFrom(statuses)).toSorted();
+  return statuses
+    .filter(({ datacenter, diverged }) => members.includes(datacenter) && diverged === null)
+    .filter(({ configuration }) => membersOf(configuration).toSorted().join() !== members.join())
+    .map(({ datacenter }) => datacenter);
 }
 
 /** @throws KvorumError unreachable — no node answers */

@@ -5,6 +5,7 @@ import { connectAdmin, type LogPosition, type NodeStatus, type OperatorConnectio
 import type { ControlRequest } from "@kvorum/replica";
 import type { ClusterClock } from "../cluster.ts";
 import { HOST_DIAL_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "../limits.ts";
+import { ofOneHistory } from "../operator/histories.ts";
 import type { Operator } from "../operator/operator.ts";
 import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { convertTimestamps } from "./convert-timestamps.ts";
@@ -91,9 +92,9 @@ export class ClusterConnections implements Operator, Disposable {
     return answers.flatMap(({ answer }) => answer ?? []);
   }
 
-  /** @throws KvorumError unreachable — no node answers */
+  /** @throws KvorumError unreachable — no node answers; data_mismatch — they have several histories */
   async mustGetStatuses(): Promise<readonly NodeStatus[]> {
-    const statuses = await this.statuses();
+    const statuses = ofOneHistory(await this.statuses());
     if (statuses.length === 0) {
       throw new KvorumError("unreachable", `none of the ${this.#connections.size} datacenters answers`);
     }

@@ -1,11 +1,8 @@
 // Removes a datacenter from a running cluster: first from the configuration, then from its peers' member lists.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
-import type { ClusterNodeStatus } from "../cluster.ts";
-import { type NextStep, reconcile } from "../operator/reconcile.ts";
 import { callNode, runningNodes } from "./call-nodes.ts";
-import { type ChangeRun, changeConfiguration, without } from "./change-run.ts";
-import { ClusterConnections } from "./cluster-connections.ts";
+import { awaitMembersAgreed, type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { mustFindDatacenter } from "./cluster-record.ts";
 import { withoutMember } from "./membership.ts";
 
@@ -30,24 +27,10 @@ export async function removeFromCluster(
   await stop?.();
   const shrunk = withoutMember(changed, datacenter);
   await shrunk.site.saveMembership(shrunk);
-  await awaitForgotten({ ...run, record: shrunk }, datacenter);
+  // A node does not forget a peer that is still in its configuration.
+  await awaitMembersAgreed({ ...run, record: shrunk });
   const others = await runningNodes(shrunk);
   await Promise.all(others.map((other) => callNode(shrunk, other, (admin) => admin.removeMember(datacenter))));
-}
-
-/** A distant node applies the change later, and does not forget a peer that is still in its configuration. */
-async function awaitForgotten(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
-  using connections = new ClusterConnections(run.record);
-  const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {
-    const behind = statuses.filter(({ configuration: { voters, outgoing, learners } }) =>
-      [...voters, ...outgoing, ...learners].includes(datacenter),
-    );
-    const names = behind.map((status) => status.datacenter).join(", ");
-    return behind.length === 0
-      ? { kind: "done" }
-      : { kind: "wait", why: `${names} have not yet applied the removal of ${datacenter} from the configuration` };
-  };
-  await reconcile(connections, next, run);
 }
 
 interface Removal {

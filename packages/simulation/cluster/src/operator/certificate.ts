@@ -27,7 +27,7 @@ export async function certify(
   { claimant, endedAtMs, ...ended }: CertificateInput,
 ): Promise<{ readonly lost: LostWrites; readonly voters: readonly DatacenterId[] }> {
   const { epoch, forkIndex } = ended;
-  await using found = await openAllLogs(operator, ended.voters, { epoch, forkIndex });
+  await using found = await openAllLogs(operator, ended.voters, { epoch, forkIndex }, claimant.history?.id);
   const { logs, voters } = found;
   if (logs.length === 0) {
     const silentMs = claimant.silenceMs ?? claimant.freshnessAgeMs ?? 0;
@@ -92,14 +92,15 @@ async function openAllLogs(
   operator: FailoverOperator,
   voters: readonly DatacenterId[],
   fork: Fork,
+  history?: string,
 ): Promise<VoterLogs & { readonly voters: readonly DatacenterId[] }> {
-  const found = await operator.openVoterLogs(voters, fork);
+  const found = await operator.openVoterLogs(voters, fork, history);
   const all = [...new Set([...voters, ...votersNamedAfter(found.logs, fork.forkIndex)])];
   if (all.length <= voters.length) {
     return { ...found, voters };
   }
   await found[Symbol.asyncDispose]();
-  return await openAllLogs(operator, all, fork);
+  return await openAllLogs(operator, all, fork, history);
 }
 
 function mustFindFork({ lineage }: ClusterNodeStatus, wanted: number | undefined): Fork {

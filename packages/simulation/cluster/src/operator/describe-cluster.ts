@@ -1,9 +1,11 @@
 // Builds the cluster status from the datacenters' responses.
+
 import { rpoExposureOf } from "@kvorum/measurements/rpo-exposure";
 import type { Configuration } from "@kvorum/raft";
 import type { Topology } from "@kvorum/wan";
 import type { ClusterStatus, DatacenterStatus } from "../cluster.ts";
 import { findLeader, findNewest, lagEntriesOf } from "./find-leader.ts";
+import { groupByHistory } from "./histories.ts";
 
 /** One datacenter's response, before comparison with the others. */
 export type DatacenterAnswer = Omit<DatacenterStatus, "learner" | "lagEntries">;
@@ -16,6 +18,10 @@ export function describeCluster(
   const nodes = answered.flatMap(({ node }) => (node === null ? [] : [node]));
   const newest = findNewest(nodes);
   const leader = findLeader(nodes);
+  // The indexes of another history say nothing about how far a node is behind.
+  const foreign = groupByHistory(nodes).flatMap((group) =>
+    leader === undefined || group.nodes.includes(leader) ? [] : group.nodes,
+  );
   const configuration = newest?.configuration ?? known.configuration;
   return {
     leader: leader?.datacenter ?? null,
@@ -23,10 +29,11 @@ export function describeCluster(
     epoch: newest?.epoch ?? 0,
     primaryRegion: newest?.primaryRegion ?? known.topology.primaryRegion,
     configuration,
-    rpoExposure: rpoExposureOf(nodes),
+    rpoExposure: rpoExposureOf(nodes.filter((node) => !foreign.includes(node))),
     datacenters: answered.map((answer) => ({
       ...answer,
-      lagEntries: answer.node === null ? null : lagEntriesOf(answer.node, leader),
+      lagEntries:
+        answer.node === null ? null : lagEntriesOf(answer.node, foreign.includes(answer.node) ? undefined : leader),
       learner: ![...configuration.voters, ...configuration.outgoing].includes(answer.datacenter),
     })),
   };

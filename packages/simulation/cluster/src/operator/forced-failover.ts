@@ -2,8 +2,10 @@
 // old region's lease expires. Acknowledged but unshipped writes are lost, and listed in the certificate.
 //
 // Nothing is discarded before the epoch has begun, and from then on the command reports what was lost instead of failing.
+
 import { createEpoch, createLogIndex, type DatacenterId, KvorumError, type Region, VOTERS_MAX } from "@kvorum/base";
 import type { LogPosition } from "@kvorum/protocol";
+import { membersOf } from "@kvorum/raft";
 import type { ClusterNodeStatus, Failover, Run } from "../cluster.ts";
 import {
   CUT_OFF_MS,
@@ -14,6 +16,7 @@ import {
 } from "../limits.ts";
 import { certify } from "./certificate.ts";
 import { findNewest } from "./find-leader.ts";
+import { ofOneHistory } from "./histories.ts";
 import type { FailoverOperator } from "./operator.ts";
 
 export interface ForcedFailoverRequest {
@@ -37,7 +40,10 @@ export async function forceFailover(
   const { toRegion, isPrimaryDown } = request;
   const endedAtMs = operator.wallNowMs();
   const statuses = await statusesOfLostPrimary(operator, request, run);
-  const candidates = claimCandidates(statuses, toRegion);
+  // A removed datacenter may still run, and still be in the operator's file.
+  const newest = findNewest(statuses);
+  const members = newest === undefined ? [] : membersOf(newest.configuration);
+  const candidates = claimCandidates(statuses, toRegion).filter(({ datacenter }) => members.includes(datacenter));
   const [claimant] = candidates;
   if (claimant === undefined) {
     throw new KvorumError(
@@ -49,14 +55,14 @@ export async function forceFailover(
   if (isPrimaryDown) {
     await fenceVoters(operator, { claimant, statuses }, run);
   }
-  const voters = votersFor(operator, candidates);
+  const voters = votersFor(operator, candidates, members);
   const begun = await beginEpoch(operator, { claimant, voters, isPrimaryDown }, run);
   // An epoch that has had no leader for that long has lost a voter meanwhile. The operator should learn it now.
   const isOverdue = begun.ended === undefined && operator.clock.nowMs() - claimedAtMs >= PROBE_TIMEOUT_MS;
   const hasWritten = !isOverdue && (await writeOnce(operator, claimant.datacenter, run.signal));
   const pauseMs = hasWritten ? operator.clock.nowMs() - claimedAtMs : null;
   run.onProgress("reading the disks of the old voters");
-  const before = findNewest(statuses) ?? claimant;
+  const before = newest ?? claimant;
   const ended = begun.ended ?? {
     epoch: createEpoch(claimant.epoch),
     voters: before.configuration.voters,
@@ -87,7 +93,7 @@ async function statusesOfLostPrimary(
   for (;;) {
     signal.throwIfAborted();
     const askedAtMs = clock.nowMs();
-    const statuses = await operator.statuses();
+    const statuses = ofOneHistory(await operator.statuses());
     if (statuses.length === 0) {
       throw new KvorumError("unreachable", `none of the ${operator.members.length} datacenters answers`);
     }
@@ -145,9 +151,12 @@ export function claimCandidates<Status extends Candidate>(
  * All members in the region, so that an absent one votes as soon as it returns. Only the candidates, if those with data would be no
  * majority: one without data may be a voter that lost its disk, and waits for all others.
  */
-function votersFor({ members }: FailoverOperator, candidates: readonly ClusterNodeStatus[]): readonly DatacenterId[] {
+function votersFor(
+  { members }: FailoverOperator,
+  candidates: readonly ClusterNodeStatus[],
+  known: readonly DatacenterId[],
+): readonly DatacenterId[] {
   const present = candidates.map(({ datacenter }) => datacenter);
-  const known = candidates.flatMap(({ configuration }) => [...configuration.voters, ...configuration.learners]);
   const siblings = members.filter(
     ({ region, datacenter }) => region === candidates[0]?.region && known.includes(datacenter),
   );

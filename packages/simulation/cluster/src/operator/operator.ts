@@ -29,7 +29,7 @@ export interface FailoverOperator extends Operator {
   /** @throws KvorumError — the node's error */
   readLog(datacenter: DatacenterId, fromIndex: number): Promise<Pick<NodeLogPage, "firstIndex" | "frames">>;
   /** Those that cannot be read are left out. */
-  openVoterLogs(voters: readonly DatacenterId[], fork: Fork): Promise<VoterLogs>;
+  openVoterLogs(voters: readonly DatacenterId[], fork: Fork, history?: string): Promise<VoterLogs>;
 }
 
 export interface VoterLogs extends AsyncDisposable {

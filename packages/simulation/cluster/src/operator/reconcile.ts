@@ -1,5 +1,6 @@
 // Reconciles a running cluster with the operator's goal: polls every node, takes the next step, and repeats. Steps may
 // be retried and the leader may change in between; stopping midway leaves a working cluster.
+
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ControlRequest, Move } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
@@ -9,6 +10,7 @@ import {
   MOVE_POLL_INTERVAL_MS_MAX,
   MOVE_TIMEOUT_MS,
 } from "../limits.ts";
+import { ofOneHistory } from "./histories.ts";
 import type { Operator } from "./operator.ts";
 
 /** The next step; includes the moves of @kvorum/replica. */
@@ -35,7 +37,7 @@ export async function reconcile(
   let progressAtMs = clock.nowMs();
   while (clock.nowMs() < giveUpAtMs) {
     signal.throwIfAborted();
-    const move = next(await operator.statuses());
+    const move = next(ofOneHistory(await operator.statuses()));
     switch (move.kind) {
       case "done":
         return;

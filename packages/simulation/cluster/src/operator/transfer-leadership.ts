@@ -1,7 +1,9 @@
 // Transfers leadership to another voter without data loss, retrying until it succeeds.
+
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import { findLeader, findNewest } from "./find-leader.ts";
+import { ofOneHistory } from "./histories.ts";
 import type { Operator } from "./operator.ts";
 import { type NextStep, reconcile } from "./reconcile.ts";
 
@@ -13,7 +15,7 @@ import { type NextStep, reconcile } from "./reconcile.ts";
  * @throws KvorumError unreachable, deadline_exceeded — as reconcile does
  */
 export async function transferLeadershipTo(operator: Operator, to: DatacenterId | null, run: Run): Promise<void> {
-  const statuses = await operator.statuses();
+  const statuses = ofOneHistory(await operator.statuses());
   const target = to ?? transferTargets(statuses);
   requireVoter(statuses, target);
   await reconcile(operator, (found) => nextTransfer(found, target), run);

@@ -14,7 +14,14 @@ import {
 } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { ClusterView } from "@kvorum/protocol";
-import { type ClientClock, type Reach, RemoteSubmitter, Router, TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
+import {
+  type ClientClock,
+  pinHistory,
+  type Reach,
+  RemoteSubmitter,
+  Router,
+  TIMEOUT_MS_DEFAULT,
+} from "@kvorum/sdk/remote";
 import { clockBehind, Gate } from "@kvorum/transport";
 import { settlingClock } from "./cluster-time.ts";
 import type { PollActivity } from "./poll-activity.ts";
@@ -71,7 +78,11 @@ export class SimClient extends RemoteSubmitter {
       bytesToHex(Uint8Array.from({ length: CLIENT_ID_BYTES }, () => random.integer(0, 0xff))),
     );
     const target = { seeds, addresses: new Map(), timeoutMs: TIMEOUT_MS_DEFAULT };
-    const router = Router.fromView({ ...target, clientId, clientRegion: region, connect, clock }, view, reachOf);
+    const router = Router.fromView(
+      { ...target, clientId, clientRegion: region, connect: pinHistory(connect, view.history), clock },
+      view,
+      reachOf,
+    );
     super({ clientId, router, clock, random: () => random.float() });
     this.#context = context;
     this.#wallOffsetMs = wallOffsetMs;

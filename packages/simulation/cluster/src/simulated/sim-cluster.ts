@@ -12,7 +12,7 @@ import {
 import type { Outcome } from "@kvorum/kv";
 import type { VerdictObserver } from "@kvorum/measurements";
 import type { Configuration } from "@kvorum/raft";
-import type { Replica, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
+import { historyForClients, type Replica, type ReplicaSettings, type ReplicaStatus } from "@kvorum/replica";
 import { Kv } from "@kvorum/sdk";
 import { datacentersOf, learnersOf, regionOf, type Topology, votersOf } from "@kvorum/wan";
 import {
@@ -211,6 +211,9 @@ export class SimCluster implements Cluster {
     const ordinal = (this.#clientsByName.get(options.name) ?? 0) + 1;
     this.#clientsByName.set(options.name, ordinal);
     const { statuses, datacenters, topology } = this;
+    // A client learns its history from a node that it can reach.
+    const reached = statuses.filter(({ datacenter }) => options.datacenters?.includes(datacenter) !== false);
+    const discovered = findNewest(reached);
     const status = findLeader(statuses) ??
       findNewest(statuses) ?? {
         datacenter: mustExist(datacenters[0], "a datacenter").id,
@@ -220,7 +223,7 @@ export class SimCluster implements Cluster {
       };
     const client: SimClient = new SimClient(options, {
       ...this.#clientContext,
-      view: viewOf(datacenters, status),
+      view: { ...viewOf(datacenters, status), history: discovered === undefined ? "" : historyForClients(discovered) },
       random: this.#random.stream(`client/${options.name}/${ordinal}`),
       onClose: () => this.#clients.delete(client),
     });

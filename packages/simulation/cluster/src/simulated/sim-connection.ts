@@ -3,7 +3,7 @@
 import { addMs, type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { ClusterView, KvConnection, Pong, SessionEvents, SessionStream } from "@kvorum/protocol";
-import { type Clock, isReadyForClients, type ReplicaStatus } from "@kvorum/replica";
+import { type Clock, historyForClients, isReadyForClients, type ReplicaStatus } from "@kvorum/replica";
 import { clockBehind, type Gate, HeldMessages, operationBytes, outcomeBytes } from "@kvorum/transport";
 import type { ClusterListener } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
@@ -48,6 +48,7 @@ interface Socket {
 interface Stream {
   readonly socket: Socket;
   readonly events: SessionEvents;
+  readonly history: string | undefined;
   /** Null until the first request arrives. */
   server: { readonly process: SimProcess; readonly gateway: HeldMessages; readonly end: () => void } | null;
 }
@@ -93,15 +94,22 @@ export class SimConnection implements KvConnection {
     const sentAtMs = clock.now();
     const status = await this.#requestStatus(timeoutMs);
     const { datacenter, leader } = status;
-    return { datacenter, leader, ready: isReadyForClients(status), rttMs: clock.now() - sentAtMs };
+    return {
+      datacenter,
+      leader,
+      ready: isReadyForClients(status),
+      history: historyForClients(status),
+      rttMs: clock.now() - sentAtMs,
+    };
   }
 
   async discover(timeoutMs: number): Promise<ClusterView> {
-    return viewOf(this.#context.datacenters, await this.#requestStatus(timeoutMs));
+    const status = await this.#requestStatus(timeoutMs);
+    return { ...viewOf(this.#context.datacenters, status), history: historyForClients(status) };
   }
 
-  openSession(events: SessionEvents): SessionStream {
-    const stream: Stream = { socket: this.#socket, events, server: null };
+  openSession(events: SessionEvents, history?: string): SessionStream {
+    const stream: Stream = { socket: this.#socket, events, history, server: null };
     this.#streams.add(stream);
     return {
       send: (requests) => {
@@ -178,7 +186,7 @@ export class SimConnection implements KvConnection {
         stream.events.onOutcomes([{ requestId, outcome }]);
       });
     };
-    const context = { clientRegion: this.#client.region, source: "sdk" } as const;
+    const context = { clientRegion: this.#client.region, source: "sdk", history: stream.history } as const;
     // The inner gate drops what a replica responds while it is being killed.
     const submit = (): void =>
       process.gate.enter(() =>

@@ -5,6 +5,7 @@ import {
   createLogIndex,
   type DatacenterId,
   KvorumError,
+  LOG_INDEX_MAX,
   mustExist,
   type Prng,
   parseDatacenterId,
@@ -60,7 +61,7 @@ export class SimDatacenter {
   readonly clock: DatacenterClock;
   /** Undefined: its CPU and disk are unlimited. */
   readonly machine: SimMachine | undefined;
-  readonly #options: SimDatacenterOptions;
+  #options: SimDatacenterOptions;
   readonly #disk: SimDisk;
   #process: SimProcess | null = null;
   #starts = 0;
@@ -271,6 +272,19 @@ export class SimDatacenter {
     this.#process?.gate.open();
   }
 
+  /** Changes the node's settings, from its next start on. */
+  configure({
+    mayBootstrap,
+    ...topology
+  }: Pick<Placement, "members" | "configuration"> & { readonly mayBootstrap: boolean }): void {
+    const { placement, settings } = this.#options;
+    this.#options = {
+      ...this.#options,
+      placement: { ...placement, ...topology },
+      settings: { ...settings, mayBootstrap },
+    };
+  }
+
   setLost(isLost: boolean): void {
     this.#isLost = isLost;
   }
@@ -354,7 +368,13 @@ export class SimDatacenter {
     const gate = new Gate(settlingClock(time).callSoon);
     const opening = this.#disk.open(clockBehind(gate, settlingClock(time)));
     const stores = opening instanceof Promise ? await opening : opening;
-    const histories = new HistoryGate(stores);
+    const histories = new HistoryGate({
+      self: this.id,
+      members: placement.members.map(({ datacenter }) => datacenter),
+      stores,
+      clock,
+      randomId: random.stream(`history/${this.#starts}`).integer(1, LOG_INDEX_MAX),
+    });
     const transport = network.attach(this.id, histories);
     this.#process = new SimProcess({
       histories,

@@ -18,13 +18,14 @@ export function createSimLmdbDisk(parent: string, { cluster, datacenter, time }:
   return {
     open: async (clock) => {
       const stores = await untimed(closed.then(() => openLmdbStores({ directory, identity: { cluster, datacenter } })));
-      const { state, branches } = stores;
+      const { state, branches, history } = stores;
       log = new SlowLogStore(suspendingTime(stores.log, time), clock);
       log.setFlushDelayMs(flushDelayMs);
       return {
         log,
         state: suspendingTime(state, time),
         branches: suspendingTime(branches, time),
+        history,
         close: () => stores.close(),
         [Symbol.asyncDispose]: () => stores.close(),
       };

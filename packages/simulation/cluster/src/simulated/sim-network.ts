@@ -10,7 +10,7 @@ import {
   type Region,
 } from "@kvorum/base";
 import { flowKindOf } from "@kvorum/measurements";
-import type { Clock, HistoryGate, PeerMessage, PeerTransport } from "@kvorum/replica";
+import type { Clock, History, HistoryGate, MessagePart, PeerMessage, PeerTransport } from "@kvorum/replica";
 import { dataBytes, MemoryNetwork, messageBytes, PEER_FRAME_BYTES } from "@kvorum/transport";
 import {
   type LinkChange,
@@ -62,6 +62,8 @@ export interface ClientMessage {
   readonly clientMs?: number | undefined;
 }
 
+type Receiver = (from: DatacenterId, history: History | null, message: PeerMessage | MessagePart) => void;
+
 export class SimNetwork {
   readonly #options: SimNetworkOptions;
   readonly #wan: WanModel;
@@ -69,8 +71,11 @@ export class SimNetwork {
   readonly #random: Prng;
   readonly #regionOf: ReadonlyMap<string, Region>;
   readonly #shippingPaused = new Set<Region>();
-  /** Of each datacenter's latest process. */
-  readonly #histories = new Map<DatacenterId, HistoryGate>();
+  /** The history gate of each datacenter's latest process. */
+  readonly #gates = new Map<DatacenterId, HistoryGate>();
+  /** The sender's history when it sent a message: by the time of delivery, it may have lost its disk. */
+  readonly #sentIn = new WeakMap<object, History | null>();
+  readonly #receivers = new Map<DatacenterId, Receiver>();
   #drops: readonly (Links & { readonly share: number })[] = [];
 
   constructor(options: SimNetworkOptions) {
@@ -104,7 +109,7 @@ export class SimNetwork {
 
   /** A process of this datacenter starts. */
   attach(datacenter: DatacenterId, histories: HistoryGate): PeerTransport {
-    this.#histories.set(datacenter, histories);
+    this.#gates.set(datacenter, histories);
     const { clock, traffic, listener } = this.#options;
     const transport = this.#peers.attach(datacenter);
     return {
@@ -112,25 +117,41 @@ export class SimNetwork {
         listener.sent?.(datacenter, to, message);
         // The production transport has no connection to its own node either.
         if (to !== datacenter && !this.#isHeldBack(datacenter, to, message)) {
+          this.#sentIn.set(message, histories.own);
           transport.send(to, message);
         }
       },
-      onMessage: (handler) =>
+      onMessage: (handler) => {
+        const receive: Receiver = (from, history, message) => {
+          if (histories.admits(from, history, message)) {
+            handler(from, message);
+          }
+        };
+        this.#receivers.set(datacenter, receive);
         transport.onMessage((from, message) => {
           listener.received?.(from, datacenter, message);
           if (message.kind !== "part") {
             traffic?.arrived({ kind: flowKindOf(message), from, to: datacenter }, messageBytes(message), clock.now());
           }
-          if (histories.admits(from, this.#histories.get(from)?.own ?? null)) {
-            handler(from, message);
-          }
-        }),
+          receive(
+            from,
+            (message.kind === "part" ? this.#gates.get(from)?.own : this.#sentIn.get(message)) ?? null,
+            message,
+          );
+        });
+      },
     };
+  }
+
+  /** Delivers a message at once to the datacenter of that name in another cluster, as a peer list with its address would. */
+  sendInto(other: SimNetwork, { from, to }: Record<"from" | "to", DatacenterId>, message: PeerMessage): void {
+    other.#receivers.get(to)?.(from, this.#gates.get(from)?.own ?? null, message);
   }
 
   /** The process ends: messages in flight to it are lost. */
   detach(datacenter: DatacenterId): void {
     this.#peers.detach(datacenter);
+    this.#receivers.delete(datacenter);
   }
 
   /** @throws KvorumError invalid_argument — the topology has no such link */

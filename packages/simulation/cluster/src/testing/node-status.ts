@@ -33,6 +33,8 @@ export function nodeStatus(given: Partial<NodeStatus> = {}): NodeStatus {
     logBytes: 0,
     lease: null,
     diverged: null,
+    history: null,
+    unknownMembers: [],
     catchUp: null,
     isRecovering: false,
     isDiskFull: false,

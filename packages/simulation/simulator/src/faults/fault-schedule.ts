@@ -1,4 +1,4 @@
-// Passes a plan's faults to the FaultRunner on time, skips those that the quorum cannot tolerate, and traces the rest.
+// Passes a plan's faults to the FaultRunner on time, and counts them. A disk fault that the quorum cannot tolerate yet is injected later.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import {
   describeFault,
@@ -21,9 +21,9 @@ import {
   transferLeadershipTo,
 } from "@kvorum/cluster";
 import { nextConfigurationMove } from "@kvorum/replica";
-import { RESTART_PAUSE_MS } from "../limits.ts";
+import { DISK_FAULT_WAIT_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
 import type { World } from "../world/world.ts";
-import { probeNameOf, type TimedFault } from "./timed-fault.ts";
+import { kindOfProbe, probeNameOf, type TimedFault } from "./timed-fault.ts";
 
 /** What the checkers are asked and told. */
 export interface FaultObserver {
@@ -33,7 +33,11 @@ export interface FaultObserver {
   failedOver(failover: Failover): void;
 }
 
+type DiskFault = Extract<FaultAction, { readonly datacenters: unknown }>;
+
 export class FaultSchedule {
+  /** Disk faults that are left for the recovery phase. */
+  readonly postponed: DiskFault[] = [];
   readonly primaryLosses: PrimaryLoss[] = [];
   /** Faults that were not skipped. */
   injected = 0;
@@ -66,16 +70,50 @@ export class FaultSchedule {
     this.#world.record("world", "healed", problems.join("; "));
   }
 
+  /** For a postponed fault. Precondition: the quorum tolerates it. */
+  async injectAndHeal(action: DiskFault, durationMs: number): Promise<void> {
+    this.count(probeNameOf(action.kind), describeFault(action));
+    const fault = this.#runner.inject(action, durationMs);
+    await this.#sleep(durationMs);
+    await this.#runner.heal(fault);
+  }
+
+  /** Records an injected fault. */
+  count(probeName: string, detail = ""): void {
+    this.injected += 1;
+    this.#world.probes.hit(`fault_${probeName}`);
+    this.#world.record("fault", kindOfProbe(probeName), detail);
+  }
+
+  skip({ kind }: FaultAction): void {
+    this.#world.probes.hit(`skipped_${probeNameOf(kind)}`);
+  }
+
   async #inject({ atMs, durationMs, ...action }: TimedFault): Promise<void> {
     const world = this.#world;
     const name = probeNameOf(action.kind);
     await this.#sleep(atMs - world.timeline.nowMs);
-    if (this.#isOver || !this.#isAllowed(action)) {
+    const { losesDisk, simulate } = faultKind(action.kind);
+    const controls = this.#controls();
+    requireControls(action.kind, controls);
+    if (losesDisk && "datacenters" in action) {
+      // The check and the injection must be in one step, or two waiting faults could both pass.
+      for (
+        let waitedMs = 0;
+        this.#isOver || !action.datacenters.every(this.#observer.allowDiskLoss);
+        waitedMs += RESTART_PAUSE_MS
+      ) {
+        if (this.#isOver || waitedMs >= DISK_FAULT_WAIT_MS_MAX) {
+          this.postponed.push(action);
+          return;
+        }
+        await this.#sleep(RESTART_PAUSE_MS);
+      }
+    } else if (this.#isOver || simulate?.isPossible?.(action, controls) === false) {
+      this.skip(action);
       return;
     }
-    this.injected += 1;
-    world.probes.hit(`fault_${name}`);
-    world.record("fault", action.kind, describeFault(action));
+    this.count(name, describeFault(action));
     const fault = this.#runner.inject(action, durationMs);
     // Never rejects, and may outlast the run.
     void this.#sleep(durationMs).then(async () => {
@@ -94,14 +132,6 @@ export class FaultSchedule {
         throw error;
       }
     }
-  }
-
-  #isAllowed(action: FaultAction): boolean {
-    const { losesDisk, simulate } = faultKind(action.kind);
-    const controls = this.#controls();
-    requireControls(action.kind, controls);
-    const lostDisks = losesDisk && "datacenters" in action ? action.datacenters : [];
-    return simulate?.isPossible?.(action, controls) !== false && lostDisks.every(this.#observer.allowDiskLoss);
   }
 
   /** The cluster's controls, with production's operator steps going through `#ask`. */

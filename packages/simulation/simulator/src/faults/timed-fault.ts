@@ -22,6 +22,33 @@ export function probeNameOf(kind: FaultName): string {
   return name ?? (kind === "disk-full" ? "disk_space" : kind.replaceAll("-", "_"));
 }
 
+/** The inverse of probeNameOf. */
+export function kindOfProbe(name: string): string {
+  return EARLIER_NAMES[name] ?? (name === "disk_space" ? "disk-full" : name.replaceAll("_", "-"));
+}
+
+export interface FaultCount {
+  readonly kind: string;
+  readonly injected: number;
+  readonly skipped: number;
+}
+
+/** The faults of one run or of many, by kind in alphabetical order. */
+export function countFaults(probes: Readonly<Record<string, number>>): readonly FaultCount[] {
+  const names = new Set(Object.keys(probes).flatMap((probe) => /^(?:fault|skipped)_(.+)$/.exec(probe)?.[1] ?? []));
+  return [...names]
+    .map((name) => {
+      // A permanent loss is counted when it starts to wait for a healthy cluster, and may then turn out to be impossible.
+      const cancelled = probes[`cancelled_${name}`] ?? 0;
+      return {
+        kind: kindOfProbe(name),
+        injected: (probes[`fault_${name}`] ?? 0) - cancelled,
+        skipped: (probes[`skipped_${name}`] ?? 0) + cancelled,
+      };
+    })
+    .sort((a, b) => (a.kind < b.kind ? -1 : 1));
+}
+
 /** The regions and datacenters that a fault names. */
 export function placesOf(fault: TimedFault): readonly string[] {
   return Object.entries(fault)

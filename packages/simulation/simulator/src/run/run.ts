@@ -1,5 +1,5 @@
 // One run of a plan: the safety phase, in which anything may fail; the liveness phase, in which everything is healed and the
-// cluster must serve and agree; then the final checks.
+// cluster must serve and agree; the checks of the history; then the operator's recovery procedures.
 import {
   createEpoch,
   createLogIndex,
@@ -22,11 +22,12 @@ import { ExportedBranches } from "../checkers/exported-branches.ts";
 import { DigestChecker, LeaderChecker } from "../checkers/invariants.ts";
 import { lostBranch, type VoterStores } from "../checkers/lost-branches.ts";
 import { replay } from "../checkers/replay.ts";
-import { checkRestore } from "../checkers/restored-history.ts";
 import { RivalEpochs } from "../checkers/rival-epochs.ts";
 import { FaultSchedule } from "../faults/fault-schedule.ts";
 import { findForcedFailovers } from "../faults/forced-failovers.ts";
-import { CATCH_UP, INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS, RESTORE } from "../limits.ts";
+import { CATCH_UP, INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
+import { runRecoveryPhase } from "../recovery/recovery-phase.ts";
+import { PROGRESS_CHECKER } from "../recovery/recovery-run.ts";
 import type { TraceEvent } from "../trace/trace.ts";
 import type { Violation } from "../trace/violation.ts";
 import { WorkloadRunner } from "../workloads/workload-runner.ts";
@@ -83,16 +84,21 @@ class Run {
   /** Reported after those of the history, which name the cause more precisely. */
   #workloadViolations: readonly Violation[] = [];
   #phase: RunPhase = "safety";
+  /** False once a second history may start. Its terms, indexes and versionstamps repeat those that the checkers have seen. */
+  #hasOneHistory = true;
 
   constructor(plan: RunPlan) {
     this.#plan = plan;
     this.#world = new World(plan, {
       sent: (from, _to, message) => {
-        this.#leaders.sent(from, message);
+        if (this.#hasOneHistory) {
+          this.#leaders.sent(from, message);
+        }
         this.#rivals.observe(from);
       },
       requested: (_client, to) => this.#rivals.observe(to),
-      responded: (_client, operation, outcome) => this.#rivals.responded(operation, outcome),
+      responded: (_client, operation, outcome) =>
+        this.#hasOneHistory ? this.#rivals.responded(operation, outcome) : undefined,
       dying: (id) => this.#inspect(this.#world.cluster.datacenter(id)),
       failed: (id, error) => this.#stopped(id, error),
     });
@@ -175,21 +181,32 @@ class Run {
     return [...checkRun(finished, probes), ...this.#rivals.checkCertificates(lineage), ...this.#workloadViolations];
   }
 
-  /** Some seeds end with a backlog behind a thin link, and some with a restore. */
+  /** Some seeds build a backlog behind a thin link. All end with the operator's recovery procedures. */
   async #checkLastPhase(): Promise<RunOutcome> {
     const { seed, settings } = this.#plan;
     const isCatchUp = seed % CATCH_UP.seeds === 0 && settings.logKeptBytesMax >= CATCH_UP.logBytesMin;
-    const isRestore = seed % RESTORE.seeds === 1 && !this.#world.cluster.datacenters.some(({ isLost }) => isLost);
-    const found = isCatchUp
-      ? await checkCatchUpRate(this.#world)
-      : isRestore
-        ? await checkRestore(this.#world, seed)
-        : [];
+    const slow = isCatchUp ? await checkCatchUpRate(this.#world) : [];
+    const found = slow.length > 0 || this.#isOver ? slow : await this.#recover();
     if (this.#isOver) {
       return this.#crashes.length > 0 ? "crashed" : "wrong";
     }
     this.#violations.push(...found);
-    return found.length === 0 ? "ok" : isCatchUp ? "stuck" : "wrong";
+    return found.length === 0 ? "ok" : found === slow || found[0]?.judge === PROGRESS_CHECKER ? "stuck" : "wrong";
+  }
+
+  async #recover(): Promise<readonly Violation[]> {
+    const { cluster, time } = this.#world;
+    const found: Violation[] = [];
+    const onFork = (): void => {
+      this.#hasOneHistory = false;
+    };
+    this.#workloads.clients.close();
+    cluster.network.change({ healAll: true });
+    const phase = runRecoveryPhase(this.#world, { ...this.#plan, faults: this.#faults, onFork });
+    const isDone = this.#spawn(phase.then((violations) => found.push(...violations)));
+    // Every step of the phase has its own timeout.
+    await time.runUntil(Number.MAX_SAFE_INTEGER, () => this.#isOver || isDone());
+    return found;
   }
 
   /** Runs a task concurrently; its failure crashes the run. @returns whether it has succeeded by now */
@@ -279,6 +296,9 @@ class Run {
       return;
     }
     process.replica.assertInvariants();
+    if (!this.#hasOneHistory) {
+      return;
+    }
     this.#rivals.observe(id);
     const { appliedIndex, epoch, lineage, stateDigest } = process.replica.status;
     if (!datacenter.isRotten) {

@@ -18,6 +18,8 @@ export const loseDatacenter = defineFault({
       simulator.probe("lost_for_good", datacenter);
       setPower(virtual, [datacenter], false);
       await virtual.datacenter(datacenter).wipe();
+    } else {
+      simulator.probe("cancelled_lose_datacenter");
     }
   },
 });

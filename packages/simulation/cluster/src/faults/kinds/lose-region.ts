@@ -28,6 +28,7 @@ export const loseRegion = defineFault({
     const regions = voterRegions(virtual, leader);
     const hasVoters = regions.includes(from);
     if (leader === undefined || from === to || (hasVoters && regions.some((other) => other !== from && other !== to))) {
+      simulator.probe("cancelled_lose_region");
       return;
     }
     simulator.probe("lost_for_good", from);

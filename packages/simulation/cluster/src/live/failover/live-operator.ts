@@ -34,8 +34,8 @@ export class LiveOperator extends ClusterConnections implements FailoverOperator
     return this.of(datacenter).readLog({ fromIndex, archived: null }, RETRY_SEARCH.pageTimeoutMs);
   }
 
-  openVoterLogs(voters: readonly DatacenterId[], fork: Fork): Promise<VoterLogs> {
-    return openVoterLogs(this.#record, voters, fork);
+  openVoterLogs(voters: readonly DatacenterId[], fork: Fork, history?: string): Promise<VoterLogs> {
+    return openVoterLogs(this.#record, voters, fork, history);
   }
 }
 

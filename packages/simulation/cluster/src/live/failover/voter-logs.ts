@@ -3,25 +3,26 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Fork } from "@kvorum/protocol";
-import type { VoterLog } from "@kvorum/replica";
+import { decodeHistory, isSameHistory, type VoterLog } from "@kvorum/replica";
 import type { OfflineLog } from "@kvorum/storage";
 import { voterLogFromTail } from "../../operator/certificate.ts";
 import type { VoterLogs } from "../../operator/operator.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import type { ClusterRecord } from "../cluster-record.ts";
 
-/** Those that cannot be read are left out. */
+/** Those that cannot be read are left out. @param history if given, so are disks that were replaced by those of another history */
 export async function openVoterLogs(
   record: ClusterRecord,
   voters: readonly DatacenterId[],
   fork: Fork,
+  history?: string,
 ): Promise<VoterLogs> {
   await using opened = new AsyncDisposableStack();
   const logs: VoterLog[] = [];
   const withoutBranch: DatacenterId[] = [];
   // A former voter may have been removed from the cluster since.
   for (const { datacenter } of record.datacenters.filter((node) => voters.includes(node.datacenter))) {
-    const log = opened.use(await findOfflineLog(record, datacenter));
+    const log = opened.use(await findOfflineLog(record, datacenter, history));
     // A disk that was offline during an earlier failover has another lineage.
     if (log?.lineage.epoch === fork.epoch) {
       logs.push(voterLogOf(datacenter, log));
@@ -48,14 +49,22 @@ export async function openVoterLogs(
 }
 
 /** Null if the log is not on this machine, another process has it open, or it may be incomplete. */
-async function findOfflineLog(record: ClusterRecord, datacenter: DatacenterId): Promise<OfflineLog | null> {
+async function findOfflineLog(
+  record: ClusterRecord,
+  datacenter: DatacenterId,
+  history: string | undefined,
+): Promise<OfflineLog | null> {
   const directory = record.site.dataDirectoryOf(record, datacenter);
   if (directory === null) {
     return null;
   }
   // Loaded on demand: other commands do not need the storage engine.
-  const { openLogOffline } = await import("@kvorum/storage");
+  const { HistoryFile, openLogOffline } = await import("@kvorum/storage");
   try {
+    const { saved } = await HistoryFile.open(directory);
+    if (history !== undefined && saved !== null && !isSameHistory(history, decodeHistory(saved).id)) {
+      return null;
+    }
     const log = await openLogOffline(directory);
     // A voter that has promised the next epoch moves its last entries to a branch, which only the running node can read.
     if (log.lineage.promised !== null && existsSync(join(directory, "branches"))) {

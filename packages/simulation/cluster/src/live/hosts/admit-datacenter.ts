@@ -5,7 +5,7 @@ import { connectKv, type MemberAddress, type NodeStatus } from "@kvorum/protocol
 import type { Configuration } from "@kvorum/raft";
 import { HOST_DIAL_TIMEOUT_MS } from "../../limits.ts";
 import { callNode } from "../call-nodes.ts";
-import { type ChangeRun, changeConfiguration, configurationFrom } from "../change-run.ts";
+import { awaitMembersAgreed, type ChangeRun, changeConfiguration, configurationFrom } from "../change-run.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import { type DatacenterRecord, grpcAddressOf, mustFindDatacenter } from "../cluster-record.ts";
 import { awaitCaughtUp } from "../promote-datacenter.ts";
@@ -35,6 +35,7 @@ export async function admitDatacenter(
     await changeConfiguration(run, () => ({ voters: present.voters, learners: [...present.learners, datacenter] }));
   }
   await awaitCaughtUp(run, datacenter);
+  await awaitMembersAgreed(run);
   return { isVoter };
 }
 
@@ -63,7 +64,7 @@ function requireLearner({ datacenter, configuration }: NodeStatus, { voters, lea
   if (configuration.voters.includes(datacenter)) {
     const wanted = JSON.stringify({ voters, learners: [...learners, datacenter] });
     throw new KvorumError("invalid_config", `${datacenter} was started as a voter, and must join as a learner`, {
-      remedy: `start it on an empty disk, with this in the file of KVORUM_CONFIG: "configuration": ${wanted}`,
+      remedy: `restart it with this in the file of KVORUM_CONFIG: "configuration": ${wanted}`,
     });
   }
 }

@@ -15,7 +15,9 @@ export const HOST_SITE: Site = {
   resume,
   kill: refusing("stop its process on its host; from here, kvorum fault isolate or pause has a similar effect"),
   restart: refusing("restart it on its host, with its process manager"),
-  wipe: refusing("stop it on its host, empty its data directory and start it: it catches up from the others"),
+  wipe: refusing(
+    "if kvorum doctor passes and another node has a copy, stop it on its host, move its data directory aside and start it",
+  ),
   dataDirectoryOf: () => null,
   reread: (record) => record,
   saveMembership: async () => undefined,

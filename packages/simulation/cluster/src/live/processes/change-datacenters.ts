@@ -3,7 +3,7 @@ import { mkdir, rm } from "node:fs/promises";
 import type { DatacenterId, Region } from "@kvorum/base";
 import { runningNodes, withAdmin } from "../call-nodes.ts";
 import { catchUpNode } from "../catch-up-node.ts";
-import { type ChangeRun, changeConfiguration, configurationFrom, without } from "../change-run.ts";
+import { awaitMembersAgreed, type ChangeRun, changeConfiguration, configurationFrom, without } from "../change-run.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import {
   type ClusterRecord,
@@ -59,6 +59,7 @@ export async function addDatacenter(
     learners: [...without(learners, datacenter), datacenter],
   }));
   await awaitCaughtUp({ ...run, record: joined }, datacenter);
+  await awaitMembersAgreed({ ...run, record: joined });
   return { ...run, record: joined };
 }
 

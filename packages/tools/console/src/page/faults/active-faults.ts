@@ -64,7 +64,7 @@ function brokenDatacenter({ datacenter, state, flushMs }: SceneDatacenter): read
   return [
     ...(state === "paused" ? [broken("is paused", { label: "Resume", action: { kind: "resume", datacenters } })] : []),
     ...(state === "gone" ? [broken("is down", { label: "Start", action: start })] : []),
-    ...(state === "diverged" ? [broken("has diverged: wipe it", null)] : []),
+    ...(state === "diverged" ? [broken("has diverged: run kvorum doctor", null)] : []),
     ...(flushMs === null ? [] : [broken(`has a slow disk: +${flushMs} ms`, { label: "Heal", action: fastDisk })]),
   ];
 }

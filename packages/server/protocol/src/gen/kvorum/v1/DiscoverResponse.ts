@@ -8,6 +8,7 @@ export interface DiscoverResponse {
   'leader'?: (string);
   'datacenters'?: (_kvorum_v1_DatacenterInfo)[];
   'answeredBy'?: (string);
+  'history'?: (string);
 }
 
 export interface DiscoverResponse__Output {
@@ -16,4 +17,5 @@ export interface DiscoverResponse__Output {
   'leader': (string);
   'datacenters': (_kvorum_v1_DatacenterInfo__Output)[];
   'answeredBy': (string);
+  'history': (string);
 }

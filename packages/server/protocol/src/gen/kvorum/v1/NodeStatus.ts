@@ -8,6 +8,7 @@ import type { CatchUp as _kvorum_v1_CatchUp, CatchUp__Output as _kvorum_v1_Catch
 import type { RpoExposure as _kvorum_v1_RpoExposure, RpoExposure__Output as _kvorum_v1_RpoExposure__Output } from '../../kvorum/v1/RpoExposure.ts';
 import type { SentMessages as _kvorum_v1_SentMessages, SentMessages__Output as _kvorum_v1_SentMessages__Output } from '../../kvorum/v1/SentMessages.ts';
 import type { NodeRuntime as _kvorum_v1_NodeRuntime, NodeRuntime__Output as _kvorum_v1_NodeRuntime__Output } from '../../kvorum/v1/NodeRuntime.ts';
+import type { NodeHistory as _kvorum_v1_NodeHistory, NodeHistory__Output as _kvorum_v1_NodeHistory__Output } from '../../kvorum/v1/NodeHistory.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface NodeStatus {
@@ -46,6 +47,8 @@ export interface NodeStatus {
   'sentMessages'?: (_kvorum_v1_SentMessages)[];
   'isDiskFull'?: (boolean);
   'runtime'?: (_kvorum_v1_NodeRuntime | null);
+  'history'?: (_kvorum_v1_NodeHistory | null);
+  'unknownMembers'?: (string)[];
   '_freshnessAgeMs'?: "freshnessAgeMs";
   '_adversaryBoundMs'?: "adversaryBoundMs";
   '_silenceMs'?: "silenceMs";
@@ -87,6 +90,8 @@ export interface NodeStatus__Output {
   'sentMessages': (_kvorum_v1_SentMessages__Output)[];
   'isDiskFull': (boolean);
   'runtime': (_kvorum_v1_NodeRuntime__Output | null);
+  'history': (_kvorum_v1_NodeHistory__Output | null);
+  'unknownMembers': (string)[];
   '_freshnessAgeMs'?: "freshnessAgeMs";
   '_adversaryBoundMs'?: "adversaryBoundMs";
   '_silenceMs'?: "silenceMs";

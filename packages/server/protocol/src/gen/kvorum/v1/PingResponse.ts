@@ -5,10 +5,12 @@ export interface PingResponse {
   'datacenter'?: (string);
   'ready'?: (boolean);
   'leader'?: (string);
+  'history'?: (string);
 }
 
 export interface PingResponse__Output {
   'datacenter': (string);
   'ready': (boolean);
   'leader': (string);
+  'history': (string);
 }

@@ -1,0 +1,102 @@
+// What a node knows about the history of its data. It tells its peers the same record that it keeps on disk.
+//
+// Bytes: u8 version · u8 stage · summary · root id · f64 start · unconfirmed members · u8 is stopped, then a datacenter and a summary.
+import { ByteReader, ByteWriter, type DatacenterId, parseDatacenterId, times } from "@kvorum/base";
+
+/** What an operator needs to tell two histories apart, as of one node's state. */
+export interface HistorySummary {
+  readonly id: string;
+  /** The last applied index; 0 if unknown. */
+  readonly lastIndex: number;
+  /** The leader time of the last applied write; 0 if there is none, or it is unknown. */
+  readonly lastCommitAtMs: number;
+  readonly sizeBytes: number;
+}
+
+/** A history other than this node's, and the name under which its node called or answered. */
+export interface OtherHistory extends HistorySummary {
+  readonly datacenter: DatacenterId;
+}
+
+const STAGES = ["proposed", "joined", "committed"] as const;
+
+export interface History extends HistorySummary {
+  /**
+   * `proposed`: the id is in the node's first entry, which another leader may still replace. `joined`: the node took the id from a
+   * peer, and has applied nothing yet. `committed`: the node has applied entries of this history.
+   */
+  readonly stage: (typeof STAGES)[number];
+  /** The id of its oldest known ancestor, or its own. */
+  readonly rootId: string;
+  /** For peers of release 0.3.0, which compare it; 0 if unknown. */
+  readonly startedAtMs: number;
+  /** The members towards which the history is provisional: none of its nodes has heard from them since it was bootstrapped. */
+  readonly unconfirmed: readonly DatacenterId[];
+  /** The existing history that one of those members turned out to have. */
+  readonly stoppedBy: OtherHistory | null;
+}
+
+const HISTORY_VERSION = 1;
+
+/** A history of which only the id is known. */
+export function createHistory(id: string, stage: History["stage"]): History {
+  const summary = { id, lastIndex: 0, lastCommitAtMs: 0, sizeBytes: 0 };
+  return { ...summary, stage, rootId: id, startedAtMs: 0, unconfirmed: [], stoppedBy: null };
+}
+
+export function summaryOf({ id, lastIndex, lastCommitAtMs, sizeBytes }: HistorySummary): HistorySummary {
+  return { id, lastIndex, lastCommitAtMs, sizeBytes };
+}
+
+export function encodeHistory(history: History): Uint8Array {
+  const { stage, rootId, startedAtMs, unconfirmed, stoppedBy } = history;
+  const writer = new ByteWriter();
+  writer.uint8(HISTORY_VERSION);
+  writer.uint8(STAGES.indexOf(stage));
+  writeSummary(writer, history);
+  writer.string(rootId);
+  writer.float64(startedAtMs);
+  writer.varint(unconfirmed.length);
+  for (const member of unconfirmed) {
+    writer.string(member);
+  }
+  writer.uint8(stoppedBy === null ? 0 : 1);
+  if (stoppedBy !== null) {
+    writer.string(stoppedBy.datacenter);
+    writeSummary(writer, stoppedBy);
+  }
+  return writer.take();
+}
+
+/** Ignores trailing bytes, so that a later release can add fields. @throws KvorumError data_corrupt, invalid_argument */
+export function decodeHistory(bytes: Uint8Array): History {
+  const reader = new ByteReader(bytes, { what: "history record", code: "data_corrupt" });
+  const version = reader.uint8();
+  if (version !== HISTORY_VERSION) {
+    reader.fail(`version ${version}, known is ${HISTORY_VERSION}`);
+  }
+  return {
+    stage: STAGES[reader.uint8()] ?? reader.fail("an unknown stage"),
+    ...readSummary(reader),
+    rootId: reader.string(),
+    startedAtMs: reader.float64(),
+    unconfirmed: times(reader.count(1), () => parseDatacenterId(reader.string())),
+    stoppedBy: reader.uint8() === 0 ? null : { datacenter: parseDatacenterId(reader.string()), ...readSummary(reader) },
+  };
+}
+
+function writeSummary(writer: ByteWriter, { id, lastIndex, lastCommitAtMs, sizeBytes }: HistorySummary): void {
+  writer.string(id);
+  writer.float64(lastIndex);
+  writer.float64(lastCommitAtMs);
+  writer.float64(sizeBytes);
+}
+
+function readSummary(reader: ByteReader): HistorySummary {
+  return {
+    id: reader.string(),
+    lastIndex: reader.float64(),
+    lastCommitAtMs: reader.float64(),
+    sizeBytes: reader.float64(),
+  };
+}
