@@ -48,7 +48,7 @@ test("restore: a node that kept its old data is rejected and named by doctor, an
   ]);
   expect(await cluster.workplace.run("doctor", "--cluster", "ours.json")).toMatchObject({
     exitCode: 1,
-    stdout: expect.stringContaining("frankfurt: not restored"),
+    stdout: expect.stringMatching(/history \w{12} at virginia .*history \w{12} at frankfurt /s),
   });
 
   await cluster.stopNode("frankfurt");

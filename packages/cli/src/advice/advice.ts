@@ -1,6 +1,8 @@
 // Describes an obstacle and the command to run next. Shared by all commands that fail because of the cluster's state.
+
 import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
-import type { DatacenterStatus } from "@kvorum/cluster";
+import { type DatacenterStatus, groupByHistory } from "@kvorum/cluster";
+import { historyProblems } from "./history-problems.ts";
 import { isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
 import { Reachability } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
@@ -23,13 +25,21 @@ export function obstacleError(obstacle: Obstacle, caller: Caller, situation: Sit
 
 /** Cluster-wide problems and their fixes, one per line; empty if there are none. */
 export function clusterAdvice(situation: Situation): readonly string[] {
-  const { status, clusterFlag } = situation;
+  const { status } = situation;
   const refusals = status.datacenters.flatMap(({ datacenter, refusal }) =>
     refusal === undefined ? [] : [`${datacenter} is reachable but rejects the connection: ${refusal}`],
   );
   if (refusals.length > 0) {
     return [...refusals, `to find out more: ${commandFor(situation, "doctor")}`];
   }
+  const nodes = status.datacenters.flatMap(({ node }) => node ?? []);
+  const histories = historyProblems(nodes, situation).flatMap(({ detail, remedy }) => [detail, remedy]);
+  // Advice about the leader and the voters would mix the clusters.
+  return groupByHistory(nodes).length > 1 ? histories : [...histories, ...availabilityAdvice(situation)];
+}
+
+function availabilityAdvice(situation: Situation): readonly string[] {
+  const { status, clusterFlag } = situation;
   const region = status.primaryRegion;
   const obstacle = obstacleTo({ region, isForecast: false }, situation);
   if (obstacle !== null) {

@@ -1,15 +1,17 @@
 // A forced failover that got promises and never began its epoch. A promise is permanent, so the nodes that gave one take no part in
 // the old epoch, however healthy they are. Only another forced failover, or a new disk, releases them.
+
 import type { DatacenterId, Region } from "@kvorum/base";
 import { type ClusterNodeStatus, findLeader } from "@kvorum/cluster";
+import { replaceDiskAdvice } from "./replace-disk.ts";
 
 export interface UnfinishedFailover {
   readonly epoch: number;
   /** The claimant's region or, if it does not respond, that of a node that promised. */
   readonly toRegion: Region;
   readonly frozen: readonly DatacenterId[];
-  /** The cluster can serve without them, so another forced failover would only risk writes. */
-  readonly isOnlyLeftover: boolean;
+  /** Set if the cluster can serve without the frozen nodes, so that another forced failover would only risk writes. */
+  readonly leftoverAdvice: string | null;
 }
 
 /** It cannot tell an interrupted failover from one that is still running. */
@@ -28,11 +30,12 @@ export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): Unf
   const regionsOf = (some: readonly ClusterNodeStatus[]): number => new Set(some.map((node) => node.region)).size;
   // Without a lease, the leader may be the one that the operator has declared down.
   const isOnlyLeftover = leader?.lease?.held === true && 2 * regionsOf(others) > regionsOf(nodes);
+  const names = frozen.map(({ datacenter }) => datacenter);
   return {
     epoch: epochOf(latest),
     toRegion: region,
-    frozen: frozen.map(({ datacenter }) => datacenter),
-    isOnlyLeftover,
+    frozen: names,
+    leftoverAdvice: isOnlyLeftover ? replaceDiskAdvice(names, nodes) : null,
   };
 }
 
@@ -42,11 +45,11 @@ export function describeUnfinishedFailover({ epoch, frozen }: UnfinishedFailover
 
 /** @param needsPrimaryDown there is no region lease, so the operator must make sure that the old primary region is down */
 export function finishFailoverAdvice(
-  { toRegion, frozen, isOnlyLeftover }: UnfinishedFailover,
+  { toRegion, leftoverAdvice }: UnfinishedFailover,
   { needsPrimaryDown, clusterFlag }: { readonly needsPrimaryDown: boolean; readonly clusterFlag: string },
 ): string {
-  if (isOnlyLeftover) {
-    return `the cluster serves without them: unless it is still running, stop ${frozen.join(", ")} together and start each on an empty directory`;
+  if (leftoverAdvice !== null) {
+    return `the cluster serves without them. Unless the failover is still running: ${leftoverAdvice}`;
   }
   const command = `kvorum failover --to ${toRegion} --force`;
   return needsPrimaryDown

@@ -99,7 +99,14 @@ test("clusterFindings: a repair, a failing checkpoint, a voter's wrong clock and
 function failures(nodes: Record<string, Partial<NodeStatus>>): string {
   const datacenters = Object.entries(nodes).map(([name, fields]) => {
     const place = { datacenter: parseDatacenterId(name), region: parseRegion(name.split("-")[0] ?? "") };
-    const status = nodeStatus({ ...place, role: "learner", lastIndex: createLogIndex(5), runtime: RUNTIME, ...fields });
+    const status = nodeStatus({
+      ...place,
+      role: "learner",
+      lastIndex: 5,
+      appliedIndex: 5,
+      runtime: RUNTIME,
+      ...fields,
+    });
     return { datacenter: place.datacenter, probes: [], status };
   });
   return clusterFindings({ id: "ours", regions: 3, atMs: 0, datacenters }, "")
@@ -120,11 +127,27 @@ test("clusterFindings: a third datacenter of the primary region without a vote f
     epoch: createEpoch(1),
     configuration: { voters: [a, b], outgoing: [], learners: [c] },
   } as const;
-  expect(failures({ "eu-a": leader, "eu-b": {}, "eu-c": {} })).toMatch(/^voters: eu-c .*kvorum failover --to eu$/);
+  const { configuration } = leader;
+  expect(failures({ "eu-a": leader, "eu-b": { configuration }, "eu-c": { configuration } })).toMatch(
+    /^voters: eu-c .*kvorum failover --to eu$/,
+  );
 });
 
 test("clusterFindings: one frozen node of a serving cluster needs a new disk, and no forced failover", () => {
-  const leader = { role: "leader", lease: { held: true, expiresInMs: 5_000 } } as const;
+  const configuration = { voters: [parseDatacenterId("us-a")], outgoing: [], learners: [] };
+  const leader = { role: "leader", configuration, lease: { held: true, expiresInMs: 5_000 } } as const;
   const found = failures({ "us-a": leader, "asia-a": {}, "eu-a": { runtime: { ...RUNTIME, promisedEpoch: 1 } } });
-  expect(found).toMatch(/^failover: .*stop eu-a .*empty directory$/);
+  expect(found).toMatch(/^failover: .*stop eu-a, .*empty directory$/);
+});
+
+test("clusterFindings: a node that counts other members than the leader, or does not know one, fails", () => {
+  const [us, eu, old] = [parseDatacenterId("us-a"), parseDatacenterId("eu-a"), parseDatacenterId("eu-old")];
+  const configuration = { voters: [us], outgoing: [], learners: [eu] };
+  const beside = (learner: Partial<NodeStatus>) =>
+    failures({ "us-a": { role: "leader", configuration }, "eu-a": { configuration, ...learner } });
+  expect(beside({})).toBe("");
+  expect(beside({ configuration: { ...configuration, learners: [eu, old] } })).toMatch(
+    /^members: eu-a: has other members/,
+  );
+  expect(beside({ unknownMembers: [us] })).toMatch(/^members: eu-a: its settings lack the members us-a/);
 });

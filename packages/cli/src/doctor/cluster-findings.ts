@@ -1,9 +1,11 @@
 // Derives the doctor's findings from a cluster's responses, one pure function per check.
 
-import { findLeader } from "@kvorum/cluster";
+import { findLeader, findOtherMemberLists, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
 import { CLOCK_TOLERANCE_MS } from "@kvorum/replica";
+import { historyProblems, seenHistories } from "../advice/history-problems.ts";
 import { findMissingVoters } from "../advice/missing-voters.ts";
+import { replaceDiskAdvice } from "../advice/replace-disk.ts";
 import { REGIONS_FOR_PROMISES } from "../advice/situation.ts";
 import {
   describeUnfinishedFailover,
@@ -42,10 +44,13 @@ const CHECKS = [
   faults,
 ];
 
+/** The others compare nodes with each other, and would give advice for the wrong cluster. */
+const CHECKS_ACROSS_HISTORIES = [versions, history, clocks, disks, faults];
+
 /** In display order. If the cluster is inaccessible, only the reason. */
 export function clusterFindings(examination: Examination, clusterFlag: string): readonly Finding[] {
   const statuses = examination.datacenters.flatMap(({ status }) => status ?? []);
-  const checks = statuses.length === 0 ? [] : CHECKS;
+  const checks = statuses.length === 0 ? [] : groupByHistory(statuses).length > 1 ? CHECKS_ACROSS_HISTORIES : CHECKS;
   return [
     ...accessFindings(examination),
     ...checks.flatMap((check) => check({ ...examination, statuses, clusterFlag })),
@@ -85,7 +90,32 @@ function members({ id, datacenters, statuses, clusterFlag }: Answers): readonly 
       remedy: "add it to the cluster file",
     });
   }
+  problems.push(...(taking === undefined ? [] : memberListProblems(statuses, clusterFlag)));
   return findingsOf("members", problems, taking === undefined ? null : "the members match the cluster file");
+}
+
+/** Leases and forced failovers count on each node knowing every member. */
+function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string): readonly Problem[] {
+  return [
+    ...findOtherMemberLists(statuses).map(
+      (where): Problem => ({
+        verdict: "bad",
+        where,
+        what: "has other members than the leader",
+        remedy: "let it catch up; if it has, restart it with the same topology as the other nodes",
+      }),
+    ),
+    ...statuses
+      .filter(({ unknownMembers }) => unknownMembers.length > 0)
+      .map(
+        ({ datacenter: where, unknownMembers }): Problem => ({
+          verdict: "bad",
+          where,
+          what: `its settings lack the members ${unknownMembers.join(", ")}`,
+          remedy: `restart it with the whole topology; if they are gone: kvorum datacenter remove NAME${clusterFlag}`,
+        }),
+      ),
+  ];
 }
 
 function versions({ statuses }: Answers): readonly Finding[] {
@@ -102,31 +132,26 @@ function versions({ statuses }: Answers): readonly Finding[] {
   return findingsOf("versions", problems, VERSION);
 }
 
-function history({ statuses }: Answers): readonly Finding[] {
-  const histories = Map.groupBy(
-    statuses.filter(({ appliedIndex }) => appliedIndex > 0),
-    ({ runtime }) => runtime?.historyId ?? 0,
-  );
-  if (histories.size <= 1) {
-    return [];
-  }
-  const groups = [...histories].map(
-    ([id, nodes]) =>
-      `${nodes.map(({ datacenter }) => datacenter).join(", ")}: ${id === 0 ? "not restored" : `restore ${id}`}`,
-  );
-  const detail = `nodes have data of different restores, and reject each other (${groups.join("; ")})`;
-  const remedy = "give every node its data directory from one run of kvorum restore, or an empty one";
-  return [{ name: "history", verdict: "bad", detail, remedy }];
+function history(answers: Answers): readonly Finding[] {
+  const { statuses, clusterFlag } = answers;
+  const problems = historyProblems(statuses, { clusterFlag, needsPrimaryDown: needsPrimaryDown(answers) });
+  const [only] = seenHistories(statuses);
+  return problems.length > 0
+    ? problems.map((problem) => ({ name: "history", ...problem }))
+    : findingsOf("history", [], only === undefined ? null : `every node that responds has history ${only.id}`);
 }
 
-function failover({ statuses, regions, clusterFlag }: Answers): readonly Finding[] {
+function needsPrimaryDown({ statuses, regions }: Answers): boolean {
+  return regions < REGIONS_FOR_PROMISES || statuses.some(({ runtime }) => runtime?.regionLeaseMs === 0);
+}
+
+function failover(answers: Answers): readonly Finding[] {
+  const { statuses, clusterFlag } = answers;
   const unfinished = findUnfinishedFailover(statuses);
   if (unfinished === null) {
     return [];
   }
-  const needsPrimaryDown =
-    regions < REGIONS_FOR_PROMISES || statuses.some(({ runtime }) => runtime?.regionLeaseMs === 0);
-  const remedy = finishFailoverAdvice(unfinished, { needsPrimaryDown, clusterFlag });
+  const remedy = finishFailoverAdvice(unfinished, { needsPrimaryDown: needsPrimaryDown(answers), clusterFlag });
   return [{ name: "failover", verdict: "bad", detail: describeUnfinishedFailover(unfinished), remedy }];
 }
 
@@ -174,28 +199,26 @@ function leader({ statuses, clusterFlag }: Answers): readonly Finding[] {
 
 function lag({ statuses }: Answers): readonly Finding[] {
   const oldestMs = Math.max(...statuses.map(({ freshnessAgeMs }) => freshnessAgeMs ?? 0));
-  return findingsOf("lag", statuses.flatMap(lagProblems), `no state is older than ${Math.ceil(oldestMs)} ms`);
+  return findingsOf(
+    "lag",
+    statuses.flatMap((status) => lagProblems(status, statuses)),
+    `no state is older than ${Math.ceil(oldestMs)} ms`,
+  );
 }
 
-function lagProblems({
-  datacenter: where,
-  diverged,
-  catchUp,
-  isRecovering,
-  freshnessAgeMs,
-}: NodeStatus): readonly Problem[] {
+function lagProblems(
+  { datacenter: where, diverged, catchUp, isRecovering, freshnessAgeMs }: NodeStatus,
+  statuses: readonly NodeStatus[],
+): readonly Problem[] {
   if (diverged !== null) {
-    return [
-      {
-        verdict: "bad",
-        where,
-        what:
-          diverged.index === 0
-            ? `has the data of ${diverged.own}, which ${diverged.others} has replaced`
-            : `diverged at index ${diverged.index}`,
-        remedy: "stop it, set its data directory aside and start it on an empty one",
-      },
-    ];
+    const what = isStoppedByHistory({ diverged })
+      ? `stopped when it met history ${diverged.others}`
+      : `diverged at index ${diverged.index}`;
+    const replaced = statuses.filter((status) => status.diverged !== null).map(({ datacenter }) => datacenter);
+    const remedy = isStoppedByHistory({ diverged })
+      ? "keep its data, which may exist nowhere else"
+      : replaceDiskAdvice(replaced, statuses);
+    return [{ verdict: "bad", where, what, remedy }];
   }
   if (catchUp !== null || isRecovering) {
     const remedy = "wait for it before you stop another datacenter; if it does not finish, check its link and its disk";

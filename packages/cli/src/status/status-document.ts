@@ -1,6 +1,8 @@
 // The cluster status as JSON.
+
 import type { DatacenterStatus } from "@kvorum/cluster";
 import { clusterAdvice } from "../advice/advice.ts";
+import { seenHistories } from "../advice/history-problems.ts";
 import { regionsCutOff } from "../advice/obstacle.ts";
 import type { Situation } from "../advice/situation.ts";
 
@@ -9,6 +11,7 @@ export function statusDocument(situation: Situation): object {
   return {
     ...cluster,
     datacenters: datacenters.map(datacenterDocument),
+    histories: seenHistories(datacenters.flatMap(({ node }) => node ?? [])),
     cutOff: regionsCutOff(situation),
     advice: clusterAdvice(situation),
   };
@@ -41,6 +44,7 @@ function datacenterDocument({
     pid,
     voter: !learner,
     epoch: node?.epoch ?? null,
+    history: node?.history?.id ?? null,
     lineage: node?.lineage ?? null,
     configurationIndex: node?.configurationIndex ?? null,
     firstIndex: node?.firstIndex ?? null,

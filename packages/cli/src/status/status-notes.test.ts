@@ -54,7 +54,7 @@ test("statusNotes: divergence names the index, recovery what it means, an old ep
     clusterOf([nodeStatus({ diverged: { index: 9, own: "aa", others: "bb" }, isRecovering: true })], { epoch: 1 }),
   );
   expect(notes).toEqual([
-    "dc-a: diverged at index 9 (state digest aa, the others have bb); it has stopped serving: wipe it",
+    "dc-a: diverged at index 9 (state digest aa, the others have bb); it has stopped serving; keep the data of dc-a: no other copy is known to be healthy",
     "dc-a: lost its disk; it does not vote until it has caught up",
     "dc-a: still in epoch 0",
   ]);

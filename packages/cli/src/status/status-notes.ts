@@ -1,6 +1,7 @@
 // Anomalies in the cluster status, one sentence each.
 
-import type { ClusterNodeStatus, ClusterStatus } from "@kvorum/cluster";
+import { type ClusterNodeStatus, type ClusterStatus, groupByHistory } from "@kvorum/cluster";
+import { replaceDiskAdvice } from "../advice/replace-disk.ts";
 
 /** In datacenter order; empty for a healthy cluster. */
 export function statusNotes({ configuration, datacenters, epoch }: ClusterStatus): readonly string[] {
@@ -13,7 +14,7 @@ export function statusNotes({ configuration, datacenters, epoch }: ClusterStatus
   return [
     ...change,
     ...adversaryNotes(nodes),
-    ...nodes.flatMap((node) => notesOf(node, epoch).map((note) => `${node.datacenter}: ${note}`)),
+    ...nodes.flatMap((node) => notesOf(node, nodes, epoch).map((note) => `${node.datacenter}: ${note}`)),
   ];
 }
 
@@ -32,21 +33,21 @@ function formatAdversary(boundMs: number): string {
   return `the adversary is on: eventual reads miss what was committed in the last ${boundMs} ms`;
 }
 
-function notesOf(node: ClusterNodeStatus, epoch: number): readonly string[] {
+function notesOf(node: ClusterNodeStatus, nodes: readonly ClusterNodeStatus[], epoch: number): readonly string[] {
   const { catchUp, diverged, isRecovering } = node;
   return [
-    ...(diverged === null ? [] : [formatDivergence(diverged)]),
+    ...(diverged === null ? [] : [formatDivergence(diverged, replaceDiskAdvice([node.datacenter], nodes))]),
     ...(node.isDiskFull ? ["its disk is full; it rejects writes, and resumes automatically once space is freed"] : []),
     ...(isRecovering ? ["lost its disk; it does not vote until it has caught up"] : []),
     ...(catchUp === null ? [] : [`catching up: ${formatCatchUp(catchUp)}`]),
-    ...(node.epoch < epoch ? [`still in epoch ${node.epoch}`] : []),
+    ...(node.epoch < epoch && groupByHistory(nodes).length <= 1 ? [`still in epoch ${node.epoch}`] : []),
   ];
 }
 
-function formatDivergence({ index, own, others }: NonNullable<ClusterNodeStatus["diverged"]>): string {
+function formatDivergence({ index, own, others }: NonNullable<ClusterNodeStatus["diverged"]>, advice: string): string {
   return index === 0
-    ? `has the data of ${own}, which ${others} has replaced; it has stopped serving: wipe it`
-    : `diverged at index ${index} (state digest ${own}, the others have ${others}); it has stopped serving: wipe it`;
+    ? `has stopped serving history ${own}, because it met history ${others}`
+    : `diverged at index ${index} (state digest ${own}, the others have ${others}); it has stopped serving; ${advice}`;
 }
 
 function formatCatchUp(catchUp: NonNullable<ClusterNodeStatus["catchUp"]>): string {

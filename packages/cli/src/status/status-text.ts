@@ -94,7 +94,7 @@ function formatRow(
   }
   return [
     datacenter,
-    node.role === "leader" ? paint.good(node.role) : node.role,
+    node.diverged !== null ? paint.bad("stopped") : node.role === "leader" ? paint.good(node.role) : node.role,
     `${node.lastIndex}`,
     `${node.commitIndex}`,
     `${node.appliedIndex}`,

@@ -1,0 +1,30 @@
+// The one place that advises giving up a node's data. It does so only if the statuses show that the cluster does not need that copy.
+import { type ClusterNodeStatus, findLeader, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
+
+/** @param replaced the nodes whose data would be given up */
+export function replaceDiskAdvice(replaced: readonly string[], nodes: readonly ClusterNodeStatus[]): string {
+  const names = replaced.join(", ");
+  const steps =
+    replaced.length === 1
+      ? `stop ${names}, move its data aside, and start it on an empty directory`
+      : `stop ${names} together, move their data aside, and start each on an empty directory`;
+  const isOneHistory = groupByHistory(nodes.filter((node) => !isStoppedByHistory(node))).length === 1;
+  const leader = findHealthyLeader(nodes.filter(({ datacenter }) => !replaced.includes(datacenter)));
+  return leader === undefined || !isOneHistory
+    ? `keep the data of ${names}: no other copy is known to be healthy`
+    : `${leader.datacenter} leads with a healthy copy, so ${steps}`;
+}
+
+/** A leader that serves with a majority of healthy voters. */
+function findHealthyLeader(nodes: readonly ClusterNodeStatus[]): ClusterNodeStatus | undefined {
+  const healthy = nodes.filter(
+    ({ diverged, isRecovering, appliedIndex }) => diverged === null && !isRecovering && appliedIndex > 0,
+  );
+  const leader = findLeader(healthy);
+  if (leader === undefined) {
+    return undefined;
+  }
+  const { voters } = leader.configuration;
+  const present = healthy.filter(({ datacenter, epoch }) => voters.includes(datacenter) && epoch === leader.epoch);
+  return leader.lease?.held !== false && 2 * present.length > voters.length ? leader : undefined;
+}
