@@ -92,7 +92,11 @@ export class ProtectedCluster implements AsyncDisposable {
   }
 
   /** Resolves when it listens. @throws Error with what it printed, if it ends before */
-  async startNode(datacenter: string, environment: Readonly<Record<string, string>> = {}): Promise<void> {
+  async startNode(
+    datacenter: string,
+    environment: Readonly<Record<string, string>> = {},
+    name = datacenter,
+  ): Promise<void> {
     const { region: _region, ...own } = this.#find(datacenter);
     const config = this.#write(`${datacenter}.json`, {
       ...own,
@@ -118,14 +122,26 @@ export class ProtectedCluster implements AsyncDisposable {
       config,
     ];
     const child = spawn(program, words, { env: { ...process.env, ...this.#options.environment, ...environment } });
-    this.#children.set(datacenter, child);
+    this.#children.set(name, child);
     for (const input of [child.stdout, child.stderr]) {
-      createInterface({ input }).on("line", (line) => this.#hear(datacenter, line));
+      createInterface({ input }).on("line", (line) => this.#hear(name, line));
     }
     const ended = once(child, "close").then(() =>
       Promise.reject(new Error(`${datacenter} ended: ${this.logged.at(-1)}`)),
     );
-    await Promise.race([this.untilLogged(datacenter, /"msg":"serving"/), ended]);
+    await Promise.race([this.untilLogged(name, /"msg":"serving"/), ended]);
+  }
+
+  /** Starts a node of this cluster a second time, on other ports and data. Its peers are the cluster's. @returns its gRPC address */
+  async startSpare(datacenter: string, dataDirectory: string): Promise<string> {
+    const [grpcPort, httpPort] = await findFreePorts([0, 0], "127.0.0.1");
+    const environment = {
+      KVORUM_DATA_DIRECTORY: dataDirectory,
+      KVORUM_GRPC_PORT: `${grpcPort}`,
+      KVORUM_HTTP_PORT: `${httpPort}`,
+    };
+    await this.startNode(datacenter, environment, `spare ${datacenter}`);
+    return `127.0.0.1:${grpcPort}`;
   }
 
   async stopNode(datacenter: string, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
