@@ -1,7 +1,7 @@
 // Ownership and locking of a data directory, with the stores opened as a node opens them.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, readdir, readFile, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
@@ -10,6 +10,7 @@ import { realTime } from "@kvorum/runtime";
 import { hasProcessTable } from "@kvorum/runtime/platform";
 import { expect, test, vi } from "vitest";
 import { NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
+import { openLogOffline } from "../offline-log.ts";
 import { openLmdbStores } from "../open-stores.ts";
 import { createTestEntries } from "../testing/entries.ts";
 import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
@@ -67,6 +68,40 @@ test("data directory: while this process has it open, it is locked", async () =>
   await stores.close();
   await using reopened = await openLmdbStores({ directory: temporary.path, identity: IDENTITY });
   expect(reopened.log.lastIndex).toBe(1);
+});
+
+test("data directory: a copy of an open one has its own lock, and its unflushed state is not trusted", async () => {
+  await using temporary = await createTemporaryDirectory();
+  const [original, copy] = [join(temporary.path, "original"), join(temporary.path, "copy")];
+  await writeSomething(original);
+  await using _holder = await openLmdbStores({ directory: original, identity: IDENTITY });
+  await cp(original, copy, { recursive: true, preserveTimestamps: true });
+  await (await openLogOffline(copy)).close();
+  await using stores = await openLmdbStores({ directory: copy, identity: IDENTITY });
+  expect([stores.stateOrigin, stores.log.lastIndex]).toEqual(["lost", 1]);
+  for (const directory of [original, copy]) {
+    await expect(openLogOffline(directory)).rejects.toMatchObject({ code: "data_locked" });
+  }
+});
+
+test.for([
+  ["a symlink", symlink],
+  ["a rename", rename],
+] as const)("data directory: it stays locked through %s, even if the kernel lock was lost", async ([, addName]) => {
+  await using temporary = await createTemporaryDirectory();
+  const [original, other] = [join(temporary.path, "original"), join(temporary.path, "other")];
+  await mkdir(original);
+  const holder = await acquireDirectoryLock(original);
+  // Without /proc the mark has no start time, and only the kernel lock counts.
+  if (hasProcessTable()) {
+    await holder.release();
+  }
+  await addName(original, other);
+  await expect(acquireDirectoryLock(other)).rejects.toMatchObject({
+    code: "data_locked",
+    details: { pid: process.pid },
+  });
+  await holder.release();
 });
 
 test("data directory: opening waits for a holder that is about to release it", async () => {

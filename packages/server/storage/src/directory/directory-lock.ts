@@ -1,7 +1,7 @@
 // One process per data directory. The kernel lock (kernel-lock.ts) excludes others. The file `lock` records which
 // process has the directory open, and in which boot. If it still exists at the next start, the last shutdown was
-// unclean.
-import { rmSync } from "node:fs";
+// unclean, or the directory is a copy of an open one.
+import { rmSync, statSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isError, KvorumError } from "@kvorum/base";
@@ -22,6 +22,12 @@ export interface DirectoryLock {
   release(): Promise<void>;
 }
 
+/** The contents of the file `lock`. */
+interface LockMark extends ProcessIdentity {
+  /** The directory that the process locked, since the file is copied with it. Absent in the marks of 2dd0e12 and earlier. */
+  readonly directoryId?: string;
+}
+
 /** Waits up to LOCK_WAIT_MS for the holder to end. @throws KvorumError data_locked */
 export async function acquireDirectoryLock(directory: string): Promise<DirectoryLock> {
   const path = join(directory, "lock");
@@ -31,10 +37,10 @@ export async function acquireDirectoryLock(directory: string): Promise<Directory
   if (release === null) {
     throw lockedBy(path, abandonedBy);
   }
-  const write = (mark: ProcessIdentity): Promise<void> => writeFile(path, JSON.stringify(mark));
+  const write = (mark: LockMark): Promise<void> => writeFile(path, JSON.stringify(mark));
   const markClean = (): void => rmSync(path, { force: true });
   try {
-    await write({ ...ownProcessIdentity(), hasKernelLock: true });
+    await write({ ...ownProcessIdentity(), hasKernelLock: true, directoryId: readDirectoryId(directory) });
   } catch (error) {
     await release();
     throw error;
@@ -52,7 +58,11 @@ export async function acquireDirectoryLock(directory: string): Promise<Directory
 export async function assertNotLocked(directory: string): Promise<void> {
   const path = join(directory, "lock");
   const mark = await readMark(path);
-  if (mark !== undefined && isRunning(mark) && (isCertainlyHeld(mark) || findLockHolder(directory) !== undefined)) {
+  if (
+    mark !== undefined &&
+    isRunning(mark) &&
+    (isCertainlyHeld(directory, mark) || findLockHolder(directory) !== undefined)
+  ) {
     throw lockedBy(path, mark);
   }
 }
@@ -61,7 +71,7 @@ async function waitForKernelLock(directory: string, markPath: string): ReturnTyp
   const deadlineMs = realTime.nowMs() + LOCK_WAIT_MS;
   for (;;) {
     const mark = await readMark(markPath);
-    const release = mark !== undefined && isCertainlyHeld(mark) ? null : await tryKernelLock(directory);
+    const release = mark !== undefined && isCertainlyHeld(directory, mark) ? null : await tryKernelLock(directory);
     if (release !== null || realTime.nowMs() >= deadlineMs) {
       return release;
     }
@@ -69,12 +79,22 @@ async function waitForKernelLock(directory: string, markPath: string): ReturnTyp
   }
 }
 
-/** Without a start time the pid may have been reused, and the kernel lock decides. A process of 32358b2 holds none. */
-function isCertainlyHeld(mark: ProcessIdentity): boolean {
-  return isRunning(mark) && (mark.startTicks !== null || mark.hasKernelLock !== true);
+/**
+ * The kernel lock decides if the mark was written for another directory, or has no start time, so that its pid may have
+ * been reused. A process of 32358b2 holds no kernel lock.
+ */
+function isCertainlyHeld(directory: string, mark: LockMark): boolean {
+  const isCopy = mark.directoryId !== undefined && mark.directoryId !== readDirectoryId(directory);
+  return !isCopy && isRunning(mark) && (mark.startTicks !== null || mark.hasKernelLock !== true);
 }
 
-async function readMark(path: string): Promise<ProcessIdentity | undefined> {
+/** The same through a symlink, a bind mount or a rename. A copy has another inode, and a volume snapshot another device. */
+function readDirectoryId(directory: string): string {
+  const { dev, ino } = statSync(directory, { bigint: true });
+  return `${dev}-${ino}`;
+}
+
+async function readMark(path: string): Promise<LockMark | undefined> {
   try {
     return parseMark(await readFile(path, "utf8"));
   } catch (error) {
@@ -86,7 +106,7 @@ async function readMark(path: string): Promise<ProcessIdentity | undefined> {
 }
 
 /** A malformed mark was torn by a crash, and counts as a dead process. */
-function parseMark(text: string): ProcessIdentity {
+function parseMark(text: string): LockMark {
   const gone: ProcessIdentity = { pid: NO_PROCESS, startTicks: null, bootId: null };
   try {
     const fields: unknown = JSON.parse(text);
@@ -96,7 +116,7 @@ function parseMark(text: string): ProcessIdentity {
   }
 }
 
-function isMark(fields: unknown): fields is ProcessIdentity {
+function isMark(fields: unknown): fields is LockMark {
   return (
     typeof fields === "object" &&
     fields !== null &&
@@ -105,7 +125,8 @@ function isMark(fields: unknown): fields is ProcessIdentity {
     "startTicks" in fields &&
     (fields.startTicks === null || typeof fields.startTicks === "string") &&
     "bootId" in fields &&
-    (fields.bootId === null || typeof fields.bootId === "string")
+    (fields.bootId === null || typeof fields.bootId === "string") &&
+    (!("directoryId" in fields) || typeof fields.directoryId === "string")
   );
 }
 

@@ -2,10 +2,12 @@
 import { randomBytes } from "node:crypto";
 import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import { findLockHolder } from "@kvorum/storage";
 import type { Topology } from "@kvorum/wan";
 import type { ClusterRecord, Membership } from "../cluster-record.ts";
 import type { NodeSettings } from "../node-settings.ts";
 import { isClusterAlive } from "./cluster-processes.ts";
+import { pathsOf } from "./datacenter-paths.ts";
 import { listForeignFiles } from "./foreign-files.ts";
 import { findFreePorts } from "./free-ports.ts";
 import { PROCESS_SITE, readClusterRecord } from "./process-site.ts";
@@ -67,6 +69,16 @@ export function planCluster({ startDirectory, topology, dataDirectory }: Cluster
   const earlier = readClusterRecord(directory);
   if (isClusterAlive(earlier)) {
     throw new KvorumError("data_locked", `the cluster of ${directory} is already running; stop it with: kvorum down`);
+  }
+  // The nodes' command lines name another path if the directory was renamed, or is reached through a symlink or a bind mount.
+  for (const { datacenter } of earlier.datacenters) {
+    const pid = findLockHolder(pathsOf(earlier, datacenter).data);
+    if (pid !== undefined) {
+      throw new KvorumError(
+        "data_locked",
+        `the cluster of ${directory} is already running under another path: process ${pid} is ${datacenter}`,
+      );
+    }
   }
   // A cluster whose members an operator has changed is no longer as its topology file says.
   if (earlier.configuration === null || earlier.topology.name !== topology.name) {
