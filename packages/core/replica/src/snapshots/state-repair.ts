@@ -9,7 +9,7 @@ import type { Clock } from "../ports/clock.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { PeerTransport, SnapshotManifest } from "../ports/peer-transport.ts";
 import type { StateStore } from "../ports/state-store.ts";
-import { SnapshotFetch } from "./snapshot-fetch.ts";
+import { SnapshotFetch, type SnapshotFetchState } from "./snapshot-fetch.ts";
 
 export interface StateRepairOptions {
   readonly clock: Clock;
@@ -27,17 +27,25 @@ interface Offer {
   readonly manifest: SnapshotManifest;
 }
 
-/** @throws KvorumError data_corrupt — no peer provided a state that continues this log */
+/** @throws KvorumError data_corrupt — no peer provided a state that continues this log; disk_full — the state does not fit */
 export async function repairState(options: StateRepairOptions): Promise<void> {
   const { clock, log, peers } = options;
   const untilMs = addMs(clock.now(), STATE_REPAIR_WAIT_MS_MAX);
+  let wasDiskFull = false;
   while (peers.length > 0 && clock.now() < untilMs) {
     for (const peer of peers) {
       const offer = await askForSnapshot(options, peer);
-      if (offer !== null && (await install(options, offer))) {
+      const result = offer === null ? null : await install(options, offer);
+      if (result?.kind === "received") {
         return;
       }
+      wasDiskFull ||= result?.kind === "failed" && result.reason === "disk_full";
     }
+  }
+  if (wasDiskFull) {
+    throw new KvorumError("disk_full", "repair the corrupt state: a peer's state does not fit on this disk", {
+      remedy: "provide space for twice the state, the log and the margin, then start the node again",
+    });
   }
   const isAlone = peers.length === 0;
   throw new KvorumError(
@@ -71,8 +79,8 @@ function continuesLog({ base }: SnapshotManifest, log: LogStore): boolean {
   );
 }
 
-/** @returns whether the state was installed */
-async function install(options: StateRepairOptions, { source, manifest }: Offer): Promise<boolean> {
+/** @returns how the transfer ended; a received state is installed */
+async function install(options: StateRepairOptions, { source, manifest }: Offer): Promise<SnapshotFetchState> {
   const { clock, state, transport, observer } = options;
   observer.event("snapshot_fetch", { source, index: manifest.base.index });
   const staging = await state.beginInstall();
@@ -102,5 +110,5 @@ async function install(options: StateRepairOptions, { source, manifest }: Offer)
   }
   const isReceived = transfer.state.kind === "received";
   await (isReceived ? staging.finish() : staging.abort());
-  return isReceived;
+  return transfer.state;
 }

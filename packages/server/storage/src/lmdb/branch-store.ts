@@ -26,11 +26,10 @@ import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { commitErrorOf, diskErrorFrom } from "../disk/disk-error.ts";
 import { DISK_BYTES_PER_ENTRY_BYTE, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
 import { StoreStatus } from "../store-status.ts";
-import { isCutShort } from "./data-file.ts";
+import { DATA_FILE, isCutShort } from "./data-file.ts";
 import { BINARY, type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 import { ENTRY_KEY_END, entryKeyFromIndex } from "./log-keys.ts";
 import { plainBytes } from "./plain-bytes.ts";
-import { DATA_FILE } from "./state-directories.ts";
 
 type Table = Database<Uint8Array, Uint8Array>;
 

@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { isOutOfSpace, outOfSpace } from "@kvorum/replica";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
-import { DATA_FILE, type StateDirectories } from "./state-directories.ts";
+import { DATA_FILE } from "./data-file.ts";
+import type { StateDirectories } from "./state-directories.ts";
 import type { StateEnvironment } from "./state-environment.ts";
 
 export class Checkpoints {
@@ -89,8 +90,15 @@ export class Checkpoints {
     }
   }
 
-  /** Without space for four copies the old checkpoint goes first, so that the old and a received state need only two. */
+  /**
+   * Without space for four copies the old checkpoint, or one of two damaged copies, is removed first. The old and a
+   * received state then need only two.
+   */
   async makeSpaceToReceive(old: StateEnvironment): Promise<void> {
+    const { damaged } = this.#directories;
+    if (!this.#capacity.fitsEasily(damaged.sizeBytes)) {
+      await damaged.keepOne();
+    }
     if (this.#sizeBytes > 0 && !this.#capacity.fitsEasily(2 * this.#sizeBytes)) {
       await this.giveUp(old).catch((error: unknown) => (isOutOfSpace(error) ? undefined : Promise.reject(error)));
     }
@@ -99,7 +107,8 @@ export class Checkpoints {
   /** A received state needs space for its checkpoint too, once the old files are gone. @throws KvorumError disk_full */
   checkSpaceToReceive(received: StateEnvironment, oldStateBytes: number): void {
     const { isHeld, usedBytes, directory } = received;
-    if (isHeld || !this.#capacity.fits(Math.max(0, usedBytes - oldStateBytes - this.#sizeBytes))) {
+    const freedBytes = oldStateBytes + this.#sizeBytes + this.#directories.damaged.sizeBytes;
+    if (isHeld || !this.#capacity.fits(Math.max(0, usedBytes - freedBytes))) {
       this.demandSpaceFor(received, oldStateBytes);
       throw outOfSpace(`receive a state in ${directory}: not enough free space after ${usedBytes} bytes`);
     }
@@ -108,7 +117,7 @@ export class Checkpoints {
   /** A state that did not fit is fetched again once two copies fit in the place of the old state and its checkpoint. */
   demandSpaceFor({ usedBytes }: StateEnvironment, oldStateBytes: number): void {
     const oldCopies = this.#directories.checkpointDirectory === undefined ? 1 : 2;
-    this.#capacity.demand(Math.max(0, 2 * usedBytes - oldCopies * oldStateBytes));
+    this.#capacity.demand(Math.max(0, 2 * usedBytes - oldCopies * oldStateBytes - this.#directories.damaged.sizeBytes));
   }
 
   async #activate(state: string, checkpoint: string): Promise<void> {

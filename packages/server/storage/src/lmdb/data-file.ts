@@ -4,6 +4,8 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { isError, KvorumError } from "@kvorum/base";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
 
+export const DATA_FILE = "data.mdb";
+
 const META_PAGES = 2;
 const MAGIC = 0xbeefc0de;
 const FORMAT_VERSION = 2;

@@ -5,9 +5,8 @@ import { realTime } from "@kvorum/runtime";
 import { DirectoryCapacity, volumeOf } from "../disk/directory-capacity.ts";
 import { SCAN_STEP_BYTES } from "../limits.ts";
 import { type RowPosition, snapshotRows } from "../snapshot-rows.ts";
-import { isCutShort } from "./data-file.ts";
+import { DATA_FILE, isCutShort } from "./data-file.ts";
 import { RowCount } from "./row-count.ts";
-import { DATA_FILE } from "./state-directories.ts";
 import { StateEnvironment } from "./state-environment.ts";
 
 /** Reads the next rows of a state that may change between calls; empty at the end. @throws KvorumError data_corrupt */

@@ -3,23 +3,22 @@
 //   state-<n>       the LMDB environment in use, not flushed: a power failure may tear it
 //   checkpoint-<n>  a flushed copy of it; the log is compacted only up to this copy
 //   state.json      names the current ones, replaced atomically; any others are crash leftovers
-//   damaged         a state and its checkpoint that were both corrupt, kept until a peer's state is installed
+//   damaged         a state and its checkpoint that were both corrupt (damaged-states.ts)
 //
 // Torn writes cannot be detected in the file, so state.json records the boot and the volume in which the state was last
 // known good. After an unclean shutdown with a change of either, or after corruption was found, the checkpoint replaces the state.
 import { existsSync, writeFileSync } from "node:fs";
-import { constants, copyFile, mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
+import { constants, copyFile, mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { assert, isError, KvorumError } from "@kvorum/base";
 import { isThisBoot, readBootId, readVolumeId, syncDirectory } from "@kvorum/runtime/platform";
 import { replaceFile, syncFile } from "../disk/synced-file.ts";
-import { isCutShort } from "./data-file.ts";
+import { DamagedStates } from "./damaged-states.ts";
+import { DATA_FILE, isCutShort } from "./data-file.ts";
 
 export const POINTER_FILE = "state.json";
-export const DATA_FILE = "data.mdb";
 /** An empty file in the directory of a state that failed a checksum. */
 const CORRUPT_FILE = "corrupt";
-const DAMAGED_DIRECTORY = "damaged";
 const FORMAT_VERSION = 1;
 const NO_BOOT = "none";
 const DIRECTORY_NAME = /^(state|checkpoint)-(\d+)$/;
@@ -70,6 +69,7 @@ export async function findStateFiles(directory: string): Promise<readonly string
 export class StateDirectories {
   readonly #directory: string;
   readonly origin: StateOrigin;
+  readonly damaged: DamagedStates;
   #pointer: StatePointer;
   /** The next directory number. Invariant: above every number in use. */
   #nextNumber: number;
@@ -77,6 +77,7 @@ export class StateDirectories {
   private constructor(directory: string, origin: StateOrigin, pointer: StatePointer) {
     this.#directory = directory;
     this.origin = origin;
+    this.damaged = new DamagedStates(directory);
     this.#pointer = pointer;
     this.#nextNumber = Math.max(numberOf(pointer.state), numberOf(pointer.checkpoint)) + 1;
   }
@@ -87,6 +88,7 @@ export class StateDirectories {
    */
   static async open(directory: string, lastEnd: DirectoryEnd, isIntact: IsIntact): Promise<StateDirectories> {
     const stored = await readPointer(directory);
+    await removeReplacedDamage(directory, stored?.checkpoint ?? null, isIntact);
     const isCorrupt = stored !== undefined && isKnownCorrupt(directory, stored, lastEnd);
     const found = stored && (await withUsableCheckpoint(directory, stored, isCorrupt ? isIntact : null));
     const origin = originOf(directory, found, isCorrupt ? "unknown" : lastEnd);
@@ -140,10 +142,13 @@ export class StateDirectories {
     assert(path !== this.stateDirectory && path !== this.checkpointDirectory, `${path} is in use`);
     await rm(path, { recursive: true, force: true });
   }
+}
 
-  /** Removes the corrupt state and checkpoint, once a peer's state has replaced them. */
-  removeDamaged(): Promise<void> {
-    return rm(join(this.#directory, DAMAGED_DIRECTORY), { recursive: true, force: true });
+/** Completes a repair that ended between installing a state and removing the damaged ones, whose space the start may need. */
+async function removeReplacedDamage(directory: string, checkpoint: string | null, isIntact: IsIntact): Promise<void> {
+  const damaged = new DamagedStates(directory);
+  if (checkpoint !== null && damaged.sizeBytes > 0 && (await isIntact(join(directory, checkpoint)))) {
+    await damaged.removeAll();
   }
 }
 
@@ -171,15 +176,12 @@ async function withUsableCheckpoint(
     return pointer;
   };
   if (isIntact !== null && (checkpoint === null || !(await isIntact(join(directory, checkpoint))))) {
-    const damaged = join(directory, DAMAGED_DIRECTORY);
-    const pointer = await save({ ...found, checkpoint: null, bootId: NO_BOOT });
-    await rm(damaged, { recursive: true, force: true });
-    // Without a checkpoint the log is complete, and nothing needs to be kept.
-    for (const name of checkpoint === null ? [] : new Set([state, checkpoint])) {
-      await mkdir(damaged, { recursive: true });
-      await (existsSync(join(directory, name)) && rename(join(directory, name), join(damaged, name)));
+    // Without a checkpoint the log is complete, and nothing needs to be kept. The pointer changes last, or a crash would
+    // make leftovers of both directories.
+    for (const name of checkpoint === null ? [] : [checkpoint, state]) {
+      await new DamagedStates(directory).add(name);
     }
-    return pointer;
+    return await save({ ...found, checkpoint: null, bootId: NO_BOOT });
   }
   if (checkpoint !== state) {
     return found;

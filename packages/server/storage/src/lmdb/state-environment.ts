@@ -17,10 +17,11 @@ import { PAGE_SIZE_BYTES, SNAPSHOT_AGE_MS_MAX } from "../limits.ts";
 import { TABLES } from "../snapshot-rows.ts";
 import { BatchedCommits } from "./batched-commits.ts";
 import { copyDataFile } from "./copy-data-file.ts";
+import { DATA_FILE } from "./data-file.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 import { PreallocatedPages } from "./preallocated-pages.ts";
 import { verifiedValue, withRowChecksum } from "./row-checksum.ts";
-import { DATA_FILE, markCorrupt } from "./state-directories.ts";
+import { markCorrupt } from "./state-directories.ts";
 
 const COPIED_ENCODING: { readonly encoder: object; readonly keyEncoder: object } = {
   encoder: {

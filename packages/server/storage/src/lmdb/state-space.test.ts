@@ -1,5 +1,15 @@
 // Checkpoints and rewrites on a disk with a capacity, while transactions continue.
-import { cpSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { createPrng } from "@kvorum/base";
@@ -9,7 +19,7 @@ import { STATE_SNAPSHOTS_MAX } from "../limits.ts";
 import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import { closeEnvironment, openEnvironment } from "./environment.ts";
 import { isStateIntact } from "./scrub.ts";
-import { type DirectoryEnd, StateDirectories } from "./state-directories.ts";
+import { type DirectoryEnd, markCorrupt, StateDirectories } from "./state-directories.ts";
 import { LmdbStateStore } from "./state-store.ts";
 
 const MB = 1024 * 1024;
@@ -19,7 +29,12 @@ const keyOf = (number: number) => Uint8Array.of(1, number >> 8, number & 255);
 
 function bytesIn(directory: string): number {
   const sizeOf = (name: string) => statSync(join(directory, name, "data.mdb"), { throwIfNoEntry: false })?.size ?? 0;
-  return readdirSync(directory).reduce((sum, name) => sum + (name.includes("-") ? sizeOf(name) : 0), 0);
+  const names = [...readdirSync(directory), ...damagedIn(directory).map((name) => join("damaged", name))];
+  return names.reduce((sum, name) => sum + (name.includes("-") ? sizeOf(name) : 0), 0);
+}
+
+function damagedIn(directory: string): readonly string[] {
+  return existsSync(join(directory, "damaged")) ? readdirSync(join(directory, "damaged")).toSorted() : [];
 }
 
 function pointerIn(directory: string) {
@@ -197,4 +212,69 @@ test("state space: an open snapshot is closed before it fills the disk, and only
   }
   expect(snapshots.filter(({ isOpen }) => isOpen)).toEqual([]);
   expect(bytesIn(directory)).toBeLessThan(10 * MB);
+});
+
+const BOTH_COPIES = ["checkpoint-1", "state-0"];
+
+/** A closed store whose state is marked as corrupt, and whose checkpoint has a flipped bit. */
+async function damagedDirectory(rowCount: number): Promise<string> {
+  const directory = await newDirectory();
+  const { store, put } = await open(directory);
+  for (let i = 0; i < rowCount; i++) {
+    put(i, 1);
+  }
+  await store.checkpoint();
+  await store.close();
+  markCorrupt(join(directory, "state-0"));
+  const path = join(directory, "checkpoint-1", "data.mdb");
+  const bytes = readFileSync(path);
+  bytes.writeUint8(0, bytes.indexOf(Buffer.alloc(100, 1)) + 50);
+  writeFileSync(path, bytes);
+  return directory;
+}
+
+test.for([
+  { capacityMb: 68, isStateShort: false, kept: ["state-0"] },
+  { capacityMb: 68, isStateShort: true, kept: ["checkpoint-1"] },
+  { capacityMb: 200, isStateShort: false, kept: BOTH_COPIES },
+])("state repair: a disk of $capacityMb MiB keeps $kept until the new state is installed", async (disk) => {
+  const directory = await damagedDirectory(400);
+  if (disk.isStateShort) {
+    truncateSync(join(directory, "state-0", "data.mdb"), 20 * MB);
+  }
+  const { store, rows } = await open(directory, disk.capacityMb * MB);
+  expect(damagedIn(directory)).toEqual(BOTH_COPIES);
+  await (await store.beginInstall()).abort();
+  const install = await store.beginInstall();
+  for (let i = 0; i < 400; i++) {
+    install.put([{ table: "records", key: keyOf(i), value: new Uint8Array(60_000).fill(2) }]);
+  }
+  expect(damagedIn(directory)).toEqual(disk.kept);
+  expect(bytesIn(directory)).toBeLessThan(disk.capacityMb * MB);
+  await install.finish();
+  expect([rows().size, isFrozen(directory), damagedIn(directory)]).toEqual([400, false, []]);
+});
+
+test.for([0, 1, 2])("state repair: restarts keep both damaged copies, after a crash with %i moved", async (moved) => {
+  const directory = await damagedDirectory(1);
+  mkdirSync(join(directory, "damaged"));
+  for (const name of BOTH_COPIES.slice(0, moved)) {
+    renameSync(join(directory, name), join(directory, "damaged", name));
+  }
+  // Each start ends before its empty state has a file.
+  for (const lastEnd of ["killed", "killed", "unknown"] as const) {
+    const { origin } = await StateDirectories.open(directory, lastEnd, isStateIntact);
+    expect([origin, damagedIn(directory)]).toEqual(["lost", BOTH_COPIES]);
+  }
+});
+
+test("state repair: a start removes the damaged copies that a crash left after the install", async () => {
+  const directory = await damagedDirectory(1);
+  const { store } = await open(directory);
+  cpSync(join(directory, "damaged"), join(directory, "saved"), { recursive: true });
+  await (await store.beginInstall()).finish();
+  await store.close();
+  renameSync(join(directory, "saved"), join(directory, "damaged"));
+  await open(directory);
+  expect(damagedIn(directory)).toEqual([]);
 });

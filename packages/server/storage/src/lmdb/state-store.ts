@@ -33,8 +33,9 @@ import { snapshotRows } from "../snapshot-rows.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
 import { Checkpoints } from "./checkpoints.ts";
+import { DATA_FILE } from "./data-file.ts";
 import { forAllRows, type ReadRows } from "./scrub.ts";
-import { DATA_FILE, type StateDirectories } from "./state-directories.ts";
+import type { StateDirectories } from "./state-directories.ts";
 import { StateEnvironment } from "./state-environment.ts";
 import { LmdbStateInstall } from "./state-install.ts";
 import { StateMaintenance } from "./state-maintenance.ts";
@@ -345,7 +346,7 @@ export class LmdbStateStore implements StateStore {
       this.#environment.closeLimitedSnapshots();
     }
     const retired = this.#switchTo(environment);
-    await this.#directories.removeDamaged();
+    await this.#directories.damaged.removeAll();
     await (isTight && retired);
     await this.#restoreCheckpoint();
   }
