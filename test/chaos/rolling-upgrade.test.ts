@@ -1,15 +1,27 @@
-// A cluster of the released 5b771b4, taken from git history, is upgraded one node at a time while clients use every node.
+// A cluster of an earlier release, taken from git history, is upgraded one node at a time while clients use every node.
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { mustExist } from "@kvorum/base";
 import { connectAdmin } from "@kvorum/protocol";
+import { PROTOCOL_VERSION } from "@kvorum/replica";
 import { KvU64, openKv } from "@kvorum/sdk";
 import { expect, test, vi } from "vitest";
 import { NodeProcess } from "../support/node-process.ts";
 
-const RELEASE = "5b771b4";
+/** The last release, and one that does not negotiate the peer protocol. */
+const RELEASES = [
+  { commit: "2dd0e12", protocolVersion: 3, options: {} },
+  {
+    commit: "5b771b4",
+    protocolVersion: 1,
+    // The release's own start is not under test, and a replica of it has been seen to stall there on a busy machine.
+    options: { tags: ["full"], retry: { count: 1, condition: /^before the upgrade/ } },
+  },
+];
+type Release = (typeof RELEASES)[number];
+
 const ROOT = join(import.meta.dirname, "../..");
 const VOTERS = ["us-east4-a", "us-east4-b", "us-east4-c"];
 const REGIONS = [
@@ -20,15 +32,15 @@ const WAIT = { timeout: 90_000, interval: 200 };
 const COMMITS_PER_STAGE = 100;
 
 /** Returns the release's node program. It runs its own packages with this checkout's third-party libraries. */
-function checkOutRelease(directory: string): string {
-  const checkout = join(directory, RELEASE);
+function checkOutRelease({ commit }: Release, directory: string): string {
+  const checkout = join(directory, commit);
   const archive = join(directory, "release.tar");
   mkdirSync(join(checkout, "node_modules/@kvorum"), { recursive: true });
-  execFileSync("git", ["archive", "--output", archive, RELEASE, "packages", "proto", "package.json"], { cwd: ROOT });
+  execFileSync("git", ["archive", "--output", archive, commit, "packages", "proto", "package.json"], { cwd: ROOT });
   execFileSync("tar", ["-xf", archive, "-C", checkout]);
   symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
-  for (const name of readdirSync(join(checkout, "packages"))) {
-    symlinkSync(join(checkout, "packages", name), join(checkout, "node_modules/@kvorum", name));
+  for (const path of globSync("packages/{*,*/*}/package.json", { cwd: checkout }).map(dirname)) {
+    symlinkSync(join(checkout, path), join(checkout, "node_modules/@kvorum", basename(path)));
   }
   return join(checkout, "packages/node/bin/kvorum-node.mjs");
 }
@@ -57,8 +69,9 @@ async function statusOf(node: NodeProcess) {
   }
 }
 
-function hasRaisedClusterVersion(node: NodeProcess): boolean {
-  return readFileSync(String(node.settings.logFile), "utf8").includes("cluster_version");
+function loggedClusterVersions(node: NodeProcess): readonly number[] {
+  const lines = readFileSync(String(node.settings.logFile), "utf8").split("\n");
+  return lines.filter((line) => line.includes('"cluster_version"')).map((line) => JSON.parse(line).version);
 }
 
 /** Increments a counter and reads it back until aborted. */
@@ -71,17 +84,23 @@ async function runClient(node: NodeProcess, load: { acknowledged: number }, sign
   }
 }
 
-test(`rolling upgrade from ${RELEASE}: under load every commit is applied once, on every replica`, {
-  timeout: 600_000,
-  // The release's own start is not under test, and a replica of it has been seen to stall there on a busy machine.
-  retry: { count: 1, condition: /^before the upgrade/ },
-}, async ({ skip }) => {
-  skip(spawnSync("git", ["cat-file", "-e", RELEASE], { cwd: ROOT }).status !== 0, `git history lacks ${RELEASE}`);
+for (const release of RELEASES) {
+  const { commit, options } = release;
+  test(`rolling upgrade from ${commit}: under load every commit is applied once, on every replica`, {
+    timeout: 600_000,
+    ...options,
+  }, async ({ skip }) => {
+    skip(spawnSync("git", ["cat-file", "-e", commit], { cwd: ROOT }).status !== 0, `git history lacks ${commit}`);
+    await checkUpgradeFrom(release);
+  });
+}
+
+async function checkUpgradeFrom(release: Release): Promise<void> {
   await using resources = new AsyncDisposableStack();
   const directory = resources.adopt(mkdtempSync(join(tmpdir(), "kvorum-release-")), (path) =>
     rmSync(path, { recursive: true }),
   );
-  const released = checkOutRelease(directory);
+  const released = checkOutRelease(release, directory);
   const byId = await createNodes(resources);
   const nodeOf = (id: string): NodeProcess => mustExist(byId.get(id), id);
   const nodes = [...byId.values()];
@@ -124,9 +143,9 @@ test(`rolling upgrade from ${RELEASE}: under load every commit is applied once, 
   // A new leader with an old follower.
   await restart(leader, released);
   await restart(leader);
-  expect(nodes.some(hasRaisedClusterVersion)).toBe(false);
+  expect(Math.max(...nodes.flatMap(loggedClusterVersions))).toBeLessThanOrEqual(release.protocolVersion);
   await restart("europe-west3-b");
-  await vi.waitUntil(() => VOTERS.map(nodeOf).every(hasRaisedClusterVersion), WAIT);
+  await vi.waitUntil(() => VOTERS.every((id) => loggedClusterVersions(nodeOf(id)).at(-1) === PROTOCOL_VERSION), WAIT);
 
   stop.abort();
   await clients;
@@ -136,4 +155,4 @@ test(`rolling upgrade from ${RELEASE}: under load every commit is applied once, 
     async () => new Set((await Promise.all(nodes.map(statusOf))).map(({ stateDigest }) => stateDigest)).size === 1,
     WAIT,
   );
-});
+}

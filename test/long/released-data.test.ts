@@ -37,6 +37,14 @@ interface Contents {
   readonly storeMessage: unknown;
 }
 
+/** The releases after 32358b2 stored the same data. */
+const LATER_CONTENTS: Contents = {
+  session: { key: ["session", 1], value: "open" },
+  lostKey: '["lost"]',
+  storeRecords: [],
+  storeMessage: "later",
+};
+
 const CONTENTS: Readonly<Record<string, Contents>> = {
   "32358b2": {
     session: { key: ["login", "ada"], value: "token" },
@@ -47,18 +55,9 @@ const CONTENTS: Readonly<Record<string, Contents>> = {
     ],
     storeMessage: { mail: "ada" },
   },
-  "5b771b4": {
-    session: { key: ["session", 1], value: "open" },
-    lostKey: '["lost"]',
-    storeRecords: [],
-    storeMessage: "later",
-  },
-  c1f42a7: {
-    session: { key: ["session", 1], value: "open" },
-    lostKey: '["lost"]',
-    storeRecords: [],
-    storeMessage: "later",
-  },
+  "5b771b4": LATER_CONTENTS,
+  c1f42a7: LATER_CONTENTS,
+  "2dd0e12": LATER_CONTENTS,
 };
 
 /** In an embedded store, the expiring record and the delayed message fall due between these moments. */
