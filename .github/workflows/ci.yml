@@ -27,4 +27,7 @@ jobs:
       - if: github.event_name == 'schedule'
         uses: mamba-org/setup-micromamba@v2
       # Ubuntu's chromium package is a snap; the runner has Chrome. Root may install packages and create namespaces.
-      - run: sudo env "PATH=$PATH" KVORUM_BROWSER=/usr/bin/google-chrome .ci/run ${{ github.event_name == 'schedule' && '--full' || '' }}
+      - run: sudo env "PATH=$PATH" "PROPERTY_SEED=$PROPERTY_SEED" KVORUM_BROWSER=/usr/bin/google-chrome .ci/run ${{ github.event_name == 'schedule' && '--full' || '' }}
+        env:
+          # Property tests try new inputs every night.
+          PROPERTY_SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}

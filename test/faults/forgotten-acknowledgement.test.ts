@@ -3,7 +3,7 @@
 import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
 import { MemoryNetwork } from "@kvorum/transport";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
 const VOTERS = ["local-a", "local-b", "local-c"].map(parseDatacenterId);
@@ -49,7 +49,7 @@ class SlowWire {
       from === this.#slow?.from && to === this.#slow.to && message.kind === "raft" && isAnswer(message.message.kind);
     const keep = (from: DatacenterId, to: DatacenterId, message: PeerMessage): unknown =>
       this.#late.push(() => handlers.get(to)?.(from, message));
-    MemoryNetwork.prototype.attach = function (id) {
+    vi.spyOn(MemoryNetwork.prototype, "attach").mockImplementation(function (this: MemoryNetwork, id) {
       const transport = attach.call(this, id);
       return {
         send: (to, message) => void (isSlow(id, to, message) ? keep(id, to, message) : transport.send(to, message)),
@@ -58,7 +58,7 @@ class SlowWire {
           transport.onMessage(handler);
         },
       };
-    };
+    });
   }
 
   slowDown(from: DatacenterId, to: DatacenterId): void {

@@ -1,7 +1,7 @@
 // One datacenter of the lost region returns alone, as a leaderless voter of the old epoch. On the lane that carries
 // announcements it contacts only the other old voters, but must still learn of the new epoch.
 import { MemoryNetwork } from "@kvorum/transport";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { isAnswer, laneOf } from "../../packages/server/transport/src/peer-lane.ts";
 import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
@@ -27,7 +27,7 @@ test("forced failover: a lone survivor of the lost region learns of the new epoc
 function answerOnlyWhoDialed(): void {
   const { attach } = MemoryNetwork.prototype;
   const dialed = new Map<string, Set<string>>();
-  MemoryNetwork.prototype.attach = function (id) {
+  vi.spyOn(MemoryNetwork.prototype, "attach").mockImplementation(function (this: MemoryNetwork, id) {
     const own = new Set<string>();
     dialed.set(id, own);
     const transport = attach.call(this, id);
@@ -42,7 +42,7 @@ function answerOnlyWhoDialed(): void {
         }
       },
     };
-  };
+  });
 }
 
 async function write(cluster: ReplicaCluster, at: string, key: string): Promise<void> {

@@ -4,7 +4,7 @@
 import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
 import { MemoryNetwork } from "@kvorum/transport";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
 const A = parseDatacenterId("europe-west4-a");
@@ -62,7 +62,7 @@ function slowShipping(from: DatacenterId, to: DatacenterId) {
   let isHeld = false;
   let deliver = (_message: PeerMessage): void => undefined;
   const { attach } = MemoryNetwork.prototype;
-  MemoryNetwork.prototype.attach = function (id) {
+  vi.spyOn(MemoryNetwork.prototype, "attach").mockImplementation(function (this: MemoryNetwork, id) {
     const transport = attach.call(this, id);
     if (id !== from) {
       return transport;
@@ -75,7 +75,7 @@ function slowShipping(from: DatacenterId, to: DatacenterId) {
       send: (receiver, message) =>
         isSlow(receiver, message) ? void held.push(message) : transport.send(receiver, message),
     };
-  };
+  });
   return {
     held,
     hold: (): void => {

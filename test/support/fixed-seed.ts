@@ -1,4 +1,5 @@
-// Property tests use a fixed seed, so that runs are reproducible. For another: KVORUM_SEED=2 npx vitest run …
+// Property tests use a fixed seed, so that runs are reproducible. The nightly run sets another each time. KVORUM_SEED
+// would not do for that: it also configures nodes, and reduces other tests to a single seed.
 import fc from "fast-check";
 
-fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: Number(process.env.KVORUM_SEED ?? 1) });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: Number(process.env.PROPERTY_SEED ?? 1) });

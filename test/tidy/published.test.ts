@@ -24,7 +24,7 @@ test("published: it depends on the libraries of its packages, in the same versio
     .filter(([name]) => name !== "kvorum" && !name.startsWith("@kvorum/"));
   const { dependencies } = published;
   const own = Object.entries(dependencies).filter(([name]) => !ADDED_BY_THE_BUILD.includes(name));
-  expect(Object.fromEntries(own)).toEqual(Object.fromEntries(libraries));
+  expect(new Set(own.map((entry) => entry.join("@")))).toEqual(new Set(libraries.map((entry) => entry.join("@"))));
 });
 
 test("published: what it exports is what `kvorum` exports in a clone", () => {

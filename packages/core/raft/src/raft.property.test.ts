@@ -6,9 +6,11 @@ import { runSchedule, type ScheduleResult } from "./testing/random-schedule.ts";
 
 const SEEDS_COUNT = 80;
 const STEPS_COUNT = 4000;
+/** Each PROPERTY_SEED selects its own range of schedules. */
+const firstSeed = 1 + (Number(process.env.PROPERTY_SEED ?? 1) - 1) * SEEDS_COUNT;
 const seedOfRun = Number(process.env.KVORUM_SEED ?? 0);
 const seeds =
-  process.env.KVORUM_SEED === undefined ? Array.from({ length: SEEDS_COUNT }, (_, i) => i + 1) : [seedOfRun];
+  process.env.KVORUM_SEED === undefined ? Array.from({ length: SEEDS_COUNT }, (_, i) => firstSeed + i) : [seedOfRun];
 
 for (const [idsCount, votersCount] of [
   [3, 3],
