@@ -1,8 +1,10 @@
 // A replica whose state and checkpoint are both corrupt, on virtual time.
 
+import { addMs, mustExist } from "@kvorum/base";
 import { createSimCluster } from "@kvorum/cluster/simulated";
+import { outOfSpace } from "@kvorum/replica";
 import { createTopology, datacentersOf } from "@kvorum/wan";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
 async function startCompacted() {
@@ -37,6 +39,21 @@ test("state repair: without a peer that has a state, the replica exits with data
   cluster.sim.datacenter(leader).rotState();
   await cluster.clock.advance(62_000);
   expect(cluster.fatal).toMatchObject([{ code: "data_corrupt", message: expect.stringContaining("no peer") }]);
+});
+
+test("state repair: if a peer's state does not fit, the replica exits with disk_full", async () => {
+  const { cluster, leader } = await startCompacted();
+  const datacenter = cluster.sim.datacenter(leader);
+  const put = (): never => {
+    throw outOfSpace("no space");
+  };
+  // The repair opens a new store. Its install ends after the time for retries.
+  const abort = () => new Promise<void>((resolve) => cluster.clock.callAt(addMs(cluster.clock.now(), 60_000), resolve));
+  const store = mustExist(datacenter.process?.stores.state, "the state");
+  vi.spyOn(Object.getPrototypeOf(store), "beginInstall").mockResolvedValue({ put, abort });
+  datacenter.rotState();
+  await cluster.clock.advance(125_000);
+  expect(cluster.fatal).toMatchObject([{ code: "disk_full", message: expect.stringContaining("does not fit") }]);
 });
 
 test("log repair: a sole voter with a corrupt old entry sends a snapshot instead, and keeps serving", async () => {
