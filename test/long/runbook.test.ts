@@ -103,14 +103,16 @@ test("runbook: a lost disk is replaced by an empty one, and a restored one in it
   expect(await read(cluster, "c", "order")).toBe("shipped");
 });
 
-test("runbook: a lost region is failed over, although the files still list a removed datacenter", {
+test("runbook: a lost region is failed over, although the files still list removed datacenters", {
   tags: ["full"],
 }, async () => {
   await using cluster = await start({
     "us-east4": ["a"],
-    "europe-west3": ["eu", "eu-old"],
+    "europe-west3": ["eu", "eu-older", "eu-old"],
     "asia-southeast1": ["asia"],
   });
+  // This one keeps running.
+  await cluster.json("datacenter", "remove", "eu-older");
   await cluster.json("datacenter", "remove", "eu-old");
   await Promise.all([cluster.stopNode("eu-old"), cluster.stopNode("a")]);
   expect(await run(cluster, "failover", "--to", "europe-west3")).toMatchObject({

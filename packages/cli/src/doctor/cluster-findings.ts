@@ -112,7 +112,7 @@ function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string
           verdict: "bad",
           where,
           what: `its settings lack the members ${unknownMembers.join(", ")}`,
-          remedy: `restart it with the whole topology; if they are gone: kvorum datacenter remove NAME${clusterFlag}`,
+          remedy: `restart it with the whole topology; if they are gone, list them in the cluster file and run: kvorum datacenter remove NAME${clusterFlag}`,
         }),
       ),
   ];

@@ -92,9 +92,22 @@ function formatRow(
     const state = process === "paused" ? paint.warning("paused") : paint.bad(process === "gone" ? "down" : silence);
     return [datacenter, `${learner ? "learner" : "voter"} ${state}`, "", "", "", "", "", ""];
   }
+  if (node.diverged !== null) {
+    // It follows no leader, so it has neither a lag nor an age.
+    return [
+      datacenter,
+      paint.bad("stopped"),
+      `${node.lastIndex}`,
+      `${node.commitIndex}`,
+      `${node.appliedIndex}`,
+      "",
+      "",
+      "",
+    ];
+  }
   return [
     datacenter,
-    node.diverged !== null ? paint.bad("stopped") : node.role === "leader" ? paint.good(node.role) : node.role,
+    node.role === "leader" ? paint.good(node.role) : node.role,
     `${node.lastIndex}`,
     `${node.commitIndex}`,
     `${node.appliedIndex}`,

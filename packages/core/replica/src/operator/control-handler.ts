@@ -121,7 +121,10 @@ export class ControlHandler {
     { voters, learners }: Extract<ControlRequest, { kind: "change_configuration" }>,
     { role, now }: ControlView,
   ): KvorumError | ((view: ControlView) => Answer | null) {
-    const unknown = [...voters, ...learners].filter((id) => this.#options.membership.findRegion(id) === undefined);
+    const { membership } = this.#options;
+    // A learner that is missing from this node's settings may stay, so that several of them can be removed one by one.
+    const needed = [...voters, ...learners.filter((id) => !membership.isMember(id))];
+    const unknown = needed.filter((id) => membership.findRegion(id) === undefined);
     if (unknown.length > 0) {
       return new KvorumError("invalid_argument", `unknown datacenter ${unknown.join(", ")}`);
     }

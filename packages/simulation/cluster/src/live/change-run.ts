@@ -32,25 +32,32 @@ export async function changeConfiguration(
   return changed;
 }
 
-/** Waits until every member that responds has the leader's member list, which a forced failover will count on. */
-export async function awaitMembersAgreed(run: ChangeRun): Promise<void> {
+/** Waits until every member that responds has the leader's member list, which a forced failover will count on. @returns those members */
+export async function awaitMembersAgreed(run: ChangeRun): Promise<readonly DatacenterId[]> {
+  let agreed: readonly DatacenterId[] = [];
   using connections = new ClusterConnections(run.record);
   const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {
+    agreed = respondingMembers(statuses).map(({ datacenter }) => datacenter);
     const behind = findOtherMemberLists(statuses);
     return behind.length === 0
       ? { kind: "done" }
       : { kind: "wait", why: `${behind.join(", ")} have not yet applied the change of members` };
   };
   await reconcile(connections, next, run);
+  return agreed;
 }
 
 /** The members whose configuration names other datacenters than the newest one does. */
 export function findOtherMemberLists(statuses: readonly ClusterNodeStatus[]): readonly DatacenterId[] {
   const members = membersOf(configurationFrom(statuses)).toSorted();
-  return statuses
-    .filter(({ datacenter, diverged }) => members.includes(datacenter) && diverged === null)
+  return respondingMembers(statuses)
     .filter(({ configuration }) => membersOf(configuration).toSorted().join() !== members.join())
     .map(({ datacenter }) => datacenter);
+}
+
+function respondingMembers(statuses: readonly ClusterNodeStatus[]): readonly ClusterNodeStatus[] {
+  const members = membersOf(configurationFrom(statuses));
+  return statuses.filter(({ datacenter, diverged }) => members.includes(datacenter) && diverged === null);
 }
 
 /** @throws KvorumError unreachable — no node answers */

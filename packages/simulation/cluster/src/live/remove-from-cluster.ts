@@ -1,7 +1,7 @@
 // Removes a datacenter from a running cluster: first from the configuration, then from its peers' member lists.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
-import { callNode, runningNodes } from "./call-nodes.ts";
+import { callNode } from "./call-nodes.ts";
 import { awaitMembersAgreed, type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { mustFindDatacenter } from "./cluster-record.ts";
 import { withoutMember } from "./membership.ts";
@@ -27,9 +27,9 @@ export async function removeFromCluster(
   await stop?.();
   const shrunk = withoutMember(changed, datacenter);
   await shrunk.site.saveMembership(shrunk);
-  // A node does not forget a peer that is still in its configuration.
-  await awaitMembersAgreed({ ...run, record: shrunk });
-  const others = await runningNodes(shrunk);
+  // A node that is down learns of the removal from the log, and only keeps an unused address.
+  const agreed = await awaitMembersAgreed({ ...run, record: shrunk });
+  const others = shrunk.datacenters.filter((node) => agreed.includes(node.datacenter));
   await Promise.all(others.map((other) => callNode(shrunk, other, (admin) => admin.removeMember(datacenter))));
 }
 
