@@ -111,3 +111,8 @@ export const BACKUPS_MAX = 8;
 export const ARCHIVE_SAVE_INTERVAL_MS = 10_000;
 /** An archiver that has been silent for a week was retired, and is no longer reported as late. */
 export const ARCHIVE_FORGOTTEN_MS: number = 7 * 24 * 3_600_000;
+
+/** Sampling of the scheduling delay stops with this many unread samples: five seconds, after which the scenario has ended. */
+export const UNREAD_SCHEDULING_SAMPLES_MAX = 100;
+/** An observation takes no further batch of commits beyond this many: about 1 MB, and more than a leader commits between two. */
+export const OBSERVED_COMMITS_MAX = 20_000;

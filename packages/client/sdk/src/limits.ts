@@ -90,8 +90,10 @@ export const RTT_TOLERANCE_MS = 3;
 export const RECHECK_MS = 1_000;
 /** The interval while all are down, and once after a failure, which may have been only a broken connection. */
 export const RECHECK_SOON_MS = 100;
-/** How often all datacenters are measured again. */
+/** How often each datacenter is measured again. */
 export const REMEASURE_MS = 15_000;
+/** RECHECK_MS and REMEASURE_MS are shortened at random by up to this share, so that the clients of a fleet drift apart. */
+export const INTERVAL_JITTER_SHARE = 0.2;
 
 /** Idle timeout of a session, so that a program that never calls close() can exit. A new session costs about 1 ms. */
 export const SESSION_IDLE_MS = 500;

@@ -3,6 +3,7 @@ export { type Distribution, DurationHistogram } from "./duration-histogram.ts";
 export { EntryTraces } from "./entry-traces.ts";
 export { type FlowKind, flowKindOf } from "./flow-kind.ts";
 export { journalKeyOf, readFingerprintOf } from "./journal.ts";
+export { SCHEDULING_SAMPLE_INTERVAL_MS } from "./limits.ts";
 export { Measurements, type Totals } from "./measurements.ts";
 export { medianOf } from "./median.ts";
 export {

@@ -5,11 +5,18 @@
 // starts out recording, so that it has what a restarted node did before its reader reconnected.
 import { concatBytes, crc32Of, type InstantMs, sharedUtf8 } from "@kvorum/base";
 import type { AppliedPosition } from "@kvorum/kv";
-import type { JournalCursor, JournalEntry, JournalPage, JournalRead, JournalStep } from "@kvorum/protocol";
+import type {
+  JournalCursor,
+  JournalEntry,
+  JournalPage,
+  JournalQuorum,
+  JournalRead,
+  JournalStep,
+} from "@kvorum/protocol";
 import type { JournalStepKind, JournalWriter, ServedRead } from "@kvorum/replica";
 import { JOURNAL_BYTES_MAX, JOURNAL_PAGE_BYTES, JOURNAL_RECORD_BYTES, JOURNAL_UNREAD_BYTES_MAX } from "./limits.ts";
 
-type JournalRecord = JournalStep | JournalEntry | JournalRead;
+type JournalRecord = JournalStep | JournalEntry | JournalRead | JournalQuorum;
 
 const NO_KEY = new Uint8Array(0);
 
@@ -58,6 +65,12 @@ export class Journal implements JournalWriter {
     }
   }
 
+  quorum(quorumMs: number): void {
+    if (this.#records !== null) {
+      this.#add({ atMs: this.#now(), quorumMs });
+    }
+  }
+
   /** The records from the cursor on. Discards those before it. */
   page(cursor: JournalCursor | null): Omit<JournalPage, "inboundLinks"> {
     const asOfMs = this.#now();
@@ -87,6 +100,7 @@ export class Journal implements JournalWriter {
       steps: records.filter((record) => "kind" in record),
       entries: records.filter((record) => "keys" in record),
       reads: records.filter((record) => "fingerprint" in record),
+      quorums: records.filter((record) => "quorumMs" in record),
     };
   }
 
@@ -119,7 +133,9 @@ export function journalKeyOf(database: string, key: Uint8Array): Uint8Array {
 }
 
 /** Lets a client find its read in the journal, and so the time at which it was served. */
-export function readFingerprintOf(read: Pick<ServedRead, "clientRegion" | "position" | "ranges">): number {
+export function readFingerprintOf(
+  read: Pick<ServedRead, "clientRegion" | "position"> & { readonly ranges: readonly { readonly start: Uint8Array }[] },
+): number {
   return crc32Of(journalKeyOf(`${read.clientRegion} ${read.position.index}`, read.ranges[0]?.start ?? NO_KEY));
 }
 

@@ -39,3 +39,6 @@ export const JOURNAL_BYTES_MAX = 64 * 1024 * 1024;
 export const JOURNAL_UNREAD_BYTES_MAX = 2 * 1024 * 1024;
 /** One response: short enough to encode without delaying the operations that are being measured. */
 export const JOURNAL_PAGE_BYTES = 256 * 1024;
+
+/** Between two samples of a process's scheduling delay, in ms: a 20 s run then has enough for a p99. */
+export const SCHEDULING_SAMPLE_INTERVAL_MS = 50;

@@ -61,6 +61,7 @@ export class Measurements implements VerdictObserver {
 
   quorum(durationMs: number): void {
     this.#window.quorum.record(durationMs);
+    this.journal.quorum(durationMs);
   }
 
   shipLag(lagMs: number): void {

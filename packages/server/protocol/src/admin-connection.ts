@@ -3,7 +3,7 @@ import { ADMIN_RPCS, type AdminCalls, type AdminRpc } from "./admin-rpcs.ts";
 import type { ClientAccess } from "./client/client-access.ts";
 import type { AdminConnection } from "./connections.ts";
 import { dial } from "./dial.ts";
-import { callStream, callUnary } from "./grpc-call.ts";
+import { callStream, callUnary, DuplexCalls } from "./grpc-call.ts";
 import { ADMIN_TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { OpenCalls } from "./open-calls.ts";
 import { loadServices } from "./services.ts";
@@ -14,6 +14,7 @@ export type OperatorConnection = AdminCalls & Pick<AdminConnection, "address" | 
 export function connectAdmin(address: string, access: ClientAccess = {}): OperatorConnection {
   const client = dial(loadServices().Admin, address, access);
   const calls = new OpenCalls();
+  const streams = new Map<string, DuplexCalls<unknown, never>>();
   const call = (row: AdminRpc, args: readonly unknown[]): unknown => {
     const { kind, name, attempt, timeoutMs = ADMIN_TIMEOUT_MS_DEFAULT, request, response } = row;
     const [argument, givenMs] = request === undefined ? [undefined, ...args] : args;
@@ -24,6 +25,11 @@ export function connectAdmin(address: string, access: ClientAccess = {}): Operat
     };
     const start = (...rest: unknown[]) => Reflect.apply(client[name], client, [request?.[0](argument) ?? {}, ...rest]);
     const decode = (message: never): unknown => response?.[1](message);
+    if (kind === "duplex") {
+      const stream = streams.get(name) ?? new DuplexCalls(() => Reflect.apply(client[name], client, []));
+      streams.set(name, stream);
+      return stream.call(what, request?.[0](argument)).then(decode);
+    }
     return kind === "unary" ? callUnary<never>(what, start).then(decode) : callStream(what, start, decode);
   };
   const methods = Object.entries(ADMIN_RPCS).map(([key, row]) => [

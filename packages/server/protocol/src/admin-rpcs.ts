@@ -1,5 +1,6 @@
 // The RPCs of the Admin service, one row each: its message codecs and its timeout. The operator's connection and the node's service
 // are both built from this table, and take their types from it. admin.proto describes the fields.
+
 import {
   createEpoch,
   createLogIndex,
@@ -49,6 +50,7 @@ import {
   READ_STATE_TIMEOUT_MS,
 } from "./limits.ts";
 import { nodeStatusFromMessage, nodeStatusToMessage } from "./node-status-message.ts";
+import { type ObserveRequest, observationFromMessage, observationToMessage } from "./observation.ts";
 import type {
   BranchCommand,
   BranchInfo,
@@ -84,7 +86,10 @@ interface Rpc<Name extends MethodName, Argument, Request, Result, Response> {
   readonly response?: MessageCodec<Name, "response", Result, Response>;
 }
 
-function rowOf<Kind extends "unary" | "stream">(kind: Kind) {
+/** `duplex` is called like `unary`, but the calls of a connection share one stream. */
+type RpcKind = "unary" | "duplex" | "stream";
+
+function rowOf<Kind extends RpcKind>(kind: Kind) {
   return <Name extends MethodName, Argument = void, Request = void, Result = void, Response = void>(
     name: Name,
     rpc: Rpc<Name, Argument, Request, Result, Response>,
@@ -92,13 +97,7 @@ function rowOf<Kind extends "unary" | "stream">(kind: Kind) {
 }
 
 /** A row, without the types of its messages. */
-export interface AdminRpc<
-  Kind = "unary" | "stream",
-  Argument = unknown,
-  Request = unknown,
-  Result = unknown,
-  Response = unknown,
-> {
+export interface AdminRpc<Kind = RpcKind, Argument = unknown, Request = unknown, Result = unknown, Response = unknown> {
   readonly kind: Kind;
   readonly name: MethodName;
   readonly attempt: string | ((argument: Argument) => string);
@@ -108,6 +107,7 @@ export interface AdminRpc<
 }
 
 const unary = rowOf("unary");
+const duplex = rowOf("duplex");
 const stream = rowOf("stream");
 
 const POSITION = [
@@ -174,6 +174,12 @@ export const ADMIN_RPCS = {
     attempt: "read the journal",
     request: [(cursor: JournalCursor | null) => ({ cursor }), ({ cursor }): JournalCursor | null => cursor],
     response: [journalPageToMessage, journalPageFromMessage],
+  }),
+  /** @throws KvorumError internal — the node runs a release before 0.4 */
+  observe: duplex("Observe", {
+    attempt: "observe the node",
+    request: [(request: ObserveRequest) => request, (request): ObserveRequest => request],
+    response: [observationToMessage, observationFromMessage],
   }),
   traceEntries: unary("TraceEntries", {
     attempt: "trace entries",
@@ -352,7 +358,7 @@ export type AdminCalls = {
   >
     ? (
         ...args: [...ArgumentsOf<Argument>, timeoutMs?: number]
-      ) => Kind extends "unary" ? Promise<Response> : AsyncIterable<Response>
+      ) => Kind extends "stream" ? AsyncIterable<Response> : Promise<Response>
     : never;
 };
 
@@ -372,7 +378,7 @@ export type AdminHandlers = {
     infer Result,
     infer _Response
   >
-    ? (request: Request) => Kind extends "unary" ? Result | Promise<Result> : Iterable<Result> | AsyncIterable<Result>
+    ? (request: Request) => Kind extends "stream" ? Iterable<Result> | AsyncIterable<Result> : Result | Promise<Result>
     : never;
 };
 

@@ -2,11 +2,12 @@
 import type {
   CallOptions,
   ChannelOptions,
+  ClientDuplexStream,
   ClientReadableStream,
   ClientUnaryCall,
   requestCallback,
 } from "@grpc/grpc-js";
-import { mustExist } from "@kvorum/base";
+import { KvorumError, mustExist } from "@kvorum/base";
 import { closedError } from "./client/call-error.ts";
 import {
   KEEPALIVE_INTERVAL_MS,
@@ -93,5 +94,64 @@ export async function* callStream<Message, Item>(
   } finally {
     calls.remove(call);
     call.cancel();
+  }
+}
+
+interface OpenStream<Request, Response> {
+  readonly call: ClientDuplexStream<Request, Response>;
+  /** The requests without a response, oldest first. */
+  readonly pending: { readonly resolve: (response: Response) => void; readonly reject: (error: KvorumError) => void }[];
+}
+
+/** Requests on one stream, which the server answers in order. A failure or a timeout ends the stream, and the next request opens another. */
+export class DuplexCalls<Request, Response> {
+  readonly #start: () => ClientDuplexStream<Request, Response>;
+  #stream: OpenStream<Request, Response> | null = null;
+
+  constructor(start: () => ClientDuplexStream<Request, Response>) {
+    this.#start = start;
+  }
+
+  /** @throws KvorumError the same errors as callUnary */
+  async call(what: CallAttempt, request: Request): Promise<Response> {
+    const { attempt, timeoutMs, calls } = what;
+    if (calls.closed) {
+      throw closedError(attempt);
+    }
+    this.#stream ??= this.#open(what);
+    const stream = this.#stream;
+    const timer = setTimeout(
+      () => this.#fail(stream, new KvorumError("deadline_exceeded", `${attempt}: no response within ${timeoutMs} ms`)),
+      timeoutMs,
+    );
+    return await new Promise<Response>((resolve, reject) => {
+      stream.pending.push({ resolve, reject });
+      stream.call.write(request);
+    }).finally(() => clearTimeout(timer));
+  }
+
+  #open({ attempt, calls }: CallAttempt): OpenStream<Request, Response> {
+    const call = this.#start();
+    const stream: OpenStream<Request, Response> = { call, pending: [] };
+    calls.add(call);
+    call.on("data", (response: Response) => stream.pending.shift()?.resolve(response));
+    call.on("error", (error) =>
+      this.#fail(stream, calls.closed ? closedError(attempt) : errorFromStatus(error, attempt)),
+    );
+    call.on("status", () => {
+      calls.remove(call);
+      this.#fail(stream, new KvorumError("unreachable", `${attempt}: the node ended the stream`));
+    });
+    return stream;
+  }
+
+  #fail(stream: OpenStream<Request, Response>, error: KvorumError): void {
+    if (this.#stream === stream) {
+      this.#stream = null;
+      for (const { reject } of stream.pending.splice(0)) {
+        reject(error);
+      }
+      stream.call.cancel();
+    }
   }
 }

@@ -66,6 +66,7 @@ export {
   type JournalCursor,
   type JournalEntry,
   type JournalPage,
+  type JournalQuorum,
   type JournalRead,
   type JournalStep,
   journalPageToMessage,
@@ -93,6 +94,7 @@ export {
   FRAME_PARTS_KEY,
 } from "./metadata-keys.ts";
 export { nodeStatusToMessage } from "./node-status-message.ts";
+export type { Observation, ObserveRequest } from "./observation.ts";
 export {
   decodeOperations,
   encodeOperations,

@@ -36,6 +36,12 @@ export interface JournalRead {
   readonly fingerprint: number;
 }
 
+export interface JournalQuorum {
+  readonly atMs: number;
+  /** From the leader's append until the entry was durable at a majority of voters. */
+  readonly quorumMs: number;
+}
+
 export interface JournalPage {
   readonly next: JournalCursor;
   /** Whether nothing was lost since the cursor. */
@@ -45,6 +51,7 @@ export interface JournalPage {
   readonly steps: readonly JournalStep[];
   readonly entries: readonly JournalEntry[];
   readonly reads: readonly JournalRead[];
+  readonly quorums: readonly JournalQuorum[];
   readonly inboundLinks: readonly LinkCounters[];
 }
 
@@ -54,6 +61,7 @@ export function journalPageToMessage(page: JournalPage): JournalPageInput {
     steps: [...page.steps],
     entries: page.entries.map((entry) => ({ ...entry, keys: [...entry.keys] })),
     reads: [...page.reads],
+    quorums: [...page.quorums],
     inboundLinks: [...page.inboundLinks],
   };
 }

@@ -1,7 +1,15 @@
 // The interface for operating a cluster: its clients, datacenters, faults and clock. Implemented for processes,
 // containers, remote hosts and the in-process simulated cluster; callers do not depend on which.
 import type { DatacenterId, Region } from "@kvorum/base";
-import type { AdminConnection, BranchInfo, LinkMeasurement, NodeStatus, RpoExposure } from "@kvorum/protocol";
+import type {
+  AdminConnection,
+  BranchInfo,
+  LinkMeasurement,
+  NodeStatus,
+  Observation,
+  ObserveRequest,
+  RpoExposure,
+} from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
 import type { LostWrites } from "@kvorum/replica";
 import type { Kv, KvAudit, KvObserver } from "@kvorum/sdk";
@@ -74,6 +82,8 @@ export interface ClusterNode extends Pick<AdminConnection, NodeCall> {
   measureLinks(options: { readonly samples: number; readonly timeoutMs: number }): Promise<readonly LinkMeasurement[]>;
   /** The quarantined branches that this datacenter stores. */
   listBranches(): Promise<readonly BranchInfo[]>;
+  /** Status, journal and commits over one stream. Only a live node has it: calls to a simulated node cost it nothing. */
+  readonly observe?: (request: ObserveRequest, timeoutMs: number) => Promise<Observation>;
   /** Only a simulated node with a machine profile has it. */
   readonly machineLoad?: (() => MachineLoad) | undefined;
 }
@@ -155,6 +165,8 @@ export interface ClientOptions {
   /** The database to open. Default: the unnamed one. */
   readonly database?: string | undefined;
   readonly observer?: KvObserver | undefined;
+  /** Connects to this datacenter alone. Only a live cluster supports it. */
+  readonly datacenter?: DatacenterId;
 }
 
 /** A client of the cluster. */

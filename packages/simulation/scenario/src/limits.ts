@@ -77,6 +77,8 @@ export const LINK_SAMPLES = 15;
  * margin.
  */
 export const LINK_TIMEOUT_MS = 8_000;
+/** A retry allows each round trip twice its earlier time, plus this many ms for the pause between pings. */
+export const LINK_RETRY_SAMPLE_MS = 40;
 /** On the wire during one round trip: ping, pong, and a heartbeat ahead of each. */
 export const LINK_ROUND_TRIP_BYTES = 400;
 /** A shorter transmission time for those bytes is covered by the tolerance. */
@@ -121,15 +123,38 @@ export const JOURNAL_FLUSH_MS_MAX = 50;
 export const MISSED_VERSIONS_MAX = 1_000;
 /** A datacenter has caught up after a fault when its lag is at most a round trip to the primary region, plus this many ms. */
 export const CAUGHT_UP_MARGIN_MS = 50;
+/** A fault has set a region back if its lag exceeded that by this many ms: more than spikes and a lazy follower add. */
+export const FELL_BEHIND_MS = 100;
 
-/** Sampling interval for this machine's scheduling delay, in ms: twenty samples a second cost next to nothing. */
-export const WAKE_INTERVAL_MS = 50;
+/** The operations that every live node serves while the links are checked. */
+export const WARM_UP = {
+  /** Several times the calls after which a node optimizes a function. */
+  rounds: 250,
+  /** Leaves CPU time for the compiler's threads. */
+  roundMsMin: 15,
+  /** A slow machine stops early: this is a little more than the check of an intercontinental link takes. */
+  durationMsMax: 5_000,
+  valueBytes: 100,
+  /** Writes need every link to have this bandwidth, over twenty times what they use. */
+  bytesPerSecondMin: 500_000,
+} as const;
+
 /**
- * A machine is busy when this percentage of wake-ups is this late, in ms. A write takes about ten wake-ups of clients
+ * The wake-ups that an operation waits for. The runner wakes to start it and for the response. A node wakes for the request and after
+ * each of its two emulated delays. Replication adds a message to another node and back, and a flush.
+ */
+export const WAKE_UPS = { local: { runner: 2, nodes: 3 }, replicated: { runner: 2, nodes: 8 } } as const;
+/** Sums from which the added delay is estimated: ten lie beyond the highest percentile of a report. */
+export const SCHEDULING_DRAWS = 10_000;
+/** Scheduling delay dominates a percentile if its estimate is this share of the value. */
+export const SCHEDULING_DOMINANT_SHARE = 0.5;
+/** With fewer samples, a high percentile is simply the maximum, and a median has no 95% confidence interval. */
+export const PERCENTILE_SAMPLES_MIN = { min: 1, p50: 6, p90: 10, p99: 100, p999: 1_000, max: 1 } as const;
+/**
+ * A machine is busy when a tenth of its wake-ups are this late, in ms. A write takes about ten wake-ups of clients
  * and datacenters, so it is then delayed by this much. A tenth of the demo's wake-ups are 1.8 ms late at top priority,
  * and 16 ms or more with ten competing processes per core, where its expectations fail.
  */
-export const BUSY_WAKES_PERCENT = 10;
 export const BUSY_WAKE_DELAY_MS = 3;
 
 /** How long a replica that lacks the last commit may make no progress before the run is marked, in ms. */
@@ -141,7 +166,7 @@ export const QUIESCE_POLL_MS = 50;
 
 /** A probe that a region has not seen after this long, in ms, counts as unseen. Its time to visible is still measured. */
 export const PROBE_TIMEOUT_MS = 10_000;
-/** After this long, in ms, a region's probes share one poll, which is this far apart: an error of at most 0.5%. */
+/** After this long, in ms, a region's probes share one poll, which is at least this far apart. */
 export const PROBE_OVERDUE_MS = 1_000;
 export const PROBE_OVERDUE_POLL_MS = 5;
 
@@ -157,6 +182,8 @@ export const SPOOL_MEMORY_CHUNKS_MAX = 32;
 export const MONITOR_INTERVAL_MS = 250;
 /** The same in a long run: a log is compacted at most every five seconds. */
 export const MONITOR_INTERVAL_MS_MAX = 2_500;
+/** Other nodes are read if the leader has not been for this many of those intervals: one response may be late. */
+export const LOG_TAIL_LEADER_INTERVALS = 2;
 /** Compacted entries are skipped if no other node has supplied them within this many of those intervals. */
 export const LOG_TAIL_STALL_INTERVALS_MAX = 4;
 /** Later violations mostly follow from the first. */
@@ -197,9 +224,10 @@ export const OUTAGE_CALM_MS = 500;
 /** A fault this long before the first failure is not its cause, in ms: the longest region lease plus an election. */
 export const OUTAGE_CAUSE_MS_MAX = 20_000;
 /**
- * Minimum interval between the reads of a visibility probe, in ms: faster polling would load the reader's datacenter.
+ * Minimum interval between the reads of a visibility probe, in ms. Dense polling would be most of a live cluster's load, so it is used
+ * only on virtual time, and where the journals cannot give the time between two reads.
  */
-export const PROBE_POLL_MS_MIN = 1;
+export const PROBE_POLL_MS = { dense: 1, sparse: 50 } as const;
 
 /**
  * Sampling interval, in ms. Samples over sockets have a cost; on virtual time the longest link delay spans two samples.

@@ -6,9 +6,19 @@
 // (Hong Kong to Virginia 202 ms, via Singapore 257). The leader is learned from responses and is only a hint, since
 // other nodes forward. Discovery runs again after a failure and periodically, because a region failover moves the
 // leader and datacenters can be added.
-import { type ClientId, type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import {
+  type ClientId,
+  crc32Of,
+  createPrng,
+  type DatacenterId,
+  KvorumError,
+  type Prng,
+  type Region,
+  sharedUtf8,
+} from "@kvorum/base";
 import type { ClusterView, DatacenterAddress } from "@kvorum/protocol";
 import {
+  INTERVAL_JITTER_SHARE,
   LEADERLESS_MS,
   MEASURE_GRACE_MS_MIN,
   MEASURE_PINGS,
@@ -54,7 +64,10 @@ export class Router {
   /** Set after a failure, or when a response names an unknown datacenter. */
   #isViewSuspect = false;
   #refreshing = false;
-  #remeasureAtMs: number;
+  /** Seeded by the client id, so that clients that start together do not ping together. */
+  readonly #random: Prng;
+  /** When each datacenter is measured again, and when the view is refreshed. */
+  readonly #dueAtMs = new Map<RemoteDatacenter | "view", number>();
   #cancelRecheck: CancelTimer | null = null;
   #recheckAtMs = Number.POSITIVE_INFINITY;
   #closed = false;
@@ -91,7 +104,7 @@ export class Router {
     this.#datacenters = view.datacenters.map((address) => this.#datacenterFrom(address, discovery));
     this.#primaryRegion = view.primaryRegion;
     this.#leader = view.leader;
-    this.#remeasureAtMs = options.clock.nowMs() + REMEASURE_MS;
+    this.#random = createPrng(crc32Of(sharedUtf8(options.clientId)));
   }
 
   /** The nearest reachable datacenter, or null. */
@@ -260,7 +273,7 @@ export class Router {
   }
 
   /** Never postpones a recheck, or a series of failures would prevent it. Does not keep the process alive. */
-  #scheduleRecheck(delayMs = this.nearest === null ? RECHECK_SOON_MS : RECHECK_MS): void {
+  #scheduleRecheck(delayMs = this.nearest === null ? RECHECK_SOON_MS : this.#jittered(RECHECK_MS)): void {
     const { clock } = this.#options;
     const atMs = clock.nowMs() + delayMs;
     if (!this.#closed && atMs < this.#recheckAtMs) {
@@ -272,13 +285,8 @@ export class Router {
 
   #recheck(): void {
     this.#recheckAtMs = Number.POSITIVE_INFINITY;
-    const nowMs = this.#options.clock.nowMs();
-    const remeasure = nowMs >= this.#remeasureAtMs;
-    if (remeasure) {
-      this.#remeasureAtMs = nowMs + REMEASURE_MS;
-    }
     for (const datacenter of this.#datacenters) {
-      if (remeasure || datacenter.reach.status === "down") {
+      if (this.#takeIfDue(datacenter) || datacenter.reach.status === "down") {
         void this.#measure(datacenter);
       }
     }
@@ -289,10 +297,22 @@ export class Router {
         void this.#queryLeader(asked, (leader) => this.reportLeader(leader));
       }
     }
-    if (remeasure || this.#isViewSuspect) {
+    if (this.#takeIfDue("view") || this.#isViewSuspect) {
       void this.#refreshView();
     }
     this.#scheduleRecheck();
+  }
+
+  /** Whether a periodic task is due, in which case its next run is scheduled. The first run is at a random point of the period. */
+  #takeIfDue(task: RemoteDatacenter | "view"): boolean {
+    const nowMs = this.#options.clock.nowMs();
+    const dueAtMs = this.#dueAtMs.get(task) ?? nowMs + this.#random.float() * REMEASURE_MS;
+    this.#dueAtMs.set(task, nowMs >= dueAtMs ? nowMs + this.#jittered(REMEASURE_MS) : dueAtMs);
+    return nowMs >= dueAtMs;
+  }
+
+  #jittered(intervalMs: number): number {
+    return Math.round(intervalMs * (1 - INTERVAL_JITTER_SHARE * this.#random.float()));
   }
 
   /**

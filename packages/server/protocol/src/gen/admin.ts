@@ -43,6 +43,7 @@ import type { InspectQueueResponse as _kvorum_v1_InspectQueueResponse, InspectQu
 import type { JournalCursor as _kvorum_v1_JournalCursor, JournalCursor__Output as _kvorum_v1_JournalCursor__Output } from './kvorum/v1/JournalCursor.ts';
 import type { JournalEntry as _kvorum_v1_JournalEntry, JournalEntry__Output as _kvorum_v1_JournalEntry__Output } from './kvorum/v1/JournalEntry.ts';
 import type { JournalPage as _kvorum_v1_JournalPage, JournalPage__Output as _kvorum_v1_JournalPage__Output } from './kvorum/v1/JournalPage.ts';
+import type { JournalQuorum as _kvorum_v1_JournalQuorum, JournalQuorum__Output as _kvorum_v1_JournalQuorum__Output } from './kvorum/v1/JournalQuorum.ts';
 import type { JournalRead as _kvorum_v1_JournalRead, JournalRead__Output as _kvorum_v1_JournalRead__Output } from './kvorum/v1/JournalRead.ts';
 import type { JournalStep as _kvorum_v1_JournalStep, JournalStep__Output as _kvorum_v1_JournalStep__Output } from './kvorum/v1/JournalStep.ts';
 import type { LineageStep as _kvorum_v1_LineageStep, LineageStep__Output as _kvorum_v1_LineageStep__Output } from './kvorum/v1/LineageStep.ts';
@@ -58,6 +59,8 @@ import type { NodeEvent as _kvorum_v1_NodeEvent, NodeEvent__Output as _kvorum_v1
 import type { NodeHistory as _kvorum_v1_NodeHistory, NodeHistory__Output as _kvorum_v1_NodeHistory__Output } from './kvorum/v1/NodeHistory.ts';
 import type { NodeRuntime as _kvorum_v1_NodeRuntime, NodeRuntime__Output as _kvorum_v1_NodeRuntime__Output } from './kvorum/v1/NodeRuntime.ts';
 import type { NodeStatus as _kvorum_v1_NodeStatus, NodeStatus__Output as _kvorum_v1_NodeStatus__Output } from './kvorum/v1/NodeStatus.ts';
+import type { Observation as _kvorum_v1_Observation, Observation__Output as _kvorum_v1_Observation__Output } from './kvorum/v1/Observation.ts';
+import type { ObserveRequest as _kvorum_v1_ObserveRequest, ObserveRequest__Output as _kvorum_v1_ObserveRequest__Output } from './kvorum/v1/ObserveRequest.ts';
 import type { OtherHistory as _kvorum_v1_OtherHistory, OtherHistory__Output as _kvorum_v1_OtherHistory__Output } from './kvorum/v1/OtherHistory.ts';
 import type { PauseRequest as _kvorum_v1_PauseRequest, PauseRequest__Output as _kvorum_v1_PauseRequest__Output } from './kvorum/v1/PauseRequest.ts';
 import type { PauseResponse as _kvorum_v1_PauseResponse, PauseResponse__Output as _kvorum_v1_PauseResponse__Output } from './kvorum/v1/PauseResponse.ts';
@@ -137,6 +140,7 @@ export interface ProtoGrpcType {
       JournalCursor: MessageTypeDefinition<_kvorum_v1_JournalCursor, _kvorum_v1_JournalCursor__Output>
       JournalEntry: MessageTypeDefinition<_kvorum_v1_JournalEntry, _kvorum_v1_JournalEntry__Output>
       JournalPage: MessageTypeDefinition<_kvorum_v1_JournalPage, _kvorum_v1_JournalPage__Output>
+      JournalQuorum: MessageTypeDefinition<_kvorum_v1_JournalQuorum, _kvorum_v1_JournalQuorum__Output>
       JournalRead: MessageTypeDefinition<_kvorum_v1_JournalRead, _kvorum_v1_JournalRead__Output>
       JournalStep: MessageTypeDefinition<_kvorum_v1_JournalStep, _kvorum_v1_JournalStep__Output>
       LineageStep: MessageTypeDefinition<_kvorum_v1_LineageStep, _kvorum_v1_LineageStep__Output>
@@ -152,6 +156,8 @@ export interface ProtoGrpcType {
       NodeHistory: MessageTypeDefinition<_kvorum_v1_NodeHistory, _kvorum_v1_NodeHistory__Output>
       NodeRuntime: MessageTypeDefinition<_kvorum_v1_NodeRuntime, _kvorum_v1_NodeRuntime__Output>
       NodeStatus: MessageTypeDefinition<_kvorum_v1_NodeStatus, _kvorum_v1_NodeStatus__Output>
+      Observation: MessageTypeDefinition<_kvorum_v1_Observation, _kvorum_v1_Observation__Output>
+      ObserveRequest: MessageTypeDefinition<_kvorum_v1_ObserveRequest, _kvorum_v1_ObserveRequest__Output>
       OtherHistory: MessageTypeDefinition<_kvorum_v1_OtherHistory, _kvorum_v1_OtherHistory__Output>
       PauseRequest: MessageTypeDefinition<_kvorum_v1_PauseRequest, _kvorum_v1_PauseRequest__Output>
       PauseResponse: MessageTypeDefinition<_kvorum_v1_PauseResponse, _kvorum_v1_PauseResponse__Output>

@@ -1,5 +1,5 @@
 // Tests the Admin service through an operator's connection: cluster changes and streaming reads.
-import { createLogIndex, type Epoch, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { createLogIndex, type Epoch, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { ADMIN_RPCS, connectAdmin, loadServices } from "@kvorum/protocol";
 import { expect, test } from "vitest";
 import { createFakeServices, FAKE_BRANCH, FAKE_POSITION, NO_WAN } from "../testing/fake-services.ts";
@@ -7,9 +7,9 @@ import { startGrpcServer } from "./grpc-server.ts";
 
 const IDENTITY = { cluster: "test", datacenter: parseDatacenterId("dc-a"), region: parseRegion("here") };
 
-async function run(): Promise<{ readonly address: string } & AsyncDisposable> {
+async function run(services = createFakeServices()): Promise<{ readonly address: string } & AsyncDisposable> {
   const options = { host: "127.0.0.1", port: 0, identity: IDENTITY, emulatedWan: NO_WAN };
-  const server = await startGrpcServer({ ...options, services: createFakeServices() });
+  const server = await startGrpcServer({ ...options, services });
   return { address: `127.0.0.1:${server.port}`, [Symbol.asyncDispose]: () => server.stop(0) };
 }
 
@@ -64,13 +64,33 @@ test("Admin: a state is read in chunks, and the first carries the position", asy
 });
 
 test("Admin: the table has a row of the right kind for every RPC of admin.proto", () => {
-  const rpcs = Object.entries(loadServices().Admin.service).map(([name, { responseStream }]) => [
+  const rpcs = Object.entries(loadServices().Admin.service).map(([name, { requestStream, responseStream }]) => [
     name,
-    responseStream ? "stream" : "unary",
+    requestStream ? "duplex" : responseStream ? "stream" : "unary",
   ]);
   expect(
     Object.values(ADMIN_RPCS)
       .map(({ name, kind }) => [name, kind])
       .sort(),
   ).toEqual(rpcs.sort());
+});
+
+test("Admin: observations are answered in order, and continue after an error and a timeout", async () => {
+  const services = createFakeServices();
+  const observe: typeof services.admin.observe = (request) => {
+    if (request.commitsFromIndex === 8) {
+      throw new KvorumError("data_corrupt", "a damaged entry");
+    }
+    return request.commitsFromIndex === 9 ? new Promise(() => {}) : services.admin.observe(request);
+  };
+  await using node = await run({ ...services, admin: { ...services.admin, observe } });
+  const admin = connectAdmin(node.address);
+  const echo = async (commitsFromIndex: number, timeoutMs?: number) =>
+    (await admin.observe({ cursor: null, commitsFromIndex }, timeoutMs)).schedulingDelaysMs[0];
+  expect(await Promise.all([echo(1), echo(2), echo(3)])).toEqual([1, 2, 3]);
+  await expect(echo(8)).rejects.toMatchObject({ code: "data_corrupt" });
+  await expect(echo(9, 20)).rejects.toMatchObject({ code: "deadline_exceeded" });
+  expect(await echo(4)).toBe(4);
+  admin.close();
+  await expect(echo(5)).rejects.toMatchObject({ code: "closed" });
 });

@@ -103,8 +103,9 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   const server = new Server({ ...SERVER_OPTIONS, interceptors: [...gates, handshakes.interceptor] });
   const intake = new OperationIntake(options.services.gateway, options.onRejected);
   const sessions = new Set<Session>();
+  const adminStreams = new Set<{ end(): void }>();
   const connections = new ClientConnections();
-  const health = addServices(server, options, { intake, sessions, connections });
+  const health = addServices(server, options, { intake, sessions, connections }, adminStreams);
   const port = await bind(server, options);
   onConnection(
     server,
@@ -128,8 +129,8 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   const stop = async (timeoutMs: number): Promise<void> => {
     setServing(false);
     await within(timeoutMs, intake.drain());
-    for (const session of sessions) {
-      session.end();
+    for (const stream of [...sessions, ...adminStreams]) {
+      stream.end();
     }
     options.services.peerInbox.endAccepted();
     await within(Math.min(timeoutMs, CLOSE_MS_MAX), shutDown(server));
@@ -151,11 +152,12 @@ function addServices(
   server: Server,
   { identity, services, emulatedWan, protection }: GrpcServerOptions,
   kept: Pick<KvServiceOptions, "intake" | "sessions" | "connections">,
+  adminStreams: Set<{ end(): void }>,
 ): HealthImplementation {
   const { Kv, Replication, Admin, Tokens } = loadServices();
   const { peerInbox } = services;
   server.addService(Kv.service, createKvService({ identity, services, emulatedWan, ...kept }));
-  server.addService(Admin.service, createAdminService(services.admin, protection?.guard ?? NO_GUARD));
+  server.addService(Admin.service, createAdminService(services.admin, protection?.guard ?? NO_GUARD, adminStreams));
   if (protection !== undefined) {
     server.addService(Tokens.service, createTokenService(protection.tokens, protection.guard));
   }

@@ -30,7 +30,7 @@ export function serverStream<Request, Response, Item>(
 }
 
 /** Removes its listeners, since a long stream waits many times. */
-async function untilTakenOrCancelled(call: EventEmitter): Promise<void> {
+export async function untilTakenOrCancelled(call: EventEmitter): Promise<void> {
   const over = new AbortController();
   try {
     await Promise.race(["drain", "cancelled"].map((event) => once(call, event, { signal: over.signal })));

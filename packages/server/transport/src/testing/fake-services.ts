@@ -254,6 +254,12 @@ function createFakeAdmin(): AdminHandlers {
         { from: DATACENTER, bytes: 4_000, busyMs: 2.5, waitingBytes: 900, bandwidthBytesPerSecond: 400_000 },
       ],
     }),
+    observe: ({ commitsFromIndex }) => ({
+      status: FAKE_STATUS,
+      journal: { ...JOURNAL_PAGE, isContinuous: true },
+      commits: [],
+      schedulingDelaysMs: [commitsFromIndex],
+    }),
     readJournal: (cursor) => ({ ...JOURNAL_PAGE, isContinuous: cursor?.sequence === JOURNAL_PAGE.next.sequence }),
     traceEntries: (indexes) => ({
       datacenter: DATACENTER,
@@ -331,6 +337,7 @@ function createFakeReadings(): Pick<
 
 /** For a peer transport: delivers at once. */
 const JOURNAL_PAGE = {
+  quorums: [{ atMs: 2.5, quorumMs: 1.25 }],
   next: { openedAtMs: 1.5, sequence: 3 },
   hasMore: false,
   asOfMs: 9.5,

@@ -20,6 +20,11 @@ export function convertTimestamps(admin: OperatorConnection): OperatorConnection
     ...admin,
     takeFigures: (options) => shifted(admin.takeFigures(options), shiftMeasurements),
     readJournal: (cursor, timeoutMs) => shifted(admin.readJournal(cursor, timeoutMs), shiftJournal),
+    observe: (request, timeoutMs) =>
+      shifted(admin.observe(request, timeoutMs), (it, offset) => ({
+        ...it,
+        journal: shiftJournal(it.journal, offset),
+      })),
     traceEntries: (indexes) => shifted(admin.traceEntries(indexes), shiftTraces),
     takeAudit: () => shifted(admin.takeAudit(), shiftAudit),
   };
@@ -39,6 +44,7 @@ function shiftJournal(page: JournalPage, { monotonicMs }: ClockOffset): JournalP
     asOfMs: page.asOfMs - monotonicMs,
     steps: page.steps.map((step) => ({ ...step, atMs: step.atMs - monotonicMs })),
     entries: page.entries.map((entry) => ({ ...entry, commitAtMs: entry.commitAtMs - monotonicMs })),
+    quorums: page.quorums.map((quorum) => ({ ...quorum, atMs: quorum.atMs - monotonicMs })),
     reads: page.reads.map((read) => ({ ...read, atMs: read.atMs - monotonicMs })),
   };
 }

@@ -89,11 +89,14 @@ export class LiveCluster implements Cluster {
     return this.#isOnHosts ? slowDisksFromStatus(await this.status()) : readSlowDisks(this.#initial);
   }
 
-  async openClient({ region, name, timeoutMs, bookmark, database, observer }: ClientOptions): Promise<ClusterKv> {
+  async openClient(options: ClientOptions): Promise<ClusterKv> {
+    const { region, name, timeoutMs, bookmark, database, observer, datacenter } = options;
     const { datacenters } = this.#initial;
-    const ofRegion = datacenters.filter((node) => node.region === region);
+    const ofRegion = datacenters.filter(
+      (node) => node.region === region && node.datacenter === (datacenter ?? node.datacenter),
+    );
     // Without emulated latency the nearest datacenter is the one closest to this machine, whatever the client's region.
-    const isConfined = ofRegion.length > 0 && (await this.#hasRealLinks());
+    const isConfined = ofRegion.length > 0 && (datacenter !== undefined || (await this.#hasRealLinks()));
     const submitter = await openSubmitter(addressesOf(isConfined ? ofRegion : datacenters), {
       isConfined,
       region,
@@ -153,6 +156,7 @@ export class LiveCluster implements Cluster {
       status: () => admin.getStatus(ADMIN_TIMEOUT_MS),
       takeFigures: (options) => admin.takeFigures(options),
       readJournal: (cursor, timeoutMs) => admin.readJournal(cursor, timeoutMs),
+      observe: (request, timeoutMs) => admin.observe(request, timeoutMs),
       readCommits: (range) => admin.readCommits(range),
       traceEntries: (indexes) => admin.traceEntries(indexes),
       startAudit: (plan) => admin.startAudit(plan),

@@ -3,7 +3,6 @@ import {
   distributionOf,
   EXPOSURE_METRICS,
   ifActive,
-  isMeasured,
   LINK_METRICS,
   largest,
   OUTAGE_METRICS,
@@ -11,6 +10,7 @@ import {
   REGION_COUNTS,
   RUN_METRICS,
   rangeOf,
+  sampleCountOf,
 } from "../report/metrics.ts";
 import type { RegionMetrics } from "../report/region-schema.ts";
 import type { LinkRow, LinkTraffic, Report } from "../report/report.ts";
@@ -103,7 +103,7 @@ function isAbout<Metric extends string>(
   return Object.hasOwn(table, expectation.metric);
 }
 
-function rowOf(
+export function rowOf(
   { region, phase }: { readonly region: string; readonly phase?: string | undefined },
   report: CheckedReport,
 ): RegionMetrics | undefined {
@@ -117,7 +117,9 @@ function percentileIn(
   { metric, percentile }: Extract<Expectation, { readonly percentile: string }>,
 ): number | null {
   const distribution = row === undefined ? null : distributionOf(row, metric);
-  return percentile === "count" || isMeasured(distribution) ? (distribution?.[percentile] ?? null) : null;
+  return percentile === "count" || (row !== undefined && sampleCountOf(row, metric) > 0)
+    ? (distribution?.[percentile] ?? null)
+    : null;
 }
 
 /** The last point of P(visible after t) at or before t. It counts all probes, including those never seen. */

@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { SchedulingDelays } from "../measurements/scheduling-delays.ts";
+import { outcomeOf } from "../report/report.ts";
 import { SAMPLE_REPORT } from "../testing/sample-report.ts";
 import { type Expectation, expectationSchema } from "./expectation-schema.ts";
 import { verifyExpectation } from "./verify-expectation.ts";
@@ -6,6 +8,7 @@ import { verifyExpectation } from "./verify-expectation.ts";
 const MEASURED = {
   report: SAMPLE_REPORT,
   busy: null,
+  scheduling: null,
   rttMs: (from: string, to: string) => (from === "asia-southeast1" && to === "us-east4" ? 220 : Number.NaN),
 };
 
@@ -159,7 +162,7 @@ test("verifyExpectation: the outages of one fault may be meant", () => {
 const BUSY = "this machine was busy";
 
 test.for([
-  [{ ...ASIA, metric: "eventualReadMs", below: 1 }, true],
+  [{ ...ASIA, metric: "eventualReadMs", below: 1 }, false], // a duration needs a measured delay
   [{ metric: "staleReads.percent", region: "asia-southeast1", below: 1 }, true],
   [{ metric: "outages.rtoMs", below: 1 }, false], // one of them never ended, which a busy machine cannot explain
   [{ metric: "staleReads.stale", region: "asia-southeast1", equals: 0 }, false],
@@ -167,7 +170,7 @@ test.for([
   [{ metric: "durability.lost", equals: 0 }, false],
   [{ ...ASIA, metric: "writeMs", percentile: "count", above: 1_000 }, false],
 ] as const)(
-  "verifyExpectation: a busy machine excuses what takes longer on it, and nothing else: %j",
+  "verifyExpectation: a busy machine excuses counts that follow delays, and nothing else: %j",
   ([wanted, isExcused]) => {
     const expectation = expectationSchema.parse(wanted);
     expect(verifyExpectation(expectation, MEASURED).ok).toBe(false);
@@ -224,4 +227,19 @@ test.for([
   const parsed = expectationSchema.parse({ ...expectation, region: "asia-southeast1" });
   const check = verifyExpectation(parsed, { ...MEASURED, report: { ...SAMPLE_REPORT, regions, recoveries: [] } });
   expect(check).toMatchObject({ ok: false, detail: "nothing was measured" });
+});
+
+// The median is 3.7 ms. Nodes that always wake 0.5 ms late add three times that to a local read.
+test.for([
+  [{ below: 4 }, "holds"],
+  [{ below: 2.5 }, "not_judged"],
+  [{ below: 2 }, "failed"],
+  [{ above: 4 }, "failed"],
+] as const)("verifyExpectation: scheduling delay explains a miss only up to its size: %j", ([bound, outcome]) => {
+  const delays = new SchedulingDelays(() => true);
+  delays.add("nodes", [0.5]);
+  const expectation = expectationSchema.parse({ ...ASIA, metric: "eventualReadMs", ...bound });
+  expect(outcomeOf(verifyExpectation(expectation, { ...MEASURED, busy: BUSY, scheduling: delays.summarize() }))).toBe(
+    outcome,
+  );
 });

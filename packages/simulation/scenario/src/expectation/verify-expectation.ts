@@ -1,9 +1,11 @@
 // Checks an expectation against the results. A failure's message says by how much the bound was missed.
 
-import { formatMs } from "@kvorum/base";
-import { type Check, leaveUnchecked } from "../report/report.ts";
+import { formatCount, formatMs } from "@kvorum/base";
+import { addedMsOf, PERCENTILES } from "../report/caveats.ts";
+import { sampleCountOf } from "../report/metrics.ts";
+import { type Check, leaveUnchecked, type Scheduling } from "../report/report.ts";
 import type { Expectation } from "./expectation-schema.ts";
-import { type CheckedReport, findRange } from "./find-metric.ts";
+import { type CheckedReport, findRange, rowOf } from "./find-metric.ts";
 
 /** What an expectation may be about. */
 export interface CheckedMetrics {
@@ -12,6 +14,8 @@ export interface CheckedMetrics {
   readonly rttMs: (clientRegion: string, region: string) => number;
   /** Why measured latencies are unreliable; null if they are reliable. */
   readonly busy: string | null;
+  /** Null on virtual time. */
+  readonly scheduling: Scheduling | null;
 }
 
 /** The expectation as one readable line: region, metric and bounds. */
@@ -22,7 +26,7 @@ export function formatExpectation(expectation: Expectation): string {
 
 /**
  * One check per expectation. It fails if the metric was not measured, or if missing data could put it out of bounds. It is
- * inconclusive if a busy machine may explain the failure.
+ * inconclusive if scheduling delay explains the miss.
  */
 export function verifyExpectation(expectation: Expectation, metrics: CheckedMetrics): Check {
   const unit = unitOf(expectation, metrics);
@@ -33,23 +37,75 @@ export function verifyExpectation(expectation: Expectation, metrics: CheckedMetr
     return { name, ok: false, detail: "nothing was measured" };
   }
   const [low, found] = range;
+  const caveat = findCaveat(expectation, metrics.report);
   if (low < found) {
     const ok = bounds.every(({ holds }) => holds(low) && holds(found));
     const between =
       found === Infinity ? `at least ${unit.format(low)}` : `between ${unit.format(low)} and ${unit.format(found)}`;
-    return { name, ok, detail: `found ${between}: not everything could be measured` };
+    return {
+      name,
+      ok,
+      detail: caveat?.kind === "failed" ? caveat.text : `found ${between}: not everything could be measured`,
+    };
   }
+  const foundText = `found ${unit.format(found)}${caveat === undefined ? "" : ` (${caveat.text})`}`;
   const missed = bounds.find((bound) => !bound.holds(found));
   if (missed === undefined) {
-    return { name, ok: true, detail: found === Infinity ? "it never ended" : `found ${unit.format(found)}` };
+    return { name, ok: true, detail: found === Infinity ? "it never ended" : foundText };
   }
   if (found === Infinity) {
     return { name, ok: false, detail: `it never ended, which misses ${missed.text}` };
   }
   const offBy = unit.format(Math.abs(found - missed.limit(found)));
-  const check = { name, ok: false, detail: `found ${unit.format(found)}, which misses ${missed.text} by ${offBy}` };
-  return metrics.busy !== null && followsDelays(expectation) ? leaveUnchecked(check, metrics.busy) : check;
+  const check = { name, ok: false, detail: `${foundText}, which misses ${missed.text} by ${offBy}` };
+  const reason = findMachineCause(expectation, found - missed.limit(found), metrics);
+  return reason === null ? check : leaveUnchecked(check, reason);
 }
+
+function findCaveat(
+  expectation: Expectation,
+  report: CheckedReport,
+): { readonly kind: "failed" | "few_samples"; readonly text: string } | undefined {
+  const row = "percentile" in expectation ? rowOf(expectation, report) : undefined;
+  if (row === undefined || !("percentile" in expectation)) {
+    return undefined;
+  }
+  const { metric, percentile } = expectation;
+  const caveats = row.caveats?.[`${metric}.${percentile}`] ?? [];
+  const count = sampleCountOf(row, metric);
+  if (caveats.includes("failed")) {
+    return {
+      kind: "failed",
+      text: `${row.operations.failedByMetric?.[metric]} of ${count} operations failed, and the ${percentile} is among them`,
+    };
+  }
+  return caveats.includes("few_samples")
+    ? { kind: "few_samples", text: `only ${formatCount(count, "sample")}` }
+    : undefined;
+}
+
+/** How the machine explains a miss; null if it does not. @param excess above the bound; negative: below it */
+function findMachineCause(
+  expectation: Expectation,
+  excess: number,
+  { busy, scheduling }: CheckedMetrics,
+): string | null {
+  const { metric } = expectation;
+  if (!isDuration(expectation)) {
+    // A delay cannot be converted into a count. An exact count is a guarantee, which must hold at any speed.
+    return COUNTS_OF_DELAYS.includes(metric) && expectation.equals === undefined ? busy : null;
+  }
+  const named = "percentile" in expectation ? expectation.percentile : metric.split(".").at(-1);
+  // A duration without a percentile is the worst case of the run.
+  const addedMs =
+    scheduling === null ? 0 : addedMsOf(scheduling, metric, PERCENTILES.find((it) => it === named) ?? "max");
+  return Math.abs(excess) < addedMs && (excess >= 0 || FROM_ACKNOWLEDGEMENT.includes(metric))
+    ? "scheduling delay on this machine explains the miss (--on sim has none)"
+    : null;
+}
+
+/** Durations that start when a client gets an acknowledgement. They are the only ones that a delay can also shorten. */
+const FROM_ACKNOWLEDGEMENT: readonly string[] = ["timeToVisibleMs", "queueDeliveryMs", "watchMs"];
 
 /** Counts that change when everything is slower. */
 const COUNTS_OF_DELAYS: readonly string[] = [
@@ -62,12 +118,6 @@ const COUNTS_OF_DELAYS: readonly string[] = [
   "recovery.peakExposure.entries",
   "recovery.peakExposure.bytes",
 ];
-
-/** Whether a busy machine affects it. An exact count is a guarantee, which must hold at any speed. */
-function followsDelays(expectation: Expectation): boolean {
-  const isCountOfDelays = COUNTS_OF_DELAYS.includes(expectation.metric) && expectation.equals === undefined;
-  return isDuration(expectation) || isCountOfDelays;
-}
 
 /** The unit of a bound, and how the metric is formatted. */
 interface Unit {

@@ -1,15 +1,19 @@
 // Samples each replica's lag during the load at a fixed interval, and keeps the worst value of each time bucket.
+
 import type { DatacenterId } from "@kvorum/base";
 import { type Cluster, ClusterPoller, type PolledCluster, type PolledStatus } from "@kvorum/cluster";
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../limits.ts";
 import type { ReplicaPoint, Series } from "../report/series-schema.ts";
 import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import { MachineUsage } from "./machine-usage.ts";
+import type { ReplicaRecord } from "./replica-record.ts";
 import { WorstPoints } from "./worst-points.ts";
 
 export interface ClusterSamplerOptions {
   readonly cluster: PolledCluster & Pick<Cluster, "mode" | "scale">;
   readonly plan: RunPlan;
+  /** Live nodes report at different moments, so their positions at one moment are looked up in their journals. */
+  readonly journals?: readonly ReplicaRecord[];
 }
 
 export class ClusterSampler {
@@ -38,14 +42,19 @@ export class ClusterSampler {
     while (!signal.aborted) {
       const startedAtMs = clock.nowMs();
       // Rounded, or a floating-point error puts a sample on a boundary into the interval before it.
-      this.#note(await this.#statusPoller.poll(), Math.round(startedAtMs - originAtMs));
+      this.#note(await this.#statusPoller.poll(), Math.round(startedAtMs - originAtMs), startedAtMs);
       await clock.sleepUntil(startedAtMs + everyMs, signal);
     }
   }
 
-  #note(polled: PolledStatus, atMs: number): void {
+  #note(polled: PolledStatus, atMs: number, clockMs: number): void {
+    const appliedIndexes = new Map(
+      this.#options.journals
+        ?.filter((journal) => journal.reaches(clockMs))
+        .map((journal) => [journal.datacenter, journal.positionBefore("applied", clockMs).index]),
+    );
     for (const [datacenter, series] of this.#replicas) {
-      const point = replicaPoint(polled, datacenter, atMs);
+      const point = replicaPoint(polled, datacenter, atMs, appliedIndexes);
       series.note({
         ...point,
         lagEntries: point.lagEntries && point.lagEntries * (this.#options.cluster.scale?.factor ?? 1),
@@ -56,12 +65,19 @@ export class ClusterSampler {
 }
 
 /** Lag behind the leader's commit index; without a leader, behind the replica's own. */
-function replicaPoint({ statuses, leader }: PolledStatus, datacenter: DatacenterId, atMs: number): ReplicaPoint {
+function replicaPoint(
+  { statuses, leader }: PolledStatus,
+  datacenter: DatacenterId,
+  atMs: number,
+  appliedIndexes: ReadonlyMap<DatacenterId, number>,
+): ReplicaPoint {
   const status = statuses.get(datacenter);
   if (status === undefined) {
     return { atMs, lagEntries: null, freshnessAgeMs: null, role: null };
   }
-  const lagEntries = leader === null ? status.lagEntries : Math.max(0, leader.commitIndex - status.appliedIndex);
+  const leaderIndex = leader && (appliedIndexes.get(leader.datacenter) ?? leader.commitIndex);
+  const appliedIndex = appliedIndexes.get(datacenter) ?? status.appliedIndex;
+  const lagEntries = leaderIndex === null ? status.lagEntries : Math.max(0, leaderIndex - appliedIndex);
   return { atMs, lagEntries, freshnessAgeMs: status.freshnessAgeMs, role: status.role };
 }
 

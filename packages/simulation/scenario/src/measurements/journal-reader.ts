@@ -27,6 +27,7 @@ interface Source {
 export class JournalReader {
   /** By epoch, then by index. */
   readonly entries = new Map<number, Map<number, LoggedEntry>>();
+  readonly quorums: JournalPage["quorums"][] = [];
   readonly #clock: Cluster["clock"];
   readonly #scale: number;
   readonly #links: LinkTrafficLog;
@@ -59,10 +60,14 @@ export class JournalReader {
   /** Reads until the signal. Never rejects. */
   async run(intervalMs: number, signal: AbortSignal): Promise<void> {
     await Promise.all(
-      this.#sources.map(async (source) => {
+      this.#sources.map(async (source, position) => {
+        // Live nodes are read one after another, or they would all compete for the CPU at the same moment.
+        const share = source.node.observe === undefined ? 1 : (position + 1) / this.#sources.length;
+        let dueAtMs = this.#clock.nowMs() + share * intervalMs;
         while (!signal.aborted) {
-          await this.#clock.sleepUntil(this.#clock.nowMs() + intervalMs, signal);
+          await this.#clock.sleepUntil(dueAtMs, signal);
           await this.#read(source);
+          dueAtMs += intervalMs * Math.max(1, Math.ceil((this.#clock.nowMs() - dueAtMs) / intervalMs));
         }
       }),
     );
@@ -100,6 +105,7 @@ export class JournalReader {
       page = await source.node.readJournal(source.cursor, JOURNAL_TIMEOUT_MS);
       source.cursor = page.next;
       source.record.add(page);
+      this.quorums.push(page.quorums);
       this.#links.add(source.node.datacenter, page);
       for (const entry of page.entries) {
         this.#addEntry(entry, source.node.region);

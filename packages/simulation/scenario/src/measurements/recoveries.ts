@@ -1,6 +1,6 @@
 // What each fault cost each region: how long it took to catch up, and how far it was behind until then.
 import type { Region } from "@kvorum/base";
-import { CAUGHT_UP_MARGIN_MS } from "../limits.ts";
+import { CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
 import type { FaultRow, Recovery } from "../report/trace-schema.ts";
 import { peakExposureOf, roundMs } from "./exposure.ts";
 import type { ReplicaRecord } from "./replica-record.ts";
@@ -28,13 +28,15 @@ export function recoveriesOf(
           ...replicas.map((replica) => findCaughtUp(record, replica, healedAtMs, normalMs)),
         );
         const toMs = Math.min(caughtUpAtMs, endMs);
+        const peakLagMs = roundMs(Math.max(...replicas.map((replica) => peakLagMsOf(record, replica, fromMs, toMs))));
         return {
           fault,
           name,
           region,
-          // Without the load a backlog drains faster, so a time that ends after it would be too short.
+          // A backlog drains faster once the load has ended, so a later catch-up would understate the time.
           catchUpMs: caughtUpAtMs <= Math.max(healedAtMs, loadEndMs) ? roundMs(caughtUpAtMs - healedAtMs) : null,
-          peakLagMs: roundMs(Math.max(...replicas.map((replica) => peakLagMsOf(record, replica, fromMs, toMs)))),
+          peakLagMs,
+          fellBehind: peakLagMs > normalMs + FELL_BEHIND_MS,
           peakExposure: peakExposureOf(record, region, fromMs, toMs),
           neededSnapshot: replicas.some((replica) => replica.stepsBetween("snapshot", fromMs, toMs).length > 0),
         };

@@ -1,6 +1,8 @@
 // Builds a report's client region rows from what its clients recorded and what the journals tell.
+
 import type { Distribution, DurationHistogram } from "@kvorum/measurements";
 import { CDF_POINTS } from "../limits.ts";
+import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
 import type { MetricBounds, RegionMetrics, RegionRow, Visibility } from "../report/region-schema.ts";
@@ -26,20 +28,27 @@ export interface RunFindings {
 /** The metrics of one time interval. */
 export function regionMetrics(findings: RegionFindings): RegionMetrics {
   const { recorder, tally } = findings;
-  const { region, latency } = recorder;
+  const { region, succeeded, failed, errors } = recorder;
+  const latency = (kind: OperationKind): Distribution => ({
+    ...latencyOf(recorder, kind).shown.distribution(),
+    count: recorder.latency[kind].count,
+  });
+  const failedByMetric = Object.fromEntries(
+    [...recorder.failedAfterMs].map(([kind, { length }]) => [`${kind}Ms`, length]),
+  );
   const unlessEmpty = ({ shown }: BoundedDurations): Distribution | null =>
     shown.count > 0 ? shown.distribution() : null;
   return {
     region,
-    writeMs: latency.write.distribution(),
-    strongReadMs: latency.strongRead.distribution(),
-    eventualReadMs: latency.eventualRead.distribution(),
-    sessionReadMs: latency.sessionRead.distribution(),
-    boundedReadMs: latency.boundedRead.distribution(),
-    listMs: latency.list.distribution(),
-    transactionMs: latency.transaction.distribution(),
-    queueDeliveryMs: latency.queueDelivery.distribution(),
-    watchMs: latency.watch.distribution(),
+    writeMs: latency("write"),
+    strongReadMs: latency("strongRead"),
+    eventualReadMs: latency("eventualRead"),
+    sessionReadMs: latency("sessionRead"),
+    boundedReadMs: latency("boundedRead"),
+    listMs: latency("list"),
+    transactionMs: latency("transaction"),
+    queueDeliveryMs: latency("queueDelivery"),
+    watchMs: latency("watch"),
     replicationLagMs: unlessEmpty(tally.lag.applied),
     shipLagMs: unlessEmpty(tally.lag.received),
     durableLagMs: unlessEmpty(tally.lag.flushed),
@@ -50,7 +59,7 @@ export function regionMetrics(findings: RegionFindings): RegionMetrics {
       stalenessMs: tally.staleness.shown.distribution(),
       versionsMissedMax: tally.versionsMissedMax,
     },
-    operations: { succeeded: recorder.succeeded, failed: recorder.failed, errors: recorder.errors },
+    operations: { succeeded, failed, errors, ...(failed > 0 && { failedByMetric }) },
     probesUnseen: recorder.probesUnseen,
     ...unmeasuredOf(findings, {}),
   };
@@ -84,6 +93,7 @@ function unmeasuredOf(
 ): Pick<RegionMetrics, "unmeasured"> {
   const { lag, staleness, reads, staleMin, staleMax } = tally;
   const bounds: MetricBounds = {
+    ...Object.assign({}, ...OPERATION_KINDS.map((kind) => latencyOf(recorder, kind).boundsAs(`${kind}Ms`))),
     ...lag.received.boundsAs("shipLagMs"),
     ...lag.flushed.boundsAs("durableLagMs"),
     ...lag.applied.boundsAs("replicationLagMs"),
@@ -115,6 +125,16 @@ function unmeasuredOf(
       };
 }
 
+/** A failed operation ranks above every successful one, and has no upper bound. */
+function latencyOf({ latency, failedAfterMs }: RegionRecorder, kind: OperationKind): BoundedDurations {
+  const durations = new BoundedDurations(latency[kind]);
+  const slowestMs = latency[kind].percentileMs(100);
+  for (const durationMs of failedAfterMs.get(kind) ?? []) {
+    durations.record(Math.max(durationMs, slowestMs), Infinity);
+  }
+  return durations;
+}
+
 function timeToVisibleOf({ timeToVisible, neverVisibleAfterMs }: RegionRecorder): BoundedDurations {
   const durations = new BoundedDurations(timeToVisible);
   for (const waitedMs of neverVisibleAfterMs) {
@@ -124,17 +144,8 @@ function timeToVisibleOf({ timeToVisible, neverVisibleAfterMs }: RegionRecorder)
 }
 
 function cdfsOf({ recorder, tally }: RegionFindings): Readonly<Record<string, Cdf>> {
-  const { latency } = recorder;
   const histograms: Readonly<Record<string, DurationHistogram>> = {
-    writeMs: latency.write,
-    strongReadMs: latency.strongRead,
-    eventualReadMs: latency.eventualRead,
-    sessionReadMs: latency.sessionRead,
-    boundedReadMs: latency.boundedRead,
-    listMs: latency.list,
-    transactionMs: latency.transaction,
-    queueDeliveryMs: latency.queueDelivery,
-    watchMs: latency.watch,
+    ...Object.fromEntries(OPERATION_KINDS.map((kind) => [`${kind}Ms`, latencyOf(recorder, kind).shown])),
     replicationLagMs: tally.lag.applied.shown,
     shipLagMs: tally.lag.received.shown,
     durableLagMs: tally.lag.flushed.shown,

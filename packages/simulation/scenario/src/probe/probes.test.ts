@@ -67,6 +67,7 @@ test(
     const probe = new VisibilityProbe({ windowMs: null, ratePerSecond: 4 }, context);
     await probe.prepare();
     await probe.run(load);
+    probe.record();
     const statuses = await Promise.all(cluster.nodes.map((node) => node.status()));
     const leader = mustExist(statuses.find(({ role }) => role === "leader")?.datacenter, "a leader");
     const predict = createPrediction({ topology: DEPLOY, seed: 1, writerRegion: DEPLOY.primaryRegion, leader });

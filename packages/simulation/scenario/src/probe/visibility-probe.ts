@@ -1,21 +1,20 @@
 // Measures time to visibility from outside: a client writes a new key, and after the acknowledgement a client in each
 // region polls it at `eventual` until it sees the write.
 //
-// A region's metric is (start of the first read that returns the write) - (acknowledgement), so its CDF is P(a read
-// issued t after the acknowledgement returns the write). The resolution is one local read, or PROBE_POLL_MS_MIN if that
-// is longer. A region that had the write before the acknowledgement shows 0.
+// A region's metric is (earliest start of a read that returns the write) - (acknowledgement), so its CDF is P(a read issued t after
+// the acknowledgement returns the write). That start lies between the last read that missed the write and the first that returned it,
+// which are at least a round trip apart. The replica's journal says how long it had had the write when it served the latter: the read
+// could have started that much earlier. A region that had the write before the acknowledgement shows 0.
 //
 // In an outage the probes pile up. A replica applies writes in order, so one poll serves all that are overdue in a region.
+
 import { KvorumError, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
+import { encodeKey, parseVersionstampHex, partsOfVersionstamp } from "@kvorum/keyspace";
+import { readFingerprintOf } from "@kvorum/measurements";
 import type { KvEntryMaybe } from "@kvorum/sdk";
-import {
-  PROBE_KEY_PART,
-  PROBE_OVERDUE_MS,
-  PROBE_OVERDUE_POLL_MS,
-  PROBE_POLL_MS_MIN,
-  PROBE_RETRY_MS,
-} from "../limits.ts";
+import { PROBE_KEY_PART, PROBE_OVERDUE_MS, PROBE_OVERDUE_POLL_MS, PROBE_POLL_MS, PROBE_RETRY_MS } from "../limits.ts";
+import { isBefore, type ReplicaRecord } from "../measurements/replica-record.ts";
 import { epochOf } from "../recording/acknowledged-writes.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
 import type { WorkloadContext } from "../workload/workload-driver.ts";
@@ -39,12 +38,30 @@ interface Reader extends Client {
   /** Those that a forced failover lost. */
   readonly lost: Target[];
   polling: Promise<void> | null;
+  /** When the previous poll for the overdue probes was sent; null if it failed. */
+  polledAtMs: number | null;
 }
 
 interface Target {
   readonly key: readonly [string, string, number];
   readonly versionstamp: string;
   readonly ackedAtMs: number;
+}
+
+interface ProbeRead {
+  readonly key: Target["key"];
+  readonly entry: KvEntryMaybe<unknown>;
+  readonly sentAtMs: number;
+  readonly answeredAtMs: number;
+}
+
+/** The first read that showed a probe to be visible in a region. */
+interface Hit {
+  readonly region: Region;
+  readonly target: Target;
+  readonly read: ProbeRead;
+  /** When the previous read was sent; null if there was none, or it failed. */
+  readonly missedAtMs: number | null;
 }
 
 const NO_BYTES = new Uint8Array(0);
@@ -56,6 +73,9 @@ export class VisibilityProbe {
   #writer: Client | null = null;
   #readers: readonly Reader[] = [];
   #isFinishing = false;
+  readonly #hits: Hit[] = [];
+  #journals: readonly ReplicaRecord[] = [];
+  #pollMs: number = PROBE_POLL_MS.dense;
 
   constructor(options: VisibilityProbeOptions, context: WorkloadContext) {
     const { writerRegion } = options;
@@ -63,6 +83,12 @@ export class VisibilityProbe {
     this.#context = context;
     this.#writerRegion = writerRegion === undefined ? context.primaryRegion : parseRegion(writerRegion);
     context.recorder.addRegion(this.#writerRegion);
+  }
+
+  /** Without journals, a probe counts as visible from the first read that returned it. */
+  useJournals(journals: readonly ReplicaRecord[], mode: "live" | "sim"): void {
+    this.#journals = journals;
+    this.#pollMs = mode === "live" && journals.length > 0 ? PROBE_POLL_MS.sparse : PROBE_POLL_MS.dense;
   }
 
   /** Opens the writer, and a reader in every region of the report. @throws KvorumError unreachable, deadline_exceeded */
@@ -74,7 +100,13 @@ export class VisibilityProbe {
     });
     this.#writer = await open(this.#writerRegion);
     this.#readers = await Promise.all(
-      recorder.regions.map(async ({ region }) => ({ ...(await open(region)), overdue: [], lost: [], polling: null })),
+      recorder.regions.map(async ({ region }) => ({
+        ...(await open(region)),
+        overdue: [],
+        lost: [],
+        polling: null,
+        polledAtMs: null,
+      })),
     );
   }
 
@@ -108,6 +140,14 @@ export class VisibilityProbe {
     }
   }
 
+  /** Records the probes that became visible. Precondition: the journals have been read since the last poll. */
+  record(): void {
+    for (const hit of this.#hits.splice(0)) {
+      const atMs = visibleFromMs(hit, this.#journals);
+      this.#context.recorder.probed(hit.region, { ackedAtMs: hit.target.ackedAtMs, atMs, isVisible: true });
+    }
+  }
+
   async #probe({ client: writer, region }: Client, number: number): Promise<void> {
     const { clock, writes, recorder } = this.#context;
     const key = [PROBE_KEY_PART, "visible", number] as const;
@@ -118,19 +158,28 @@ export class VisibilityProbe {
       writes.add({ versionstamp, datacentersDurable, clientId: writer.clientId, region, sentAtMs, ackedAtMs });
       await Promise.all(this.#readers.map((reader) => this.#awaitVisible(reader, { key, versionstamp, ackedAtMs })));
     } catch (thrown) {
-      recorder.failed(region, KvorumError.from(thrown).code, sentAtMs);
+      recorder.failed(
+        { region, kind: null, intendedAtMs: sentAtMs, endedAtMs: clock.nowMs() },
+        KvorumError.from(thrown).code,
+      );
     }
   }
 
   async #awaitVisible(reader: Reader, target: Target): Promise<void> {
-    const { clock, signal, recorder } = this.#context;
+    const { clock, signal } = this.#context;
     const { ackedAtMs } = target;
+    let missedAtMs: number | null = null;
     for (let atMs = ackedAtMs; atMs - ackedAtMs < PROBE_OVERDUE_MS && !signal.aborted; atMs = clock.nowMs()) {
-      if (isShown(target, await this.#read(reader, target))) {
-        recorder.probed(reader.region, { ackedAtMs, atMs, isVisible: true });
+      const read = await this.#read(reader, target);
+      if (read !== undefined && isShown(target, read)) {
+        this.#hits.push({ region: reader.region, target, read: { ...read, sentAtMs: atMs }, missedAtMs });
         return;
       }
-      await clock.sleepUntil(atMs + PROBE_POLL_MS_MIN, signal);
+      missedAtMs = read?.sentAtMs ?? null;
+      await clock.sleepUntil(atMs + this.#pollMs, signal);
+    }
+    if (reader.polling === null) {
+      reader.polledAtMs = missedAtMs;
     }
     reader.overdue.push(target);
     reader.polling ??= this.#pollOverdue(reader);
@@ -142,16 +191,19 @@ export class VisibilityProbe {
     do {
       isLast = this.#isFinishing || signal.aborted;
       const atMs = clock.nowMs();
-      await this.#checkOverdue(reader, atMs);
-      await clock.sleepUntil(atMs + PROBE_OVERDUE_POLL_MS, signal);
+      await this.#checkOverdue(reader);
+      await clock.sleepUntil(atMs + Math.max(this.#pollMs, PROBE_OVERDUE_POLL_MS), signal);
     } while (reader.overdue.length > 0 && !isLast);
     reader.polling = null;
   }
 
-  async #checkOverdue(reader: Reader, atMs: number): Promise<void> {
+  async #checkOverdue(reader: Reader): Promise<void> {
     const [oldest] = reader.overdue;
-    const state = oldest && (await this.#read(reader, oldest))?.provenance.versionstamp;
-    if (oldest === undefined || state === undefined || state < oldest.versionstamp) {
+    const read = oldest && (await this.#read(reader, oldest));
+    const missedAtMs = reader.polledAtMs;
+    reader.polledAtMs = read?.sentAtMs ?? null;
+    const state = read?.entry.provenance.versionstamp ?? "";
+    if (oldest === undefined || read === undefined || state < oldest.versionstamp) {
       return;
     }
     const passed = reader.overdue.filter(({ versionstamp }) => versionstamp <= state);
@@ -160,7 +212,7 @@ export class VisibilityProbe {
       passed.map(async (target) => {
         // A later epoch may have abandoned the write.
         if (epochOf(state) === epochOf(target.versionstamp) || isShown(target, await this.#read(reader, target))) {
-          this.#context.recorder.probed(reader.region, { ackedAtMs: target.ackedAtMs, atMs, isVisible: true });
+          this.#hits.push({ region: reader.region, target, read, missedAtMs });
         } else {
           reader.lost.push(target);
         }
@@ -169,10 +221,12 @@ export class VisibilityProbe {
   }
 
   /** Undefined, after a pause, if the read fails. */
-  async #read({ client }: Client, { key }: Target): Promise<KvEntryMaybe<unknown> | undefined> {
+  async #read({ client }: Client, { key }: Target): Promise<ProbeRead | undefined> {
     const { clock, signal } = this.#context;
     try {
-      return await client.get(key, { consistency: "eventual" });
+      const sentAtMs = clock.nowMs();
+      const entry = await client.get(key, { consistency: "eventual" });
+      return { key, entry, sentAtMs, answeredAtMs: clock.nowMs() };
     } catch {
       await clock.sleepUntil(clock.nowMs() + PROBE_RETRY_MS, signal);
       return undefined;
@@ -180,8 +234,24 @@ export class VisibilityProbe {
   }
 }
 
-function isShown(target: Target, entry: KvEntryMaybe<unknown> | undefined): boolean {
-  return (entry?.versionstamp ?? "") >= target.versionstamp;
+/** The earliest time at which a read could have been sent and still have returned the write. */
+function visibleFromMs({ region, target, read, missedAtMs }: Hit, journals: readonly ReplicaRecord[]): number {
+  const { sentAtMs, answeredAtMs } = read;
+  const { datacenter, versionstamp } = read.entry.provenance;
+  const journal = journals.find((it) => it.datacenter === datacenter);
+  if (journal === undefined || missedAtMs === null) {
+    return sentAtMs;
+  }
+  const position = partsOfVersionstamp(parseVersionstampHex(versionstamp));
+  const written = partsOfVersionstamp(parseVersionstampHex(target.versionstamp));
+  const fingerprint = readFingerprintOf({ clientRegion: region, position, ranges: [{ start: encodeKey(read.key) }] });
+  const [servedAtMs = -Infinity] = journal.unusedReads(fingerprint, sentAtMs, answeredAtMs);
+  const applied = journal.stepsBetween("applied", missedAtMs, servedAtMs).find((step) => !isBefore(step, written));
+  return applied === undefined ? sentAtMs : Math.max(missedAtMs, sentAtMs - (servedAtMs - applied.atMs));
+}
+
+function isShown(target: Target, read: ProbeRead | undefined): boolean {
+  return (read?.entry.versionstamp ?? "") >= target.versionstamp;
 }
 
 function isMeasured({ recorded }: PlacedPhase): boolean {

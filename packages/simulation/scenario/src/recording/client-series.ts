@@ -22,16 +22,16 @@ export class ClientSeries {
   }
 
   /** @param at.atMs since the start of the load; what is before it is not drawn */
-  succeeded(kind: OperationKind, at: { readonly atMs: number; readonly durationMs: number }): void {
+  add(
+    outcome: "succeeded" | "failed",
+    kind: OperationKind | null,
+    at: { readonly atMs: number; readonly durationMs: number },
+  ): void {
     const bucket = this.#bucketAt(at.atMs);
-    bucket.succeeded += 1;
+    bucket[outcome] += 1;
     if (kind === "write" || kind === "strongRead" || kind === "eventualRead") {
       bucket.durationsMs[kind].push(at.durationMs);
     }
-  }
-
-  failed(atMs: number): void {
-    this.#bucketAt(atMs).failed += 1;
   }
 
   /** In the order of time; buckets in which nothing was due are left out. */

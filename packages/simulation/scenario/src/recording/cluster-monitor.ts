@@ -2,7 +2,7 @@
 // process was running.
 import type { ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
-import { LOG_TAIL_STALL_INTERVALS_MAX } from "../limits.ts";
+import { LOG_TAIL_LEADER_INTERVALS, LOG_TAIL_STALL_INTERVALS_MAX } from "../limits.ts";
 import { isAbandoned } from "./abandoned-branches.ts";
 import { type FinalLog, indexOf, type LoggedCommit } from "./acknowledged-writes.ts";
 import { Spool } from "./spool.ts";
@@ -20,13 +20,18 @@ export class ClusterMonitor {
   readonly #gaps: { readonly fromIndex: number; readonly toIndex: number }[] = [];
   readonly #uptimes = new Map<string, Interval[]>();
   #startIndex = 1;
-  #nextIndex = 1;
+  #nextIndex = 0;
   #epoch = 0;
   #readAtMs = 0;
 
   constructor(clock: ClusterClock, intervalMs: number) {
     this.#clock = clock;
     this.#intervalMs = intervalMs;
+  }
+
+  /** The first entry that has not been read; 0 before the run. */
+  get nextIndex(): number {
+    return this.#nextIndex;
   }
 
   /** Never rejects. @param start the most advanced node before the run's first write */
@@ -36,8 +41,9 @@ export class ClusterMonitor {
     await Promise.all(
       nodes.map(async (node) => {
         while (!signal.aborted) {
+          const startedAtMs = this.#clock.nowMs();
           await this.#poll(node).catch(() => {}); // the scenario may have stopped the node
-          await this.#clock.sleepUntil(this.#clock.nowMs() + this.#intervalMs, signal);
+          await this.#clock.sleepUntil(startedAtMs + this.#intervalMs, signal);
         }
       }),
     );
@@ -93,9 +99,11 @@ export class ClusterMonitor {
     const isLeader = status.role === "leader";
     const isDue =
       status.firstIndex <= this.#nextIndex
-        ? isLeader || stalledMs > this.#intervalMs
+        ? isLeader || stalledMs > LOG_TAIL_LEADER_INTERVALS * this.#intervalMs
         : isLeader && stalledMs > LOG_TAIL_STALL_INTERVALS_MAX * this.#intervalMs;
-    if (isDue && status.lineage.at(-1)?.epoch === this.#epoch && status.appliedIndex >= this.#nextIndex) {
+    if (isLeader && status.appliedIndex === this.#nextIndex - 1) {
+      this.#readAtMs = this.#clock.nowMs();
+    } else if (isDue && status.lineage.at(-1)?.epoch === this.#epoch && status.appliedIndex >= this.#nextIndex) {
       await this.#tail(node);
     }
   }

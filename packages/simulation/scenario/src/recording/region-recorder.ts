@@ -17,6 +17,8 @@ export class RegionRecorder {
     queueDelivery: new DurationHistogram(),
     watch: new DurationHistogram(),
   };
+  /** The duration that each failed operation counts with. */
+  readonly failedAfterMs = new Map<OperationKind, number[]>();
   readonly timeToVisible = new DurationHistogram();
   /** How long each probe that was never seen here had been waited for. */
   readonly neverVisibleAfterMs: number[] = [];
@@ -46,7 +48,12 @@ export class RegionRecorder {
     return Object.fromEntries([...this.#errors].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  recordFailure(code: ErrorCode): void {
+  recordFailure(kind: OperationKind | null, code: ErrorCode, durationMs: number): void {
+    if (kind !== null) {
+      const durationsMs = this.failedAfterMs.get(kind) ?? [];
+      durationsMs.push(durationMs);
+      this.failedAfterMs.set(kind, durationsMs);
+    }
     this.#failed += 1;
     this.#errors.set(code, (this.#errors.get(code) ?? 0) + 1);
   }

@@ -1,5 +1,7 @@
 // Records the results of all clients by region, phase and time bucket.
+
 import { type ErrorCode, mustExist, type Region } from "@kvorum/base";
+import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { ClientSeries } from "./client-series.ts";
 import type { OperationKind } from "./operation-kind.ts";
 import { RegionRecorder } from "./region-recorder.ts";
@@ -12,7 +14,7 @@ export interface RecordedPhase {
   readonly recorded: boolean;
 }
 
-/** A successful operation. Times are on the run's clock. */
+/** A completed operation. Times are on the run's clock. */
 export interface OperationSample {
   readonly region: Region;
   readonly kind: OperationKind;
@@ -76,16 +78,20 @@ export class RunRecorder {
 
   succeeded({ region, kind, intendedAtMs, endedAtMs }: OperationSample): void {
     const durationMs = endedAtMs - intendedAtMs;
-    this.seriesOf(region).succeeded(kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
+    this.seriesOf(region).add("succeeded", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
     for (const recorder of this.#recordersOf(region, intendedAtMs)) {
       recorder.latency[kind].record(durationMs);
     }
   }
 
-  failed(region: Region, code: ErrorCode, intendedAtMs: number): void {
-    this.seriesOf(region).failed(intendedAtMs - this.#originAtMs);
+  /** `kind` is null for a probe's write, which has no latency metric. */
+  failed(sample: Omit<OperationSample, "kind"> & { readonly kind: OperationKind | null }, code: ErrorCode): void {
+    const { region, kind, intendedAtMs, endedAtMs } = sample;
+    // An operation that is rejected at once must not count as a fast one.
+    const durationMs = Math.max(OPERATION_TIMEOUT_MS, endedAtMs - intendedAtMs);
+    this.seriesOf(region).add("failed", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
     for (const recorder of this.#recordersOf(region, intendedAtMs)) {
-      recorder.recordFailure(code);
+      recorder.recordFailure(kind, code, durationMs);
     }
   }
 

@@ -1,15 +1,15 @@
 // Formats the cells of a metrics table, for the terminal and for Markdown.
-import { formatNumber, formatPercent } from "@kvorum/base";
-import type { Distribution } from "@kvorum/measurements";
-import { isMeasured } from "./metrics.ts";
+import { formatPercent } from "@kvorum/base";
+import { percentileText } from "./caveats.ts";
+import { type RegionMetricName, sampleCountOf } from "./metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 
 const NOT_MEASURED = "–";
 
 /** p50 / p99 in ms. */
-export function percentilesCell(distribution: Distribution | null): string {
-  return isMeasured(distribution)
-    ? `${formatNumber(distribution.p50)} / ${formatNumber(distribution.p99)}`
+export function percentilesCell(row: RegionMetrics, name: RegionMetricName): string {
+  return sampleCountOf(row, name) > 0
+    ? `${percentileText(row, name, "p50")} / ${percentileText(row, name, "p99")}`
     : NOT_MEASURED;
 }
 

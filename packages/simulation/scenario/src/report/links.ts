@@ -7,6 +7,7 @@ import {
   BUSY_WAKE_DELAY_MS,
   LINK_ATTEMPTS_MAX,
   LINK_RETRY_PAUSE_MS,
+  LINK_RETRY_SAMPLE_MS,
   LINK_ROUND_TRIP_BYTES,
   LINK_SAMPLES,
   LINK_STAGGER_MS,
@@ -59,6 +60,8 @@ export async function measureLinks(
     readonly clock?: ClusterClock;
     readonly signal: AbortSignal;
     readonly retry?: boolean;
+    /** Load that runs beside the first attempt. Retries wait for its end. */
+    readonly load?: Promise<void> | undefined;
   },
 ): Promise<readonly LinkRow[]> {
   const { topology, clock = liveClock, signal, retry = true } = options;
@@ -67,9 +70,10 @@ export async function measureLinks(
   let suspects = nodes;
   for (let attempt = 1; attempt <= attemptsMax && suspects.length > 0 && !signal.aborted; attempt++) {
     if (attempt > 1) {
+      await options.load;
       await clock.sleepUntil(clock.nowMs() + LINK_RETRY_PAUSE_MS, signal);
     }
-    const settled = await measureStaggered(suspects, { clock, signal });
+    const settled = await measureStaggered(suspects, { clock, signal }, [...rows.values()]);
     suspects = settled.flatMap(({ node, links }) =>
       links.map((link) => settleRow(rows, link, topology)).every(isLinkAsConfigured) ? [] : [node],
     );
@@ -92,7 +96,7 @@ export async function remeasureLinks(
   const suspects = nodes
     .filter(({ datacenter }) => off.some(({ from }) => from === datacenter))
     .map((node): Measurer => ({ measureLinks: (request) => node.measureLinks(request).catch(() => []) }));
-  const measured = (await measureStaggered(suspects, options)).flatMap(({ links }) => links);
+  const measured = (await measureStaggered(suspects, options, options.links)).flatMap(({ links }) => links);
   for (const link of measured.filter((one) => one.measuredRttMs !== null && rows.has(keyOf(one)))) {
     settleRow(rows, link, options.topology);
   }
@@ -102,12 +106,21 @@ export async function remeasureLinks(
 async function measureStaggered(
   nodes: readonly Measurer[],
   { clock, signal }: { readonly clock: ClusterClock; readonly signal: AbortSignal },
+  earlier: readonly LinkRow[],
 ): Promise<readonly { readonly node: Measurer; readonly links: readonly LinkMeasurement[] }[]> {
   const startAtMs = clock.nowMs();
+  // A retry for a short link does not wait for the long ones, whose earlier results are kept.
+  const neededMs = earlier
+    .filter((link) => !isLinkAsConfigured(link))
+    .map(
+      (link) =>
+        LINK_SAMPLES * (2 * Math.max(link.configuredRttMs, link.measuredRttMs ?? Infinity) + LINK_RETRY_SAMPLE_MS),
+    );
+  const timeoutMs = Math.min(LINK_TIMEOUT_MS, earlier.length === 0 ? Infinity : Math.ceil(Math.max(...neededMs)));
   return await Promise.all(
     nodes.map(async (node, position) => {
       await clock.sleepUntil(startAtMs + position * LINK_STAGGER_MS, signal);
-      const links = await node.measureLinks({ samples: LINK_SAMPLES, timeoutMs: LINK_TIMEOUT_MS });
+      const links = await node.measureLinks({ samples: LINK_SAMPLES, timeoutMs });
       return { node, links };
     }),
   );

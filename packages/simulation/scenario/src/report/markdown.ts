@@ -2,18 +2,21 @@
 // it.
 
 import { escapeControls } from "@kvorum/base";
+import { legendOf } from "./caveats.ts";
 import { percentilesCell, staleCell } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
-import { columnsFor, distributionOf } from "./metrics.ts";
+import { columnsFor } from "./metrics.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
 import {
   durabilityLine,
   failoverLine,
+  failuresLine,
   notesOf,
   outageLine,
   recoveryLines,
   regionSentence,
   saturationWarning,
+  schedulingLine,
   staleGroupLine,
   troublesOf,
   verdictOf,
@@ -24,12 +27,14 @@ export function renderMarkdown(report: Report): string {
   const checksThat = (outcome: CheckOutcome): readonly string[] =>
     report.checks.filter((check) => outcomeOf(check) === outcome).map(checkLine);
   const sections = [
-    `## ${isReportOk(report) ? "✅" : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
+    `## ${isReportOk(report) ? (failuresLine(report) === "" ? "✅" : "⚠️") : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
     escapeText(saturationWarning(report)),
     ...notesOf(report).map(escapeText),
     escapeText(report.description),
     report.aborted ? "The run was stopped early; its results are partial." : "",
     metricsTable(report),
+    escapeText(legendOf(report.regions)),
+    schedulingLine(report),
     ...report.regions.map((row) => escapeText(regionSentence(row, report))),
     list("Failed", checksThat("failed")),
     list("Inconclusive", checksThat("not_judged")),
@@ -61,7 +66,7 @@ function metricsTable({ regions }: Report): string {
   const head = ["region", ...columns.map(({ heading }) => heading), "stale", "failed"];
   const rows = regions.map((row) => [
     row.region,
-    ...columns.map(({ name }) => percentilesCell(distributionOf(row, name))),
+    ...columns.map(({ name }) => percentilesCell(row, name)),
     staleCell(row),
     `${row.operations.failed}`,
   ]);
@@ -72,7 +77,7 @@ function metricsTable({ regions }: Report): string {
 /** Escapes Markdown and HTML in a scenario's text. */
 function escapeText(text: string): string {
   return escapeControls(text)
-    .replace(/[\\`*_[\]<>|#]/g, (character) => `\\${character}`)
+    .replace(/[\\`*_[\]<>|#~]/g, (character) => `\\${character}`)
     .replaceAll("\n", " ");
 }
 

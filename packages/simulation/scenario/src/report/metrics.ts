@@ -7,7 +7,7 @@ import type { ExposurePoint } from "./series-schema.ts";
 import type { Outage, Recovery } from "./trace-schema.ts";
 
 /** The distribution fields of a region's row, and one nested field. */
-type RegionMetricName =
+export type RegionMetricName =
   | {
       [Name in keyof RegionMetrics]-?: RegionMetrics[Name] extends Distribution | null ? Name : never;
     }[keyof RegionMetrics]
@@ -120,6 +120,11 @@ export function distributionOf(row: RegionMetrics, name: RegionMetricName): Dist
   return name === "staleReads.stalenessMs" ? row.staleReads.stalenessMs : row[name];
 }
 
+/** The samples behind a metric's percentiles, including failed operations. */
+export function sampleCountOf(row: RegionMetrics, name: RegionMetricName): number {
+  return (distributionOf(row, name)?.count ?? 0) + (row.operations.failedByMetric?.[name] ?? 0);
+}
+
 /** Whether it has any samples. */
 export function isMeasured(distribution: Distribution | null): distribution is Distribution {
   return distribution !== null && distribution.count > 0;
@@ -128,7 +133,7 @@ export function isMeasured(distribution: Distribution | null): distribution is D
 /** The columns of a table with these rows: no details, and nothing of which no row has a sample. */
 export function columnsFor(rows: readonly RegionMetrics[]): readonly RegionMetric[] {
   return REGION_METRICS.filter(
-    ({ name, isDetail }) => isDetail !== true && rows.some((row) => isMeasured(distributionOf(row, name))),
+    ({ name, isDetail }) => isDetail !== true && rows.some((row) => sampleCountOf(row, name) > 0),
   );
 }
 

@@ -31,6 +31,9 @@ const unmeasuredSchema = z
   })
   .readonly();
 
+const caveatSchema = z.enum(["failed", "scheduling", "few_samples"]);
+export type Caveat = z.output<typeof caveatSchema>;
+
 /** The metrics of a client region over some interval. */
 const metricFields = {
   writeMs: distributionSchema,
@@ -54,12 +57,20 @@ const metricFields = {
   staleReads: z.strictObject(staleReadFields).readonly(),
   /** Successful and failed operations, with failures counted by error code. */
   operations: z
-    .strictObject({ succeeded: countOf, failed: countOf, errors: z.record(z.string(), countOf).readonly() })
+    .strictObject({
+      succeeded: countOf,
+      failed: countOf,
+      errors: z.record(z.string(), countOf).readonly(),
+      /** A latency's percentiles include these operations, and its `count` does not. Absent if none failed. */
+      failedByMetric: z.record(z.string(), countOf).readonly().optional(),
+    })
     .readonly(),
   /** Probes that a reader of this region did not see in time. */
   probesUnseen: countOf,
   /** Absent if everything was measured. */
   unmeasured: unmeasuredSchema.optional(),
+  /** By percentile, such as `writeMs.p99`: why it does not describe the cluster's latency. Absent from the reports of earlier releases. */
+  caveats: z.record(z.string(), z.array(caveatSchema).readonly()).readonly().optional(),
 };
 
 export const regionMetricsSchema = z.strictObject({ region: z.string(), ...metricFields }).readonly();

@@ -1,20 +1,23 @@
 // The report on a terminal: what clients saw per region, what happened in a few lines, the checks. Fits 100 columns.
 
 import { styleText } from "node:util";
+import { legendOf } from "./caveats.ts";
 import { percentilesCell, staleCell } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
-import { columnsFor, distributionOf, REGION_METRICS, type RegionMetric } from "./metrics.ts";
+import { columnsFor, REGION_METRICS, type RegionMetric } from "./metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report } from "./report.ts";
 import {
   busiestLinkLine,
   durabilityLine,
   failoverLine,
+  failuresLine,
   notesOf,
   outageLine,
   recoveryLines,
   regionSentence,
   saturationWarning,
+  schedulingLine,
   staleGroupLine,
   troublesOf,
   verdictOf,
@@ -47,13 +50,17 @@ type Paint = (style: "bold" | "dim" | "green" | "red" | "yellow", text: string) 
 export function formatReportTable(report: Report, options: ReportTableOptions): string {
   const paint = paintFor(options);
   const columns = Math.max(WRAP_COLUMNS_MIN, options.width);
-  const warning = saturationWarning(report);
+  const warning = `${saturationWarning(report)} ${failuresLine(report)}`.trim();
+  const rows = [...report.regions, ...(options.details ? report.phases.flatMap(({ regions }) => regions) : [])];
   const sections = [
     warning === "" ? [] : wrap(warning, columns).map((line) => paint("red", line)),
     notesOf(report).flatMap((note) => wrap(note, columns).map((line) => paint("yellow", line))),
     [
       ...metricsTables(report.regions, paint),
       paint("dim", "p50 / p99 in ms; stale reads as a share of the eventual reads"),
+      ...[legendOf(rows), schedulingLine(report)].flatMap((note) =>
+        note === "" ? [] : wrap(note, columns).map((line) => paint("dim", line)),
+      ),
     ],
     options.details ? phaseLines(report, paint) : [],
     [
@@ -108,7 +115,7 @@ function phaseLines({ phases }: Report, paint: Paint): readonly string[] {
 }
 
 function metricCells(row: RegionMetrics, shown: readonly RegionMetric[]): readonly string[] {
-  return shown.map(({ name }) => percentilesCell(distributionOf(row, name)));
+  return shown.map(({ name }) => percentilesCell(row, name));
 }
 
 function paintedStaleCell(row: RegionMetrics, paint: Paint): string {

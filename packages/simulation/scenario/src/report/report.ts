@@ -114,6 +114,17 @@ const consistencySchema = z
   .readonly();
 export type ConsistencyRow = z.output<typeof consistencySchema>;
 
+/** How late the processes woke during the recorded phases. Nodes of releases before 0.4 give no samples. */
+const schedulingSchema = z
+  .strictObject({
+    runnerMs: distributionSchema,
+    nodesMs: distributionSchema,
+    /** The estimated delay of an operation that one node serves alone, and of one that involves other nodes. */
+    addedMs: z.strictObject({ local: distributionSchema, replicated: distributionSchema }).readonly(),
+  })
+  .readonly();
+export type Scheduling = z.output<typeof schedulingSchema>;
+
 const roleSchema = z.enum(["leader", "follower", "candidate", "pre_candidate", "learner"]);
 
 const topologySchema = z
@@ -164,6 +175,8 @@ export const reportSchema = z
     aborted: z.boolean(),
     /** Set if the machine was busy: why this run's latencies are unreliable. */
     busy: z.string().optional(),
+    /** Absent on virtual time. */
+    scheduling: schedulingSchema.optional(),
     /** Set if one simulated operation stands for this many. */
     scale: countOf.optional(),
     /** What limits the meaning of the results; absent if nothing does. */

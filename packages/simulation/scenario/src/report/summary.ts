@@ -3,6 +3,7 @@
 import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { RECOVERIES_SHOWN_MAX, SATURATION } from "../limits.ts";
+import { isAmongFailures } from "./caveats.ts";
 import { isMeasured } from "./metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
@@ -10,8 +11,37 @@ import type { FailoverRow, Outage, Recovery, StaleGroup, WorkloadRow } from "./t
 
 const RESOURCES = { cpu: "CPU", disk: "disk" } as const;
 
-/** One line: whether the run did what its scenario expects. */
-export function verdictOf({ checks }: Report): string {
+/** One line: whether the run did what its scenario expects, and how many operations failed. */
+export function verdictOf(report: Report): string {
+  return `${checksSentence(report)} ${failuresLine(report)}`.trim();
+}
+
+/** Empty if no operation failed. */
+export function failuresLine({ regions }: Report): string {
+  const failed = regions.reduce((sum, { operations }) => sum + operations.failed, 0);
+  const all = regions.reduce((sum, { operations }) => sum + operations.succeeded, failed);
+  return failed === 0
+    ? ""
+    : `${failed.toLocaleString("en-US")} of ${formatCount(all, "operation")} failed (${formatPercent(failed, all)}).`;
+}
+
+/** What the machine added to a live run; empty on virtual time. */
+export function schedulingLine({ scheduling }: Report): string {
+  if (scheduling === undefined) {
+    return "";
+  }
+  if (!isMeasured(scheduling.runnerMs)) {
+    return "Scheduling delay was not measured: the run was too short.";
+  }
+  const { local, replicated } = scheduling.addedMs;
+  const [read, write] = [local, replicated].map(({ p50, p99 }) => `${formatNumber(p50)} / ${formatNumber(p99)}`);
+  const subject = isMeasured(scheduling.nodesMs)
+    ? "Scheduling delay"
+    : "The nodes reported no scheduling delay. The runner's";
+  return `${subject} adds about ${read} ms to a local read, ${write} to a write; --on sim has none.`;
+}
+
+function checksSentence({ checks }: Report): string {
   const failed = checks.filter((check) => outcomeOf(check) === "failed").length;
   const notJudged = checks.filter((check) => outcomeOf(check) === "not_judged");
   const total = formatCount(checks.length, "check");
@@ -88,7 +118,7 @@ export function notesOf(report: Report): readonly string[] {
 /** Summarizes this region's client results against the primary region; empty if nothing was measured there. */
 export function regionSentence(row: RegionMetrics, report: Report): string {
   if (row.region === report.topology.primaryRegion) {
-    return isMeasured(row.writeMs) ? primarySentence(row, report) : "";
+    return isMeasured(row.writeMs) && !isAmongFailures(row, "writeMs", "p50") ? primarySentence(row, report) : "";
   }
   return [visibilityOf(row, report), stalenessOf(row)].filter((sentence) => sentence !== "").join(" ");
 }
@@ -128,7 +158,7 @@ function unmeasuredLines({
 /** The recoveries that a summary shows, the costliest first. Those of regions that a fault did not set back are left out. */
 export function notableRecoveries({ recoveries = [] }: Report): readonly Recovery[] {
   return recoveries
-    .filter(({ catchUpMs, neededSnapshot }) => catchUpMs !== 0 || neededSnapshot)
+    .filter(({ catchUpMs, neededSnapshot, fellBehind }) => catchUpMs !== 0 || neededSnapshot || fellBehind)
     .toSorted((a, b) => Number(b.catchUpMs === null) - Number(a.catchUpMs === null) || b.peakLagMs - a.peakLagMs);
 }
 
@@ -140,8 +170,10 @@ export function recoveryLines(report: Report): readonly string[] {
     const fault = faultTitle(report, recovery);
     const caughtUp =
       catchUpMs === null
-        ? `did not catch up under load after ${fault}`
-        : `caught up ${formatMs(catchUpMs)} after ${fault}`;
+        ? `was still behind when the load ended, after ${fault}`
+        : catchUpMs === 0
+          ? `fell behind during ${fault}, and caught up before it ended`
+          : `caught up ${formatMs(catchUpMs)} after ${fault}`;
     const size = risk === null || risk.bytes === null ? "" : `, ${formatBytes(risk.bytes)}`;
     const atRisk = risk === null ? "" : `, at risk ${risk.entries.toLocaleString("en-US")} entries${size}`;
     return `${region} ${caughtUp}: peak lag ${formatMs(peakLagMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;

@@ -31,6 +31,8 @@ export const recoverySchema = z
     /** From the end of the fault; null: it did not catch up while the load ran. */
     catchUpMs: ms.nullable(),
     peakLagMs: ms,
+    /** Whether that peak was well above the normal lag. Absent from the reports of earlier releases. */
+    fellBehind: z.boolean().optional(),
     /** Data at risk, as in the series; null for the primary region. */
     peakExposure: z
       .strictObject({ entries: countOf, bytes: countOf.nullable(), ageMs: ms.nullable() })

@@ -1,4 +1,5 @@
 // Builds the report from a run's results. Pure: the same results always give the same report.
+
 import { versions } from "node:process";
 import { formatCount } from "@kvorum/base";
 import { DurationHistogram } from "@kvorum/measurements";
@@ -13,11 +14,13 @@ import { recoveriesOf } from "../measurements/recoveries.ts";
 import { type RunFindings, regionMetrics, regionRow } from "../measurements/region-rows.ts";
 import { RegionTallies } from "../measurements/region-tallies.ts";
 import { visibilityOf } from "../measurements/visibility.ts";
+import { withCaveats } from "../report/caveats.ts";
 import { linksCheck } from "../report/links.ts";
 import type { MetricBounds } from "../report/region-schema.ts";
 import { type Check, leaveUnchecked, type PhaseRow, type Report, type ReportTopology } from "../report/report.ts";
 import type { WorkloadRow } from "../report/trace-schema.ts";
 import { PLAY } from "../schema/expectation-checks.ts";
+import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { eventsOf, outagesFrom } from "../traces/outages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
@@ -50,6 +53,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     startedAt: findings.startedAt.toISOString(),
     aborted: findings.aborted,
     ...(findings.busy === null ? {} : { busy: findings.busy }),
+    ...(findings.scheduling && { scheduling: findings.scheduling }),
     ...(scenario.scale > 1 && { scale: scenario.scale }),
     ...(warnings.length > 0 && { warnings }),
     ...(machines.length > 0 && { machines }),
@@ -58,7 +62,12 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...measured,
     consistency: findings.consistency,
     checks: [
-      ...expected(scenario.expectations, { report: measured, rttMs, busy: findings.busy }),
+      ...expected(scenario.expectations, {
+        report: measured,
+        rttMs,
+        busy: findings.busy,
+        scheduling: findings.scheduling,
+      }),
       ...runChecks(findings, measured),
     ],
   };
@@ -89,8 +98,7 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rtt
   const { recorder, samples, spaceTimeTraces, record, plan } = findings;
   const tallies = new RegionTallies(record, plan, findings.reads);
   const recoveries = recoveriesOf(record, findings.faults, rttMs);
-  const nodes = findings.windows.flatMap(({ measurements }) => measurements);
-  const events = eventsOf(nodes, recorder.originAtMs);
+  const events = eventsOf(findings.nodeMeasurements, recorder.originAtMs);
   const predict = createPrediction({
     topology: cluster.topology,
     seed: findings.seed,
@@ -113,9 +121,9 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rtt
     topology: topologyOf(cluster.topology, findings),
     links: linkRows(findings, cluster.topology),
     saturation: [...findSaturation(record, findings.traffic.links, plan.phases), ...samples.machines.saturation],
-    regions,
+    regions: regions.map((row) => withCaveats(row, findings.scheduling)),
     phases: phaseRows(findings, tallies),
-    quorumMs: quorumOf(recordedWindowsOf(findings)).distribution(),
+    quorumMs: quorumOf(findings).distribution(),
     durability,
     ...unmeasuredOf(findings, durability),
     faults: findings.faults,
@@ -142,11 +150,6 @@ function recordedPhasesOf({ plan }: Findings): readonly string[] {
   return plan.phases.filter((phase) => phase.recorded).map(({ name }) => name);
 }
 
-function recordedWindowsOf(findings: Findings): readonly NodeMeasurements[] {
-  const recorded = recordedPhasesOf(findings);
-  return findings.windows.filter(({ phase }) => recorded.includes(phase)).flatMap(({ measurements }) => measurements);
-}
-
 function linkRows(findings: Findings, topology: Topology): Report["links"] {
   const { settings } = createLatencyMatrix(topology);
   const traffic = findings.traffic.trafficIn(recordedPhasesOf(findings));
@@ -164,14 +167,16 @@ function auditOf({ spaceTimeTraces }: Findings, region: string): RunFindings["au
   return { readYourWrites: found?.readYourWrites ?? 0, monotonicReads: found?.monotonicReads ?? 0, stale };
 }
 
-function phaseRows({ plan, recorder, traffic }: Findings, tallies: RegionTallies): readonly PhaseRow[] {
+function phaseRows({ plan, recorder, traffic, scheduling }: Findings, tallies: RegionTallies): readonly PhaseRow[] {
   return plan.phases.map(({ name, fromMs, durationMs, recorded }) => ({
     name,
     fromMs,
     toMs: fromMs + durationMs,
     recorded,
     regions: recorded
-      ? recorder.ofPhase(name).map((own) => regionMetrics({ recorder: own, tally: tallies.of(own.region, name) }))
+      ? recorder
+          .ofPhase(name)
+          .map((own) => withCaveats(regionMetrics({ recorder: own, tally: tallies.of(own.region, name) }), scheduling))
       : [],
     links: recorded ? traffic.trafficIn([name]) : [],
   }));
@@ -193,11 +198,10 @@ function unmeasuredOf(
   return Object.keys(bounds).length === 0 ? {} : { unmeasured: { bounds } };
 }
 
-function durabilityOf({ writes, windows, lost, failovers }: Findings): Report["durability"] {
-  const seen = [
-    writes.datacentersDurableMin,
-    ...windows.map(({ measurements }) => datacentersDurableMinOf(measurements)),
-  ].filter((count) => count !== null);
+function durabilityOf({ writes, nodeMeasurements, lost, failovers }: Findings): Report["durability"] {
+  const seen = [writes.datacentersDurableMin, datacentersDurableMinOf(nodeMeasurements)].filter(
+    (count) => count !== null,
+  );
   const certified = new Set(failovers.flatMap(({ certificate }) => certificate?.versionstamps ?? []));
   return {
     acknowledged: writes.count,
@@ -236,7 +240,7 @@ function expected(expectations: readonly Expectation[], measurements: CheckedMet
 function runChecks(findings: Findings, { durability, faults }: Measured): readonly Check[] {
   const { acknowledged, lost, lostUncertified } = durability;
   const failed = faults.filter(({ failure }) => failure !== null);
-  const { unrest } = findings;
+  const { quiesceFailures } = findings;
   const { unread } = findings.lost;
   const isDurable = {
     name: "durability: every acknowledged write is in the log, or on the certificate of a forced failover",
@@ -251,8 +255,8 @@ function runChecks(findings: Findings, { durability, faults }: Measured): readon
     linksCheck(findings.links, findings),
     {
       name: "replicas: healed and caught up in the end, every eventual read judged",
-      ok: unrest.length === 0,
-      detail: unrest.length === 0 ? "the replicas converged" : unrest.join("; "),
+      ok: quiesceFailures.length === 0,
+      detail: quiesceFailures.length === 0 ? "the replicas converged" : quiesceFailures.join("; "),
     },
     ...(faults.length === 0
       ? []
@@ -275,10 +279,10 @@ function runChecks(findings: Findings, { durability, faults }: Measured): readon
 }
 
 /** Time from append until durable in two datacenters, over all leaders. */
-function quorumOf(measurements: readonly NodeMeasurements[]): DurationHistogram {
+function quorumOf({ quorums, plan, record }: Findings): DurationHistogram {
   const sum = new DurationHistogram();
-  for (const { quorum } of measurements) {
-    sum.addEncoded(quorum);
+  for (const { quorumMs } of quorums.filter(({ atMs }) => isRecordedAt(plan, atMs - record.originAtMs))) {
+    sum.record(quorumMs);
   }
   return sum;
 }

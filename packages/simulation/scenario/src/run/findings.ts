@@ -1,6 +1,7 @@
 // The raw results of a run, from which the report is built.
 
 import type { ClusterNodeStatus } from "@kvorum/cluster";
+import type { JournalQuorum, NodeMeasurements } from "@kvorum/protocol";
 import type { ClusterSampler } from "../measurements/cluster-sampler.ts";
 import type { LinkTrafficLog } from "../measurements/link-traffic.ts";
 import type { RunRecord } from "../measurements/run-record.ts";
@@ -8,12 +9,11 @@ import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { ConsistencyRow, LinkRow } from "../report/report.ts";
+import type { ConsistencyRow, LinkRow, Scheduling } from "../report/report.ts";
 import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Traces } from "../traces/collect-traces.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
-import type { MeasurementWindow } from "./measurement-windows.ts";
 import type { StageNotes } from "./stage.ts";
 
 export interface Findings {
@@ -23,6 +23,8 @@ export interface Findings {
   readonly aborted: boolean;
   /** Why this run's latencies are unreliable; null if they are reliable. */
   readonly busy: string | null;
+  /** Null on virtual time. */
+  readonly scheduling: Scheduling | null;
   readonly plan: RunPlan;
   /** Before the load. */
   readonly statuses: readonly ClusterNodeStatus[];
@@ -31,9 +33,10 @@ export interface Findings {
   readonly record: RunRecord;
   readonly reads: readonly EventualRead[];
   readonly recorder: RunRecorder;
-  readonly windows: readonly MeasurementWindow[];
+  readonly nodeMeasurements: readonly NodeMeasurements[];
+  readonly quorums: readonly JournalQuorum[];
   /** What kept the cluster from quiescing, and what could not be healed. */
-  readonly unrest: readonly string[];
+  readonly quiesceFailures: readonly string[];
   readonly writes: AcknowledgedWrites;
   readonly lost: MissingWrites;
   readonly consistency: ConsistencyRow;

@@ -1,8 +1,10 @@
 // Runs a scenario on a cluster and builds its report. The order is fixed: links are verified before anything is
 // measured, and no metric is final until the faults are healed and the replicas are quiescent.
+
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
+import type { NodeMeasurements } from "@kvorum/protocol";
 import {
   AUDIT_EXAMPLES_MAX,
   IN_FLIGHT_MAX,
@@ -17,14 +19,15 @@ import { ClusterSampler } from "../measurements/cluster-sampler.ts";
 import { CommitHistory } from "../measurements/commit-history.ts";
 import { JournalReader } from "../measurements/journal-reader.ts";
 import { LinkTrafficLog } from "../measurements/link-traffic.ts";
+import { observedNode } from "../measurements/observed-node.ts";
 import type { RunRecord } from "../measurements/run-record.ts";
-import { WakeDelays } from "../measurements/wake-delays.ts";
+import { findBusyReason, SchedulingDelays } from "../measurements/scheduling-delays.ts";
 import { isAbandoned } from "../recording/abandoned-branches.ts";
 import { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
 import { measureLinks, remeasureLinks } from "../report/links.ts";
 import type { Report } from "../report/report.ts";
-import { intervalIn, planRun, type RunPlan } from "../schema/run-plan.ts";
+import { intervalIn, isRecordedAt, planRun, type RunPlan } from "../schema/run-plan.ts";
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { Timeline } from "../timeline/timeline.ts";
@@ -32,13 +35,13 @@ import { collectTraces } from "../traces/collect-traces.ts";
 import { buildReport } from "./build-report.ts";
 import { ConsistencyCheck } from "./consistency-check.ts";
 import type { Findings } from "./findings.ts";
-import { MeasurementWindows } from "./measurement-windows.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { quiesce, statusOf } from "./quiesce.ts";
 import { createStage, type Stage, StageNotes } from "./stage.ts";
+import { warmUp } from "./warm-up.ts";
 
 export interface RunOptions {
   readonly scenario: Scenario;
@@ -72,7 +75,6 @@ export async function runScenario(options: RunOptions): Promise<Report> {
   return await run.execute();
 }
 
-/** The state of one run. */
 /** @throws KvorumError invalid_argument — the scenario needs a cluster with another scale */
 export function requireScale({ name, scale }: Scenario, clusterScale: number): void {
   if (scale !== clusterScale) {
@@ -81,6 +83,7 @@ export function requireScale({ name, scale }: Scenario, clusterScale: number): v
   }
 }
 
+/** The state of one run. */
 class Run {
   readonly #options: RunOptions;
   readonly #cluster: Cluster;
@@ -95,10 +98,15 @@ class Run {
   readonly #sampler: ClusterSampler;
   readonly #traffic: LinkTrafficLog;
   readonly #journals: JournalReader;
-  readonly #windows: MeasurementWindows;
+  /** The nodes for periodic reads, until `#observing` is aborted. */
+  readonly #observed: readonly ClusterNode[];
+  readonly #observing = new AbortController();
+  /** Tasks that end once `#observing` is aborted. */
+  readonly #background: Promise<void>[] = [];
+  readonly #nodeMeasurements: NodeMeasurements[] = [];
   readonly #notes = new StageNotes();
   readonly #ticker: ProgressTicker;
-  readonly #wakeDelays: WakeDelays;
+  readonly #scheduling: SchedulingDelays;
   readonly #consistency: ConsistencyCheck;
   readonly #monitor: ClusterMonitor;
 
@@ -114,7 +122,17 @@ class Run {
     const monitorIntervalMs = Math.min(intervalIn(this.#plan, MONITOR_INTERVAL_MS), MONITOR_INTERVAL_MS_MAX);
     this.#monitor = new ClusterMonitor(this.#cluster.clock, monitorIntervalMs);
     this.#recorder = new RunRecorder(this.#plan);
-    this.#windows = new MeasurementWindows(this.#cluster.nodes);
+    const { clock, topology, mode, scale } = this.#cluster;
+    this.#scheduling = new SchedulingDelays(
+      () => this.#recorder.originAtMs > 0 && isRecordedAt(this.#plan, clock.nowMs() - this.#recorder.originAtMs),
+    );
+    this.#observed = this.#cluster.nodes.map((node) =>
+      observedNode(node, {
+        commitsFromIndex: () => this.#monitor.nextIndex,
+        onSchedulingDelays: (delaysMs) => this.#scheduling.add("nodes", delaysMs),
+        signal: this.#observing.signal,
+      }),
+    );
     const shared = {
       scenario,
       cluster: this.#cluster,
@@ -129,18 +147,22 @@ class Run {
       random: createPrng(this.#seed, "timeline"),
       beforeFault: () => this.#journals.readResponsive(),
     });
-    this.#sampler = new ClusterSampler({ cluster: this.#cluster, plan: this.#plan });
     this.#traffic = new LinkTrafficLog(this.#plan);
-    this.#journals = new JournalReader(this.#cluster, this.#traffic);
+    const cluster = { nodes: this.#observed, clock, topology, mode, scale };
+    this.#journals = new JournalReader(cluster, this.#traffic);
+    this.#sampler = new ClusterSampler({
+      cluster,
+      plan: this.#plan,
+      journals: mode === "live" ? this.#journals.replicas : [],
+    });
     this.#ticker = this.#createTicker();
-    this.#wakeDelays = new WakeDelays(this.#cluster.clock);
   }
 
   async execute(): Promise<Report> {
     const ticking = this.#options.onProgress === undefined ? null : this.#ticker.run();
     const over = new AbortController();
     // Virtual time is never late.
-    const watching = this.#cluster.mode === "live" ? this.#wakeDelays.run(over.signal) : null;
+    const watching = this.#cluster.mode === "live" ? this.#scheduling.run(this.#cluster.clock, over.signal) : null;
     try {
       const report = buildReport(this.#options, await this.#findings());
       this.#ticker.enter("done");
@@ -164,15 +186,23 @@ class Run {
     const { nodes, clock, topology } = this.#cluster;
     this.#ticker.enter("links");
     const statuses = await Promise.all(nodes.map(statusOf));
-    const linksBefore = await measureLinks(nodes, { topology, clock, signal: this.#signal });
+    const isLive = this.#cluster.mode === "live";
+    const load = isLive ? this.#startAudit().then(() => warmUp(this.#cluster, statuses, this.#signal)) : undefined;
+    const [linksBefore] = await Promise.all([
+      measureLinks(nodes, { topology, clock, signal: this.#signal, load }),
+      load,
+    ]);
+    const hasAdversary =
+      this.#options.scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
+    // The adversary hides entries that a journal shows as applied.
+    this.#participants.visibility?.useJournals(hasAdversary ? [] : this.#journals.replicas, this.#cluster.mode);
     this.#ticker.enter("clients");
     const start = (await this.#findLog()).status;
-    const { unrest, record } = await this.#exercise(start);
+    const { quiesceFailures, record } = await this.#exercise(start);
     this.#ticker.enter("collect");
     const { node, status: end } = await this.#findLog();
     const log = this.#monitor.finalLog(node, end);
-    const hasAdversary =
-      this.#options.scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
+    const scheduling = isLive ? this.#scheduling.summarize() : null;
     // Retries on warm code: whatever delayed the first measurements may have passed.
     const links = await remeasureLinks(nodes, { topology, clock, signal: this.#signal, links: linksBefore });
     const { writes, drivers, availability } = this.#participants;
@@ -181,7 +211,8 @@ class Run {
       seed: this.#seed,
       mode: this.#cluster.mode,
       aborted: this.#signal.aborted,
-      busy: this.#wakeDelays.reason,
+      scheduling,
+      busy: scheduling && findBusyReason(scheduling),
       plan: this.#plan,
       statuses,
       links,
@@ -189,8 +220,9 @@ class Run {
       record,
       reads: this.#participants.reads.all,
       recorder: this.#recorder,
-      windows: this.#windows.all,
-      unrest,
+      nodeMeasurements: this.#nodeMeasurements,
+      quorums: this.#journals.quorums.flat(),
+      quiesceFailures,
       writes,
       lost: await writes.findLost(log),
       drivers,
@@ -210,16 +242,16 @@ class Run {
   }
 
   /** Runs all client activity. */
-  async #exercise(start: ClusterNodeStatus): Promise<Pick<Findings, "unrest" | "record">> {
-    const { nodes, clock } = this.#cluster;
-    const { writes, drivers } = this.#participants;
-    const over = new AbortController();
+  async #exercise(start: ClusterNodeStatus): Promise<Pick<Findings, "quiesceFailures" | "record">> {
+    const { clock } = this.#cluster;
+    const { writes, drivers, visibility } = this.#participants;
+    const { signal } = this.#observing;
     const fromMs = clock.nowMs();
     await this.#journals.open({ epoch: start.epoch, index: start.appliedIndex });
-    const background = [
-      this.#monitor.run(nodes, start, over.signal),
-      this.#journals.run(intervalIn(this.#plan, JOURNAL_INTERVAL_MS), over.signal),
-    ];
+    this.#background.push(
+      this.#monitor.run(this.#observed, start, signal),
+      this.#journals.run(intervalIn(this.#plan, JOURNAL_INTERVAL_MS), signal),
+    );
     try {
       await this.#participants.prepare();
       await this.#replicatePreload();
@@ -227,10 +259,11 @@ class Run {
       await this.#load();
       const loadEndMs = clock.nowMs();
       this.#ticker.enter("rest");
-      const unrest = await this.#comeToRest();
+      const quiesceFailures = await this.#healAndQuiesce();
       const endMs = clock.nowMs();
       const end = (await this.#findLog()).status;
       await this.#journals.readAll();
+      visibility?.record();
       const toMs = clock.nowMs();
       const { primaryRegion } = start;
       const history = new CommitHistory({
@@ -253,10 +286,10 @@ class Run {
         endMs,
         scale: this.#options.scenario.scale,
       };
-      return { unrest, record };
+      return { quiesceFailures, record };
     } finally {
-      over.abort();
-      await Promise.all([...background, this.#participants.visibility?.finish()]);
+      this.#observing.abort();
+      await Promise.all([...this.#background, visibility?.finish()]);
     }
   }
 
@@ -281,16 +314,14 @@ class Run {
     const { scenario, play } = this.#options;
     const { clock } = this.#cluster;
     await this.#cluster.setAdversary(scenario.adversaryMs);
-    await Promise.all([this.#windows.reset(), this.#journals.readAll()]);
+    await Promise.all([takeMeasurements(this.#cluster.nodes), this.#journals.readAll()]);
     const originAtMs = clock.nowMs();
     this.#recorder.begin(originAtMs);
     this.#traffic.begin(originAtMs);
     this.#timeline.begin(originAtMs);
     const over = new AbortController();
-    const background = [
-      this.#sampler.run(originAtMs, over.signal),
-      this.#timeline.run(AbortSignal.any([this.#signal, over.signal])),
-    ];
+    this.#background.push(this.#sampler.run(originAtMs, over.signal));
+    const faults = this.#timeline.run(AbortSignal.any([this.#signal, over.signal]));
     this.#ticker.enter("load");
     const parts = [
       this.#passPhases(originAtMs),
@@ -306,7 +337,7 @@ class Run {
       throw thrown;
     } finally {
       over.abort();
-      await Promise.all(background);
+      await faults;
     }
   }
 
@@ -343,7 +374,7 @@ class Run {
     );
   }
 
-  /** Closes each phase's measurement window when it ends; the last one is closed once the cluster is quiescent. */
+  /** Reads the link counters at the end of each phase. */
   async #passPhases(originAtMs: number): Promise<void> {
     const firstRecorded = this.#plan.phases.find(({ recorded }) => recorded);
     for (const [position, phase] of this.#plan.phases.entries()) {
@@ -354,13 +385,14 @@ class Run {
       if (this.#signal.aborted) {
         return;
       }
-      const isLast = position === this.#plan.phases.length - 1;
-      await Promise.all([this.#journals.readResponsive(), isLast || this.#windows.close(phase.name)]);
+      // Taking measurements delays the nodes. It is needed only to save the events of an outage, which a later fault may destroy.
+      const hasEvents = this.#timeline.faults.length > 0 && position < this.#plan.phases.length - 1;
+      await Promise.all([this.#journals.readResponsive(), hasEvents && this.#collectMeasurements()]);
     }
   }
 
   /** Heals faults, and waits for the replicas. @returns what kept the cluster from quiescing */
-  async #comeToRest(): Promise<readonly string[]> {
+  async #healAndQuiesce(): Promise<readonly string[]> {
     const { nodes, clock } = this.#cluster;
     const { writes, visibility } = this.#participants;
     const loadMs = clock.nowMs() - this.#recorder.originAtMs;
@@ -372,8 +404,12 @@ class Run {
       throughIndex: writes.lastIndex,
       loadMs: this.#signal.aborted ? 0 : loadMs,
     });
-    await Promise.all([this.#windows.close(this.#currentPhase()), visibility?.finish()]);
+    await Promise.all([this.#collectMeasurements(), visibility?.finish()]);
     return [...unhealed, ...(before.ok ? [] : [before.reason])];
+  }
+
+  async #collectMeasurements(): Promise<void> {
+    this.#nodeMeasurements.push(...(await takeMeasurements(this.#cluster.nodes)));
   }
 
   #currentPhase(): string {
@@ -427,6 +463,12 @@ class Run {
       onProgress: this.#options.onProgress ?? (() => {}),
     });
   }
+}
+
+/** Resets the nodes' measurements. Skips a node that does not respond: its measurements are lost, or collected later. */
+async function takeMeasurements(nodes: readonly ClusterNode[]): Promise<readonly NodeMeasurements[]> {
+  const taken = await Promise.allSettled(nodes.map((node) => node.takeFigures({ reset: true })));
+  return taken.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
 }
 
 function compareLogs(a: ClusterNodeStatus, b: ClusterNodeStatus): number {

@@ -90,7 +90,10 @@ export function createStage(parts: StageParts): Stage {
         recorder.succeeded({ region: where, kind, intendedAtMs, endedAtMs: cluster.clock.nowMs() });
         return result;
       } catch (thrown) {
-        recorder.failed(where, KvorumError.from(thrown).code, intendedAtMs);
+        recorder.failed(
+          { region: where, kind, intendedAtMs, endedAtMs: cluster.clock.nowMs() },
+          KvorumError.from(thrown).code,
+        );
         return null;
       }
     },

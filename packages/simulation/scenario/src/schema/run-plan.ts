@@ -37,3 +37,8 @@ function bucketMsFor(leastMs: number): number {
   const power = 10 ** Math.floor(Math.log10(wantedMs));
   return [1, 2, 5, 10].map((digit) => digit * power).find((ms) => ms >= wantedMs) ?? power * 10;
 }
+
+/** Whether a time since the start of the load is in a recorded phase. */
+export function isRecordedAt({ phases }: Pick<RunPlan, "phases">, atMs: number): boolean {
+  return phases.some(({ recorded, fromMs, durationMs }) => recorded && fromMs <= atMs && atMs < fromMs + durationMs);
+}

@@ -1,13 +1,13 @@
 // The numbers that a sweep takes from each run: some of the whole cluster, and the percentiles of each region.
 import {
   distributionOf,
-  isMeasured,
   largest,
   OUTAGE_METRICS,
   RECOVERY_METRICS,
   REGION_COUNTS,
   REGION_METRICS,
   rangeOf,
+  sampleCountOf,
 } from "../report/metrics.ts";
 import type { Report } from "../report/report.ts";
 
@@ -110,7 +110,7 @@ export const CLUSTER_METRICS: readonly ClusterMetric[] = [
     name: "operations.failedPercent",
     heading: "failed",
     unit: "%",
-    meaning: "share of the operations that failed; latency counts only the others",
+    meaning: "share of the operations that failed; they count as slower than all others",
     of: ({ regions }) => {
       const failed = regions.reduce((sum, { operations }) => sum + operations.failed, 0);
       return failed === 0 ? 0 : (100 * failed) / regions.reduce((sum, row) => sum + row.operations.succeeded, failed);
@@ -146,7 +146,7 @@ export function metricsOf(report: Report): readonly RunMetric[] {
   const ofRegions = report.regions.flatMap((row) => [
     ...REGION_METRICS.filter(({ isDetail }) => isDetail !== true).flatMap(({ name }) => {
       const distribution = distributionOf(row, name);
-      return isMeasured(distribution)
+      return distribution !== null && sampleCountOf(row, name) > 0
         ? PERCENTILES.map((percentile) => ({
             region: row.region,
             name: `${name}.${percentile}`,
@@ -173,9 +173,14 @@ function shippedKilobytesPerSecond({ links, topology }: Report): number {
 }
 
 function weightedLatencyMs({ regions }: Report, percentile: Percentile): number | null {
-  const distributions = regions.flatMap((row) => REQUEST_METRICS.map((name) => row[name]));
-  const count = distributions.reduce((sum, one) => sum + one.count, 0);
-  return count === 0 ? null : distributions.reduce((sum, one) => sum + one.count * one[percentile], 0) / count;
+  const parts = regions.flatMap((row) =>
+    REQUEST_METRICS.map((name) => ({
+      count: sampleCountOf(row, name),
+      valueMs: rangeOf(row, `${name}.${percentile}`, row[name][percentile])[1],
+    })),
+  );
+  const count = parts.reduce((sum, part) => sum + part.count, 0);
+  return count === 0 ? null : parts.reduce((sum, part) => sum + part.count * part.valueMs, 0) / count;
 }
 
 /** A forced failover keeps what the most advanced region has, so the smallest exposure at each moment counts. */

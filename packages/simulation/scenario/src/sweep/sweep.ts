@@ -1,6 +1,6 @@
 // The result of a sweep, as sweep.json has it, and its findings as sentences.
 
-import { formatCount, formatMs } from "@kvorum/base";
+import { formatCount, formatMs, formatPercent } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { checkTitle } from "../report/check-title.ts";
 import { saturationText } from "../report/summary.ts";
@@ -41,15 +41,27 @@ export function isPlacement({ settings }: Pick<Sweep, "settings">): boolean {
   return settings.length === 1 && [PRIMARY_REGION_PATH, PLACEMENT_PATH].includes(settings[0]?.path ?? "");
 }
 
-/** A saturated candidate ranks below every other: its latency is low only because replication does not hold up writes. */
+/**
+ * A saturated candidate ranks below every other: its latency is low only because replication does not hold up writes. Failures come
+ * next, since a median hides them. They count in whole percent, so that a single one does not decide.
+ */
 export function orderPoints(settings: Sweep["settings"], points: readonly SweepPoint[]): readonly SweepPoint[] {
   if (isPlacement({ settings })) {
     const latencyMs = (point: SweepPoint): number => findMetric(point, RANKED_BY)?.mean ?? Number.MAX_VALUE;
-    return points.toSorted((a, b) => Number(a.saturated) - Number(b.saturated) || latencyMs(a) - latencyMs(b));
+    return points.toSorted(
+      (a, b) =>
+        Number(a.saturated) - Number(b.saturated) ||
+        Math.round(failedPercentOf(a)) - Math.round(failedPercentOf(b)) ||
+        latencyMs(a) - latencyMs(b),
+    );
   }
   const position = ({ values }: SweepPoint): number =>
     settings.reduce((before, axis) => before * axis.values.length + axis.values.indexOf(values[axis.path] ?? ""), 0);
   return points.toSorted((a, b) => position(a) - position(b));
+}
+
+function failedPercentOf(point: SweepPoint): number {
+  return findMetric(point, "operations.failedPercent")?.mean ?? 0;
 }
 
 /** What the sweep found, the answer first. */
@@ -60,6 +72,7 @@ export function findingsOf(sweep: Sweep): readonly string[] {
     ...(complete ? [] : ["The sweep stopped early; only finished points are shown."]),
     ...(boundary === null ? [] : boundaryLines(sweep, boundary)),
     ...(isPlacement(sweep) ? placementLines(points) : []),
+    ...failedOperationLines(sweep),
     ...gainLines(sweep),
     ...(boundary === null ? saturationLines(points) : []),
     ...(boundary === null && !isPlacement(sweep) ? failureLines(points) : []),
@@ -123,6 +136,17 @@ export function regionsText(
     : `primary ${nameOf(primary)}, replicas in ${replicas.map(nameOf).join(", ")}`;
 }
 
+function failedOperationLines(sweep: Sweep): readonly string[] {
+  const failing = sweep.points.filter((point) => failedPercentOf(point) > 0);
+  const [worst] = failing.toSorted((a, b) => failedPercentOf(b) - failedPercentOf(a));
+  const ranking = isPlacement(sweep) ? " Candidates with fewer failures rank first." : "";
+  return worst === undefined
+    ? []
+    : [
+        `Operations failed at ${failing.length} of ${formatCount(sweep.points.length, "point")}, up to ${formatPercent(failedPercentOf(worst), 100)} at ${settingsText(worst.values)}.${ranking}`,
+      ];
+}
+
 function gainLines({ placement, points }: Sweep): readonly string[] {
   if (placement === undefined) {
     return [];
@@ -159,7 +183,7 @@ function unboundedLines(points: readonly SweepPoint[]): readonly string[] {
     const more = others.length === 0 ? "" : ` and ${formatCount(others.length, "more point")}`;
     return first === undefined
       ? []
-      : `The ${heading} did not end within the run at ${settingsText(first.values)}${more}; charts omit it.`;
+      : `The ${heading} ${name.startsWith("weightedLatencyMs") ? "is among failed operations" : "did not end within the run"} at ${settingsText(first.values)}${more}; charts omit it.`;
   });
 }
 

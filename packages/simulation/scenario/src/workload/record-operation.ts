@@ -23,7 +23,7 @@ export async function recordOperation(
     return null;
   } catch (thrown) {
     const failure = KvorumError.from(thrown);
-    recorder.failed(region, failure.code, intendedAtMs);
+    recorder.failed({ region, kind, intendedAtMs, endedAtMs: clock.nowMs() }, failure.code);
     return failure;
   }
 }

@@ -4,10 +4,12 @@
 // The run owns the schedule, and the driver defines the operations. A driver is created before the load, prepared
 // (clients opened, initial data written), called to execute operations, and finished once the cluster is healed and
 // quiescent.
+
 import { type Prng, parseRegion, type Region } from "@kvorum/base";
 import type { ClientOptions, ClusterClock, ClusterKv } from "@kvorum/cluster";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RecordedClient } from "../recording/client-history.ts";
+import type { OperationKind } from "../recording/operation-kind.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { Check } from "../report/report.ts";
 import type { LoadPhase } from "./arrivals.ts";
@@ -79,12 +81,18 @@ export abstract class WorkloadDriver<
 
   /** Records a due operation that was rejected because too many are in flight. */
   refuse(operation: Operation, intendedAtMs: number): void {
-    this.context.recorder.failed(this.regionOf(operation), "resource_exhausted", intendedAtMs);
+    const due = { region: this.regionOf(operation), kind: this.kindOf(operation), intendedAtMs };
+    this.context.recorder.failed({ ...due, endedAtMs: intendedAtMs }, "resource_exhausted");
   }
 
   /** After the load, on a healed cluster: the final checks. Listeners and watchers end. Never rejects. */
   finish(_isLost: IsLost): Promise<void> {
     return Promise.resolve();
+  }
+
+  /** The latency metric that includes the operation. */
+  protected kindOf(_operation: Operation): OperationKind {
+    return "write";
   }
 
   /** The region whose metrics include the operation. */

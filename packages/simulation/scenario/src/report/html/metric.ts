@@ -2,8 +2,6 @@
 
 import { formatMoment, formatMs, formatNumber } from "@kvorum/base";
 import { type Markup, markup } from "@kvorum/drawing";
-import type { Distribution } from "@kvorum/measurements";
-import { isMeasured } from "../metrics.ts";
 
 export interface MetricOptions {
   /** Its path in report.json, in JavaScript syntax: regions[0].writeMs.p50. */
@@ -29,18 +27,6 @@ export function moment(path: string, atMs: number): Markup {
 
 export function count(path: string, value: number): Markup {
   return metricValue({ path, value, text: value.toLocaleString("en-US") });
-}
-
-/** p50 and p99 as two table cells, with labels for narrow screens; dashes if nothing was measured. */
-export function percentileCells(
-  { path, heading }: { readonly path: string; readonly heading: string },
-  distribution: Distribution | null,
-): Markup {
-  if (!isMeasured(distribution)) {
-    return markup`<td class="p50 none">–</td><td class="p99 none"></td>`;
-  }
-  const { p50, p99 } = distribution;
-  return markup`<td class="p50" data-label="${heading}">${metricValue({ path: `${path}.p50`, value: p50 })}</td><td class="p99">${metricValue({ path: `${path}.p99`, value: p99 })}</td>`;
 }
 
 /** Appends a property with an arbitrary name to a path. */

@@ -109,7 +109,7 @@ export function recoveriesSection(report: Report): Markup | null {
 ${ScrollArea({
   name: "Recovery by fault and region",
   children: markup`<table>
-<thead><tr><th>Region</th><th>after</th><th>caught up in</th><th>peak lag</th><th>entries at risk</th><th>data at risk</th><th>snapshot</th></tr></thead>
+<thead><tr><th>Region</th><th>after</th><th>time to catch up</th><th>peak lag</th><th>entries at risk</th><th>data at risk</th><th>snapshot</th></tr></thead>
 <tbody>${rows}</tbody>
 </table>`,
 })}
@@ -121,7 +121,11 @@ function recoveryRow(report: Report, recovery: Recovery, path: string): Markup {
   const { region, catchUpMs, peakLagMs, peakExposure: risk, neededSnapshot } = recovery;
   const cells = [
     faultTitle(report, recovery),
-    catchUpMs === null ? markup`<strong class="bad">not under load</strong>` : duration(`${path}.catchUpMs`, catchUpMs),
+    catchUpMs === null
+      ? markup`<strong class="bad">still behind when the load ended</strong>`
+      : catchUpMs === 0
+        ? "before the fault ended"
+        : duration(`${path}.catchUpMs`, catchUpMs),
     duration(`${path}.peakLagMs`, peakLagMs),
     risk === null ? "–" : count(`${path}.peakExposure.entries`, risk.entries),
     risk?.bytes == null

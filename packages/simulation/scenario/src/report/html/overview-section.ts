@@ -4,9 +4,11 @@
 import { formatMs, formatPercent } from "@kvorum/base";
 import { type Markup, markup, regionClass } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
+import { isAmongFailures } from "../caveats.ts";
 import { isMeasured } from "../metrics.ts";
 import type { RegionRow } from "../region-schema.ts";
 import type { Report } from "../report.ts";
+import { failuresLine } from "../summary.ts";
 import { coloredRegions } from "./colored-regions.ts";
 import { count, duration, moment } from "./metric.ts";
 
@@ -41,10 +43,12 @@ export function overviewSection(report: Report): Markup | null {
   const leaderMetric = leaderMetricOf(report);
   const regions = report.regions
     .map((row, i) => ({ row, path: `regions[${i}]` }))
-    .filter(({ row }) => isMeasured(row[leaderMetric.name]) || isMeasured(row.eventualReadMs))
+    .filter(({ row }) => hasMedian(row, leaderMetric) || hasMedian(row, EVENTUAL_READ))
     .sort((a, b) => b.row[leaderMetric.name].p50 - a.row[leaderMetric.name].p50);
   const [farthest] = regions;
+  const failures = failuresLine(report);
   const sentences = [
+    ...(failures === "" ? [] : [markup`${failures} `]),
     ...outageSentence(report),
     ...lossSentence(report),
     ...(farthest === undefined ? [] : [farthestSentence(farthest, leaderMetric)]),
@@ -55,6 +59,10 @@ export function overviewSection(report: Report): Markup | null {
 <h2>${sentences}</h2>
 ${regions.length === 0 ? null : picture(report, regions.slice(0, REGIONS_MAX), [leaderMetric, EVENTUAL_READ, REPLICATION_LAG])}
 </section>`;
+}
+
+function hasMedian(row: RegionRow, { name }: OverviewMetric): boolean {
+  return isMeasured(row[name]) && !isAmongFailures(row, name, "p50");
 }
 
 /** The one that most regions measured. */
@@ -91,10 +99,10 @@ function lossSentence({ durability: { lost, lostUncertified } }: Report): readon
 
 function farthestSentence({ row, path }: PlacedRegion, leaderMetric: LeaderMetric): Markup {
   const { reads, stale } = row.staleReads;
-  const toLeader = isMeasured(row[leaderMetric.name])
+  const toLeader = hasMedian(row, leaderMetric)
     ? markup`, a ${leaderMetric.label} takes ${duration(`${path}.${leaderMetric.name}.p50`, row[leaderMetric.name].p50)}`
     : null;
-  const nextDoor = isMeasured(row.eventualReadMs)
+  const nextDoor = hasMedian(row, EVENTUAL_READ)
     ? markup`, an eventual read ${toLeader === null ? "takes " : ""}${duration(`${path}.eventualReadMs.p50`, row.eventualReadMs.p50)}`
     : null;
   const staleness = stale === 0 ? null : markup`; ${formatPercent(stale, reads)} of those are stale`;
@@ -102,7 +110,9 @@ function farthestSentence({ row, path }: PlacedRegion, leaderMetric: LeaderMetri
 }
 
 function picture(report: Report, regions: readonly PlacedRegion[], metrics: readonly OverviewMetric[]): Markup {
-  const longestMs = Math.max(...regions.flatMap(({ row }) => metrics.map(({ name }) => row[name]?.p50 ?? 0)));
+  const longestMs = Math.max(
+    ...regions.flatMap(({ row }) => metrics.map((it) => (hasMedian(row, it) ? (row[it.name]?.p50 ?? 0) : 0))),
+  );
   return markup`<ul class="answer">${regions.map(
     ({ row, path }) => markup`<li class="${regionClass(coloredRegions(report), row.region)}">
 <h3>${placeOf(row.region)} <small>${row.region}</small></h3>
@@ -115,6 +125,9 @@ ${staleShare(row)}
 
 function bar({ row, path }: PlacedRegion, { name, label }: OverviewMetric, longestMs: number): readonly Markup[] {
   const distribution = row[name];
+  if (isAmongFailures(row, name, "p50")) {
+    return [markup`<div class="${name}"><dt>${label}</dt><dd style="--share:0">most failed</dd></div>`];
+  }
   if (!isMeasured(distribution)) {
     return [];
   }

@@ -1,16 +1,22 @@
 // Every metric, by region.
 
-import { formatPercent } from "@kvorum/base";
+import { formatNumber, formatPercent } from "@kvorum/base";
 import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import type { Distribution } from "@kvorum/measurements";
-import { columnsFor, distributionOf, isMeasured, REGION_METRICS } from "../metrics.ts";
+import { legendOf, PERCENTILES, type Percentile, percentileText } from "../caveats.ts";
+import {
+  columnsFor,
+  distributionOf,
+  isMeasured,
+  REGION_METRICS,
+  type RegionMetric,
+  sampleCountOf,
+} from "../metrics.ts";
 import type { RegionMetrics, RegionRow } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { troublesOf } from "../summary.ts";
 import { coloredRegions } from "./colored-regions.ts";
-import { count, metricValue, percentileCells } from "./metric.ts";
-
-const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const satisfies readonly (keyof Distribution)[];
+import { count, metricValue } from "./metric.ts";
 
 export function regionsSection(report: Report): Markup {
   return markup`<p class="note">Milliseconds: p50 and, grey, p99. Load is open-loop: latency counts from an operation's scheduled start. Each metric is defined next to its <a href="#distributions">distribution</a>.</p>
@@ -40,17 +46,31 @@ const COLUMNS_ON_PAPER_MAX = 4;
 export function metricsTable(report: Report, { name, rows, path }: MetricsTable): Markup {
   const columns = columnsFor(rows);
   const width = columns.length > COLUMNS_ON_PAPER_MAX ? "wide" : "";
-  return ScrollArea({
+  const legend = legendOf(rows);
+  const table = ScrollArea({
     name,
     children: markup`<table class="regions ${width}">
 <thead><tr><td class="group"></td>${columns.map(({ heading }) => markup`<th class="group" colspan="2">${heading}</th>`)}<th class="group">stale</th><th class="group">operations</th></tr>
 <tr><th>Client region</th>${columns.map(() => markup`<th>p50</th><th>p99</th>`)}<th>of eventual reads</th><th>failed of all</th></tr></thead>
 <tbody>${rows.map(
       (row, i) =>
-        markup`<tr class="${regionClass(coloredRegions(report), row.region)}"><th scope="row"><span class="dot"></span>${row.region}</th>${columns.map(({ name, heading }) => percentileCells({ path: `${path}[${i}].${name}`, heading }, distributionOf(row, name)))}${staleCell(row, `${path}[${i}].staleReads`)}${operationsCell(row, `${path}[${i}].operations`)}</tr>`,
+        markup`<tr class="${regionClass(coloredRegions(report), row.region)}"><th scope="row"><span class="dot"></span>${row.region}</th>${columns.map((metric) => percentileCells(row, metric, `${path}[${i}]`))}${staleCell(row, `${path}[${i}].staleReads`)}${operationsCell(row, `${path}[${i}].operations`)}</tr>`,
     )}</tbody>
 </table>`,
   });
+  return markup`${table}${legend === "" ? null : markup`<p class="note">${legend}</p>`}`;
+}
+
+/** p50 and p99 as two table cells, with labels for narrow screens; dashes if nothing was measured. */
+function percentileCells(row: RegionMetrics, { name, heading }: RegionMetric, path: string): Markup {
+  const distribution = distributionOf(row, name);
+  if (distribution === null || sampleCountOf(row, name) === 0) {
+    return markup`<td class="p50 none">–</td><td class="p99 none"></td>`;
+  }
+  const [p50 = null, p99 = null] = (["p50", "p99"] as const).map((it) =>
+    metricValue({ path: `${path}.${name}.${it}`, value: distribution[it], text: percentileText(row, name, it) }),
+  );
+  return markup`<td class="p50" data-label="${heading}">${p50}</td><td class="p99">${p99}</td>`;
 }
 
 function staleCell({ staleReads: { reads, stale } }: RegionMetrics, path: string): Markup {
@@ -72,14 +92,18 @@ function percentilesTable({ regions, quorumMs }: Report): Markup {
     REGION_METRICS.flatMap(({ name, heading }) => {
       const distribution = distributionOf(row, name);
       return isMeasured(distribution)
-        ? [percentilesRow(`${row.region}: ${heading}`, `regions[${i}].${name}`, distribution)]
+        ? [
+            percentilesRow(`${row.region}: ${heading}`, `regions[${i}].${name}`, distribution, (it) =>
+              percentileText(row, name, it),
+            ),
+          ]
         : [];
     }),
   );
   const quorum = isMeasured(quorumMs)
     ? percentilesRow("leaders: append until durable on two", "quorumMs", quorumMs)
     : null;
-  return markup`<p class="note">Milliseconds. With few samples, a high percentile equals the maximum.</p>
+  return markup`<p class="note">Milliseconds. ${legendOf(regions, PERCENTILES)}</p>
 ${ScrollArea({
   name: "Every percentile",
   children: markup`<table>
@@ -89,8 +113,14 @@ ${ScrollArea({
 })}`;
 }
 
-function percentilesRow(title: string, path: string, distribution: Distribution): Markup {
+function percentilesRow(
+  title: string,
+  path: string,
+  distribution: Distribution,
+  textOf = (percentile: Percentile): string => formatNumber(distribution[percentile]),
+): Markup {
   return markup`<tr><th scope="row">${title}</th><td>${count(`${path}.count`, distribution.count)}</td>${PERCENTILES.map(
-    (name) => markup`<td>${metricValue({ path: `${path}.${name}`, value: distribution[name] })}</td>`,
+    (name) =>
+      markup`<td>${metricValue({ path: `${path}.${name}`, value: distribution[name], text: textOf(name) })}</td>`,
   )}</tr>`;
 }

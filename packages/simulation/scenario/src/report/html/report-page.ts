@@ -8,7 +8,7 @@ import { renderToString } from "preact-render-to-string";
 import { checkTitle } from "../check-title.ts";
 import { isLinkAsConfigured } from "../links.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type PhaseRow, type Report } from "../report.ts";
-import { notesOf, saturationWarning, verdictOf } from "../summary.ts";
+import { failuresLine, notesOf, saturationWarning, schedulingLine, verdictOf } from "../summary.ts";
 import type { WorkloadRow } from "../trace-schema.ts";
 import { distributionsSection, visibilitySection } from "./distributions-section.ts";
 import { linksSection } from "./links-section.ts";
@@ -223,15 +223,16 @@ function phaseTable(report: Report, phase: PhaseRow, i: number): Markup {
 
 /** Title, verdict, description, and one line on the kind of run. */
 function headerSection(report: Report): Markup {
-  const ok = isReportOk(report);
+  const [tone, mark] = !isReportOk(report) ? ["bad", "✗"] : failuresLine(report) === "" ? ["good", "✓"] : ["open", "!"];
   const warning = saturationWarning(report);
   return markup`<header>
 <p class="eyebrow">kvorum scenario report</p>
 <h1>${report.title}</h1>
 ${warning === "" ? null : markup`<p class="warning">${warning}</p>`}
 ${notesOf(report).map((note) => markup`<p class="note">${note}</p>`)}
-<p class="verdict ${ok ? "good" : "bad"}"><span aria-hidden="true">${ok ? "✓" : "✗"}</span> ${verdictOf(report)}</p>
+<p class="verdict ${tone}"><span aria-hidden="true">${mark}</span> ${verdictOf(report)}</p>
 ${report.aborted ? markup`<p class="note">The run was stopped early; its results are partial.</p>` : null}
+${report.scheduling === undefined ? null : markup`<p class="note">${schedulingLine(report)} The pairs are p50 / p99.</p>`}
 <p class="lede">${report.description}</p>
 <p class="facts">${report.mode === "live" ? "On processes" : "On virtual time"} · seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · topology ${report.topology.name} · kvorum ${report.versions.kvorum}</p>
 </header>`;

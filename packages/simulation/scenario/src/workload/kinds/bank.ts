@@ -6,6 +6,7 @@ import type { KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import { percentNumber } from "../../common-schema.ts";
 import { BANK_ACCOUNTS_MAX } from "../../limits.ts";
+import type { OperationKind } from "../../recording/operation-kind.ts";
 import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
@@ -104,9 +105,13 @@ class BankDriver extends WorkloadDriver<BankOperation, BankWorkload> {
     return planOperations(this.workload, { phases, random, choose });
   }
 
+  protected override kindOf(operation: BankOperation): OperationKind {
+    return operation.action === "transfer" ? "transaction" : READ_KIND[this.workload.snapshotConsistency];
+  }
+
   async execute(operation: BankOperation, intendedAtMs: number): Promise<void> {
     const client = this.#clients.at(operation.clientNumber);
-    const kind = operation.action === "transfer" ? "transaction" : READ_KIND[this.workload.snapshotConsistency];
+    const kind = this.kindOf(operation);
     await recordOperation(this.context, { region: this.region, kind, intendedAtMs }, () =>
       operation.action === "transfer" ? this.#transfer(client, operation) : this.#takeSnapshot(client),
     );

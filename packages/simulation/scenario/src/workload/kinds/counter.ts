@@ -1,8 +1,10 @@
 // Many clients increment a few counters. Each acknowledged increment counts exactly once, one of unknown outcome at most once.
+
 import { formatCount, KvorumError, mustExist } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { type KvKey, KvU64 } from "@kvorum/sdk";
 import { z } from "zod";
+import type { OperationKind } from "../../recording/operation-kind.ts";
 import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
@@ -100,10 +102,14 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
     return planOperations(this.workload, { phases, random, choose });
   }
 
+  protected override kindOf(): OperationKind {
+    return this.workload.method === "read-modify-write" ? "transaction" : "write";
+  }
+
   async execute({ counter, clientNumber }: CounterOperation, intendedAtMs: number): Promise<void> {
     const client = this.#clients.at(clientNumber);
     const isSum = this.workload.method !== "read-modify-write";
-    const due = { region: this.region, kind: isSum ? "write" : "transaction", intendedAtMs } as const;
+    const due = { region: this.region, kind: this.kindOf(), intendedAtMs };
     const failure = await recordOperation(this.context, due, () =>
       isSum ? this.#sum(client, this.#keyOf(counter)) : this.#readModifyWrite(client, this.#keyOf(counter)),
     );

@@ -1,6 +1,8 @@
 // Writes keys that expire, and overwrites some of them without an expiry. In the end the former must be gone and the latter present.
+
 import { KvorumError } from "@kvorum/base";
 import { z } from "zod";
+import type { OperationKind } from "../../recording/operation-kind.ts";
 import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
@@ -61,6 +63,10 @@ class ExpiryDriver extends WorkloadDriver<ExpiryOperation, ExpiryWorkload> {
     const random = this.context.random.stream("plan");
     const choose = () => ({ expireIn: pick(random, EXPIRE_IN_MS), isKept: random.float() < KEPT_SHARE });
     return planOperations(this.workload, { phases, random, choose });
+  }
+
+  protected override kindOf({ isKept }: ExpiryOperation): OperationKind {
+    return isKept ? "transaction" : "write";
   }
 
   async execute({ clientNumber, expireIn, isKept }: ExpiryOperation, intendedAtMs: number): Promise<void> {

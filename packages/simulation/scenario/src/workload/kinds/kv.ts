@@ -12,6 +12,7 @@ import {
   PRELOADED_BYTES_MAX,
   PRELOADED_KEYS_MAX,
 } from "../../limits.ts";
+import type { OperationKind } from "../../recording/operation-kind.ts";
 import type { Check } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
@@ -125,8 +126,12 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
     return planOperations(this.workload, { phases, random, choose });
   }
 
+  protected override kindOf({ action }: KvOperation): OperationKind {
+    return ACTION_KIND[action];
+  }
+
   async execute(operation: KvOperation, intendedAtMs: number): Promise<void> {
-    const due = { region: this.region, kind: ACTION_KIND[operation.action], intendedAtMs };
+    const due = { region: this.region, kind: this.kindOf(operation), intendedAtMs };
     await recordOperation(this.context, due, () => this.#perform(operation));
   }
 

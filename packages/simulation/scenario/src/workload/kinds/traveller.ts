@@ -150,7 +150,8 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
     try {
       await this.#moveTo(region, traveller);
     } catch (thrown) {
-      this.context.recorder.failed(region, KvorumError.from(thrown).code, intendedAtMs);
+      const { recorder, clock } = this.context;
+      recorder.failed({ region, kind: "write", intendedAtMs, endedAtMs: clock.nowMs() }, KvorumError.from(thrown).code);
       return false;
     }
     await this.#look(traveller, other);

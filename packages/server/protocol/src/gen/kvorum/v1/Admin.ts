@@ -30,6 +30,8 @@ import type { LogPage as _kvorum_v1_LogPage, LogPage__Output as _kvorum_v1_LogPa
 import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from '../../kvorum/v1/MeasureLinksRequest.ts';
 import type { MeasureLinksResponse as _kvorum_v1_MeasureLinksResponse, MeasureLinksResponse__Output as _kvorum_v1_MeasureLinksResponse__Output } from '../../kvorum/v1/MeasureLinksResponse.ts';
 import type { NodeStatus as _kvorum_v1_NodeStatus, NodeStatus__Output as _kvorum_v1_NodeStatus__Output } from '../../kvorum/v1/NodeStatus.ts';
+import type { Observation as _kvorum_v1_Observation, Observation__Output as _kvorum_v1_Observation__Output } from '../../kvorum/v1/Observation.ts';
+import type { ObserveRequest as _kvorum_v1_ObserveRequest, ObserveRequest__Output as _kvorum_v1_ObserveRequest__Output } from '../../kvorum/v1/ObserveRequest.ts';
 import type { PauseRequest as _kvorum_v1_PauseRequest, PauseRequest__Output as _kvorum_v1_PauseRequest__Output } from '../../kvorum/v1/PauseRequest.ts';
 import type { PauseResponse as _kvorum_v1_PauseResponse, PauseResponse__Output as _kvorum_v1_PauseResponse__Output } from '../../kvorum/v1/PauseResponse.ts';
 import type { ReadBranchRequest as _kvorum_v1_ReadBranchRequest, ReadBranchRequest__Output as _kvorum_v1_ReadBranchRequest__Output } from '../../kvorum/v1/ReadBranchRequest.ts';
@@ -155,6 +157,11 @@ export interface AdminClient extends grpc.Client {
   measureLinks(argument: _kvorum_v1_MeasureLinksRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_MeasureLinksResponse__Output>): grpc.ClientUnaryCall;
   measureLinks(argument: _kvorum_v1_MeasureLinksRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_MeasureLinksResponse__Output>): grpc.ClientUnaryCall;
   measureLinks(argument: _kvorum_v1_MeasureLinksRequest, callback: grpc.requestCallback<_kvorum_v1_MeasureLinksResponse__Output>): grpc.ClientUnaryCall;
+  
+  Observe(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_kvorum_v1_ObserveRequest, _kvorum_v1_Observation__Output>;
+  Observe(options?: grpc.CallOptions): grpc.ClientDuplexStream<_kvorum_v1_ObserveRequest, _kvorum_v1_Observation__Output>;
+  observe(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_kvorum_v1_ObserveRequest, _kvorum_v1_Observation__Output>;
+  observe(options?: grpc.CallOptions): grpc.ClientDuplexStream<_kvorum_v1_ObserveRequest, _kvorum_v1_Observation__Output>;
   
   Pause(argument: _kvorum_v1_PauseRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
   Pause(argument: _kvorum_v1_PauseRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
@@ -293,6 +300,8 @@ export interface AdminHandlers extends grpc.UntypedServiceImplementation {
   
   MeasureLinks: grpc.handleUnaryCall<_kvorum_v1_MeasureLinksRequest__Output, _kvorum_v1_MeasureLinksResponse>;
   
+  Observe: grpc.handleBidiStreamingCall<_kvorum_v1_ObserveRequest__Output, _kvorum_v1_Observation>;
+  
   Pause: grpc.handleUnaryCall<_kvorum_v1_PauseRequest__Output, _kvorum_v1_PauseResponse>;
   
   ReadBranch: grpc.handleServerStreamingCall<_kvorum_v1_ReadBranchRequest__Output, _kvorum_v1_BranchBatch>;
@@ -336,6 +345,7 @@ export interface AdminDefinition extends grpc.ServiceDefinition {
   InspectQueue: MethodDefinition<_kvorum_v1_InspectQueueRequest, _kvorum_v1_InspectQueueResponse, _kvorum_v1_InspectQueueRequest__Output, _kvorum_v1_InspectQueueResponse__Output>
   ListBranches: MethodDefinition<_kvorum_v1_ListBranchesRequest, _kvorum_v1_ListBranchesResponse, _kvorum_v1_ListBranchesRequest__Output, _kvorum_v1_ListBranchesResponse__Output>
   MeasureLinks: MethodDefinition<_kvorum_v1_MeasureLinksRequest, _kvorum_v1_MeasureLinksResponse, _kvorum_v1_MeasureLinksRequest__Output, _kvorum_v1_MeasureLinksResponse__Output>
+  Observe: MethodDefinition<_kvorum_v1_ObserveRequest, _kvorum_v1_Observation, _kvorum_v1_ObserveRequest__Output, _kvorum_v1_Observation__Output>
   Pause: MethodDefinition<_kvorum_v1_PauseRequest, _kvorum_v1_PauseResponse, _kvorum_v1_PauseRequest__Output, _kvorum_v1_PauseResponse__Output>
   ReadBranch: MethodDefinition<_kvorum_v1_ReadBranchRequest, _kvorum_v1_BranchBatch, _kvorum_v1_ReadBranchRequest__Output, _kvorum_v1_BranchBatch__Output>
   ReadCommits: MethodDefinition<_kvorum_v1_ReadCommitsRequest, _kvorum_v1_CommitBatch, _kvorum_v1_ReadCommitsRequest__Output, _kvorum_v1_CommitBatch__Output>

@@ -1,0 +1,64 @@
+// Keeps a run's periodic reads from disturbing a live node. The journal reader's request is the only one that is sent: its response
+// also has the status, the leader's new commits and the scheduling delays, and the other readers wait for it.
+import { KvorumError } from "@kvorum/base";
+import type { ClusterNode } from "@kvorum/cluster";
+import type { Observation } from "@kvorum/protocol";
+import { JOURNAL_TIMEOUT_MS } from "../limits.ts";
+
+export interface ObservedNodeOptions {
+  /** Where the next call of `readCommits` will start. */
+  readonly commitsFromIndex: () => number;
+  readonly onSchedulingDelays: (delaysMs: readonly number[]) => void;
+  /** Aborted when the journal is no longer read periodically. `status` then asks the node. */
+  readonly signal: AbortSignal;
+}
+
+/** The node, with a `status` that resolves with the next `readJournal`. A node without the stream is called as usual. */
+export function observedNode(node: ClusterNode, options: ObservedNodeOptions): ClusterNode {
+  const { observe } = node;
+  if (observe === undefined) {
+    return node;
+  }
+  let hasStream = true;
+  let latest: (Observation & { readonly fromIndex: number }) | null = null;
+  const waiting: ((status: ReturnType<ClusterNode["status"]>) => void)[] = [];
+  const answerWaiting = (status: ClusterNode["status"]): void => {
+    for (const resolve of waiting.splice(0)) {
+      resolve(status());
+    }
+  };
+  options.signal.addEventListener("abort", () => answerWaiting(node.status), { once: true });
+  return {
+    ...node,
+    status: () =>
+      hasStream && !options.signal.aborted ? new Promise((resolve) => waiting.push(resolve)) : node.status(),
+    readJournal: async (cursor, timeoutMs = JOURNAL_TIMEOUT_MS) => {
+      if (hasStream) {
+        const fromIndex = options.commitsFromIndex();
+        const response = observe({ cursor, commitsFromIndex: fromIndex }, timeoutMs);
+        answerWaiting(async () => (await response).status);
+        try {
+          latest = { ...(await response), fromIndex };
+          options.onSchedulingDelays(latest.schedulingDelaysMs);
+          return latest.journal;
+        } catch (error) {
+          if (KvorumError.from(error).code !== "internal") {
+            throw error;
+          }
+        }
+      }
+      // A release before 0.4 lacks the stream. If this call fails too, the error had another cause.
+      const page = await node.readJournal(cursor, timeoutMs);
+      hasStream = false;
+      answerWaiting(node.status);
+      return page;
+    },
+    readCommits: async function* (range) {
+      if (hasStream && latest?.status.role === "leader" && latest.fromIndex === range.fromIndex) {
+        yield { commits: latest.commits, appliedIndex: latest.status.appliedIndex };
+      } else {
+        yield* node.readCommits(range);
+      }
+    },
+  };
+}

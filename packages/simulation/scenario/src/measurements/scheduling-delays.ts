@@ -1,0 +1,76 @@
+// Measures scheduling delay, how late a sleeping process wakes, and estimates what it adds to an operation.
+//
+// An operation waits for several wake-ups, of the runner and of nodes. The estimate is the distribution of the sum of that many
+// samples, drawn independently. It does not cover time in the kernel, in Docker's port proxy or on a shared disk.
+import { createPrng, formatMs } from "@kvorum/base";
+import type { ClusterClock } from "@kvorum/cluster";
+import { type Distribution, DurationHistogram, SCHEDULING_SAMPLE_INTERVAL_MS } from "@kvorum/measurements";
+import { findCoarseTimerTickMs } from "@kvorum/runtime";
+import { BUSY_WAKE_DELAY_MS, SCHEDULING_DRAWS, WAKE_UPS } from "../limits.ts";
+import type { Scheduling } from "../report/report.ts";
+
+export class SchedulingDelays {
+  readonly #isRecording: () => boolean;
+  readonly #samplesMs = { runner: [] as number[], nodes: [] as number[] };
+
+  /** @param isRecording whether the run is in a recorded phase now */
+  constructor(isRecording: () => boolean) {
+    this.#isRecording = isRecording;
+  }
+
+  add(source: "runner" | "nodes", delaysMs: readonly number[]): void {
+    if (this.#isRecording()) {
+      this.#samplesMs[source].push(...delaysMs);
+    }
+  }
+
+  /** Samples this process until `signal` is aborted. The runner's own work counts too, since it is not the cluster's. */
+  async run(clock: ClusterClock, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const dueAtMs = clock.nowMs() + SCHEDULING_SAMPLE_INTERVAL_MS;
+      await clock.sleepUntil(dueAtMs, signal);
+      this.add("runner", signal.aborted ? [] : [clock.nowMs() - dueAtMs]);
+    }
+  }
+
+  summarize(): Scheduling {
+    const { runner, nodes } = this.#samplesMs;
+    const random = createPrng(0, "scheduling");
+    const drawMs = (samplesMs: readonly number[], count: number): number =>
+      Array.from({ length: count }, () => samplesMs[Math.floor(random.float() * samplesMs.length)] ?? 0).reduce(
+        (a, b) => a + b,
+      );
+    const added = (path: keyof typeof WAKE_UPS): Distribution =>
+      distributionOf(
+        Array.from(
+          { length: SCHEDULING_DRAWS },
+          () => drawMs(runner, WAKE_UPS[path].runner) + drawMs(nodes, WAKE_UPS[path].nodes),
+        ),
+      );
+    return {
+      runnerMs: distributionOf(runner),
+      nodesMs: distributionOf(nodes),
+      addedMs: { local: added("local"), replicated: added("replicated") },
+    };
+  }
+}
+
+/** Why the run's latencies are unreliable as a whole; null if the machine was not busy. */
+export function findBusyReason({ runnerMs, nodesMs }: Scheduling): string | null {
+  const delayMs = Math.max(runnerMs.p90, nodesMs.p90);
+  if (delayMs < BUSY_WAKE_DELAY_MS) {
+    return null;
+  }
+  const tickMs = findCoarseTimerTickMs();
+  return tickMs !== null
+    ? `this machine's timers have a resolution of ${formatMs(tickMs)}`
+    : `this machine was busy (10 % of its timers were ${formatMs(delayMs)} late or more)`;
+}
+
+function distributionOf(samplesMs: readonly number[]): Distribution {
+  const histogram = new DurationHistogram();
+  for (const sampleMs of samplesMs) {
+    histogram.record(sampleMs);
+  }
+  return histogram.distribution();
+}
