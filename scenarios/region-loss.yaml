@@ -7,7 +7,7 @@
 # forces a failover: Frankfurt starts a new epoch once the old region's lease has expired, and a certificate lists the
 # commits that are missing from it. Later the old region returns, learns of the new epoch, and quarantines its branch.
 # Look at:
-#   - failovers: the number of commits on the certificate, and the age of the oldest, which is the measured RPO;
+#   - failovers: the number of commits on the certificate, and the time that they span, which is the measured RPO;
 #   - writes: some acknowledged ones are lost, and all of those are on the certificate (lostUncertified 0);
 #   - exposure over time: the writes in flight across the ocean, which a failure at that moment would lose;
 #   - outages: how much of the time was the lease, and how much the election after it;
@@ -56,6 +56,7 @@ expectations:
   - { metric: durability.lost, above: 0 }
   - { metric: durability.lostUncertified, equals: 0 }
   - { metric: certificate.commits, above: 0, below: 50 }
+  - { metric: certificate.spanMs, below: 60000 }
   - { metric: certificate.oldestAgeMs, above: 0, below: 60000 }
   - { metric: rpoExposure.entries, region: europe-west3, above: 0 }
   - { metric: outages.count, fault: cables-cut, equals: 1 }

@@ -56,6 +56,6 @@ RUN node deploy/docker/entrypoint.mjs datacenter --help >/dev/null \
 VOLUME /data
 EXPOSE 7400 8400
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=3 \
-  CMD ["node", "/app/deploy/docker/healthcheck.mjs"]
+  CMD ["bash", "/app/deploy/docker/healthcheck.sh"]
 ENTRYPOINT ["node", "/app/deploy/docker/entrypoint.mjs"]
 CMD ["datacenter"]

@@ -114,7 +114,7 @@ function scenarioPage(): string {
 }
 
 function topologyPage(): string {
-  const { median, p90, max } = ESTIMATE_ERROR_PERCENT;
+  const { median, p90, max, publishedMax } = ESTIMATE_ERROR_PERCENT;
   const whole = inputSchemaOf(topologySchema);
   const preset = inputSchemaOf(extendingTopologySchema).properties?.extends ?? {};
   return page("Topology file", [
@@ -127,7 +127,7 @@ function topologyPage(): string {
     placeTable(MEASURED_REGIONS),
     "## Other regions",
     "A round-trip time to one of these is estimated from distance, as 4 ms plus 1.51 ms per 100 km, and reports say so. Over the 78 measured " +
-      `links the estimate is off by ${median}% at the median, ${p90}% at the 90th percentile, and ${max}% at worst. It is too low where cables ` +
+      `links the estimate is off by ${median}% at the median, ${p90}% at the 90th percentile, and ${max}% at worst. It was fitted to those links; against the clouds' published tables it is off by up to ${publishedMax}%. It is too low where cables ` +
       "take a detour, as between Europe and Asia. For any other name, give round-trip times under `links` or `latencies`.",
     placeTable(
       CLOUD_REGIONS.filter((region) => !MEASURED_REGIONS.some((measured) => placeOf(measured) === placeOf(region))),

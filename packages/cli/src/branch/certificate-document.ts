@@ -6,13 +6,14 @@ import { keyDocument } from "./command-document.ts";
 const DEFAULT_DATABASE = "";
 
 export function certificateDocument(lost: LostWrites): object {
-  const { entries, commits, bytes, oldestAgeMs, versionstamps, keys, exact, reason } = lost;
+  const { entries, commits, bytes, oldestAgeMs, spanMs, versionstamps, keys, exact, reason } = lost;
   const databases = databaseDocuments(lost);
   return {
     entries,
     commits,
     bytes,
     oldestAgeMs,
+    spanMs,
     versionstamps: versionstamps.map(versionstampToHex),
     keys: keys.filter(({ database }) => database === DEFAULT_DATABASE).map(({ key }) => keyDocument(key)),
     ...(databases.length === 0 ? {} : { databases }),

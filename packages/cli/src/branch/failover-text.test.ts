@@ -11,6 +11,7 @@ function lostKeys(count: number): NonNullable<Failover["lost"]> {
     commits: 1,
     bytes: 70,
     oldestAgeMs: 6_439,
+    spanMs: 120,
     versionstamps: [],
     keys: Array.from({ length: count }, (_, i) => ({ database: "", key: encodeKey(["order", i + 1]) })),
     databasesDropped: [],
@@ -33,7 +34,7 @@ test("failover --force: separates the region's outage from the failover's durati
   expect(formatFailover(FORCED, createPaint(false))).toBe(
     "europe-west3 is now the primary region (was us-east4); moved by force, epoch 1\n" +
       "us-east4 had been unresponsive for 21.0 s; 3.0 s from the command to the next acknowledged write\n" +
-      "lost: 1 commit (1 entry, 70 bytes, 1 key, the oldest 6439 ms before the end): read from 3 of 3 disks of the old voters\n" +
+      "lost: 1 commit (1 entry, 70 bytes, 1 key, written within 120 ms, the oldest 6439 ms before the end): read from 3 of 3 disks of the old voters\n" +
       'lost keys: ["order",1]\n' +
       "when us-east4 is back, kvorum branch list shows the lost writes that it retained\n",
   );

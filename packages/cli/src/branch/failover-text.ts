@@ -53,8 +53,9 @@ function formatNext({ lost, ended, fromRegion }: Failover, clusterFlag: string):
 export function formatLost(lost: Lost): readonly string[] {
   const commits = lost.commits === null ? "an unknown number of commits" : counted(lost.commits, "commit");
   const age = lost.oldestAgeMs === null ? "" : `, the oldest ${Math.round(lost.oldestAgeMs)} ms before the end`;
+  const span = lost.spanMs === null ? "" : `, written within ${Math.round(lost.spanMs)} ms`;
   const bytes = lost.bytes === null ? "an unknown size" : counted(lost.bytes, "byte");
-  const size = `${counted(lost.entries, "entry", "entries")}, ${bytes}, ${counted(lost.keys.length, "key")}${age}`;
+  const size = `${counted(lost.entries, "entry", "entries")}, ${bytes}, ${counted(lost.keys.length, "key")}${span}${age}`;
   const doubt = lost.exact ? "" : " (approximate)";
   const headline = lost.commits === 0 && lost.exact ? "no acknowledged commit was lost" : `lost: ${commits} (${size})`;
   return [`${headline}${doubt}: ${lost.reason}`, ...formatKeys(lost.keys)];

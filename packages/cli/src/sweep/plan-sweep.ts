@@ -1,6 +1,7 @@
 // From the options of kvorum sweep to its points. Every path and value is validated here, before anything runs.
 import { KvorumError } from "@kvorum/base";
 import {
+  defaultCandidates,
   mustFindSetting,
   PLACEMENT_PATH,
   PLACEMENTS_SIMULATED,
@@ -72,9 +73,10 @@ function planPlacements(loaded: LoadedScenario, placement: SweepQuestion["placem
   };
   const { scenario } = loaded;
   const listed = typeof placement === "string" ? parseValues(placement, { isInteger: false }).map(String) : undefined;
-  const topology = withClientRegions(loaded.topology, listed ?? []);
+  const wanted = listed ?? defaultCandidates(scenario, loaded.topology);
+  const topology = withClientRegions(loaded.topology, wanted);
   const known: readonly string[] = clientRegionsOf(topology);
-  const candidates = [...new Set(listed ?? known)];
+  const candidates = [...new Set(listed ?? wanted.filter((region) => known.includes(region)))];
   const unknown = candidates.find((name) => !known.includes(name));
   if (placement === undefined) {
     refuse("--replicas needs --placement");
@@ -84,7 +86,7 @@ function planPlacements(loaded: LoadedScenario, placement: SweepQuestion["placem
     );
   } else if (replicas >= candidates.length) {
     refuse(
-      `--replicas is at most ${candidates.length - 1} with ${candidates.length} candidate regions, found ${replicas}`,
+      `--replicas is at most ${candidates.length - 1} with ${candidates.length} candidate regions, found ${replicas}; name more with --placement a,b,c`,
     );
   } else if (scenario.workloads.length === 0) {
     refuse(`scenario ${scenario.name} has no workloads, whose traffic would decide the placement`);

@@ -114,6 +114,8 @@ export const IDLE_AFTER_WRITE_MS = 2_000;
 export const IDLE_AFTER_BOUNDED_READ_MS = 60_000;
 /** Flushed bytes at which a learner returns credit without waiting for its next heartbeat: half a frame between peers. */
 export const SHIP_CREDIT_BYTES = 32 * 1024;
+/** A relay repeats an unchanged durable index to the other voters this often, in ms, in case the report was lost. */
+export const DURABLE_REPORT_REPEAT_MS = 30_000;
 /** Credits that report a flush to a voter are this far apart, in ms. The reported RPO exposure is too high by at most this. */
 export const SHIP_CREDIT_INTERVAL_MS = 10;
 /**

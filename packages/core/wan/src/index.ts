@@ -1,5 +1,6 @@
 export { type ConfigProblem, configError } from "./config-problem.ts";
 export { createLatencyMatrix, type LatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
+export { describeLatencyTable, isFromLatencyTable } from "./latency-table.ts";
 export { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "./limits.ts";
 export type { LinkChange, WanChange } from "./link-change.ts";
 export type { LinkEnds } from "./link-effect.ts";
@@ -15,7 +16,7 @@ export { nearestName } from "./nearest-name.ts";
 export { checkTopology, createTopology, parseTopology, type TopologyFiles } from "./parse-topology.ts";
 export { PRESET_NAMES, type TopologyInput } from "./preset-files.ts";
 export { findPreset } from "./presets.ts";
-export { CLOUD_REGIONS, findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
+export { CLOUD_REGIONS, findCloud, findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
 export { ESTIMATE_ERROR_PERCENT } from "./region-rtt.ts";
 export { schemaProblems } from "./schema-problems.ts";
 export { SendBuffer } from "./send-buffer.ts";

@@ -98,6 +98,8 @@ export function createLinkFlow(): LinkFlow {
 
 /** One directed link. Its results depend only on its random stream, its conditions and the calls so far. */
 export class LinkModel {
+  /** The send buffers with messages in the queue. After `clearIfFaster`, each must be called to send them again. */
+  readonly requeuers = new Set<(nowMs: number) => void>();
   #conditions: LinkConditions;
   #delayRandom: Prng;
   #lossRandom: Prng;
@@ -135,8 +137,13 @@ export class LinkModel {
     return this.#queue;
   }
 
+  /** The rate of the bottleneck. */
+  get bytesPerSecond(): number {
+    return this.#lossLimit?.bytesPerSecond ?? this.#conditions.bandwidthBytesPerSecond;
+  }
+
   load(nowMs: number): LinkLoad {
-    const bandwidthBytesPerSecond = this.#lossLimit?.bytesPerSecond ?? this.#conditions.bandwidthBytesPerSecond;
+    const bandwidthBytesPerSecond = this.bytesPerSecond;
     const unsentBytes = this.#queued.reduce(
       (sum, { sizeBytes, sendingMs, leftAtMs }) =>
         sum + sizeBytes * Math.min(1, Math.max(0, leftAtMs - nowMs) / sendingMs),
@@ -148,6 +155,17 @@ export class LinkModel {
       waitingBytes: this.#queue.waitingBytes,
       bandwidthBytesPerSecond: Number.isFinite(bandwidthBytesPerSecond) ? bandwidthBytesPerSecond : 0,
     };
+  }
+
+  /** Empties the queue if these conditions would send it faster, so that a limit does not outlast its end. @returns whether it did */
+  clearIfFaster(next: LinkConditions, nowMs: number): boolean {
+    if (Math.min(next.bandwidthBytesPerSecond, lossLimitedBytesPerSecond(next)) <= this.bytesPerSecond) {
+      return false;
+    }
+    this.#acceptedBytes = this.load(nowMs).bytes;
+    this.#queued.length = 0;
+    this.#queue.clear(nowMs);
+    return true;
   }
 
   /** Sets the conditions for later messages. In-flight messages keep their arrival times. */

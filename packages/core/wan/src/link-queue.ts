@@ -14,6 +14,12 @@ export class LinkQueue {
     return this.#busyUntilMs;
   }
 
+  /** Removes what has not been sent by now. */
+  clear(nowMs: number): void {
+    this.#acceptedMs = this.busyMs(nowMs);
+    this.#busyUntilMs = Math.min(nowMs, this.#busyUntilMs);
+  }
+
   /** The total time spent sending. */
   busyMs(nowMs: number): number {
     return Math.max(0, this.#acceptedMs - Math.max(0, this.#busyUntilMs - nowMs));

@@ -1,8 +1,11 @@
 // Parses a topology from a file, or from the equivalent JSON.
+
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import { type ConfigProblem, configError } from "./config-problem.ts";
+import { shortList } from "./latency-table.ts";
 import { CLIENT_REGIONS_MAX } from "./limits.ts";
 import { extendingTopologySchema, PRESET_FILES } from "./preset-files.ts";
+import { CLOUD_REGIONS } from "./region-places.ts";
 import { estimateRttMs, MEASURED_REGIONS, pairKey } from "./region-rtt.ts";
 import { schemaProblems } from "./schema-problems.ts";
 import type { LinkOverride, Topology } from "./topology.ts";
@@ -13,7 +16,14 @@ import { parseYamlFile } from "./yaml-file.ts";
 /** Reads the files that a topology names. Each throws a KvorumError that names its file. */
 export interface TopologyFiles {
   /** @param regions those that the topology names, for labels such as "Frankfurt" */
-  readLatencies(name: string, regions: readonly string[]): readonly Required<Pick<LinkOverride, "a" | "b" | "rttMs">>[];
+  readLatencies(
+    name: string,
+    regions: readonly string[],
+  ): {
+    readonly links: readonly Required<Pick<LinkOverride, "a" | "b" | "rttMs">>[];
+    /** The region that each label was taken for. */
+    readonly labels: Readonly<Record<string, string>>;
+  };
   readMachine(name: string): Machine;
 }
 
@@ -94,7 +104,10 @@ function checkWhole(value: unknown, written: unknown, files: TopologyFiles | und
     return { ok: false, problems: [{ path: [unread], at: "value", message }] };
   }
   const file = withLatencies(parsed.data, files);
-  const fileProblems = findFileProblems(file);
+  const fileProblems = [
+    ...findFileProblems(file),
+    ...(typeof parsed.data.latencies === "string" ? findUnusedTable(file) : []),
+  ];
   if (fileProblems.length > 0) {
     return { ok: false, problems: fileProblems };
   }
@@ -103,21 +116,35 @@ function checkWhole(value: unknown, written: unknown, files: TopologyFiles | und
   return problems.length > 0 ? { ok: false, problems } : { ok: true, topology };
 }
 
-/** The matrix becomes links, and its other regions become client regions unless the file lists those. */
-function withLatencies({ latencies, ...file }: TopologyFile, files: TopologyFiles | undefined): TopologyFile {
-  if (latencies === undefined || files === undefined) {
+function findUnusedTable({ latencies, regions }: TopologyFile): readonly ConfigProblem[] {
+  const placed = regions.map(({ region }) => region);
+  if (typeof latencies !== "object" || Object.values(latencies.labels).some((region) => placed.includes(region))) {
+    return [];
+  }
+  const found = shortList([...new Set(Object.values(latencies.labels))]);
+  const message = `${latencies.file} has no time for any region with datacenters (${placed.join(", ")}): its labels were read as ${found}; use the same names in both`;
+  return [{ path: ["latencies"], at: "value", message }];
+}
+
+/** The table becomes links, and its other regions become client regions: only its cloud regions, if the file lists client regions. */
+function withLatencies(file: TopologyFile, files: TopologyFiles | undefined): TopologyFile {
+  const { latencies } = file;
+  if (typeof latencies !== "string" || files === undefined) {
     return file;
   }
   const placed = file.regions.map(({ region }) => region);
-  const matrix = files.readLatencies(latencies, [...placed, ...(file.clientRegions ?? [])]);
+  const { links: matrix, labels } = files.readLatencies(latencies, [...placed, ...(file.clientRegions ?? [])]);
   const listed = new Set(matrix.map(({ a, b }) => pairKey(a, b)));
-  const clientRegions =
-    file.clientRegions ??
-    reachableRegions(
-      [...new Set([...matrix.flatMap(({ a, b }) => [a, b]), ...MEASURED_REGIONS])],
-      file.regions,
-      listed,
-    ).slice(0, CLIENT_REGIONS_MAX);
+  const inTable = matrix.flatMap(({ a, b }) => [a, b]);
+  const named = file.clientRegions;
+  const others =
+    named === undefined
+      ? [...inTable, ...MEASURED_REGIONS]
+      : inTable.filter((region) => CLOUD_REGIONS.includes(region) && !named.includes(region));
+  const clientRegions = [...(named ?? []), ...reachableRegions([...new Set(others)], file.regions, listed)].slice(
+    0,
+    CLIENT_REGIONS_MAX,
+  );
   const names = new Set([...placed, ...clientRegions]);
   const links = new Map<string, TopologyFile["links"][number]>();
   for (const link of matrix.filter(({ a, b }) => names.has(a) && names.has(b))) {
@@ -128,13 +155,14 @@ function withLatencies({ latencies, ...file }: TopologyFile, files: TopologyFile
     links.delete(pairKey(link.a, link.b));
     return { ...fromMatrix, ...link };
   });
-  return { ...file, clientRegions, links: [...own, ...links.values()] };
+  return { ...file, clientRegions, latencies: { file: latencies, labels }, links: [...own, ...links.values()] };
 }
 
-function topologyFromFile({ machine, ...file }: TopologyFile, files: TopologyFiles | undefined): Topology {
+function topologyFromFile({ machine, latencies, ...file }: TopologyFile, files: TopologyFiles | undefined): Topology {
   const resolved = typeof machine === "string" ? files?.readMachine(machine) : machine;
   return {
     ...file,
+    ...(typeof latencies === "object" && { latencies }),
     ...(resolved && { machine: resolved }),
     primaryRegion: parseRegion(file.primaryRegion),
     regions: file.regions.map(({ region, datacenters }) => ({

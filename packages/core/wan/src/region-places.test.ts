@@ -37,7 +37,7 @@ test("region places: the stated error of an estimate is that over the measured t
   ).sort((a, b) => a - b);
   const [median, p90, max] = [39, 70, 77].map((rank) => Math.round(100 * Number(errors[rank])));
   expect(errors).toHaveLength(78);
-  expect({ median, p90, max }).toEqual(ESTIMATE_ERROR_PERCENT);
+  expect(ESTIMATE_ERROR_PERCENT).toMatchObject({ median, p90, max });
 });
 
 test("region places: regions of any cloud need no links, and estimates are marked", () => {

@@ -105,6 +105,14 @@ export function findRegionPlace(region: string): RegionPlace | undefined {
   return BY_REGION.get(region);
 }
 
+/** The provider of a region, by the form of its code; undefined for a custom region. */
+export function findCloud(region: string): "aws" | "google" | "azure" | undefined {
+  if (!BY_REGION.has(region)) {
+    return undefined;
+  }
+  return /-\d+$/.test(region) ? "aws" : region.includes("-") ? "google" : "azure";
+}
+
 /** Along a great circle. */
 export function distanceKm(a: RegionPlace, b: RegionPlace): number {
   const radians = (degrees: number): number => (degrees * Math.PI) / 180;

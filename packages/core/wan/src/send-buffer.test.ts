@@ -78,3 +78,18 @@ test("SendBuffer: what waits on a closed connection does not use the link", () =
   run();
   expect(arrivals.filter(Number.isNaN).length).toBeGreaterThan(590);
 });
+
+test.for([
+  ["is healed", { heal: true }],
+  ["is raised", { bandwidthBytesPerSecond: BYTES_PER_SECOND }],
+] as const)("SendBuffer: when a bandwidth limit %s, the unsent bytes leave at the new rate", ([, end]) => {
+  const { wan, send, run } = network();
+  const link = { from: "near", to: "far", bothWays: true };
+  wan.configure({ changes: [{ ...link, bandwidthBytesPerSecond: 2_000 }] }, 0);
+  const arrivals = send("near-a", "far-a", 20);
+  // Half of the first message has left by then.
+  wan.configure({ changes: [{ ...link, ...end }] }, 2_500);
+  run();
+  expect(arrivals).toEqual(Array.from({ length: 20 }, (_, i) => 2_550 + 100 * i + ONE_WAY_MS));
+  expect(wan.link({ from: "near-a", to: "far-a" }).load(60_000)).toMatchObject({ bytes: 200_000, busyMs: 4_450 });
+});

@@ -1,12 +1,20 @@
 // The sending end of one connection on a link. As in TCP, a full link pushes back and drops nothing: a connection has only so
 // many bytes in the link's queue, and the rest waits here. So a bulk transfer cannot starve the other connections.
-import { QUEUED_AHEAD_MS, QUEUED_BYTES_PER_CONNECTION, SEND_BUFFER_BYTES_MAX } from "./limits.ts";
+// The arrival time of a message far back in the queue is not reported yet, because the link may become faster before it leaves.
+import {
+  ARRIVAL_FINAL_AHEAD_MS,
+  QUEUED_AHEAD_MS,
+  QUEUED_BYTES_PER_CONNECTION,
+  SEND_BUFFER_BYTES_MAX,
+} from "./limits.ts";
 import { createLinkFlow, type LinkMessage, type LinkModel, type Transmission } from "./link-model.ts";
 import type { LinkQueue } from "./link-queue.ts";
 
 export interface SendBufferOptions {
   readonly link: LinkModel;
   readonly callAt: (atMs: number, callback: () => void) => void;
+  /** Called when bytes enter the link's queue. */
+  readonly onQueued?: (sizeBytes: number) => void;
   /** Once it is true, the waiting messages are dropped. */
   readonly isClosed?: () => boolean;
   /** Multiplies its capacity, where one message stands for many. Default: 1. */
@@ -21,7 +29,19 @@ interface Waiting {
   next: Waiting | null;
 }
 
+/** A message in the link's queue whose transmission has not been reported. */
+interface Provisional extends Pick<Waiting, "message" | "onTransmitted"> {
+  readonly transmission: Transmission;
+  readonly finalAtMs: number;
+  readonly bytesPerSecond: number;
+  /** The arrival time of the message before it. */
+  readonly previousDeliverAtMs: number;
+}
+
 export class SendBuffer {
+  readonly #provisional: Provisional[] = [];
+  /** Identifies the latest timer for the waiting messages. Earlier ones do nothing. */
+  #timer = 0;
   readonly #options: SendBufferOptions;
   readonly #flow = createLinkFlow();
   /** Invariant: a timer is set while there is one. */
@@ -40,7 +60,7 @@ export class SendBuffer {
   /** `onTransmitted` is called once, in the order of sending: at once, unless the link is full. */
   send(message: LinkMessage, onTransmitted: Waiting["onTransmitted"]): void {
     if (this.#first === null && this.#mayTransmit(message.sentAtMs)) {
-      onTransmitted(this.#transmit(message));
+      this.#transmit(message, onTransmitted);
     } else if (this.#waitingBytes > SEND_BUFFER_BYTES_MAX * (this.#options.scale ?? 1)) {
       onTransmitted({ kind: "dropped", reason: "buffer_full" });
     } else {
@@ -60,19 +80,66 @@ export class SendBuffer {
     return atMs >= this.#drainedAtMs || this.#queuedBytes < QUEUED_BYTES_PER_CONNECTION;
   }
 
-  #transmit(message: LinkMessage): Transmission {
-    const transmission = this.#options.link.transmit(message, this.#flow);
+  #transmit(message: LinkMessage, onTransmitted: Waiting["onTransmitted"], mayReportNow = true): void {
+    const { link, callAt, onQueued } = this.#options;
+    const previousDeliverAtMs = this.#flow.lastDeliverAtMs;
+    const transmission = link.transmit(message, this.#flow);
+    let finalAtMs = message.sentAtMs;
     if (transmission.kind === "arrives") {
       this.#queuedBytes = (message.sentAtMs >= this.#drainedAtMs ? 0 : this.#queuedBytes) + message.sizeBytes;
       this.#drainedAtMs = transmission.leftAtMs - QUEUED_AHEAD_MS;
+      finalAtMs = Math.max(finalAtMs, transmission.leftAtMs - ARRIVAL_FINAL_AHEAD_MS);
+      onQueued?.(message.sizeBytes);
     }
-    return transmission;
+    if (mayReportNow && this.#provisional.length === 0 && finalAtMs === message.sentAtMs) {
+      onTransmitted(transmission);
+      return;
+    }
+    const { bytesPerSecond } = link;
+    this.#provisional.push({ message, onTransmitted, transmission, finalAtMs, bytesPerSecond, previousDeliverAtMs });
+    link.requeuers.add(this.#requeue);
+    callAt(finalAtMs, () => this.#reportFinal(finalAtMs));
   }
+
+  #reportFinal(atMs: number): void {
+    for (let [first] = this.#provisional; first !== undefined && first.finalAtMs <= atMs; [first] = this.#provisional) {
+      this.#provisional.shift();
+      first.onTransmitted(first.transmission);
+    }
+    if (this.#provisional.length === 0) {
+      this.#options.link.requeuers.delete(this.#requeue);
+    }
+  }
+
+  /** Sends the unsent bytes of the provisional messages again, after the link has cleared its queue. */
+  readonly #requeue = (nowMs: number): void => {
+    const messages = this.#provisional.splice(0);
+    this.#flow.lastDeliverAtMs = messages[0]?.previousDeliverAtMs ?? this.#flow.lastDeliverAtMs;
+    this.#drainedAtMs = nowMs;
+    for (const { message, onTransmitted, transmission, bytesPerSecond } of messages) {
+      if (transmission.kind === "arrives") {
+        const leftMs = transmission.leftAtMs - nowMs;
+        const sizeBytes = leftMs > 0 ? Math.min(message.sizeBytes, Math.ceil((leftMs * bytesPerSecond) / 1e3)) : 0;
+        // A callback that ran now could send a message ahead of the remaining ones.
+        this.#transmit({ ...message, sentAtMs: nowMs, sizeBytes }, onTransmitted, false);
+      } else {
+        onTransmitted(transmission);
+      }
+    }
+    this.#drainedAtMs = Math.max(nowMs, this.#drainedAtMs);
+    if (this.#first !== null) {
+      this.#resumeWhenDrained();
+    }
+  };
 
   /** Transmits as of the timer's due time, so that a late timer does not leave the link idle. */
   #resumeWhenDrained(): void {
     const atMs = this.#drainedAtMs;
+    const timer = ++this.#timer;
     this.#options.callAt(atMs, () => {
+      if (timer !== this.#timer) {
+        return;
+      }
       const isClosed = this.#options.isClosed?.() ?? false;
       for (
         let waiting = this.#first;
@@ -80,12 +147,13 @@ export class SendBuffer {
         waiting = this.#first
       ) {
         const sentAtMs = Math.max(atMs, waiting.message.sentAtMs);
-        const transmission: Transmission = isClosed
-          ? { kind: "dropped", reason: "closed" }
-          : this.#transmit({ ...waiting.message, sentAtMs });
         this.#count(waiting, -waiting.message.sizeBytes);
         // Before it leaves the list, so that whatever the callback sends goes behind the rest.
-        waiting.onTransmitted(transmission);
+        if (isClosed) {
+          waiting.onTransmitted({ kind: "dropped", reason: "closed" });
+        } else {
+          this.#transmit({ ...waiting.message, sentAtMs }, waiting.onTransmitted);
+        }
         this.#first = waiting.next;
       }
       if (this.#first === null) {

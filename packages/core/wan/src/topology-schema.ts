@@ -115,9 +115,19 @@ export const topologySchema = z.strictObject({
   intraRegionRttMs: rttMs.default(1).describe("Round-trip time within a region, for datacenters and clients."),
   links: z.array(link).max(LINK_OVERRIDES_MAX).default([]).describe("Overrides of the measured link properties."),
   latencies: z
-    .string()
+    .union([
+      z.string(),
+      z.strictObject({
+        file: z
+          .string()
+          .describe("The CSV file that was read into links. kvorum writes this form when it saves a topology."),
+        labels: z.record(z.string(), z.string()).describe("The region of each label in that file."),
+      }),
+    ])
     .exactOptional()
-    .describe("A CSV file, relative to this one, with a matrix of round-trip times in ms. Links override it."),
+    .describe(
+      "A CSV file, relative to this one, with round-trip times in ms, as a matrix or one pair per row. Links override it.",
+    ),
   profile: profile.prefault({}).describe("Settings of all links."),
   machine: z
     .union([z.string(), machineSchema])

@@ -49,6 +49,8 @@ export interface Topology {
   /** RTT between datacenters of one region, and from a client to a datacenter of its own region. */
   readonly intraRegionRttMs: number;
   readonly links: readonly LinkOverride[];
+  /** The table that was read into `links`, with the region that each of its labels was taken for. */
+  readonly latencies?: { readonly file: string; readonly labels: Readonly<Record<string, string>> };
   readonly profile: LinkProfile;
   readonly machine?: Machine;
 }

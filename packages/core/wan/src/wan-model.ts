@@ -135,19 +135,33 @@ export class WanModel {
 
   /**
    * Atomically changes links for all messages sent from now on.
+   * @param nowMs if given, a link that becomes faster also sends its queue at the new rate
    * @throws KvorumError invalid_argument — an unknown name, an out-of-range setting, or too many active changes
    */
-  configure({ healAll = false, enabled = this.#enabled, seed, changes = [] }: WanChange): void {
+  configure({ healAll = false, enabled = this.#enabled, seed, changes = [] }: WanChange, nowMs?: number): void {
     const before = healAll ? ActiveChanges.none(this.topology) : this.#changes;
     this.#changes = before.with(changes);
     this.#enabled = enabled;
     this.#prng = seed === undefined ? this.#prng : createPrng(seed);
     this.#sharers = null;
-    for (const { ends, undisturbed, model } of this.#allLinks) {
-      model.change(this.#changes.conditionsOf(ends, enabled ? undisturbed : UNDELAYED));
+    const links = this.#allLinks.map((link) => ({
+      ...link,
+      conditions: this.#changes.conditionsOf(link.ends, enabled ? link.undisturbed : UNDELAYED),
+    }));
+    // Links share queues, so all are cleared before any sends again.
+    const requeues = links.flatMap(({ model, conditions }) =>
+      nowMs !== undefined && model.clearIfFaster(conditions, nowMs)
+        ? [...model.requeuers].map((requeue) => () => requeue(nowMs))
+        : [],
+    );
+    for (const { ends, conditions, model } of links) {
+      model.change(conditions);
       if (seed !== undefined) {
         model.reseed(streamOf(this.#prng, ends));
       }
+    }
+    for (const requeue of requeues) {
+      requeue();
     }
   }
 

@@ -219,3 +219,22 @@ test("leader: a node that knows no leader is skipped for its neighbour", async (
   expect(receivedInAmerica(cluster)).toEqual([1, 2]);
   kv.close();
 });
+
+test("remeasuring: clients that start together spread their pings over the period", async () => {
+  const cluster = createThreeRegions();
+  const opening = Promise.all(Array.from({ length: 60 }, () => openFakeKv(cluster)));
+  await vi.advanceTimersByTimeAsync(750);
+  const clients = await opening;
+  const pingsBySecond: number[] = [];
+  for (let second = 0; second < 18; second++) {
+    cluster.at("europe-west3-a").pingsReceived = 0;
+    await vi.advanceTimersByTimeAsync(1_000);
+    pingsBySecond.push(cluster.at("europe-west3-a").pingsReceived);
+  }
+  // Each client sends three pings per measurement.
+  expect(pingsBySecond.reduce((a, b) => a + b)).toBeGreaterThanOrEqual(180);
+  expect(Math.max(...pingsBySecond)).toBeLessThan(90);
+  for (const kv of clients) {
+    kv.close();
+  }
+});

@@ -1,8 +1,9 @@
 // One voter's view of what would be lost if the primary region failed now (docs/reference/measurements.md,
 // rpoExposure): per other region, the committed entries not known to be durable there.
 //
-// A learner reports its durable index with each credit. The value outlives its subscription, so the exposure of a
-// partitioned region grows. Bytes come from running totals, without reading the log.
+// A learner reports its durable index to its source with each credit, and to the other voters at their heartbeats.
+// The value outlives its subscription, so the exposure of a partitioned region grows.
+// Bytes come from running totals, without reading the log.
 import { createLogIndex, type DatacenterId, type InstantMs, type LogIndex, type Region } from "@kvorum/base";
 import type { Entry, Raft } from "@kvorum/raft";
 import { FRAME_TOTALS_KEPT } from "../limits.ts";

@@ -69,6 +69,9 @@ export class PeerHeartbeats {
       // A claimant, which is frozen, may have fetched the state of another epoch.
       if (digest.epoch === roles.role.epoch && !epochs.isFrozen) {
         alarm.stated(from, digest.statement, view.now);
+        if (roles.role.kind === "learner") {
+          roles.role.reportDurableTo(from, view.now);
+        }
       }
     }
     if (isDiskFull) {

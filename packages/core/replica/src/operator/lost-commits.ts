@@ -70,6 +70,7 @@ export class LostCommits {
   #openCommits = 0;
   #possibleRetries = 0;
   #oldestTimeMs: WallMs | null = null;
+  #spanMs = 0;
 
   constructor({ keyAtFork, commitsBeforeFork }: LostCommitsOptions) {
     this.#areRetriesKnown = commitsBeforeFork.isComplete;
@@ -97,6 +98,11 @@ export class LostCommits {
   /** Commits whose first attempt may have survived. */
   get possibleRetries(): number {
     return this.#possibleRetries;
+  }
+
+  /** Leader time from the first to the last entry that carried a commit. */
+  get spanMs(): number {
+    return this.#spanMs;
   }
 
   /** Leader time of the first entry that carried a commit; null when none did. */
@@ -131,6 +137,7 @@ export class LostCommits {
     if (this.#versionstamps.length > before) {
       this.#entries += 1;
       this.#oldestTimeMs ??= entry.leaderTimeMs;
+      this.#spanMs = Math.max(this.#spanMs, entry.leaderTimeMs - this.#oldestTimeMs);
     }
   }
 

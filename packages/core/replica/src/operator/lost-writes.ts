@@ -52,6 +52,8 @@ export interface LostWrites {
   readonly bytes: number | null;
   /** How long before the epoch's end the leader accepted the oldest lost commit, in ms; 0 if nothing was lost. */
   readonly oldestAgeMs: number | null;
+  /** From the oldest lost commit to the newest, in ms. Unlike the age, it excludes the wait for the operator. */
+  readonly spanMs: number | null;
   readonly versionstamps: readonly Versionstamp[];
   /** The keys that the lost commits wrote, each once. */
   readonly keys: readonly WrittenKey[];
@@ -108,6 +110,7 @@ export function lostWrites(given: LostWritesInput): LostWrites {
     commits: lost.versionstamps.length,
     bytes: lost.bytes,
     oldestAgeMs: lost.oldestTimeMs === null ? 0 : Math.max(0, input.endedAtMs - lost.oldestTimeMs),
+    spanMs: lost.spanMs,
     versionstamps: lost.versionstamps,
     keys: lost.keys,
     databasesDropped: lost.databasesDropped,
@@ -132,6 +135,7 @@ export function estimateLostWrites(heard: {
     commits: null,
     bytes: null,
     oldestAgeMs: null,
+    spanMs: null,
     versionstamps: [],
     keys: [],
     databasesDropped: [],
@@ -257,6 +261,7 @@ function nothingFound(input: LostWritesInput): LostWrites {
     commits: exact ? 0 : null,
     bytes: exact ? 0 : null,
     oldestAgeMs: exact ? 0 : null,
+    spanMs: exact ? 0 : null,
     versionstamps: [],
     keys: [],
     databasesDropped: [],

@@ -16,6 +16,7 @@ import {
 } from "@kvorum/base";
 import type { PendingRequests } from "../cluster/pending-requests.ts";
 import {
+  DURABLE_REPORT_REPEAT_MS,
   IDLE_PROVEN_AGE_MS_MAX,
   PROGRESS_TIMEOUT_MS_MAX,
   SHIP_CREDIT_BYTES,
@@ -112,6 +113,8 @@ export class SourceFollower {
   #creditBytes = 0;
   #creditDueAtMs = Number.POSITIVE_INFINITY;
   #creditedAtMs = Number.NEGATIVE_INFINITY;
+  /** The last report to each voter that is not the source. */
+  readonly #reports = new Map<DatacenterId, { readonly durableIndex: LogIndex; readonly atMs: InstantMs }>();
 
   constructor(options: SourceFollowerOptions) {
     this.#options = options;
@@ -233,6 +236,29 @@ export class SourceFollower {
     }
     if (this.#creditBytes >= SHIP_CREDIT_BYTES || now >= this.#creditDueAtMs) {
       this.#sendCredit({ isIdle: false, now });
+    }
+  }
+
+  /**
+   * Answers the heartbeat of a voter that is not the source with the durable index. A former source would otherwise count all later
+   * entries as data at risk. A learner that pulls within its region leaves this to its relay.
+   */
+  reportDurableTo(voter: DatacenterId, now: InstantMs): void {
+    const active = this.#active;
+    const { durableIndex } = this.#options.position();
+    const last = this.#reports.get(voter);
+    const isDue = last?.durableIndex !== durableIndex || now - last.atMs >= DURABLE_REPORT_REPEAT_MS;
+    if (isDue && active !== null && active.source !== voter && !this.#siblings.includes(active.source)) {
+      this.#reports.set(voter, { durableIndex, atMs: now });
+      // The voter does not know this subscription, so it only records the index.
+      this.#options.transport.send(voter, {
+        kind: "ship_credit",
+        subscription: active.id,
+        bytes: 0,
+        durableIndex,
+        askedAtMs: now,
+        isIdle: true,
+      });
     }
   }
 

@@ -172,6 +172,10 @@ export class LearnerRole implements CommittedLog {
     this.#follower.refused(message, now);
   }
 
+  reportDurableTo(voter: DatacenterId, now: InstantMs): void {
+    this.#follower.reportDurableTo(voter, now);
+  }
+
   wantsSnapshotFrom(source: DatacenterId, now: InstantMs): boolean {
     return this.#follower.wantsSnapshotFrom(source, now);
   }

@@ -20,9 +20,13 @@ export class DelayLine {
   #heldCount = 0;
 
   constructor(options: DelayLineOptions) {
-    const { link, queue } = options;
+    const { link, queue, onTransmitted } = options;
     this.#options = options;
-    this.#buffer = new SendBuffer({ link, callAt: (deliverAtMs, deliver) => queue.hold({ deliverAtMs, deliver }) });
+    this.#buffer = new SendBuffer({
+      link,
+      onQueued: (sizeBytes) => onTransmitted(link, sizeBytes),
+      callAt: (deliverAtMs, deliver) => queue.hold({ deliverAtMs, deliver }),
+    });
   }
 
   /**
@@ -30,7 +34,7 @@ export class DelayLine {
    * in a later loop iteration, and never if the link drops it or this node holds too much. Deliveries are in call order.
    */
   pass(message: SentMessage): void {
-    const { link, queue, onTransmitted } = this.#options;
+    const { queue } = this.#options;
     const { sizeBytes, deliver } = message;
     if (!queue.reserve(sizeBytes)) {
       return;
@@ -40,7 +44,6 @@ export class DelayLine {
         queue.release(sizeBytes);
         return;
       }
-      onTransmitted(link, sizeBytes);
       const arrive = (): void => {
         this.#heldCount -= 1;
         queue.release(sizeBytes);

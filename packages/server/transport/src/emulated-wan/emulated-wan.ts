@@ -157,7 +157,7 @@ export function createEmulatedWan(options: EmulatedWanOptions): EmulatedWan {
         send: (message) => responses.pass({ sentAtMs: timers.now(), ...message }),
       };
     },
-    configure: (change) => model.configure(change),
+    configure: (change) => model.configure(change, timers.now()),
     configuredRttMs: (from, to) => model.configuredRttMs({ from, to }),
     networkRttMs: (from) => model.networkRttMs({ from, to: local }),
     onSharedUse: (handler) => {

@@ -19,7 +19,7 @@ export interface FaultControls {
   restart(datacenters: Datacenters, options: { readonly stopFirst: boolean }): Promise<void>;
   wipe(datacenters: Datacenters): Promise<void>;
   transferLeadership(to: DatacenterId | null): Promise<void>;
-  failOver(to: Region, force: boolean): Promise<FaultEffect>;
+  failOver(to: Region, force: boolean, isPrimaryDown?: boolean): Promise<FaultEffect>;
   setWallOffset?(datacenters: Datacenters, offsetMs: number): Promise<void>;
   /** Fills disks until this much is free; null frees the space again. */
   fillDisks?(datacenters: Datacenters, freeBytes: number | null): Promise<void>;
@@ -114,6 +114,7 @@ export interface CertificateSummary {
   readonly bytes: number | null;
   /** Null: nothing was lost, or unknown. */
   readonly oldestAgeMs: number | null;
+  readonly spanMs: number | null;
   /** 20 hex digits each. */
   readonly versionstamps: readonly string[];
 }

@@ -207,7 +207,8 @@ export class LiveCluster implements Cluster {
         using connections = new ClusterConnections(this.record);
         await transferLeadershipTo(connections, to, run);
       },
-      failOver: async (to: Region, force) => failedOver(await this.failOver({ to, force }, run)),
+      failOver: async (to: Region, force, isPrimaryDown) =>
+        failedOver(await this.failOver({ to, force, isPrimaryDown }, run)),
     };
   }
 

@@ -7,7 +7,14 @@ export function failedOver({ epoch, lost }: Pick<Failover, "epoch" | "lost">): F
   if (lost === null) {
     return { kind: "failed-over", epoch, certificate: null };
   }
-  const { entries, commits, bytes, oldestAgeMs, versionstamps } = lost;
-  const certificate = { entries, commits, bytes, oldestAgeMs, versionstamps: versionstamps.map(versionstampToHex) };
+  const { entries, commits, bytes, oldestAgeMs, spanMs, versionstamps } = lost;
+  const certificate = {
+    entries,
+    commits,
+    bytes,
+    oldestAgeMs,
+    spanMs,
+    versionstamps: versionstamps.map(versionstampToHex),
+  };
   return { kind: "failed-over", epoch, certificate };
 }

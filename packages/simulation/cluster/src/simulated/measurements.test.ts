@@ -64,6 +64,23 @@ test("rpoExposure: grows while a region is partitioned, ages with the clock, and
   expect(exposureOf(cluster, "asia-southeast1")).toMatchObject({ entries: 0, bytes: 0, ageMs: 0 });
 });
 
+test("rpoExposure: returns to zero at every voter after a region has changed its source", async () => {
+  await using measured = await createMeasured();
+  const { cluster } = measured;
+  const writer = cluster.client("us-east4");
+  await writer.set(["a"], 1);
+  await cluster.advance(1_000);
+  cluster.partition(must(cluster.leader), "asia-southeast1");
+  await writer.set(["a"], 2);
+  await cluster.advance(10_000);
+  cluster.heal();
+  await cluster.advance(40_000);
+  await writer.set(["a"], 3);
+  await cluster.advance(5_000);
+  const entries = cluster.datacenters.flatMap(({ status }) => status?.rpoExposure.map((it) => it.entries) ?? []);
+  expect(entries).toEqual([0, 0, 0, 0, 0, 0]);
+});
+
 test("events: a failover's steps are reported in time order", async () => {
   await using measured = await createMeasured();
   const { cluster, metricsOf } = measured;

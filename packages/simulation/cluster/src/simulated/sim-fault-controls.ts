@@ -39,6 +39,6 @@ export function faultControlsOf(cluster: SimParts): FaultControls {
     fillDisks: (ids, freeBytes) => each(ids, (datacenter) => datacenter.setFreeBytes(freeBytes)),
     virtual: cluster,
     transferLeadership: async (to) => void (await transferLeadershipTo(cluster.operator, to, DEFAULT_RUN)),
-    failOver: async (to, force) => failedOver(await cluster.failOver({ to, force })),
+    failOver: async (to, force, isPrimaryDown) => failedOver(await cluster.failOver({ to, force, isPrimaryDown })),
   };
 }

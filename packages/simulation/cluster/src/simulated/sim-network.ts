@@ -215,7 +215,7 @@ export class SimNetwork {
 
   /** `healAll` also resumes shipping. @throws KvorumError invalid_argument — an unknown place, or a setting out of range */
   change(change: WanChange): void {
-    this.#wan.configure(change);
+    this.#wan.configure(change, this.#options.clock.now());
     if (change.healAll === true) {
       this.#shippingPaused.clear();
     }

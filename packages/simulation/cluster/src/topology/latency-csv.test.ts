@@ -1,10 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLatencyMatrix } from "@kvorum/wan";
+import { createLatencyMatrix, createTopology, describeLatencyTable } from "@kvorum/wan";
 import { expect, onTestFinished, test } from "vitest";
 import { parseLatencyCsv } from "./latency-csv.ts";
 import { loadTopology } from "./load-topology.ts";
+import { regionOfLabel } from "./region-label.ts";
 
 const EXPECTED = ["head-office sa-east-1 200", "head-office us-east4 88.5", "sa-east-1 us-east4 120"];
 
@@ -18,9 +19,21 @@ test.for([
     "the lower triangle, with an empty first column",
     ',from / to,us-east4 (Virginia),Head Office\n,us-east4,,\n,Head Office,"88,5",\n,South America (São Paulo) sa-east-1,120,200\n',
   ],
+  [
+    "totals",
+    ",us-east4,head-office,Average\nhead-office,88.5,,88.5\nsa-east-1,120,200,#DIV/0!\nGrand Total,208.5,200,\n",
+  ],
+  [
+    "pairs without a header",
+    "us-east4;Head office;88,5\nsa-east-1;us-east4;120\nsa-east-1;Head office;200\nTotal;;408,5\n",
+  ],
+  [
+    "pairs among other columns",
+    "day,cloud,source_region,target_region,p99_ms,p50_ms\n2026-05-01,any,us-east4,head-office,99,88.5\n\n2026-05-01,any,sa-east-1,us-east4,130,120\n2026-05-01,any,sa-east-1,head-office,210,200\n",
+  ],
   ["tabs", "\tus-east4\thead-office\nhead-office\t88.5\nsa-east-1\t120\t200\nSource: our probes\n"],
 ] as const)("latency CSV: reads %s", ([, text]) => {
-  const links = parseLatencyCsv(text, "rtt.csv", ["sa-east-1"]);
+  const { links } = parseLatencyCsv(text, "rtt.csv", ["sa-east-1"]);
   expect(links.map(({ a, b, rttMs }) => `${[a, b].sort().join(" ")} ${rttMs}`).sort()).toEqual(EXPECTED);
 });
 
@@ -29,6 +42,9 @@ test.for([
   [",a,b\nc,10,slow\n", /row 2, column 3: expected a time in ms, found "slow"/],
   [";a;b\nc;10,5;1.200\n", /row 2, column 3: "1.200" is ambiguous/],
   [",a,b\nc,10,0\n", /row 2, column 3: a round-trip time is above 0/],
+  ["from,to,min,max\na,b,10,20\n", /cannot tell which columns/],
+  ["from,to,latency_us\na,b,10\n", /row 1, column 3: expected round-trip times in ms/],
+  ["from,to,ms\na,b,10\na,c,slow\n", /row 3, column 3: expected a time/],
   [",a,a\nc,10,20\n", /from c to a is given twice/],
   [",a\nc,10,20\n", /row 1, column 3: expected the name of a region/],
 ] as const)("latency CSV: refuses %j", ([text, message]) => {
@@ -45,4 +61,31 @@ test("latency CSV: a topology names it, its links override it, and its other reg
   const { settings } = createLatencyMatrix(loadTopology(directory, "ours.yaml"));
   expect(settings("us-east4", "europe-west3")).toMatchObject({ rttMs: 70, lossPercent: 1 });
   expect(["us-east4", "office"].map((from) => settings(from, "asia-southeast1-a").rttMs)).toEqual([190, 170]);
+});
+
+test.for([
+  ["US East (N. Virginia)", "us-east-1"],
+  ["EU (Frankfurt)", "eu-central-1"],
+  ["Canada (Central)", "ca-central-1"],
+  ["Europe (Spain)", "eu-south-2"],
+  ["Canada Central", "canadacentral"],
+  ["(US) East US 2", "eastus2"],
+  ["Council Bluffs, Iowa, North America", "us-central1"],
+  ["Tokyo", "ap-northeast-1"],
+  ["Office (London)", "office-london"],
+] as const)("latency CSV: in a topology on AWS, %s is %s", ([label, region]) => {
+  expect(regionOfLabel(label, ["eu-west-1"])).toBe(region);
+});
+
+test("latency CSV: a topology says which rows it uses, also once it was saved, and refuses a table that it cannot use", () => {
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-test-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, "ours.yaml"), "{ extends: deploy, latencies: rtt.csv }");
+  writeFileSync(join(directory, "rtt.csv"), "us-east4,Frankfurt,70\nus-east4,SIN,180\n");
+  const saved = createTopology(JSON.parse(JSON.stringify(loadTopology(directory, "ours.yaml"))), { source: "test" });
+  expect(describeLatencyTable(saved)).toMatch(
+    /^rtt.csv gives 1 of 3 round trips. Rows used: us-east4, "Frankfurt" as europe-west3. Not from the table: us-east4 to asia-southeast1 221 ms, .* Rows not used: "SIN" as sin.$/,
+  );
+  writeFileSync(join(directory, "rtt.csv"), "IAD,SIN,180\n");
+  expect(() => loadTopology(directory, "ours.yaml")).toThrow(/rtt.csv has no time for any region .* iad, sin/);
 });

@@ -1,9 +1,18 @@
-// Parses a matrix of round-trip times, as spreadsheets save it.
-import { CLOUD_REGIONS, configError, placeOf, RTT_MS_MAX, type TopologyFiles } from "@kvorum/wan";
+// Parses a table of round-trip times as spreadsheets and queries save it: a matrix, or one pair of regions per row.
+import { configError, RTT_MS_MAX, type TopologyFiles } from "@kvorum/wan";
 import Papa from "papaparse";
+import { regionOfLabel } from "./region-label.ts";
 
 type Latencies = ReturnType<TopologyFiles["readLatencies"]>;
 type Rows = readonly (readonly string[])[];
+type Cell = readonly [row: number, column: number];
+type Fail = (cell: Cell, message: string) => never;
+
+/** Where a table has its times, each with its two labels. */
+interface Table {
+  readonly rows: Rows;
+  readonly entries: readonly { readonly from: Cell; readonly to: Cell; readonly time: Cell }[];
+}
 
 interface Layout {
   readonly rows: Rows;
@@ -16,6 +25,16 @@ interface Layout {
 
 const NUMBER = /^(\d+(?:([.,])\d+)?)\s*(?:ms)?$/i;
 const BLANK = /^(?:|[-–—x/]|n\/?a|#n\/a)$/i;
+/** The label of a row or column that a spreadsheet has calculated from the others. */
+const AGGREGATE =
+  /^(?:(?:grand|sub|row|column) ?)?(?:totals?|sum|average|avg|mean|median|min|minimum|max|maximum|count|overall|all)(?:$|[ .:(])| total$/i;
+/** Headings that decide between several columns of a table of pairs, the most specific first. */
+const HEADINGS = {
+  from: [/(?:from|source|src|send|origin).*region|region ?(?:a|1|from)$/, /from|source|src|send|origin/],
+  to: [/(?:\bto\b|dest|dst|target|receiv).*region|region ?(?:b|2|to)$/, /\bto\b|dest|dst|target|receiv/],
+  time: [/median|p50/, /avg|average|mean/, /rtt|round|latency|ping|millis|\bms\b/],
+} as const;
+const OTHER_UNIT = /\b(?:s|secs?|seconds|us|usecs?|micros|microseconds|ns|nanoseconds|one ?way)\b|[µμ]s/;
 
 /**
  * A pair that is given in both directions gets the mean. The diagonal is ignored.
@@ -23,47 +42,127 @@ const BLANK = /^(?:|[-–—x/]|n\/?a|#n\/a)$/i;
  * @throws KvorumError invalid_config — with the row and the column
  */
 export function parseLatencyCsv(text: string, fileName: string, known: readonly string[]): Latencies {
-  const fail = (row: number, column: number, message: string): never => {
+  const fail: Fail = ([row, column], message) => {
     throw configError([{ place: `${fileName}, row ${row + 1}, column ${column + 1}`, message }]);
   };
-  const [layout] = [",", ";", "\t"]
-    .flatMap((delimiter) => findLayout(text, delimiter) ?? [])
-    .sort((a, b) => b.columns - a.columns);
-  const { rows, header, labels } =
-    layout ??
-    fail(0, 0, "expected a row of region names, and below it rows of a region's name and round-trip times in ms");
-  const regionAt = (row: number, column: number): string =>
-    regionOfLabel(rows[row]?.[column] ?? "", known) || fail(row, column, "expected the name of a region");
+  const readings = [",", ";", "\t"].map((delimiter) =>
+    Papa.parse<string[]>(text, { delimiter }).data.map((cells) => cells.map((cell) => cell.trim())),
+  );
+  const pairs = readings.find(isPairTable);
+  const { rows, entries } = pairs === undefined ? readMatrix(readings, fail) : readPairs(pairs, fail);
+  const textAt = ([row, column]: Cell): string => rows[row]?.[column] ?? "";
+  const isAggregate = (cell: Cell): boolean => AGGREGATE.test(textAt(cell)) && !known.includes(textAt(cell));
+  const labels = new Map<string, string>();
+  const regionAt = (cell: Cell): string => {
+    const region =
+      labels.get(textAt(cell)) ?? (regionOfLabel(textAt(cell), known) || fail(cell, "expected the name of a region"));
+    labels.set(textAt(cell), region);
+    return region;
+  };
   const given = new Map<string, { a: string; b: string; rttMs: number }>();
   let decimalMark: string | undefined;
-  for (const [row, cells] of [...rows.entries()].slice(header + 1)) {
-    for (const [column, cell] of [...cells.entries()].filter(([at, it]) => at > labels && !BLANK.test(it))) {
-      const [, digits = "", mark] = NUMBER.exec(cell) ?? fail(row, column, `expected a time in ms, found "${cell}"`);
-      const [a, b, rttMs] = [regionAt(row, labels), regionAt(header, column), Number(digits.replace(",", "."))];
-      decimalMark ??= mark;
-      if (mark !== undefined && mark !== decimalMark) {
-        fail(row, column, `"${cell}" is ambiguous, since another cell has "${decimalMark}" as its decimal mark`);
-      } else if (given.has(`${a} ${b}`)) {
-        fail(row, column, `the time from ${a} to ${b} is given twice`);
-      } else if (a !== b && !(rttMs > 0 && rttMs <= RTT_MS_MAX)) {
-        fail(
-          row,
-          column,
-          `a round-trip time is above 0 and at most ${RTT_MS_MAX} ms, found "${cell}"; leave an unknown one empty`,
-        );
-      }
-      given.set(`${a} ${b}`, { a, b, rttMs });
+  for (const { from, to, time } of entries.filter(
+    (it) => !(BLANK.test(textAt(it.time)) || isAggregate(it.from) || isAggregate(it.to)),
+  )) {
+    const cell = textAt(time);
+    const [, digits = "", mark] = NUMBER.exec(cell) ?? fail(time, `expected a time in ms, found "${cell}"`);
+    const [a, b, rttMs] = [regionAt(from), regionAt(to), Number(digits.replace(",", "."))];
+    decimalMark ??= mark;
+    if (mark !== undefined && mark !== decimalMark) {
+      fail(time, `"${cell}" is ambiguous, since another cell has "${decimalMark}" as its decimal mark`);
+    } else if (given.has(`${a} ${b}`)) {
+      fail(time, `the time from ${a} to ${b} is given twice; keep one, such as the median`);
+    } else if (a !== b && !(rttMs > 0 && rttMs <= RTT_MS_MAX)) {
+      fail(
+        time,
+        `a round-trip time is above 0 and at most ${RTT_MS_MAX} ms, found "${cell}"; leave an unknown one empty`,
+      );
     }
+    given.set(`${a} ${b}`, { a, b, rttMs });
   }
-  return [...given.values()].flatMap(({ a, b, rttMs }) => {
+  const links = [...given.values()].flatMap(({ a, b, rttMs }) => {
     const back = given.get(`${b} ${a}`);
     return back === undefined ? { a, b, rttMs } : a < b ? { a, b, rttMs: (rttMs + back.rttMs) / 2 } : [];
   });
+  return { links, labels: Object.fromEntries(labels) };
+}
+
+/** A cell with another delimiter in it comes from splitting at the wrong one. */
+function isLabel(cell: string): boolean {
+  return /^[\p{Letter}(][^;\t]*$/u.test(cell) && !BLANK.test(cell);
+}
+
+function isPairRow(cells: readonly string[]): boolean {
+  return cells.slice(0, cells.findLastIndex((cell) => NUMBER.test(cell)) + 1).filter(isLabel).length >= 2;
+}
+
+function isPairTable(rows: Rows): boolean {
+  const withNumbers = rows.filter(
+    (cells) => cells.some((cell) => NUMBER.test(cell)) && !cells.some((cell) => AGGREGATE.test(cell)),
+  );
+  return 2 * withNumbers.filter(isPairRow).length > withNumbers.length;
+}
+
+/** The header is optional if the table has only two labels and a time per row. */
+function readPairs(rows: Rows, fail: Fail): Table {
+  const width = rows.findLast(isPairRow)?.length;
+  const first = rows.findIndex((cells) => isPairRow(cells) && cells.length === width);
+  const header = rows.slice(0, first).findLastIndex((cells) => cells.filter(isLabel).length >= 3);
+  const headingOf = (column: number): string =>
+    (rows[header]?.[column] ?? "")
+      .replace(/([a-z])([A-Z])/g, "$1 $2")
+      .replace(/[_-]/g, " ")
+      .toLowerCase();
+  const columnsWith = (test: (cell: string) => boolean): readonly number[] =>
+    (rows[first] ?? []).flatMap((cell, at) => (test(cell) ? at : []));
+  const choose = (columns: readonly number[], role: keyof typeof HEADINGS): number =>
+    [/^/, ...HEADINGS[role]]
+      .map((pattern) => columns.filter((at) => pattern.test(headingOf(at))))
+      .find(({ length }) => length === 1)?.[0] ??
+    fail(
+      [Math.max(0, header), columns[0] ?? 0],
+      "cannot tell which columns to use; keep only three, with the headings from, to and rtt_ms",
+    );
+  const labels = columnsWith(isLabel);
+  const [from = 0, to = 0] = labels.length === 2 ? labels : [choose(labels, "from"), choose(labels, "to")];
+  const time = choose(
+    columnsWith((cell) => NUMBER.test(cell)),
+    "time",
+  );
+  if (OTHER_UNIT.test(headingOf(time))) {
+    fail(
+      [header, time],
+      `expected round-trip times in ms, found the heading "${rows[header]?.[time]}"; convert the column`,
+    );
+  }
+  const start = rows.findIndex((cells, row) => row > header && isPairRow(cells));
+  return {
+    rows,
+    entries: [...rows.keys()].slice(start).map((row) => ({ from: [row, from], to: [row, to], time: [row, time] })),
+  };
+}
+
+/** @param readings the rows with each delimiter */
+function readMatrix(readings: readonly Rows[], fail: Fail): Table {
+  const [layout] = readings.flatMap((rows) => findLayout(rows) ?? []).sort((a, b) => b.columns - a.columns);
+  const { rows, header, labels } =
+    layout ??
+    fail(
+      [0, 0],
+      "expected a row of region names, and below it rows of a region's name and round-trip times in ms; or rows of two regions and a time",
+    );
+  const entries = [...rows.entries()]
+    .slice(header + 1)
+    .flatMap(([row, cells]) =>
+      [...cells.keys()]
+        .slice(labels + 1)
+        .map((column) => ({ from: [row, labels], to: [header, column], time: [row, column] }) as const),
+    );
+  return { rows, entries };
 }
 
 /** The header is the last row before the first number that has text to the right of the labels. */
-function findLayout(text: string, delimiter: string): Layout | undefined {
-  const rows = Papa.parse<string[]>(text, { delimiter }).data.map((cells) => cells.map((cell) => cell.trim()));
+function findLayout(rows: Rows): Layout | undefined {
   const hasNumber = (cells: readonly string[]): boolean => cells.slice(1).some((cell) => NUMBER.test(cell));
   const first = rows.findIndex((cells, at) => at > 0 && hasNumber(cells));
   const labels = rows[first]?.findIndex((cell) => cell !== "") ?? -1;
@@ -71,27 +170,4 @@ function findLayout(text: string, delimiter: string): Layout | undefined {
   const header = labels < 0 ? -1 : rows.slice(0, first).findLastIndex(hasText);
   const columns = rows[header]?.slice(labels + 1).filter((cell) => cell !== "").length;
   return columns === undefined ? undefined : { rows, header, labels, columns };
-}
-
-/** Accepts "us-east4", "US East (N. Virginia) us-east-1", "São Paulo" and "Head office". Empty if it has no usable letters. */
-function regionOfLabel(label: string, known: readonly string[]): string {
-  const name = nameOf(label);
-  const words = [name, name.replaceAll("-", ""), ...label.toLowerCase().split(/[^a-z\d-]+/)];
-  const regions = [...known, ...CLOUD_REGIONS];
-  return (
-    regions.find((region) => region === name) ??
-    words.find((word) => CLOUD_REGIONS.includes(word)) ??
-    regions.find((region) => nameOf(placeOf(region)) === name) ??
-    name
-  );
-}
-
-function nameOf(label: string): string {
-  return label
-    .normalize("NFD")
-    .replace(/\p{Mark}/gu, "")
-    .toLowerCase()
-    .replace(/[^a-z\d]+/g, "-")
-    .replace(/^[^a-z]+|-$/g, "")
-    .slice(0, 63);
 }

@@ -206,6 +206,8 @@ export const RUN_METRICS = {
     largest(failovers.map(({ certificate }) => certificate && (certificate.commits ?? Number.NaN))),
   "certificate.oldestAgeMs": ({ failovers }) =>
     largest(failovers.map(({ certificate }) => certificate?.oldestAgeMs ?? null)),
+  "certificate.spanMs": ({ failovers }) =>
+    largest(failovers.map(({ certificate }) => certificate && (certificate.spanMs ?? Number.NaN))),
   "quorumMs.p50": ({ quorumMs }) => (isMeasured(quorumMs) ? quorumMs.p50 : null),
   "quorumMs.p99": ({ quorumMs }) => (isMeasured(quorumMs) ? quorumMs.p99 : null),
   "saturation.count": ({ saturation = [] }) => saturation.length,

@@ -244,11 +244,12 @@ export function failoverLine({ atMs, toRegion, forced, epoch, certificate }: Fai
   if (certificate === null) {
     return `${what}: nothing lost`;
   }
-  const { commits, entries, bytes } = certificate;
+  const { commits, entries, bytes, spanMs } = certificate;
+  const span = spanMs == null || commits === 0 ? "" : `, written within ${formatMs(spanMs)}`;
   const size = bytes === null ? "" : ` (${bytes.toLocaleString("en-US")} bytes)`;
   return commits === null
     ? `${what}: lost the contents of ${entries.toLocaleString("en-US")} entries that could not be read from any disk`
-    : `${what}: ${formatCount(commits, "commit")} certified as lost${size}`;
+    : `${what}: ${formatCount(commits, "commit")} certified as lost${size}${span}`;
 }
 
 /** One line per group of keys and region: how much of what was read was stale, and how old. */

@@ -78,6 +78,8 @@ export const failoverSchema = z
         commits: countOf.nullable(),
         bytes: countOf.nullable(),
         oldestAgeMs: ms.nullable(),
+        /** From the oldest lost commit to the newest. Absent from the reports of earlier releases. */
+        spanMs: ms.nullable().optional(),
         versionstamps: z.array(z.string()).readonly(),
       })
       .readonly()

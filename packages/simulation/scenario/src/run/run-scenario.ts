@@ -109,6 +109,7 @@ class Run {
   readonly #scheduling: SchedulingDelays;
   readonly #consistency: ConsistencyCheck;
   readonly #monitor: ClusterMonitor;
+  #hasRegionLease = true;
 
   constructor(options: RunOptions) {
     const { scenario, onHistoryEvent } = options;
@@ -145,6 +146,7 @@ class Run {
       steps: scenario.timeline,
       cluster: this.#cluster,
       random: createPrng(this.#seed, "timeline"),
+      hasRegionLease: () => this.#hasRegionLease,
       beforeFault: () => this.#journals.readResponsive(),
     });
     this.#traffic = new LinkTrafficLog(this.#plan);
@@ -198,6 +200,7 @@ class Run {
     this.#participants.visibility?.useJournals(hasAdversary ? [] : this.#journals.replicas, this.#cluster.mode);
     this.#ticker.enter("clients");
     const start = (await this.#findLog()).status;
+    this.#hasRegionLease = start.role !== "leader" || start.lease !== null;
     const { quiesceFailures, record } = await this.#exercise(start);
     this.#ticker.enter("collect");
     const { node, status: end } = await this.#findLog();

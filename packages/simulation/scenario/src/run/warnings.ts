@@ -1,6 +1,6 @@
 // What a reader must know about a run's model before using its results.
 import { formatMs } from "@kvorum/base";
-import { createLatencyMatrix, ESTIMATE_ERROR_PERCENT, type Topology } from "@kvorum/wan";
+import { createLatencyMatrix, describeLatencyTable, ESTIMATE_ERROR_PERCENT, type Topology } from "@kvorum/wan";
 import { PLAUSIBLE_OPERATIONS_PER_SECOND, SCALED_STEP_MS_MAX } from "../limits.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -13,9 +13,14 @@ export function warningsOf(
   topology: Topology,
   { plan, mode }: { readonly plan: RunPlan; readonly mode: "live" | "sim" },
 ): readonly string[] {
+  const table = describeLatencyTable(
+    topology,
+    scenario.workloads.map(({ clientRegion }) => clientRegion),
+  );
   return [
     ...(scenario.scale > 1 ? [scaleWarning(scenario.scale), ...coarseScaleWarnings(scenario, topology, plan)] : []),
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
+    ...(table === null ? [] : [table]),
     ...estimateWarnings(scenario, topology),
   ];
 }
@@ -80,10 +85,10 @@ function estimateWarnings({ workloads }: Scenario, topology: Topology): readonly
       .filter(([a, b]) => settings(a, b).isEstimated)
       .map(([a, b]) => `${a} to ${b} ${formatMs(settings(a, b).rttMs)}`),
   );
-  const { median, max } = ESTIMATE_ERROR_PERCENT;
+  const { median, publishedMax } = ESTIMATE_ERROR_PERCENT;
   return estimated.size === 0
     ? []
     : [
-        `Round trips estimated from distance, typically off by ${median}% and at most by ${max}% on measured links: ${[...estimated].join(", ")}.`,
+        `Round trips estimated from distance, typically off by ${median}% and on some routes by ${publishedMax}%: ${[...estimated].join(", ")}.`,
       ];
 }

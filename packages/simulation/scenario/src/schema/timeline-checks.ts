@@ -73,6 +73,9 @@ function checkFault({ fault, forMs }: StepOfKind<"timed" | "conditional">, repor
   if (forMs !== null && !isLasting(fault.kind)) {
     reportProblem(["for"], `a ${fault.kind} leaves nothing to undo afterwards: \`for\` has no effect`);
   }
+  if (fault.kind === "failover" && fault.primaryDown === true && !fault.force) {
+    reportProblem(["fault", "primaryDown"], "`primaryDown` needs `force: true`");
+  }
   if ("a" in fault && fault.a === fault.b) {
     reportProblem(["fault", "b"], `links inside ${JSON.stringify(fault.a)} cannot be changed: a and b must differ`);
   }

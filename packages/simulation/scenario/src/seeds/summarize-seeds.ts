@@ -49,6 +49,7 @@ const RUN_METRICS = [
   "outages.electMs",
   "certificate.commits",
   "certificate.oldestAgeMs",
+  "certificate.spanMs",
 ] as const;
 
 /** Precondition: at least one report, all of the same scenario. */

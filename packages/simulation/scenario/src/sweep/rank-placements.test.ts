@@ -1,9 +1,9 @@
-import { createLatencyMatrix, findPreset } from "@kvorum/wan";
+import { createLatencyMatrix, createTopology, findCloud, findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { loadScenario } from "../run/load-scenario.ts";
 import { runText } from "../testing/run-text.ts";
 import { applySettings, PLACEMENT_PATH } from "./apply-settings.ts";
-import { rankPlacements } from "./rank-placements.ts";
+import { defaultCandidates, rankPlacements } from "./rank-placements.ts";
 import { metricsOf } from "./sweep-metrics.ts";
 
 const RATES = { "southamerica-east1": 40, "australia-southeast1": 20, "asia-south1": 30 };
@@ -44,4 +44,20 @@ test("placement: the simulated latency of the best set is the calculated one", a
   const metrics = metricsOf(await runText(JSON.stringify(INPUT), JSON.parse(JSON.stringify(placed))));
   const simulatedMs = metrics.find(({ name }) => name === "weightedLatencyMs.p50")?.value;
   expect(Math.abs(Number(simulatedMs) / Number(best?.latencyMs) - 1)).toBeLessThan(0.1);
+});
+
+test("placement: the default candidates are those of the user's table, or else of the user's cloud", () => {
+  const scenario = loadScenario(
+    JSON.stringify({ ...INPUT, workloads: [{ ...INPUT.workloads[0], clientRegion: "eu-west-1" }] }),
+  );
+  const aws = { name: "t", primaryRegion: "eu-west-1", regions: [{ region: "eu-west-1", datacenters: ["a"] }] };
+  const ofCloud = defaultCandidates(scenario, createTopology(aws, { source: "test" }));
+  expect([ofCloud.length, new Set(ofCloud.map(findCloud))]).toEqual([12, new Set(["aws"])]);
+  // Paris is in the table, but its time to the clients is not.
+  const clientRegions = ["sa-east-1", "eu-west-3", "europe-west2"];
+  const links = ["eu-west-1", "eu-west-3"].map((a) => ({ a, b: "sa-east-1", rttMs: 180 }));
+  const latencies = { file: "rtt.csv", labels: { Ireland: "eu-west-1", Brazil: "sa-east-1", Paris: "eu-west-3" } };
+  const measured = createTopology({ ...aws, clientRegions, links, latencies }, { source: "test" });
+  expect(defaultCandidates(scenario, measured)).toEqual(["eu-west-1", "sa-east-1"]);
+  expect(defaultCandidates(scenario, topology)).toEqual(candidates);
 });

@@ -1,6 +1,13 @@
 // Ranks sets of a primary region and replica regions by the latency that round-trip times alone imply, so that only the best few need
 // to be simulated. Sets are grown by one region at a time, and the best of each size are kept.
-import { createLatencyMatrix, type Topology } from "@kvorum/wan";
+import {
+  clientRegionsOf,
+  createLatencyMatrix,
+  findCloud,
+  findRegionPlace,
+  isFromLatencyTable,
+  type Topology,
+} from "@kvorum/wan";
 import { PLACEMENTS_KEPT_MAX } from "../limits.ts";
 import { planRun } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -26,6 +33,33 @@ export interface PlacementRanking {
 interface Candidate extends Placement {
   /** Decides between equal latencies: the nearest replica bounds the data at risk. */
   readonly nearestReplicaMs: number;
+}
+
+/**
+ * The regions with datacenters, and the others of the user's latency table or, without a table, of the user's clouds. A region whose
+ * times are built in or estimated could otherwise win only because they are lower than the user's measurements.
+ */
+export function defaultCandidates({ workloads }: Scenario, topology: Topology): readonly string[] {
+  const placed: readonly string[] = topology.regions.map(({ region }) => region);
+  const known = clientRegionsOf(topology);
+  if (topology.latencies !== undefined) {
+    const inTable = Object.values(topology.latencies.labels);
+    const clients = workloads.map(({ clientRegion }) => clientRegion).filter((region) => inTable.includes(region));
+    const isMeasured = (region: string): boolean =>
+      inTable.includes(region) &&
+      clients.every((client) => client === region || isFromLatencyTable(topology, client, region));
+    return known.filter((region) => placed.includes(region) || isMeasured(region));
+  }
+  const clouds = placed.map(findCloud).filter((cloud) => cloud !== undefined);
+  const isOwn = (region: string): boolean => clouds.length === 0 || clouds.some((cloud) => cloud === findCloud(region));
+  const inUse = [...placed, ...workloads.map(({ clientRegion }) => clientRegion).filter(isOwn)];
+  const candidates = known.flatMap((region) => {
+    const samePlace = findRegionPlace(region)?.regions;
+    return samePlace === undefined || inUse.includes(region)
+      ? region
+      : (samePlace.find((it) => inUse.includes(it)) ?? [region, ...samePlace].find(isOwn) ?? []);
+  });
+  return [...new Set(candidates)];
 }
 
 /** Precondition: `topology` has a round-trip time between all candidates and clients, and there are more candidates than replicas. */

@@ -1,7 +1,9 @@
 // The timeline of a scenario: decides when each step's fault goes to the FaultRunner, and records the rows of the report.
 //
 // Steps run concurrently. A conditional step waits for the previous step's first injection, then for its condition.
+
 import type { Prng } from "@kvorum/base";
+import { KvorumError } from "@kvorum/base";
 import {
   type Cluster,
   ClusterPoller,
@@ -28,6 +30,8 @@ export interface TimelineOptions {
   readonly cluster: Cluster;
   /** A stream of the seed for the timeline alone. */
   readonly random: Prng;
+  /** Whether the cluster uses a region lease. Default: true. */
+  readonly hasRegionLease?: () => boolean;
   /** Awaited before each injection. Must not reject. */
   readonly beforeFault?: (() => Promise<void>) | undefined;
   /** Called when `active` may have changed. */
@@ -196,12 +200,39 @@ export class Timeline {
     const polled = await this.#statusPoller.poll();
     try {
       const places = placesIn({ topology: this.#options.cluster.topology, polled, random: context.random });
-      await this.#hold(resolveFault(step.fault, places), step, polled, context);
+      await this.#hold(this.#withPrimaryDown(resolveFault(step.fault, places), polled), step, polled, context);
     } catch (error) {
       this.#recordMissed(step, failureText(error));
       context.onInjected(polled);
     }
     return polled;
+  }
+
+  /**
+   * Without a region lease, a forced failover needs the assertion that the primary region is down. The timeline makes it only for
+   * processes that it has ended itself.
+   * @throws KvorumError invalid_config — a voter may still be running
+   */
+  #withPrimaryDown(action: FaultAction, { voters, statuses }: PolledStatus): FaultAction {
+    if (
+      action.kind !== "failover" ||
+      !action.force ||
+      action.primaryDown !== undefined ||
+      (this.#options.hasRegionLease?.() ?? true)
+    ) {
+      return action;
+    }
+    const ended = this.#runner.active
+      .filter((it) => ["kill", "stop"].includes(it.action.kind))
+      .flatMap((it) => it.datacenters);
+    const running = voters.filter((voter) => !ended.includes(voter) || statuses.has(voter));
+    if (running.length > 0) {
+      throw new KvorumError(
+        "invalid_config",
+        `the cluster has no region lease, and ${running.join(", ")} may still serve: kill the primary region first, or add primaryDown: true to this step`,
+      );
+    }
+    return { ...action, primaryDown: true };
   }
 
   /** Injects a fault and heals it after its duration, unless the run stops first. */

@@ -6,15 +6,26 @@ import { region } from "../targets.ts";
 
 const kind = z.literal("failover");
 const force = z.boolean().default(false).describe("the primary region is gone: begin a new epoch without it");
+const primaryDown = z
+  .boolean()
+  .optional()
+  .describe(
+    "with force: assert that the primary region is down, like --primary-down; default: if there is no region lease and the timeline has killed or stopped all voters",
+  );
 
 export const failover = defineFault({
-  action: z.strictObject({ kind, to: region, force }),
-  step: z.strictObject({ kind, to: z.string().describe("the region that becomes the primary one"), force }),
+  action: z.strictObject({ kind, to: region, force, primaryDown }),
+  step: z.strictObject({
+    kind,
+    to: z.string().describe("the region that becomes the primary one"),
+    force,
+    primaryDown,
+  }),
   resolve: (step) => ({ ...step, to: parseRegion(step.to) }),
   needs: ["failOver"],
   describe: ({ to }) => `${to} is the primary region`,
   detail: ({ force }) => (force ? "forced: the primary region is given up" : "planned"),
-  inject: ({ to, force }, { failOver }) => failOver(to, force),
+  inject: ({ to, force, primaryDown }, { failOver }) => failOver(to, force, primaryDown),
   draw: (draw) => ({ kind: kind.value, to: draw.region(), force: false }),
   simulate: { durationMs: [3_000, 25_000] },
 });

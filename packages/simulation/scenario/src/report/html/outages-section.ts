@@ -83,17 +83,18 @@ ${certificate === null ? markup`<p class="note">Nothing was lost: the region had
 }
 
 function certificateOf(certificate: NonNullable<FailoverRow["certificate"]>, path: string): Markup {
-  const { entries, commits, bytes, oldestAgeMs, versionstamps } = certificate;
+  const { entries, commits, bytes, oldestAgeMs, spanMs, versionstamps } = certificate;
   const lost =
     commits === null
       ? markup`the contents of ${count(`${path}.entries`, entries)} entries that could not be read from any disk`
       : markup`${count(`${path}.commits`, commits)} commits in ${count(`${path}.entries`, entries)} entries`;
   const size = bytes === null ? null : markup`, ${count(`${path}.bytes`, bytes)} bytes`;
+  const span = spanMs == null ? null : markup`, written within ${duration(`${path}.spanMs`, spanMs)}`;
   const age =
     oldestAgeMs === null
       ? null
-      : markup`; the oldest was committed ${duration(`${path}.oldestAgeMs`, oldestAgeMs)} before`;
-  return markup`<p>Lost-write certificate: ${lost}${size}${age}.</p>
+      : markup`; the oldest was committed ${duration(`${path}.oldestAgeMs`, oldestAgeMs)} before the failover began`;
+  return markup`<p>Lost-write certificate: ${lost}${size}${span}${age}.</p>
 ${versionstamps.length === 0 ? null : markup`<details><summary>Their versionstamps</summary><p class="versionstamps">${versionstamps.map((versionstamp) => markup`<code>${versionstamp}</code> `)}</p></details>`}`;
 }
 

@@ -26,6 +26,7 @@ section { margin-top: 2.75rem; }
 .eyebrow { font-size: 0.78rem; letter-spacing: 0.08em; text-transform: uppercase; color: var(--soft); margin: 0 0 0.75rem; }
 .lede { font-size: 1.08rem; color: var(--soft); max-width: 44rem; text-wrap: pretty; }
 .scroll + p { margin-top: 0.75rem; }
+.verdict.open { background: var(--grid); color: var(--ink); }
 .warning { padding: 0.6rem 0.9rem; border-radius: 0.5rem; background: var(--bad-wash); color: var(--bad); font-weight: 600; }
 .facts { color: var(--soft); font-size: 0.9rem; }
 nav ul { display: flex; gap: 1rem; margin: 0; padding: 0.6rem 0; border-bottom: 1px solid var(--line); list-style: none; font-size: 0.84rem; white-space: nowrap; }

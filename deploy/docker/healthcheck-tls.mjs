@@ -1,6 +1,5 @@
-// The image's health check, without curl: asks this container's datacenter whether it is serving. It runs every few
-// seconds, so it uses a plain socket: 40 ms of CPU time, against 90 ms with an HTTP client.
-const { connect } = await import(process.env.KVORUM_TLS_CERT ? "node:tls" : "node:net");
+// The health check of a datacenter with TLS. It uses a plain socket: 40 ms of CPU time, against 90 ms with an HTTP client.
+import { connect } from "node:tls";
 
 const timeoutMs = 4_000;
 
