@@ -303,10 +303,10 @@ export class Router {
     this.#scheduleRecheck();
   }
 
-  /** Whether a periodic task is due, in which case its next run is scheduled. The first run is at a random point of the period. */
+  /** Whether a periodic task is due, in which case its next run is scheduled. The first run is at a random point of the second period. */
   #takeIfDue(task: RemoteDatacenter | "view"): boolean {
     const nowMs = this.#options.clock.nowMs();
-    const dueAtMs = this.#dueAtMs.get(task) ?? nowMs + this.#random.float() * REMEASURE_MS;
+    const dueAtMs = this.#dueAtMs.get(task) ?? nowMs + (1 + this.#random.float()) * REMEASURE_MS;
     this.#dueAtMs.set(task, nowMs >= dueAtMs ? nowMs + this.#jittered(REMEASURE_MS) : dueAtMs);
     return nowMs >= dueAtMs;
   }

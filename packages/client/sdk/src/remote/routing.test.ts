@@ -222,11 +222,11 @@ test("leader: a node that knows no leader is skipped for its neighbour", async (
 
 test("remeasuring: clients that start together spread their pings over the period", async () => {
   const cluster = createThreeRegions();
-  const opening = Promise.all(Array.from({ length: 60 }, () => openFakeKv(cluster)));
+  const opening = Promise.all(Array.from({ length: 60 }, (_, i) => openFakeKv(cluster, { clientDigits: `${10 + i}` })));
   await vi.advanceTimersByTimeAsync(750);
   const clients = await opening;
   const pingsBySecond: number[] = [];
-  for (let second = 0; second < 18; second++) {
+  for (let second = 0; second < 33; second++) {
     cluster.at("europe-west3-a").pingsReceived = 0;
     await vi.advanceTimersByTimeAsync(1_000);
     pingsBySecond.push(cluster.at("europe-west3-a").pingsReceived);

@@ -33,7 +33,7 @@ test.for([
   ],
   ["tabs", "\tus-east4\thead-office\nhead-office\t88.5\nsa-east-1\t120\t200\nSource: our probes\n"],
 ] as const)("latency CSV: reads %s", ([, text]) => {
-  const { links } = parseLatencyCsv(text, "rtt.csv", ["sa-east-1"]);
+  const { links } = parseLatencyCsv(text, "rtt.csv", ["us-east4", "sa-east-1"]);
   expect(links.map(({ a, b, rttMs }) => `${[a, b].sort().join(" ")} ${rttMs}`).sort()).toEqual(EXPECTED);
 });
 

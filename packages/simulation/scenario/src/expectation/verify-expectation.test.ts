@@ -237,7 +237,7 @@ test.for([
   [{ above: 4 }, "failed"],
 ] as const)("verifyExpectation: scheduling delay explains a miss only up to its size: %j", ([bound, outcome]) => {
   const delays = new SchedulingDelays(() => true);
-  delays.add("nodes", [0.5]);
+  delays.add("asia-southeast1-a", [0.5]);
   const expectation = expectationSchema.parse({ ...ASIA, metric: "eventualReadMs", ...bound });
   expect(outcomeOf(verifyExpectation(expectation, { ...MEASURED, busy: BUSY, scheduling: delays.summarize() }))).toBe(
     outcome,

@@ -11,16 +11,20 @@ import type { Scheduling } from "../report/report.ts";
 
 export class SchedulingDelays {
   readonly #isRecording: () => boolean;
-  readonly #samplesMs = { runner: [] as number[], nodes: [] as number[] };
+  /** By datacenter; null is the runner. */
+  readonly #samplesMs = new Map<string | null, number[]>();
 
   /** @param isRecording whether the run is in a recorded phase now */
   constructor(isRecording: () => boolean) {
     this.#isRecording = isRecording;
   }
 
-  add(source: "runner" | "nodes", delaysMs: readonly number[]): void {
-    if (this.#isRecording()) {
-      this.#samplesMs[source].push(...delaysMs);
+  /** @param datacenter null for the runner */
+  add(datacenter: string | null, delaysMs: readonly number[]): void {
+    if (this.#isRecording() && delaysMs.length > 0) {
+      const samplesMs = this.#samplesMs.get(datacenter) ?? [];
+      samplesMs.push(...delaysMs);
+      this.#samplesMs.set(datacenter, samplesMs);
     }
   }
 
@@ -29,18 +33,22 @@ export class SchedulingDelays {
     while (!signal.aborted) {
       const dueAtMs = clock.nowMs() + SCHEDULING_SAMPLE_INTERVAL_MS;
       await clock.sleepUntil(dueAtMs, signal);
-      this.add("runner", signal.aborted ? [] : [clock.nowMs() - dueAtMs]);
+      this.add(null, signal.aborted ? [] : [clock.nowMs() - dueAtMs]);
     }
   }
 
   summarize(): Scheduling {
-    const { runner, nodes } = this.#samplesMs;
+    const runner = this.#samplesMs.get(null) ?? [];
+    const byNode = [...this.#samplesMs].filter(([datacenter]) => datacenter !== null).map(([, samplesMs]) => samplesMs);
+    const meanMs = (samplesMs: readonly number[]): number => samplesMs.reduce((a, b) => a + b) / samplesMs.length;
+    // A fair scheduler delays the busiest process most. That is normally the leader, which every replicated operation passes.
+    const [mostDelayed = []] = byNode.toSorted((a, b) => meanMs(b) - meanMs(a));
     const random = createPrng(0, "scheduling");
     const drawMs = (samplesMs: readonly number[], count: number): number =>
       Array.from({ length: count }, () => samplesMs[Math.floor(random.float() * samplesMs.length)] ?? 0).reduce(
         (a, b) => a + b,
       );
-    const added = (path: keyof typeof WAKE_UPS): Distribution =>
+    const added = (path: keyof typeof WAKE_UPS, nodes: readonly number[]): Distribution =>
       distributionOf(
         Array.from(
           { length: SCHEDULING_DRAWS },
@@ -49,8 +57,8 @@ export class SchedulingDelays {
       );
     return {
       runnerMs: distributionOf(runner),
-      nodesMs: distributionOf(nodes),
-      addedMs: { local: added("local"), replicated: added("replicated") },
+      nodesMs: distributionOf(byNode.flat()),
+      addedMs: { local: added("local", byNode.flat()), replicated: added("replicated", mostDelayed) },
     };
   }
 }

@@ -5,7 +5,9 @@ import { renderMarkdown } from "./markdown.ts";
 const TEXT = renderMarkdown(SAMPLE_REPORT);
 
 test("renderMarkdown: verdict first, then client results, then failures", () => {
-  expect(TEXT.split("\n")[0]).toBe("## ❌ Lag & \\<staleness\\>: 1 of 2 checks failed.");
+  expect(TEXT.split("\n")[0]).toBe(
+    "## ❌ Lag & \\<staleness\\>: 1 of 2 checks failed. 3 of 611 operations failed (0.49%).",
+  );
   expect(TEXT.indexOf("became visible in Singapore")).toBeLessThan(TEXT.indexOf("**Failed**"));
   expect(TEXT).toContain("- links: every median within max(1 ms, 2 %) of its configuration: 1 of 3 are off");
 });

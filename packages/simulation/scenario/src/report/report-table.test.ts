@@ -37,7 +37,9 @@ test("formatReportTable: failures, unseen probes and every check are reported", 
   expect(PLAIN).toContain("asia-southeast1: 1 probe not seen in time");
   expect(PLAIN).toContain("✓ asia-southeast1 eventualReadMs p50 < 10 ms: found 3.7 ms");
   expect(PLAIN).toContain("✗ links:");
-  expect(formatVerdict(SAMPLE_REPORT, { color: false })).toBe("1 of 2 checks failed.");
+  expect(formatVerdict(SAMPLE_REPORT, { color: false })).toBe(
+    "1 of 2 checks failed. 3 of 611 operations failed (0.49%).",
+  );
 });
 
 test("formatReportTable: client results come before the checks", () => {

@@ -33,7 +33,7 @@ test("formatReportTable: a region with nothing to say leaves no empty lines", ()
 test("verdictOf: inconclusive checks are reported with their reason, next to passed and failed ones", () => {
   const [holds, fails] = SAMPLE_REPORT.checks;
   const verdictWith = (...checks: readonly (Report["checks"][number] | undefined)[]): string =>
-    verdictOf({ ...SAMPLE_REPORT, checks: checks.filter((check) => check !== undefined) });
+    verdictOf({ ...SAMPLE_REPORT, regions: [], checks: checks.filter((check) => check !== undefined) });
   const unjudged = fails && leaveUnchecked(fails, "this machine was busy");
   expect(verdictWith(holds)).toBe("All 1 check passed.");
   expect(verdictWith(holds, holds, unjudged)).toBe("2 of 3 checks passed, 1 inconclusive: this machine was busy.");

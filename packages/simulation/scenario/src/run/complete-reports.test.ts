@@ -57,9 +57,13 @@ test("report: marks percentiles with too few samples, and those that scheduling 
   const report = await runText(writesFrom("east", "duration: 1s"), PAIR);
   expect(textOf(report)).toMatch(/east +15\d \/ 1\d\d~ /);
   const delays = new SchedulingDelays(() => true);
-  delays.add("runner", [0]);
-  // One of a write's eight wake-ups in nodes is late in 8% of the writes.
-  delays.add("nodes", [100, ...Array.from({ length: 99 }, () => 0)]);
+  delays.add(null, [0]);
+  delays.add(
+    "east-a",
+    Array.from({ length: 2_000 }, () => 0),
+  );
+  // One of a write's eight wake-ups at the most delayed node is late in 8% of the writes.
+  delays.add("west-a", [100, ...Array.from({ length: 99 }, () => 0)]);
   const scheduling = delays.summarize();
   const text = textOf({ ...report, scheduling, regions: report.regions.map((row) => withCaveats(row, scheduling)) });
   expect(text).toMatch(/east +15\d \/ 1\d\d\*~ /);

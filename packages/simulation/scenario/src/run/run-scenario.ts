@@ -130,7 +130,7 @@ class Run {
     this.#observed = this.#cluster.nodes.map((node) =>
       observedNode(node, {
         commitsFromIndex: () => this.#monitor.nextIndex,
-        onSchedulingDelays: (delaysMs) => this.#scheduling.add("nodes", delaysMs),
+        onSchedulingDelays: (delaysMs) => this.#scheduling.add(node.datacenter, delaysMs),
         signal: this.#observing.signal,
       }),
     );

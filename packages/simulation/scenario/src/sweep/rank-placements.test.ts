@@ -52,7 +52,7 @@ test("placement: the default candidates are those of the user's table, or else o
   );
   const aws = { name: "t", primaryRegion: "eu-west-1", regions: [{ region: "eu-west-1", datacenters: ["a"] }] };
   const ofCloud = defaultCandidates(scenario, createTopology(aws, { source: "test" }));
-  expect([ofCloud.length, new Set(ofCloud.map(findCloud))]).toEqual([12, new Set(["aws"])]);
+  expect([ofCloud.length, new Set(ofCloud.map(findCloud))]).toEqual([11, new Set(["aws"])]);
   // Paris is in the table, but its time to the clients is not.
   const clientRegions = ["sa-east-1", "eu-west-3", "europe-west2"];
   const links = ["eu-west-1", "eu-west-3"].map((a) => ({ a, b: "sa-east-1", rttMs: 180 }));

@@ -8,7 +8,6 @@ import { isAmongFailures } from "../caveats.ts";
 import { isMeasured } from "../metrics.ts";
 import type { RegionRow } from "../region-schema.ts";
 import type { Report } from "../report.ts";
-import { failuresLine } from "../summary.ts";
 import { coloredRegions } from "./colored-regions.ts";
 import { count, duration, moment } from "./metric.ts";
 
@@ -46,9 +45,7 @@ export function overviewSection(report: Report): Markup | null {
     .filter(({ row }) => hasMedian(row, leaderMetric) || hasMedian(row, EVENTUAL_READ))
     .sort((a, b) => b.row[leaderMetric.name].p50 - a.row[leaderMetric.name].p50);
   const [farthest] = regions;
-  const failures = failuresLine(report);
   const sentences = [
-    ...(failures === "" ? [] : [markup`${failures} `]),
     ...outageSentence(report),
     ...lossSentence(report),
     ...(farthest === undefined ? [] : [farthestSentence(farthest, leaderMetric)]),
