@@ -15,7 +15,7 @@ test.for([
   const counters = [...queuedMs];
   const sampler = new SchedulingSampler(() => counters.shift() ?? null);
   sampler.take();
-  now.mockReturnValue(80);
+  now.mockReturnValue(80.5);
   vi.advanceTimersToNextTimer();
   expect(sampler.take()).toEqual([expectedMs]);
   vi.advanceTimersByTime(60_000);

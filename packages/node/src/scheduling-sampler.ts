@@ -6,6 +6,9 @@ import { readFileSync } from "node:fs";
 import { SCHEDULING_SAMPLE_INTERVAL_MS } from "@kvorum/measurements";
 import { UNREAD_SCHEDULING_SAMPLES_MAX } from "./limits.ts";
 
+/** Timers have a resolution of 1 ms, so they are late by half of that on an idle machine. */
+const TIMER_ROUNDING_MS = 0.5;
+
 export class SchedulingSampler {
   readonly #readQueuedMs: () => number | null;
   readonly #delaysMs: number[] = [];
@@ -29,7 +32,7 @@ export class SchedulingSampler {
   #schedule(queuedBeforeMs: number | null): void {
     const dueAtMs = performance.now() + SCHEDULING_SAMPLE_INTERVAL_MS;
     setTimeout(() => {
-      const lateMs = Math.max(0, performance.now() - dueAtMs);
+      const lateMs = Math.max(0, performance.now() - dueAtMs - TIMER_ROUNDING_MS);
       const queuedMs = queuedBeforeMs === null ? null : this.#readQueuedMs();
       this.#delaysMs.push(Math.min(lateMs, (queuedMs ?? Infinity) - (queuedBeforeMs ?? 0)));
       this.#isRunning = this.#delaysMs.length < UNREAD_SCHEDULING_SAMPLES_MAX;

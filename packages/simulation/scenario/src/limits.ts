@@ -140,10 +140,10 @@ export const WARM_UP = {
 } as const;
 
 /**
- * The wake-ups that an operation waits for. The runner wakes to start it and for the response. A node wakes for the request and after
- * each of its two emulated delays. Replication adds a message to another node and back, and a flush.
+ * The event loop iterations that an operation waits for. The runner starts it and takes the response. A node reads the request, ends its
+ * emulated delay, serves it, ends the response's delay and writes it. Replication takes as many again.
  */
-export const WAKE_UPS = { local: { runner: 2, nodes: 3 }, replicated: { runner: 2, nodes: 8 } } as const;
+export const WAKE_UPS = { local: { runner: 2, nodes: 5 }, replicated: { runner: 2, nodes: 10 } } as const;
 /** Sums from which the added delay is estimated: ten lie beyond the highest percentile of a report. */
 export const SCHEDULING_DRAWS = 10_000;
 /** Scheduling delay dominates a percentile if its estimate is this share of the value. */

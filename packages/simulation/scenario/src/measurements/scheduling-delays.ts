@@ -23,7 +23,12 @@ export class SchedulingDelays {
   add(datacenter: string | null, delaysMs: readonly number[]): void {
     if (this.#isRecording() && delaysMs.length > 0) {
       const samplesMs = this.#samplesMs.get(datacenter) ?? [];
-      samplesMs.push(...delaysMs);
+      for (const delayMs of delaysMs) {
+        // A long delay also kept the next samples from being taken (coordinated omission).
+        for (let restMs = Math.max(0, delayMs); restMs >= 0; restMs -= SCHEDULING_SAMPLE_INTERVAL_MS) {
+          samplesMs.push(restMs);
+        }
+      }
       this.#samplesMs.set(datacenter, samplesMs);
     }
   }

@@ -62,8 +62,8 @@ test("report: marks percentiles with too few samples, and those that scheduling 
     "east-a",
     Array.from({ length: 2_000 }, () => 0),
   );
-  // One of a write's eight wake-ups at the most delayed node is late in 8% of the writes.
-  delays.add("west-a", [100, ...Array.from({ length: 99 }, () => 0)]);
+  // One of a write's ten wake-ups at the most delayed node is late in about 5% of the writes.
+  delays.add("west-a", [100, ...Array.from({ length: 199 }, () => 0)]);
   const scheduling = delays.summarize();
   const text = textOf({ ...report, scheduling, regions: report.regions.map((row) => withCaveats(row, scheduling)) });
   expect(text).toMatch(/east +15\d \/ 1\d\d\*~ /);
