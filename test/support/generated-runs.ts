@@ -29,7 +29,7 @@ export async function expectReportToBeTrue(seed: number): Promise<Report> {
     const stalenessesMs = truth.stalenessesMs(region, MEASURED_MS);
     expect(row.staleReads.reads, `reads in ${region}`).toBe(stalenessesMs.length);
     expectStaleness(row, stalenessesMs);
-    const { timesMs, resolutionMs } = truth.visibility(region, MEASURED_MS);
+    const { timesMs, earliestMs, resolutionMs } = truth.visibility(region, MEASURED_MS);
     const lost = timesMs.filter((ms) => ms === Infinity).length;
     expect([row.timeToVisibleMs?.count ?? 0, row.unmeasured?.probes ?? 0], `probes in ${region}`).toEqual([
       timesMs.length,
@@ -37,7 +37,7 @@ export async function expectReportToBeTrue(seed: number): Promise<Report> {
     ]);
     if (lost === 0) {
       // The probe polls, and pauses for 5 ms between the polls of overdue writes.
-      expectDistribution(`time to visible in ${region}`, row.timeToVisibleMs, timesMs, 2 * resolutionMs + 5);
+      expectDistribution(`time to visible in ${region}`, row.timeToVisibleMs, timesMs, 2 * resolutionMs + 5, earliestMs);
     }
     const points =
       report.series.exposure.find((it) => it.region === region)?.points.filter(({ atMs }) => atMs < MEASURED_MS) ?? [];
@@ -76,14 +76,15 @@ function expectDistribution(
   reported: Report["quorumMs"] | null,
   samples: readonly number[],
   lateMs = 0,
+  lowerBounds = samples,
 ): void {
   expect(reported?.count ?? 0, `count of ${what}`).toBe(samples.length);
   const sorted = samples.toSorted((a, b) => a - b);
+  const lowest = lowerBounds.toSorted((a, b) => a - b);
   for (const [name, share] of reported === null || sorted.length === 0 ? [] : Object.entries(PERCENTILES)) {
     // Where the rank is a whole number, rounding decides between two neighbors.
-    const [low = 0, high = 0] = [-1e-6, 1e-6].map((it) =>
-      sorted.at(Math.min(sorted.length, Math.max(1, Math.ceil(share * sorted.length + it))) - 1),
-    );
+    const rankOf = (nudge: number): number => Math.min(sorted.length, Math.max(1, Math.ceil(share * sorted.length + nudge))) - 1;
+    const [low = 0, high = 0] = [lowest[rankOf(-1e-6)], sorted[rankOf(1e-6)]];
     const found = reported?.[name as "p50"];
     expect(found, `${name} of ${what}`).toBeGreaterThanOrEqual(low * (1 - PRECISION) - PRECISION);
     expect(found, `${name} of ${what}`).toBeLessThanOrEqual(high * (1 + PRECISION) + PRECISION + lateMs);

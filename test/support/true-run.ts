@@ -138,12 +138,13 @@ export class Truth {
 
   /**
    * For each probe acknowledged before `untilMs`: until the region's reader sent the first read that was served from a state with
-   * it; Infinity if there was none. `resolutionMs` is the reader's slowest read.
+   * it; Infinity if there was none. `earliestMs` is until a read could have been sent to arrive just as that replica applied the probe.
+   * `resolutionMs` is the reader's slowest read.
    */
-  visibility(region: string, untilMs: number): { timesMs: number[]; resolutionMs: number } {
+  visibility(region: string, untilMs: number): { timesMs: number[]; earliestMs: number[]; resolutionMs: number } {
     const probes = this.#calls.filter(({ client }) => client.name === "visibility-probe");
     const reads = probes.filter(({ client, operation }) => client.region === region && operation.kind === "read");
-    const timesMs = probes.flatMap(({ outcome, answeredAtMs }) => {
+    const times = probes.flatMap(({ outcome, answeredAtMs }) => {
       if (outcome.kind !== "committed" || !this.#isWithin(answeredAtMs, untilMs)) {
         return [];
       }
@@ -155,10 +156,19 @@ export class Truth {
             : 0;
         return index >= entry.index && served && has(this.#stateAt(served.datacenter, served.atMs), index, entry);
       });
-      return shown.reduce((first, { sentAtMs }) => Math.min(first, sentAtMs), Infinity) - answeredAtMs;
+      const firstAtMs = shown.reduce((first, { sentAtMs }) => Math.min(first, sentAtMs), Infinity);
+      const appliedAtMs = new Map(
+        [...this.#states].map(([id, states]) => [id, states.find((state) => has(state, state.applied, entry))?.atMs]),
+      );
+      const earliestAtMs = shown.reduce((first, { sentAtMs, served }) => {
+        const spareMs = served ? served.atMs - (appliedAtMs.get(served.datacenter) ?? served.atMs) : 0;
+        return Math.min(first, sentAtMs - spareMs);
+      }, Infinity);
+      return { timeMs: firstAtMs - answeredAtMs, earliestMs: Math.max(0, earliestAtMs - answeredAtMs) };
     });
     return {
-      timesMs,
+      timesMs: times.map(({ timeMs }) => timeMs),
+      earliestMs: times.map(({ earliestMs }) => earliestMs),
       resolutionMs: reads.reduce((most, call) => Math.max(most, call.answeredAtMs - call.sentAtMs), 0),
     };
   }
