@@ -37,7 +37,13 @@ export async function expectReportToBeTrue(seed: number): Promise<Report> {
     ]);
     if (lost === 0) {
       // The probe polls, and pauses for 5 ms between the polls of overdue writes.
-      expectDistribution(`time to visible in ${region}`, row.timeToVisibleMs, timesMs, 2 * resolutionMs + 5, earliestMs);
+      expectDistribution(
+        `time to visible in ${region}`,
+        row.timeToVisibleMs,
+        timesMs,
+        2 * resolutionMs + 5,
+        earliestMs,
+      );
     }
     const points =
       report.series.exposure.find((it) => it.region === region)?.points.filter(({ atMs }) => atMs < MEASURED_MS) ?? [];
@@ -83,7 +89,8 @@ function expectDistribution(
   const lowest = lowerBounds.toSorted((a, b) => a - b);
   for (const [name, share] of reported === null || sorted.length === 0 ? [] : Object.entries(PERCENTILES)) {
     // Where the rank is a whole number, rounding decides between two neighbors.
-    const rankOf = (nudge: number): number => Math.min(sorted.length, Math.max(1, Math.ceil(share * sorted.length + nudge))) - 1;
+    const rankOf = (nudge: number): number =>
+      Math.min(sorted.length, Math.max(1, Math.ceil(share * sorted.length + nudge))) - 1;
     const [low = 0, high = 0] = [lowest[rankOf(-1e-6)], sorted[rankOf(1e-6)]];
     const found = reported?.[name as "p50"];
     expect(found, `${name} of ${what}`).toBeGreaterThanOrEqual(low * (1 - PRECISION) - PRECISION);

@@ -303,10 +303,12 @@ export class Router {
     this.#scheduleRecheck();
   }
 
-  /** Whether a periodic task is due, in which case its next run is scheduled. The first run is at a random point of the second period. */
+  /** Whether a periodic task is due, in which case its next run is scheduled. The first run is at a random point of a period. */
   #takeIfDue(task: RemoteDatacenter | "view"): boolean {
     const nowMs = this.#options.clock.nowMs();
-    const dueAtMs = this.#dueAtMs.get(task) ?? nowMs + (1 + this.#random.float()) * REMEASURE_MS;
+    // A datacenter was measured when it was added, so its first period is skipped.
+    const skippedMs = task === "view" ? 0 : REMEASURE_MS;
+    const dueAtMs = this.#dueAtMs.get(task) ?? nowMs + skippedMs + this.#random.float() * REMEASURE_MS;
     this.#dueAtMs.set(task, nowMs >= dueAtMs ? nowMs + this.#jittered(REMEASURE_MS) : dueAtMs);
     return nowMs >= dueAtMs;
   }
