@@ -1,6 +1,7 @@
 // The tasks and permission sets of deno.json, and the scripts of package.json.
-import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { parse } from "jsonc-parser";
 import { z } from "zod";
 
 export interface Task {
@@ -10,13 +11,13 @@ export interface Task {
 
 export interface Project {
   readonly directory: string;
+  readonly name: string;
+  /** The paths of its workspace's members. Their last part may have wildcards. */
+  readonly members: readonly string[];
   readonly tasks: ReadonlyMap<string, Task>;
   /** The hosts that a permission set allows; true: all. */
   readonly netOfSet: (name: string) => readonly string[] | boolean;
 }
-
-const JSON_STRING_OR_EXTRA = /("(?:\\.|[^"\\])*")|\/\/.*|\/\*[\s\S]*?\*\/|^\uFEFF/g;
-const JSON_STRING_OR_TRAILING_COMMA = /("(?:\\.|[^"\\])*")|,(?=\s*[}\]])/g;
 
 const taskSchema = z.union([
   z.string().transform((command) => ({ command, dependencies: [] })),
@@ -27,7 +28,13 @@ const setSchema = z.object({
   all: z.boolean().default(false),
   net: z.union([hostsSchema, z.object({ allow: hostsSchema }).transform(({ allow }) => allow)]),
 });
+const membersSchema = z
+  .union([z.array(z.string()), z.object({ members: z.array(z.string()) }).transform(({ members }) => members)])
+  .catch([]);
 const configSchema = z.object({
+  name: z.string().catch(""),
+  workspace: membersSchema,
+  workspaces: membersSchema,
   tasks: z.record(z.string(), taskSchema).default({}),
   scripts: z.record(z.string(), z.string()).default({}),
   permissions: z.record(z.string(), setSchema).catch({}),
@@ -35,21 +42,43 @@ const configSchema = z.object({
 
 /** The nearest project at or above the directory that satisfies `isWanted`. */
 export function findProject(directory: string, isWanted: (project: Project) => boolean): Project | undefined {
-  const configs = ["package.json", "deno.jsonc", "deno.json"].flatMap(
-    (file) => readConfig(join(directory, file)) ?? [],
-  );
+  const project = readProject(directory);
+  if (project !== undefined && isWanted(project)) {
+    return project;
+  }
+  return dirname(directory) === directory ? undefined : findProject(dirname(directory), isWanted);
+}
+
+export function membersOf({ directory, members }: Project): readonly Project[] {
+  return members.flatMap((member) => {
+    const parent = join(directory, dirname(member));
+    const names = existsSync(parent) ? readdirSync(parent).filter((name) => matches(basename(member), name)) : [];
+    return names.flatMap((name) => readProject(join(parent, name)) ?? []);
+  });
+}
+
+/** @param pattern a name in which `*` stands for any text */
+export function matches(pattern: string, name: string): boolean {
+  return new RegExp(`^${pattern.replace(/[^\w*]/g, "\\$&").replaceAll("*", ".*")}$`).test(name);
+}
+
+/** @param denoConfigs file names; of two, the later one decides */
+export function readProject(
+  directory: string,
+  denoConfigs: readonly string[] = ["deno.jsonc", "deno.json"],
+): Project | undefined {
+  const configs = ["package.json", ...denoConfigs].flatMap((file) => readConfig(join(directory, file)) ?? []);
   const project: Project = {
     directory,
+    name: configs.findLast(({ name }) => name !== "")?.name ?? "",
+    members: [...new Set(configs.flatMap(({ workspace, workspaces }) => [...workspace, ...workspaces]))],
     tasks: new Map(configs.flatMap(({ tasks, scripts }) => [...tasksOfScripts(scripts), ...Object.entries(tasks)])),
     netOfSet: (name) => {
       const set = configs.at(-1)?.permissions[name];
       return set !== undefined && (set.net || set.all);
     },
   };
-  if (configs.length > 0 && isWanted(project)) {
-    return project;
-  }
-  return dirname(directory) === directory ? undefined : findProject(dirname(directory), isWanted);
+  return configs.length > 0 ? project : undefined;
 }
 
 /** A script of package.json runs between its `pre` and `post` scripts. */
@@ -64,9 +93,8 @@ function tasksOfScripts(scripts: Readonly<Record<string, string>>): readonly (re
 
 function readConfig(file: string): z.infer<typeof configSchema> | undefined {
   try {
-    const json = existsSync(file) ? readFileSync(file, "utf8") : "";
     return configSchema.parse(
-      JSON.parse(json.replace(JSON_STRING_OR_EXTRA, "$1").replace(JSON_STRING_OR_TRAILING_COMMA, "$1")),
+      parse(readFileSync(file, "utf8").replace(/^\uFEFF/, ""), [], { allowTrailingComma: true }),
     );
   } catch {
     return undefined; // Deno and npm report what is wrong with their configuration

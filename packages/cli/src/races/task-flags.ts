@@ -1,11 +1,12 @@
 // The flags that a project's tasks pass to its runtime, and that its modules need in order to load.
+
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { findProject } from "../application/project-tasks.ts";
+import { commandsOf } from "../application/shell-script.ts";
 
 /** The application's own tasks come first; of a flag with a file, the first task that has it decides. */
 const PREFERRED_TASKS = ["dev", "start", "serve"];
-const WORD = /(?:"[^"]*"|'[^']*'|[^\s;&|])+/g;
 
 const FLAGS = {
   deno: {
@@ -29,9 +30,11 @@ export function flagsOfTasks(runtime: keyof typeof FLAGS, directory: string): re
   const rank = (name: string): number => [...PREFERRED_TASKS, name].indexOf(name);
   const flagsByName = new Map<string, readonly string[]>();
   for (const [, { command }] of [...(project?.tasks ?? [])].sort(([a], [b]) => rank(a) - rank(b))) {
-    const args = (command.match(WORD) ?? []).map((word) => word.replace(/["']/g, ""));
-    const at = args.findIndex((word) => program.test(word));
-    const found = (at < 0 ? [] : args.slice(at)).flatMap((word, i, rest): (readonly [string, string])[] => {
+    const args = commandsOf(command).flatMap(({ words }) => {
+      const at = words.findIndex(({ value }) => program.test(value));
+      return at < 0 ? [] : words.slice(at).map(({ value }) => value);
+    });
+    const found = args.flatMap((word, i, rest): (readonly [string, string])[] => {
       const [, given = "", inline] = /^([^=]*)(?:=(.*))?$/.exec(word) ?? [];
       const name = { "-c": "--config", "-C": "--conditions", "--env": "--env-file" }[given] ?? given;
       if (plain.test(word)) {
