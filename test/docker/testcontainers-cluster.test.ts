@@ -1,7 +1,9 @@
 // @kvorum/testcontainers: clusters of two and three containers, and their faults.
+
 import { KvorumCluster, type StartedKvorumCluster } from "@kvorum/testcontainers";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import { expectFaultCalls } from "../support/fault-calls.ts";
 
 /** A datacenter on each side of the ocean. */
 const TWO_REGIONS = createTopology(
@@ -105,6 +107,11 @@ test("cluster: across a partition eventual reads go stale and strong ones fail; 
 
   await expect(cluster.partition("us-east4", "mars")).rejects.toThrow('no "mars" here');
   await expect(cluster.kill("us-east4-z")).rejects.toThrow("there are us-east4-a, europe-west3-a");
+});
+
+test("cluster: accepts the fault calls of a simulated cluster", { tags: ["full"] }, async () => {
+  await using cluster = await new KvorumCluster({ topology: TWO_REGIONS }).start();
+  await expectFaultCalls(cluster);
 });
 
 test("cluster: without the emulated WAN there is no added latency", { tags: ["full"] }, async () => {

@@ -40,6 +40,7 @@ export {
   requireControls,
   resolveFault,
 } from "./faults/faults.ts";
+export { type LinkDirection, linkFault } from "./faults/link-fault.ts";
 export { datacentersIn, drawLink, drawOne, type Place, type Places } from "./faults/targets.ts";
 export {
   FLUSH_MS_MAX,
@@ -48,6 +49,7 @@ export {
   VOTERS_TO_LOSE_ONE_MIN,
 } from "./limits.ts";
 export { linksFromStatus } from "./live/active-faults.ts";
+export { configureAdversary } from "./live/adversary-settings.ts";
 export { awaitReady } from "./live/await-ready.ts";
 export { type LocatedNode, locateNodes, runningNodes, withAdmin } from "./live/call-nodes.ts";
 export { catchUpNode } from "./live/catch-up-node.ts";
@@ -72,7 +74,7 @@ export { COMPOSE_CLUSTER, readComposeCluster } from "./live/containers/compose-c
 export { findComposeLeftover } from "./live/containers/compose-leftover.ts";
 export { ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
 export { attachmentsOf } from "./live/containers/network-attachments.ts";
-export { readSlowDisks } from "./live/disk-settings.ts";
+export { configureDisks, readSlowDisks } from "./live/disk-settings.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";
 export { findRunningClusters, mustFindCluster } from "./live/find-cluster.ts";
 export { admitDatacenter } from "./live/hosts/admit-datacenter.ts";
@@ -86,6 +88,7 @@ export { addDatacenter, removeDatacenter } from "./live/processes/change-datacen
 export { createRecord, planCluster } from "./live/processes/cluster-plan.ts";
 export { findProcess } from "./live/processes/cluster-processes.ts";
 export { type ClustersToStop, findClustersToStop, type SkippedCluster } from "./live/processes/clusters-to-stop.ts";
+export { followDataLink, linkDataDirectory } from "./live/processes/data-link.ts";
 export { pathsOf } from "./live/processes/datacenter-paths.ts";
 export { listForeignFiles } from "./live/processes/foreign-files.ts";
 export { findFreePorts } from "./live/processes/free-ports.ts";

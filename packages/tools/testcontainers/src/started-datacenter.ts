@@ -94,6 +94,10 @@ export class StartedDatacenter {
     return this.#do("resume", (container) => container.unpause());
   }
 
+  stop(): Promise<void> {
+    return this.#do("stop", (container) => container.stop({ t: STOP_GRACE_SECONDS }));
+  }
+
   kill(): Promise<void> {
     return this.#do("kill", (container) => container.kill());
   }

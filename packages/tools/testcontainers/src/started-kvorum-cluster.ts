@@ -2,7 +2,16 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import { type ClusterRecord, catchUpNode, configureWan } from "@kvorum/cluster";
+import {
+  type ClusterRecord,
+  catchUpNode,
+  configureAdversary,
+  configureDisks,
+  configureWan,
+  type LinkDirection,
+  linkFault,
+  readSlowDisks,
+} from "@kvorum/cluster";
 import { type Kv, type OpenKvOptions, openKv } from "@kvorum/sdk";
 import { clientRegionsOf, createLatencyMatrix, type LinkChange, type Topology, type WanChange } from "@kvorum/wan";
 import type { StartedNetwork } from "testcontainers";
@@ -110,69 +119,118 @@ export class StartedKvorumCluster implements AsyncDisposable {
     return this.#linkChanges;
   }
 
-  /** Partitions two places in both directions, or one place from all others. Links within a region are unaffected. */
-  partition(a: string, b?: string): Promise<void> {
-    return this.#changeLinks({ from: a, to: b ?? null, bothWays: true, partitioned: true });
+  /** Partitions two places from each other; without `b`, `a` from everything outside it. */
+  async partition(a: string, b?: string | null, options?: LinkDirection): Promise<void> {
+    await this.#changeLinks(linkFault("partition", [a, b], options));
   }
 
-  /** Sets the round-trip time between two places, in ms. */
-  slow(a: string, b: string, rttMs: number): Promise<void> {
-    return this.#changeLinks({ from: a, to: b, bothWays: true, rttMs });
+  /** Partitions a place from the rest of the cluster. Links within a region, including its clients', are unaffected. */
+  async isolate(place: string): Promise<void> {
+    await this.partition(place);
   }
 
-  /** Removes the link faults of a place, or all link faults. */
-  heal(place?: string): Promise<void> {
-    return place === undefined
+  /** Sets the round-trip time in ms between two places, or between one and everything outside it. */
+  async slow(a: string, b: string | null, options: number | { readonly rttMs: number }): Promise<void> {
+    await this.#changeLinks(linkFault("slow", [a, b], options));
+  }
+
+  /** Sets packet loss (0 to 100 percent) between two places, or between one and everything outside it. */
+  async loss(
+    a: string,
+    b: string | null,
+    options: number | (LinkDirection & { readonly percent: number }),
+  ): Promise<void> {
+    await this.#changeLinks(linkFault("loss", [a, b], options));
+  }
+
+  /** Limits the bandwidth in bytes per second between two places, or between one and everything outside it. */
+  async bandwidth(
+    a: string,
+    b: string | null,
+    options: number | (LinkDirection & { readonly bytesPerSecond: number }),
+  ): Promise<void> {
+    await this.#changeLinks(linkFault("bandwidth", [a, b], options));
+  }
+
+  /** Adds this delay in ms to every flush at a place, across restarts; null removes it. */
+  async slowDisk(place: string, flushMs: number | null): Promise<void> {
+    await configureDisks(
+      this.#record,
+      this.#datacentersAt(place).map(({ datacenter }) => datacenter),
+      flushMs ?? 0,
+    );
+  }
+
+  /** Makes eventual reads see nothing that was committed less than `boundMs` ago. Null disables this. */
+  async adversary(boundMs: number | null): Promise<void> {
+    await configureAdversary(this.#record, boundMs);
+  }
+
+  /** Removes the link and disk faults of a place, or all of them. With `other` it heals only the links between the two. */
+  async heal(place?: string, other?: string): Promise<void> {
+    await (place === undefined
       ? this.#configureWan({ healAll: true })
-      : this.#changeLinks({ from: place, to: null, bothWays: true, heal: true });
+      : this.#changeLinks({ from: place, to: other ?? null, bothWays: true, heal: true }));
+    const slowed = other === undefined ? readSlowDisks(this.#record) : {};
+    for (const { datacenter, region } of this.datacenters) {
+      if (datacenter in slowed && [undefined, datacenter, region].some((name) => name === place)) {
+        await this.slowDisk(datacenter, null);
+      }
+    }
   }
 
-  /** Pauses a datacenter: its connections stay open, but it does not respond. */
-  async pause(datacenter: string): Promise<void> {
-    await this.datacenter(datacenter).pause();
+  /** Pauses the datacenters of a place: their connections stay open, but they do not respond. */
+  async pause(place: string): Promise<void> {
+    await this.#forEachAt(place, (it) => it.pause());
   }
 
-  /** Resumes a paused datacenter. */
-  async resume(datacenter: string): Promise<void> {
-    const resumed = this.datacenter(datacenter);
-    await resumed.resume();
-    await this.#catchUpWan(resumed);
+  /** Resumes paused datacenters. */
+  async resume(place: string): Promise<void> {
+    await this.#forEachAt(place, async (it) => {
+      await it.resume();
+      await catchUpNode(this.#record, it.datacenter);
+    });
   }
 
-  /** Kills a datacenter, as a power failure would; its disk is kept. */
-  async kill(datacenter: string): Promise<void> {
-    await this.datacenter(datacenter).kill();
+  /** Kills the datacenters of a place, as a power failure would; their disks are kept. */
+  async kill(place: string): Promise<void> {
+    await this.#forEachAt(place, (it) => it.kill());
+  }
+
+  /** Restarts the datacenters of a place at the same addresses, gracefully if they are running; resolves once they respond. */
+  async restart(place: string): Promise<void> {
+    await this.#forEachAt(place, async (it) => {
+      await it.restart();
+      await catchUpNode(this.#record, it.datacenter);
+    });
+  }
+
+  /** Kills the datacenters of a place, erases their disks and restarts them; resolves once they respond. */
+  async wipe(place: string): Promise<void> {
+    await this.#forEachAt(place, async (it) => {
+      await it.wipe();
+      await catchUpNode(this.#record, it.datacenter);
+    });
+  }
+
+  /** Disconnects the datacenters of a place from the peers' Docker network; clients on this machine can still reach them. */
+  async disconnect(place: string): Promise<void> {
+    await this.#forEachAt(place, (it) => it.disconnect());
+  }
+
+  /** Reconnects disconnected datacenters. */
+  async reconnect(place: string): Promise<void> {
+    await this.#forEachAt(place, (it) => it.reconnect());
   }
 
   /**
-   * Restarts a datacenter, shutting it down gracefully first if it is running; resolves once it responds. Its addresses
-   * are unchanged.
+   * Shuts down the datacenters of a place gracefully. Without a place, removes containers, data and network; containers that joined
+   * the network must have left it.
    */
-  async restart(datacenter: string): Promise<void> {
-    const restarted = this.datacenter(datacenter);
-    await restarted.restart();
-    await this.#catchUpWan(restarted);
-  }
-
-  /** Kills a datacenter, erases its disk and restarts it; resolves once it responds. It catches up from its peers. */
-  async wipe(datacenter: string): Promise<void> {
-    const wiped = this.datacenter(datacenter);
-    await wiped.wipe();
-    await this.#catchUpWan(wiped);
-  }
-
-  /** Disconnects a datacenter from the peers' Docker network; clients on this machine can still reach it. */
-  async disconnect(datacenter: string): Promise<void> {
-    await this.datacenter(datacenter).disconnect();
-  }
-
-  /** Reconnects a disconnected datacenter. */
-  async reconnect(datacenter: string): Promise<void> {
-    await this.datacenter(datacenter).reconnect();
-  }
-
-  /** Removes containers, data and network. Containers that joined the network must have left it. */
-  async stop(): Promise<void> {
+  async stop(place?: string): Promise<void> {
+    if (typeof place === "string") {
+      return await this.#forEachAt(place, (it) => it.stop());
+    }
     await rm(this.#record.directory, { recursive: true, force: true });
     await this.#claim.removeAll();
   }
@@ -193,8 +251,13 @@ export class StartedKvorumCluster implements AsyncDisposable {
     this.#linkChanges = (await configureWan(this.#record, change)).active;
   }
 
-  async #catchUpWan({ datacenter }: StartedDatacenter): Promise<void> {
-    await catchUpNode(this.#record, datacenter);
+  async #forEachAt(place: string, action: (datacenter: StartedDatacenter) => Promise<void>): Promise<void> {
+    await Promise.all(this.#datacentersAt(place).map(action));
+  }
+
+  #datacentersAt(place: string): readonly StartedDatacenter[] {
+    this.#requirePlace(place, [...this.#names(), ...this.#topology.regions.map(({ region }) => region)]);
+    return this.datacenters.filter(({ datacenter, region }) => datacenter === place || region === place);
   }
 
   #names(): readonly string[] {

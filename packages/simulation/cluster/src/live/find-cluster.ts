@@ -1,5 +1,6 @@
 // Finds a command's target cluster: the one named with --cluster, else the newest running one that was started in this
 // directory or a parent.
+
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
@@ -7,6 +8,7 @@ import type { ClusterRecord } from "./cluster-record.ts";
 import { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluster.ts";
 import { readHostCluster } from "./hosts/host-cluster.ts";
 import { isClusterAlive } from "./processes/cluster-processes.ts";
+import { followDataLink } from "./processes/data-link.ts";
 import { readClusterRecord } from "./processes/process-site.ts";
 import { findClusters } from "./processes/started-clusters.ts";
 
@@ -23,7 +25,7 @@ export function mustFindCluster(startDirectory: string, named: string | undefine
     const path = resolve(startDirectory, named);
     return statSync(path, { throwIfNoEntry: false })?.isFile() === true
       ? readHostCluster(path)
-      : readClusterRecord(path);
+      : readClusterRecord(followDataLink(path));
   }
   const [newest] = findRunningClusters(startDirectory);
   if (newest === undefined) {

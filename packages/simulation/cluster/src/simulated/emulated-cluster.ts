@@ -1,9 +1,11 @@
 // The API of kvorum/testing: a SimCluster as an application's tests use it, with places named by strings.
+
 import { createInstantMs, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { LostWrites } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
 import { type LinkChange, regionOf, type Topology, type WanChange } from "@kvorum/wan";
+import { type LinkDirection, linkFault } from "../faults/link-fault.ts";
 import { findLeader } from "../operator/find-leader.ts";
 import { DEFAULT_RUN } from "../operator/operator.ts";
 import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
@@ -22,12 +24,6 @@ export interface ClientOptions {
   readonly name?: string | undefined;
   /** Attaches the call site and client context to eventual reads, for a ReadAudit. Default: off. */
   readonly audit?: KvAudit | undefined;
-}
-
-/** The direction of a link fault. */
-export interface LinkDirection {
-  /** From the first place to the second only. Default: false. */
-  readonly oneWay?: boolean | undefined;
 }
 
 /** A read-only view of a datacenter. */
@@ -156,33 +152,43 @@ export class EmulatedCluster {
     this.#cluster.network.change(change);
   }
 
-  /** Partitions two places from each other; if `b` is null, `a` from everything outside it. */
-  partition(a: string, b: string | null, { oneWay = false }: LinkDirection = {}): void {
-    this.changeLinks({ changes: [{ from: a, to: b, bothWays: !oneWay, partitioned: true }] });
+  /** Partitions two places from each other; without `b`, `a` from everything outside it. */
+  partition(a: string, b?: string | null, options?: LinkDirection): void {
+    this.changeLinks({ changes: [linkFault("partition", [a, b], options)] });
   }
 
   /** Partitions a place from the rest of the cluster. Links within a region, including its clients', are unaffected. */
   isolate(place: string): void {
-    this.partition(place, null);
+    this.partition(place);
   }
 
-  /** Sets the round-trip time between two places, or between one and everything outside it. */
-  slow(a: string, b: string | null, { rttMs }: { readonly rttMs: number }): void {
-    this.changeLinks({ changes: [{ from: a, to: b, bothWays: true, rttMs }] });
+  /** Sets the round-trip time in ms between two places, or between one and everything outside it. */
+  slow(a: string, b: string | null, options: number | { readonly rttMs: number }): void {
+    this.changeLinks({ changes: [linkFault("slow", [a, b], options)] });
   }
 
   /** Sets packet loss (0 to 100 percent) between two places, or between one and everything outside it. */
-  loss(a: string, b: string | null, { percent, oneWay = false }: LinkDirection & { readonly percent: number }): void {
-    this.changeLinks({ changes: [{ from: a, to: b, bothWays: !oneWay, lossPercent: percent }] });
+  loss(a: string, b: string | null, options: number | (LinkDirection & { readonly percent: number })): void {
+    this.changeLinks({ changes: [linkFault("loss", [a, b], options)] });
   }
 
-  /** Limits the bandwidth between two places, or between one and everything outside it. */
+  /** Limits the bandwidth in bytes per second between two places, or between one and everything outside it. */
   bandwidth(
     a: string,
     b: string | null,
-    { bytesPerSecond, oneWay = false }: LinkDirection & { readonly bytesPerSecond: number },
+    options: number | (LinkDirection & { readonly bytesPerSecond: number }),
   ): void {
-    this.changeLinks({ changes: [{ from: a, to: b, bothWays: !oneWay, bandwidthBytesPerSecond: bytesPerSecond }] });
+    this.changeLinks({ changes: [linkFault("bandwidth", [a, b], options)] });
+  }
+
+  /** Cuts the datacenters of a place off from all other datacenters. Unlike after isolate(), clients still reach them. */
+  disconnect(place: string): void {
+    this.#setDisconnected(place, true);
+  }
+
+  /** Ends the partitions between the datacenters of a place and the others. */
+  reconnect(place: string): void {
+    this.#setDisconnected(place, false);
   }
 
   /**
@@ -297,6 +303,13 @@ export class EmulatedCluster {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #setDisconnected(place: string, partitioned: boolean): void {
+    const changes = this.#datacentersAt(place).flatMap(({ id: from }) =>
+      this.#cluster.datacenters.flatMap(({ id: to }) => (to === from ? [] : { from, to, bothWays: true, partitioned })),
+    );
+    this.changeLinks({ changes });
   }
 
   #newClientName(name: string): string {

@@ -1,4 +1,5 @@
 // Plans a cluster before it starts: its id, directory, datacenters and ports.
+
 import { randomBytes } from "node:crypto";
 import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
@@ -7,6 +8,7 @@ import type { Topology } from "@kvorum/wan";
 import type { ClusterRecord, Membership } from "../cluster-record.ts";
 import type { NodeSettings } from "../node-settings.ts";
 import { isClusterAlive } from "./cluster-processes.ts";
+import { followDataLink } from "./data-link.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { listForeignFiles } from "./foreign-files.ts";
 import { findFreePorts } from "./free-ports.ts";
@@ -61,7 +63,7 @@ export function planCluster({ startDirectory, topology, dataDirectory }: Cluster
   if (dataDirectory === undefined) {
     return { ...fresh, directory: join(clustersDirectoryOf(startDirectory), id), keepsData: false };
   }
-  const directory = resolve(startDirectory, dataDirectory);
+  const directory = followDataLink(resolve(startDirectory, dataDirectory));
   if (!isClusterDirectory(directory)) {
     requireEmpty(directory);
     return { ...fresh, directory, keepsData: true };
