@@ -23,5 +23,6 @@ test("find races: the console shows the race of a request that was just made", {
   await ui.click("Find races");
   await ui.pane("Races").getByText("lost-update at db.ts:44").waitFor({ timeout: 120_000 });
   expect(await ui.pane("Races").textContent()).toContain('set ["note", "1"]');
+  expect(await ui.pane("Races").textContent()).toMatch(/keep strong\s*db\.ts:40/);
   await expectUsableLayout(ui.page);
 });

@@ -43,7 +43,15 @@ function addRequest(
     const start = bytesToHex(encodeKey([table, i]));
     const range = { start, end: `${start}00`, entries: 1 };
     const event: ReadEvent = {
-      ...{ kind: "read", method: "get", callId: i, dependsOnCallId: 0, database: "", outcome: "ok" },
+      ...{
+        kind: "read",
+        method: "get",
+        callId: i,
+        followsAtOnce: true,
+        dependsOnCallId: 0,
+        database: "",
+        outcome: "ok",
+      },
       origin: { id: 1, trigger: "http", name, startedAtMs },
       ...{ ranges: [range], requested: range, entries: 1, valueBytes: 9, versionstamp: "0".repeat(20) },
       startedAtMs: startedAtMs + i * durationMs,

@@ -1,5 +1,6 @@
 // One small application per framework. Each serves /loop, /stream and /clean, and the racy /vote with its corrected twin /tally,
-// from the same module. Those with a browser client also serve a page that says "first edition".
+// from the same module, and the routes of `trade`.
+// Those with a browser client also serve a page that says "first edition".
 
 export interface Application {
   readonly name: string;
@@ -26,6 +27,7 @@ type Page = string | ReadableStream<Uint8Array>;
 export async function render(kv: Store, path: string, body = ""): Promise<Page> {
   if (body !== "") {
     const { option } = JSON.parse(body);
+    if (option !== "tea") return await trade(kv, path.slice(path.lastIndexOf("/") + 1), option);
     const votes = path.endsWith("/vote") ? await vote(kv, option) : await tally(kv, option);
     return "<p>" + votes + " votes, receipt " + crypto.randomUUID() + " of " + new Date().toISOString();
   }
@@ -50,6 +52,27 @@ async function tally(kv: Store, option: string): Promise<number> {
   const entry = await kv.get(["tally", option]);
   const { ok } = await kv.atomic().check(entry).set(["tally", option], Number(entry.value) + 1).commit();
   return ok ? Number(entry.value) + 1 : await tally(kv, option);
+}
+
+async function trade(kv: Store, action: string, option: string): Promise<string> {
+  if (action === "restock") await kv.atomic().set(["stock"], 1).set(["seats"], 1).commit();
+  if (action === "login") await kv.set(["session", option], true);
+  if (action === "price") await kv.set(["catalogue"], option);
+  if (action === "catalogue") return "costs " + (await kv.get(["catalogue"])).value;
+  if (action === "comment") {
+    if ((await kv.get(["session", option])).value === null) return "sign in first";
+    await kv.atomic().sum(["comments"], BigInt(1)).commit();
+  }
+  if (action === "buy") {
+    if ((await kv.get(["stock"])).value !== 1) return "sold out";
+    await kv.atomic().set(["stock"], 0).set(["sold", option], true).commit();
+  }
+  if (action === "book") {
+    const seats = await kv.get(["seats"]);
+    if (seats.value !== 1) return "sold out";
+    if (!(await kv.atomic().check(seats).set(["seats"], 0).set(["booked", option], true).commit()).ok) return await trade(kv, action, option);
+  }
+  return "done";
 }
 
 async function loop(kv: Store): Promise<string> {
@@ -143,7 +166,7 @@ export const APPLICATIONS: readonly Application[] = [
           dev: { dependencies: ["api", "web"] },
         },
       }),
-      "vite.config.js": `const proxy = { "^/(loop|stream|clean|vote|tally)": "http://127.0.0.1:API_PORT" };
+      "vite.config.js": `const proxy = { "^/(loop|stream|clean|vote|tally|restock|login|price|catalogue|comment|buy|book)": "http://127.0.0.1:API_PORT" };
         export default { server: { host: "127.0.0.1", port: PORT, proxy } };`,
       "index.html": "<p>first edition</p>",
       "api.ts": `import { respond } from "./shop.ts";

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { findFreePorts } from "@kvorum/cluster";
 import type { Profile } from "@kvorum/profile";
+import type { RaceReport } from "kvorum/testing";
 import { chromium } from "playwright-core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { TOPOLOGY } from "../security/topology.ts";
@@ -99,18 +100,56 @@ async function expectHotReload(url: string, file: string): Promise<void> {
   await page.getByText("second edition").waitFor(START);
 }
 
-async function expectOneRace(workplace: Workplace): Promise<void> {
-  const { exitCode, stdout } = await workplace.run("races", "--json");
-  expect(JSON.parse(stdout)).toMatchObject({
-    findings: [{ cause: "lost-update", site: lineOf("await kv.set("), pairs: [["POST /vote", "POST /vote"]] }],
-    ...{ pairs: 2, exhaustivePairs: 2, notChecked: [] },
+/** Bob is refused the last item and the last seat. */
+async function trade(url: string): Promise<void> {
+  const steps = [
+    "restock all",
+    "buy ada",
+    "buy bob",
+    "book ada",
+    "book bob",
+    "login ada",
+    "comment ada",
+    "price 5",
+    "catalogue all",
+  ];
+  for (const [action, option] of steps.map((step) => step.split(" "))) {
+    const request = {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify({ option }),
+    };
+    expect(await (await fetch(`${url}/${action}`, request)).text()).toMatch(
+      option === "bob" ? "sold out" : /done|costs 5/,
+    );
+  }
+}
+
+async function expectRacesAndReads(workplace: Workplace): Promise<void> {
+  const { exitCode, stdout } = await workplace.run("races", "--json", "--time", "3m");
+  const { findings, reads = [], pairs, exhaustivePairs, notChecked }: RaceReport = JSON.parse(stdout);
+  // The twins /tally and /book are not flagged.
+  expect(findings.map(({ pairs: [pair], cause, site }) => `${pair} ${cause} ${site}`).sort()).toEqual([
+    `POST /buy,POST /buy lost-update ${lineOf('["sold", option]')}`,
+    `POST /vote,POST /vote lost-update ${lineOf("await kv.set(")}`,
+  ]);
+  expect({ exhaustivePairs, notChecked }).toEqual({ exhaustivePairs: pairs, notChecked: [] });
+  expect(Object.fromEntries(reads.map((read) => [read.site, read]))).toMatchObject({
+    [lineOf('get(["votes"')]: { result: "keep-strong", reason: expect.stringContaining("what is written") },
+    [lineOf('get(["tally"')]: { result: "keep-strong", reason: expect.stringContaining("fail its check") },
+    [lineOf('get(["stock"')]: { result: "keep-strong" },
+    [lineOf('get(["session", option]')]: { result: "keep-strong", routes: ["POST /comment"] },
+    [lineOf('get(["catalogue"')]: { result: "older-data", canMissOwnWrite: true },
+    [lineOf('["book", id]')]: { result: "not-checked", reason: expect.stringContaining("no recorded write") },
   });
+  const savedMsAt = (text: string) => Number(reads.find(({ site }) => site === lineOf(text))?.savedMs["europe-west3"]);
+  expect(savedMsAt('["book", id]') / savedMsAt('get(["catalogue"')).toBeCloseTo(4);
   expect(exitCode).toBe(1);
 }
 
 for (const application of APPLICATIONS) {
   const { name, page, isSample } = application;
-  test(`frameworks: ${name} responds as without kvorum, its profile is true, and its race is found`, {
+  test(`frameworks: ${name} responds as without kvorum, its profile is true, and its races are found`, {
     tags: isSample ? [] : ["full"],
   }, async ({ skip }) => {
     skip(process.platform === "win32", "the baseline is stopped through its process group");
@@ -130,7 +169,8 @@ for (const application of APPLICATIONS) {
       const request = { method: "POST", headers: { "content-type": "application/json" }, body: '{"option":"tea"}' };
       expect(await (await fetch(europe + path, request)).text()).toMatch(/^<p>1 votes/);
     }
-    await dev.logged(/POST \/tally/);
+    await trade(europe);
+    await dev.logged(/POST \/catalogue/);
     expect(await dev.stop()).toBe(0);
 
     const { routes, findings }: Profile = JSON.parse(
@@ -147,6 +187,6 @@ for (const application of APPLICATIONS) {
       `GET /loop sequential_reads ${lineOf('["book", id]')}`,
       `GET /stream sequential_reads ${lineOf('["order"')}`,
     ]);
-    await expectOneRace(workplace);
+    await expectRacesAndReads(workplace);
   });
 }

@@ -55,7 +55,7 @@ const FILES = {
     const [input, changed] = [await text(process.stdin), []];
     const marker = "marker-" + process.env.DENO_REGION;
     watch(".", { recursive: true }, (_, name) => {
-      if (name.startsWith("cluster")) changed.push(name);
+      if (!name.startsWith("marker")) changed.push(name);
       if (name === marker) process.stdout.write(input + " saw " + changed.length + "\\n", () => process.exit());
     });
     await kv.set(["watched"], 1);
@@ -157,7 +157,7 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
       ),
     );
   const dev = start("--out", "out", "--max-round-trips", "10");
-  const { urls, regions, console: consoleUrl } = await dev.ready();
+  const { urls, regions, cluster, console: consoleUrl } = await dev.ready();
   const europe = urls[1];
   expect(regions.map(({ region }) => region)).toEqual(["us-east4", "europe-west3"]);
 
@@ -168,6 +168,7 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
   expect(dev.log).toMatch(
     new RegExp(`10 × get \\["note", \\*\\] strong .* db.ts:${lineOf("const { value } =")} < routes.ts:`),
   );
+  expect(dev.log).toContain("use getMany, 10 keys at a time (saves");
   await dev.logged(/queue db.ts:\d+ .* 1 round trip/);
 
   await project.json("fault", "isolate", "europe-west3");
@@ -188,7 +189,7 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
   const headers = { authorization: `Bearer ${hash.slice(1)}`, "content-type": "application/json" };
   expect(await textOf(`${origin}/api/getProfile`, { method: "POST", headers, body: "{}" })).toContain("GET /notes/:id");
 
-  const { datacenters } = JSON.parse(readFileSync(join(project.directory, ".kvorum", "dev", "cluster.json"), "utf8"));
+  const { datacenters } = JSON.parse(readFileSync(join(cluster, "cluster.json"), "utf8"));
   expect(await dev.stop()).toBe(1);
   expect(readFileSync(join(project.directory, ".kvorum", ".gitignore"), "utf8")).toBe("*\n");
   expect(dev.log).toContain("GET /notes made 11 sequential round trips from europe-west3; --max-round-trips is 10");
@@ -301,17 +302,24 @@ test("dev: event streams, WebSocket messages and Deno.serveHttp have routes, and
   });
 });
 
-test("dev: every copy gets standard input, and its watchers do not see the cluster's files", async () => {
-  const { stdout } = await shared.pipe(
+test("dev: every copy gets standard input, no file of the project changes, and data that was in the project is kept", async () => {
+  await using project = createProject();
+  const start = () => project.json("up", "--detach", "--topology", "topology.json", "--data", ".kvorum/dev");
+  await start();
+  await project.json("set", '["earlier"]', "1");
+  await project.json("down");
+  const { stdout } = await project.pipe(
     "typed",
     "dev",
-    "--cluster",
-    "cluster",
+    "--topology",
+    "topology.json",
     "--no-console",
     "--",
     process.execPath,
     "watching.mjs",
   );
+  await start();
+  expect((await project.run("export", "--cluster", ".kvorum/dev")).stdout).toMatch(/earlier.*\n.*watched/);
   expect(stdout).toMatch(/^all +\| typed saw 0$|(?:typed saw 0[\s\S]*){2}/m);
 });
 

@@ -109,6 +109,22 @@ test.for(["node", "deno"])("races: pooled ids and the timers of Node are no race
   expect((await project.run("races", "--runtime", runtime)).stdout).toMatch(/^No races in 1 pair/);
 });
 
+test("races: a library whose stack depth varies replays deterministically, and its race has the application's line", async () => {
+  await using project = projectWith(`import { increment } from "./node_modules/records/index.mjs";
+    export const actions = { hit: async (kv) => void (await increment(kv)) };`);
+  mkdirSync(join(project.directory, "node_modules", "records"), { recursive: true });
+  writeFileSync(
+    join(project.directory, "node_modules", "records", "index.mjs"),
+    `let calls = 0;
+    const nested = (depth, work) => (depth === 0 ? work() : nested(depth - 1, work));
+    export async function increment(kv) {
+      const { value } = await nested(2, () => kv.get(["hits"]));
+      await nested(calls++ % 3 === 0 ? 0 : 100, () => kv.set(["hits"], value + 1));
+    }`,
+  );
+  expect(JSON.parse((await project.run("races", "--json")).stdout).findings).toMatchObject([{ site: "races.ts:2" }]);
+});
+
 test("races: Ctrl-C ends an action that never yields", async () => {
   await using project = projectWith(`
     import { writeFileSync } from "node:fs";

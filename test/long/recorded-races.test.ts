@@ -169,7 +169,7 @@ test("recorded races: dev --races fails on a race in what the command requested,
 });
 
 test("recorded races: the emitted test fails under Node and Deno until the race is fixed", async ({ skip }) => {
-  skip(process.platform === "win32", "npx finds kvorum through a symbolic link");
+  skip(process.platform === "win32", "the test finds kvorum through a symbolic link");
   const source = application('{ hit: () => count("hits") }');
   const project = createProject(source);
   symlinkSync(KVORUM, join(project.directory, "node_modules", ".bin", "kvorum"));
@@ -216,4 +216,97 @@ test("recorded races: Ctrl-C stops the replayed application", async () => {
   child.kill("SIGINT");
   expect(await once(child, "close")).toEqual([1, null]);
   expect(isAlive(pid)).toBe(false);
+});
+
+/** Records `POST /action` for each "action user". `routes` return a status or a text. */
+async function recordUsers(routes: string, steps: readonly string[], until?: RegExp): Promise<Workplace> {
+  const project = createProject(`const kv = await Deno.openKv();
+    ${routes}
+    Deno.serve({ hostname: "127.0.0.1" }, async (request) => {
+      const result = await routes[new URL(request.url).pathname.slice(1)](request.headers.get("x-user"));
+      return typeof result === "number" ? new Response(null, { status: result }) : new Response(String(result));
+    });`);
+  const dev = new DevSession(project.start(...DEV, "--json", "--", "deno", "run", "-A", "--unstable-cron", "main.mjs"));
+  const [url] = (await dev.ready()).urls;
+  for (const [action, user = ""] of steps.map((step) => step.split(" "))) {
+    await (await fetch(`${url}/${action}`, { method: "POST", headers: { "x-user": user }, redirect: "manual" })).text();
+  }
+  await dev.logged(until ?? new RegExp(`(?:POST /[^]*?){${steps.length}}`));
+  expect(await dev.stop()).toBe(0);
+  return project;
+}
+
+test("recorded races: a refused user races with the first, also after signing in later, and in a recording of version 1", async () => {
+  const project = await recordUsers(
+    `const routes = {
+      login: (user) => kv.set(["member", user], true),
+      link: async () => (await kv.atomic().check({ key: ["link"], versionstamp: null }).set(["link"], 1).commit()).ok ? 201 : 409,
+      claim: async (user) => {
+        if (!(await kv.get(["member", user])).value) return 401;
+        if (((await kv.get(["owner"])).value ?? user) !== user) return 409;
+        await kv.set(["owner"], user);
+      },
+    };`,
+    ["login ada", "claim ada", "login bob", "claim bob", "link ada", "link bob"],
+  );
+  const expected = { findings: [{ cause: "double-create", routes: ["POST /claim"] }], notChecked: [] };
+  expect(await search(project, "--emit-test", "race.test.mjs")).toMatchObject(expected);
+  const [, json = ""] =
+    /assertNoRace\((\{.*\})\);/.exec(readFileSync(join(project.directory, "race.test.mjs"), "utf8")) ?? [];
+  const { strongReads, roundTripTimes, ...recording } = JSON.parse(json);
+  writeFileSync(join(project.directory, "old.json"), JSON.stringify({ ...recording, version: 1 }));
+  expect(await search(project, "old.json")).toMatchObject(expected);
+});
+
+test("recorded races: a queue handler's mail and a cron job's lost update are races, and a job that never ran is listed", async () => {
+  let mails = 0;
+  const port = await listen(createHttpServer((_, response) => response.end(`${++mails}`)));
+  const project = await recordUsers(
+    `kv.listenQueue(async () => {
+      if ((await kv.get(["welcomed"])).value) return;
+      await (await fetch("http://127.0.0.1:${port}/mail", { method: "POST" })).text();
+      await kv.set(["welcomed"], true);
+    });
+    Deno.cron("billing", "* * * * *", async () => {
+      await kv.atomic().sum(["billed"], (await kv.get(["usage"])).value?.value ?? 0n).delete(["usage"]).commit();
+    });
+    Deno.cron("leap day", "0 0 29 2 *", () => {});
+    const routes = { join: () => kv.enqueue(1), use: () => kv.atomic().sum(["usage"], 1n).commit() };`,
+    ["join ada", "use ada"],
+    /^(?=[\s\S]*cron billing)(?=[\s\S]*queue main)/,
+  );
+  const { findings, notChecked } = await search(project);
+  expect(findings).toHaveLength(2);
+  expect(findings.flatMap(({ observed }) => observed).join()).toMatch(/sent .*mail/);
+  expect(findings.map(({ routes }) => routes.toSorted())).toContainEqual(["POST /use", "cron billing"]);
+  expect({ mails, notChecked }).toMatchObject({ mails: 1, notChecked: [{ names: ["cron leap day"] }] });
+});
+
+test("recorded races: each strong read gets its result, which does not change the exit code", async () => {
+  const port = await listen(createHttpServer((_, response) => response.end()));
+  const project = await recordUsers(
+    `await kv.atomic().set(["session", "ada"], 1).set(["price"], 5).set(["terms"], 1).commit();
+    const shared = async (name) => (await kv.get([name])).value;
+    const routes = {
+      me: async (user) => ((await kv.get(["session", user])).value ? 200 : 401),
+      shop: async () => "costs " + ((await kv.get(["price"])).value.toFixed(2)) + " at " + Date.now(),
+      profile: async () => "bio: " + (await kv.get(["bio"])).value,
+      charge: async () => (await fetch("http://127.0.0.1:${port}/", { method: "POST", body: "sum=" + (await kv.get(["price"])).value })).text(),
+      page: async () => (await shared("terms")) + " " + (await shared("price")),
+      logout: (user) => kv.delete(["session", user]),
+      reprice: () => kv.set(["price"], 7),
+      edit: () => kv.set(["bio"], "hello").then(() => 303),
+    };`,
+    ["me ada", "shop ada", "reprice admin", "edit ada", "profile ada", "charge ada", "page ada", "logout ada"],
+  );
+  const { exitCode, reads = [] } = await search(project);
+  expect(reads.map(({ result, reason }) => `${result}: ${reason}`)).toEqual([
+    'not-checked: no recorded write to ["terms"], which POST /page reads',
+    "keep-strong: if POST /me misses the write of POST /logout, that changes the status from 401 to 200",
+    "older-data: POST /shop can miss the write of POST /reprice; no recorded user read their own write here",
+    "older-data: a user can miss their own write, when POST /profile follows the redirect of POST /edit",
+    "keep-strong: if POST /charge misses the write of POST /reprice, that changes what is sent",
+  ]);
+  expect(reads[4]?.example?.stale).toEqual(['get ["price"] → 5', expect.stringContaining("sum=5")]);
+  expect(exitCode).toBe(0);
 });

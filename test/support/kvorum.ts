@@ -33,12 +33,14 @@ export interface UpDocument {
 /** A working directory for commands. Disposing of it stops running commands and every cluster started there. */
 export class Workplace implements AsyncDisposable {
   readonly directory: string = mkdtempSync(join(tmpdir(), "kvorum-test-"));
+  /** Where `kvorum dev` keeps its data, in place of the home directory. */
+  readonly #stateDirectory = `${this.directory}-state`;
   readonly #started: ChildProcess[] = [];
 
   /** Starts a command without waiting for it. */
   start(...words: readonly string[]): ChildProcess {
     const child = spawn(process.execPath, [KVORUM, ...words], {
-      cwd: this.directory,
+      ...this.#spawnOptions,
       stdio: ["ignore", "pipe", "pipe"],
     });
     this.#started.push(child);
@@ -51,10 +53,14 @@ export class Workplace implements AsyncDisposable {
 
   /** Runs a command with `input` on its standard input. */
   pipe(input: string, ...words: readonly string[]): Promise<CommandResult> {
-    const child = spawn(process.execPath, [KVORUM, ...words], { cwd: this.directory });
+    const child = spawn(process.execPath, [KVORUM, ...words], this.#spawnOptions);
     // A command that refuses its arguments reads nothing.
     child.stdin.on("error", () => {}).end(input);
     return this.#finish(child);
+  }
+
+  get #spawnOptions(): { readonly cwd: string; readonly env: NodeJS.ProcessEnv } {
+    return { cwd: this.directory, env: { ...process.env, XDG_STATE_HOME: this.#stateDirectory } };
   }
 
   async #finish(child: ChildProcess): Promise<CommandResult> {
@@ -78,6 +84,7 @@ export class Workplace implements AsyncDisposable {
     // `down --all` leaves a cluster alone whose `up` still runs.
     await Promise.all(this.#started.map(endOf));
     await this.run("down", "--all");
+    rmSync(this.#stateDirectory, { recursive: true, force: true });
     rmSync(this.directory, { recursive: true, force: true });
   }
 }

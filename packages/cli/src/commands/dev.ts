@@ -1,6 +1,8 @@
 // kvorum dev: runs an unmodified application in every region of a cluster, and profiles its requests.
+
 import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { type Command, Option } from "commander";
+import { DATA_DIRECTORY_DEFAULT } from "../dev/limits.ts";
 import type { DevOptions } from "../dev/run-dev.ts";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
@@ -18,7 +20,11 @@ export function createDevCommand(context: CliContext): Command {
       new Option("--cluster <dir>", "use a running cluster instead of starting one").conflicts(["topology", "data"]),
     )
     .option("--topology <file or name>", "a preset (deploy, local, three-continents) or a YAML file", TOPOLOGY_DEFAULT)
-    .option("--data <dir>", "where the cluster keeps its data between runs", ".kvorum/dev")
+    .option(
+      "--data <dir>",
+      "where the cluster keeps its data between runs; the default links to a directory outside the project",
+      DATA_DIRECTORY_DEFAULT,
+    )
     .option(
       "--port <number>",
       "the port of the first copy; the others follow (default: free ports from 8000)",

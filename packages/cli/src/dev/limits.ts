@@ -39,3 +39,8 @@ export const RECORDED_HTTP_BYTES_MAX: number = 32 * 1024 * 1024;
 /** Per route and status: the first half of them, and the latest. */
 export const RECORDED_REQUESTS_PER_ROUTE_MAX = 6;
 export const RECORDED_REQUESTS_MAX = 1_000;
+/** Pairs of a route and a line that makes a strong read: 50 lines for each route of a full profile. */
+export const RECORDED_READ_LINES_MAX = 10_000;
+
+/** Relative to the project. It only names the real directory, which is outside the tree that the application watches. */
+export const DATA_DIRECTORY_DEFAULT = ".kvorum/dev";

@@ -1,12 +1,22 @@
 // The cluster that `kvorum dev` starts when none is named. Its data stays for the next run.
+
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { type ClusterRecord, killNow, launchCluster, removeCluster, removePointers } from "@kvorum/cluster";
+import {
+  type ClusterRecord,
+  followDataLink,
+  killNow,
+  launchCluster,
+  linkDataDirectory,
+  removeCluster,
+  removePointers,
+} from "@kvorum/cluster";
 import type { Topology } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
 import { createProgressLine } from "../output/progress-line.ts";
+import { DATA_DIRECTORY_DEFAULT } from "./limits.ts";
 
 export interface ManagedClusterOptions {
   readonly topology: Topology;
@@ -27,17 +37,21 @@ export async function startManagedCluster(
   options: ManagedClusterOptions,
 ): Promise<ManagedCluster> {
   const { topology, dataDirectory, signal, onKillable } = options;
-  const isNew = !existsSync(resolve(context.directory, dataDirectory));
+  const named = resolve(context.directory, dataDirectory);
+  const isNew = !existsSync(followDataLink(named));
   const progress = createProgressLine(context.stderr, context.errorPaint);
   try {
+    if (named === resolve(context.directory, DATA_DIRECTORY_DEFAULT)) {
+      await linkDataDirectory(named, basename(context.directory));
+    }
     const { record } = await launchCluster({
       ...{ startDirectory: context.directory, topology, dataDirectory, signal },
       ...{ seed: 1, wan: true, adversaryBoundMs: null, settings: {}, detached: false },
       onProgress: (message) => progress.show(message, null),
       onRecord: (started) => onKillable(() => killNow(started)),
     });
-    if (basename(dirname(record.directory)) === ".kvorum") {
-      await writeFile(join(dirname(record.directory), ".gitignore"), "*\n", { flag: "wx" }).catch(() => {}); // one exists
+    if (basename(dirname(named)) === ".kvorum") {
+      await writeFile(join(dirname(named), ".gitignore"), "*\n", { flag: "wx" }).catch(() => {}); // one exists
     }
     const stop = async (): Promise<void> => {
       await removeCluster(record, { keep: true });

@@ -71,6 +71,6 @@ export function roundTripViolations(routes: readonly RouteSummary[], limit: numb
 
 function formatFinding({ summary, durationMs, savedMs, frames, advice }: Finding, paint: Paint): string {
   const fix = savedMs >= 1 ? `${advice} (saves ${formatWholeMs(savedMs)})` : advice;
-  const parts = [paint.warning(summary), formatWholeMs(durationMs), frames.join(" < "), paint.faint(fix)];
+  const parts = [paint.warning(summary), formatWholeMs(durationMs), frames.join(" < "), fix && paint.faint(fix)];
   return `    ${parts.filter(Boolean).join("  ")}\n`;
 }

@@ -11,7 +11,7 @@ export interface CollectorParts {
   readonly region: string;
   readonly profiler: Profiler;
   readonly leader: Pick<LeaderClient, "leadership" | "differsFrom">;
-  readonly recorder?: Pick<SessionRecorder, "addRequest"> | undefined;
+  readonly recorder?: Pick<SessionRecorder, "addRequest" | "addCalls" | "position"> | undefined;
 }
 
 /** The calls of a request, or consecutive calls of an origin without a duration of its own. */
@@ -20,6 +20,8 @@ interface Group {
   readonly listed: Promise<CheckedCall>[];
   readonly roundTrips: RoundTripCounter;
   readonly lines: Set<string | undefined>;
+  /** The position of the recording when the first call ended. */
+  readonly before: string;
   omitted: number;
   startedAtMs: number;
   endedAtMs: number;
@@ -52,6 +54,7 @@ export class RequestCollector {
     const group = this.#groups.get(origin.id) ?? {
       ...{ origin, listed: [], roundTrips: new RoundTripCounter(), lines: new Set<typeof line>(), omitted: 0 },
       ...{ startedAtMs: origin.startedAtMs ?? startedAtMs, endedAtMs: startedAtMs },
+      before: this.#parts.recorder?.position ?? "",
     };
     this.#groups.set(origin.id, group);
     group.startedAtMs = Math.min(group.startedAtMs, startedAtMs);
@@ -125,12 +128,12 @@ export class RequestCollector {
     const { region, profiler, leader, recorder } = this.#parts;
     const finishing = Promise.all([Promise.all(listed), leader.leadership()]).then(([calls, leadership]) => {
       this.#finishing.delete(finishing);
-      const { route, status } = profiler.add({ region, event, calls, callsOmitted: omitted, ...leadership });
+      const { route } = profiler.add({ region, event, calls, callsOmitted: omitted, ...leadership });
+      const events = calls.map((call) => call.event);
+      const status = origin.trigger === "cron" ? (event.failed ? 500 : 200) : event.status;
+      recorder?.addCalls(route, events);
       if (http !== undefined && status !== null) {
-        recorder?.addRequest(
-          { ...http, route, status, atMs: startedAtMs },
-          calls.map((call) => call.event),
-        );
+        recorder?.addRequest({ ...http, route, status, atMs: startedAtMs, before: group.before }, events);
       }
     });
     this.#finishing.add(finishing);

@@ -1,6 +1,6 @@
 // `kvorum dev` from start to end: check the arguments, start the cluster and the copies, wait, stop them, report.
 import { mkdir } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { join, resolve, sep } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import {
   addressesOf,
@@ -90,16 +90,23 @@ export async function runDev(run: DevRun): Promise<number> {
   const killers: (() => void)[] = [];
   interruption.setLastResort(() => killers.map((kill) => kill()));
   const record = named ?? opened.use(await startOwnCluster(run, { topology, terminal, killers })).record;
-  const profiler = new Profiler({
-    command,
-    regions,
-    nowMs: Date.now,
-    findRoundTripTimes: await roundTripTimesOf(record),
-  });
+  if (record.site.kind === "processes" && record.directory.startsWith(directory + sep)) {
+    terminal.note(
+      `a file watcher sees every KV write in ${record.directory}: exclude it, or keep the cluster outside the project`,
+    );
+  }
+  const findRoundTripTimes = await roundTripTimesOf(record);
+  const profiler = new Profiler({ command, regions, nowMs: Date.now, findRoundTripTimes });
   profiler.subscribe((request) => terminal.request(request));
   const databases = new Databases(directory, (text) => terminal.note(text));
   const session = { command, region: regions[0] ?? "", memoryPrefix: databases.memoryPrefix, startedAtMs: Date.now() };
-  const recorder = options.record ? new SessionRecorder(session) : undefined;
+  const voter = record.datacenters.find(({ datacenter }) => datacenter === record.configuration?.voters[0]);
+  const primaryRegion = voter?.region ?? record.topology.primaryRegion;
+  const roundTripTimes = [...new Set([...selectRegions(topology, undefined), ...regions])].flatMap((region) => {
+    const times = findRoundTripTimes(region, primaryRegion);
+    return times === undefined ? [] : { region, ...times };
+  });
+  const recorder = options.record ? new SessionRecorder({ ...session, roundTripTimes }) : undefined;
   const application = { profile: profiler, races: recorder && opened.use(new ConsoleRaces(directory, recorder)) };
   const hasConsole = options.console && (open || isPageWanted());
   const consoleUrl = hasConsole ? opened.use(await showCluster(context, record, null, application)).url : null;
@@ -134,7 +141,9 @@ async function startOwnCluster(
     onKillable,
   });
   if (own.isNew) {
-    terminal.note(`the cluster in ${options.data} starts empty. To copy existing data: kvorum import --from-deno FILE`);
+    terminal.note(
+      `the cluster in ${own.record.directory} starts empty. To copy existing data: kvorum import --from-deno FILE`,
+    );
   }
   return own;
 }
@@ -157,8 +166,8 @@ async function finishRecording(
       return false;
     });
   }
-  if (recording.requests.some(({ writes }) => writes.length > 0)) {
-    terminal.out.write("\nTo search these requests for races: kvorum races\n");
+  if (recording.requests.length > 0) {
+    terminal.out.write("\nTo search these requests for races, and to see which reads can be eventual: kvorum races\n");
   }
   return true;
 }

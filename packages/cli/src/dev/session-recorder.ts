@@ -14,14 +14,16 @@ import {
   RECORDED_BASE_BYTES_MAX,
   RECORDED_DATA_BYTES_MAX,
   RECORDED_HTTP_BYTES_MAX,
+  RECORDED_READ_LINES_MAX,
   RECORDED_REQUESTS_MAX,
   RECORDED_REQUESTS_PER_ROUTE_MAX,
 } from "./limits.ts";
 
+type Session = Pick<Recording, "command" | "region" | "memoryPrefix" | "startedAtMs" | "roundTripTimes">;
 type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued">;
 
 export class SessionRecorder {
-  readonly #session: Pick<Recording, "command" | "region" | "memoryPrefix" | "startedAtMs">;
+  readonly #session: Session;
   readonly #changes = new Map<string, SavedChange>();
   readonly #requestsByRoute = new Map<string, SavedRequest[]>();
   readonly #fetches = new Map<string, SavedFetch>();
@@ -29,10 +31,18 @@ export class SessionRecorder {
   readonly #databases = new Map<string, Promise<void>>();
   readonly #warnings = new Set<string>();
   readonly #bytes = { base: 0, data: 0, requests: 0, fetches: 0 };
+  readonly #strongReads = new Map<string, Recording["strongReads"][number]>();
   #requests = 0;
+  #newestVersionstamp = "";
+  #hasHandledMessage = false;
 
-  constructor(session: Pick<Recording, "command" | "region" | "memoryPrefix" | "startedAtMs">) {
+  constructor(session: Session) {
     this.#session = session;
+  }
+
+  /** Sorts after the versionstamp of every change so far, and before any later one. */
+  get position(): string {
+    return `${this.#newestVersionstamp}0`;
   }
 
   /** A replay may take another branch than its request did, and read entries that no request has read. */
@@ -49,6 +59,9 @@ export class SessionRecorder {
         this.#changes.set(id, change);
         this.#bytes.data += id.length;
       }
+      if (change.versionstamp > this.#newestVersionstamp) {
+        this.#newestVersionstamp = change.versionstamp;
+      }
     }
   }
 
@@ -62,14 +75,27 @@ export class SessionRecorder {
     }
   }
 
-  addRequest(received: Omit<SavedRequest, keyof Accesses | "before">, calls: readonly CallEvent[]): void {
+  /** Takes the calls of every origin, so that a report can name what it did not replay. */
+  addCalls(route: string, calls: readonly CallEvent[]): void {
+    for (const call of calls) {
+      const [site] = call.frames;
+      const isStrong = call.kind === "read" && call.consistency === "strong" && call.method !== "watch";
+      if (isStrong && site !== undefined && this.#strongReads.size < RECORDED_READ_LINES_MAX) {
+        this.#strongReads.set(`${site}\n${route}`, { site, route });
+      }
+      this.#hasHandledMessage ||= call.origin.trigger === "queue";
+    }
+  }
+
+  /** @param received its `before` is used if no call has a versionstamp, as after a failed check */
+  addRequest(received: Omit<SavedRequest, keyof Accesses>, calls: readonly CallEvent[]): void {
     // Just before its first commit; a request that retried has seen that data last.
     const answered = calls.filter(({ versionstamp }) => versionstamp !== null);
     const before = (answered.find(({ kind }) => kind === "write") ?? answered.at(-1))?.versionstamp;
     const request = {
       ...received,
       ...accessesOf(calls),
-      before: before ?? [...this.#changes.values()].at(-1)?.versionstamp ?? "",
+      before: before ?? received.before,
     };
     const key = `${request.route} ${request.status} ${request.writes.length > 0}`;
     const kept = this.#requestsByRoute.get(key) ?? [];
@@ -91,13 +117,19 @@ export class SessionRecorder {
 
   async snapshot(): Promise<Recording> {
     await Promise.all(this.#databases.values());
+    const requests = [...this.#requestsByRoute.values()].flat().sort((a, b) => a.atMs - b.atMs);
+    const lacksMessages = this.#hasHandledMessage && !requests.some(({ hasEnqueued }) => hasEnqueued);
     return {
       version: RECORDING_VERSION,
       ...this.#session,
       changes: [...this.#changes.values()],
-      requests: [...this.#requestsByRoute.values()].flat().sort((a, b) => a.atMs - b.atMs),
+      requests,
+      strongReads: [...this.#strongReads.values()],
       fetches: [...this.#fetches.values()],
-      warnings: [...this.#warnings],
+      warnings: [
+        ...this.#warnings,
+        ...(lacksMessages ? ["the queue handler was not checked: no recorded request enqueued a message"] : []),
+      ],
     };
   }
 
@@ -125,7 +157,7 @@ function accessesOf(calls: readonly CallEvent[]): Accesses {
     reads: calls.flatMap(({ database, ...call }) =>
       call.kind === "read"
         ? call.ranges.map(({ start, end }) => [`${database}\0${start}`, `${database}\0${end}`] as const)
-        : [],
+        : call.checkedKeys.map((key) => [`${database}\0${key}`, `${database}\0${key}00`] as const),
     ),
     writes: commits.flatMap(({ database, keys }) => keys.map((key) => `${database}\0${key}`)),
     hasEnqueued: commits.some(({ entries, keys }) => entries > keys.length),

@@ -72,7 +72,6 @@ export class Supervisor implements AsyncDisposable {
         copyPorts: ports,
         hasSeparateFrontend: invocation.hasSeparateFrontend,
         portTablePath: this.#portTablePath(region),
-        dataDirectory: record.directory,
         preloadPath: join(this.#temporaryDirectory, `${region}${PRELOAD_SUFFIX}`),
         runsCron: region === cronRegion,
         isRecording: this.#options.recorder !== undefined,

@@ -6,9 +6,9 @@ const PREAMBLE = `// Written by \`kvorum races --emit-test\`. Each test replays 
 // The recordings hold those requests' headers and bodies, and the entries that they use.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -20,12 +20,25 @@ const CHECK = `function assertNoRace(recording = {}) {
     const file = join(directory, "recording.json");
     writeFileSync(file, JSON.stringify(recording));
     const shell = process.platform === "win32";
-    const words = ["--no", "kvorum", "races", shell ? \`"\${file}"\` : file];
-    const { status, stdout, stderr } = spawnSync("npx", words, { cwd: PROJECT, shell, encoding: "utf8" });
-    assert.equal(status, 0, stdout || stderr);
+    const path = [...binDirectories(PROJECT), ...(process.env.PATH ?? "").split(delimiter)];
+    const isInstalled = (name = "") => path.some((bin) => existsSync(join(bin, shell ? \`\${name}.cmd\` : name)));
+    const program = ["kvorum", "npx"].find(isInstalled);
+    assert.ok(program, "this test needs the kvorum command, in node_modules/.bin or on the PATH");
+    const words = [...(program === "npx" ? ["--no", "kvorum"] : []), "races", shell ? \`"\${file}"\` : file];
+    const env = { ...process.env, PATH: path.join(delimiter) };
+    const { status, stdout, stderr, error } = spawnSync(program, words, { cwd: PROJECT, env, shell, encoding: "utf8" });
+    assert.equal(status, 0, stdout || stderr || error?.message);
   } finally {
     rmSync(directory, { recursive: true });
   }
+}
+
+function binDirectories(project = "") {
+  const directories = [project];
+  for (let directory = project; dirname(directory) !== directory; directory = dirname(directory)) {
+    directories.push(dirname(directory));
+  }
+  return directories.map((directory) => join(directory, "node_modules", ".bin"));
 }
 `;
 

@@ -2,7 +2,7 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type RaceView, renderRacePage } from "@kvorum/drawing/race-page";
-import { headingOf, type RaceReport, summaryOfRaceReport } from "@kvorum/explore/reports";
+import { detailsOfRead, headingOf, type RaceReport, READ_LABELS, summaryOfRaceReport } from "@kvorum/explore/reports";
 import { writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 
 export function raceViewOf(report: RaceReport): RaceView {
@@ -13,6 +13,11 @@ export function raceViewOf(report: RaceReport): RaceView {
       ...finding,
       heading: headingOf(finding, report),
       isRace: finding.kind === "race",
+    })),
+    reads: (report.reads ?? []).map((read) => ({
+      ...{ site: read.site, label: READ_LABELS[read.result], reason: read.reason },
+      isUnsafe: read.result === "keep-strong",
+      details: detailsOfRead(read),
     })),
     notChecked: [...new Set(report.notChecked.map(({ names, reason }) => `${names.join(" + ")}: ${reason}`))],
     warnings: report.warnings,

@@ -17,7 +17,7 @@ const headers = z.array(z.tuple([z.string(), z.string()]));
 const body = z.string().nullable();
 const fetches = z.array(z.object({ method: z.string(), url: z.url(), status: z.int().nullable(), headers, body }));
 const recordingSchema: z.ZodType<Recording> = z.object({
-  version: z.literal(RECORDING_VERSION),
+  version: z.literal([1, RECORDING_VERSION]).transform((): typeof RECORDING_VERSION => RECORDING_VERSION),
   command: z.array(z.string()).min(1),
   region: z.string(),
   memoryPrefix: z.string(),
@@ -37,6 +37,9 @@ const recordingSchema: z.ZodType<Recording> = z.object({
     }),
   ),
   fetches,
+  // Version 1 lacks these two.
+  strongReads: z.array(z.object({ site: z.string(), route: z.string() })).default([]),
+  roundTripTimes: z.array(z.object({ region: z.string(), primaryMs: z.number(), nearestMs: z.number() })).default([]),
   warnings: z.array(z.string()),
   isOnePair: z.boolean().optional(),
 });
@@ -54,7 +57,7 @@ export async function writeRecording(directory: string, recording: Recording): P
   await writeOutputFile(path, JSON.stringify(recording), { isPrivate: true });
 }
 
-/** @throws KvorumError invalid_argument — it is not a recording of this version */
+/** @throws KvorumError invalid_argument — it is not a recording of this or an earlier version */
 export async function readRecording(path: string): Promise<Recording> {
   const refusal = (found: string): KvorumError =>
     new KvorumError("invalid_argument", `races: cannot read the recording ${path}: ${found}`, {

@@ -67,7 +67,8 @@ export async function reportRaces(
 }
 
 export function showProgress(line: ProgressLine, { names, pairsDone, pairs }: RaceProgress): void {
-  const step = names.length === 1 ? "running each alone" : `pair ${pairsDone + 1} of ${pairs}: ${names.join(" + ")}`;
+  const alone = pairsDone === 0 ? "running each alone" : "checking strong reads";
+  const step = names.length === 1 ? alone : `pair ${Math.min(pairsDone + 1, pairs)} of ${pairs}: ${names.join(" + ")}`;
   line.show(step, pairs === 0 ? null : pairsDone / pairs);
 }
 

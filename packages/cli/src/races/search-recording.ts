@@ -7,8 +7,10 @@ import { KvorumError } from "@kvorum/base";
 import { findFreePorts } from "@kvorum/cluster";
 import {
   mergeRaceReports,
+  mergeReads,
   pairsOf,
   type RaceProgress,
+  type ReadResult,
   type ReplayHookConfig,
   type SearchMessage,
   type SearchRequest,
@@ -45,10 +47,35 @@ export async function searchRecording(job: RecordingJob): Promise<SearchResult> 
     results.map((result) => result.report),
     request.accept,
   );
-  const lacking =
-    recording.requests.length === 0 ? "no recorded request made a KV call" : "no recorded request wrote anything";
+  const hasWrites = recording.requests.some(({ writes }) => writes.length > 0);
+  const idle = hasWrites ? "no recorded request uses the keys of a cron job" : "no recorded request wrote anything";
+  const lacking = recording.requests.length === 0 ? "no recorded request made a KV call" : idle;
+  const reads = withUnreplayedReads(recording, report.reads ?? [], programs.size === 0 && !hasWrites);
   const warnings = [...(programs.size === 0 ? [lacking] : []), ...recording.warnings, ...report.warnings];
-  return { report: { requests: 0, ...report, warnings }, cases: results.flatMap(({ cases }) => cases) };
+  return { report: { requests: 0, ...report, reads, warnings }, cases: results.flatMap(({ cases }) => cases) };
+}
+
+/** A line that was also used outside the replay, as for a WebSocket message, cannot be called safe. */
+function withUnreplayedReads(
+  recording: Recording,
+  reads: readonly ReadResult[],
+  isReadOnly: boolean,
+): readonly ReadResult[] {
+  const secrets = new Secrets(recording);
+  // Each process numbers the placeholders of secrets by itself.
+  const comparable = (route: string): string => route.replace(/<hidden \d+>/g, "");
+  const replayed = new Set(reads.flatMap(({ site, routes }) => routes.map((route) => `${site} ${comparable(route)}`)));
+  const gaps = recording.strongReads.flatMap(({ site, route: recorded }) => {
+    const route = recorded.startsWith("queue ") ? "queue" : secrets.hideIn(recorded);
+    const ofRequest = isReadOnly ? "no recorded write to its keys" : `the replay of ${route} did not reach this line`;
+    const reason = recording.requests.some((it) => it.route === recorded)
+      ? ofRequest
+      : `its use in ${route} was not replayed`;
+    return replayed.has(`${site} ${comparable(route)}`)
+      ? []
+      : { site, routes: [route], result: "not-checked" as const, reason };
+  });
+  return mergeReads([...reads, ...gaps]);
 }
 
 class Replay {
@@ -56,6 +83,7 @@ class Replay {
   /** Whose results are awaited. */
   readonly #programs: ReadonlySet<string>;
   readonly #results = new Map<string, SearchResult>();
+  readonly #reads = new Map<string, readonly ReadResult[]>();
   readonly #done = Promise.withResolvers<void>();
   readonly #directory = mkdtempSync(join(tmpdir(), "kvorum-races-"));
   readonly #portTablePath = join(this.#directory, "ports.json");
@@ -96,7 +124,10 @@ class Replay {
     signal.throwIfAborted();
     signal.addEventListener("abort", () => this.#done.reject(signal.reason));
     await this.#done.promise;
-    return [...this.#results.values()];
+    return [...this.#results].map(([program, { report, cases }]) => ({
+      report: { ...report, reads: this.#reads.get(program) ?? [] },
+      cases,
+    }));
   }
 
   async #start(server: HookServer): Promise<Copy> {
@@ -114,7 +145,6 @@ class Replay {
         ...{ port, overridesPort: true, copyPorts: [0, port], runsCron: false },
         hasSeparateFrontend: invocation.hasSeparateFrontend,
         portTablePath: this.#portTablePath,
-        dataDirectory: join(directory, ".kvorum"),
         search: { ...request, timeMs: request.timeMs ?? RACES_TIME_MS_DEFAULT },
       },
     );
@@ -134,7 +164,7 @@ class Replay {
       },
       close: () => {
         this.#connections--;
-        searching === undefined || this.#results.has(searching) ? this.#failIfGone() : this.#fail("ended");
+        searching === undefined || this.#reads.has(searching) ? this.#failIfGone() : this.#fail("ended");
       },
     };
   }
@@ -158,8 +188,10 @@ class Replay {
       this.#running = message.progress.names.join(" + ");
       this.#job.onProgress(message.progress);
     } else if (message.kind === "error") {
-      this.#done.reject(new KvorumError(message.code, message.message, { remedy: message.remedy }));
-    } else if (this.#results.set(program, message).size === this.#programs.size) {
+      this.#abort(new KvorumError(message.code, message.message, { remedy: message.remedy }));
+    } else if (message.kind === "result") {
+      this.#results.set(program, message);
+    } else if (this.#reads.set(program, message.reads).size === this.#programs.size) {
       this.#done.resolve();
     }
   }
@@ -179,6 +211,19 @@ class Replay {
     const message = `races: ${secrets.hideIn(recording.command.join(" "))} ${what}${during}\n${output}`.trim();
     const remedy =
       "run this with the environment of kvorum dev; the application must start without a connection to anything but KV";
-    this.#done.reject(new KvorumError("invalid_argument", message, { remedy }));
+    this.#abort(new KvorumError("invalid_argument", message, { remedy }));
+  }
+
+  /** Once the pairs have been searched, a failure only leaves reads unchecked, which must not change the exit code. */
+  #abort(error: KvorumError): void {
+    if (this.#results.size < this.#programs.size) {
+      this.#done.reject(error);
+      return;
+    }
+    const warning = `the check of strong reads ended early: ${error.message.split("\n")[0]}`;
+    for (const [program, { report, cases }] of this.#results) {
+      this.#results.set(program, { report: { ...report, warnings: [...report.warnings, warning] }, cases });
+    }
+    this.#done.resolve();
   }
 }

@@ -26,6 +26,8 @@ interface RoundTrip
   /** The dependency through which the application made the call. */
   readonly library?: { readonly name: string; readonly method: string } | undefined;
   readonly startedAtMs: number;
+  /** The request waited for no timer or I/O between an earlier KV result and this call. */
+  readonly followsAtOnce: boolean;
   /** Of the commit, or of the state that was read; null when there is none. */
   readonly versionstamp: string | null;
 }
@@ -45,6 +47,7 @@ export interface ReadEvent extends RoundTrip {
 export interface WriteEvent extends RoundTrip {
   readonly kind: "write";
   readonly keys: readonly string[];
+  readonly checkedKeys: readonly string[];
 }
 
 export type CallEvent = ReadEvent | WriteEvent;

@@ -1,20 +1,19 @@
 // Finds the avoidable round trips and the stale reads among the calls of one request.
 import { mustExist } from "@kvorum/base";
-import { READ_ENTRIES_MAX } from "@kvorum/keyspace";
+import {
+  type Advice,
+  adviseListBatches,
+  adviseReadLoop,
+  adviseRepeatedRead,
+  adviseSeparateReads,
+  adviseWrites,
+  type Call,
+  type Calls,
+} from "./advice.ts";
 import { busyMs, endMs } from "./critical-path.ts";
-import type { CallEvent } from "./events.ts";
 import { LOOP_CALLS_MIN } from "./limits.ts";
-import type { Finding, FindingKind, ProfiledCall } from "./profile.ts";
+import type { Finding, FindingKind } from "./profile.ts";
 import { RoundTripCounter } from "./round-trip-counter.ts";
-
-type Call = ProfiledCall & { readonly event: CallEvent };
-type Calls = readonly Call[];
-
-/** How to make several calls in one round trip. */
-const BATCH_METHODS: Readonly<Record<string, { readonly read: string; readonly write: string }>> = {
-  "": { read: "getMany", write: "one atomic()" },
-  kvdex: { read: "findMany() of kvdex", write: "addMany() or one atomic() of kvdex" },
-};
 
 /** The slowest first. No call is in two findings about round trips. @param calls in the order in which they began */
 export function findingsOf(calls: Calls): readonly Finding[] {
@@ -25,10 +24,10 @@ export function findingsOf(calls: Calls): readonly Finding[] {
   const repeats = findRepeatedReads(calls, explained);
   const runs = findRuns(calls, new Set([...explained, ...repeats.flatMap((reads) => reads.slice(1))]));
   return [
-    ...loops.map(loopFinding),
-    ...batched.map(batchesFinding),
-    ...repeats.map(repeatFinding),
-    ...runs.map(runFinding),
+    ...loops.map((loop) => loopFinding(loop, calls)),
+    ...batched.map((batches) => batchesFinding(batches, calls)),
+    ...repeats.map((reads) => repeatFinding(reads, calls)),
+    ...runs.map((run) => runFinding(run, calls)),
     ...conflictRetries(calls),
     ...missedWrites(calls),
   ].sort((a, b) => b.durationMs - a.durationMs);
@@ -41,8 +40,15 @@ function findLoops(calls: Calls): readonly Calls[] {
     (hasConflict || firstOf(group).method === "get") && new Set(group.map(keyOf)).size < LOOP_CALLS_MIN;
   const succeeded = calls.filter(({ outcome, method }) => outcome === "ok" && method !== "watch");
   return groupsOf(succeeded, lineOf)
+    .flatMap(splitByKeys)
     .flatMap(splitByCaller)
     .filter((group) => sequentialCount(group) >= LOOP_CALLS_MIN && !isRepetition(group));
+}
+
+/** One helper may read several kinds of key. If no pattern repeats, the first part of the key is what the loop varies. */
+function splitByKeys(calls: Calls): readonly Calls[] {
+  const groups = groupsOf(calls, ({ keyPattern }) => keyPattern);
+  return groups.length === calls.length ? [calls] : groups;
 }
 
 /** After a loop's first await, the stack no longer shows callers that do not await it: its first call may have another caller. */
@@ -52,34 +58,19 @@ function splitByCaller(calls: Calls): readonly Calls[] {
   return first.length === 1 && second.length > 1 ? [[...first, ...second], ...others] : groups;
 }
 
-function loopFinding(loop: Calls): Finding {
+function loopFinding(loop: Calls, all: Calls): Finding {
   const call = firstOf(loop);
   return findingFrom(call.consistency === null ? "sequential_writes" : "sequential_reads", loop, {
     summary: `${loop.length} × ${callText(call)}`,
-    advice: batchAdvice(loop),
+    advice: (call.consistency === null ? adviseWrites : adviseReadLoop)(loop, all),
   });
 }
 
-function batchAdvice(calls: Calls): string {
-  const { consistency, event } = firstOf(calls);
-  const library = event.library?.name ?? "";
-  const methods = Object.hasOwn(BATCH_METHODS, library) ? BATCH_METHODS[library] : undefined;
-  if (consistency === null) {
-    return `use ${methods?.write ?? `a batch or transaction of ${library}`}, or Promise.all`;
-  }
-  const isBatchable = calls.every((call) => call.method === "get" && (call.event.library?.name ?? "") === library);
-  return `use ${(isBatchable && methods?.read) || "Promise.all"}${eventualAdvice(consistency)}`;
-}
-
-function eventualAdvice(consistency: string | null): string {
-  return consistency === "strong" ? ", or an eventual read" : "";
-}
-
-function batchesFinding(batches: Calls): Finding {
+function batchesFinding(batches: Calls, all: Calls): Finding {
   const call = firstOf(batches);
   return findingFrom("list_batches", batches, {
     summary: `${callText(call)} in ${batches.length} batches`,
-    advice: `use a limit${call.entries < READ_ENTRIES_MAX ? " or a larger batchSize" : ""}${eventualAdvice(call.consistency)}`,
+    advice: adviseListBatches(batches, all),
   });
 }
 
@@ -109,10 +100,9 @@ function findRepeatedReads(calls: Calls, explained: ReadonlySet<Call>): readonly
   return groups.filter((reads) => reads.length > 1);
 }
 
-function repeatFinding(reads: Calls): Finding {
+function repeatFinding(reads: Calls, all: Calls): Finding {
   const summary = `${callText(firstOf(reads))} reads one key ${reads.length} times${otherLinesText(reads)}`;
-  const finding = findingFrom("repeated_read", reads, { summary, advice: "read it once, and reuse the entry" });
-  return { ...finding, savedMs: busyMs(reads.slice(1)) };
+  return findingFrom("repeated_read", reads, { summary, advice: adviseRepeatedRead(reads, all) });
 }
 
 /** Calls from different lines that were awaited one after another: writes, or reads whose keys were known before the first. */
@@ -137,12 +127,12 @@ function findRuns(calls: Calls, explained: ReadonlySet<Call>): readonly Calls[] 
   return runs.filter((run) => sequentialCount(run) > 1 && new Set(run.map(({ frames }) => frames.join())).size > 1);
 }
 
-function runFinding(run: Calls): Finding {
+function runFinding(run: Calls, all: Calls): Finding {
   const call = firstOf(run);
   const isRead = call.consistency !== null;
   return findingFrom(isRead ? "independent_reads" : "separate_writes", run, {
     summary: `${run.length} ${isRead ? "independent reads" : "writes"} in ${sequentialCount(run)} round trips: ${callText(call)}${otherLinesText(run)}`,
-    advice: batchAdvice(run),
+    advice: (isRead ? adviseSeparateReads : adviseWrites)(run, all),
   });
 }
 
@@ -155,11 +145,9 @@ function conflictRetries(calls: Calls): readonly Finding[] {
     if (retried.length === 0) {
       return [];
     }
-    const finding = findingFrom("conflict_retries", retried, {
+    return findingFrom("conflict_retries", retried, {
       summary: `${callText(firstOf(retried))} retried after ${retried.length === 1 ? "a conflict" : `${retried.length} conflicts`}`,
-      advice: "use sum(), min() or max(), or spread the writes over more keys",
     });
-    return { ...finding, savedMs: finding.durationMs };
   });
 }
 
@@ -173,20 +161,23 @@ function missedWrites(calls: Calls): readonly Finding[] {
     } = mustExist(call.missedWrite ?? undefined, "the missed write");
     const finding = findingFrom("missed_own_write", group, {
       summary: `${callText(call)} missed the write at ${line} in ${region}`,
-      advice: "use a strong read after a write",
     });
-    return { ...finding, savedMs: 0 };
+    return { ...finding, advice: "use a strong read after a write" };
   });
 }
 
-/** By default the fix leaves one of the round trips. */
-function findingFrom(kind: FindingKind, calls: Calls, text: Pick<Finding, "summary" | "advice">): Finding {
+function findingFrom(
+  kind: FindingKind,
+  calls: Calls,
+  { summary, advice }: { readonly summary: string; readonly advice?: Advice | undefined },
+): Finding {
   const first = firstOf(calls);
   const isLoop = kind === "sequential_reads" || kind === "sequential_writes";
   const { frames } = (isLoop ? calls.findLast((call) => call.frames.length > 1) : undefined) ?? first;
   const durationMs = busyMs(calls);
-  const savedMs = durationMs - Math.min(...calls.map((call) => call.durationMs));
-  return { kind, ...text, frames, count: calls.length, durationMs, savedMs };
+  const roundTripMs = Math.min(...calls.map((call) => call.durationMs));
+  const savedMs = advice === undefined ? 0 : Math.max(0, durationMs - advice.roundTrips * roundTripMs);
+  return { kind, summary, advice: advice?.text ?? "", frames, count: calls.length, durationMs, savedMs };
 }
 
 function sequentialCount(calls: Calls): number {

@@ -8,6 +8,11 @@ import { KEY_PATTERNS_MAX, KEY_TEXT_LENGTH_MAX } from "./limits.ts";
 /** Numbers, UUIDs, ULIDs, hashes and e-mail addresses; not `v2` or `oauth2`. */
 const IDENTIFIER = /^\d+$|@|\d.*\d.*\d|^(?=.*\d).{16,}$/;
 
+/** Few fixed segments have as many words as `my-first-post`. */
+const SLUG = /^[^-]+(?:-[^-]+){2,}$/;
+/** The part of a request's name that precedes its first resource. */
+const PATH_START = /^\S+ (?:\/api|\/v\d+)*\/$/;
+
 /** Null stands for a part that varies. */
 type Pattern = readonly (KeyPart | null)[];
 
@@ -45,11 +50,35 @@ export function patternText(pattern: Pattern): string {
 }
 
 /** @param variableParts of the request's keys: a path segment that equals one is an identifier too */
-export function routeOf(name: string, variableParts: ReadonlySet<string>): string {
-  return name.replace(/(?<=\/)[^/]+/g, (segment) => {
+export function routeOf(name: string, variableParts: ReadonlySet<string>, keys: readonly Key[]): string {
+  let previous = "";
+  return name.replace(/(?<=\/)[^/]+/g, (segment, at: number) => {
     const text = decodeSegment(segment);
-    return IDENTIFIER.test(text) || variableParts.has(text) ? ":id" : segment;
+    const parent = PATH_START.test(name.slice(0, at)) || previous === ":id" ? undefined : previous;
+    const isSlug = keys.some(
+      (key) => namesRecord(key, text, parent) || (SLUG.test(text) && isSameNoun(key[0], parent)),
+    );
+    previous = IDENTIFIER.test(text) || variableParts.has(text) || isSlug ? ":id" : segment;
+    return previous;
   });
+}
+
+/** As `hello` does in `/posts/hello` with the key `["post", "hello"]`. @param parent the segment before it, if that may name a collection */
+function namesRecord(key: Key, segment: string, parent: string | undefined): boolean {
+  const at = key.findIndex(
+    (part, i) => i > 0 && typeof part === "string" && part.toLowerCase() === segment.toLowerCase(),
+  );
+  const isLast = at === key.length - 1;
+  return (
+    at > 0 &&
+    (key.slice(0, at).some((part) => isSameNoun(part, parent)) ||
+      (isLast && (segment.includes("-") || (at === 1 && parent !== undefined))))
+  );
+}
+
+/** Such as `posts` and `post_by_slug`. */
+function isSameNoun(part: KeyPart | undefined, segment: string | undefined): boolean {
+  return typeof part === "string" && segment !== undefined && part.startsWith(segment.replace(/(?<=.)(?:ie)?s$/, ""));
 }
 
 function decodeSegment(segment: string): string {

@@ -118,6 +118,7 @@ export interface Finding {
   readonly kind: FindingKind;
   /** `10 × get ["note", *] strong`. */
   readonly summary: string;
+  /** Empty unless the calls show that a change is safe. */
   readonly advice: string;
   readonly frames: readonly string[];
   /** Round trips involved, and how long at least one of them was in flight. */

@@ -10,7 +10,7 @@ const stamp = (index: number, position = 0) => `${index}`.padStart(16, "0") + `$
 let lastCallId = 0;
 
 function roundTrip(startedAtMs: number) {
-  const sizes = { durationMs: 10, entries: 1, valueBytes: 1 };
+  const sizes = { durationMs: 10, entries: 1, valueBytes: 1, followsAtOnce: true };
   const origin = { id: 1, trigger: "http", name: "GET /", startedAtMs: 0 } as const;
   return { ...sizes, startedAtMs, callId: ++lastCallId, origin, database: "", outcome: "ok", toPrimary: true };
 }
@@ -39,6 +39,7 @@ function write(key: Key, atMs: number, more: Partial<WriteEvent> = {}): WriteEve
     method: "commit",
     ...roundTrip(atMs),
     keys,
+    checkedKeys: [],
     versionstamp: stamp(6),
     frames: ["db.ts:9"],
     ...more,
@@ -103,7 +104,7 @@ test("findings: a sign-up in straight-line code has a repeated read, independent
   expect(findingsOf([...reads, ...writes]).map(({ kind, count, savedMs }) => [kind, count, savedMs])).toEqual([
     ["separate_writes", 4, 30],
     ["independent_reads", 3, 20],
-    ["repeated_read", 2, 10],
+    ["repeated_read", 2, 0],
   ]);
 });
 
@@ -114,20 +115,36 @@ test("findings: none for a read whose key was read, a read after a write of its 
   expect(findingsOf([read(["a"], 0, at(1)), read(["b"], 10, at(1))])).toEqual([]);
 });
 
-test("findings: one key in a loop is a repeated read, for which getMany is no remedy", () => {
+test("findings: one key in a loop is a repeated read, without advice, since it may be polling", () => {
   expect(findingsOf([0, 10, 20, 30].map((atMs) => read(["a"], atMs)))).toMatchObject([
-    { kind: "repeated_read", savedMs: 30, advice: expect.not.stringContaining("getMany") },
+    { kind: "repeated_read", durationMs: 40, savedMs: 0, advice: "" },
   ]);
 });
 
-test.each([
-  ["kvdex", "use findMany() of kvdex, or an eventual read"],
-  ["constructor", "use Promise.all, or an eventual read"],
-])("findings: a loop through %s names the library's method, with advice that applies to it", (name, advice) => {
-  const library = { name, method: "find" };
+test("findings: a loop through a library names the library's method, and gives only the cost", () => {
+  const library = { name: "kvdex", method: "find" };
   expect(findingsOf(NAMES.map((user, i) => read([user], 10 * i, { library })))).toMatchObject([
-    { summary: expect.stringContaining(`in find() of ${name}`), advice },
+    { summary: expect.stringContaining("in find() of kvdex"), advice: "", durationMs: 30 },
   ]);
+});
+
+test("findings: a loop through a helper leaves out the helper's other keys", () => {
+  const keys = [["shelves"], ...NAMES.map((name) => ["books", name])];
+  expect(findingsOf(keys.map((key, i) => read(key, 10 * i, { method: "list" })))).toMatchObject([
+    { summary: '3 × list ["books", *] strong' },
+  ]);
+});
+
+test.each<[string, Key, string]>([
+  ["/blog/hello", ["post", "hello"], "/blog/:id"],
+  ["/hello-world", ["page", "hello-world"], "/:id"],
+  ["/posts/my-first-post", ["posts"], "/posts/:id"],
+  ["/users/Ada/profile", ["app", "user", "ada", "profile"], "/users/:id/profile"],
+  ["/api/notes", ["app", "notes"], "/api/notes"],
+  ["/auth/login", ["limit", "login", "ada"], "/auth/login"],
+  ["/auth/reset-my-password", ["user", "ada"], "/auth/reset-my-password"],
+])("routes: the first request to %s, with the key %j, has the route %s", (path, key, route) => {
+  expect(add(create(), [read(key, 0)], { name: `GET ${path}` }).snapshot().routes[0]?.route).toBe(`GET ${route}`);
 });
 
 test("findings: unattributed calls have none", () => {

@@ -103,7 +103,10 @@ export class Profiler implements ProfileSource {
     const calls = keyed.map(({ event: call, key, differsAtLeader }): ProfiledCall => {
       const pattern = this.#patterns.learn(call, key ?? []);
       for (const part of key?.filter((_, i) => pattern[i] === null) ?? []) {
-        variableParts.add(String(part));
+        // kvdex encodes the values of an index as JSON bytes.
+        variableParts.add(
+          part instanceof Uint8Array ? new TextDecoder().decode(part).replaceAll('"', "") : String(part),
+        );
       }
       const { callId, method, database, durationMs, outcome, toPrimary, entries, valueBytes, frames } = call;
       const isRead = call.kind === "read";
@@ -118,7 +121,14 @@ export class Profiler implements ProfileSource {
         ...(isRead && !toPrimary ? this.writes.stalenessOf(call, differsAtLeader) : FRESH),
       };
     });
-    const own = kind === "http" || kind === "websocket" ? routeOf(event.name, variableParts) : event.name;
+    const own =
+      kind === "http" || kind === "websocket"
+        ? routeOf(
+            event.name,
+            variableParts,
+            keyed.map(({ key }) => key ?? []),
+          )
+        : event.name;
     const route = this.#totalsByRoute.has(own) || this.#totalsByRoute.size < ROUTES_MAX ? own : `(other ${kind})`;
     const withEvents = calls.flatMap((call, i) => (keyed[i] ? { ...call, event: keyed[i].event } : []));
     // Unattributed calls may belong to several requests, so their order means nothing.
@@ -154,6 +164,8 @@ export class Profiler implements ProfileSource {
       if (before !== undefined || this.#findings.size < FINDINGS_MAX) {
         this.#findings.set(key, {
           ...(before !== undefined && before.durationMs > finding.durationMs ? before : finding),
+          // Advice must apply to every request that runs these lines.
+          ...((before?.advice === "" || finding.advice === "") && { advice: "", savedMs: 0 }),
           route,
           regions: [...new Set([...(before?.regions ?? []), region])],
           occurrences: (before?.occurrences ?? 0) + 1,

@@ -20,8 +20,8 @@ export const SNAPSHOT_OVERHEAD_BYTES = 4_000;
 export const CACHE_SUCCESSORS_MAX = 32;
 /** Runs spent on shrinking one failure. */
 export const SHRINK_RUNS_MAX = 300;
-/** Non-serial outcomes of one pair that are shrunk and diagnosed. Further ones are almost always the same causes again. */
-export const PAIR_ANOMALIES_MAX = 12;
+/** Schedules that are shrunk for one mistake in one pair. The limit is not per pair, so that a frequent race cannot hide a rare one. */
+export const MISTAKE_EXAMPLES_MAX = 4;
 
 /** After this many steps a run becomes fair: calls are answered in order, with the newest state. */
 export const CHOICE_STEPS_MAX = 1_000;
@@ -61,6 +61,14 @@ export const LOST_COMMITS_MAX = 3;
 
 /** Pairs of recorded requests per pair of routes. Further ones take the same path through the code. */
 export const PAIRS_PER_ROUTES_MAX = 2;
+/** The same for pairs that differ from those in a status, or in the number of keys that they share. */
+export const DISTINCT_PAIRS_PER_ROUTES_MAX = 8;
+/** The newest recorded commits that get a snapshot each. Earlier ones have one per request. Every run copies the list. */
+export const RECORDED_SNAPSHOTS_MAX = 2_000;
+/** Writes to the keys of one read that it is made to miss, before its request and after it: half are the first, half the last. */
+export const MISSED_WRITES_MAX = 8;
+/** The check of strong reads gets the time that the pairs leave, and at least this fraction of theirs. */
+export const READS_TIME_FRACTION_MIN = 0.5;
 /** Of the commits that recreate recorded data: within the limits of one commit's keys and mutations. */
 export const RECORDED_BATCH_BYTES_MAX = 80_000;
 export const RECORDED_BATCH_MUTATIONS_MAX = 500;

@@ -7,6 +7,7 @@ export {
   type RaceReport,
   summaryOfRaceReport,
 } from "./races/race-report.ts";
+export { detailsOfRead, mergeReads, READ_LABELS, type ReadResult } from "./races/read-results.ts";
 export type { RaceCase, SearchMessage, SearchRequest, SearchResult } from "./races/search-messages.ts";
 export { pairsOf } from "./replay/choose-pairs.ts";
 export type { ReplayHookConfig } from "./replay/install-replay.ts";

@@ -7,7 +7,10 @@ import type { KnownValues } from "./known-values.ts";
 
 export type ProfiledOperation = Extract<Operation, { kind: "read" | "watch" | "commit" }>;
 
-type CallFields = Pick<CallEvent, "origin" | "callId" | "method" | "frames" | "library" | "startedAtMs" | "durationMs">;
+type CallFields = Pick<
+  CallEvent,
+  "origin" | "callId" | "method" | "frames" | "library" | "startedAtMs" | "durationMs" | "followsAtOnce"
+>;
 
 /** Not the long polls of watches and queue listeners, which wait on purpose. */
 export function isProfiled(operation: Operation): operation is ProfiledOperation {
@@ -25,7 +28,7 @@ export function callEventOf(
 ): CallEvent {
   const result = outcome.kind === "failed" ? outcome.code : outcome.kind === "check_failed" ? outcome.kind : "ok";
   if (operation.kind === "commit") {
-    const { mutations, enqueues = [], database = "" } = operation.write;
+    const { checks, mutations, enqueues = [], database = "" } = operation.write;
     return {
       kind: "write",
       ...call,
@@ -33,6 +36,7 @@ export function callEventOf(
       outcome: result,
       toPrimary: true,
       keys: mutations.map(({ key }) => bytesToHex(key)),
+      checkedKeys: checks.map(({ key }) => bytesToHex(key)),
       entries: mutations.length + enqueues.length,
       valueBytes:
         sumOf(mutations, (mutation) => ("value" in mutation ? mutation.value.data.length : 0)) +

@@ -19,6 +19,8 @@ export interface HttpObserver {
   received(request: RecordedRequest, received: ReceivedRequest): boolean;
   /** @param isHttp false: it may speak any protocol */
   listening?(address: ServerAddress, isHttp: boolean): void;
+  /** @param run runs the job once, as a request with these headers */
+  scheduled?(name: string, run: (headers: readonly Header[]) => Promise<unknown>): void;
 }
 
 export interface ReceivedRequest {

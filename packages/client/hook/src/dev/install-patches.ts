@@ -11,7 +11,7 @@ import type { HookParts } from "./hook-parts.ts";
 import { CALL_TIMEOUT_MS } from "./limits.ts";
 import { patchDenoCron, patchDenoKvPackage, patchDenoWorker } from "./patch-deno-runtime.ts";
 import { patchDenoServers } from "./patch-deno-servers.ts";
-import { patchDevServers, patchFileWatchers } from "./patch-dev-servers.ts";
+import { patchDevServers } from "./patch-dev-servers.ts";
 import { patchNodeHttp } from "./patch-node-http.ts";
 import { keepingNodeOptions, nodeOptionsOf, type Store } from "./protocol.ts";
 import type { ServerPorts } from "./server-ports.ts";
@@ -31,7 +31,6 @@ export function installPatches(parts: HookParts, openDatabase: OpenDatabase): vo
 
   redirectStores((target, database) => openStore(storeOfTarget(target), database));
   patchNodeHttp(parts);
-  patchFileWatchers(config.dataDirectory);
   installSourceMaps();
   if (config.overridesPort) {
     patchConnections(ports);

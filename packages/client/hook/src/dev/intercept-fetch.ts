@@ -4,6 +4,7 @@ import { replaceProperty } from "./deno-api.ts";
 export interface FetchTarget {
   readonly method: string;
   readonly url: URL;
+  readonly parameters: Parameters<typeof fetch>;
 }
 
 /** Only for HTTP: other schemes, such as `data:` and `file:`, have no outside effect. */
@@ -16,7 +17,7 @@ export function interceptFetch(
     const url = URL.parse(request?.url ?? String(input), Reflect.get(globalThis, "location")?.href);
     const send = (): Promise<Response> => Reflect.apply(native, self, parameters);
     const method = String(init?.method ?? request?.method ?? "GET").toUpperCase();
-    return url?.protocol.startsWith("http") ? intercept({ method, url }, send) : send();
+    return url?.protocol.startsWith("http") ? intercept({ method, url, parameters }, send) : send();
   };
   replaceProperty(globalThis, "fetch", new Proxy(fetch, { apply }));
 }

@@ -7,6 +7,7 @@ import { KvU64 } from "@kvorum/sdk";
 import { createDenoKv, type KvBackend } from "../kv.ts";
 import { type DenoApi, isPermitted, mapArguments, replaceProperty } from "./deno-api.ts";
 import type { HookParts } from "./hook-parts.ts";
+import { CRON_METHOD, type Header } from "./recording.ts";
 
 const REPLACEMENTS = "kvorum.denoKvPackage";
 const PATCHED_FILE = /\/@deno\/kv\/(?<build>esm|script)\/(?<file>npm|kv_u64)\.js$/;
@@ -70,14 +71,21 @@ export function patchDenoWorker(preloadPath: string): void {
 }
 
 /** Runs Deno.cron jobs in one copy only, and records them. */
-export function patchDenoCron(deno: DenoApi, { config, recorder }: HookParts): void {
+export function patchDenoCron(deno: DenoApi, { config, recorder, http }: HookParts): void {
   const { cron } = deno;
   if (cron === undefined) {
     return;
   }
-  // The other copies register an empty job, so that they validate the arguments and stay alive in the same way.
-  const wrap = (name: string, handler: () => unknown) => (): unknown =>
-    config.runsCron ? recorder.record("cron", `cron ${name}`, handler) : undefined;
+  const wrap = (name: string, handler: () => unknown): (() => unknown) => {
+    const run = (headers: readonly Header[]): Promise<unknown> =>
+      recorder.record("cron", `cron ${name}`, (request) => {
+        http?.received(request, { method: CRON_METHOD, path: name, headers, copyBodyTo: () => {} });
+        return handler();
+      });
+    http?.scheduled?.(name, run);
+    // The other copies register an empty job, so that they validate the arguments and stay alive in the same way.
+    return () => (config.runsCron ? run([]) : undefined);
+  };
   replaceProperty(deno, "cron", (name: string, ...rest: (object | (() => unknown))[]) =>
     cron(name, ...rest.map((given) => (typeof given === "function" ? wrap(name, () => given()) : given))),
   );

@@ -1,10 +1,8 @@
-// Lets several copies of a development server run in one project, and watch its files.
-
 // Lets several copies of a development server run in the project. Vite, Astro and Next allow one per directory by default.
-import fs, { existsSync, readFileSync, realpathSync } from "node:fs";
-import module, { syncBuiltinESMExports } from "node:module";
-import { dirname, join, resolve, sep } from "node:path";
-import { deno, replaceProperty } from "./deno-api.ts";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import module from "node:module";
+import { dirname, join } from "node:path";
+import { deno } from "./deno-api.ts";
 import type { HookConfig } from "./protocol.ts";
 
 const PROGRAM = /[\\/](?<tool>vite|astro)(?:\.m?js)?$/;
@@ -51,36 +49,4 @@ function giveNextOwnOutput(region: string): void {
       return Object.hasOwn(additions, name) ? { ...loaded, source: `${loaded.source}\n${additions[name]}\n` } : loaded;
     },
   });
-}
-
-/** Hides the cluster's files from the application's file watchers, which would otherwise wake at every KV write. */
-export function patchFileWatchers(dataDirectory: string): void {
-  const isHidden = (...parts: readonly unknown[]): boolean =>
-    (resolve(...parts.map((part) => String(part ?? ""))) + sep).startsWith(dataDirectory + sep);
-  const { watch } = fs;
-  replaceProperty(fs, "watch", (...parameters: Parameters<typeof watch>) => {
-    const watcher = watch(...parameters);
-    const emit = watcher.emit.bind(watcher);
-    replaceProperty(watcher, "emit", (event: string, ...rest: unknown[]) =>
-      event === "change" && isHidden(parameters[0], rest[1]) ? false : emit(event, ...rest),
-    );
-    return watcher;
-  });
-  syncBuiltinESMExports();
-  if (deno !== undefined) {
-    const { watchFs } = deno;
-    replaceProperty(deno, "watchFs", (...parameters: unknown[]) => {
-      const watcher = watchFs(...parameters);
-      const nativeNext = watcher.next.bind(watcher);
-      replaceProperty(watcher, "next", async () => {
-        for (;;) {
-          const result = await nativeNext();
-          if (result.done || !result.value.paths.some((path) => isHidden(path))) {
-            return result;
-          }
-        }
-      });
-      return watcher;
-    });
-  }
 }

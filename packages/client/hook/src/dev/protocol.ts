@@ -21,8 +21,6 @@ export interface HookConfig {
   readonly hasSeparateFrontend: boolean;
   /** A file of PortTable, which the supervisor keeps current. */
   readonly portTablePath: string;
-  /** The cluster's files, which the application's watchers should not see. */
-  readonly dataDirectory: string;
   readonly runsCron: boolean;
 }
 

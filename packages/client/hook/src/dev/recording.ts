@@ -1,6 +1,9 @@
 // What `kvorum dev` records and `kvorum races` replays. Bytes are base64. Versionstamps and keys are hex, which sorts as they do.
 
-export const RECORDING_VERSION = 1;
+export const RECORDING_VERSION = 2;
+
+/** A run of a cron job is saved as a request with this method, the job's name as its path, and the status 200, or 500 if it threw. */
+export const CRON_METHOD = "(cron)";
 
 export type Header = readonly [name: string, value: string];
 
@@ -60,6 +63,14 @@ export interface Recording {
   readonly requests: readonly SavedRequest[];
   /** Those outside any request, such as at start-up. */
   readonly fetches: readonly SavedFetch[];
+  /** Every line that made a strong read, once per route, including routes that cannot be replayed. */
+  readonly strongReads: readonly { readonly site: string; readonly route: string }[];
+  /** A client's round-trip times to the primary region and to its nearest replica. Empty without the emulated WAN. */
+  readonly roundTripTimes: readonly {
+    readonly region: string;
+    readonly primaryMs: number;
+    readonly nearestMs: number;
+  }[];
   /** What the recording lacks because of its limits. */
   readonly warnings: readonly string[];
   /** In a regression test: all its requests, one or two, are the only pair. */

@@ -4,7 +4,7 @@ import { counted } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { BusyTime, type CallEvent, type Origin, type RequestEvent, RoundTripCounter } from "@kvorum/profile";
 import { realTime } from "@kvorum/runtime";
-import type { KvCall, KvObserver, SendOperation } from "@kvorum/sdk";
+import { isApplicationSite, type KvCall, type KvObserver, type SendOperation } from "@kvorum/sdk";
 import { callEventOf, isProfiled } from "./call-event.ts";
 import { KnownValues } from "./known-values.ts";
 import { BACKGROUND_SITES_MAX, CLOCK_DRIFT_MS_MAX, TIMING_SITES_MAX, TIMING_TEXT_LENGTH_MAX } from "./limits.ts";
@@ -51,6 +51,10 @@ export interface RecordedRequest {
   readonly timing: ServerTiming;
   readonly known: KnownValues;
   callsInFlight: number;
+  /** True while the promise reactions to one of its KV results are running. */
+  isReacting?: boolean;
+  /** Stands in for the site of a later call whose stack shows only a library. */
+  lastSite?: Pick<CallEvent, "frames" | "library">;
   /** Set when the response is complete. Calls that begin later belong to no request. */
   end: RequestEvent | null;
 }
@@ -134,11 +138,15 @@ export class RequestRecorder implements KvObserver {
   }
 
   /** Records a handler that has no response. */
-  async record(trigger: Origin["trigger"], name: string, handle: () => unknown): Promise<unknown> {
+  async record(
+    trigger: Origin["trigger"],
+    name: string,
+    handle: (request: RecordedRequest) => unknown,
+  ): Promise<unknown> {
     const request = this.begin(trigger, name);
     let failed = true;
     try {
-      const value = await this.run(request, handle);
+      const value = await this.run(request, () => handle(request));
       failed = false;
       return value;
     } finally {
@@ -147,7 +155,7 @@ export class RequestRecorder implements KvObserver {
   }
 
   message(call: KvCall, handle: () => unknown): unknown {
-    return this.record("queue", `queue ${call.frames()[0] ?? "message"}`, handle);
+    return this.record("queue", `queue ${call.frames()[0] ?? "message"}`, () => handle());
   }
 
   async roundTrip(operation: Operation, call: KvCall, send: SendOperation): Promise<Outcome> {
@@ -162,15 +170,22 @@ export class RequestRecorder implements KvObserver {
       request.callsInFlight++;
     }
     const [startedAtMs, lastIdAtStart] = [this.#nowMs(), this.#lastId];
+    const followsAtOnce = request?.isReacting === true;
     const outcome = await send(operation);
     const durationMs = this.#nowMs() - startedAtMs;
-    const site = { frames: call.frames(), library: call.library?.() };
+    const site = siteOf(call, request);
     const origin = request?.origin ?? this.#originWithoutRequest(site.frames, lastIdAtStart);
-    const fields = { origin, callId, method: call.method, ...site, startedAtMs, durationMs };
+    const fields = { origin, callId, method: call.method, ...site, startedAtMs, durationMs, followsAtOnce };
     const event = callEventOf(operation, outcome, fields, request?.known);
     this.#report(event);
     if (request !== undefined) {
       request.callsInFlight--;
+      request.lastSite = site;
+      request.isReacting = true;
+      // A tick that a microtask requests runs once the microtask queue is empty, and before any timer or I/O callback.
+      realTime.nextTick?.(() => {
+        request.isReacting = false;
+      });
       request.timing.add(event);
       this.#reportIfComplete(request);
     }
@@ -206,6 +221,18 @@ export class RequestRecorder implements KvObserver {
     }
     return this.#originMs + monotonicMs;
   }
+}
+
+function siteOf(call: KvCall, request: RecordedRequest | undefined): Pick<CallEvent, "frames" | "library"> {
+  const frames = call.frames();
+  if (frames.length === 0 || isApplicationSite(frames)) {
+    return { frames, library: call.library?.() };
+  }
+  const last = request?.lastSite;
+  return {
+    frames: last !== undefined && isApplicationSite(last.frames) ? last.frames : frames,
+    library: last?.library ?? { name: "a library", method: "" },
+  };
 }
 
 /** A file name may contain anything; a header's quoted string only printable ASCII. */

@@ -1,2 +1,2 @@
-export { type ReplayedResponse, ReplayHost } from "./replay-host.ts";
-export type { ServerClient } from "./send-request.ts";
+export { ReplayHost, type SentRequest } from "./replay-host.ts";
+export type { ReplayTarget } from "./send-request.ts";

@@ -6,13 +6,14 @@ import type { HttpObserver, ReceivedRequest, ServerAddress } from "../dev/hook-p
 import { installPatches, type OpenDatabase } from "../dev/install-patches.ts";
 import { type FetchTarget, interceptFetch } from "../dev/intercept-fetch.ts";
 import type { HookConfig } from "../dev/protocol.ts";
-import type { Recording, SavedFetch, SavedHttp } from "../dev/recording.ts";
+import { CRON_METHOD, type Recording, type SavedFetch, type SavedHttp } from "../dev/recording.ts";
 import { type RecordedRequest, RequestRecorder } from "../dev/request-recorder.ts";
 import { ServerPorts } from "../dev/server-ports.ts";
 import { SupervisorLink } from "../dev/supervisor-link.ts";
 import { pinOpenKv } from "../install-open-kv.ts";
+import { CronJobs, type RunJob } from "./cron-jobs.ts";
 import { isolate } from "./isolate.ts";
-import { REPLAY_HEADER, type ReceivedResponse, ServerClient } from "./send-request.ts";
+import { REPLAY_HEADER, type ReceivedResponse, type ReplayTarget, ServerClient } from "./send-request.ts";
 
 const STATUSES_WITHOUT_BODY = [204, 205, 304];
 
@@ -21,23 +22,30 @@ export interface ReplayHostOptions {
   readonly onListening: () => void;
   /** Called in the async context of the code that caused it. */
   readonly onRefused: (effect: string) => void;
+  /** Called in the same way, for a fetch other than GET and HEAD. Making one twice, such as a payment, may be a race's only effect. */
+  readonly onSent: (request: SentRequest) => void;
+  readonly isInQueueHandler: () => boolean;
 }
 
-export interface ReplayedResponse extends ReceivedResponse {
-  /** The fetches other than GET that the request made. Doing one twice, such as a payment, may be a race's only effect. */
-  readonly sent: readonly string[];
+export interface SentRequest {
+  /** The method and the URL without its query. */
+  readonly target: string;
+  readonly query: Readonly<Record<string, string>>;
+  /** The body. A form is converted to JSON. */
+  readonly text: string;
+  readonly idempotencyKey: string | null;
 }
 
 interface Exchange<Caller> {
   readonly caller: Caller | undefined;
   /** The least recently used first. */
   readonly fetches: SavedFetch[];
-  readonly sent: string[];
 }
 
 export class ReplayHost<Caller> implements HttpObserver {
   /** In the order in which they began to listen, HTTP servers first. */
-  readonly servers: ServerClient[] = [];
+  readonly #servers: ServerClient[] = [];
+  readonly cronJobs: CronJobs = new CronJobs();
   readonly #options: ReplayHostOptions;
   readonly #link: SupervisorLink;
   readonly #ports: ServerPorts;
@@ -56,7 +64,7 @@ export class ReplayHost<Caller> implements HttpObserver {
     // First, so that it sees the addresses that the other patches have redirected.
     isolate({
       isOwn: (host, port) => ports.isOwn(host, port),
-      isInRequest: () => this.#exchange !== undefined,
+      isInRequest: () => this.#exchange !== undefined || options.isInQueueHandler(),
       refuse: (effect) => this.#refuse(effect),
     });
     installPatches({ config, link, recorder: this.#recorder, ports, http: this }, options.openDatabase);
@@ -91,14 +99,23 @@ export class ReplayHost<Caller> implements HttpObserver {
 
   /** @param sender distinguishes the requests that are in flight together. The application sees it, so it repeats between runs. */
   async send(
-    server: ServerClient,
+    target: ReplayTarget,
     http: SavedHttp,
     sender: string,
     caller: Caller | undefined,
-  ): Promise<ReplayedResponse> {
-    const exchange = { caller, fetches: [...http.fetches], sent: [] };
+  ): Promise<ReceivedResponse> {
+    const exchange = { caller, fetches: [...http.fetches] };
     this.#exchangesBySender.set(sender, exchange);
-    return { ...(await server.send(http, sender)), sent: exchange.sent };
+    return await target.send(http, sender);
+  }
+
+  /** The targets that may have handled the request, the likeliest first. */
+  targetsOf({ method }: SavedHttp): readonly ReplayTarget[] {
+    return method === CRON_METHOD ? [this.cronJobs] : this.#servers;
+  }
+
+  scheduled(name: string, run: RunJob): void {
+    this.cronJobs.add(name, run);
   }
 
   received(request: RecordedRequest, { headers }: ReceivedRequest): boolean {
@@ -111,7 +128,7 @@ export class ReplayHost<Caller> implements HttpObserver {
   }
 
   listening(address: ServerAddress, isHttp: boolean): void {
-    this.servers.splice(isHttp ? this.#httpServers++ : this.servers.length, 0, new ServerClient(address));
+    this.#servers.splice(isHttp ? this.#httpServers++ : this.#servers.length, 0, new ServerClient(address));
     this.#options.onListening();
   }
 
@@ -122,23 +139,25 @@ export class ReplayHost<Caller> implements HttpObserver {
 
   async #fetch(target: FetchTarget, send: () => Promise<Response>): Promise<Response> {
     const { method, url } = target;
-    const exchange = this.#exchange;
+    const isInQueueHandler = this.#options.isInQueueHandler();
+    const exchange = isInQueueHandler ? undefined : this.#exchange;
     const port = Number(url.port);
     const isOwn = this.#ports.isOwn(url.hostname, this.#ports.redirect(url.hostname, port) ?? port);
-    if (isOwn && exchange === undefined) {
+    if (isOwn && exchange === undefined && !isInQueueHandler) {
       return await send();
     }
-    if (this.#fetches === undefined) {
-      await this.recording();
-    }
-    const saved = findSavedFetch(target, exchange?.fetches ?? [], this.#fetches ?? []);
+    const { fetches: outsideRequests } = await this.recording();
+    const own = isInQueueHandler ? outsideRequests : (exchange?.fetches ?? []);
+    const saved = findSavedFetch(target, own, this.#fetches ?? []);
     const effect = `${method} ${url.origin}${url.pathname}`;
     if (saved === undefined || saved.body === null) {
       throw this.#refuse(`${effect}, ${saved ? "whose response was too large to record" : "which was not recorded"}`);
     }
     const at = exchange?.fetches.indexOf(saved) ?? -1;
     exchange?.fetches.push(...(at < 0 ? [] : exchange.fetches.splice(at, 1)));
-    exchange?.sent.push(...(["GET", "HEAD"].includes(method) ? [] : [effect]));
+    if (!["GET", "HEAD"].includes(method)) {
+      this.#options.onSent({ target: effect, ...(await contentOf(target)) });
+    }
     return responseOf(saved, url);
   }
 
@@ -146,6 +165,22 @@ export class ReplayHost<Caller> implements HttpObserver {
     this.#options.onRefused(effect);
     return Object.assign(new Error(`kvorum races refused ${effect}`), { code: "ECONNREFUSED" });
   }
+}
+
+async function contentOf({ url, parameters }: FetchTarget): Promise<Omit<SentRequest, "target">> {
+  const request = new Request(...parameters);
+  const isForm = /form-(?:data|urlencoded)/.test(request.headers.get("content-type") ?? "");
+  const form = isForm
+    ? await request
+        .clone()
+        .formData()
+        .catch(() => undefined)
+    : undefined;
+  return {
+    query: Object.fromEntries(url.searchParams),
+    text: form === undefined ? await request.text() : JSON.stringify([...form]),
+    idempotencyKey: request.headers.get("idempotency-key"),
+  };
 }
 
 /**

@@ -24,7 +24,12 @@ export interface ReceivedResponse {
   readonly cookies: readonly string[];
 }
 
-export class ServerClient {
+/** A server, or the cron jobs of this thread. */
+export interface ReplayTarget {
+  send(http: SavedHttp, sender: string): Promise<ReceivedResponse>;
+}
+
+export class ServerClient implements ReplayTarget {
   readonly #agent = new Agent({ keepAlive: true });
 
   constructor(address: ServerAddress) {

@@ -69,6 +69,11 @@ export function isCalledByApplication(): boolean {
   return caller !== undefined && !DEPENDENCY.test(caller.path);
 }
 
+/** Whether the frames of a CallSite are the application's. A stack loses them when a library does not await its own calls. */
+export function isApplicationSite([frame]: readonly string[]): boolean {
+  return frame !== undefined && !DEPENDENCY.test(frame) && !DEPENDENCY.test(`/${frame}`);
+}
+
 export function callSiteOf(stack: string, { isOwn, workingDirectory }: StackContext): CallSite {
   const outside = parseStack(stack).filter(({ path }) => !isOwn(path));
   const application = outside.filter(({ path }) => !DEPENDENCY.test(path));

@@ -27,16 +27,16 @@ export function FindingList({ findings, renderRoute }: FindingListOptions): Mark
     return markup`<p class="empty">No avoidable round trips or missed writes.</p>`;
   }
   const items = findings.map((finding) => {
-    const { kind, route, frames, summary, advice, savedMs, occurrences, regions } = finding;
+    const { kind, route, frames, summary, advice, savedMs, durationMs, occurrences, regions } = finding;
     const isStale = kind === "missed_own_write";
     return markup`<li>
 <p class="finding-head">
 <span class="tag ${isStale ? "danger" : "warning"}">${TITLES[kind]}</span>
 <code>${framesText(frames)}</code>
-${isStale ? null : markup`<span>the fix saves ${formatMs(savedMs)}</span>`}
+${isStale ? null : markup`<span>${advice === "" ? `costs ${formatMs(durationMs)}` : `the fix saves ${formatMs(savedMs)}`}</span>`}
 </p>
 <p><code>${summary}</code></p>
-<p class="muted">${renderRoute?.(finding) ?? route} · <span title=${regions.join(", ")}>${formatCount(occurrences, "time")}</span> · ${advice}</p>
+<p class="muted">${renderRoute?.(finding) ?? route} · <span title=${regions.join(", ")}>${formatCount(occurrences, "time")}</span>${advice && ` · ${advice}`}</p>
 </li>`;
   });
   return markup`<ul class="finding-list">${items}</ul>`;

@@ -5,11 +5,22 @@ import { ScrollArea } from "../scroll-area.ts";
 export interface RaceView {
   readonly summary: string;
   readonly findings: readonly RaceFinding[];
+  readonly reads: readonly StrongRead[];
   readonly notChecked: readonly string[];
   readonly warnings: readonly string[];
 }
 
+/** Whether the strong read of one line could be eventual. */
+interface StrongRead {
+  readonly site: string;
+  readonly label: string;
+  readonly isUnsafe: boolean;
+  readonly reason: string;
+  readonly details: readonly (readonly [label: string, lines: readonly string[]])[];
+}
+
 export interface RaceFinding {
+  readonly routes: readonly string[];
   readonly heading: string;
   /** Otherwise the data is intact. */
   readonly isRace: boolean;
@@ -31,7 +42,16 @@ export function RaceFindings({ view }: { readonly view: RaceView }): Markup {
 <ul class="finding-list">
 ${view.findings.map(findingItem)}
 ${notes.map(([tag = "", text = ""]) => markup`<li><span class="tag warning">${tag}</span> ${text}</li>`)}
-</ul>`;
+</ul>
+${view.reads.length === 0 ? null : markup`<h2 class="race-summary">Which reads can be eventual?</h2><ul class="finding-list">${view.reads.map(readItem)}</ul>`}`;
+}
+
+function readItem({ site, label, isUnsafe, reason, details }: StrongRead): Markup {
+  return markup`<li>
+<p class="finding-head"><span class="tag ${isUnsafe ? "danger" : "warning"}">${label}</span><code>${site}</code></p>
+<p>${reason}</p>
+<dl class="race-outcomes">${details.map(([name, lines]) => markup`<dt>${name}</dt><dd>${codeLines(lines)}</dd>`)}</dl>
+</li>`;
 }
 
 function findingItem(finding: RaceFinding, i: number): Markup {
@@ -42,7 +62,7 @@ function findingItem(finding: RaceFinding, i: number): Markup {
 <p class="finding-head"><span class="tag ${isRace ? "danger" : "warning"}">${isRace ? "race" : "data intact"}</span><span>${heading}</span></p>
 <p>${explanation}</p>
 ${ScrollArea({ name: `Interleaving of finding ${i + 1}`, children: interleaving(finding) })}
-<dl class="race-outcomes">${outcome("Observed", observed)}${outcome("One at a time", serial)}<dt>Fix</dt><dd>${fix}</dd></dl>
+<dl class="race-outcomes">${outcome("Observed", observed)}${outcome("One at a time", serial)}${outcome("Routes", finding.routes)}<dt>Fix</dt><dd>${fix}</dd></dl>
 </li>`;
 }
 

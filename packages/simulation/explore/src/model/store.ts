@@ -76,6 +76,12 @@ export class Store {
     }
   }
 
+  /** Answers as a replica that has the log up to `index`. */
+  readAt({ ranges, database }: ReadOperation, index: number): Outcome {
+    const snapshot = this.log.snapshots[index] ?? this.log.newest;
+    return this.#outcomeOf({ snapshot, ranges: readRanges(snapshot, ranges, database) }, { level: "eventual" });
+  }
+
   /** Whether a watch has something to report. */
   hasChanged(watch: WatchOperation): boolean {
     const { seen, consistency } = watch;

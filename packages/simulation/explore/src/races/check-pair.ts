@@ -1,20 +1,27 @@
 // Compares the outcomes of two concurrent actions with those of their serial orders.
-import { PAIR_ANOMALIES_MAX } from "../limits.ts";
+import { mustExist } from "@kvorum/base";
+import { MISTAKE_EXAMPLES_MAX } from "../limits.ts";
+import { keyId } from "../model/footprint.ts";
 import { describeFailure } from "../options.ts";
-import { abandonedCommit, diagnose, refineWithSerialRuns } from "../report/diagnose.ts";
+import { type Diagnosis, firstKeyOf, refineWithSerialRuns } from "../report/diagnose.ts";
 import { rowsOf, shorten } from "../report/format-trace.ts";
-import { partsOfKey, withHiddenValues } from "../report/format-value.ts";
-import { siteOf } from "../run/trace.ts";
+import { collectionOf, formatValue, partsOfKey, subcollectionOf, withHiddenValues } from "../report/format-value.ts";
+import { framesOf, siteOf } from "../run/trace.ts";
 import { type Coverage, search, shrink } from "../search/search.ts";
+import { type Classification, cacheFillsOf, classifyRun, hasDeviation, type References } from "./classify-run.ts";
 import type { OutcomeText } from "./outcome.ts";
 import type { Finding, FindingKind } from "./race-report.ts";
 import type { ActionsRun } from "./run-actions.ts";
 import { exactText, keyOf, programOf, SerialOutcomes, type Subject } from "./serial-outcomes.ts";
 
-export type Anomaly = Omit<Finding, "pairs" | "ids" | "isAccepted"> & {
+export type Anomaly = Omit<Finding, "pairs" | "routes" | "ids" | "isAccepted"> & {
   readonly id: string;
-  /** Its id in release 0.2, which accept lists may have. */
-  readonly releasedId: string;
+  /** The action that makes the mistake. */
+  readonly action: string;
+  /** Its ids in earlier releases, which accept lists may have. */
+  readonly releasedIds: readonly string[];
+  /** The places in the code that make up the mistake. Anomalies that share one have the same cause. */
+  readonly places: readonly string[];
 };
 
 export interface PairListener {
@@ -23,54 +30,85 @@ export interface PairListener {
   readonly shouldStop: (runs: number) => boolean;
 }
 
-/** The masked outcomes of the serial orders, and of each action when it runs alone. */
-interface References {
-  readonly serial: readonly OutcomeText[];
-  readonly alone: () => Promise<readonly (readonly OutcomeText[])[]>;
-}
-
+const SEND_ONCE = " Send only after that commit has succeeded, or with an Idempotency-Key header.";
 const DIFFERENCE_LINES_MAX = 5;
 const DIFFERENCE_CHARS_MAX = 160;
 
 export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: PairListener): Promise<Coverage> {
   const serial = await SerialOutcomes.find(subject);
   const program = programOf(subject, "concurrent");
-  let aloneOutcomes: ReturnType<References["alone"]> | undefined;
-  const alone: References["alone"] = () => {
-    aloneOutcomes ??= findAloneOutcomes(subject, serial);
-    return aloneOutcomes;
-  };
-  /** Undefined for an outcome that a serial order gives. */
-  const classify = async (run: ActionsRun): Promise<{ kind: FindingKind; key: string } | undefined> => {
-    if (serial.hasExactly(run)) {
-      return undefined;
-    }
-    const references = { serial: await serial.masked(), alone };
-    const masked = await serial.mask(run, "concurrent");
-    const key = keyOf(masked);
-    return references.serial.map(keyOf).includes(key)
-      ? undefined
-      : { kind: await kindOf(run, masked, references), key };
-  };
+  const classify = createClassifier(subject, serial);
   const seen = new Set<string>();
-  const counts = { race: 0, conflict: 0, "stale-read": 0 };
+  const counts = new Map<string, number>();
+  const minimize = async (run: ActionsRun, found: Classification, mistake: string): Promise<Anomaly> => {
+    // Shrinking must not turn one race into another.
+    const diagnosisIn = (other: Classification | undefined): Diagnosis | undefined =>
+      other?.kind === found.kind && (other.isConfirmed === found.isConfirmed || hasDeviation(run))
+        ? other.diagnoses.find((diagnosis) => !found.isConfirmed || mistakeOf(diagnosis) === mistake)
+        : undefined;
+    let diagnosis: Diagnosis | undefined;
+    const stillFails = async (other: ActionsRun): Promise<boolean> => {
+      diagnosis = diagnosisIn(await classify(other));
+      return diagnosis !== undefined;
+    };
+    const smallest = await shrink(program, run, stillFails, subject.options.shouldHurry);
+    const last = mustExist<Diagnosis>(diagnosis, "the diagnosis of the shrunk run");
+    return withHiddenValues(subject.hide, () => describe(smallest, found.kind, last, serial.runs, subject));
+  };
   let runs = 0;
-  return await search(program, subject.options, async (run) => {
+  const cacheFills = new Set<string>();
+  /** By key. They are reported at the end, unless some schedule has shown that storing the key twice is harmless. */
+  const doubtful = new Map<string, Anomaly>();
+  const coverage = await search(program, subject.options, async (run) => {
+    for (const key of cacheFillsOf(run, serial.runs)) {
+      cacheFills.add(key);
+    }
     const found = await classify(run);
-    if (found !== undefined) {
-      // Different mistakes can have the same outcome, as when either action loses the other's update.
-      const { cause, step } = diagnose(run.steps);
-      const key = `${found.kind} ${cause} ${step?.task.actor} ${found.key}`;
-      if (!seen.has(key) && counts[found.kind]++ < PAIR_ANOMALIES_MAX) {
-        seen.add(key);
-        const stillFails = async (other: ActionsRun): Promise<boolean> => (await classify(other))?.kind === found.kind;
-        const smallest = await shrink(program, run, stillFails, subject.options.shouldHurry);
-        onAnomaly(withHiddenValues(subject.hide, () => describe(smallest, found.kind, serial.runs, subject)));
+    for (const diagnosis of found?.diagnoses ?? []) {
+      const mistake = mistakeOf(diagnosis);
+      const example = `${found?.kind} ${mistake} ${diagnosis.mayBeCacheFill} ${found?.isConfirmed ? diagnosis.step?.task.id : found?.key}`;
+      const count = counts.get(`${found?.kind} ${mistake}`) ?? 0;
+      if (found !== undefined && !seen.has(example) && count < MISTAKE_EXAMPLES_MAX) {
+        seen.add(example);
+        counts.set(`${found.kind} ${mistake}`, count + 1);
+        const anomaly = await minimize(run, found, mistake);
+        if (diagnosis.mayBeCacheFill && diagnosis.key !== undefined && found.diagnoses.length > 1) {
+          doubtful.set(keyId("", diagnosis.key), anomaly);
+        } else {
+          onAnomaly(anomaly);
+        }
       }
     }
     // A run that does not end is slow, and its pair is known to be broken.
     return run.failure !== null || shouldStop(++runs);
   });
+  for (const [, anomaly] of [...doubtful].filter(([key]) => !cacheFills.has(key))) {
+    onAnomaly(anomaly);
+  }
+  return coverage;
+}
+
+/** The classifier returns undefined for an outcome that a serial order gives. `key` identifies the masked outcome. */
+function createClassifier(
+  subject: Subject,
+  serial: SerialOutcomes,
+): (run: ActionsRun) => Promise<(Classification & { readonly key: string }) | undefined> {
+  let aloneOutcomes: ReturnType<References["alone"]> | undefined;
+  const alone: References["alone"] = () => {
+    aloneOutcomes ??= findAloneOutcomes(subject, serial);
+    return aloneOutcomes;
+  };
+  return async (run) => {
+    if (serial.hasExactly(run)) {
+      return undefined;
+    }
+    const references = { serial: await serial.masked(), runs: serial.runs, alone };
+    const masked = await serial.mask(run, "concurrent");
+    const key = keyOf(masked);
+    return references.serial.map(keyOf).includes(key)
+      ? undefined
+      : { ...(await classifyRun(run, masked, references)), key };
+  };
 }
 
 async function findAloneOutcomes(subject: Subject, serial: SerialOutcomes): ReturnType<References["alone"]> {
@@ -82,32 +120,42 @@ async function findAloneOutcomes(subject: Subject, serial: SerialOutcomes): Retu
   return outcomes;
 }
 
-async function kindOf(run: ActionsRun, masked: OutcomeText, references: References): Promise<FindingKind> {
-  const hasDataOf = (outcomes: readonly OutcomeText[] = []): boolean =>
-    outcomes.some((outcome) => dataKeyOf(outcome) === dataKeyOf(masked));
-  const loser = run.actors.indexOf(abandonedCommit(run.steps)?.step?.task.actor ?? "");
-  if (run.failure !== null) {
-    return "race";
+/** Identifies a mistake across the schedules of a pair, without call sites, which most runs do not capture. */
+function mistakeOf({ cause, step, key }: Diagnosis): string {
+  return `${cause} ${step?.task.actor} ${subcollectionOf(key)}`;
+}
+
+function placesOf({ cause, step, first, key }: Diagnosis, action: string): readonly string[] {
+  const [site, caller] = step === undefined ? [] : framesOf(step);
+  const earlier = first === undefined ? [] : framesOf(first);
+  if (site === undefined) {
+    return [];
   }
-  const alone = loser < 0 ? [] : await references.alone();
-  // An action that returns what it returns on success has hidden the failure from its caller.
-  const isReported = !alone[loser]?.some(({ results }) => anonymous(results[0]) === anonymous(masked.results[loser]));
-  if (loser >= 0 && isReported && (hasDataOf(references.serial) || hasDataOf(alone[1 - loser]))) {
-    return "conflict";
+  // One line may be a helper that writes every kind of record.
+  const line = `${site} ${subcollectionOf(key)}`;
+  // An action may update one key in several steps.
+  const accessOf = (used: Uint8Array | undefined): string[] =>
+    used === undefined ? [] : [`${action} ${formatValue(partsOfKey(used))}`];
+  const own = [...accessOf(key), line];
+  if (cause === "split-write") {
+    return [...own, `commit ${[site, caller]}`, `commit ${[earlier[0], earlier[1]]}`];
   }
-  const isStale = run.steps.some(({ deviations }) =>
-    deviations.some(({ kind }) => kind === "stale" || kind === "skip"),
-  );
-  return isStale && hasDataOf(references.serial) ? "stale-read" : "race";
+  if (cause === "torn-read") {
+    return [...accessOf(first && firstKeyOf(first)), ...own, `reads ${action}`];
+  }
+  const isOneFunction = earlier[1] === caller;
+  return earlier.length === 0
+    ? own
+    : [...own, `read ${earlier} ${collectionOf(key)} ${action}`, ...(isOneFunction ? [site] : [])];
 }
 
 function describe(
   run: ActionsRun,
   kind: FindingKind,
+  ofSchedule: Diagnosis,
   serial: readonly ActionsRun[],
   { actions, hide }: Subject,
 ): Anomaly {
-  const ofSchedule = (kind === "conflict" ? abandonedCommit(run.steps) : undefined) ?? diagnose(run.steps);
   const diagnosis = refineWithSerialRuns(
     ofSchedule,
     serial.map(({ steps, firstActionStep }) => steps.slice(firstActionStep)),
@@ -124,8 +172,7 @@ function describe(
     .map((exact) => ({ observed: without(observed, linesOf(exact)), serial: without(linesOf(exact), observed) }))
     .sort((a, b) => a.observed.length + a.serial.length - b.observed.length - b.serial.length);
   const action = actions[run.actors.indexOf(step?.task.actor ?? "")]?.name ?? "handler";
-  const prefix = key === undefined ? undefined : partsOfKey(key)[0];
-  const idOf = (name: string): string =>
+  const idOf = (name: string, prefix: unknown): string =>
     [kind === "conflict" ? kind : name, action, ...(typeof prefix === "string" ? [hide?.(prefix) ?? prefix] : [])].join(
       ":",
     );
@@ -134,17 +181,24 @@ function describe(
     cause,
     site: step === undefined ? "" : siteOf(step),
     explanation: run.failure === null ? diagnosis.explanation : `In this order, ${describeFailure(run.failure)}.`,
-    fix: run.failure === null ? fix : "Take locks in one order, and bound every wait and retry loop.",
+    fix:
+      run.failure === null
+        ? fix + (closest?.observed.some((line) => line.startsWith("sent ")) ? SEND_ONCE : "")
+        : "Take locks in one order, and bound every wait and retry loop.",
     schedule: rowsOf(run.steps.slice(run.firstActionStep)),
     observed: run.failure === null ? excerpt(closest?.observed, closest?.serial) : [],
     serial: run.failure === null ? excerpt(closest?.serial, closest?.observed) : [],
-    id: idOf(cause),
-    releasedId: idOf(run.failure === null ? ofSchedule.cause : cause),
+    action,
+    id: idOf(cause, collectionOf(key)),
+    releasedIds: [cause, run.failure === null ? ofSchedule.cause : cause].map((name) =>
+      idOf(name, key && partsOfKey(key)[0]),
+    ),
+    places: placesOf(diagnosis, action),
   };
 }
 
 /** Long lines are cut around the first difference from their counterpart. */
-function excerpt(lines: readonly string[] = [], others: readonly string[] = []): readonly string[] {
+export function excerpt(lines: readonly string[] = [], others: readonly string[] = []): readonly string[] {
   if (lines.length === 0) {
     return ["no such change"];
   }
@@ -158,16 +212,7 @@ function excerpt(lines: readonly string[] = [], others: readonly string[] = []):
 }
 
 /** Multiset difference. */
-function without(lines: readonly string[], removed: readonly string[]): string[] {
+export function without(lines: readonly string[], removed: readonly string[]): string[] {
   const rest = [...removed];
   return lines.filter((line) => !rest.includes(line) || rest.splice(rest.indexOf(line), 1).length === 0);
-}
-
-/** The numbers of ids depend on the results, which are left out here. */
-function dataKeyOf({ data }: OutcomeText): string {
-  return data.map(anonymous).sort().join("\n");
-}
-
-function anonymous(text: string | undefined): string | undefined {
-  return text?.replace(/<id \d+>/g, "<id>");
 }

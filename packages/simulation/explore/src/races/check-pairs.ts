@@ -1,14 +1,22 @@
 // Checks pairs of actions within a time budget, and groups their anomalies into a report.
+
+import { mustExist } from "@kvorum/base";
 import { PAIR_RUNS_DEFAULT, PAIR_RUNS_MIN } from "../limits.ts";
 import type { CommonOptions } from "../options.ts";
+import { isOverwrite } from "../report/diagnose.ts";
 import { type Anomaly, checkPair } from "./check-pair.ts";
 import { type Finding, isPassing, type NotChecked, type RaceReport, unusedIdWarnings } from "./race-report.ts";
 import type { Subject } from "./serial-outcomes.ts";
 import type { TimeBudget } from "./time-budget.ts";
 
-export interface Pair extends Omit<Subject, "options"> {
+export interface Pair extends Pick<Subject, "actions" | "hide"> {
   /** The relative time of one run. */
   readonly cost: number;
+  /** One for each state of the data that the pair starts on. */
+  readonly starts: readonly PairStart[];
+}
+
+export interface PairStart extends Pick<Subject, "runActions"> {
   readonly onAnomaly?: (anomaly: Anomaly) => void;
 }
 
@@ -22,60 +30,132 @@ export interface PairsOptions extends CommonOptions {
 
 export const OUT_OF_TIME = "the time was used up: raise --time";
 
+interface Occurrence {
+  readonly anomaly: Anomaly;
+  readonly pair: readonly string[];
+}
+
+/** The search of one pair from one start. */
+interface Job {
+  readonly pair: Pair;
+  readonly start: PairStart;
+  readonly found: Occurrence[];
+  runs: number;
+  durationMs: number;
+  end:
+    | { readonly kind: "exhaustive" | "finished" | "out-of-time" }
+    | { readonly kind: "failed"; readonly reason: string };
+}
+
 export async function checkPairs(pairs: readonly Pair[], options: PairsOptions): Promise<RaceReport> {
-  const { accept, budget, reasonOf, runs: runsMax = PAIR_RUNS_DEFAULT, seed = 1 } = options;
-  const found: { anomaly: Anomaly; pair: readonly string[] }[] = [];
-  const notChecked: NotChecked[] = [];
-  const totals = { pairs: 0, exhaustivePairs: 0, runs: 0 };
-  for (const [i, pair] of pairs.entries()) {
-    const names = pair.actions.map(({ name }) => name);
-    const shouldHurry = budget.share(pair.cost / pairs.slice(i).reduce((sum, { cost }) => sum + cost, 0));
-    const foundBefore = found.length;
-    const hasEnough = (runs: number): boolean => runs >= Math.min(PAIR_RUNS_MIN, runsMax) || found.length > foundBefore;
-    const onAnomaly = (given: Anomaly): void => {
-      const anomaly = accept.includes(given.releasedId) ? { ...given, id: given.releasedId } : given;
-      found.push({ anomaly, pair: names });
-      pair.onAnomaly?.(anomaly);
-    };
-    const shouldStop = (runs: number): boolean => budget.isSpent || (hasEnough(runs) && shouldHurry());
-    try {
-      const subject = { ...pair, options: { runs: runsMax, seed, shouldHurry } };
-      const coverage = budget.isSpent ? undefined : await checkPair(subject, { onAnomaly, shouldStop });
-      if (coverage !== undefined && (coverage.isExhaustive || hasEnough(coverage.runs))) {
-        totals.pairs++;
-        totals.runs += coverage.runs;
-        totals.exhaustivePairs += coverage.isExhaustive ? 1 : 0;
-      } else {
-        notChecked.push({ names, reason: OUT_OF_TIME });
-      }
-    } catch (error) {
-      if (reasonOf === undefined) {
-        throw error;
-      }
-      notChecked.push({ names, reason: reasonOf(error) });
+  const jobs = pairs.flatMap((pair) =>
+    pair.starts.map((start): Job => ({ pair, start, found: [], runs: 0, durationMs: 0, end: { kind: "out-of-time" } })),
+  );
+  const fractionOf = (job: Job, rest: readonly Job[]): number =>
+    job.pair.cost / rest.reduce((sum, { pair }) => sum + pair.cost, 0);
+  for (const [i, job] of jobs.entries()) {
+    await runJob(job, fractionOf(job, jobs.slice(i)), options);
+    if (job.pair !== jobs[i + 1]?.pair) {
+      options.onPairDone();
     }
-    options.onPairDone();
   }
-  const findings = groupByCause(found, accept);
+  // Later pairs may have left time. A search starts again from its first schedule, so it needs more than it had.
+  for (const job of jobs.filter(({ end }) => end.kind === "out-of-time")) {
+    if (options.budget.remainingMs > job.durationMs) {
+      await runJob(job, 1, options);
+    }
+  }
+  return reportOf(jobs, options.accept);
+}
+
+/** @param fraction of the remaining time */
+async function runJob(job: Job, fraction: number, options: PairsOptions): Promise<void> {
+  const { accept, budget, reasonOf, runs: runsMax = PAIR_RUNS_DEFAULT, seed = 1 } = options;
+  if (budget.isSpent) {
+    return;
+  }
+  const { pair, start } = job;
+  const { remainingMs } = budget;
+  const shouldHurry = budget.share(fraction);
+  const onAnomaly = (given: Anomaly): void => {
+    const anomaly = { ...given, id: given.releasedIds.find((id) => accept.includes(id)) ?? given.id };
+    job.found.push({ anomaly, pair: pair.actions.map(({ name }) => name) });
+    start.onAnomaly?.(anomaly);
+  };
+  let isCutShort = false;
+  const shouldStop = (runs: number): boolean => {
+    isCutShort = runs < runsMax && (budget.isSpent || (runs >= PAIR_RUNS_MIN && shouldHurry()));
+    return isCutShort;
+  };
+  try {
+    const subject = { ...pair, runActions: start.runActions, options: { runs: runsMax, seed, shouldHurry } };
+    const { runs, isExhaustive } = await checkPair(subject, { onAnomaly, shouldStop });
+    job.runs = Math.max(job.runs, runs);
+    job.durationMs = isCutShort ? remainingMs - budget.remainingMs : 0;
+    job.end = { kind: isExhaustive ? "exhaustive" : isCutShort ? "out-of-time" : "finished" };
+  } catch (error) {
+    if (reasonOf === undefined) {
+      throw error;
+    }
+    job.end = { kind: "failed", reason: reasonOf(error) };
+  }
+}
+
+function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
+  const notChecked: NotChecked[] = [];
+  const totals = { pairs: 0, exhaustivePairs: 0, outOfTimePairs: 0, runs: 0 };
+  const isChecked = ({ end, runs, found }: Job): boolean =>
+    end.kind === "out-of-time" ? runs >= PAIR_RUNS_MIN || found.length > 0 : end.kind !== "failed";
+  for (const [{ actions }, own] of Map.groupBy(jobs, ({ pair }) => pair)) {
+    const lacking = own.find((job) => !isChecked(job))?.end;
+    if (lacking !== undefined) {
+      notChecked.push({
+        names: actions.map(({ name }) => name),
+        reason: lacking.kind === "failed" ? lacking.reason : OUT_OF_TIME,
+      });
+    }
+    totals.pairs += Number(own.some(isChecked));
+    totals.exhaustivePairs += Number(own.every(({ end }) => end.kind === "exhaustive"));
+    totals.outOfTimePairs += Number(own.some(({ end }) => end.kind === "out-of-time"));
+    totals.runs += own.filter(isChecked).reduce((sum, { runs }) => sum + runs, 0);
+  }
+  const findings = groupByCause(
+    jobs.flatMap(({ found }) => found),
+    accept,
+  );
   const warnings = unusedIdWarnings(accept, findings);
   return { ok: isPassing(findings, totals.pairs), findings, ...totals, notChecked, warnings };
 }
 
-function groupByCause(
-  found: readonly { anomaly: Anomaly; pair: readonly string[] }[],
-  accept: readonly string[],
-): readonly Finding[] {
-  const groups = Map.groupBy(found, ({ anomaly: { kind, cause, site, id } }) =>
-    [kind, cause, site || id, accept.includes(id)].join(" "),
-  );
-  const findings = [...groups.values()].flatMap((group): Finding[] => {
-    if (group[0] === undefined) {
-      return [];
+/**
+ * Anomalies of one kind that share a place become one finding, with an overwrite as its example if there is one. Only overwrites
+ * join two findings: the diagnosis of any other anomaly is less certain, and must not hide one race in another.
+ */
+function groupByCause(found: readonly Occurrence[], accept: readonly string[]): readonly Finding[] {
+  const linksOf = ({ anomaly: { kind, id, places } }: Occurrence): readonly string[] =>
+    (places.length > 0 ? places : [id]).map((place) => `${kind} ${place}`);
+  let causes: { readonly links: ReadonlySet<string>; readonly group: Occurrence[] }[] = [];
+  for (const occurrence of found.toSorted((a, b) => Number(isOverwrite(b.anomaly)) - Number(isOverwrite(a.anomaly)))) {
+    const links = linksOf(occurrence);
+    const joined = [...new Set(links.flatMap((link) => causes.filter((cause) => cause.links.has(link))))];
+    const overwritten = joined.find(({ group }) => group.some(({ anomaly }) => isOverwrite(anomaly)));
+    if (overwritten !== undefined && !isOverwrite(occurrence.anomaly)) {
+      overwritten.group.push(occurrence);
+      continue;
     }
-    const { id, releasedId, ...example } = group[0].anomaly;
-    const pairs = [...new Map(group.map(({ pair }) => [pair.join("\n"), pair])).values()];
+    const group = [...joined.flatMap((cause) => cause.group), occurrence];
+    causes = [...causes.filter((cause) => !joined.includes(cause)), { links: new Set(group.flatMap(linksOf)), group }];
+  }
+  // An id accepts its cause in its action, however that shows. The same mistake in another action is new.
+  const parts = causes.flatMap(({ group }) => {
+    const accepted = group.flatMap(({ anomaly }) => (accept.includes(anomaly.id) ? anomaly.action : []));
+    return [...Map.groupBy(group, ({ anomaly }) => accepted.includes(anomaly.action))];
+  });
+  const findings = parts.map(([isAccepted, group]): Finding => {
+    const { id, action, releasedIds, places, ...example } = mustExist(group[0], "an anomaly").anomaly;
+    const pairs = [...new Map(group.map(({ pair }) => [pair.toSorted().join("\n"), pair])).values()];
     const ids = [...new Set(group.map(({ anomaly }) => anomaly.id))];
-    return [{ ...example, pairs, ids, isAccepted: accept.includes(id) }];
+    return { ...example, pairs, routes: [...new Set(pairs.flat())], ids, isAccepted };
   });
   return findings.sort((a, b) => Number(b.kind === "race") - Number(a.kind === "race"));
 }

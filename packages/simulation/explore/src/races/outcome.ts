@@ -2,7 +2,9 @@
 //
 // Ids and timestamps differ between correct runs, for example when a retry draws a new id. They are found by repeating the run with
 // another clock and other random values: whatever changes is masked.
+
 import { equalBytes } from "@kvorum/base";
+import type { SentRequest } from "@kvorum/hook/replay";
 import { singleKeyRange } from "@kvorum/keyspace";
 import { readRanges, type WrittenKey } from "@kvorum/kv";
 import type { Log, Snapshot } from "../model/log.ts";
@@ -15,7 +17,7 @@ export interface ActionResult {
 
 export interface Outcome {
   readonly results: readonly ActionResult[];
-  /** Records that differ from those after setup, and enqueued messages. */
+  /** Records that differ from those after setup, enqueued messages, and outbound requests. */
   readonly changes: readonly Change[];
   /** The values that setup wrote. */
   readonly initialValues: () => readonly unknown[];
@@ -24,7 +26,7 @@ export interface Outcome {
 type Change =
   | { readonly kind: "set"; readonly key: unknown; readonly value: unknown }
   | { readonly kind: "deleted"; readonly key: unknown }
-  | { readonly kind: "enqueued"; readonly value: unknown };
+  | { readonly kind: "enqueued" | "sent"; readonly value: unknown };
 
 export interface OutcomeText {
   readonly results: readonly string[];
@@ -47,6 +49,7 @@ const NOT_AN_ID = /^(?:`.*|-?[\d.e+-]+n?|"\d{4}-\d\d-\d\dT[\d:.]+Z"|"\d{10}(?:\d
 export function outcomeOf(
   results: readonly ActionResult[],
   log: Log,
+  sent: readonly SentRequest[],
   { prefixIndex, setupIndex }: { readonly prefixIndex: number; readonly setupIndex: number },
 ): Outcome {
   const [before, after] = [log.at(setupIndex), log.newest];
@@ -75,7 +78,22 @@ export function outcomeOf(
         const value = valueAt(before, key);
         return [partsOfKey(key.key), value && decodeStored(value)];
       });
-  return { results, changes: [...records, ...messages], initialValues };
+  return { results, changes: [...records, ...messages, ...changesOfSent(sent)], initialValues };
+}
+
+/** A server applies requests with the same Idempotency-Key once. */
+function changesOfSent(sent: readonly SentRequest[]): readonly Change[] {
+  const distinct = new Map(
+    sent.map((it, i) => [it.idempotencyKey === null ? i : `${it.target} ${it.idempotencyKey}`, it]),
+  );
+  return [...distinct.values()].map(({ target, query, text }) => ({
+    kind: "sent",
+    value: [
+      new Words(target),
+      ...(Object.keys(query).length > 0 ? [query] : []),
+      ...(text === "" ? [] : [bodyValue(text, "json")]),
+    ],
+  }));
 }
 
 /** The parts of an HTTP response that are compared. Other headers mostly hold dates, lengths and new cookies. */
@@ -148,7 +166,8 @@ function formatChange(change: Change, leaf: MapLeaf): string {
     case "deleted":
       return `${formatValue(change.key, leaf)} deleted`;
     case "enqueued":
-      return `enqueued ${formatValue(change.value, leaf)}`;
+    case "sent":
+      return `${change.kind} ${formatValue(change.value, leaf)}`;
   }
 }
 

@@ -1,7 +1,9 @@
 // The result of findRaces(), which is also the JSON of `kvorum races`, and its text.
-import { counted, mustExist } from "@kvorum/base";
+
+import { counted } from "@kvorum/base";
 import type { Cause } from "../report/diagnose.ts";
 import { formatRows, type TraceRow } from "../report/format-trace.ts";
+import { formatReads, type ReadResult } from "./read-results.ts";
 
 /**
  * - race: results or data that no serial order gives.
@@ -19,6 +21,8 @@ export interface Finding {
   readonly fix: string;
   /** The pairs of actions that show it. The schedule is of the first. */
   readonly pairs: readonly (readonly string[])[];
+  /** The routes or actions of those pairs. */
+  readonly routes: readonly string[];
   readonly schedule: readonly TraceRow[];
   /** The parts of the outcome that differ from the closest serial order, and what that order gives. */
   readonly observed: readonly string[];
@@ -42,11 +46,15 @@ export interface RaceReport {
   readonly pairs: number;
   /** Pairs of which every schedule was run. */
   readonly exhaustivePairs: number;
+  /** Pairs whose search the time limit ended or prevented. */
+  readonly outOfTimePairs: number;
   readonly runs: number;
   readonly notChecked: readonly NotChecked[];
   readonly warnings: readonly string[];
   /** How many recorded requests were replayed. Absent in a report about a file's actions alone. */
   readonly requests?: number;
+  /** For each line of a recording that makes a strong read, whether it could be eventual. It does not affect `ok`. */
+  readonly reads?: readonly ReadResult[];
 }
 
 const HEADINGS: Readonly<Record<FindingKind, string>> = {
@@ -67,18 +75,25 @@ export function unusedIdWarnings(accept: readonly string[], findings: readonly F
 
 /** Findings with one cause at one line become one. @param accept the ids that all the searches were given */
 export function mergeRaceReports(reports: readonly RaceReport[], accept: readonly string[]): RaceReport {
-  const groups = Map.groupBy(
-    reports.flatMap(({ findings }) => findings),
-    ({ kind, cause, site, ids, isAccepted }) => [kind, cause, site || ids, isAccepted].join(" "),
-  );
-  const findings = [...groups.values()]
-    .map((group) => ({
-      ...mustExist(group[0], "a finding"),
-      pairs: group.flatMap(({ pairs }) => pairs),
-      ids: [...new Set(group.flatMap(({ ids }) => ids))],
-    }))
-    .sort((a, b) => Number(b.kind === "race") - Number(a.kind === "race"));
-  const sum = (field: "pairs" | "exhaustivePairs" | "runs" | "requests"): number =>
+  const findings: Finding[] = [];
+  const causeOf = ({ kind, cause, site, ids, isAccepted }: Finding): string =>
+    [kind, cause, site || ids, isAccepted].join(" ");
+  for (const report of reports) {
+    // Two findings of one report have different causes, even at the same line.
+    const earlier = findings.map(causeOf);
+    for (const finding of report.findings) {
+      const at = earlier.indexOf(causeOf(finding));
+      const same = findings[at];
+      findings[same === undefined ? findings.length : at] = {
+        ...(same ?? finding),
+        pairs: [...(same?.pairs ?? []), ...finding.pairs],
+        routes: [...new Set([...(same?.routes ?? []), ...finding.routes])],
+        ids: [...new Set([...(same?.ids ?? []), ...finding.ids])],
+      };
+    }
+  }
+  findings.sort((a, b) => Number(b.kind === "race") - Number(a.kind === "race"));
+  const sum = (field: "pairs" | "exhaustivePairs" | "outOfTimePairs" | "runs" | "requests"): number =>
     reports.reduce((total, report) => total + (report[field] ?? 0), 0);
   const outdated = unusedIdWarnings(accept, []);
   const warnings = new Set(reports.flatMap((report) => report.warnings).filter((text) => !outdated.includes(text)));
@@ -86,9 +101,13 @@ export function mergeRaceReports(reports: readonly RaceReport[], accept: readonl
     ok: isPassing(findings, sum("pairs")),
     findings,
     ...{ pairs: sum("pairs"), exhaustivePairs: sum("exhaustivePairs"), runs: sum("runs") },
+    outOfTimePairs: sum("outOfTimePairs"),
     notChecked: reports.flatMap(({ notChecked }) => notChecked),
     warnings: [...warnings, ...unusedIdWarnings(accept, findings)],
-    ...(reports.some(({ requests }) => requests !== undefined) && { requests: sum("requests") }),
+    ...(reports.some(({ requests }) => requests !== undefined) && {
+      requests: sum("requests"),
+      reads: reports.flatMap(({ reads = [] }) => reads),
+    }),
   };
 }
 
@@ -96,6 +115,7 @@ export function formatRaceReport(report: RaceReport): string {
   const { findings, notChecked, warnings } = report;
   const paragraphs = [
     ...findings.filter(({ isAccepted }) => !isAccepted).map((it) => formatFinding(it, report)),
+    formatReads(report.reads ?? []),
     [...new Set(notChecked.map(({ names, reason }) => `Not checked: ${names.join(" + ")}: ${reason}`))].join("\n"),
     ...warnings.map((warning) => `Warning: ${warning}`),
     summaryOfRaceReport(report),
@@ -107,18 +127,24 @@ export function summaryOfRaceReport({
   findings,
   pairs,
   exhaustivePairs,
+  outOfTimePairs,
   runs,
   notChecked,
   requests,
 }: RaceReport): string {
+  const further =
+    outOfTimePairs === 0
+      ? ""
+      : ` The time ran out with ${counted(outOfTimePairs, "pair")} unfinished. To search further, raise --time.`;
+  const noRace = outOfTimePairs === 0 ? "No races" : "Incomplete search: 0 races so far";
   if (pairs === 0 && findings.length === 0) {
-    return "Nothing was checked.";
+    return `Nothing was checked.${further}`;
   }
   const open = findings.filter(({ isAccepted }) => !isAccepted);
   const count = (kind: FindingKind): number => open.filter((finding) => finding.kind === kind).length;
   const accepted = findings.length - open.length;
   const totals = [
-    count("race") === 0 ? "No races" : counted(count("race"), "race"),
+    count("race") === 0 ? noRace : counted(count("race"), "race"),
     ...(count("conflict") > 0 ? [counted(count("conflict"), "conflict error")] : []),
     ...(count("stale-read") > 0 ? [counted(count("stale-read"), "legal stale read")] : []),
     ...(accepted > 0 ? [`${accepted} accepted`] : []),
@@ -126,7 +152,7 @@ export function summaryOfRaceReport({
   const reach = exhaustivePairs === pairs ? "exhaustive" : `exhaustive for ${counted(exhaustivePairs, "pair")}`;
   const subject = `${counted(pairs, "pair")} of ${requests === undefined ? "actions" : "requests"}`;
   const rest = notChecked.length === 0 ? "" : `; ${notChecked.length} not checked`;
-  return `${totals.join(", ")} in ${subject} (${counted(runs, "schedule")}, ${reach})${rest}.`;
+  return `${totals.join(", ")} in ${subject} (${counted(runs, "schedule")}, ${reach})${rest}.${further}`;
 }
 
 function formatFinding(finding: Finding, report: RaceReport): string {
@@ -146,6 +172,7 @@ function formatFinding(finding: Finding, report: RaceReport): string {
         .map((pair) => pair.join(" + "))
         .join(", ")}${more}`,
     ]),
+    ...labelled("routes", more === "" ? [] : [finding.routes.join(", ")]),
     ...labelled("fix", [fix]),
     ...labelled("accept", [ids.map((id) => JSON.stringify(id)).join(", ")]),
   ];

@@ -1,5 +1,7 @@
 // Runs some of an application's actions together, after its setup, and collects what they left behind.
+
 import { KvorumError } from "@kvorum/base";
+import type { Snapshot } from "../model/log.ts";
 import { describeFailure } from "../options.ts";
 import type { Run, RunOptions } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
@@ -19,6 +21,7 @@ export interface ActionsRun extends Trace {
   readonly actors: readonly string[];
   /** Earlier steps belong to setup. */
   readonly firstActionStep: number;
+  readonly snapshots: readonly Snapshot[];
 }
 
 export type RunActions = (
@@ -28,6 +31,7 @@ export type RunActions = (
     readonly createChooser: () => Chooser;
     readonly hasCallSites?: boolean;
     readonly isPerturbed?: boolean;
+    readonly staleLine?: RunOptions["staleLine"];
   },
 ) => Promise<ActionsRun>;
 
@@ -43,9 +47,11 @@ export function createRunActions(execute: Execute, { setup, onRun, ...shared }: 
     onRun();
     let outcome: Outcome | undefined;
     let actors: readonly string[] | undefined;
+    let snapshots: readonly Snapshot[] = [];
     const body = async (run: Run): Promise<void> => {
       [outcome, actors] = [undefined, undefined];
       const { log } = run.store;
+      snapshots = log.snapshots;
       const prefixIndex = log.newest.index;
       const fixture = await setup?.(run);
       await run.together([], "default"); // handles the messages that setup enqueued
@@ -62,7 +68,7 @@ export function createRunActions(execute: Execute, { setup, onRun, ...shared }: 
       );
       actors = run.actorIds;
       await finished;
-      outcome = outcomeOf(results, log, { prefixIndex, setupIndex });
+      outcome = outcomeOf(results, log, run.sent, { prefixIndex, setupIndex });
     };
     const trace = await execute(body, { ...shared, ...options, faults: [] });
     if (actors === undefined) {
@@ -73,7 +79,7 @@ export function createRunActions(execute: Execute, { setup, onRun, ...shared }: 
       });
     }
     const firstActionStep = trace.steps.findIndex(({ task }) => actors?.includes(task.actor));
-    return { ...trace, outcome, actors, firstActionStep };
+    return { ...trace, outcome, actors, firstActionStep, snapshots };
   };
 }
 

@@ -13,6 +13,10 @@ export class TimeBudget {
     return realTime.nowMs() >= this.#endAtMs;
   }
 
+  get remainingMs(): number {
+    return this.#endAtMs - realTime.nowMs();
+  }
+
   /** @param fraction of the remaining time. @returns whether that share is used up */
   share(fraction: number): () => boolean {
     const nowMs = realTime.nowMs();

@@ -1,7 +1,7 @@
 // Chooses the pairs of recorded requests that could race: a write with itself, and two requests whose keys conflict.
-import type { Recording, SavedRequest } from "@kvorum/hook/recording";
-import { PAIRS_PER_ROUTES_MAX } from "../limits.ts";
-import { conflicts } from "../model/footprint.ts";
+import { CRON_METHOD, type Recording, type SavedRequest } from "@kvorum/hook/recording";
+import { DISTINCT_PAIRS_PER_ROUTES_MAX, PAIRS_PER_ROUTES_MAX } from "../limits.ts";
+import { conflicts, covers } from "../model/footprint.ts";
 
 /** The earlier request first. */
 export type RequestPair = readonly [SavedRequest, SavedRequest];
@@ -13,22 +13,41 @@ export function pairsOf({ requests, isOnePair }: Recording): readonly RequestPai
 
 function choosePairs(requests: readonly SavedRequest[]): readonly RequestPair[] {
   // The first of a route may create what the last one updates.
-  const doubleClicks = [...Map.groupBy(requests.filter(isWrite), ({ route }) => route).values()].flatMap((writes) =>
-    writes.filter((_, i) => i === 0 || i === writes.length - 1).map((request): RequestPair => [request, request]),
+  const writers = requests.filter((request) => isWrite(request) && mayOverlap(request, request));
+  const doubleClicks = [...Map.groupBy(writers, ({ route, status }) => `${route} ${status}`).values()].flatMap(
+    (writes) =>
+      writes.filter((_, i) => i === 0 || i === writes.length - 1).map((request): RequestPair => [request, request]),
   );
   const byRoutes = new Map<string, RequestPair[]>();
+  const variants = new Set<string>();
   // Neighbors first: they are the likeliest to replay on the same data.
   for (let distance = 1; distance < requests.length; distance++) {
     for (const [i, later] of requests.slice(distance).entries()) {
       const earlier = requests[i] ?? later;
       const routes = [earlier.route, later.route].sort().join("\n");
       const chosen = byRoutes.get(routes) ?? [];
-      if (chosen.length < PAIRS_PER_ROUTES_MAX && mayRace(earlier, later)) {
+      if (chosen.length >= DISTINCT_PAIRS_PER_ROUTES_MAX || !mayOverlap(earlier, later) || !mayRace(earlier, later)) {
+        continue;
+      }
+      // Behind a rate limiter all requests conflict. Two that want the same name share one key more.
+      const variant = [routes, ...[variantOf(earlier, later), variantOf(later, earlier)].sort()].join("\n");
+      if (chosen.length < PAIRS_PER_ROUTES_MAX || !variants.has(variant)) {
+        variants.add(variant);
         byRoutes.set(routes, [...chosen, [earlier, later]]);
       }
     }
   }
   return [...doubleClicks, ...[...byRoutes.values()].flat()];
+}
+
+function variantOf({ route, status, writes }: SavedRequest, other: SavedRequest): string {
+  const shared = new Set(writes.filter((key) => other.writes.includes(key) || covers(other.reads, key)));
+  return `${route} ${status} ${shared.size}`;
+}
+
+/** Deno skips a run of a cron job while the previous one is still running. */
+function mayOverlap(one: SavedRequest, other: SavedRequest): boolean {
+  return one.method !== CRON_METHOD || one.route !== other.route;
 }
 
 function isWrite({ writes, hasEnqueued }: SavedRequest): boolean {

@@ -1,11 +1,16 @@
 // The hook that `kvorum races` loads into every process of a recorded command. A thread that serves recorded requests searches them.
+
 import { KvorumError } from "@kvorum/base";
 import type { HookConfig } from "@kvorum/hook/dev-protocol";
+import { CRON_METHOD } from "@kvorum/hook/recording";
 import { ReplayHost } from "@kvorum/hook/replay";
+import { READS_TIME_FRACTION_MIN } from "../limits.ts";
 import type { SearchMessage, SearchRequest } from "../races/search-messages.ts";
+import { TimeBudget } from "../races/time-budget.ts";
 import { prepareGlobals } from "../run/globals.ts";
 import { attributeRequests, type Context, currentContext } from "../run/run.ts";
 import { type Execute, followingParts, withRunner } from "../run/runner.ts";
+import { checkReads } from "./check-reads.ts";
 import { pairsOf } from "./choose-pairs.ts";
 import { RequestReplayer } from "./request-replayer.ts";
 import { searchRecording } from "./search-recording.ts";
@@ -27,6 +32,8 @@ class Replay {
   readonly #listening = Promise.withResolvers<void>();
   readonly #refusedOfActors: string[] = [];
   #refusedOther: string | undefined;
+  /** Not for races: the content of an outbound request may rightly vary with the schedule, as a logged duration does. */
+  #comparesContent = false;
   #hasStarted = false;
 
   constructor(config: ReplayHookConfig) {
@@ -41,6 +48,9 @@ class Replay {
         this.#start();
         this.#listening.resolve();
       },
+      onSent: (request) =>
+        currentContext()?.run.sent.push(this.#comparesContent ? request : { ...request, query: {}, text: "" }),
+      isInQueueHandler: () => currentContext()?.actor.role === "handler",
       onRefused: (effect) => {
         if (currentContext()?.run.isOver === false) {
           this.#refusedOfActors.push(effect);
@@ -71,6 +81,10 @@ class Replay {
       onRun: (names) => this.#tell({ kind: "progress", progress: { names, ...progress } }),
     });
     const hasRequests = pairsOf(recording).some(([{ program }]) => program === host.program);
+    const requests = recording.requests.filter(({ program }) => program === host.program);
+    if (requests.every(({ method }) => method === CRON_METHOD)) {
+      this.#listening.resolve();
+    }
     let isReady = false;
     // The application starts on the data before the first request. A process without requests stays here.
     while (!isReady) {
@@ -84,8 +98,24 @@ class Replay {
     // A request that loses a race, or whose connection is refused, may leave an error unhandled.
     process.on("unhandledRejection", () => {}).on("uncaughtException", () => {});
     const onPairs = (pairsDone: number, pairs: number): unknown => Object.assign(progress, { pairsDone, pairs });
-    const result = await searchRecording({ ...this.#search, recording, program: host.program, replayer, onPairs });
+    const { timeMs = Number.POSITIVE_INFINITY } = this.#search;
+    const total = new TimeBudget(timeMs);
+    const cronJobs = (): readonly string[] => host.cronJobs.names;
+    const result = await searchRecording({
+      ...this.#search,
+      recording,
+      program: host.program,
+      cronJobs,
+      replayer,
+      onPairs,
+    });
     this.#tell({ kind: "result", ...result });
+    this.#comparesContent = true;
+    const budget = new TimeBudget(Math.max(total.remainingMs, timeMs * READS_TIME_FRACTION_MIN));
+    this.#tell({
+      kind: "reads",
+      reads: recording.isOnePair ? [] : await checkReads({ recording, replayer, budget }, requests),
+    });
   }
 
   #tell(message: SearchMessage): void {

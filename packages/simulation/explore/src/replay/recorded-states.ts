@@ -1,17 +1,23 @@
 // Recreates the data that each recorded request ran on.
 import { Buffer } from "node:buffer";
-import { assert, mustExist } from "@kvorum/base";
+import { assert, bytesToHex, mustExist } from "@kvorum/base";
 import type { Recording, SavedChange, SavedRequest } from "@kvorum/hook/recording";
 import { changeOfCommit } from "@kvorum/hook/saved-changes";
-import { parseVersionstampHex, versionstampToHex } from "@kvorum/keyspace";
-import { decodeCommand, type Mutation } from "@kvorum/kv";
-import { RECORDED_BATCH_BYTES_MAX, RECORDED_BATCH_MUTATIONS_MAX } from "../limits.ts";
+import { parseVersionstampHex, singleKeyRange, versionstampToHex } from "@kvorum/keyspace";
+import { decodeCommand, type Mutation, readRanges, type WrittenKey } from "@kvorum/kv";
+import { RECORDED_BATCH_BYTES_MAX, RECORDED_BATCH_MUTATIONS_MAX, RECORDED_SNAPSHOTS_MAX } from "../limits.ts";
 import { covers, keyId, type Span } from "../model/footprint.ts";
 import { Log, type Snapshot } from "../model/log.ts";
 
 export interface Write {
   readonly database: string;
   readonly mutations: readonly Mutation[];
+}
+
+/** The data before a request, at its time. */
+export interface RecordedState extends Pick<SavedRequest, "before" | "atMs"> {
+  /** An earlier request whose keys are as they were before it, as if it had been delayed until now. */
+  readonly delayed?: SavedRequest;
 }
 
 const VERSIONSTAMP = /(?<![0-9a-f])[0-9a-f]{20}(?![0-9a-f])/g;
@@ -47,14 +53,47 @@ export class RecordedStates {
       this.#add(change);
       if (mentioned.has(versionstamp) && this.#changes[i + 1]?.versionstamp !== versionstamp) {
         this.#versionstamps.set(versionstamp, this.#flush() ?? versionstamp);
+      } else if (change.source === "commit" && i >= this.#changes.length - RECORDED_SNAPSHOTS_MAX) {
+        this.#flush();
       }
     }
     cutUpTo("g");
+    this.#flush();
   }
 
-  /** The log before the request, at its time. */
-  before({ before, atMs }: SavedRequest): readonly Snapshot[] {
-    const log = new Log(this.#log.snapshots.slice(0, mustExist(this.#lengths.get(before), "a recorded state")));
+  /** The log at the end of the recording. */
+  get snapshots(): readonly Snapshot[] {
+    return this.#log.snapshots;
+  }
+
+  /** The position of the state in that log. */
+  indexOf({ before }: RecordedState): number {
+    return mustExist(this.#lengths.get(before), "a recorded state") - 1;
+  }
+
+  writtenBetween(earlier: RecordedState, later: RecordedState): readonly WrittenKey[] {
+    return this.snapshots.slice(this.indexOf(earlier) + 1, this.indexOf(later) + 1).flatMap(({ written }) => written);
+  }
+
+  /** The log that ends in the state. */
+  before(state: RecordedState): readonly Snapshot[] {
+    const { delayed, atMs } = state;
+    const log = new Log(this.upTo(this.indexOf(state), atMs));
+    if (delayed !== undefined) {
+      const old = this.#log.at(this.indexOf(delayed));
+      const written = new Map(this.writtenBetween(delayed, state).map((key) => [savedKeyOf(key), key]));
+      for (const { database, key } of delayed.writes.flatMap((id) => written.get(id) ?? [])) {
+        const value = readRanges(old, [{ ...singleKeyRange(key), limit: 1, reverse: false }], database)[0]?.[0]?.value;
+        const mutations: Mutation[] = [value === undefined ? { kind: "delete", key } : { kind: "set", key, value }];
+        log.append({ kind: "write", write: { commitId: null, checks: [], database, mutations } }, log.newest.atMs);
+      }
+    }
+    return log.snapshots;
+  }
+
+  /** The log up to a position, without the keys that have expired at that time. */
+  upTo(index: number, atMs: number): readonly Snapshot[] {
+    const log = new Log(this.snapshots.slice(0, index + 1));
     const nowMs = Math.ceil(Math.max(atMs, this.#startedAtMs));
     do {
       log.append({ kind: "sweep" }, nowMs);
@@ -75,10 +114,14 @@ export class RecordedStates {
   }
 
   /** The changes before the request, of the keys in the spans only. */
-  excerpt({ before }: SavedRequest, spans: readonly Span[]): readonly SavedChange[] {
+  excerpt({ before, delayed }: RecordedState, spans: readonly Span[]): readonly SavedChange[] {
     return this.#changes.flatMap((change) => {
       const { database, mutations } = writeOf(change);
-      const kept = mutations.filter(({ key }) => change.versionstamp < before && covers(spans, keyId(database, key)));
+      const endOf = (key: Uint8Array): string =>
+        delayed?.writes.includes(savedKeyOf({ database, key })) ? delayed.before : before;
+      const kept = mutations.filter(
+        ({ key }) => change.versionstamp < endOf(key) && covers(spans, keyId(database, key)),
+      );
       return kept.length === 0 ? [] : changeOfCommit(database, kept, parseVersionstampHex(change.versionstamp));
     });
   }
@@ -110,6 +153,11 @@ export class RecordedStates {
     const result = this.#log.append({ kind: "write", write }, this.#startedAtMs);
     return result.kind === "committed" ? versionstampToHex(result.versionstamp) : undefined;
   }
+}
+
+/** The key as in the `reads` and `writes` of a SavedRequest. */
+export function savedKeyOf({ database, key }: WrittenKey): string {
+  return `${database}\0${bytesToHex(key)}`;
 }
 
 export function writeOf({ command }: SavedChange): Write {

@@ -1,12 +1,14 @@
 // Makes recorded requests the actions of a search, and finds out on which data they replay as recorded.
 import { KvorumError, mustExist } from "@kvorum/base";
 import type { Recording, SavedRequest } from "@kvorum/hook/recording";
-import type { ReplayHost, ServerClient } from "@kvorum/hook/replay";
+import type { ReplayHost, ReplayTarget } from "@kvorum/hook/replay";
 import { realTime } from "@kvorum/runtime";
-import { LOAD_TIMEOUT_MS } from "../limits.ts";
+import { LOAD_TIMEOUT_MS, REPLAY_STUCK_AFTER_MS_MIN, REPLAY_STUCK_FACTOR } from "../limits.ts";
+import type { Snapshot } from "../model/log.ts";
 import { createWaits, describeFailure } from "../options.ts";
 import { responseValue } from "../races/outcome.ts";
 import { type ActionsRun, createRunActions, type RaceAction, type RunActions } from "../races/run-actions.ts";
+import { Words } from "../report/format-value.ts";
 import { type Context, context } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
 import { follow } from "../run/trace.ts";
@@ -24,17 +26,17 @@ export interface ReplayerParts {
 }
 
 export type Replayed =
-  | { readonly kind: "replayed"; readonly durationMs: number }
+  | { readonly kind: "replayed"; readonly durationMs: number; readonly hasUndeliveredMessage: boolean }
   | { readonly kind: "failed"; readonly reason: string };
 
 export class RequestReplayer {
   readonly states: RecordedStates;
   readonly secrets: Secrets;
   readonly #parts: ReplayerParts;
-  readonly #servers = new Map<SavedRequest, ServerClient>();
-  /** By the request, and then by the one whose data it ran on. */
+  readonly #servers = new Map<SavedRequest, ReplayTarget>();
+  /** Caches replayAlone(), by the request and then by the state. */
   readonly #alone = new Map<SavedRequest, Map<SavedRequest, Replayed>>();
-  readonly #warmRoutes = new Map<ServerClient, Set<string>>();
+  readonly #warmRoutes = new Map<ReplayTarget, Set<string>>();
 
   constructor(parts: ReplayerParts) {
     this.#parts = parts;
@@ -46,6 +48,17 @@ export class RequestReplayer {
     return this.secrets.hideIn(route);
   }
 
+  /** Why a run could not be checked, without the advice for a races file and without a schedule. Rethrows other errors. */
+  reasonOf(error: unknown): string {
+    const { code, message } = KvorumError.from(error);
+    if (code !== "invalid_argument") {
+      throw error;
+    }
+    return this.secrets.hideIn(
+      message.replace(/\. To fix this, .*/s, "; it may keep data in memory").replace(/\n.*/s, ""),
+    );
+  }
+
   /** Runs `work` on the data before the request. The application's calls are answered at once. */
   async serve(request: SavedRequest | undefined, work: () => Promise<unknown>, stuckAfterMs: number): Promise<void> {
     const prefix = request && this.states.before(request);
@@ -54,7 +67,10 @@ export class RequestReplayer {
   }
 
   /** A framework compiles and loads a route at its first request. What its modules start then must not belong to one run. */
-  async warmUp(request: SavedRequest, server = mustExist(this.#parts.host.servers[0], "a server")): Promise<void> {
+  async warmUp(
+    request: SavedRequest,
+    server = mustExist(this.#parts.host.targetsOf(request)[0], "a server"),
+  ): Promise<void> {
     const routes = this.#warmRoutes.get(server) ?? new Set();
     if (!routes.has(request.route) && request.body !== null) {
       this.#warmRoutes.set(server, routes.add(request.route));
@@ -82,24 +98,29 @@ export class RequestReplayer {
     return {
       name: this.nameOf(request),
       perform: async () => {
-        const { sent, cookies, ...response } = await this.#parts.host.send(
-          server,
-          http,
-          `${position}`,
-          context.getStore(),
-        );
+        const { cookies, ...response } = await this.#parts.host.send(server, http, `${position}`, context.getStore());
         this.secrets.learnCookies(cookies);
-        return { ...responseValue(response), ...(sent.length > 0 && { sent }) };
+        // Without their attributes, which hold dates.
+        const sets = cookies.map((cookie) => new Words(cookie.replace(/;.*/s, "")));
+        return { ...responseValue(response), ...(sets.length > 0 && { sets }) };
       },
     };
   }
 
-  /** Its runs throw KvorumError invalid_argument if an outside effect was refused. */
-  runnerOn(state: SavedRequest, names: readonly string[], stuckAfterMs: number): RunActions {
+  /**
+   * Its runs throw KvorumError invalid_argument if an outside effect was refused.
+   * @param aloneMs how long the requests took alone, if that is known
+   */
+  runnerOn(prefix: readonly Snapshot[], names: readonly string[], aloneMs?: number): RunActions {
+    const stuckAfterMs =
+      aloneMs === undefined
+        ? LOAD_TIMEOUT_MS / 3
+        : Math.ceil(REPLAY_STUCK_AFTER_MS_MIN + REPLAY_STUCK_FACTOR * aloneMs);
     const { execute, takeRefusals, onRun } = this.#parts;
-    const options = { prefix: this.states.before(state), waits: createWaits({ stuckAfterMs }), isReplay: true };
+    const options = { prefix, waits: createWaits({ stuckAfterMs }), isReplay: true };
     const runActions = createRunActions(execute, { ...options, onRun: () => onRun(names) });
     return async (...parameters) => {
+      takeRefusals(); // discards those of a warm-up
       const run = await runActions(...parameters);
       const [refused] = takeRefusals().ofActors;
       if (refused !== undefined) {
@@ -116,20 +137,28 @@ export class RequestReplayer {
     }
     const known = this.#servers.get(request);
     const reasons: string[] = [];
-    for (const server of known === undefined ? this.#parts.host.servers : [known]) {
+    for (const server of known === undefined ? this.#parts.host.targetsOf(request) : [known]) {
       await this.warmUp(request, server);
       const startedAtMs = realTime.nowMs();
-      const runActions = this.runnerOn(state, [this.nameOf(request)], LOAD_TIMEOUT_MS / 3);
+      const runActions = this.runnerOn(this.states.before(state), [this.nameOf(request)]);
+      let hasUndeliveredMessage = false;
       const reason = await runActions([this.actionOf(request, 0, server)], {
         mode: "serial",
         createChooser: () => follow([]),
       }).then(
-        (run) => this.#findMismatch(request, run),
+        (run) => {
+          const messages = run.outcome?.changes.filter(({ kind }) => kind === "enqueued") ?? [];
+          const deliveries = run.steps.filter(
+            ({ task: { action } }) => action.kind === "start" && action.message !== undefined,
+          );
+          hasUndeliveredMessage = deliveries.length < messages.length;
+          return this.#findMismatch(request, run);
+        },
         (error) => KvorumError.from(error).message,
       );
       if (reason === undefined) {
         this.#servers.set(request, server);
-        return { kind: "replayed", durationMs: realTime.nowMs() - startedAtMs };
+        return { kind: "replayed", durationMs: realTime.nowMs() - startedAtMs, hasUndeliveredMessage };
       }
       reasons.push(reason);
     }

@@ -33,6 +33,8 @@ export interface Diagnosis {
   readonly cause: Cause;
   /** The step to change. */
   readonly step: Step | undefined;
+  /** The same actor's earlier step that belongs to the mistake: the unchecked read, or the first of two commits or reads. */
+  readonly first?: Step | undefined;
   readonly key: Uint8Array | undefined;
   readonly explanation: string;
   readonly fix: string;
@@ -113,12 +115,25 @@ export function refineWithSerialRuns(diagnosis: Diagnosis, serialRuns: readonly 
 }
 
 /** A failed check after which its actor committed nothing. */
-export function abandonedCommit(steps: readonly Step[]): Diagnosis | undefined {
-  const step = steps.findLast(
-    ({ outcome, task }, i) =>
-      outcome?.kind === "check_failed" &&
-      !steps.slice(i + 1).some((later) => later.task.actor === task.actor && retries(later, steps[i])),
+function abandonedCommit(steps: readonly Step[]): Diagnosis | undefined {
+  return diagnoseFailedCheck(
+    steps.findLast(
+      (step, i) => step.outcome?.kind === "check_failed" && !steps.slice(i + 1).some((later) => retries(later, step)),
+    ),
   );
+}
+
+/** The failed checks that no successful retry followed. Their actors may have read the key again. */
+export function lostCommits(steps: readonly Step[]): readonly Diagnosis[] {
+  return steps.flatMap((step, i) => {
+    const isRetry = (later: Step): boolean => later.outcome?.kind === "committed" && retries(later, step);
+    return step.outcome?.kind !== "check_failed" || steps.slice(i + 1).some(isRetry)
+      ? []
+      : (diagnoseFailedCheck(step) ?? []);
+  });
+}
+
+function diagnoseFailedCheck(step: Step | undefined): Diagnosis | undefined {
   if (step?.outcome?.kind !== "check_failed" || step.task.action.kind !== "call") {
     return undefined;
   }
@@ -128,8 +143,8 @@ export function abandonedCommit(steps: readonly Step[]): Diagnosis | undefined {
   return { cause: "failed-check", step, key, explanation, fix: "When `ok` is false, read again and retry." };
 }
 
-function retries({ task }: Step, failed: Step | undefined): boolean {
-  return failed !== undefined && conflicts(task.footprint, failed.task.footprint);
+function retries({ task }: Step, failed: Step): boolean {
+  return task.actor === failed.task.actor && conflicts(task.footprint, failed.task.footprint);
 }
 
 function injectedDeviation(steps: readonly Step[]): Diagnosis | undefined {
@@ -144,14 +159,27 @@ function injectedDeviation(steps: readonly Step[]): Diagnosis | undefined {
 
 function redelivery(steps: readonly Step[]): Diagnosis | undefined {
   const start = steps.find(({ task: { action } }) => action.kind === "start" && action.isRedelivery);
-  const step = steps.find((other) => other.task.actor === start?.task.actor && mutationsOf(other).length > 0) ?? start;
+  const own = steps.filter(({ task }) => task.actor === start?.task.actor);
+  const commit = own.find((other) => mutationsOf(other).length > 0);
+  // A second delivery that wrote nothing may be incidental.
+  const step = commit ?? (start === undefined || uncheckedRead(steps) !== undefined ? undefined : own.at(-1));
   const explanation = "A queue message was delivered twice, and the handler is not idempotent.";
   const fix = "Record the message's id in the handler's commit, with a check that it is absent.";
   return step && { cause: "redelivery", step, key: firstKeyOf(step), explanation, fix };
 }
 
-/** A reads a key, B writes it, and A commits without checking it. */
 function uncheckedRead(steps: readonly Step[]): Diagnosis | undefined {
+  return uncheckedReads(steps)[0];
+}
+
+/** Whether the commit writes the key that it failed to check. */
+export function isOverwrite({ cause }: { readonly cause: string }): boolean {
+  return ["lost-update", "resurrection", "double-delete", "double-create"].includes(cause);
+}
+
+/** Every case of: A reads a key, B writes it, and A commits without checking it. Overwrites come first. */
+export function uncheckedReads(allSteps: readonly Step[]): readonly Diagnosis[] {
+  const steps = allSteps.slice(0, DIAGNOSIS_STEPS_MAX);
   const found: Diagnosis[] = [];
   for (const [at, commit] of steps.entries()) {
     const { actor, footprint, sinceStep } = commit.task;
@@ -162,13 +190,17 @@ function uncheckedRead(steps: readonly Step[]): Diagnosis | undefined {
           ({ task }, i) => i < sinceStep && task.actor === actor && covers(task.footprint.reads, id),
         );
         const read = steps[readAt];
-        if (read?.outcome?.kind === "read" && readAt < writeAt && !covers(footprint.reads, id)) {
-          found.push(describeUnchecked({ read, write, commit, id, mutation }));
+        // An update that was complete before the other write, such as a rate limiter's, does not concern later commits.
+        const isComplete = (): boolean =>
+          !writes(commit, id) &&
+          steps.slice(readAt, writeAt).some((own) => own.task.actor === actor && writes(own, id));
+        if (read?.outcome?.kind === "read" && readAt < writeAt && !covers(footprint.reads, id) && !isComplete()) {
+          found.push(describeUnchecked({ read, write, commit, id, mutation }, steps.slice(at)));
         }
       }
     }
   }
-  return found.find(({ cause }) => cause !== "unchecked-read" && cause !== "phantom") ?? found[0];
+  return found.sort((a, b) => Number(isOverwrite(b)) - Number(isOverwrite(a)));
 }
 
 interface Unchecked {
@@ -179,7 +211,7 @@ interface Unchecked {
   readonly mutation: Mutation;
 }
 
-function describeUnchecked({ read, write, commit, id, mutation }: Unchecked): Diagnosis {
+function describeUnchecked({ read, write, commit, id, mutation }: Unchecked, fromCommit: readonly Step[]): Diagnosis {
   const [actor, key] = [commit.task.actor, formatKey(mutation.key)];
   const other = write.task.actor === actor ? "a parallel call" : write.task.actor;
   const own = mutationsOf(commit).find((candidate) => candidate.id === id)?.mutation.kind;
@@ -188,20 +220,27 @@ function describeUnchecked({ read, write, commit, id, mutation }: Unchecked): Di
   const result = (cause: Cause, explanation: string, fix = CHECK_AND_RETRY): Diagnosis => ({
     cause,
     step: commit,
+    first: read,
     key: mutation.key,
     explanation,
     fix,
   });
+  // A library such as kvdex updates a record by deleting it and then writing it.
+  const isReplaced =
+    own === "delete" &&
+    fromCommit.some(
+      (later) => later.task.actor === actor && later !== commit && later.task.footprint.writes.includes(id),
+    );
   if (own === "set" && mutation.kind === "delete" && wasPresent) {
     return result("resurrection", `${actor} wrote ${key} back after ${other} had deleted it.`);
   }
-  if (own === "delete" && mutation.kind === "delete") {
+  if (own === "delete" && mutation.kind === "delete" && !isReplaced) {
     return result("double-delete", `${actor} and ${other} both found ${key}, and both deleted it.`);
   }
   if (own === "set" && mutation.kind !== "delete" && !wasPresent) {
     return result("double-create", `${actor} and ${other} both found ${key} absent, and both created it.`);
   }
-  if (own === "set" && wasPresent) {
+  if ((own === "set" || isReplaced) && wasPresent) {
     return result("lost-update", `${actor} overwrote ${key} without having read what ${other} wrote there.`);
   }
   const { action } = read.task;
@@ -228,28 +267,36 @@ function readAfterWrite(steps: readonly Step[]): Diagnosis | undefined {
 }
 
 function splitWrite(steps: readonly Step[]): Diagnosis | undefined {
-  const { last, between } =
-    findInterleaved(
-      steps,
-      (first, other, second) =>
-        mutationsOf(first).length > 0 &&
-        mutationsOf(second).length > 0 &&
-        conflicts(other.task.footprint, second.task.footprint),
-    ) ?? {};
+  const {
+    first: earlier,
+    last,
+    between,
+  } = findInterleaved(
+    steps,
+    (first, other, second) =>
+      mutationsOf(first).length > 0 &&
+      mutationsOf(second).length > 0 &&
+      conflicts(other.task.footprint, second.task.footprint),
+  ) ?? {};
   const explanation = `${between?.task.actor} ran between two commits of ${last?.task.actor}.`;
-  return last && { cause: "split-write", step: last, key: firstKeyOf(last), explanation, fix: ONE_COMMIT };
+  return (
+    last && { cause: "split-write", step: last, first: earlier, key: firstKeyOf(last), explanation, fix: ONE_COMMIT }
+  );
 }
 
 function tornRead(steps: readonly Step[]): Diagnosis | undefined {
-  const { last, between } =
-    findInterleaved(
-      steps,
-      (first, other, second) =>
-        isRead(first) && isRead(second) && mutationsOf(other).some(({ id }) => covers(second.task.footprint.reads, id)),
-    ) ?? {};
+  const {
+    first: earlier,
+    last,
+    between,
+  } = findInterleaved(
+    steps,
+    (first, other, second) =>
+      isRead(first) && isRead(second) && mutationsOf(other).some(({ id }) => covers(second.task.footprint.reads, id)),
+  ) ?? {};
   const explanation = `${last?.task.actor} combined reads from before and after a commit of ${between?.task.actor}.`;
   const fix = "Read keys that belong together with one getMany(), or tolerate the mismatch.";
-  return last && { cause: "torn-read", step: last, key: firstKeyOf(last), explanation, fix };
+  return last && { cause: "torn-read", step: last, first: earlier, key: firstKeyOf(last), explanation, fix };
 }
 
 function messageOrder(steps: readonly Step[]): Diagnosis | undefined {
@@ -263,12 +310,13 @@ function messageOrder(steps: readonly Step[]): Diagnosis | undefined {
 function findInterleaved(
   steps: readonly Step[],
   matches: (first: Step, between: Step, last: Step) => boolean,
-): { readonly between: Step; readonly last: Step } | undefined {
+): { readonly first: Step; readonly between: Step; readonly last: Step } | undefined {
   for (const [at, last] of steps.entries()) {
     for (const [betweenAt, between] of steps.slice(0, at).entries()) {
       const isMatch = (first: Step): boolean => first.task.actor === last.task.actor && matches(first, between, last);
-      if (between.task.actor !== last.task.actor && steps.slice(0, betweenAt).some(isMatch)) {
-        return { between, last };
+      const first = between.task.actor === last.task.actor ? undefined : steps.slice(0, betweenAt).findLast(isMatch);
+      if (first !== undefined) {
+        return { first, between, last };
       }
     }
   }
@@ -276,7 +324,10 @@ function findInterleaved(
 }
 
 /** Of a successful commit. */
-function mutationsOf({ task: { action, footprint }, outcome }: Step): readonly { id: string; mutation: Mutation }[] {
+export function mutationsOf({
+  task: { action, footprint },
+  outcome,
+}: Step): readonly { id: string; mutation: Mutation }[] {
   return action.kind === "call" && action.operation.kind === "commit" && outcome?.kind === "committed"
     ? action.operation.write.mutations.map((mutation, i) => ({ id: footprint.writes[i] ?? "", mutation }))
     : [];
@@ -290,7 +341,7 @@ function isRead({ task: { action } }: Step): boolean {
   return action.kind === "call" && action.operation.kind === "read";
 }
 
-function firstKeyOf({ task: { action } }: Step): Uint8Array | undefined {
+export function firstKeyOf({ task: { action } }: Step): Uint8Array | undefined {
   const operation = action.kind === "call" ? action.operation : undefined;
   if (operation?.kind === "commit") {
     return operation.write.mutations[0]?.key;

@@ -86,6 +86,18 @@ export function partsOfKey(key: Uint8Array): readonly unknown[] {
   return isWholeKey(prefix) ? decodeKey(prefix) : decodeLeadingParts(key, 2);
 }
 
+/** The kind of record that a key holds: its first part, or the next one after a library's namespace such as `__kvdex__`. */
+export function collectionOf(key: Uint8Array | undefined): string | undefined {
+  const name = key && partsOfKey(key).find((part) => typeof part !== "string" || !/^__.*__$/.test(part));
+  return typeof name === "string" ? name : undefined;
+}
+
+/** As collectionOf(), but tells `["app", "user", id]` from `["app", "limit", id]`. */
+export function subcollectionOf(key: Uint8Array | undefined): string {
+  const [, second, third] = key === undefined ? [] : partsOfKey(key);
+  return `${collectionOf(key)} ${third !== undefined && typeof second === "string" && /^[a-z][a-zA-Z_-]*$/.test(second) ? second : ""}`;
+}
+
 export function decodeStored(value: EncodedValue): unknown {
   return decodeValue(value, v8Serializer);
 }

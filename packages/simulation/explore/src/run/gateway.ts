@@ -6,7 +6,7 @@ import { footprintOf } from "../model/footprint.ts";
 import { type Decide, type Deviation, failure, type Store } from "../model/store.ts";
 import type { Actor } from "./actor.ts";
 import { NO_DEVIATION, type Scheduler } from "./scheduler.ts";
-import type { Step } from "./trace.ts";
+import { type Step, siteOf } from "./trace.ts";
 
 export const FAULTS = ["resend", "unknown", "crash", "failover"] as const;
 export type Fault = (typeof FAULTS)[number];
@@ -17,6 +17,12 @@ export interface Request {
   readonly call: KvCall | undefined;
   readonly signal: AbortSignal | undefined;
   readonly answer: (outcome: Outcome) => void;
+}
+
+/** The reads of one line are served by a replica that has the log up to `index`. */
+export interface StaleLine {
+  readonly site: string;
+  readonly index: number;
 }
 
 export const CLOSED = failure("closed", "the handle was closed");
@@ -41,10 +47,12 @@ export class Gateway {
   readonly #polls = new Set<Request>();
   /** The clock of each commit's actor, by log index. */
   readonly #writerAheadMs: number[] = [];
+  #staleLine: StaleLine | undefined;
   #messages = 0;
   #hasRedelivered = false;
 
-  constructor(store: Store, scheduler: Scheduler, faults: readonly Fault[]) {
+  constructor(store: Store, scheduler: Scheduler, faults: readonly Fault[], staleLine?: StaleLine) {
+    this.#staleLine = staleLine;
     this.#store = store;
     this.#scheduler = scheduler;
     this.#faults = faults;
@@ -146,8 +154,14 @@ export class Gateway {
     const fault =
       operation.kind === "commit" && this.#faults.length > 0 ? this.#chooseCommitFault(actor, decide) : undefined;
     this.#polls.delete(request);
-    if (fault !== "crash" && fault !== "lost-request") {
+    if (operation.kind === "read" && this.#staleLine !== undefined && this.#staleLine.site === siteOf(step)) {
+      step.outcome = this.#store.readAt(operation, this.#staleLine.index);
+      step.deviations.push({ kind: "stale", count: 1 });
+    } else if (fault !== "crash" && fault !== "lost-request") {
       step.outcome = this.#store.execute(operation, decide);
+    }
+    if (this.#staleLine !== undefined && step.outcome?.kind === "check_failed" && step.isRepeat) {
+      this.#staleLine = undefined; // the replica catches up, so that a retry loop ends
     }
     if (fault === "resend") {
       step.outcome = this.#store.execute(operation, NO_DEVIATION);

@@ -1,6 +1,8 @@
 // One execution of the function under test: its actors, its virtual timers, and the loop that performs one task at a time.
+
 import { AsyncLocalStorage } from "node:async_hooks";
 import { KvorumError } from "@kvorum/base";
+import type { SentRequest } from "@kvorum/hook/replay";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvCall } from "@kvorum/sdk";
 import {
@@ -17,7 +19,7 @@ import type { SnapshotCache } from "../model/snapshot-cache.ts";
 import { Store } from "../model/store.ts";
 import { Actor, type Role } from "./actor.ts";
 import { EventLoop, type RealWaits } from "./event-loop.ts";
-import { CLOSED, type Fault, Gateway } from "./gateway.ts";
+import { CLOSED, type Fault, Gateway, type StaleLine } from "./gateway.ts";
 import { type Mode, type PendingTask, Scheduler } from "./scheduler.ts";
 import type { Action, Chooser, Failure, Trace } from "./trace.ts";
 
@@ -34,6 +36,7 @@ export interface RunOptions {
   readonly isPerturbed?: boolean | undefined;
   /** The actors are recorded HTTP requests to a real server in this thread. */
   readonly isReplay?: boolean | undefined;
+  readonly staleLine?: StaleLine | undefined;
 }
 
 export interface Context {
@@ -78,6 +81,8 @@ export class Run {
   readonly store: Store;
   readonly gateway: Gateway;
   readonly eventLoop: EventLoop;
+  /** The outbound requests of all actors in a replay. */
+  readonly sent: SentRequest[] = [];
   readonly #scheduler: Scheduler;
   readonly #actors: Actor[] = [];
   readonly #startedAtMs: number;
@@ -101,7 +106,7 @@ export class Run {
     this.#startedAtMs = Math.max(START_WALL_MS, log.newest.atMs) + (options.isPerturbed ? shiftMs : 0);
     this.store = new Store(log, this.#startedAtMs);
     this.#scheduler = new Scheduler(this.store, options.chooser);
-    this.gateway = new Gateway(this.store, this.#scheduler, options.faults);
+    this.gateway = new Gateway(this.store, this.#scheduler, options.faults, options.staleLine);
     this.eventLoop = new EventLoop(options.waits, (actor) => options.isReplay === true && this.#hasNoTimer(actor));
     this.#main = this.#addActor("main", "main");
     this.#module = this.#addActor("module", "module");

@@ -72,7 +72,8 @@ export class Scheduler {
       owner.pending--;
     }
     const repeats = action.kind === "call" ? this.#countRepeat(task) : 0;
-    const step: Step = { task, deviations: [], isRepeat: repeats > 1 };
+    const previous = this.steps.findLast((other) => other.task.actor === task.actor);
+    const step: Step = { task, deviations: [], isRepeat: repeats > 1, previous };
     this.steps.push(step);
     this.#current = action.kind === "time" && this.mode === "serial" ? this.#current : owner;
     owner.record(action.kind);

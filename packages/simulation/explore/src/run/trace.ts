@@ -1,6 +1,6 @@
 // What a run records, and the port through which a search makes its choices.
 import type { Operation, Outcome } from "@kvorum/kv";
-import type { KvCall } from "@kvorum/sdk";
+import { isApplicationSite, type KvCall } from "@kvorum/sdk";
 import type { Footprint } from "../model/footprint.ts";
 import type { Deviation } from "../model/store.ts";
 
@@ -30,6 +30,8 @@ export interface Step {
   readonly deviations: Deviation[];
   /** The actor has made the same call before, and nothing was written since. */
   readonly isRepeat: boolean;
+  /** The same actor's step before this one. */
+  readonly previous: Step | undefined;
 }
 
 export interface Option {
@@ -81,6 +83,21 @@ export function follow(schedule: Schedule): Chooser {
 }
 
 /** The application's `file:line`, in a run that captured call sites; otherwise "". */
-export function siteOf({ task: { action } }: Step): string {
-  return (action.kind === "call" ? action.call?.frames()[0] : undefined) ?? "";
+export function siteOf(step: Step): string {
+  return framesOf(step)[0] ?? "";
+}
+
+/** A call whose stack shows only a library gets the frames of the actor's last call from the application. */
+export function framesOf(step: Step): readonly string[] {
+  const own = ownFramesOf(step);
+  for (let other: Step | undefined = step; other !== undefined && own.length > 0; other = other.previous) {
+    if (isApplicationSite(ownFramesOf(other))) {
+      return ownFramesOf(other);
+    }
+  }
+  return own;
+}
+
+export function ownFramesOf({ task: { action } }: Step): readonly string[] {
+  return (action.kind === "call" ? action.call?.frames() : undefined) ?? [];
 }

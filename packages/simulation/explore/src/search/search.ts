@@ -1,8 +1,18 @@
 // Runs a program under many schedules, checks that it is repeatable, and shrinks a schedule that fails.
 import { counted, createPrng, KvorumError } from "@kvorum/base";
 import { minimalList } from "@kvorum/runtime";
+import { isApplicationSite } from "@kvorum/sdk";
 import { CHOICE_STEPS_MAX, ENUMERATION_FIRST_RUNS, SHRINK_RUNS_MAX } from "../limits.ts";
-import { type Chooser, follow, type Schedule, type Step, scheduleOf, siteOf, type Trace } from "../run/trace.ts";
+import {
+  type Chooser,
+  follow,
+  ownFramesOf,
+  type Schedule,
+  type Step,
+  scheduleOf,
+  siteOf,
+  type Trace,
+} from "../run/trace.ts";
 import { Enumeration, scheduleOfCandidate } from "./enumeration.ts";
 import { partialOrderSampling, probabilisticConcurrencyTesting } from "./random-priorities.ts";
 
@@ -107,7 +117,8 @@ function assertSameCalls(first: Trace, second: Trace): void {
   };
   for (let i = 0; i < Math.min(Math.max(first.steps.length, second.steps.length), CHOICE_STEPS_MAX); i++) {
     const pair = [first.steps[i], second.steps[i]];
-    const [oneSite, otherSite] = pair.map((step) => (step === undefined ? "" : siteOf(step)));
+    // Whether a stack reaches the application through a library varies with the runtime's own frames in it.
+    const [oneSite, otherSite] = pair.map((step) => (step && isApplicationSite(ownFramesOf(step)) ? siteOf(step) : ""));
     if (shapeOf(pair[0]) !== shapeOf(pair[1]) || (oneSite && otherSite && oneSite !== otherSite)) {
       const [one, other] = [oneSite, otherSite].map((site, j) => `${shapeOf(pair[j])}${site ? ` at ${site}` : ""}`);
       throw nondeterministic(`with the same schedule, step ${i + 1} was first ${one}, and then ${other}`);

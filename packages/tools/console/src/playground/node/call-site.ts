@@ -9,3 +9,7 @@ export function captureCallSite(): () => { readonly frames: readonly string[]; r
 export function isCalledByApplication(): boolean {
   return false;
 }
+
+export function isApplicationSite(): boolean {
+  return false;
+}

@@ -1,0 +1,115 @@
+// Decides whether the calls of a finding show that a change is safe. Where they do not, the finding states only its cost.
+import {
+  ATOMIC_WRITE_BYTES_MAX,
+  ATOMIC_WRITE_KEY_BYTES_MAX,
+  LIST_BATCH_ENTRIES_DEFAULTED_MAX,
+  MUTATIONS_MAX,
+  READ_RANGES_MAX,
+} from "@kvorum/keyspace";
+import type { CallEvent } from "./events.ts";
+import type { ProfiledCall } from "./profile.ts";
+
+export type Call = ProfiledCall & { readonly event: CallEvent };
+/** In the order in which they began. */
+export type Calls = readonly Call[];
+
+export interface Advice {
+  readonly text: string;
+  /** The sequential round trips that the calls take after the change. */
+  readonly roundTrips: number;
+}
+
+/** Part of an id, a number or a hash. */
+const WORD_WITH_DIGIT = /[a-z]*\d[a-z\d]*/gi;
+
+/** For reads from one line. @param all the calls of the request */
+export function adviseReadLoop(reads: Calls, all: Calls): Advice | undefined {
+  const found = reads.map(({ entries }) => entries > 0);
+  // A loop that ends at its first hit or miss is a search, whose keys are not known in advance.
+  const isSearch = found.indexOf(found.at(-1) ?? false) === found.length - 1;
+  if (isSearch || !areIndependent(reads, all)) {
+    return undefined;
+  }
+  return reads.every(({ method }) => method === "get")
+    ? { text: `use getMany, ${READ_RANGES_MAX} keys at a time`, roundTrips: Math.ceil(reads.length / READ_RANGES_MAX) }
+    : { text: "use Promise.all", roundTrips: 1 };
+}
+
+/** For reads from several lines. They may rely on their order, which one snapshot keeps and Promise.all would not. */
+export function adviseSeparateReads(reads: Calls, all: Calls): Advice | undefined {
+  const known = `${reads[0]?.key} ${reads[0]?.event.origin.name}`;
+  // An id that is neither in the path nor in the first key may have been computed from a result.
+  const mayBeComputed = ({ key }: Call, i: number): boolean =>
+    reads.slice(0, i).some(({ entries }) => entries > 0) &&
+    (key.match(WORD_WITH_DIGIT) ?? []).some((word) => !known.includes(word));
+  const fits =
+    reads.length <= READ_RANGES_MAX &&
+    reads.every(({ method, consistency }) => method === "get" && consistency === reads[0]?.consistency);
+  return fits && !reads.some(mayBeComputed) && areIndependent(reads, all)
+    ? { text: "use getMany", roundTrips: 1 }
+    : undefined;
+}
+
+/** Never Promise.all: it would let other requests see a later write before an earlier one. */
+export function adviseWrites(writes: Calls, all: Calls): Advice | undefined {
+  const keys = writes.flatMap(({ event }) => (event.kind === "write" ? event.keys : []));
+  const keyBytes = keys.join("").length / 2;
+  const fits =
+    sumOf(writes, "entries") <= MUTATIONS_MAX &&
+    keyBytes <= ATOMIC_WRITE_KEY_BYTES_MAX &&
+    keyBytes + sumOf(writes, "valueBytes") <= ATOMIC_WRITE_BYTES_MAX;
+  // What follows a checked commit may depend on its result. A key that is written twice, such as a lock, is meant to be seen in between.
+  const isUnconditional = writes.every(({ event }) => event.kind === "write" && event.checkedKeys.length === 0);
+  const isLoop = new Set(writes.map(({ frames }) => frames.join())).size < writes.length;
+  const condition = isLoop ? `of up to ${MUTATIONS_MAX} writes` : "unless the code can return between them";
+  const isAdjacent = spanOf(writes, all).length === writes.length;
+  return fits && isUnconditional && isAdjacent && new Set(keys).size === keys.length && isUninterrupted(writes, all)
+    ? { text: `use one atomic(), ${condition}`, roundTrips: 1 }
+    : undefined;
+}
+
+/** A request that writes may read again on purpose, as in a retry loop. So may one line that polls. */
+export function adviseRepeatedRead(reads: Calls, all: Calls): Advice | undefined {
+  const areAllDistinct = new Set(reads.map(({ frames }) => frames.join())).size === reads.length;
+  // Reading a version before and after other keys validates them.
+  const mayValidate = spanOf(reads, all).length > reads.length;
+  return areAllDistinct && !mayValidate && all.every(isRead) && isUninterrupted(reads, all)
+    ? { text: "read it once, and reuse the entry", roundTrips: 1 }
+    : undefined;
+}
+
+export function adviseListBatches(batches: Calls, all: Calls): Advice | undefined {
+  const roundTrips = Math.floor(sumOf(batches, "entries") / LIST_BATCH_ENTRIES_DEFAULTED_MAX) + 1;
+  return roundTrips < batches.length && spanOf(batches, all).every(isRead) && isUninterrupted(batches, all)
+    ? { text: `use batchSize: ${LIST_BATCH_ENTRIES_DEFAULTED_MAX}`, roundTrips }
+    : undefined;
+}
+
+/** Whether all the keys were known before the first read, and the request changed nothing until the last. */
+function areIndependent(reads: Calls, all: Calls): boolean {
+  const [first, ...later] = reads;
+  const areKnown = later.every(({ event }) => event.kind === "read" && event.dependsOnCallId < (first?.callId ?? 0));
+  return areKnown && spanOf(reads, all).every(isRead) && isUninterrupted(reads, all);
+}
+
+/** Whether the application itself made the calls, on one database, and waited for nothing else between them, such as a fetch or a timer. */
+function isUninterrupted(calls: Calls, all: Calls): boolean {
+  return (
+    calls.every(({ event, database }) => event.library === undefined && database === calls[0]?.database) &&
+    spanOf(calls, all).every(({ event }, i) => i === 0 || event.followsAtOnce)
+  );
+}
+
+/** The request's calls from the first of these to the last. */
+function spanOf(calls: Calls, all: Calls): Calls {
+  const isOwn = (call: Call): boolean => call === calls[0] || call === calls.at(-1);
+  return all.slice(all.findIndex(isOwn), all.findLastIndex(isOwn) + 1);
+}
+
+function isRead({ event }: Call): boolean {
+  return event.kind === "read";
+}
+
+function sumOf(calls: Calls, field: "entries" | "valueBytes"): number {
+  return calls.reduce((sum, call) => sum + call[field], 0);
+}

@@ -1,0 +1,77 @@
+// How findings are separated and grouped. These tests are outside packages/, whose lines never count as an application's.
+import { realTime } from "@kvorum/runtime";
+import type { Kv } from "@kvorum/sdk";
+import { findRaces, formatRaceReport } from "kvorum/testing";
+import { expect, test, vi } from "vitest";
+
+async function increment(kv: Kv): Promise<void> {
+  await kv.set(["views"], ((await kv.get<number>(["views"])).value ?? 0) + 1);
+}
+
+const setup = (kv: Kv) => kv.set(["views"], 0);
+
+test("findRaces: a rate limiter's race does not hide the one behind it, and a cache is not blamed for either", async () => {
+  const join = async (kv: Kv): Promise<object> => {
+    const attempts = await kv.get<number>(["attempts"]);
+    const cached = await kv.get(["cache"]);
+    const isFree = (await kv.get(["account"])).value === null;
+    if (isFree) {
+      await kv.set(["account"], crypto.randomUUID());
+    }
+    if (cached.value === null) {
+      await kv.set(["cache"], "terms");
+    }
+    await kv.set(["attempts"], (attempts.value ?? 0) + 1);
+    return { status: isFree ? 201 : 409 };
+  };
+  const { findings } = await findRaces({ actions: { join } });
+  expect(findings.map(({ ids }) => ids).sort()).toEqual([
+    ["double-create:join:account"],
+    ["lost-update:join:attempts"],
+  ]);
+});
+
+test("findRaces: one unchecked update is one finding, with every action that meets it", async () => {
+  const remove = (kv: Kv) => kv.delete(["views"]);
+  const { findings } = await findRaces({
+    setup: (kv) => kv.set(["views"], 5),
+    actions: { view: increment, preview: increment, remove },
+  });
+  expect(findings).toMatchObject([{ cause: "lost-update", routes: ["view", "preview", "remove"] }]);
+  expect(findings[0]?.ids).toContain("resurrection:view:views");
+  expect(
+    (
+      await findRaces({
+        setup: (kv) => kv.set(["views"], 5),
+        actions: { view: increment, remove },
+        accept: ["lost-update:view:views"],
+      })
+    ).ok,
+  ).toBe(true);
+});
+
+test("findRaces: a loser that is told so is no race, unless it leaves half of its work", async () => {
+  const kindsWith = async (before: (kv: Kv) => Promise<unknown>) => {
+    const save = async (kv: Kv): Promise<string> => {
+      await before(kv);
+      const entry = await kv.get<number>(["views"]);
+      const { ok } = await kv
+        .atomic()
+        .check(entry)
+        .set(entry.key, Number(entry.value) + 1)
+        .commit();
+      return ok ? "saved" : `changed to ${(await kv.get(["views"])).value}`;
+    };
+    return (await findRaces({ setup, actions: { save } })).findings.map(({ kind }) => kind);
+  };
+  expect(await kindsWith((kv) => kv.atomic().sum(["requests"], 1n).commit())).toEqual(["conflict"]);
+  expect(await kindsWith((kv) => kv.atomic().sum(["charged"], 20n).commit())).toEqual(["race"]);
+});
+
+test("findRaces: a search that ran out of time says what it covered, and how to search further", async () => {
+  let nowMs = 0;
+  using _ = vi.spyOn(realTime, "nowMs").mockImplementation(() => nowMs);
+  const read = (kv: Kv) => Promise.all([1, 2, 3, 4, 5].map((id) => kv.get([id])));
+  const report = await findRaces({ actions: { read } }, { timeMs: 30, onProgress: () => nowMs++ });
+  expect(formatRaceReport(report)).toMatch(/^Incomplete search: .* 1 pair .*\d+ schedules.* 1 pair unfinished.*--time/);
+});
