@@ -11,8 +11,8 @@ export const TIMEOUT_MS_MAX = 86_400_000;
 /** Epochs for which a session keeps a bookmark: one per forced failover since its last session read. */
 export const SESSION_EPOCHS_MAX = 8;
 
-/** Stack frames searched for the application, through a data access library. */
-export const CALL_SITE_FRAMES_MAX = 12;
+/** Stack frames searched for the application, through a data access library. kvdex and the runtime add more than 12. */
+export const CALL_SITE_FRAMES_MAX = 32;
 
 /** The line that calls the API and its caller: the first is often a helper that many routes share. */
 export const APPLICATION_FRAMES_MAX = 2;
