@@ -1,58 +1,99 @@
-// What an archiver last reported. It is kept in a file, so that a restart neither releases the log nor hides a stopped archiver.
+// What the archiver of each destination last reported. It is kept in a file, so that a restart neither releases the log nor hides a
+// stopped archiver. Only an operator's command removes a destination.
 import { readFileSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { ArchivePosition } from "@kvorum/protocol";
+import { KvorumError } from "@kvorum/base";
+import type { ArchivePosition, ArchiveStatus } from "@kvorum/protocol";
 import type { Replica } from "@kvorum/replica";
 import { z } from "zod";
-import { ARCHIVE_FORGOTTEN_MS, ARCHIVE_SAVE_INTERVAL_MS } from "./limits.ts";
+import { ARCHIVE_DESTINATIONS_MAX, ARCHIVE_SAVE_INTERVAL_MS } from "./limits.ts";
 
-const reportSchema = z.object({ index: z.int().min(0), restorableAtMs: z.number(), reportedAtMs: z.number() });
+/** An archiver of release 0.3 does not name its destination. */
+const UNNAMED = "unnamed";
+
+const reportSchema = z.object({
+  destination: z.string().default(UNNAMED),
+  index: z.int().min(0),
+  restorableAtMs: z.number(),
+  reportedAtMs: z.number(),
+  problem: z.string().default(""),
+});
 type Report = z.output<typeof reportSchema>;
 
 export class ArchiveProgress {
   readonly #file: string;
   readonly #replica: Pick<Replica, "keepLogAfter">;
-  #report: Report | null;
+  readonly #reports: Map<string, Report>;
   #savedAtMs = 0;
+  #saving: Promise<void> = Promise.resolve();
 
   constructor(dataDirectory: string, replica: Pick<Replica, "keepLogAfter">) {
     this.#file = join(dataDirectory, "archive.json");
     this.#replica = replica;
-    this.#report = readReport(this.#file);
-    if (this.#report !== null) {
-      replica.keepLogAfter(this.#report.index);
-    }
+    this.#reports = new Map(readReports(this.#file).map((report) => [report.destination, report]));
+    this.#keepLog();
   }
 
-  /** Since the newest restorable point. Infinite: there is none. 0: no archiver is known. */
+  get statuses(): readonly ArchiveStatus[] {
+    return [...this.#reports.values()].map(({ destination, restorableAtMs, reportedAtMs, problem }) => ({
+      destination,
+      ageMs: restorableAtMs === 0 ? Number.POSITIVE_INFINITY : Math.max(1, Date.now() - restorableAtMs),
+      silenceMs: Math.abs(Date.now() - reportedAtMs),
+      problem,
+    }));
+  }
+
+  /** Of the destination that is furthest behind. 0: no archiver is known. */
   get ageMs(): number {
-    const report = this.#report;
-    if (report === null || Date.now() - report.reportedAtMs > ARCHIVE_FORGOTTEN_MS) {
-      return 0;
-    }
-    return report.restorableAtMs === 0 ? Number.POSITIVE_INFINITY : Math.max(1, Date.now() - report.restorableAtMs);
+    return Math.max(0, ...this.statuses.map(({ ageMs }) => ageMs));
   }
 
-  record({ index, restorableAtMs }: ArchivePosition): void {
-    const reportedAtMs = Date.now();
-    this.#report = { index, restorableAtMs, reportedAtMs };
-    this.#replica.keepLogAfter(index);
-    if (Math.abs(reportedAtMs - this.#savedAtMs) >= ARCHIVE_SAVE_INTERVAL_MS) {
-      this.#savedAtMs = reportedAtMs;
-      // A full disk must not fail the archiver. The file is then only older.
-      writeFile(`${this.#file}.new`, JSON.stringify(this.#report))
-        .then(() => rename(`${this.#file}.new`, this.#file))
-        .catch(() => undefined);
+  /** @throws KvorumError resource_exhausted — too many destinations */
+  record({ destination: named, index, restorableAtMs, problem }: Omit<ArchivePosition, "history" | "isRetired">): void {
+    const destination = named || UNNAMED;
+    const isNew = !this.#reports.has(destination);
+    if (isNew && this.#reports.size >= ARCHIVE_DESTINATIONS_MAX) {
+      const found = `cannot track the archive ${destination}: the node already has ${ARCHIVE_DESTINATIONS_MAX}`;
+      throw new KvorumError("resource_exhausted", found, { remedy: "remove unused ones with kvorum archive retire" });
     }
+    if (isNew) {
+      // The archiver was upgraded. One that was not will report again.
+      this.#reports.delete(UNNAMED);
+    }
+    this.#reports.set(destination, { destination, index, restorableAtMs, problem, reportedAtMs: Date.now() });
+    this.#keepLog();
+    if (isNew || Math.abs(Date.now() - this.#savedAtMs) >= ARCHIVE_SAVE_INTERVAL_MS) {
+      this.#save();
+    }
+  }
+
+  retire(destination: string): void {
+    this.#reports.delete(destination);
+    this.#keepLog();
+    this.#save();
+  }
+
+  #keepLog(): void {
+    const indexes = [...this.#reports.values()].map(({ index }) => index);
+    this.#replica.keepLogAfter(indexes.length === 0 ? null : Math.min(...indexes));
+  }
+
+  #save(): void {
+    this.#savedAtMs = Date.now();
+    this.#saving = this.#saving
+      .then(() => writeFile(`${this.#file}.new`, JSON.stringify([...this.#reports.values()]), { flush: true }))
+      .then(() => rename(`${this.#file}.new`, this.#file))
+      // A full disk must not fail the archiver. The file is then only older.
+      .catch(() => undefined);
   }
 }
 
-/** The file is not flushed, so it may be missing or torn. */
-function readReport(file: string): Report | null {
+/** Release 0.3 stored a single report, and did not flush it. */
+function readReports(file: string): readonly Report[] {
   try {
-    return reportSchema.parse(JSON.parse(readFileSync(file, "utf8")));
+    return reportSchema.array().parse([JSON.parse(readFileSync(file, "utf8"))].flat());
   } catch {
-    return null;
+    return [];
   }
 }

@@ -109,8 +109,8 @@ export const REPAIR_INTERVAL_MS_MIN = 60_000;
 export const BACKUPS_MAX = 8;
 /** How often an archiver's position is saved, in ms. After a restart the node keeps this much more log. */
 export const ARCHIVE_SAVE_INTERVAL_MS = 10_000;
-/** An archiver that has been silent for a week was retired, and is no longer reported as late. */
-export const ARCHIVE_FORGOTTEN_MS: number = 7 * 24 * 3_600_000;
+/** Destinations whose status a node keeps: far more than a cluster has. */
+export const ARCHIVE_DESTINATIONS_MAX = 64;
 
 /** Sampling of the scheduling delay stops with this many unread samples: five seconds, after which the scenario has ended. */
 export const UNREAD_SCHEDULING_SAMPLES_MAX = 100;

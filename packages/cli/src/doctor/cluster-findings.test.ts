@@ -66,6 +66,7 @@ const RUNTIME: NonNullable<NodeStatus["runtime"]> = {
   promisedTo: "",
   stateRepairs: 0,
   archiveAgeMs: 0,
+  archives: [],
   isCheckpointFailing: false,
   leaderTimeMs: 0,
   historyId: 0,

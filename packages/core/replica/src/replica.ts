@@ -164,8 +164,8 @@ export class Replica implements Gateway {
   }
 
   /** Compaction keeps the entries after this index for an archiver, within the same limit as for a lagging replica. */
-  keepLogAfter(index: number): void {
-    this.#parts.housekeeping.archivedIndex = createLogIndex(index);
+  keepLogAfter(index: number | null): void {
+    this.#parts.housekeeping.archivedIndex = index === null ? null : createLogIndex(index);
   }
 
   /** @throws KvorumError invariant_broken — always a bug; for simulators, after every step */

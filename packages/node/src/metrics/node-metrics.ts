@@ -69,7 +69,7 @@ export function registerStorage(
   registerGauge(
     registry,
     "kvorum_archive_age_seconds",
-    "Time since the archive's newest restorable point. Infinite if it has none, and 0 without an archiver.",
+    "Time since the newest restorable point of the archive that is furthest behind. Infinite if it has none, and 0 without an archiver.",
     () => archive.ageMs / MS_PER_SECOND,
   );
   registerGauge(

@@ -145,6 +145,17 @@ export interface NodeHistory extends HistorySummary {
   readonly others: readonly (HistorySummary & { readonly datacenter: string })[];
 }
 
+/** What the archiver of one destination last reported to a node. */
+export interface ArchiveStatus {
+  readonly destination: string;
+  /** Since its newest restorable point. Infinite: it has none. */
+  readonly ageMs: number;
+  /** Since the report. */
+  readonly silenceMs: number;
+  /** Empty: none. */
+  readonly problem: string;
+}
+
 /** A node's startup and runtime settings, and its clock readings. */
 export interface NodeRuntime {
   readonly cluster: string;
@@ -169,8 +180,9 @@ export interface NodeRuntime {
   readonly promisedTo: string;
   /** Repairs of a corrupt state since the process started. */
   readonly stateRepairs: number;
-  /** Since the archive's newest restorable point. Infinite: it has none. 0: no archiver has reported. */
+  /** The highest age of `archives`. 0: no archiver has reported. */
   readonly archiveAgeMs: number;
+  readonly archives: readonly ArchiveStatus[];
   /** The last checkpoint did not fit on the disk. */
   readonly isCheckpointFailing: boolean;
   /** The leader time of the last applied entry, in ms since 1970; 0: unknown. */

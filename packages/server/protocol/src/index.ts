@@ -30,6 +30,7 @@ export { reserveLookupThreads, socketLookup } from "./client/host-lookup.ts";
 export { connectKv } from "./client/kv-connection.ts";
 export type {
   AdminConnection,
+  ArchiveStatus,
   CatchUp,
   ClusterView,
   CommitRecord,

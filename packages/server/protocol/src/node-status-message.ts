@@ -115,7 +115,11 @@ function exposureFromMessage({ region, entries, bytes, ageMs }: RpoExposure__Out
 }
 
 function runtimeToMessage({ links, ...same }: NodeRuntime): NodeRuntimeInput {
-  return { ...same, links: { enabled: links.enabled, active: links.active.map(linkChangeToMessage) } };
+  return {
+    ...same,
+    archives: [...same.archives],
+    links: { enabled: links.enabled, active: links.active.map(linkChangeToMessage) },
+  };
 }
 
 function runtimeFromMessage({ links, ...same }: NodeRuntime__Output): NodeRuntime {

@@ -116,6 +116,12 @@ export interface ArchivePosition {
   readonly index: number;
   /** Every commit up to this time can be restored; 0: none can. */
   readonly restorableAtMs: number;
+  /** A node keeps one position for each. Empty from release 0.3. */
+  readonly destination: string;
+  /** What is failing; empty: nothing. */
+  readonly problem: string;
+  /** The node forgets the destination, whatever its history. */
+  readonly isRetired: boolean;
 }
 
 export interface LogRequest {

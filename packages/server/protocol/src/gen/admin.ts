@@ -6,6 +6,7 @@ import type { AdminClient as _kvorum_v1_AdminClient, AdminDefinition as _kvorum_
 import type { ApplyBranchProgress as _kvorum_v1_ApplyBranchProgress, ApplyBranchProgress__Output as _kvorum_v1_ApplyBranchProgress__Output } from './kvorum/v1/ApplyBranchProgress.ts';
 import type { ApplyBranchRequest as _kvorum_v1_ApplyBranchRequest, ApplyBranchRequest__Output as _kvorum_v1_ApplyBranchRequest__Output } from './kvorum/v1/ApplyBranchRequest.ts';
 import type { ArchivePosition as _kvorum_v1_ArchivePosition, ArchivePosition__Output as _kvorum_v1_ArchivePosition__Output } from './kvorum/v1/ArchivePosition.ts';
+import type { ArchiveStatus as _kvorum_v1_ArchiveStatus, ArchiveStatus__Output as _kvorum_v1_ArchiveStatus__Output } from './kvorum/v1/ArchiveStatus.ts';
 import type { Audit as _kvorum_v1_Audit, Audit__Output as _kvorum_v1_Audit__Output } from './kvorum/v1/Audit.ts';
 import type { AuditExample as _kvorum_v1_AuditExample, AuditExample__Output as _kvorum_v1_AuditExample__Output } from './kvorum/v1/AuditExample.ts';
 import type { AuditGroup as _kvorum_v1_AuditGroup, AuditGroup__Output as _kvorum_v1_AuditGroup__Output } from './kvorum/v1/AuditGroup.ts';
@@ -103,6 +104,7 @@ export interface ProtoGrpcType {
       ApplyBranchProgress: MessageTypeDefinition<_kvorum_v1_ApplyBranchProgress, _kvorum_v1_ApplyBranchProgress__Output>
       ApplyBranchRequest: MessageTypeDefinition<_kvorum_v1_ApplyBranchRequest, _kvorum_v1_ApplyBranchRequest__Output>
       ArchivePosition: MessageTypeDefinition<_kvorum_v1_ArchivePosition, _kvorum_v1_ArchivePosition__Output>
+      ArchiveStatus: MessageTypeDefinition<_kvorum_v1_ArchiveStatus, _kvorum_v1_ArchiveStatus__Output>
       Audit: MessageTypeDefinition<_kvorum_v1_Audit, _kvorum_v1_Audit__Output>
       AuditExample: MessageTypeDefinition<_kvorum_v1_AuditExample, _kvorum_v1_AuditExample__Output>
       AuditGroup: MessageTypeDefinition<_kvorum_v1_AuditGroup, _kvorum_v1_AuditGroup__Output>

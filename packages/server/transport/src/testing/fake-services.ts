@@ -82,6 +82,7 @@ export const FAKE_STATUS: NodeStatus = {
     promisedTo: "dc-b",
     stateRepairs: 2,
     archiveAgeMs: 0,
+    archives: [],
     isCheckpointFailing: true,
     leaderTimeMs: 1_700_000_000_000,
     links: { enabled: true, active: [] },

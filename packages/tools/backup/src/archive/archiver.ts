@@ -180,7 +180,16 @@ export class Archiver {
   #sendPosition(): void {
     const cursor = this.#cursor;
     const history = cursor?.history.name.replace(/.*@/, "") ?? "";
-    void this.#sources.poll(cursor && { history, index: cursor.index, restorableAtMs: cursor.completeAtMs });
+    void this.#sources.poll(
+      cursor && {
+        history,
+        index: cursor.index,
+        restorableAtMs: cursor.completeAtMs,
+        destination: this.#options.store.location,
+        problem: this.#lastFailure,
+        isRetired: false,
+      },
+    );
   }
 
   /** Beside the log, which a large base must not hold up. */

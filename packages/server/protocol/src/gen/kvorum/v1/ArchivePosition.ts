@@ -6,10 +6,16 @@ export interface ArchivePosition {
   'history'?: (string);
   'index'?: (number | string | Long);
   'restorableAtMs'?: (number | string);
+  'destination'?: (string);
+  'problem'?: (string);
+  'isRetired'?: (boolean);
 }
 
 export interface ArchivePosition__Output {
   'history': (string);
   'index': (number);
   'restorableAtMs': (number);
+  'destination': (string);
+  'problem': (string);
+  'isRetired': (boolean);
 }

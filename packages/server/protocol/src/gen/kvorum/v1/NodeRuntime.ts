@@ -1,6 +1,7 @@
 // Original file: kvorum/v1/admin.proto
 
 import type { ConfigureWanResponse as _kvorum_v1_ConfigureWanResponse, ConfigureWanResponse__Output as _kvorum_v1_ConfigureWanResponse__Output } from '../../kvorum/v1/ConfigureWanResponse.ts';
+import type { ArchiveStatus as _kvorum_v1_ArchiveStatus, ArchiveStatus__Output as _kvorum_v1_ArchiveStatus__Output } from '../../kvorum/v1/ArchiveStatus.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface NodeRuntime {
@@ -20,6 +21,7 @@ export interface NodeRuntime {
   'isCheckpointFailing'?: (boolean);
   'leaderTimeMs'?: (number | string);
   'archiveAgeMs'?: (number | string);
+  'archives'?: (_kvorum_v1_ArchiveStatus)[];
 }
 
 export interface NodeRuntime__Output {
@@ -39,4 +41,5 @@ export interface NodeRuntime__Output {
   'isCheckpointFailing': (boolean);
   'leaderTimeMs': (number);
   'archiveAgeMs': (number);
+  'archives': (_kvorum_v1_ArchiveStatus__Output)[];
 }
