@@ -45,7 +45,7 @@ const builtNodeProgram: Plugin = {
       : null,
 };
 
-const QUICK_INTEGRATION = ["test/{replica,faults,deno-types}/**/*.test.ts", "test/open-kv.test.ts"];
+const QUICK_INTEGRATION = ["test/{archive,replica,faults,deno-types}/**/*.test.ts", "test/open-kv.test.ts"];
 
 /** Tests that take about ten seconds or more, and so stay out of `npm test`: on virtual time, and with processes. */
 const SLOW_SIMULATED = [

@@ -1,7 +1,7 @@
 // The production archiver on a simulated cluster.
 
 import type { ArchiveNode, ObjectStore } from "@kvorum/backup";
-import { Archiver, type ArchiverEvent, parseTarget, verifyArchive } from "@kvorum/backup";
+import { Archiver, type ArchiverEvent, verifyArchive } from "@kvorum/backup";
 import { createPrng, KvorumError, mustExist } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import { createSimCluster, type SimCluster } from "@kvorum/cluster/simulated";
@@ -38,6 +38,7 @@ async function start(seed: number, settings = {}) {
   const bucket = { isDown: false };
   const store: ObjectStore = {
     location: "memory",
+    destination: "memory",
     list: async function* () {
       yield* [...objects.keys()];
     },
@@ -51,9 +52,15 @@ async function start(seed: number, settings = {}) {
     remove: async (name) => void objects.delete(name),
   };
   const events: ArchiverEvent[] = [];
-  const archive = (retentionMs = 3_600_000): (() => Promise<void>) => {
+  const archive = (retentionMs = 3_600_000): (() => Promise<unknown>) => {
     const stop = new AbortController();
-    const options = { nodes: nodesOf(sim), store, clock: sim.clock, retentionMs, signal: stop.signal };
+    const options = {
+      nodes: nodesOf(sim),
+      store,
+      clock: { ...sim.clock, wallMs: () => sim.time.clock.wallNow() },
+      retentionMs,
+      signal: stop.signal,
+    };
     const running = new Archiver({ ...options, onEvent: (event) => events.push(event) }).run();
     return () => {
       stop.abort();
@@ -64,7 +71,6 @@ async function start(seed: number, settings = {}) {
   const kv = await open("us-east4");
   await kv.set(["opened"], true);
   const wait = (ms: number) => sim.clock.sleepUntil(sim.clock.nowMs() + ms, NEVER);
-  // The clock that the archiver gets is years ahead of this one, which the nodes have.
   const now = () => new Date(sim.time.clock.wallNow()).toISOString();
   return { sim, objects, bucket, store, events, archive, open, kv, wait, now, [Symbol.asyncDispose]: sim.close };
 }
@@ -206,24 +212,4 @@ test("archive: paused timers expire no key and deliver no message", async () => 
   await run.kv.enqueue("message");
   await run.wait(30_000);
   expect([(await run.kv.get(["expiring"])).value, delivered]).toEqual([1, []]);
-});
-
-test("restore target: times as people write them, and none that would have to be guessed", () => {
-  const at = (text: string) => (parseTarget(text, 1e9) as { atMs: number }).atMs;
-  expect(["10 minutes ago", "1 hour 30 min ago", "90s ago", "2 Days ago"].map((text) => 1e9 - at(text))).toEqual([
-    600_000, 5_400_000, 90_000, 172_800_000,
-  ]);
-  expect(["2026-01-31T14:05:00Z", "2026-01-31 15:05+01:00"].map(at)).toEqual([1769868300000, 1769868300000]);
-  for (const text of [
-    "",
-    "yesterday",
-    "10 ago",
-    "2 months ago",
-    "2026-01-31",
-    "2026-01-31T14:05",
-    "2026-02-30T00:00Z",
-    "123",
-  ]) {
-    expect(() => at(text), text).toThrow("--to takes");
-  }
 });

@@ -80,7 +80,8 @@ export async function readRestored(store: ObjectStore, to: string | undefined, p
   // A store is still closing after `close` has returned.
   DIRECTORIES.push(startDirectory);
   const { signal } = new AbortController();
-  const open = (directory: string) => openArchivePoint(store, parseTarget(to, Date.now()), { directory, signal });
+  const open = (directory: string) =>
+    openArchivePoint(store, parseTarget(to, Date.now()), { directory, signal, onProgress: () => {} });
   const { point } = await prepareRestoredStore({
     open,
     startDirectory,

@@ -156,8 +156,10 @@ export const CALIBRATION = {
 /** Of `sweep --replicas`: with two datacenters each and the voters, a cluster that still simulates in minutes. */
 export const REPLICA_REGIONS_MAX = 12;
 
-/** `doctor` fails if the newest restorable point is older, in ms. */
-export const ARCHIVE_AGE_MS_MAX = 60_000;
+/** `doctor` fails if the newest restorable point is older, in ms. That of an idle cluster advances once a minute. */
+export const ARCHIVE_AGE_MS_MAX = 75_000;
+/** It also fails if an archiver has not reported for this long, in ms: enough for a restart. */
+export const ARCHIVE_SILENCE_MS_MAX = 60_000;
 /** How far back a restore can go, in ms. The minimum keeps bases several seconds apart. */
 export const ARCHIVE_RETENTION_MS_DEFAULT: number = 7 * 24 * 3_600_000;
 export const ARCHIVE_RETENTION_MS_MIN = 60_000;

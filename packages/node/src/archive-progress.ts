@@ -38,7 +38,10 @@ export class ArchiveProgress {
   get statuses(): readonly ArchiveStatus[] {
     return [...this.#reports.values()].map(({ destination, restorableAtMs, reportedAtMs, problem }) => ({
       destination,
-      ageMs: restorableAtMs === 0 ? Number.POSITIVE_INFINITY : Math.max(1, Date.now() - restorableAtMs),
+      ageMs:
+        restorableAtMs === 0
+          ? Number.POSITIVE_INFINITY
+          : Math.max(1, Date.now() - Math.min(restorableAtMs, reportedAtMs)),
       silenceMs: Math.abs(Date.now() - reportedAtMs),
       problem,
     }));

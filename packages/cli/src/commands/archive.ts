@@ -1,15 +1,15 @@
 // kvorum archive: continuous backup to S3 or a directory.
+import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { ObjectStore, Point, Range } from "@kvorum/backup";
 import {
   Archiver,
   type ArchiverEvent,
   connectNodes,
   describePoint,
-  mustReadRanges,
+  listArchive,
   openStore,
+  retireArchive,
   verifyArchive,
-  versionstampOf,
 } from "@kvorum/backup";
 import { counted, findDurationMs } from "@kvorum/base";
 import { type ClusterClock, mustFindCluster } from "@kvorum/cluster";
@@ -21,14 +21,17 @@ import { CliCommand } from "../input/options.ts";
 import { ARCHIVE_RETENTION_MS_DEFAULT, ARCHIVE_RETENTION_MS_MIN } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 
-interface RunOptions extends OutputOptions {
+interface ClusterOptions extends OutputOptions {
   readonly cluster?: string;
+}
+
+interface RunOptions extends ClusterOptions {
   readonly retention: number;
 }
 
 type Work<Options> = (
   context: CliContext,
-  store: ObjectStore,
+  location: string,
   options: Options & { readonly signal: AbortSignal },
 ) => Promise<CommandReport | null>;
 
@@ -53,9 +56,7 @@ export function createArchiveCommand(context: CliContext): CliCommand {
       .action(async (location: string, options: Options) => {
         using interruption = new Interruption();
         const { signal } = interruption;
-        await runCommand(context, { ...options, interruption }, async () =>
-          work(context, await openStore(context.directory, location, signal), { ...options, signal }),
-        );
+        await runCommand(context, { ...options, interruption }, () => work(context, location, { ...options, signal }));
       });
   return new CliCommand("archive")
     .description("back up continuously, so that `kvorum restore --to` can return to any point in time")
@@ -70,7 +71,14 @@ export function createArchiveCommand(context: CliContext): CliCommand {
         .sharedOptions("cluster"),
     )
     .addCommand(subcommand("list", "show the restorable ranges, as times and versionstamps", list))
-    .addCommand(subcommand("verify", "read every object, and name those that are missing or damaged", verify));
+    .addCommand(subcommand("verify", "read every object, and name those that are missing or damaged", verify))
+    .addCommand(
+      subcommand(
+        "retire",
+        "stop monitoring an archive whose archiver was stopped for good; deletes nothing",
+        retire,
+      ).sharedOptions("cluster"),
+    );
 }
 
 /** A plain number is refused: taken for milliseconds, `30` would remove the archive. */
@@ -82,14 +90,29 @@ function retentionMs(text: string): number {
   return durationMs;
 }
 
-const run: Work<RunOptions> = async (context, store, { signal, ...options }) => {
-  const nodes = connectNodes(mustFindCluster(context.directory, options.cluster), signal);
+const run: Work<RunOptions> = async (context, location, { signal, ...options }) => {
+  // The connections outlast the signal, so that the archiver can store the last commits.
+  using opened = new DisposableStack();
+  const closed = opened.adopt(new AbortController(), (controller) => controller.abort()).signal;
+  const store = await openStore(context.directory, location, closed);
+  const nodes = connectNodes(mustFindCluster(context.directory, options.cluster), closed);
   const onEvent = (event: ArchiverEvent): void => {
     const time = new Date().toISOString();
     writeReport(context, options, { document: { time, ...event }, text: `${time} ${describeEvent(event)}\n` });
   };
-  await new Archiver({ nodes, store, clock: CLOCK, retentionMs: options.retention, signal, onEvent }).run();
-  return null;
+  const problem = await new Archiver({
+    nodes,
+    store,
+    clock: CLOCK,
+    retentionMs: options.retention,
+    signal,
+    onEvent,
+  }).run();
+  if (problem === null) {
+    return null;
+  }
+  const [time, message] = [new Date().toISOString(), `stopped, and the archive may lack the last commits: ${problem}`];
+  return { document: { time, kind: "failed", message }, text: `${time} ${message}\n`, exitCode: 1 };
 };
 
 function describeEvent(event: ArchiverEvent): string {
@@ -102,13 +125,15 @@ function describeEvent(event: ArchiverEvent): string {
       return `base at ${describePoint(event)}`;
     case "removed":
       return `removed ${counted(event.objects, "object")} past the retention period`;
+    case "lost":
+      return `warning: ${event.message}`;
     case "failed":
       return `retrying: ${event.message}`;
   }
 }
 
-const list: Work<OutputOptions> = async ({ paint }, store) => {
-  const ranges = (await mustReadRanges(store)).map(describeRange);
+const list: Work<OutputOptions> = async ({ paint, directory }, location, { signal }) => {
+  const { ranges, histories } = await listArchive(await openStore(directory, location, signal));
   const columns = ["from", "", "to", "", "history", ""].map((title) => ({ title, align: "left" as const }));
   const rows = ranges.map(({ from, to, history, isBranch }) => [
     from.time,
@@ -118,30 +143,25 @@ const list: Work<OutputOptions> = async ({ paint }, store) => {
     history,
     isBranch ? "discarded branch" : "",
   ]);
-  return { document: { ranges }, text: formatTable(columns, rows, paint) };
+  const origins = histories.map(({ history, description }) => `${history}: ${description}\n`).join("");
+  return {
+    document: { ranges, histories },
+    text: formatTable(columns, rows, paint) + (histories.length > 1 ? `\n${origins}` : ""),
+  };
 };
 
-type Bound = { readonly time: string; readonly versionstamp: string };
+const retire: Work<ClusterOptions> = async ({ directory }, location, { cluster }) => {
+  const names = [location.replace(/\/+$/, ""), resolve(directory, location)];
+  const { destination, unreached } = await retireArchive(mustFindCluster(directory, cluster), names);
+  const ok = unreached.length === 0;
+  const rest = ok
+    ? "; its objects remain"
+    : `, except on ${unreached.join(", ")}: run this again when all datacenters answer`;
+  return { document: { ok, destination, unreached }, text: `retired ${destination}${rest}\n`, exitCode: ok ? 0 : 1 };
+};
 
-function describeRange({ history, bases: [base], pieces, to, branchIndex }: Range): {
-  history: string;
-  isBranch: boolean;
-  from: Bound;
-  to: Bound;
-} {
-  const boundOf = (point: Point): Bound => ({
-    time: new Date(point.atMs).toISOString(),
-    versionstamp: versionstampOf(point),
-  });
-  const fork =
-    branchIndex !== null && branchIndex > base.index ? pieces.find(({ last }) => last >= branchIndex) : undefined;
-  const from =
-    fork === undefined ? base : { epoch: fork.segment.epoch, index: branchIndex ?? 0, atMs: fork.segment.fromMs };
-  return { history: history.name, isBranch: branchIndex !== null, from: boundOf(from), to: boundOf(to) };
-}
-
-const verify: Work<OutputOptions> = async (_context, store, { signal }) => {
-  const { objects, problems } = await verifyArchive(store, signal);
+const verify: Work<OutputOptions> = async ({ directory }, location, { signal }) => {
+  const { objects, problems } = await verifyArchive(await openStore(directory, location, signal), signal);
   const ok = problems.length === 0;
   const summary = `${counted(objects, "object")} read, ${ok ? "all intact" : counted(problems.length, "problem")}`;
   return { document: { ok, objects, problems }, text: `${[...problems, summary].join("\n")}\n`, exitCode: ok ? 0 : 1 };

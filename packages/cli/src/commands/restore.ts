@@ -9,7 +9,7 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { CliCommand, seedOption } from "../input/options.ts";
-import { createProgressLine } from "../output/progress-line.ts";
+import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
 
 export interface RestoreOptions extends OutputOptions {
   readonly data: string;
@@ -18,6 +18,7 @@ export interface RestoreOptions extends OutputOptions {
   readonly cluster?: string;
   readonly embedded?: boolean;
   readonly to?: string;
+  readonly history?: string;
 }
 
 export function createRestoreCommand(context: CliContext): Command {
@@ -29,8 +30,9 @@ export function createRestoreCommand(context: CliContext): Command {
     )
     .option(
       "--to <point>",
-      'the last commit to restore from an archive: "10 minutes ago", an ISO time or a versionstamp (default: the newest)',
+      'the last commit to restore from an archive: "10 minutes ago", "2026-01-31 14:05 UTC" or a versionstamp (default: the newest)',
     )
+    .option("--history <name>", "which history of an archive, if several could be meant; see `kvorum archive list`")
     .addOption(new Option("--data <dir>", "an empty directory for the data of all datacenters").makeOptionMandatory())
     .option(
       "--topology <file or name>",
@@ -75,8 +77,9 @@ async function runRestore(context: CliContext, file: string, options: RestoreOpt
 }
 
 async function restoreStore(
-  { directory }: CliContext,
+  context: CliContext,
   options: {
+    readonly history?: string;
     readonly file: string;
     readonly to?: string;
     readonly dataDirectory: string;
@@ -84,12 +87,15 @@ async function restoreStore(
   },
 ): Promise<CommandReport> {
   const { prepareRestoredStore, openSource } = await import("@kvorum/backup/restore");
+  const { directory } = context;
+  const progress = createProgressLine(context.stderr, context.errorPaint);
   const restored = await prepareRestoredStore({
     ...options,
-    open: (target) => openSource({ ...options, startDirectory: directory }, target),
+    open: (target) =>
+      openSource({ ...options, startDirectory: directory, onProgress: replayProgress(context, progress) }, target),
     startDirectory: directory,
     onProgress: () => {},
-  });
+  }).finally(progress.clear);
   const store = resolve(directory, options.dataDirectory);
   return {
     document: { ok: true, store, ...documentOf(restored) },
@@ -108,7 +114,15 @@ export async function restoreBackup(
   try {
     return await prepareRestoredCluster({
       open: (target) =>
-        openSource({ ...options, startDirectory: context.directory, signal: options.interruption.signal }, target),
+        openSource(
+          {
+            ...options,
+            startDirectory: context.directory,
+            signal: options.interruption.signal,
+            onProgress: replayProgress(context, progress),
+          },
+          target,
+        ),
       startDirectory: context.directory,
       dataDirectory: options.data,
       topology: loadTopology(context.directory, options.topology),
@@ -121,6 +135,22 @@ export async function restoreBackup(
   } finally {
     progress.clear();
   }
+}
+
+/** A terminal is redrawn for every percent, and a log gets a line for every ten. */
+function replayProgress(
+  { stderr }: CliContext,
+  progress: ProgressLine,
+): (step: "base" | "log", fraction: number) => void {
+  let shown = "";
+  return (step, fraction) => {
+    const message = step === "base" ? "reading the base" : "replaying the log";
+    const line = `${message}: ${stderr.isTty ? Math.floor(fraction * 100) : Math.floor(fraction * 10) * 10}%`;
+    if (line !== shown) {
+      shown = line;
+      progress.show(stderr.isTty ? message : line, fraction);
+    }
+  };
 }
 
 function mustFindHosts({ directory }: CliContext, named: string): ClusterRecord {
@@ -163,6 +193,7 @@ function describe({ header: { rows, datacenter, versionstamp }, point }: Restore
       : "the archive has no digest near it, so only checksums were verified";
     lines.push(
       `its last commit is of ${point.time}; ${digest}`,
+      ...point.skippedBases.map((reason) => `an earlier base was used, because ${reason}`),
       ...(point.isBranch ? ["it is on a branch that a forced failover discarded"] : []),
       ...(point.isAmbiguous
         ? ["the cluster's clock went back and passed that time again: this is the first time"]

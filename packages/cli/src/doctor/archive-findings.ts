@@ -1,17 +1,46 @@
-// The doctor's check of what archivers have reported to the nodes.
-import type { NodeStatus } from "@kvorum/protocol";
-import { ARCHIVE_AGE_MS_MAX } from "../limits.ts";
+// The doctor's check of what archivers have reported to the nodes: one finding for each destination.
+import { shellWord } from "@kvorum/base";
+import type { ArchiveStatus, NodeRuntime } from "@kvorum/protocol";
+import { ARCHIVE_AGE_MS_MAX, ARCHIVE_SILENCE_MS_MAX } from "../limits.ts";
 import type { Finding } from "./checks.ts";
-import { findingsOf } from "./problems.ts";
 
-export function archiveFindings({ statuses }: { readonly statuses: readonly NodeStatus[] }): readonly Finding[] {
-  const ages = statuses.flatMap(({ runtime }) => runtime?.archiveAgeMs || []);
-  const ageMs = Math.min(...ages);
-  const detail = Number.isFinite(ageMs)
+interface Answers {
+  readonly statuses: readonly { readonly runtime?: Pick<NodeRuntime, "archives" | "archiveAgeMs"> }[];
+  readonly clusterFlag: string;
+}
+
+export function archiveFindings({ statuses, clusterFlag }: Answers): readonly Finding[] {
+  const named = statuses.flatMap(({ runtime }) => runtime?.archives ?? []);
+  // A node of release 0.3 has only an age.
+  const unnamed = statuses
+    .flatMap(({ runtime }) => runtime?.archiveAgeMs || [])
+    .sort((a, b) => a - b)
+    .map((ageMs) => ({ destination: "unnamed", ageMs, silenceMs: 0, problem: "" }));
+  const latestFirst = (named.length > 0 ? named : unnamed).sort((a, b) => a.silenceMs - b.silenceMs);
+  return [...Map.groupBy(latestFirst, ({ destination }) => destination)]
+    .sort(([a], [b]) => a.localeCompare(b))
+    .flatMap(([, reports]) => reports.slice(0, 1).map((report) => findingOf(report, clusterFlag)));
+}
+
+function findingOf({ destination, ageMs, silenceMs, problem }: ArchiveStatus, clusterFlag: string): Finding {
+  const name = "archive";
+  if (silenceMs > ARCHIVE_SILENCE_MS_MAX) {
+    return {
+      name,
+      verdict: "bad",
+      detail: `the archiver of ${destination} has not reported for ${Math.round(silenceMs / 1000)} s`,
+      remedy: `start kvorum archive run again; if it was stopped for good: kvorum archive retire ${shellWord(destination)}${clusterFlag}`,
+    };
+  }
+  const point = Number.isFinite(ageMs)
     ? `the newest restorable point is ${(ageMs / 1000).toFixed(1)} s old`
-    : "it has no restorable point yet";
-  const remedy = "check that kvorum archive run is running, and read its output";
-  return ageMs > ARCHIVE_AGE_MS_MAX && ages.length > 0
-    ? [{ name: "archive", verdict: "bad", detail, remedy }]
-    : findingsOf("archive", [], ages.length === 0 ? null : detail);
+    : "there is no restorable point";
+  const detail = `${point} in ${destination}${problem && `; ${problem}`}`;
+  const verdict = ageMs > ARCHIVE_AGE_MS_MAX ? "bad" : problem === "" ? "good" : "warning";
+  return {
+    name,
+    verdict,
+    detail,
+    remedy: verdict === "good" ? null : "check that kvorum archive run is running, and read its output",
+  };
 }

@@ -21,23 +21,44 @@ export const BACKUP_CHUNK_BYTES_MAX = 64 * 1024 * 1024;
  * a probability below one in a million, and a chain of a thousand restores leaves 10^11 indexes.
  */
 export const RESTORE_SKIP_SHARE = 1 / 64;
-/** How often the archiver writes a segment, in ms: a commit is restorable within two seconds, at 86,400 objects a day. */
+/** How often the archiver writes a segment, in ms: a commit is restorable within two seconds. */
 export const ARCHIVE_INTERVAL_MS = 1_000;
-/** How often the archiver of an idle cluster records that nothing is missing, in ms. */
-export const ARCHIVE_IDLE_INTERVAL_MS = 5_000;
+/** The archiver records that a cluster is idle once it has been for this long, in ms. */
+export const ARCHIVE_IDLE_AFTER_MS = 5_000;
+/** The least time between two such records, in ms: each is a billed request. */
+export const ARCHIVE_IDLE_INTERVAL_MS = 60_000;
+/** How often the archiver checks that its objects still exist, in ms. */
+export const ARCHIVE_CHECK_INTERVAL_MS = 30_000;
+/** It lists this many objects per interval, in three requests. So a larger archive is listed less often, up to the maximum. */
+export const ARCHIVE_CHECK_OBJECTS = 3_000;
+export const ARCHIVE_LIST_INTERVAL_MS_MAX = 600_000;
+/** The log of this period is merged into one object, in ms: 2,016 objects a week, and every byte is rewritten only once. */
+export const ARCHIVE_MERGE_WINDOW_MS = 300_000;
+/** How long a stopping archiver may take to store the last commits, in ms: Docker kills it after 10 s. */
+export const ARCHIVE_DRAIN_MS_MAX = 9_000;
+/** Its poll interval meanwhile, in ms. */
+export const ARCHIVE_DRAIN_POLL_MS = 100;
+/** Listings by one verification, if a running archiver keeps removing what was listed. */
+export const ARCHIVE_VERIFY_PASSES_MAX = 5;
 /** The timeout of a call to a node, in ms: a page of the log crosses a continent within it. */
 export const ARCHIVE_CALL_MS_MAX = 5_000;
-/** Bytes of a base in one object. It bounds the archiver's memory, and no object needs a multipart upload. */
+/** Bytes of a base or of merged segments in one object. It bounds the archiver's memory, and no object needs a multipart upload. */
 export const ARCHIVE_PART_BYTES: number = 8 * 1024 * 1024;
 /** Bases per retention period. A restore replays at most this share of the period's log. */
 export const ARCHIVE_BASES_KEPT = 7;
 /** The parts of an unfinished base are removed after this time, in ms. Until then another archiver may be writing it. */
 export const ARCHIVE_UNFINISHED_MS_MAX: number = 24 * 3_600_000;
-/** The pause before a failed base or cleanup is retried, in ms. */
-export const ARCHIVE_RETRY_MS = 5_000;
+/** The pause after a task of the archiver has failed, in ms. It doubles up to the maximum. */
+export const ARCHIVE_RETRY_MS = 2_000;
+export const ARCHIVE_RETRY_MS_MAX = 30_000;
+/** The maximum for a cleanup, which can wait: deletes may be denied for good. */
+export const ARCHIVE_CLEANUP_RETRY_MS_MAX = 3_600_000;
 /** Objects that are read or removed at once. */
-export const ARCHIVE_REQUESTS_IN_FLIGHT = 4;
+export const ARCHIVE_REQUESTS_IN_FLIGHT = 8;
 /** Log after a restore's target that is replayed in memory to reach a digest, in bytes. */
 export const ARCHIVE_LOOKAHEAD_BYTES_MAX: number = 64 * 1024 * 1024;
-/** The timeout of one S3 request, in ms: a part at 70 kB/s. */
-export const S3_REQUEST_MS_MAX = 120_000;
+/** An S3 request is retried if no byte arrives for this long, in ms. The timeout doubles with each attempt. */
+export const S3_STALL_MS = 5_000;
+export const S3_ATTEMPTS = 4;
+/** An upload gets extra time at this rate, or at half that of the last slow one. The last attempt allows a part 80 kB/s. */
+export const S3_UPLOAD_BYTES_PER_MS = 1_000;

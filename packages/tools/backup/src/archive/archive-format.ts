@@ -1,27 +1,43 @@
 // The objects of an archive. Their names hold everything that a listing needs, so no object is ever rewritten.
 //
-//   v1/CLUSTER@HISTORY/epochs/EPOCH-START-PARENT         empty: the epoch continues its parent from that index
-//   v1/CLUSTER@HISTORY/log/EPOCH-FIRST-LAST-FROMMS-TOMS  a segment; the times are its earliest and its latest
-//   v1/CLUSTER@HISTORY/idle/EPOCH-INDEX-MS               empty: nothing was committed after the index until that time
-//   v1/CLUSTER@HISTORY/gaps/EPOCH-INDEX                  empty: the entries after the index were compacted before they were read
-//   v1/CLUSTER@HISTORY/bases/EPOCH-INDEX-MS-TAKENMS/part-N, and header-PARTS, which is written last
+// Under vVERSION/CLUSTER@HISTORY/:
 //
-// A segment is gzip of: u8 protocol version · the state's digest after its last entry, or "" · entry frames with their lengths.
+//   bases/EPOCH-INDEX-MS-TAKENMS/        part-N, and header-PARTS, which is written last
+//   log/EPOCH-FIRST-LAST-FROMMS-TOMS     a segment; the times are its earliest and its latest
+//   merged/EPOCH-FIRST-LAST-FROMMS-TOMS  replaces segments. It sorts after them, so a listing during a merge has one or the other
+//
+// and empty marks:
+//
+//   origin/EPOCH-INDEX-MS[.PARENT]       the history began at that time (0: unknown), as a restore of its parent at that position
+//   epochs/EPOCH-START-PARENT            the epoch continues its parent from that index
+//   idle/EPOCH-INDEX-MS                  nothing was committed after the index until that time
+//   gaps/EPOCH-INDEX-LAST                the entries after the index, up to the last, were compacted before they were read
+//   replaced/EPOCH-INDEX-MS              at that time, another history had taken over all its hosts
+//
+// Version 1 lacks merged, origin, replaced and a gap's LAST. One history may have objects of both versions.
+//
+// A segment is gzip of a batch: u8 protocol version · the state's digest after its last entry, or "" · entry frames with their lengths.
+// A merged segment is gzip of batches with their lengths.
 // The header of a base and its decompressed parts, in order, are a backup file.
 import { gunzipSync, gzipSync } from "node:zlib";
-import { ByteReader, ByteWriter, KvorumError } from "@kvorum/base";
+import { ByteReader, ByteWriter, KvorumError, mustExist } from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
 import { PROTOCOL_VERSION } from "@kvorum/replica";
+import { ARCHIVE_REQUESTS_IN_FLIGHT } from "../limits.ts";
 import type { ObjectStore } from "../stores/object-store.ts";
 
-export const ARCHIVE_VERSION = 1;
-const NAME = /^v(\d+)\/([^/]+@\d+-\d+)\/(epochs|log|idle|gaps|bases)\/(\d+(?:-\d+)+)(?:\/(part|header)-(\d+))?$/;
+export const ARCHIVE_VERSION = 2;
+const NAME =
+  /^v\d+\/([^/]+@[0-9a-z-]+)\/(bases|log|merged|origin|epochs|idle|gaps|replaced)\/(\d+(?:-\d+)+)(?:\/(part|header)-(\d+)|\.([0-9a-z-]+))?$/;
 /** Names sort in log order. */
 const INDEX_DIGITS = 15;
 const EPOCH_DIGITS = 5;
 
+type Directory = "bases" | "log" | "merged" | "origin" | "epochs" | "idle" | "gaps" | "replaced";
+
 export interface Segment {
   readonly name: string;
+  readonly isMerged: boolean;
   readonly epoch: number;
   readonly first: number;
   readonly last: number;
@@ -37,30 +53,27 @@ export interface Point {
 }
 
 export interface ParsedName {
-  readonly version: number;
   readonly history: string;
-  readonly kind: "epochs" | "log" | "idle" | "gaps" | "part" | "header";
+  readonly kind: Exclude<Directory, "bases"> | "part" | "header";
   readonly numbers: readonly number[];
-  /** Of a base's object: the number after its kind. */
+  /** The number of a part, or a header's count of parts. */
   readonly count: number;
+  /** Of an origin. */
+  readonly parent: string | null;
 }
 
-export function objectName(
-  history: string,
-  kind: "epochs" | "log" | "idle" | "gaps" | "bases",
-  [epoch, index, ...rest]: readonly number[],
-): string {
+export function objectName(history: string, kind: Directory, [epoch, index, ...rest]: readonly number[]): string {
   const position = [String(epoch).padStart(EPOCH_DIGITS, "0"), String(index).padStart(INDEX_DIGITS, "0")];
   return `v${ARCHIVE_VERSION}/${history}/${kind}/${[...position, ...rest].join("-")}`;
 }
 
 /** Null: not an object of an archive. */
 export function parseName(name: string): ParsedName | null {
-  const [, version, history, directory, numbers, kind = directory, count] = NAME.exec(name) ?? [];
-  return history === undefined || numbers === undefined || kind === "bases"
+  const [, history, directory, numbers, kind = directory, count, parent = null] = NAME.exec(name) ?? [];
+  return history === undefined || numbers === undefined || kind === "bases" || (parent !== null && kind !== "origin")
     ? null
     : {
-        version: Number(version),
+        parent,
         history,
         kind: kind as ParsedName["kind"],
         numbers: numbers.split("-").map(Number),
@@ -77,12 +90,25 @@ export function compress(bytes: Uint8Array): Uint8Array {
   return gzipSync(bytes, { level: 1 });
 }
 
+/** Whether an object is missing or damaged, as opposed to a store that fails. */
+export function isDamage(error: unknown): error is KvorumError {
+  return error instanceof KvorumError && error.code === "data_corrupt";
+}
+
 /** @throws KvorumError data_corrupt — the object is missing, or `decode` fails */
 export async function readObject<T>(store: ObjectStore, name: string, decode: (bytes: Uint8Array) => T): Promise<T> {
-  const bytes = await store.get(name);
+  return decodeObject(store, name, await store.get(name), decode);
+}
+
+function decodeObject<T>(
+  store: ObjectStore,
+  name: string,
+  bytes: Uint8Array | null,
+  decode: (bytes: Uint8Array) => T,
+): T {
   const refusal = (found: string): KvorumError =>
     new KvorumError("data_corrupt", `${name} in ${store.location} is ${found}`, {
-      details: { object: name },
+      details: { object: name, isMissing: bytes === null },
       remedy:
         "put the object back, or restore to a point that does not need it; kvorum archive verify names all such objects",
     });
@@ -96,45 +122,100 @@ export async function readObject<T>(store: ObjectStore, name: string, decode: (b
   }
 }
 
-export interface SegmentContents {
+/** The entries of one read from a node. */
+export interface Batch {
   readonly entries: readonly Entry[];
   /** Empty if the node had applied later entries. */
   readonly digest: string;
 }
 
-export function encodeSegment({ entries, digest }: SegmentContents): Uint8Array {
-  const writer = new ByteWriter();
-  writer.uint8(PROTOCOL_VERSION);
-  writer.string(digest);
-  for (const { frame } of entries) {
-    writer.bytes(frame);
+/** @param content consecutive entries of one epoch; a list of batches makes a merged segment */
+export async function writeSegment(store: ObjectStore, history: string, content: Batch | Batch[]): Promise<Segment> {
+  const isMerged = Array.isArray(content);
+  const entries = [content].flat().flatMap((batch) => batch.entries);
+  const { epoch, index: first } = mustExist(entries[0], "the first entry of a segment");
+  const last = first + entries.length - 1;
+  const fromMs = entries.reduce((min, entry) => Math.min(min, timeOf(entry)), Number.POSITIVE_INFINITY);
+  const toMs = entries.reduce((max, entry) => Math.max(max, timeOf(entry)), 0);
+  const name = objectName(history, isMerged ? "merged" : "log", [epoch, first, last, fromMs, toMs]);
+  const plain = isMerged ? encodeItems(new ByteWriter(), content.map(encodeBatch)) : encodeBatch(content);
+  await store.create(name, compress(plain));
+  return { name, isMerged, epoch, first, last, fromMs, toMs };
+}
+
+export interface FetchedSegment {
+  readonly segment: Segment;
+  /** @throws as readObject */
+  decode(): readonly Batch[];
+}
+
+/** In order, with several requests in flight. Each is decoded on demand, since entries take far more memory than their bytes. */
+export async function* fetchSegments(store: ObjectStore, segments: readonly Segment[]): AsyncGenerator<FetchedSegment> {
+  const inFlight: Promise<FetchedSegment>[] = [];
+  for (const segment of segments) {
+    const fetched = store.get(segment.name).then((bytes) => ({
+      segment,
+      decode: () => decodeObject(store, segment.name, bytes, (found) => decodeSegment(found, segment)),
+    }));
+    fetched.catch(() => undefined); // thrown below, unless the caller stops before it
+    inFlight.push(fetched);
+    yield* inFlight.splice(0, inFlight.length < ARCHIVE_REQUESTS_IN_FLIGHT ? 0 : 1);
   }
-  return compress(writer.take());
+  yield* inFlight;
 }
 
 /** @throws as readObject */
-export function readSegment(store: ObjectStore, { name, epoch, first, last }: Segment): Promise<SegmentContents> {
-  return readObject(store, name, (bytes) => {
-    const plain = gunzipSync(bytes);
-    const reader = new ByteReader(new Uint8Array(plain.buffer, plain.byteOffset, plain.length), {
-      what: "segment",
-      code: "data_corrupt",
-    });
-    const protocol = reader.uint8();
-    if (protocol > PROTOCOL_VERSION) {
-      reader.fail(`it is of protocol version ${protocol}, and needs a later release of kvorum`);
-    }
-    const digest = reader.string();
-    const entries: Entry[] = [];
-    while (reader.remaining > 0) {
-      entries.push(decodeEntry(reader.bytes()));
-    }
-    if (
-      entries.length !== last - first + 1 ||
-      entries.some((entry, i) => entry.epoch !== epoch || entry.index !== first + i)
-    ) {
-      reader.fail("its entries are not those of its name");
-    }
-    return { entries, digest };
-  });
+export function readSegment(store: ObjectStore, segment: Segment): Promise<readonly Batch[]> {
+  return readObject(store, segment.name, (bytes) => decodeSegment(bytes, segment));
+}
+
+function decodeSegment(bytes: Uint8Array, { isMerged, epoch, first, last }: Segment): readonly Batch[] {
+  const plain = gunzipSync(bytes);
+  const batches = (isMerged ? decodeItems(readerOf(plain)) : [plain]).map(decodeBatch);
+  const entries = batches.flatMap((batch) => batch.entries);
+  if (
+    entries.length !== last - first + 1 ||
+    entries.some((entry, i) => entry.epoch !== epoch || entry.index !== first + i)
+  ) {
+    throw new KvorumError("data_corrupt", "its entries are not those of its name");
+  }
+  return batches;
+}
+
+function encodeBatch({ entries, digest }: Batch): Uint8Array {
+  const writer = new ByteWriter();
+  writer.uint8(PROTOCOL_VERSION);
+  writer.string(digest);
+  return encodeItems(
+    writer,
+    entries.map(({ frame }) => frame),
+  );
+}
+
+function decodeBatch(bytes: Uint8Array): Batch {
+  const reader = readerOf(bytes);
+  const protocol = reader.uint8();
+  if (protocol > PROTOCOL_VERSION) {
+    reader.fail(`it is of protocol version ${protocol}, and needs a later release of kvorum`);
+  }
+  return { digest: reader.string(), entries: decodeItems(reader).map(decodeEntry) };
+}
+
+function encodeItems(writer: ByteWriter, items: readonly Uint8Array[]): Uint8Array {
+  for (const item of items) {
+    writer.bytes(item);
+  }
+  return writer.take();
+}
+
+function decodeItems(reader: ByteReader): Uint8Array[] {
+  const items: Uint8Array[] = [];
+  while (reader.remaining > 0) {
+    items.push(reader.bytes());
+  }
+  return items;
+}
+
+function readerOf({ buffer, byteOffset, length }: Uint8Array): ByteReader {
+  return new ByteReader(new Uint8Array(buffer, byteOffset, length), { what: "segment", code: "data_corrupt" });
 }

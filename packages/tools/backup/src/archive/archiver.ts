@@ -2,30 +2,40 @@
 // simulated cluster.
 //
 // It needs no lock and no state of its own: an entry is the same wherever it is read, so a second archiver only adds copies.
-import { KvorumError, mustExist } from "@kvorum/base";
+// Bases, checks and cleanups run beside the log and each other, since any of them may take hours.
+import { equalBytes, KvorumError, mustExist } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
-import type { NodeLogPage } from "@kvorum/protocol";
+import type { ArchivePosition, NodeLogPage, StatePosition } from "@kvorum/protocol";
 import { decodeEntry } from "@kvorum/raft";
-import { epochsOf } from "@kvorum/replica";
 import {
   ARCHIVE_BASES_KEPT,
+  ARCHIVE_CHECK_INTERVAL_MS,
+  ARCHIVE_CHECK_OBJECTS,
+  ARCHIVE_CLEANUP_RETRY_MS_MAX,
+  ARCHIVE_DRAIN_MS_MAX,
+  ARCHIVE_DRAIN_POLL_MS,
+  ARCHIVE_IDLE_AFTER_MS,
   ARCHIVE_IDLE_INTERVAL_MS,
   ARCHIVE_INTERVAL_MS,
-  ARCHIVE_REQUESTS_IN_FLIGHT,
-  ARCHIVE_RETRY_MS,
-  ARCHIVE_UNFINISHED_MS_MAX,
+  ARCHIVE_LIST_INTERVAL_MS_MAX,
+  ARCHIVE_RETRY_MS_MAX,
 } from "../limits.ts";
 import type { ObjectStore } from "../stores/object-store.ts";
-import { encodeSegment, objectName, timeOf } from "./archive-format.ts";
-import { type Base, headerNameOf, partNamesOf, writeBase } from "./base.ts";
-import { emptyHistory, type History, isOn, piecesOn, rangesOf, readHistories, spansOf } from "./catalog.ts";
-import { type ArchiveNode, LogSources } from "./log-sources.ts";
+import { objectName, writeSegment } from "./archive-format.ts";
+import { headerNameOf, writeBase } from "./base.ts";
+import { countObjects, excluding, type History, historyNamed, readHistories } from "./catalog.ts";
+import { cleanUp } from "./cleanup.ts";
+import { assertEpoch, type Cursor, placeCursor } from "./cursor.ts";
+import { type ArchiveNode, epochOf, historyNameOf, LogSources } from "./log-sources.ts";
+import { findHoles, isOn, mainRangesOf } from "./ranges.ts";
+import { Task } from "./task.ts";
 
 export type ArchiverEvent =
   | { readonly kind: "following"; readonly history: string; readonly epoch: number; readonly index: number }
   | { readonly kind: "gap"; readonly firstIndex: number; readonly lastIndex: number }
   | { readonly kind: "base"; readonly epoch: number; readonly index: number; readonly atMs: number }
   | { readonly kind: "removed"; readonly objects: number }
+  | { readonly kind: "lost"; readonly message: string }
   | { readonly kind: "failed"; readonly message: string };
 
 export interface ArchiverOptions {
@@ -33,283 +43,337 @@ export interface ArchiverOptions {
   readonly store: ObjectStore;
   readonly clock: ClusterClock;
   readonly retentionMs: number;
+  /** Requests a graceful shutdown, so it must not close the nodes or the store. */
   readonly signal: AbortSignal;
   readonly onEvent: (event: ArchiverEvent) => void;
 }
 
-/** The archive's end on the log of one epoch. */
-interface Cursor {
-  readonly history: History;
-  /** The epoch that the cluster was in when the cursor was placed. */
-  readonly epoch: number;
-  /** The last archived entry, and the entry after which the archived log has no gap. */
-  index: number;
-  sinceIndex: number;
-  /** The newest base that this log continues. */
-  base: Base | null;
-  /** The archive has every commit before this time. */
-  completeAtMs: number;
-  idleMark: string | null;
-}
+const EMPTY = new Uint8Array(0);
 
 export class Archiver {
   readonly #options: ArchiverOptions;
   readonly #sources: LogSources;
+  readonly #tasks: Readonly<Record<"place" | "log" | "base" | "check" | "cleanup", Task>>;
+  readonly #ended = new AbortController();
+  readonly #damaged = new Set<string>();
   #cursor: Cursor | null = null;
-  #maintenance: Promise<void> | null = null;
-  #maintainAtMs = 0;
-  #lastFailure = "";
+  /** The nodes' log is known to continue the archive's. */
+  #isContinuous = false;
+  #hasMore = false;
+  /** What the last listing showed to be missing or damaged. */
+  #loss = "";
+  /** On the monotonic clock. */
+  #listAtMs = 0;
+  #markAtMs = 0;
+  /** On the wall clock: the last check that found the archive's objects, and the request to shut down. */
+  #seenAtMs = 0;
+  #stopAtMs = Number.POSITIVE_INFINITY;
+  #isDrained = false;
 
   constructor(options: ArchiverOptions) {
     this.#options = options;
     this.#sources = new LogSources(options.nodes);
+    const onFailure = (message: string): void => this.#emit({ kind: "failed", message });
+    const task = (retryMsMax: number): Task => new Task({ clock: options.clock, retryMsMax, onFailure });
+    this.#tasks = {
+      place: task(ARCHIVE_RETRY_MS_MAX),
+      log: task(0),
+      base: task(ARCHIVE_RETRY_MS_MAX),
+      check: task(ARCHIVE_RETRY_MS_MAX),
+      cleanup: task(ARCHIVE_CLEANUP_RETRY_MS_MAX),
+    };
   }
 
   /**
-   * Resolves once the signal is aborted. Later failures are reported and retried.
-   * @throws KvorumError — at the start, no node answers, the store cannot be listed, or it holds another cluster's archive
+   * Archives until the signal is aborted, and then what was acknowledged before that. Failures after the start are retried.
+   * @returns null, or why the archive may lack acknowledged commits
+   * @throws KvorumError — at the start, no node answers, the store fails, or it holds an unrelated cluster's archive
    */
-  async run(): Promise<void> {
+  async run(): Promise<string | null> {
+    try {
+      await Promise.race([this.#untilDrainTimeout(), this.#follow()]);
+      return this.#isDrained
+        ? null
+        : this.#problem() || `the last commits were not confirmed within ${ARCHIVE_DRAIN_MS_MAX / 1000} s`;
+    } finally {
+      this.#ended.abort();
+    }
+  }
+
+  async #untilDrainTimeout(): Promise<void> {
     const { clock, signal } = this.#options;
-    await this.#sources.poll(null);
-    const first = this.#sources.choose(0).page;
-    if (first.history === "") {
-      await readHistories(this.#options.store);
-    } else {
-      await this.#place(first);
-    }
-    while (!signal.aborted) {
-      const nextAtMs = clock.nowMs() + ARCHIVE_INTERVAL_MS;
-      const hasMore = await this.#step().catch((error: unknown) => this.#report(error));
-      this.#sendPosition();
-      if (hasMore !== true) {
-        await clock.sleepUntil(nextAtMs, signal);
-      }
-    }
-    await this.#maintenance;
+    await (signal.aborted || new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true })));
+    this.#stopAtMs = Math.floor(clock.wallMs());
+    await clock.sleepUntil(clock.nowMs() + ARCHIVE_DRAIN_MS_MAX, this.#ended.signal);
   }
 
-  /** @returns whether more entries are waiting */
-  async #step(): Promise<boolean> {
-    const fromIndex = (this.#cursor?.index ?? -1) + 1;
-    const page = await this.#sources.read(fromIndex);
+  async #follow(): Promise<void> {
+    const { clock, signal, store } = this.#options;
+    await this.#sources.poll(() => null);
+    await (this.#sources.liveHistories().length === 0 ? readHistories(store) : this.#place());
+    while (!this.#ended.signal.aborted) {
+      const [startedAtMs, isStopping] = [clock.nowMs(), signal.aborted];
+      this.#hasMore = false;
+      await this.#tasks.log.runIfDue(() => this.#step());
+      void this.#sources.poll((page) => this.#positionFor(page));
+      if (this.#isDrained || (isStopping && !this.#sources.isAnyUp)) {
+        return;
+      }
+      if (!this.#hasMore) {
+        await (isStopping
+          ? clock.sleepUntil(startedAtMs + ARCHIVE_DRAIN_POLL_MS, this.#ended.signal)
+          : clock.sleepUntil(startedAtMs + ARCHIVE_INTERVAL_MS, signal));
+      }
+    }
+  }
+
+  async #step(): Promise<void> {
     const cursor = this.#cursor;
-    const epoch = page.lineage.at(-1)?.epoch ?? 0;
-    if (page.history === "") {
-      return false;
+    if (cursor === null || cursor.isStale || !this.#sources.has(cursor.history)) {
+      await this.#placeIfDue();
+      return;
     }
-    if (cursor?.history.name !== historyNameOf(page) || epoch > cursor.epoch) {
-      await this.#place(page);
-      return true;
+    // The nodes may have been replaced while they did not answer.
+    const wasContinuous = this.#isContinuous;
+    this.#isContinuous = false;
+    const page = await this.#sources.read(cursor.history, cursor.index + (wasContinuous ? 1 : 0));
+    assertEpoch(page, cursor.epoch);
+    if (epochOf(page) > cursor.epoch) {
+      cursor.isStale = true;
+      this.#hasMore = true;
+    } else if (!wasContinuous) {
+      assertContinues(page, cursor);
+      this.#isContinuous = true;
+      this.#hasMore = true;
+    } else if (page.appliedIndex >= cursor.index) {
+      this.#isContinuous = true;
+      await (cursor.index + 1 < page.firstIndex ? this.#skipGap(cursor, page) : this.#append(cursor, page));
     }
-    if (epoch < cursor.epoch) {
-      throw new KvorumError("unreachable", `no datacenter of epoch ${cursor.epoch} answers`);
-    }
-    if (fromIndex < page.firstIndex) {
-      await this.#options.store.create(
-        objectName(cursor.history.name, "gaps", [epoch, cursor.index]),
-        new Uint8Array(0),
-      );
-      this.#options.onEvent({ kind: "gap", firstIndex: fromIndex, lastIndex: page.appliedIndex });
-      this.#cursor = { ...cursor, index: page.appliedIndex, sinceIndex: page.appliedIndex, base: null };
-      this.#maintainAtMs = 0;
-    } else {
-      await (page.frames.length > 0 ? this.#append(cursor, page) : this.#markIdle(cursor, page));
-    }
-    this.#lastFailure = "";
-    this.#maintainIfDue();
-    return page.frames.length > 0 && cursor.index < page.appliedIndex;
   }
 
-  /** Finds where the archive ends on this node's log. Entries past a fork stay in the archive, as a branch. */
-  async #place(page: NodeLogPage): Promise<void> {
-    const { store, onEvent } = this.#options;
-    const histories = await readHistories(store);
-    const name = historyNameOf(page);
-    assertSameCluster(page, histories, store);
-    const history = histories.find((one) => one.name === name) ?? emptyHistory(name);
-    const steps = epochsOf(page.lineage);
-    for (const [i, { epoch, startIndex }] of steps.entries()) {
-      const parent = steps[i - 1]?.epoch;
-      if (parent !== undefined && !history.epochs.has(epoch)) {
-        await store.create(objectName(name, "epochs", [epoch, startIndex, parent]), new Uint8Array(0));
-        history.epochs.set(epoch, { startIndex, parent });
-      }
+  async #placeIfDue(): Promise<void> {
+    const previous = this.#cursor;
+    const isStopping = this.#options.signal.aborted;
+    await (isStopping && this.#sources.poll(() => null));
+    if (this.#sources.liveHistories().length > 0) {
+      await this.#tasks.place.runIfDue(() => this.#place());
+      this.#hasMore = this.#cursor !== previous;
+    } else if (previous === null) {
+      this.#isDrained = isStopping;
+    } else {
+      throw new KvorumError(
+        "unreachable",
+        `the datacenters that answer are empty, and none has history ${previous.history}`,
+      );
     }
-    const epoch = steps.at(-1)?.epoch ?? 0;
-    const spans = spansOf(history, epoch);
-    const range = rangesOf(history).findLast(({ to, branchIndex }) => branchIndex === null && isOn(spans, to));
-    const endIndex = piecesOn(history, spans).reduce((end, { last }) => Math.max(end, last), range?.to.index ?? 0);
-    const index = endIndex === 0 ? page.appliedIndex : endIndex;
-    const base = range?.to.index === index ? (range.bases.at(-1) ?? null) : null;
-    const completeAtMs = range?.to.atMs ?? 0;
-    this.#cursor = { history, epoch, index, sinceIndex: base?.index ?? index, base, completeAtMs, idleMark: null };
-    this.#maintainAtMs = 0;
-    onEvent({ kind: "following", history: name, epoch, index });
+  }
+
+  async #place(): Promise<void> {
+    const { store, clock } = this.#options;
+    const previous = this.#cursor;
+    const histories = await readHistories(store);
+    const history =
+      previous !== null && this.#sources.has(previous.history) ? previous.history : this.#chooseHistory(histories);
+    const page = await this.#sources.read(history, 0);
+    const nowMs = Math.floor(clock.wallMs());
+    const cursor = await placeCursor(page, { store, histories, damaged: this.#damaged, nowMs });
+    if (previous !== null && previous.history !== history) {
+      await store.create(objectName(previous.history, "replaced", [previous.epoch, previous.index, nowMs]), EMPTY);
+    }
+    this.#cursor = cursor;
+    this.#isContinuous = false;
+    this.#seenAtMs = nowMs;
+    this.#markAtMs = 0;
+    this.#emit({ kind: "following", history, epoch: cursor.epoch, index: cursor.index });
+  }
+
+  /** The only one that the nodes have, or else the only one of theirs that the archive has. */
+  #chooseHistory(histories: readonly History[]): string {
+    const live = this.#sources.liveHistories();
+    const [only, ...others] = live.filter((one) => live.length === 1 || histories.some(({ name }) => name === one));
+    if (only === undefined || others.length > 0) {
+      throw new KvorumError(
+        "invalid_config",
+        `cannot tell which history to archive: the datacenters have ${live.join(" and ")}`,
+        {
+          remedy:
+            "stop the datacenters of the other history, or use a cluster file without them; kvorum status shows both",
+        },
+      );
+    }
+    return only;
+  }
+
+  async #skipGap(cursor: Cursor, { appliedIndex }: NodeLogPage): Promise<void> {
+    const index = Math.max(cursor.index, cursor.provenIndex);
+    if (index < appliedIndex) {
+      await this.#options.store.create(objectName(cursor.history, "gaps", [cursor.epoch, index, appliedIndex]), EMPTY);
+    }
+    this.#emit({ kind: "gap", firstIndex: cursor.index + 1, lastIndex: appliedIndex });
+    this.#cursor = { ...cursor, index: appliedIndex, sinceIndex: appliedIndex, base: null, isLastEntry: () => true };
+    this.#markAtMs = 0;
+    this.#hasMore = true;
   }
 
   async #append(cursor: Cursor, page: NodeLogPage): Promise<void> {
-    const entries = page.frames.map(decodeEntry);
-    const { epoch, index: last } = mustExist(entries.at(-1), "the last entry of a page");
-    const fromMs = entries.reduce((min, entry) => Math.min(min, timeOf(entry)), Number.POSITIVE_INFINITY);
-    const toMs = entries.reduce((max, entry) => Math.max(max, timeOf(entry)), 0);
-    const name = objectName(cursor.history.name, "log", [epoch, cursor.index + 1, last, fromMs, toMs]);
-    const digest = last === page.appliedIndex ? page.stateDigest : "";
-    await this.#options.store.create(name, encodeSegment({ entries, digest }));
-    cursor.index = last;
-    cursor.completeAtMs = cursor.base === null ? cursor.completeAtMs : toMs;
-  }
-
-  /** Without it, a time after the last write could not be told from one after the archiver stopped. */
-  async #markIdle(cursor: Cursor, { appliedIndex, completeAtMs }: NodeLogPage): Promise<void> {
-    if (
-      cursor.base !== null &&
-      cursor.index === appliedIndex &&
-      completeAtMs >= cursor.completeAtMs + ARCHIVE_IDLE_INTERVAL_MS
-    ) {
-      const { store } = this.#options;
-      const previous = cursor.idleMark;
-      const name = objectName(cursor.history.name, "idle", [cursor.epoch, cursor.index, completeAtMs]);
-      await store.create(name, new Uint8Array(0));
-      cursor.idleMark = name;
-      cursor.completeAtMs = completeAtMs;
-      await (previous !== null && store.remove(previous));
+    if (page.frames.length > 0) {
+      const entries = page.frames.map(decodeEntry);
+      const last = mustExist(entries.at(-1), "the last entry of a page");
+      const digest = last.index === page.appliedIndex ? page.stateDigest : "";
+      const { toMs } = await writeSegment(this.#options.store, cursor.history, { entries, digest });
+      cursor.index = last.index;
+      cursor.isLastEntry = ({ frame }) => equalBytes(frame, last.frame);
+      if (cursor.base !== null && entries.some(({ kind }) => kind === "commands")) {
+        cursor.completeAtMs = toMs;
+      }
+      this.#hasMore = cursor.index < page.appliedIndex;
+    }
+    if (cursor.base !== null && cursor.index === page.appliedIndex && !cursor.isStale) {
+      await this.#markIdle(cursor, page);
+    }
+    void this.#tasks.base.runIfDue(() => this.#takeBase(cursor));
+    if (cursor.base !== null && !this.#options.signal.aborted) {
+      void this.#tasks.check.runIfDue(() => this.#check(cursor), ARCHIVE_CHECK_INTERVAL_MS);
     }
   }
 
-  #sendPosition(): void {
-    const cursor = this.#cursor;
-    const history = cursor?.history.name.replace(/.*@/, "") ?? "";
-    void this.#sources.poll(
-      cursor && {
-        history,
-        index: cursor.index,
-        restorableAtMs: cursor.completeAtMs,
-        destination: this.#options.store.location,
-        problem: this.#lastFailure,
-        isRetired: false,
-      },
-    );
-  }
-
-  /** Beside the log, which a large base must not hold up. */
-  #maintainIfDue(): void {
-    const { clock, retentionMs } = this.#options;
-    const cursor = this.#cursor;
-    if (this.#maintenance === null && cursor !== null && clock.nowMs() >= this.#maintainAtMs) {
-      this.#maintainAtMs = clock.nowMs() + retentionMs / ARCHIVE_BASES_KEPT;
-      this.#maintenance = this.#takeBase(cursor)
-        .then(() => this.#removeExpired(cursor))
-        .catch((error: unknown) => {
-          this.#maintainAtMs = clock.nowMs() + ARCHIVE_RETRY_MS;
-          this.#report(error);
-        })
-        .finally(() => {
-          this.#maintenance = null;
-        });
+  /** Without it, a time after the last write could not be told from one after the archiver stopped. It also proves the log's end. */
+  async #markIdle(cursor: Cursor, { completeAtMs }: NodeLogPage): Promise<void> {
+    const { store, clock } = this.#options;
+    const isLast = completeAtMs >= this.#stopAtMs;
+    if (isLast) {
+      await this.#check(cursor, { isLast });
+    }
+    const isDue = completeAtMs >= cursor.completeAtMs + ARCHIVE_IDLE_AFTER_MS && clock.nowMs() >= this.#markAtMs;
+    if ((isLast || isDue) && !cursor.isStale) {
+      await store.create(objectName(cursor.history, "idle", [cursor.epoch, cursor.index, completeAtMs]), EMPTY);
+      cursor.completeAtMs = cursor.isStale ? cursor.completeAtMs : completeAtMs;
+      this.#markAtMs = clock.nowMs() + ARCHIVE_IDLE_INTERVAL_MS;
+      this.#isDrained = isLast;
     }
   }
 
   async #takeBase(cursor: Cursor): Promise<void> {
-    const { store, clock, retentionMs, onEvent } = this.#options;
+    const { store, clock, retentionMs, signal } = this.#options;
+    const { history, base: previous } = cursor;
     const takenAtMs = Math.floor(clock.wallMs());
-    const dueInMs = (cursor.base?.takenAtMs ?? 0) + retentionMs / ARCHIVE_BASES_KEPT - takenAtMs;
-    if (cursor.base !== null && (dueInMs > 0 || cursor.base.index === cursor.index)) {
-      this.#maintainAtMs = dueInMs > 0 ? clock.nowMs() + dueInMs : this.#maintainAtMs;
+    const isRecent = Math.abs(takenAtMs - (previous?.takenAtMs ?? 0)) < retentionMs / ARCHIVE_BASES_KEPT;
+    if (previous !== null && (isRecent || previous.index === cursor.index || signal.aborted)) {
       return;
     }
-    const chunks = this.#sources.readState((page) => historyNameOf(page) === cursor.history.name);
-    const base = await writeBase(store, { history: cursor.history.name, takenAtMs, chunks });
-    if (base.index < cursor.sinceIndex || !isOn(spansOf(cursor.history, cursor.epoch), base)) {
+    const confirm = (position: StatePosition): Promise<void> => this.#untilLogReaches(cursor, position);
+    const base = await writeBase(store, { history, takenAtMs, chunks: this.#sources.readState(history), confirm });
+    cursor.base = base;
+    cursor.completeAtMs = Math.max(cursor.completeAtMs, base.atMs, cursor.startedAtMs);
+    this.#emit({ kind: "base", epoch: base.epoch, index: base.index, atMs: base.atMs });
+  }
+
+  /** A base ahead of the log would leave a hole if the archiver crashed. */
+  async #untilLogReaches(cursor: Cursor, position: StatePosition): Promise<void> {
+    const { clock } = this.#options;
+    const isOnLog = position.index >= cursor.sinceIndex && isOn(cursor.spans, position);
+    while (isOnLog && cursor.index < position.index && this.#cursor === cursor) {
+      this.#ended.signal.throwIfAborted();
+      await clock.sleepUntil(clock.nowMs() + ARCHIVE_DRAIN_POLL_MS, this.#ended.signal);
+    }
+    if (!isOnLog || cursor.index < position.index) {
       throw new KvorumError(
         "unreachable",
-        `the base at index ${base.index} is not on the archived log, which begins after ${cursor.sinceIndex}`,
+        `the base at index ${position.index} of epoch ${position.epoch} is not on the archived log`,
       );
     }
-    cursor.base = base;
-    cursor.completeAtMs = Math.max(cursor.completeAtMs, base.atMs);
-    onEvent({ kind: "base", epoch: base.epoch, index: base.index, atMs: base.atMs });
   }
 
-  async #removeExpired({ completeAtMs }: Cursor): Promise<void> {
-    const { store, clock, retentionMs, signal, onEvent } = this.#options;
-    // The earlier of two clocks, so that one that is ahead cannot expire the archive.
-    const stages = findExpired(await readHistories(store), Math.min(clock.wallMs(), completeAtMs), retentionMs);
-    for (const names of stages) {
-      for (let i = 0; i < names.length; i += ARCHIVE_REQUESTS_IN_FLIGHT) {
-        signal.throwIfAborted();
-        await Promise.all(names.slice(i, i + ARCHIVE_REQUESTS_IN_FLIGHT).map((name) => store.remove(name)));
+  /** Confirms that the store still has the newest base and the log after it. Between listings of a large archive, only the base. */
+  async #check(cursor: Cursor, { isLast } = { isLast: false }): Promise<void> {
+    const { store, clock } = this.#options;
+    const { index, completeAtMs } = cursor;
+    const base = mustExist(cursor.base ?? undefined, "the base to check");
+    // A listing from during a cleanup would have objects that it has removed.
+    const mayClean = this.#tasks.cleanup.isDue && !isLast;
+    if (clock.nowMs() >= this.#listAtMs || (await store.get(headerNameOf(base))) === null) {
+      const histories = await readHistories(store);
+      const intervals = Math.floor(histories.reduce((sum, one) => sum + countObjects(one), 0) / ARCHIVE_CHECK_OBJECTS);
+      this.#listAtMs = clock.nowMs() + Math.min(intervals * ARCHIVE_CHECK_INTERVAL_MS, ARCHIVE_LIST_INTERVAL_MS_MAX);
+      const history = historyNamed(histories, cursor.history);
+      const range = mainRangesOf(excluding(history, this.#damaged)).at(-1);
+      const hasBase = range?.bases.some((one) => one.index >= base.index) === true;
+      if (history.origin === null || !hasBase || range.to.index < index) {
+        cursor.isStale = true;
+        cursor.base = null;
+        cursor.completeAtMs = range?.to.atMs ?? 0;
+        this.#emit({
+          kind: "lost",
+          message: `${store.location} lacks objects that the newest point needs; replacing them`,
+        });
+        return;
+      }
+      this.#noteLoss(history);
+      if (mayClean) {
+        void this.#tasks.cleanup.runIfDue(() => this.#cleanUp(history, completeAtMs));
       }
     }
-    const objects = stages.flat().length;
-    if (objects > 0) {
-      onEvent({ kind: "removed", objects });
-    }
+    this.#seenAtMs = clock.wallMs();
   }
 
-  /** Once for a failure that repeats. */
-  #report(error: unknown): void {
-    const { message } = KvorumError.from(error);
-    if (message !== this.#lastFailure && !this.#options.signal.aborted) {
-      this.#lastFailure = message;
-      this.#options.onEvent({ kind: "failed", message });
+  #noteLoss(history: History): void {
+    const listed = new Set([...history.segments, ...history.bases].map(({ name }) => name));
+    for (const name of [...this.#damaged].filter((one) => !listed.has(one))) {
+      this.#damaged.delete(name);
+    }
+    const [loss = ""] = [...[...this.#damaged].map((name) => `${name} is damaged`), ...findHoles(history)];
+    if (loss !== "" && loss !== this.#loss) {
+      this.#emit({ kind: "lost", message: loss });
+    }
+    this.#loss = loss;
+  }
+
+  #cleanUp(history: History, completeAtMs: number): Promise<void> {
+    const { store, clock, retentionMs } = this.#options;
+    return cleanUp(history, {
+      store,
+      // The earlier of two clocks, so that one that is ahead cannot expire the archive.
+      nowMs: Math.min(clock.wallMs(), completeAtMs),
+      retentionMs,
+      damaged: this.#damaged,
+      signal: this.#ended.signal,
+      onExpired: (objects) => this.#emit({ kind: "removed", objects }),
+    });
+  }
+
+  /** A node of another history is told that nothing of it is restorable, so that its `doctor` fails. */
+  #positionFor(page: NodeLogPage): ArchivePosition {
+    const { store, clock } = this.#options;
+    const cursor = this.#cursor;
+    const common = { history: page.history, destination: store.destination, isRetired: false };
+    if (cursor?.history !== historyNameOf(page)) {
+      const problem =
+        this.#problem() || (cursor === null ? "" : `the archiver follows another history, ${cursor.history}`);
+      return { ...common, index: page.appliedIndex, restorableAtMs: 0, problem };
+    }
+    const isSeen = clock.wallMs() - this.#seenAtMs <= 2 * ARCHIVE_CHECK_INTERVAL_MS;
+    const restorableAtMs = isSeen ? cursor.completeAtMs : Math.min(cursor.completeAtMs, this.#seenAtMs);
+    return { ...common, index: cursor.index, restorableAtMs, problem: this.#problem() || this.#loss };
+  }
+
+  #problem(): string {
+    return Object.values(this.#tasks).find(({ failure }) => failure !== "")?.failure ?? "";
+  }
+
+  #emit(event: ArchiverEvent): void {
+    if (!this.#ended.signal.aborted) {
+      this.#options.onEvent(event);
     }
   }
 }
 
-function historyNameOf({ cluster, history }: NodeLogPage): string {
-  return `${encodeURIComponent(cluster)}@${history}`;
-}
-
-/** A restored cluster may have another name, and continues its archive. Any other cluster would expire that archive. */
-function assertSameCluster(page: NodeLogPage, histories: readonly History[], store: ObjectStore): void {
-  const clusters = histories.map(({ name }) => name.slice(0, name.lastIndexOf("@")));
-  if (clusters.length > 0 && !clusters.includes(encodeURIComponent(page.cluster)) && page.history.endsWith("-0")) {
-    throw new KvorumError(
-      "invalid_argument",
-      `${store.location} has the archive of cluster ${clusters.at(-1)}, and this is ${page.cluster}`,
-      {
-        remedy: "give each cluster a prefix or a directory of its own",
-      },
-    );
+/** A copy of a cluster's disks, or a rollback to their snapshot, has the same history id and writes another log. */
+function assertContinues({ appliedIndex, frames: [frame] }: NodeLogPage, { index, isLastEntry }: Cursor): void {
+  const advice = "if its disks were copied or rolled back, archive it to a new destination";
+  if (appliedIndex < index) {
+    throw new KvorumError("unreachable", `the cluster has not reached the archive's index ${index}; ${advice}`);
   }
-}
-
-/**
- * Decides which objects no point within the retention period needs.
- * In stages, each of which is removed before the next, so that an interruption leaves no base without its parts or its log.
- * The newest range stays restorable, however old it is.
- */
-function findExpired(
-  histories: readonly History[],
-  nowMs: number,
-  retentionMs: number,
-): readonly (readonly string[])[] {
-  const fromMs = nowMs - retentionMs;
-  const ranges = histories.flatMap(rangesOf);
-  const newest = ranges.findLast(({ branchIndex }) => branchIndex === null);
-  const needed = new Set<string>();
-  for (const { bases, pieces, to } of ranges.filter((range) => range === newest || range.to.atMs >= fromMs)) {
-    const kept = bases.slice(
-      Math.max(
-        0,
-        bases.findLastIndex(({ atMs }) => atMs <= fromMs),
-      ),
-    );
-    const names = [
-      ...kept.flatMap((base) => [headerNameOf(base), ...partNamesOf(base)]),
-      ...pieces.filter(({ last }) => last > (kept[0]?.index ?? to.index)).map(({ segment }) => segment.name),
-    ];
-    for (const name of names) {
-      needed.add(name);
-    }
+  if (frame !== undefined && !isLastEntry(decodeEntry(frame))) {
+    throw new KvorumError("data_mismatch", `the cluster's entry ${index} differs from the archive's; ${advice}`);
   }
-  const bases = histories.flatMap((history) => history.bases).filter((base) => !needed.has(headerNameOf(base)));
-  const others = histories.flatMap(({ segments, parts, idleMarks }) => [
-    ...segments.filter(({ toMs }) => toMs < fromMs),
-    ...idleMarks.filter(({ atMs }) => atMs < fromMs),
-    ...parts.filter(({ takenAtMs }) => takenAtMs < nowMs - ARCHIVE_UNFINISHED_MS_MAX),
-  ]);
-  const rest = new Set([...bases.flatMap(partNamesOf), ...others.map(({ name }) => name)]);
-  return [bases.map(headerNameOf), [...rest].filter((name) => !needed.has(name))];
 }

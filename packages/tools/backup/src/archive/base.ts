@@ -28,10 +28,15 @@ interface BaseSource {
   readonly history: string;
   readonly takenAtMs: number;
   readonly chunks: AsyncIterable<StateChunk>;
+  /** Awaited before the header is written. If it throws, the base stays unfinished. */
+  readonly confirm: (position: StatePosition) => Promise<void>;
 }
 
 /** @throws KvorumError data_corrupt — the chunks are damaged or incomplete; any error of the chunks or the store */
-export async function writeBase(store: ObjectStore, { history, takenAtMs, chunks }: BaseSource): Promise<Base> {
+export async function writeBase(
+  store: ObjectStore,
+  { history, takenAtMs, chunks, confirm }: BaseSource,
+): Promise<Base> {
   const totals = { rows: 0, chunks: 0, bytes: BACKUP_HEADER_BYTES, checksum: CHAIN_START as number };
   let position: StatePosition | null = null;
   let [parts, pendingBytes] = [0, 0];
@@ -59,6 +64,7 @@ export async function writeBase(store: ObjectStore, { history, takenAtMs, chunks
       pendingBytes = 0;
     }
     if (chunk.isLast) {
+      await confirm(position);
       const versionstamp = versionstampToHex(createVersionstamp({ epoch, index, position: POSITION_MAX }));
       const takenAt = new Date(takenAtMs).toISOString();
       const header = { cluster, datacenter, takenAt, versionstamp, epoch, index, term, leaderTimeMs, ...totals };
@@ -70,19 +76,30 @@ export async function writeBase(store: ObjectStore, { history, takenAtMs, chunks
 }
 
 /** @throws KvorumError data_corrupt — names the object that is missing or damaged */
-export async function* readBase(store: ObjectStore, base: Base): AsyncGenerator<BackupChunk> {
+export async function* readBase(
+  store: ObjectStore,
+  base: Base,
+): AsyncGenerator<BackupChunk & { readonly fraction: number }> {
   const header = await readObject(store, headerNameOf(base), decodeHeader);
+  let chunks = 0;
   let checksum: number = CHAIN_START;
   for (const name of partNamesOf(base)) {
     for (const chunk of await readObject(store, name, decodePart)) {
       checksum = chainChecksum(checksum, chunk.checksum);
-      yield chunk;
+      yield { ...chunk, fraction: ++chunks / header.chunks };
     }
   }
   if (checksum !== header.checksum || header.index !== base.index) {
     throw new KvorumError("data_corrupt", `the parts of ${base.name} in ${store.location} do not match its header`, {
       details: { object: base.name },
     });
+  }
+}
+
+/** @throws as readBase */
+export async function verifyBase(store: ObjectStore, base: Base, signal: AbortSignal): Promise<void> {
+  for await (const _chunk of readBase(store, base)) {
+    signal.throwIfAborted();
   }
 }
 

@@ -1,4 +1,5 @@
-// What an archive holds, from the names of its objects, and the ranges that can be restored from them.
+// What an archive holds, from the names of its objects. Its histories form a tree, like PostgreSQL's timelines: a restore starts a
+// child. Each has its own bases and log, so none needs another's objects.
 import { KvorumError } from "@kvorum/base";
 import type { ObjectStore } from "../stores/object-store.ts";
 import { ARCHIVE_VERSION, type ParsedName, type Point, parseName, type Segment } from "./archive-format.ts";
@@ -6,170 +7,124 @@ import type { Base } from "./base.ts";
 
 export type Mark = Point & { readonly name: string };
 
-/** The objects of one cluster, from its first write or a restore on. */
+/** The objects of one cluster, from its creation or a restore on. */
 export interface History {
+  /** CLUSTER@ID */
   readonly name: string;
-  readonly epochs: Map<number, { readonly startIndex: number; readonly parent: number }>;
+  readonly id: string;
+  /** The fork point in its parent, and the time of its start (0: unknown). Null in format 1. */
+  origin: (Point & { readonly parent: string | null }) | null;
+  replacedAtMs: number | null;
+  readonly epochs: Map<number, { readonly name: string; readonly startIndex: number; readonly parent: number }>;
   readonly segments: Segment[];
   readonly bases: Base[];
   /** Of finished and unfinished bases. */
   readonly parts: { readonly name: string; readonly takenAtMs: number }[];
   readonly idleMarks: Mark[];
-  readonly gaps: Mark[];
+  /** The entries after `index`, up to `last`, were never archived. */
+  readonly gaps: { readonly name: string; readonly epoch: number; readonly index: number; readonly last: number }[];
 }
 
-/** The entries first..last of a segment. */
-export interface Piece {
-  readonly segment: Segment;
-  readonly first: number;
-  readonly last: number;
-}
-
-/** Every commit from the first base to `to` can be restored. */
-export interface Range {
-  readonly history: History;
-  /** For a branch that a forced failover discarded: its first index. Earlier ones are in another range too. */
-  readonly branchIndex: number | null;
-  readonly bases: [Base, ...Base[]];
-  readonly pieces: Piece[];
-  to: Point;
-}
-
-/** The indexes of one epoch in a log. */
-export interface Span {
-  readonly epoch: number;
-  readonly first: number;
-  readonly last: number;
-}
-
-export function emptyHistory(name: string): History {
-  return { name, epochs: new Map(), segments: [], bases: [], parts: [], idleMarks: [], gaps: [] };
-}
-
-/** Oldest first. Other files are ignored. @throws KvorumError invalid_argument — an archive of a later format */
+/** Other files are ignored. @throws KvorumError invalid_argument — an archive of a later format */
 export async function readHistories(store: ObjectStore): Promise<readonly History[]> {
   const histories = new Map<string, History>();
   for await (const name of store.list()) {
-    const parsed = parseName(name);
-    if (parsed !== null && parsed.version !== ARCHIVE_VERSION) {
-      const found = `${store.location} has an archive of version ${parsed.version}, and this release reads ${ARCHIVE_VERSION}`;
+    const version = Number(/^v(\d+)\/[^/]+@[^/]+\//.exec(name)?.[1]);
+    if (version > ARCHIVE_VERSION) {
+      const found = `${store.location} has an archive of version ${version}, and this release reads up to ${ARCHIVE_VERSION}`;
       throw new KvorumError("invalid_argument", found, { remedy: "upgrade kvorum" });
     }
+    const parsed = parseName(name);
     if (parsed !== null) {
       const history = histories.get(parsed.history) ?? emptyHistory(parsed.history);
       histories.set(history.name, history);
       addObject(history, name, parsed);
     }
   }
-  const startOf = ({ name }: History): number => Number.parseInt(name.slice(name.lastIndexOf("@") + 1), 10);
-  return [...histories.values()].sort((a, b) => startOf(a) - startOf(b));
+  return (
+    [...histories.values()]
+      // In format 1, an expired history left its epochs and gaps behind.
+      .filter((history) => history.origin !== null || countObjects(history) > 0)
+      .sort((a, b) => (a.origin?.atMs ?? 0) - (b.origin?.atMs ?? 0))
+  );
 }
 
-function addObject(history: History, name: string, { kind, numbers, count }: ParsedName): void {
+/** An empty one if there is none. */
+export function historyNamed(histories: readonly History[], name: string): History {
+  return histories.find((history) => history.name === name) ?? emptyHistory(name);
+}
+
+/** Of the kinds that accumulate. */
+export function countObjects({ segments, bases, parts, idleMarks }: History): number {
+  return segments.length + bases.length + parts.length + idleMarks.length;
+}
+
+/** The history as if these segments and bases did not exist. */
+export function excluding(history: History, names: Pick<ReadonlySet<string>, "has">): History {
+  return {
+    ...history,
+    segments: history.segments.filter(({ name }) => !names.has(name)),
+    bases: history.bases.filter(({ name }) => !names.has(name)),
+  };
+}
+
+function emptyHistory(name: string): History {
+  const id = name.slice(name.lastIndexOf("@") + 1);
+  return {
+    name,
+    id,
+    origin: null,
+    replacedAtMs: null,
+    epochs: new Map(),
+    segments: [],
+    bases: [],
+    parts: [],
+    idleMarks: [],
+    gaps: [],
+  };
+}
+
+export function addObject(history: History, name: string, { kind, numbers, count, parent }: ParsedName): void {
   const [epoch = 0, index = 0, third = 0, fourth = 0, fifth = 0] = numbers;
-  if (kind === "epochs") {
-    history.epochs.set(epoch, { startIndex: index, parent: third });
-  } else if (kind === "log") {
-    history.segments.push({ name, epoch, first: index, last: third, fromMs: fourth, toMs: fifth });
-  } else if (kind === "part") {
-    history.parts.push({ name, takenAtMs: fourth });
-  } else if (kind === "header") {
-    history.bases.push({
-      name: name.slice(0, name.lastIndexOf("/")),
-      epoch,
-      index,
-      atMs: third,
-      takenAtMs: fourth,
-      parts: count,
-    });
-  } else {
-    history[kind === "idle" ? "idleMarks" : "gaps"].push({ name, epoch, index, atMs: third });
+  switch (kind) {
+    case "origin":
+      history.origin ??= { epoch, index, atMs: third, parent };
+      return;
+    case "replaced":
+      history.replacedAtMs = Math.max(history.replacedAtMs ?? 0, third);
+      return;
+    case "epochs":
+      history.epochs.set(epoch, { name, startIndex: index, parent: third });
+      return;
+    case "log":
+    case "merged":
+      history.segments.push({
+        name,
+        isMerged: kind === "merged",
+        epoch,
+        first: index,
+        last: third,
+        fromMs: fourth,
+        toMs: fifth,
+      });
+      return;
+    case "part":
+      history.parts.push({ name, takenAtMs: fourth });
+      return;
+    case "header":
+      history.bases.push({
+        name: name.slice(0, name.lastIndexOf("/")),
+        epoch,
+        index,
+        atMs: third,
+        takenAtMs: fourth,
+        parts: count,
+      });
+      return;
+    case "idle":
+      history.idleMarks.push({ name, epoch, index, atMs: third });
+      return;
+    case "gaps":
+      history.gaps.push({ name, epoch, index, last: Math.max(third, index + 1) });
   }
-}
-
-/** The ranges of the latest epoch in log order, then the branches. */
-export function rangesOf(history: History): readonly Range[] {
-  const known = [...history.epochs.keys(), ...[...history.segments, ...history.bases].map(({ epoch }) => epoch)];
-  const [latest = 0, ...earlier] = [...new Set(known)].sort((a, b) => b - a);
-  const covered = spansOf(history, latest);
-  const ranges = rangesOn(history, covered, null);
-  for (const epoch of earlier) {
-    const spans = spansOf(history, epoch);
-    const ends = covered.filter((span) => span.epoch === epoch).map(({ last }) => last + 1);
-    const branchIndex = Math.max(spans.at(-1)?.first ?? 0, ...ends);
-    ranges.push(...rangesOn(history, spans, branchIndex).filter(({ to }) => to.index >= branchIndex));
-    covered.push(...spans);
-  }
-  return ranges;
-}
-
-/** The log that ends in this epoch, oldest first. */
-export function spansOf({ epochs }: History, latest: number): Span[] {
-  const spans: Span[] = [];
-  for (let [epoch, last] = [latest, Number.POSITIVE_INFINITY]; ; ) {
-    const start = epochs.get(epoch);
-    spans.unshift({ epoch, first: start?.startIndex ?? 0, last });
-    if (start === undefined || start.parent >= epoch) {
-      return spans;
-    }
-    [epoch, last] = [start.parent, start.startIndex - 1];
-  }
-}
-
-export function isOn(spans: readonly Span[], { epoch, index }: Pick<Point, "epoch" | "index">): boolean {
-  return spans.some((span) => span.epoch === epoch && span.first <= index && index <= span.last);
-}
-
-/** In log order. Those of two archivers overlap. */
-export function piecesOn({ segments }: History, spans: readonly Span[]): Piece[] {
-  return segments
-    .flatMap((segment) => {
-      const span = spans.find(({ epoch }) => epoch === segment.epoch);
-      return span === undefined ? [] : [{ segment, first: segment.first, last: Math.min(segment.last, span.last) }];
-    })
-    .filter(({ first, last }) => first <= last)
-    .sort((a, b) => a.first - b.first);
-}
-
-function rangesOn(history: History, spans: readonly Span[], branchIndex: number | null): Range[] {
-  const pieces = piecesOn(history, spans);
-  const ranges: Range[] = [];
-  let next = 0;
-  for (const base of history.bases.filter((one) => isOn(spans, one)).sort((a, b) => a.index - b.index)) {
-    const previous = ranges.at(-1);
-    if (previous !== undefined && base.index <= previous.to.index) {
-      previous.bases.push(base);
-      continue;
-    }
-    const range: Range = {
-      history,
-      branchIndex,
-      bases: [base],
-      pieces: [],
-      to: { epoch: base.epoch, index: base.index, atMs: base.atMs },
-    };
-    for (let piece = pieces[next]; piece !== undefined && piece.first <= range.to.index + 1; piece = pieces[++next]) {
-      if (piece.last > range.to.index) {
-        range.pieces.push({ ...piece, first: range.to.index + 1 });
-        range.to = { epoch: piece.segment.epoch, index: piece.last, atMs: piece.segment.toMs };
-      }
-    }
-    for (const { epoch, index, atMs } of history.idleMarks) {
-      range.to =
-        epoch === range.to.epoch && index === range.to.index && atMs > range.to.atMs
-          ? { epoch, index, atMs }
-          : range.to;
-    }
-    ranges.push(range);
-  }
-  return ranges;
-}
-
-/** Describes the segments that are missing if the log continues later, although the archiver recorded no gap. */
-export function findHoleAfter({ history, to, branchIndex }: Range): string | null {
-  const latest = branchIndex === null ? Math.max(to.epoch, ...history.epochs.keys()) : to.epoch;
-  const next = piecesOn(history, spansOf(history, latest)).find(({ first }) => first > to.index);
-  return next === undefined || history.gaps.some(({ index }) => index === to.index)
-    ? null
-    : `the entries ${to.index + 1} to ${next.first - 1} are missing, before ${next.segment.name}`;
 }

@@ -4,20 +4,28 @@ import { POSITION_MAX } from "@kvorum/keyspace";
 import { clusterVersionOf, createStateMachine, decodePayload, encodePayload, type StateMachine } from "@kvorum/kv";
 import { createEntry, type Entry } from "@kvorum/raft";
 import type { StateStore } from "@kvorum/replica";
-import { ARCHIVE_LOOKAHEAD_BYTES_MAX, ARCHIVE_REQUESTS_IN_FLIGHT } from "../limits.ts";
+import { ARCHIVE_LOOKAHEAD_BYTES_MAX } from "../limits.ts";
 import type { ObjectStore } from "../stores/object-store.ts";
-import { type Point, readSegment, type SegmentContents, timeOf } from "./archive-format.ts";
-import { readBase } from "./base.ts";
-import type { Piece } from "./catalog.ts";
+import { isDamage, type Point, timeOf } from "./archive-format.ts";
+import { type Base, readBase } from "./base.ts";
+import { type NamedBatch, readLog } from "./read-log.ts";
 import { type Found, versionstampOf } from "./target.ts";
 
 export interface Replayed extends Point {
   readonly versionstamp: string;
   /** False: the archive has no digest at or shortly after the point. Every entry has still passed its checksum. */
   readonly isDigestVerified: boolean;
+  /** Why later bases were not used. */
+  readonly skippedBases: readonly string[];
 }
 
-type Part = SegmentContents & { readonly name: string };
+export interface ReplayOptions {
+  /** Empty. */
+  readonly state: StateStore;
+  readonly signal: AbortSignal;
+  /** @param fraction of the step, 0..1 */
+  readonly onProgress: (step: "base" | "log", fraction: number) => void;
+}
 
 /** Thrown to abort a transaction. */
 const ROLLBACK = new Error("the transaction was only a check");
@@ -26,24 +34,15 @@ const ROLLBACK = new Error("the transaction was only a check");
 export async function replay(
   store: ObjectStore,
   { range, index, position }: Found,
-  state: StateStore,
-  signal: AbortSignal,
+  options: ReplayOptions,
 ): Promise<Replayed> {
   const wholeIndex = position === POSITION_MAX ? index : index - 1;
-  const base = mustExist(
-    range.bases.findLast((one) => one.index <= wholeIndex),
-    "a base before the target",
+  const { state, signal, onProgress } = options;
+  const { base, skippedBases } = await installNewest(
+    store,
+    range.bases.filter((one) => one.index <= wholeIndex),
+    options,
   );
-  const install = await state.beginInstall();
-  try {
-    for await (const { rows } of readBase(store, base)) {
-      signal.throwIfAborted();
-      install.put(rows);
-    }
-    await install.finish();
-  } finally {
-    await install.abort();
-  }
   const machine = state.read(createStateMachine);
   const apply = (entries: readonly Entry[]): void =>
     state.transact((writer) => machine.stage(writer, entries)).commit();
@@ -51,15 +50,18 @@ export async function replay(
   const ahead: Entry[] = [];
   let aheadBytes = 0;
   let isDigestVerified = base.index === index;
-  for await (const part of isDigestVerified ? [] : readParts(store, range.pieces, base.index)) {
+  for await (const batch of isDigestVerified
+    ? []
+    : readLog(store, range, { afterIndex: base.index, neededIndex: index })) {
     signal.throwIfAborted();
-    apply(part.entries.filter((entry) => entry.index <= wholeIndex));
-    for (const entry of part.entries.filter((one) => one.index > wholeIndex)) {
+    apply(batch.entries.filter((entry) => entry.index <= wholeIndex));
+    onProgress("log", (machine.applied.index - base.index) / (index - base.index));
+    for (const entry of batch.entries.filter((one) => one.index > wholeIndex)) {
       ahead.push(entry);
       aheadBytes += entry.frame.length;
     }
-    if (part.digest !== "") {
-      assertDigest(digestAfter(state, machine, ahead), part);
+    if (batch.digest !== "") {
+      assertDigest(digestAfter(state, machine, ahead), batch);
       isDigestVerified = machine.applied.index + ahead.length >= index;
     }
     if (isDigestVerified || aheadBytes > ARCHIVE_LOOKAHEAD_BYTES_MAX) {
@@ -70,27 +72,40 @@ export async function replay(
     apply([firstCommandsOf(mustExist(ahead[0], "the target's entry"), position + 1)]);
   }
   const point = { ...machine.applied, atMs: timeOf(machine.lastEntry) };
-  return { ...point, versionstamp: versionstampOf(point, position), isDigestVerified };
+  return { ...point, versionstamp: versionstampOf(point, position), isDigestVerified, skippedBases };
 }
 
-/** The entries after `index`, with several requests in flight. */
-async function* readParts(store: ObjectStore, pieces: readonly Piece[], index: number): AsyncGenerator<Part> {
-  const read = async ({ segment, first, last }: Piece): Promise<Part> => {
-    const { entries, digest } = await readSegment(store, segment);
-    const wanted = entries.filter((entry) => entry.index > index && first <= entry.index && entry.index <= last);
-    return { name: segment.name, entries: wanted, digest: last === segment.last ? digest : "" };
-  };
-  const inFlight: Promise<Part>[] = [];
-  for (const piece of pieces.filter(({ last }) => last > index)) {
-    const part = read(piece);
-    part.catch(() => undefined); // thrown below, unless the replay ends before it
-    inFlight.push(part);
-    yield* inFlight.splice(0, inFlight.length < ARCHIVE_REQUESTS_IN_FLIGHT ? 0 : 1);
+/** Falls back to the base before a damaged one: the log in between leads to the same state. */
+async function installNewest(
+  store: ObjectStore,
+  bases: readonly Base[],
+  { state, signal, onProgress }: ReplayOptions,
+): Promise<{ base: Base; skippedBases: readonly string[] }> {
+  const failures: KvorumError[] = [];
+  for (const base of bases.toReversed()) {
+    const install = await state.beginInstall();
+    try {
+      onProgress("base", 0);
+      for await (const { rows, fraction } of readBase(store, base)) {
+        signal.throwIfAborted();
+        install.put(rows);
+        onProgress("base", fraction);
+      }
+      await install.finish();
+      return { base, skippedBases: failures.map(({ message }) => message) };
+    } catch (error) {
+      if (!isDamage(error)) {
+        throw error;
+      }
+      failures.push(error);
+    } finally {
+      await install.abort();
+    }
   }
-  yield* inFlight;
+  throw mustExist(failures[0], "a base before the target");
 }
 
-/** A digest is recorded only at the end of a segment, so the entries up to there are applied and rolled back. */
+/** A digest is recorded only at the end of a batch, so the entries up to there are applied and rolled back. */
 function digestAfter(state: StateStore, machine: StateMachine, entries: readonly Entry[]): string {
   let { digest } = machine;
   try {
@@ -108,7 +123,7 @@ function digestAfter(state: StateStore, machine: StateMachine, entries: readonly
   return digest;
 }
 
-function assertDigest(found: string, { name, digest }: Part): void {
+function assertDigest(found: string, { name, digest }: NamedBatch): void {
   if (found !== digest) {
     throw new KvorumError(
       "data_corrupt",

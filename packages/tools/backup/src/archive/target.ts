@@ -1,14 +1,12 @@
-// Parses the target of a restore, and finds it in an archive.
-import { createEpoch, createLogIndex, findDurationMs, KvorumError } from "@kvorum/base";
+// Finds the target of a restore in an archive. It never chooses between histories.
+import { createEpoch, createLogIndex, KvorumError } from "@kvorum/base";
 import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
 import type { ObjectStore } from "../stores/object-store.ts";
-import { type Point, readSegment, timeOf } from "./archive-format.ts";
-import { findHoleAfter, type Range, rangesOf, readHistories } from "./catalog.ts";
-
-export type Target =
-  | { readonly kind: "newest" }
-  | { readonly kind: "time"; readonly atMs: number }
-  | { readonly kind: "versionstamp"; readonly epoch: number; readonly index: number; readonly position: number };
+import { type Point, timeOf } from "./archive-format.ts";
+import { type History, readHistories } from "./catalog.ts";
+import type { Target } from "./parse-target.ts";
+import { findMissingAfter, mainRangesOf, type Piece, type Range, rangesOf } from "./ranges.ts";
+import { readLog } from "./read-log.ts";
 
 /** The last commit to restore. */
 export interface Found {
@@ -20,58 +18,43 @@ export interface Found {
   readonly isAmbiguous: boolean;
 }
 
-const VERSIONSTAMP = /^([\da-f]{4})([\da-f]{12})([\da-f]{4})$/i;
-const ISO_TIME = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)? ?(Z|[+-]\d\d:?\d\d)$/i;
-const UNIT_WORD = /\s*(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)(?:ou)?r|(d)ay)s?\s*/g;
-
-/** @throws KvorumError invalid_argument */
-export function parseTarget(given: string | undefined, nowMs: number): Target {
-  if (given === undefined) {
-    return { kind: "newest" };
-  }
-  const text = given.trim();
-  const [, ...fields] = VERSIONSTAMP.exec(text) ?? [];
-  const [epoch, index = 0, position = 0] = fields.map((field) => Number.parseInt(field, 16));
-  if (epoch !== undefined) {
-    return { kind: "versionstamp", epoch, index, position };
-  }
-  const ago = /^(.+?)\s+ago$/.exec(text.toLowerCase())?.[1];
-  const atMs =
-    ago === undefined ? parseTime(text) : nowMs - (findDurationMs(ago.replace(UNIT_WORD, "$1$2$3$4")) ?? Number.NaN);
-  if (Number.isNaN(new Date(atMs).getTime())) {
-    const expected =
-      '"10 minutes ago", a time with its zone such as 2026-01-31T14:05:00Z, or a versionstamp of 20 hex digits';
-    throw new KvorumError("invalid_argument", `--to takes ${expected}; found ${JSON.stringify(given)}`);
-  }
-  return { kind: "time", atMs };
-}
-
-/** Date.parse takes February 30 for a day in March. */
-function parseTime(text: string): number {
-  const day = ISO_TIME.exec(text)?.[1];
-  const isDay = day !== undefined && new Date(day).toJSON()?.startsWith(day) === true;
-  return isDay ? Date.parse(text.toUpperCase().replace(" ", "T").replace(" ", "")) : Number.NaN;
-}
-
-/** @throws KvorumError invalid_argument — the archive has no restorable point */
-export async function mustReadRanges(store: ObjectStore): Promise<readonly Range[]> {
-  const ranges = (await readHistories(store)).flatMap(rangesOf);
+/** @throws KvorumError invalid_argument — the histories have no restorable point */
+export function mustHaveRanges(store: ObjectStore, histories: readonly History[]): readonly Range[] {
+  const ranges = histories.flatMap(rangesOf);
   if (ranges.length === 0) {
     throw new KvorumError("invalid_argument", `${store.location} has no archive with a restorable point`, {
-      remedy: "check the location; kvorum archive run takes the first base once the cluster has had a write",
+      remedy:
+        histories.length === 0
+          ? "check the location; kvorum archive run takes the first base once the cluster has had a write"
+          : `${histories.map(({ name }) => name).join(", ")}: no complete base; kvorum archive verify names what is missing`,
     });
   }
   return ranges;
 }
 
-/** Of several histories that have the target, the newest. @throws KvorumError invalid_argument — names the nearest points */
+/**
+ * @throws KvorumError invalid_argument — names the nearest points, or the histories to choose from
+ * @throws KvorumError data_corrupt — the end of the log is missing
+ */
 export async function findTarget(store: ObjectStore, target: Target): Promise<Found> {
-  const ranges = await mustReadRanges(store);
+  const all = await readHistories(store);
+  const named = all.filter(({ name, id }) => [undefined, name, id].includes(target.history));
+  if (named.length === 0 && all.length > 0) {
+    throw choiceAmong(all, `${store.location} has no history ${JSON.stringify(target.history)}`);
+  }
+  const ranges = mustHaveRanges(store, named);
   const range = ranges.findLast((one) => includes(one, target));
   if (range === undefined) {
     throw refusalOf(store, ranges, target);
   }
-  const hole = target.kind === "newest" ? findHoleAfter(range) : null;
+  const candidates = named.filter((history) => history === range.history || couldBeMeant(history, target));
+  if (candidates.length > 1) {
+    throw choiceAmong(
+      candidates,
+      `${describeTarget(target)} could mean ${candidates.length} histories in ${store.location}`,
+    );
+  }
+  const hole = target.kind === "newest" ? findMissingAfter(range) : null;
   if (hole !== null) {
     throw new KvorumError("data_corrupt", `the newest point of ${store.location} cannot be restored: ${hole}`, {
       remedy: `put the objects back, or restore with --to ${versionstampOf(range.to)}`,
@@ -84,37 +67,95 @@ export async function findTarget(store: ObjectStore, target: Target): Promise<Fo
   return { range, index, position, isAmbiguous: false };
 }
 
-function includes({ bases: [base], pieces, to, branchIndex }: Range, target: Target): boolean {
+/** A history whose archive ends before a time may have existed then all the same: only its archiver may have stopped. */
+function couldBeMeant(history: History, target: Target): boolean {
+  switch (target.kind) {
+    case "newest":
+      return true;
+    case "versionstamp":
+      return rangesOf(history).some((range) => includes(range, target));
+    case "time": {
+      const endMs = history.replacedAtMs ?? Number.POSITIVE_INFINITY;
+      const hasEnded = endMs < target.atMs && mainRangesOf(history).every(({ to }) => to.atMs <= endMs);
+      return (history.origin?.atMs ?? 0) <= target.atMs && !hasEnded;
+    }
+  }
+}
+
+function choiceAmong(histories: readonly History[], message: string): KvorumError {
+  const lines = histories.map((history) => {
+    const end = mainRangesOf(history).at(-1)?.to;
+    const extent = end === undefined ? "nothing restorable" : `archived until ${new Date(end.atMs).toISOString()}`;
+    return `--history ${history.name}  ${describeOrigin(history)}; ${extent}`;
+  });
+  return new KvorumError("invalid_argument", message, {
+    details: { histories: histories.map(({ name }) => name).join(" ") },
+    remedy: ["give kvorum restore one of these:", ...lines].join("\n"),
+  });
+}
+
+export function describeOrigin({ origin }: History): string {
+  const start = origin?.atMs ? `began ${new Date(origin.atMs).toISOString()}` : "start not recorded";
+  return origin?.parent ? `${start} as a restore of ${origin.parent} at ${versionstampOf(origin)}` : start;
+}
+
+function describeTarget(target: Target): string {
+  switch (target.kind) {
+    case "newest":
+      return "the newest point";
+    case "time":
+      return new Date(target.atMs).toISOString();
+    case "versionstamp":
+      return versionstampOf(target, target.position);
+  }
+}
+
+function includes({ from, pieces, to, branchIndex }: Range, target: Target): boolean {
   if (target.kind !== "versionstamp") {
-    return branchIndex === null && (target.kind === "newest" || (base.atMs <= target.atMs && target.atMs <= to.atMs));
+    return branchIndex === null && (target.kind === "newest" || (from.atMs <= target.atMs && target.atMs <= to.atMs));
   }
   const { epoch, index, position } = target;
-  const isBase = base.epoch === epoch && base.index === index && position === POSITION_MAX;
+  const isBase = from.epoch === epoch && from.index === index && position === POSITION_MAX;
   const isInLog = pieces.some(({ segment, first, last }) => segment.epoch === epoch && first <= index && index <= last);
   return index >= (branchIndex ?? 0) && (isBase || isInLog);
 }
 
 /** The entry before the first one that is later. */
 async function findTime(store: ObjectStore, range: Range, atMs: number): Promise<Found> {
-  for (const [i, { segment, first, last }] of range.pieces.entries()) {
-    const read = segment.toMs > atMs ? (await readSegment(store, segment)).entries : [];
-    const entries = read.filter(({ index }) => first <= index && index <= last);
-    const later = entries.find((entry) => timeOf(entry) > atMs);
-    if (later !== undefined) {
-      const isAmbiguous =
-        entries.some((entry) => entry.index > later.index && timeOf(entry) <= atMs) ||
-        range.pieces
-          .slice(i + 1)
-          .some(
-            (piece) =>
-              piece.first === piece.segment.first &&
-              piece.segment.fromMs <= atMs &&
-              piece.segment.epoch === segment.epoch,
-          );
-      return { range, index: later.index - 1, position: POSITION_MAX, isAmbiguous };
+  for (const [i, piece] of range.pieces.entries()) {
+    const times = piece.segment.toMs > atMs ? await readTimes(store, range, piece, atMs) : [];
+    const later = times.findIndex((time) => time > atMs);
+    if (later >= 0) {
+      const following = range.pieces
+        .slice(i + 1)
+        .filter(({ first, segment }) => first === segment.first && segment.epoch === piece.segment.epoch);
+      const isAmbiguous = [...times.slice(later), ...following.map(({ segment }) => segment.fromMs)].some(
+        (time) => time <= atMs,
+      );
+      return { range, index: piece.first + later - 1, position: POSITION_MAX, isAmbiguous };
     }
   }
   return { range, index: range.to.index, position: POSITION_MAX, isAmbiguous: false };
+}
+
+/** The times of a piece's entries. One that is wholly later is not read, so its damage does not prevent a restore before it. */
+async function readTimes(store: ObjectStore, range: Range, piece: Piece, atMs: number): Promise<readonly number[]> {
+  const { segment, first, last } = piece;
+  if (segment.fromMs > atMs) {
+    return [segment.fromMs];
+  }
+  const times: number[][] = [];
+  for await (const { entries } of readLog(
+    store,
+    { ...range, pieces: [piece] },
+    { afterIndex: first - 1, neededIndex: last },
+  )) {
+    times.push(entries.filter(({ index }) => index <= last).map(timeOf));
+    if (entries.some(({ index }) => index === last)) {
+      break;
+    }
+  }
+  return times.flat();
 }
 
 /** It includes every commit of the entry, unless a position is given. */
@@ -136,21 +177,15 @@ function refusalOf(store: ObjectStore, ranges: readonly Range[], target: Target)
       : point.atMs - (target.kind === "time" ? target.atMs : 0);
   const main = ranges.filter(({ branchIndex }) => branchIndex === null);
   const ends = (main.length > 0 ? main : ranges)
-    .flatMap(({ bases, to }) => [bases[0], to])
+    .flatMap(({ from, to }) => [from, to])
     .sort((a, b) => distanceOf(a) - distanceOf(b));
   const nearest = [
     ends.findLast((point) => distanceOf(point) < 0),
     ends.find((point) => distanceOf(point) >= 0),
   ].flatMap((point) => point ?? []);
-  const asked =
-    target.kind === "versionstamp"
-      ? versionstampOf(target, target.position)
-      : target.kind === "time"
-        ? new Date(target.atMs).toISOString()
-        : "the newest point";
   return new KvorumError(
     "invalid_argument",
-    `${asked} cannot be restored from ${store.location}; nearest: ${nearest.map(describePoint).join(" and ")}`,
+    `${describeTarget(target)} cannot be restored from ${store.location}; nearest: ${nearest.map(describePoint).join(" and ")}`,
     {
       details: { nearest: nearest.map((point) => versionstampOf(point)).join(" ") },
       remedy: "name one of those with --to; kvorum archive list shows all ranges",

@@ -6,8 +6,9 @@ import { parseDatacenterId } from "@kvorum/base";
 import { STORE_IDENTITY } from "@kvorum/embedded";
 import { SNAPSHOT_CHUNK_BYTES, type StateRow, type StateStore } from "@kvorum/replica";
 import { openLmdbStores } from "@kvorum/storage";
-import { replay } from "../archive/replay.ts";
-import { type Found, findTarget, type Target } from "../archive/target.ts";
+import type { Target } from "../archive/parse-target.ts";
+import { type ReplayOptions, replay } from "../archive/replay.ts";
+import { type Found, findTarget } from "../archive/target.ts";
 import type { ObjectStore } from "../stores/object-store.ts";
 import type { RestoreSource } from "./restore-cluster.ts";
 
@@ -15,7 +16,7 @@ import type { RestoreSource } from "./restore-cluster.ts";
 export async function openArchivePoint(
   store: ObjectStore,
   target: Target,
-  { directory, signal }: { readonly directory: string; readonly signal: AbortSignal },
+  { directory, signal, onProgress }: Omit<ReplayOptions, "state"> & { readonly directory: string },
 ): Promise<RestoreSource> {
   const found = await findTarget(store, target);
   const scratch = join(directory, ".replay");
@@ -24,7 +25,11 @@ export async function openArchivePoint(
   await rm(scratch, { recursive: true, force: true });
   opened.defer(() => rm(scratch, { recursive: true, force: true }));
   const { state } = opened.use(await openLmdbStores({ directory: scratch, identity: STORE_IDENTITY, isAlone: true }));
-  const { versionstamp, epoch, index, atMs, isDigestVerified } = await replay(store, found, state, signal);
+  const { versionstamp, epoch, index, atMs, isDigestVerified, skippedBases } = await replay(store, found, {
+    state,
+    signal,
+    onProgress,
+  });
   const { history, branchIndex } = found.range;
   const rows = state.read(() => TABLES.reduce((sum, table) => sum + state.countRows(table), 0));
   const owned = opened.move();
@@ -36,6 +41,7 @@ export async function openArchivePoint(
       isBranch: branchIndex !== null,
       isAmbiguous: found.isAmbiguous,
       isDigestVerified,
+      skippedBases,
     },
     chunks: () => chunksOf(state),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),

@@ -1,7 +1,8 @@
 // Opens what a user has named as the source of a restore: a backup file or an archive.
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { parseTarget } from "../archive/target.ts";
+import { parseTarget } from "../archive/parse-target.ts";
+import type { ReplayOptions } from "../archive/replay.ts";
 import { Backup } from "../file/read-backup.ts";
 import { isArchiveLocation, openStore } from "../stores/open-store.ts";
 import { openArchivePoint } from "./archive-point.ts";
@@ -11,23 +12,29 @@ interface SourceOptions {
   /** `-`: standard input. */
   readonly file: string;
   readonly to?: string;
+  readonly history?: string;
+  readonly onProgress: ReplayOptions["onProgress"];
   readonly startDirectory: string;
   readonly signal: AbortSignal;
 }
 
 /** @throws KvorumError invalid_argument — no such source or point; data_corrupt — it fails verification */
 export async function openSource(
-  { file, to, startDirectory, signal }: SourceOptions,
+  { file, to, history, startDirectory, signal, onProgress }: SourceOptions,
   directory: string,
 ): Promise<RestoreSource> {
   if (isArchiveLocation(startDirectory, file)) {
-    const target = parseTarget(to, Date.now());
-    return await openArchivePoint(await openStore(startDirectory, file, signal), target, { directory, signal });
+    const target = { ...parseTarget(to, Date.now()), history };
+    return await openArchivePoint(await openStore(startDirectory, file, signal), target, {
+      directory,
+      signal,
+      onProgress,
+    });
   }
-  if (to !== undefined) {
+  if (to !== undefined || history !== undefined) {
     throw new KvorumError(
       "invalid_argument",
-      `--to needs an archive, s3://BUCKET/PREFIX or a directory, and ${file} is not one`,
+      `${to === undefined ? "--history" : "--to"} needs an archive, s3://BUCKET/PREFIX or a directory, and ${file} is not one`,
     );
   }
   await using opened = new AsyncDisposableStack();

@@ -24,6 +24,8 @@ export interface RestoreSource extends AsyncDisposable {
     readonly isBranch: boolean;
     readonly isAmbiguous: boolean;
     readonly isDigestVerified: boolean;
+    /** Why later bases were not used. */
+    readonly skippedBases: readonly string[];
   };
   chunks(): AsyncIterable<{ readonly rows: readonly StateRow[] }>;
 }

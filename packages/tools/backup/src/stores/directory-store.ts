@@ -1,8 +1,9 @@
 // An archive in a directory.
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
-import { mkdir, opendir, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
-import { dirname, join, relative, sep } from "node:path";
+import { mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
+import { hostname } from "node:os";
+import { dirname, join } from "node:path";
 import { OWNER_ONLY_MODE, writeFailure } from "@kvorum/runtime/files";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import type { ObjectStore } from "./object-store.ts";
@@ -10,13 +11,8 @@ import type { ObjectStore } from "./object-store.ts";
 export function openDirectoryStore(directory: string): ObjectStore {
   return {
     location: directory,
-    async *list() {
-      for await (const entry of existsSync(directory) ? await opendir(directory, { recursive: true }) : []) {
-        if (!entry.isDirectory()) {
-          yield relative(directory, join(entry.parentPath, entry.name)).replaceAll(sep, "/");
-        }
-      }
-    },
+    destination: `${directory} on ${hostname()}`,
+    list: () => listFiles(directory, ""),
     get: (name) =>
       readFile(join(directory, name)).catch((error: NodeJS.ErrnoException) =>
         error.code === "ENOENT" ? null : Promise.reject(error),
@@ -29,6 +25,23 @@ export function openDirectoryStore(directory: string): ObjectStore {
       }
     },
   };
+}
+
+/**
+ * Enters only the archive's own directories, since others, such as lost+found, may be unreadable.
+ * It does not use Node's `recursive`, which drops entries on Node 20 (nodejs/node#48820).
+ */
+async function* listFiles(root: string, prefix: string): AsyncGenerator<string> {
+  const entries = await readdir(join(root, prefix), { withFileTypes: true }).catch((error: NodeJS.ErrnoException) =>
+    error.code === "ENOENT" ? [] : Promise.reject(error),
+  );
+  for (const entry of entries.filter(({ name }) => prefix !== "" || /^v\d+$/.test(name))) {
+    if (entry.isDirectory()) {
+      yield* listFiles(root, `${prefix}${entry.name}/`);
+    } else {
+      yield prefix + entry.name;
+    }
+  }
 }
 
 /** Two archivers may both find a name free. They then write the same entries, so either file will do. */

@@ -17,8 +17,8 @@ export function isArchiveLocation(startDirectory: string, location: string): boo
 /** @throws KvorumError invalid_argument — another kind of URL, or a file */
 export async function openStore(startDirectory: string, location: string, signal: AbortSignal): Promise<ObjectStore> {
   if (S3.test(location)) {
-    const { openS3Store } = await import("./s3-store.ts");
-    return openS3Store(location, signal);
+    const { S3Store } = await import("./s3-store.ts");
+    return await S3Store.open(location, signal);
   }
   const path = resolve(startDirectory, location);
   if (/^(?:\w\w+:\/|$)/.test(location) || statSync(path, { throwIfNoEntry: false })?.isDirectory() === false) {
