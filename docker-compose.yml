@@ -125,6 +125,8 @@ services:
   archive:
     <<: *datacenter
     profiles: [archive]
+    # The nodes identify a directory by its path and host, which must outlast the container.
+    hostname: archive
     command: [archive, run, "${KVORUM_ARCHIVE:-/data/archive}", --cluster, compose]
     restart: on-failure
     healthcheck: { disable: true }

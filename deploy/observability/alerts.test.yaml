@@ -276,7 +276,7 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'kvorum_archive_age_seconds{job="kvorum",instance="a"}', values: "1+60x30" }
+      - { series: 'kvorum_archive_age_seconds{job="kvorum",instance="a"}', values: "16+60x30" }
       - { series: 'kvorum_archive_age_seconds{job="kvorum",instance="b"}', values: "0x30" }
     alert_rule_test:
       - { alertname: KvorumArchiveBehind, eval_time: 10m, exp_alerts: [] }

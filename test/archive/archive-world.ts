@@ -1,5 +1,13 @@
 // Production archivers, simulated clusters and one bucket in memory, on one virtual clock.
-import { type ArchiveNode, Archiver, type ArchiverEvent, findTarget, type ObjectStore, parseTarget, replay } from "@kvorum/backup";
+import {
+  type ArchiveNode,
+  Archiver,
+  type ArchiverEvent,
+  findTarget,
+  type ObjectStore,
+  parseTarget,
+  replay,
+} from "@kvorum/backup";
 import { createLogIndex, createPrng, KvorumError, mustExist, type Prng } from "@kvorum/base";
 import { SimCluster, type SimDatacenter, topologyFrom, VirtualTime } from "@kvorum/cluster/simulated";
 import type { ArchivePosition } from "@kvorum/protocol";
@@ -77,7 +85,13 @@ export class TestCluster {
         }
         return { ...page, cluster: "sim" };
       },
-      readState: () => readState({ cluster: "sim", datacenter: node.id, replica: node.replica ?? refuse(), state: (node.process ?? refuse()).stores.state }),
+      readState: () =>
+        readState({
+          cluster: "sim",
+          datacenter: node.id,
+          replica: node.replica ?? refuse(),
+          state: (node.process ?? refuse()).stores.state,
+        }),
     };
   }
 }
@@ -133,7 +147,10 @@ export class ArchiveWorld {
         for (let after: string | undefined = ""; after !== undefined; ) {
           const start: string = after;
           await intercept("list", start);
-          const page = [...objects.keys()].filter((name) => name > start).sort().slice(0, PAGE_NAMES);
+          const page = [...objects.keys()]
+            .filter((name) => name > start)
+            .sort()
+            .slice(0, PAGE_NAMES);
           yield* page;
           after = page[PAGE_NAMES - 1];
         }
@@ -161,20 +178,28 @@ export class ArchiveWorld {
     const sim = new SimCluster({ topology: TOPOLOGY, seed, time: this.#time, settings });
     const restore = { startIndex: createLogIndex(Math.ceil(this.#time.clock.now()) * 1e7), atMs: this.nowMs };
     for (const node of rows === undefined ? [] : sim.datacenters) {
-      await this.#time.passing(node.withStores((stores) => restoreStores(stores, { restore, isVoter: node.id === "a", chunks: [rows ?? []] })));
+      await this.#time.passing(
+        node.withStores((stores) => restoreStores(stores, { restore, isVoter: node.id === "a", chunks: [rows ?? []] })),
+      );
     }
     await sim.start();
     await sim.until(() => sim.isCaughtUp && sim.statuses.every(({ appliedIndex }) => appliedIndex > 0));
     return new TestCluster(sim);
   }
 
-  archive(nodes: readonly ArchiveNode[], { retentionMs = RETENTION_MS, aheadMs = (): number => 0 } = {}): RunningArchiver {
+  archive(
+    nodes: readonly ArchiveNode[],
+    { retentionMs = RETENTION_MS, aheadMs = (): number => 0 } = {},
+  ): RunningArchiver {
     const stop = new AbortController();
     let isKilled = false;
     const nodeAt = (i: number): ArchiveNode => (isKilled ? refuse() : mustExist(state.nodes[i], "a node"));
     const state: Pick<RunningArchiver, "nodes" | "events" | "requests"> = { nodes, events: [], requests: [] };
     const result = new Archiver({
-      nodes: nodes.map((_, i) => ({ readLog: (request) => nodeAt(i).readLog(request), readState: () => nodeAt(i).readState() })),
+      nodes: nodes.map((_, i) => ({
+        readLog: (request) => nodeAt(i).readLog(request),
+        readState: () => nodeAt(i).readState(),
+      })),
       store: this.openStore(async (kind, name) => {
         await this.wait(REQUEST_MS);
         state.requests.push({ kind, name });

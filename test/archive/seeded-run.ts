@@ -7,7 +7,14 @@ import { listArchive, type ObjectStore } from "@kvorum/backup";
 import { KvorumError, mustExist } from "@kvorum/base";
 import type { StateRow } from "@kvorum/replica";
 import { expect } from "vitest";
-import { ArchiveWorld, RETENTION_MS, type RequestKind, type RunningArchiver, refuse, type TestCluster } from "./archive-world.ts";
+import {
+  ArchiveWorld,
+  RETENTION_MS,
+  type RequestKind,
+  type RunningArchiver,
+  refuse,
+  type TestCluster,
+} from "./archive-world.ts";
 
 const STEPS = 24;
 /** A burst of large values during an outage makes a gap. */
@@ -36,7 +43,10 @@ export async function runSeed(seed: number, counts: Map<string, number>): Promis
   using world = new ArchiveWorld(seed);
   const run = new SeededRun(world);
   await run.run().catch((cause: unknown) => {
-    throw new Error(`seed ${seed} failed after ${run.steps.join(", ")}; replay it with KVORUM_ARCHIVE_SEEDS=${seed}..${seed}`, { cause });
+    throw new Error(
+      `seed ${seed} failed after ${run.steps.join(", ")}; replay it with KVORUM_ARCHIVE_SEEDS=${seed}..${seed}`,
+      { cause },
+    );
   });
   for (const name of [...run.steps, ...run.outcomes]) {
     counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -57,7 +67,10 @@ class SeededRun {
   }
 
   get #live(): HistoryRecord {
-    return mustExist(this.#records.find(({ endedAtMs }) => endedAtMs === Number.POSITIVE_INFINITY), "a live history");
+    return mustExist(
+      this.#records.find(({ endedAtMs }) => endedAtMs === Number.POSITIVE_INFINITY),
+      "a live history",
+    );
   }
 
   async run(): Promise<void> {
@@ -83,7 +96,10 @@ class SeededRun {
       await this.#check();
     }
     await this.#stop();
-    this.outcomes.push(...this.#archivers.flatMap(({ events }) => events.map(({ kind }) => kind)), ...world.names("/merged/").map(() => "merged"));
+    this.outcomes.push(
+      ...this.#archivers.flatMap(({ events }) => events.map(({ kind }) => kind)),
+      ...world.names("/merged/").map(() => "merged"),
+    );
   }
 
   async #create(from?: { rows: readonly StateRow[]; values: string }): Promise<HistoryRecord> {
@@ -108,7 +124,12 @@ class SeededRun {
       const value = `${key}=${this.#writes++}`;
       const versionstamp = await cluster.write(value, key, paddingBytes);
       const others = (commits.at(-1)?.values ?? "").split(" ").filter((one) => one !== "" && !one.startsWith(key));
-      commits.push({ versionstamp, sentAtMs, acknowledgedAtMs: this.#world.nowMs, values: [...others, value].sort().join(" ") });
+      commits.push({
+        versionstamp,
+        sentAtMs,
+        acknowledgedAtMs: this.#world.nowMs,
+        values: [...others, value].sort().join(" "),
+      });
       await this.#world.wait(2 + this.#below(paddingBytes > 0 ? 200 : 1_500));
     }
   }
@@ -124,7 +145,8 @@ class SeededRun {
   #injectFaults(): void {
     const kinds = this.#pick<RequestKind[]>([["remove"], ["create"], ["list"], ["list", "get", "create", "remove"]]);
     const [share, untilMs] = [this.#pick([0.1, 0.4, 1]), this.#world.nowMs + this.#below(40_000)];
-    this.#world.intercept = (kind) => this.#world.nowMs < untilMs && kinds.includes(kind) && this.#world.random.float() < share && refuse();
+    this.#world.intercept = (kind) =>
+      this.#world.nowMs < untilMs && kinds.includes(kind) && this.#world.random.float() < share && refuse();
   }
 
   /** The archivers crash, and miss some writes. */
@@ -159,7 +181,6 @@ class SeededRun {
     await cluster.secondary.start();
     await cluster.sim.until(() => new Set(cluster.sim.statuses.map(({ epoch }) => epoch)).size === 1);
   }
-
 
   async #restoreAny(): ReturnType<ArchiveWorld["restore"]> {
     const { history, from, to } = this.#pick((await listArchive(this.#world.store)).ranges);
@@ -208,20 +229,27 @@ class SeededRun {
         .map(({ restorableAtMs }) => restorableAtMs)
         .filter((atMs) => atMs > 0 && atMs >= world.nowMs - RETENTION_MS)
         // A discarded branch is restored by versionstamp, as below.
-.filter((atMs) => !record.abandoned.some(({ forkAtMs, untilMs }) => forkAtMs <= atMs && atMs <= untilMs));
+        .filter((atMs) => !record.abandoned.some(({ forkAtMs, untilMs }) => forkAtMs <= atMs && atMs <= untilMs));
       for (const atMs of new Set([...times.slice(0, 1), ...times.slice(-1)])) {
         await this.#expectRestored(atMs, record.name, world.store);
       }
     }
     const { history, isBranch, from, to } = this.#pick((await listArchive(world.store)).ranges);
     const bound = this.#pick([from, to]);
-    await this.#expectRestored(isBranch || this.#below(2) === 0 ? bound.versionstamp : Date.parse(bound.time), history, world.store);
+    await this.#expectRestored(
+      isBranch || this.#below(2) === 0 ? bound.versionstamp : Date.parse(bound.time),
+      history,
+      world.store,
+    );
 
     // Any target, slowly and beside the archivers, or from a copy with one damaged object.
     const copy = new Map(world.objects).set(this.#pick(world.names("")), Uint8Array.of(1));
     const store = this.#pick([world.openStore(() => world.wait(50)), world.openStore(() => {}, copy)]);
     const record = this.#pick(this.#records);
-    const target = this.#pick([world.nowMs - this.#below(60_000), this.#pick(record.commits).versionstamp || undefined]);
+    const target = this.#pick([
+      world.nowMs - this.#below(60_000),
+      this.#pick(record.commits).versionstamp || undefined,
+    ]);
     await this.#expectRestored(target, this.#pick([undefined, record.name]), store).catch((error: unknown) => {
       if (!(error instanceof KvorumError && ["invalid_argument", "data_corrupt"].includes(error.code))) {
         throw error;
@@ -230,10 +258,17 @@ class SeededRun {
     });
   }
 
-  async #expectRestored(to: number | string | undefined, history: string | undefined, store: ObjectStore): Promise<void> {
+  async #expectRestored(
+    to: number | string | undefined,
+    history: string | undefined,
+    store: ObjectStore,
+  ): Promise<void> {
     const archived = this.#records.filter(({ name }) => this.#world.names(name).length > 0);
     const restored = await this.#world.restore(to, history, store);
-    const record = mustExist(this.#records.find(({ name }) => name === (history ?? restored.history)), "the history's record");
+    const record = mustExist(
+      this.#records.find(({ name }) => name === (history ?? restored.history)),
+      "the history's record",
+    );
     const logs = [...record.abandoned, { commits: record.commits, untilMs: record.endedAtMs }];
     if (typeof to === "number") {
       const existing = archived.filter(({ startedAtMs, endedAtMs }) => startedAtMs <= to && to <= endedAtMs);
@@ -241,11 +276,15 @@ class SeededRun {
       // A commit that was in flight at that time may be included or not.
       const held = logs
         .filter(({ untilMs }) => to <= untilMs)
-        .flatMap(({ commits }) => commits.filter(({ sentAtMs }, i) => sentAtMs <= to && to < (commits[i + 1]?.acknowledgedAtMs ?? to + 1)));
+        .flatMap(({ commits }) =>
+          commits.filter(({ sentAtMs }, i) => sentAtMs <= to && to < (commits[i + 1]?.acknowledgedAtMs ?? to + 1)),
+        );
       expect(held.map(({ values }) => values)).toContain(restored.values);
     } else {
       const last = to ?? restored.versionstamp;
-      const log = logs.find(({ commits }, i) => i === logs.length - 1 || last.slice(0, 4) <= (commits.at(-1)?.versionstamp ?? ""));
+      const log = logs.find(
+        ({ commits }, i) => i === logs.length - 1 || last.slice(0, 4) <= (commits.at(-1)?.versionstamp ?? ""),
+      );
       expect(restored.values).toBe(log?.commits.findLast(({ versionstamp }) => versionstamp <= last)?.values);
       expect((to ?? history) === undefined ? archived.length : 1).toBe(1);
     }

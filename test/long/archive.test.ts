@@ -57,10 +57,10 @@ test("archive: restores from S3 equal the history, with the archiver and the lea
   const store = await openStore(".", BUCKET, new AbortController().signal);
   // They sort before the archive, so that all of it is past the first page of a listing.
   for (let first = 0; first < 1_100; first += 20) {
-    await Promise.all(Array.from({ length: 20 }, (_, i) => store.create(`other/${first + i}`, Uint8Array.of(1))));
+    await Promise.all(Array.from({ length: 20 }, (_, i) => store.create(`v0/${first + i}`, Uint8Array.of(1))));
   }
-  await store.create("other/0", Uint8Array.of(2));
-  expect([...((await store.get("other/0")) ?? [])]).toEqual([1]);
+  await store.create("v0/0", Uint8Array.of(2));
+  expect([...((await store.get("v0/0")) ?? [])]).toEqual([1]);
 
   const [bank, random] = [new Bank(), createPrng(1, "bank")];
   using kv = await openKv(addressesOf(up, "us-east4").join());
@@ -110,7 +110,7 @@ test("archive: keys that were deleted by mistake return to the running cluster, 
   const up = await place.json<UpDocument>("up", "--detach", "--topology", "local");
   using kv = await openKv(up.datacenters.map(({ grpc }) => grpc).join());
   await kv.set(["users", 1], "Ada");
-  await startArchiver(place, "archive", "base");
+  const archiver = await startArchiver(place, "archive", "base");
   await kv.set(["users", 2], "Grace");
   const last = await kv.set(["expiring"], 1, { expireIn: 1 });
   await kv.atomic().delete(["users", 1]).delete(["users", 2]).commit();
@@ -118,9 +118,16 @@ test("archive: keys that were deleted by mistake return to the running cluster, 
 
   const restored = await place.run("restore", "archive", "--to", last.versionstamp, "--embedded", "--data", "before");
   expect(restored.stdout).toContain(`at versionstamp ${last.versionstamp}`);
+  expect(restored.stderr).toContain("replaying the log");
   await place.json("export", "users.ndjson", "--embedded", "before", "--prefix", '["users"]');
   await place.json("import", "users.ndjson");
   expect(await Array.fromAsync(kv.list({ prefix: [] }), ({ value }) => value)).toEqual(["later", "Ada", "Grace"]);
+
+archiver.kill("SIGTERM");
+expect(await once(archiver, "exit")).toEqual([0, null]);
+expect(await place.run("archive", "retire", "typo")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("name one of") });
+expect(await place.json("archive", "retire", "archive/")).toMatchObject({ ok: true });
+expect((await place.run("doctor", "--cluster", up.cluster)).stdout).not.toContain("archive:");
 
   expect(await place.run("restore", "archive", "--to", "1 day ago", "--data", "old")).toMatchObject({
     exitCode: 2,

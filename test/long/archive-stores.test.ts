@@ -1,0 +1,94 @@
+// The archive's stores against a real directory, and against a loopback server that misbehaves as S3 providers do.
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, type IncomingHttpHeaders, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { openStore } from "@kvorum/backup";
+import { expect, onTestFinished, test, vi } from "vitest";
+
+const { signal } = new AbortController();
+const BYTES = Uint8Array.of(1);
+type Answer = (response: ServerResponse) => unknown;
+const failure = (status: number, code: string): Answer => (response) => response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`);
+
+function createDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-stores-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+/** @param answers to the first requests; later ones succeed */
+async function openBucket(answers: Answer[], profile = "") {
+  const requests: IncomingHttpHeaders[] = [];
+  const server = createServer((request, response) => {
+    requests.push(request.resume().headers);
+    (answers.shift() ?? (() => response.end(request.method === "GET" ? "whole" : "")))(response);
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => {
+    server.close().closeAllConnections();
+    vi.unstubAllEnvs();
+  });
+  const config = join(createDirectory(), "config");
+  writeFileSync(config, `[default]\n${profile}`);
+  const environment: NodeJS.ProcessEnv = {
+    AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    AWS_ACCESS_KEY_ID: "test",
+    AWS_SECRET_ACCESS_KEY: "test",
+    AWS_EC2_METADATA_DISABLED: "true",
+    AWS_CONFIG_FILE: config,
+    AWS_SHARED_CREDENTIALS_FILE: `${config}.absent`,
+  };
+  for (const name of Object.keys({ ...process.env, ...environment }).filter((one) => one.startsWith("AWS_"))) {
+    vi.stubEnv(name, environment[name]);
+  }
+  return { store: await openStore(".", "s3://bucket/prefix", signal), requests };
+}
+
+test("S3 store: a body that breaks is read again", async () => {
+  const { store } = await openBucket([(response) => response.writeHead(200, { "content-length": 5 }).write("wh", () => response.destroy())]);
+  expect(String(await store.get("v2/a"))).toBe("whole");
+});
+
+test("S3 store: a stalled upload and a stalled body are retried", async () => {
+  const stall: Answer = (response) => response.req.method === "GET" && response.writeHead(200, { "content-length": 5 }).write("wh");
+  const { store } = await openBucket([stall, stall]);
+  expect(await Promise.all([store.get("v2/a").then(String), store.create("v2/b", BYTES)])).toEqual(["whole", undefined]);
+});
+
+test("S3 store: it stops sending a condition that the store does not support", async () => {
+  const { store, requests } = await openBucket([failure(501, "NotImplemented")]);
+  await store.create("v2/a", BYTES);
+  await store.create("v2/b", BYTES);
+  expect(requests.map((headers) => headers["if-none-match"])).toEqual(["*", undefined, undefined]);
+});
+
+test("S3 store: a denial and a listing that cannot be continued are errors", async () => {
+  const { store } = await openBucket([failure(403, "AccessDenied"), (response) => response.end("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>")]);
+  await expect(store.remove("v2/a")).rejects.toMatchObject({ code: "invalid_config" });
+  await expect(Array.fromAsync(store.list())).rejects.toThrow("no continuation token");
+});
+
+test.for([
+  ["", "us-east-1", false],
+  ["region = eu-central-1\nrequest_checksum_calculation = when_supported", "eu-central-1", true],
+] as const)("S3 store: the profile %j decides region and checksum", async ([profile, region, hasChecksum]) => {
+  const { store, requests } = await openBucket([], profile);
+  await store.create("v2/a", BYTES);
+  expect(requests.map((one) => [one.authorization?.split("/")[2], Object.keys(one).join().includes("x-amz-checksum-")])).toEqual([[region, hasChecksum]]);
+});
+
+test("directory store: it lists all its objects, and enters no other directory", async () => {
+  const directory = createDirectory();
+  mkdirSync(join(directory, "lost+found"));
+  writeFileSync(join(directory, "lost+found", "file"), "");
+  const store = await openStore(directory, ".", signal);
+  const names = Array.from({ length: 40 }, (_, i) => `v2/c@1/log/${10 + i}`);
+  await Promise.all(names.map((name) => store.create(name, BYTES)));
+  expect((await Array.fromAsync(store.list())).sort()).toEqual(names);
+  for (const location of ["gs://bucket", "lost+found/file"]) {
+    await expect(openStore(directory, location, signal)).rejects.toThrow("an archive is");
+  }
+});
