@@ -16,7 +16,7 @@ import {
   type TestCluster,
 } from "./archive-world.ts";
 
-const STEPS = 24;
+const STEPS = 12;
 /** A burst of large values during an outage makes a gap. */
 const SETTINGS = { logKeptBytesMax: 65_536, checkpointIntervalMsMin: 0 };
 

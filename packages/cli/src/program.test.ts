@@ -73,6 +73,7 @@ test("program: has the specified commands", () => {
     "adversary on",
     "adversary off",
     "archive run",
+    "archive retire",
     "archive list",
     "archive verify",
     "audit start",

@@ -133,6 +133,8 @@ export class Archiver {
       await this.#placeIfDue();
       return;
     }
+    // A cluster that was refused no longer matters once this history is back.
+    this.#tasks.place.failure = "";
     // The nodes may have been replaced while they did not answer.
     const wasContinuous = this.#isContinuous;
     this.#isContinuous = false;
