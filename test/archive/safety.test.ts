@@ -32,7 +32,10 @@ async function start(options?: Parameters<ArchiveWorld["archive"]>[1]) {
 }
 
 function altered(nodes: readonly ArchiveNode[], change: Partial<NodeLogPage>): ArchiveNode[] {
-  return nodes.map((node) => ({ ...node, readLog: async (request) => ({ ...(await node.readLog(request)), ...change }) }));
+  return nodes.map((node) => ({
+    ...node,
+    readLog: async (request) => ({ ...(await node.readLog(request)), ...change }),
+  }));
 }
 
 test.for([
@@ -77,7 +80,10 @@ test("restore: a base with another's part falls back to the base before it", asy
   await world.wait(10_000);
   const [older = "", newer = ""] = world.names("part-0");
   world.objects.set(newer, mustExist(world.objects.get(older), older));
-  expect(await world.restore()).toMatchObject({ values: "a b c", skippedBases: [expect.stringContaining("do not match")] });
+  expect(await world.restore()).toMatchObject({
+    values: "a b c",
+    skippedBases: [expect.stringContaining("do not match")],
+  });
 });
 
 test("histories: a drill needs a choice from its start on, answers for nothing earlier, and expires nothing else", async () => {
@@ -117,7 +123,9 @@ test("histories: an unrelated cluster is refused, whatever its name or past, and
   const restored = await restoreCluster();
   await archiver.stop();
   world.objects.clear();
-  await expect(world.archive([cluster.nodes[0], restored.nodes[0]]).stop()).rejects.toThrow("cannot tell which history");
+  await expect(world.archive([cluster.nodes[0], restored.nodes[0]]).stop()).rejects.toThrow(
+    "cannot tell which history",
+  );
   await world.archive(altered(cluster.nodes, { history: "0-0" })).stop();
   const before = world.names("");
   for (const nodes of [cluster.nodes, restored.nodes, altered(cluster.nodes, { history: "0-0", cluster: "other" })]) {
@@ -165,7 +173,10 @@ test("archiver: a base that is not on the log stays unfinished", async () => {
     },
   }));
   await world.wait(10_000);
-  expect([world.names("header").length, cluster.reports.at(-1)?.problem]).toEqual([1, expect.stringContaining("not on the archived log")]);
+  expect([world.names("header").length, cluster.reports.at(-1)?.problem]).toEqual([
+    1,
+    expect.stringContaining("not on the archived log"),
+  ]);
 });
 
 test("status: nothing newer is restorable while the store cannot be listed", async () => {
@@ -181,7 +192,9 @@ test("status: an idle cluster writes once a minute, and stays restorable long pa
   await world.wait(200_000);
   archiver.requests.splice(0);
   await world.wait(180_000);
-  expect(new Set(archiver.requests.flatMap(({ kind, name }) => (kind === "create" ? name : []))).size).toBeLessThanOrEqual(3);
+  expect(
+    new Set(archiver.requests.flatMap(({ kind, name }) => (kind === "create" ? name : []))).size,
+  ).toBeLessThanOrEqual(3);
   expect(world.names("/idle/").length).toBeLessThanOrEqual(2);
   expect(await values(world.nowMs - 62_000)).toBe("a b c");
 });
@@ -223,7 +236,10 @@ test("merge: a restore and a verification that listed before it continue from th
   const segments = world.names("/log/");
   const merged = world.wait(230_000);
   const store = world.openStore((kind) => kind === "get" && merged);
-  expect(await Promise.all([world.restore(undefined, undefined, store), problems(store)])).toMatchObject([{ values: "a b c d", isDigestVerified: true }, ""]);
+  expect(await Promise.all([world.restore(undefined, undefined, store), problems(store)])).toMatchObject([
+    { values: "a b c d", isDigestVerified: true },
+    "",
+  ]);
   expect([segments.filter((name) => world.objects.has(name)), await values()]).toEqual([[], "a b c d"]);
 });
 
@@ -232,7 +248,10 @@ test("merge: segments stay if the merged one is damaged", async () => {
   const inLog = await cluster.write("d");
   world.intercept = (kind, name) => kind === "create" && name.includes("/merged/") && damage(name);
   await world.wait(230_000);
-  expect([await values(inLog), cluster.reports.at(-1)?.problem]).toEqual(["a b c d", expect.stringContaining("is damaged")]);
+  expect([await values(inLog), cluster.reports.at(-1)?.problem]).toEqual([
+    "a b c d",
+    expect.stringContaining("is damaged"),
+  ]);
 });
 
 test("format 1: an archiver continues its log and its base", async () => {
@@ -244,5 +263,10 @@ test("format 1: an archiver continues its log and its base", async () => {
   }
   await write("d");
   await world.archive(cluster.nodes, { retentionMs: DAY_MS }).stop();
-  expect([await values(afterB), await values(), await problems(), world.names("header").length]).toEqual(["a b", "a b c d", "", 1]);
+  expect([await values(afterB), await values(), await problems(), world.names("header").length]).toEqual([
+    "a b",
+    "a b c d",
+    "",
+    1,
+  ]);
 });

@@ -11,11 +11,16 @@ const NODES = ["us-east4-a", "us-east4-b", "us-east4-c", "europe-west3-a", "euro
 
 test("compose archive: the service stores every commit before it stops, and its volume restores", async () => {
   await using opened = new AsyncDisposableStack();
-  const directory = opened.adopt(mkdtempSync(join(tmpdir(), "kvorum-compose-archive-")), (path) => rmSync(path, { recursive: true }));
+  const directory = opened.adopt(mkdtempSync(join(tmpdir(), "kvorum-compose-archive-")), (path) =>
+    rmSync(path, { recursive: true }),
+  );
   const override = join(directory, "override.yml");
   writeFileSync(override, `services:\n${NODES.map((node) => `  ${node}:\n    ports: !reset []\n`).join("")}`);
   const project = (...words: string[]) =>
-    compose(["-p", "kvorum-archive-test", "-f", "docker-compose.yml", "-f", override, "--profile", "archive", ...words], { KVORUM_ARCHIVE: "" });
+    compose(
+      ["-p", "kvorum-archive-test", "-f", "docker-compose.yml", "-f", override, "--profile", "archive", ...words],
+      { KVORUM_ARCHIVE: "" },
+    );
   const kvorum = (...words: string[]) => project("run", "--rm", "-T", "archive", ...words);
   opened.defer(async () => void (await project("down", "--volumes", "--timeout", "0")));
 

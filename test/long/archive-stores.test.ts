@@ -11,7 +11,10 @@ import { expect, onTestFinished, test, vi } from "vitest";
 const { signal } = new AbortController();
 const BYTES = Uint8Array.of(1);
 type Answer = (response: ServerResponse) => unknown;
-const failure = (status: number, code: string): Answer => (response) => response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`);
+const failure =
+  (status: number, code: string): Answer =>
+  (response) =>
+    response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`);
 
 function createDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "kvorum-stores-"));
@@ -48,14 +51,20 @@ async function openBucket(answers: Answer[], profile = "") {
 }
 
 test("S3 store: a body that breaks is read again", async () => {
-  const { store } = await openBucket([(response) => response.writeHead(200, { "content-length": 5 }).write("wh", () => response.destroy())]);
+  const { store } = await openBucket([
+    (response) => response.writeHead(200, { "content-length": 5 }).write("wh", () => response.destroy()),
+  ]);
   expect(String(await store.get("v2/a"))).toBe("whole");
 });
 
 test("S3 store: a stalled upload and a stalled body are retried", async () => {
-  const stall: Answer = (response) => response.req.method === "GET" && response.writeHead(200, { "content-length": 5 }).write("wh");
+  const stall: Answer = (response) =>
+    response.req.method === "GET" && response.writeHead(200, { "content-length": 5 }).write("wh");
   const { store } = await openBucket([stall, stall]);
-  expect(await Promise.all([store.get("v2/a").then(String), store.create("v2/b", BYTES)])).toEqual(["whole", undefined]);
+  expect(await Promise.all([store.get("v2/a").then(String), store.create("v2/b", BYTES)])).toEqual([
+    "whole",
+    undefined,
+  ]);
 });
 
 test("S3 store: it stops sending a condition that the store does not support", async () => {
@@ -66,7 +75,10 @@ test("S3 store: it stops sending a condition that the store does not support", a
 });
 
 test("S3 store: a denial and a listing that cannot be continued are errors", async () => {
-  const { store } = await openBucket([failure(403, "AccessDenied"), (response) => response.end("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>")]);
+  const { store } = await openBucket([
+    failure(403, "AccessDenied"),
+    (response) => response.end("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>"),
+  ]);
   await expect(store.remove("v2/a")).rejects.toMatchObject({ code: "invalid_config" });
   await expect(Array.fromAsync(store.list())).rejects.toThrow("no continuation token");
 });
@@ -77,7 +89,9 @@ test.for([
 ] as const)("S3 store: the profile %j decides region and checksum", async ([profile, region, hasChecksum]) => {
   const { store, requests } = await openBucket([], profile);
   await store.create("v2/a", BYTES);
-  expect(requests.map((one) => [one.authorization?.split("/")[2], Object.keys(one).join().includes("x-amz-checksum-")])).toEqual([[region, hasChecksum]]);
+  expect(
+    requests.map((one) => [one.authorization?.split("/")[2], Object.keys(one).join().includes("x-amz-checksum-")]),
+  ).toEqual([[region, hasChecksum]]);
 });
 
 test("directory store: it lists all its objects, and enters no other directory", async () => {

@@ -123,11 +123,14 @@ test("archive: keys that were deleted by mistake return to the running cluster, 
   await place.json("import", "users.ndjson");
   expect(await Array.fromAsync(kv.list({ prefix: [] }), ({ value }) => value)).toEqual(["later", "Ada", "Grace"]);
 
-archiver.kill("SIGTERM");
-expect(await once(archiver, "exit")).toEqual([0, null]);
-expect(await place.run("archive", "retire", "typo")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("name one of") });
-expect(await place.json("archive", "retire", "archive/")).toMatchObject({ ok: true });
-expect((await place.run("doctor", "--cluster", up.cluster)).stdout).not.toContain("archive:");
+  archiver.kill("SIGTERM");
+  expect(await once(archiver, "exit")).toEqual([0, null]);
+  expect(await place.run("archive", "retire", "typo")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("name one of"),
+  });
+  expect(await place.json("archive", "retire", "archive/")).toMatchObject({ ok: true });
+  expect((await place.run("doctor", "--cluster", up.cluster)).stdout).not.toContain("archive:");
 
   expect(await place.run("restore", "archive", "--to", "1 day ago", "--data", "old")).toMatchObject({
     exitCode: 2,

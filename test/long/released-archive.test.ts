@@ -12,11 +12,17 @@ test("released archive: that of 2dd0e12 verifies, and restores each recorded poi
   execFileSync("tar", ["-xzf", join(RELEASE, "archive.tgz"), "-C", place.directory]);
   const { points } = JSON.parse(readFileSync(join(RELEASE, "archive-expected.json"), "utf8"));
   const exported = async (...flags: string[]) =>
-    (await place.run("export", "-", "--embedded", ...flags)).stdout.trim().split("\n").map((line) => JSON.parse(line)).filter((line) => "key" in line);
+    (await place.run("export", "-", "--embedded", ...flags)).stdout
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line))
+      .filter((line) => "key" in line);
   expect(await place.json("archive", "verify", "archive")).toMatchObject({ ok: true, objects: 6 });
   expect(points).toHaveLength(2);
   for (const { versionstamp, entries, databases } of points) {
-    expect(await place.json("restore", "archive", "--to", versionstamp, "--embedded", "--data", versionstamp)).toMatchObject({ point: { isDigestVerified: true } });
+    expect(
+      await place.json("restore", "archive", "--to", versionstamp, "--embedded", "--data", versionstamp),
+    ).toMatchObject({ point: { isDigestVerified: true } });
     expect(await exported(versionstamp)).toMatchObject(entries);
     expect(await exported(versionstamp, "--database", "shop")).toMatchObject(databases.shop);
   }

@@ -26,14 +26,22 @@ function createArchive() {
     create: async (name, bytes) => void objects.set(name, bytes),
     remove: async (name) => void objects.delete(name),
   };
-  const at = (index: number, atMs: number, epoch: number) => ({ epoch: createEpoch(epoch), term: createTerm(1), index: createLogIndex(index), leaderTimeMs: createWallMs(atMs) });
+  const at = (index: number, atMs: number, epoch: number) => ({
+    epoch: createEpoch(epoch),
+    term: createTerm(1),
+    index: createLogIndex(index),
+    leaderTimeMs: createWallMs(atMs),
+  });
   const read = async () => historyNamed(await readHistories(store), HISTORY);
   return {
     objects,
     store,
     ranges: async () => rangesOf(await read()).map(({ from, to }) => `${from.index}-${to.index}`),
     segment: (index: number, atMs: number, { epoch = 0, bytes = 1 } = {}) =>
-      writeSegment(store, HISTORY, { digest: "", entries: [createEntry({ ...at(index, atMs, epoch), kind: "commands", payload: new Uint8Array(bytes) })] }),
+      writeSegment(store, HISTORY, {
+        digest: "",
+        entries: [createEntry({ ...at(index, atMs, epoch), kind: "commands", payload: new Uint8Array(bytes) })],
+      }),
     base(index: number, atMs: number, { epoch = 0, takenAtMs = atMs } = {}) {
       const position = { ...at(index, atMs, epoch), cluster: "c", datacenter: parseDatacenterId("a"), rows: 0 };
       const checksum = checksumOfRows([]);
@@ -42,13 +50,20 @@ function createArchive() {
       }
       return writeBase(store, { history: HISTORY, takenAtMs, chunks: chunks(), confirm: async () => {} });
     },
-    clean: async (nowMs: number) => cleanUp(await read(), { store, nowMs, retentionMs: 7 * DAY_MS, damaged: new Set(), signal, onExpired: () => {} }),
+    clean: async (nowMs: number) =>
+      cleanUp(await read(), { store, nowMs, retentionMs: 7 * DAY_MS, damaged: new Set(), signal, onExpired: () => {} }),
   };
 }
 
 test("cleanUp: the last base before the period stays, by both clocks and however old, and headers go first", async () => {
   const { base, segment, clean, ranges, objects, store } = createArchive();
-  await Promise.all([base(1, 1), segment(2, DAY_MS), base(2, DAY_MS), segment(3, 2 * DAY_MS), base(3, 2 * DAY_MS, { takenAtMs: 5 * DAY_MS })]);
+  await Promise.all([
+    base(1, 1),
+    segment(2, DAY_MS),
+    base(2, DAY_MS),
+    segment(3, 2 * DAY_MS),
+    base(3, 2 * DAY_MS, { takenAtMs: 5 * DAY_MS }),
+  ]);
   const { remove } = store;
   store.remove = (name) => (name.includes("header") ? Promise.reject(new Error("denied")) : remove(name));
   await expect(clean(10 * DAY_MS)).rejects.toThrow("denied");
@@ -95,5 +110,8 @@ test("cleanUp: a merged segment is limited in size, and spans no hole", async ()
   await Promise.all([base(1, 0), ...[2, 3, 4, 6, 7].map((index) => segment(index, index, { bytes: 4_200_000 }))]);
   await clean(DAY_MS);
   await clean(DAY_MS);
-  expect([objects.size, (await verifyArchive(store, signal)).problems]).toEqual([2 + 3, [expect.stringContaining("5 to 5")]]);
+  expect([objects.size, (await verifyArchive(store, signal)).problems]).toEqual([
+    2 + 3,
+    [expect.stringContaining("5 to 5")],
+  ]);
 });
