@@ -201,6 +201,7 @@ test("archive: verify names each missing or damaged object, and a restore that n
     expect.stringContaining(`missing, before ${next}`),
     `${part} in memory is missing`,
     expect.stringContaining(`${damaged} in memory is damaged`),
+    expect.stringContaining("has no complete base"),
   ]);
 });
 

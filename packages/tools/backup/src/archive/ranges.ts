@@ -120,7 +120,9 @@ export function findMissingAfter({ history, spans, to }: Range): string | null {
 
 /** The missing entries of a history, except gaps that the archiver recorded and closed with a new base. */
 export function findHoles(history: History): readonly string[] {
-  const ranges = rangesOf(history);
+  // A base that lacks a part must not hide the holes after it.
+  const parts = history.bases.flatMap((base) => partNamesOf(base).map((name) => ({ ...base, name })));
+  const ranges = rangesOf({ ...history, parts });
   const newest = ranges.findLast(({ branchIndex }) => branchIndex === null);
   const isGap = ({ to }: Range): boolean =>
     history.gaps.some(({ index, last }) => index <= to.index && to.index < last);
