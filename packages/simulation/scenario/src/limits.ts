@@ -146,6 +146,8 @@ export const WARM_UP = {
 export const WAKE_UPS = { local: { runner: 2, nodes: 5 }, replicated: { runner: 2, nodes: 10 } } as const;
 /** Sums from which the added delay is estimated: ten lie beyond the highest percentile of a report. */
 export const SCHEDULING_DRAWS = 10_000;
+/** Scheduling delay explains a miss of up to this many times its estimate, which is off by about a third on an overloaded machine. */
+export const SCHEDULING_ESTIMATE_MARGIN = 1.5;
 /** Scheduling delay dominates a percentile if its estimate is this share of the value. */
 export const SCHEDULING_DOMINANT_SHARE = 0.5;
 /** With fewer samples, a high percentile is simply the maximum, and a median has no 95% confidence interval. */

@@ -229,7 +229,7 @@ test.for([
   expect(check).toMatchObject({ ok: false, detail: "nothing was measured" });
 });
 
-// The median is 3.7 ms. Nodes that always wake 0.3 ms late add five times that to a local read.
+// The median is 3.7 ms. Nodes that always wake 0.2 ms late add 1 ms to a local read, which explains a miss of 1.5 ms.
 test.for([
   [{ below: 4 }, "holds"],
   [{ below: 2.5 }, "not_judged"],
@@ -237,7 +237,7 @@ test.for([
   [{ above: 4 }, "failed"],
 ] as const)("verifyExpectation: scheduling delay explains a miss only up to its size: %j", ([bound, outcome]) => {
   const delays = new SchedulingDelays(() => true);
-  delays.add("asia-southeast1-a", [0.3]);
+  delays.add("asia-southeast1-a", [0.2]);
   const expectation = expectationSchema.parse({ ...ASIA, metric: "eventualReadMs", ...bound });
   expect(outcomeOf(verifyExpectation(expectation, { ...MEASURED, busy: BUSY, scheduling: delays.summarize() }))).toBe(
     outcome,

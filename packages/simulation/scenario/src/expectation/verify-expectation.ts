@@ -1,6 +1,7 @@
 // Checks an expectation against the results. A failure's message says by how much the bound was missed.
 
 import { formatCount, formatMs } from "@kvorum/base";
+import { SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
 import { addedMsOf, PERCENTILES } from "../report/caveats.ts";
 import { sampleCountOf } from "../report/metrics.ts";
 import { type Check, leaveUnchecked, type Scheduling } from "../report/report.ts";
@@ -99,7 +100,8 @@ function findMachineCause(
   // A duration without a percentile is the worst case of the run.
   const addedMs =
     scheduling === null ? 0 : addedMsOf(scheduling, metric, PERCENTILES.find((it) => it === named) ?? "max");
-  return Math.abs(excess) < addedMs && (excess >= 0 || FROM_ACKNOWLEDGEMENT.includes(metric))
+  return Math.abs(excess) < SCHEDULING_ESTIMATE_MARGIN * addedMs &&
+    (excess >= 0 || FROM_ACKNOWLEDGEMENT.includes(metric))
     ? "scheduling delay on this machine explains the miss (--on sim has none)"
     : null;
 }
