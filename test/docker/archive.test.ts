@@ -17,10 +17,9 @@ test("compose archive: the service stores every commit before it stops, and its 
   const override = join(directory, "override.yml");
   writeFileSync(override, `services:\n${NODES.map((node) => `  ${node}:\n    ports: !reset []\n`).join("")}`);
   const project = (...words: string[]) =>
-    compose(
-      ["-p", "kvorum-archive-test", "-f", "docker-compose.yml", "-f", override, "--profile", "archive", ...words],
-      { KVORUM_ARCHIVE: "" },
-    );
+    compose(["-p", "kvorum-archive-test", "-f", "docker-compose.yml", "-f", override, "--profile", "*", ...words], {
+      KVORUM_ARCHIVE: "",
+    });
   const kvorum = (...words: string[]) => project("run", "--rm", "-T", "archive", ...words);
   opened.defer(async () => void (await project("down", "--volumes", "--timeout", "0")));
 
