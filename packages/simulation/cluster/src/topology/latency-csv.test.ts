@@ -41,6 +41,8 @@ test.for([
   ["a,b\nc,d\n", /row 1, column 1: expected a row of region names/],
   [",a,b\nc,10,slow\n", /row 2, column 3: expected a time in ms, found "slow"/],
   [";a;b\nc;10,5;1.200\n", /row 2, column 3: "1.200" is ambiguous/],
+  [',a,b\nc,90,"1,200"\n', /row 2, column 3: "1,200" is ambiguous/],
+  ["a\tb\t1,200 ms\n", /row 1, column 3: "1,200 ms" is ambiguous/],
   [",a,b\nc,10,0\n", /row 2, column 3: a round-trip time is above 0/],
   ["from,to,min,max\na,b,10,20\n", /cannot tell which columns/],
   ["from,to,latency_us\na,b,10\n", /row 1, column 3: expected round-trip times in ms/],
@@ -49,6 +51,11 @@ test.for([
   [",a\nc,10,20\n", /row 1, column 3: expected the name of a region/],
 ] as const)("latency CSV: refuses %j", ([text, message]) => {
   expect(() => parseLatencyCsv(text, "rtt.csv", [])).toThrow(message);
+});
+
+test("latency CSV: reads three decimals if another cell has a decimal comma", () => {
+  const { links } = parseLatencyCsv(";a;b\nc;1,200;87,512\n", "rtt.csv", []);
+  expect(links.map(({ rttMs }) => rttMs)).toEqual([1.2, 87.512]);
 });
 
 test("latency CSV: a topology names it, its links override it, and its other regions can have clients", () => {

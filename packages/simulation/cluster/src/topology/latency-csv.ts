@@ -24,6 +24,8 @@ interface Layout {
 }
 
 const NUMBER = /^(\d+(?:([.,])\d+)?)\s*(?:ms)?$/i;
+/** Its comma may be a thousands separator, unless another cell has a decimal comma. */
+const THOUSANDS = /^[1-9],\d{3}(?!\d)/;
 const BLANK = /^(?:|[-–—x/]|n\/?a|#n\/a)$/i;
 /** The label of a row or column that a spreadsheet has calculated from the others. */
 const AGGREGATE =
@@ -61,9 +63,8 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
   };
   const given = new Map<string, { a: string; b: string; rttMs: number }>();
   let decimalMark: string | undefined;
-  for (const { from, to, time } of entries.filter(
-    (it) => !(BLANK.test(textAt(it.time)) || isAggregate(it.from) || isAggregate(it.to)),
-  )) {
+  const times = entries.filter((it) => !(BLANK.test(textAt(it.time)) || isAggregate(it.from) || isAggregate(it.to)));
+  for (const { from, to, time } of times) {
     const cell = textAt(time);
     const [, digits = "", mark] = NUMBER.exec(cell) ?? fail(time, `expected a time in ms, found "${cell}"`);
     const [a, b, rttMs] = [regionAt(from), regionAt(to), Number(digits.replace(",", "."))];
@@ -79,6 +80,13 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
       );
     }
     given.set(`${a} ${b}`, { a, b, rttMs });
+  }
+  const withComma = times.map(({ time }) => time).filter((time) => textAt(time).includes(","));
+  if (withComma[0] !== undefined && withComma.every((time) => THOUSANDS.test(textAt(time)))) {
+    fail(
+      withComma[0],
+      `"${textAt(withComma[0])}" is ambiguous; remove the thousands separator, or use a decimal point`,
+    );
   }
   const links = [...given.values()].flatMap(({ a, b, rttMs }) => {
     const back = given.get(`${b} ${a}`);
