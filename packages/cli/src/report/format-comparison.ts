@@ -23,7 +23,6 @@ const NOTES = [
 ];
 
 type MetricComparison = Comparison["figures"][number];
-type PercentileComparison = NonNullable<MetricComparison["p50"]>;
 
 /** Ends with a line break. */
 export function formatComparison(comparison: Comparison, paint: Paint): string {
@@ -50,25 +49,30 @@ function metricsTable({ figures }: Comparison, region: string, paint: Paint): st
   return formatTable(COLUMNS, rows, paint);
 }
 
-function metricRow({ figure, countA, countB, p50, p99, distance }: MetricComparison, paint: Paint): readonly string[] {
+function metricRow(metric: MetricComparison, paint: Paint): readonly string[] {
+  const { figure, countA, countB, distance } = metric;
   return [
     figure,
     `${countA} → ${countB}`,
-    values(p50),
-    ratio(p50, paint),
-    values(p99),
-    ratio(p99, paint),
+    ...percentileCells(metric, "p50", paint),
+    ...percentileCells(metric, "p99", paint),
     distance === null ? "" : `${distance.ks.toFixed(2)}${mark(distance, paint)}`,
     distance === null ? "" : digits(distance.wassersteinMs),
   ];
 }
 
-function values(row: PercentileComparison | null): string {
-  return row === null ? "one only" : `${digits(row.a)} → ${digits(row.b)}`;
-}
-
-function ratio(row: PercentileComparison | null, paint: Paint): string {
-  return row === null ? "" : `${row.ratio === null ? "–" : row.ratio.toFixed(2)}${mark(row, paint)}`;
+/** The two values and their ratio. A percentile among failed operations has neither. */
+function percentileCells(metric: MetricComparison, percentile: "p50" | "p99", paint: Paint): readonly string[] {
+  const row = metric[percentile];
+  const [isFailedA, isFailedB] = [metric.failedA.includes(percentile), metric.failedB.includes(percentile)];
+  if (row === null) {
+    const runs = [...(isFailedA ? ["A"] : []), ...(isFailedB ? ["B"] : [])];
+    return [runs.length === 0 ? "one only" : `failed in ${runs.join(", ")}`, ""];
+  }
+  return [
+    `${isFailedA ? "failed" : digits(row.a)} → ${isFailedB ? "failed" : digits(row.b)}`,
+    `${row.ratio === null || isFailedA || isFailedB ? "–" : row.ratio.toFixed(2)}${mark(row, paint)}`,
+  ];
 }
 
 function mark({ beyondNoise }: { readonly beyondNoise: boolean }, paint: Paint): string {

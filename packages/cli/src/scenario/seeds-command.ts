@@ -209,7 +209,7 @@ function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
   const worst = `the worst is seed ${summary.worstSeed}, ${relative(context.directory, html)}`;
   const unbounded = summary.unbounded.map(
     ({ region, figure, seeds }) =>
-      `  ${bad("∞")} ${`${region} ${figure}`.trim()} did not end under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
+      `  ${bad("∞")} ${`${region} ${figure}`.trim()} failed or did not end under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
   );
   return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${unbounded.join("")}`;
 }

@@ -8,7 +8,12 @@ import { leaveUnchecked, type Report } from "./report.ts";
 test("compareReports: a report does not differ from itself", () => {
   const { cautions, checksChanged, figures, isDifferent } = compareReports(SAMPLE_REPORT, SAMPLE_REPORT);
   expect({ cautions, checksChanged, isDifferent }).toEqual({
-    cautions: ["A has results that are only bounds", "B has results that are only bounds"],
+    cautions: [
+      "A has results that are only bounds",
+      "B has results that are only bounds",
+      "the latencies of A omit its failed operations; run it again with this release",
+      "the latencies of B omit its failed operations; run it again with this release",
+    ],
     checksChanged: [],
     isDifferent: false,
   });
@@ -45,6 +50,17 @@ test("compareReports: two draws of one distribution seldom differ by more than t
     return [found?.p50, found?.p99, found?.distance].some((difference) => difference?.beyondNoise);
   });
   expect(alarms.length).toBeLessThanOrEqual(1);
+});
+
+test("compareReports: names the percentiles that are among failed operations", () => {
+  const operations = { succeeded: 300, failed: 9, errors: { unreachable: 9 }, failedByMetric: { writeMs: 9 } };
+  const healthy: Report = { ...SAMPLE_REPORT, regions: [VIRGINIA] };
+  const failing: Report = {
+    ...healthy,
+    regions: [{ ...VIRGINIA, operations, caveats: { "writeMs.p99": ["failed"] } }],
+  };
+  expect(writesOf(healthy, failing)).toMatchObject({ failedA: [], failedB: ["p99"] });
+  expect(compareReports(healthy, failing).cautions).toEqual([]);
 });
 
 test("compareReports: a 50 % increase is significant, and the distance quantifies it", () => {
@@ -126,6 +142,7 @@ test("compareReports: warns of a different topology, seed or mode, and of a regi
     "mode: live in A, sim in B",
     "seed: 7 in A, 8 in B",
     "A has results that are only bounds",
+    "the latencies of A omit its failed operations; run it again with this release",
     "only A has clients in asia-southeast1",
   ]);
 });

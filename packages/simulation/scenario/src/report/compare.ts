@@ -11,6 +11,7 @@
 
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "../limits.ts";
 import { type Bounds, boundsOf, type Curve, wilsonBounds } from "./bounds.ts";
+import { isAmongFailures } from "./caveats.ts";
 import { compareEvents, type EventComparison } from "./compare-events.ts";
 import { distributionOf, isMeasured, REGION_METRICS } from "./metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
@@ -32,6 +33,9 @@ export interface MetricComparison {
   /** Samples. */
   readonly countA: number;
   readonly countB: number;
+  /** The percentiles that are among failed operations. Their values are only lower bounds. */
+  readonly failedA: readonly ("p50" | "p99")[];
+  readonly failedB: readonly ("p50" | "p99")[];
   /** Null: one of them measured nothing. */
   readonly p50: PercentileComparison | null;
   readonly p99: PercentileComparison | null;
@@ -130,6 +134,8 @@ function cautionsOf(a: Report, b: Report): readonly string[] {
     ...(b.aborted ? ["B was stopped early"] : []),
     ...(isPartlyMeasured(a) ? ["A has results that are only bounds"] : []),
     ...(isPartlyMeasured(b) ? ["B has results that are only bounds"] : []),
+    ...(omitsFailures(a) ? ["the latencies of A omit its failed operations; run it again with this release"] : []),
+    ...(omitsFailures(b) ? ["the latencies of B omit its failed operations; run it again with this release"] : []),
     ...onlyIn("A", a, b),
     ...onlyIn("B", b, a),
   ];
@@ -137,6 +143,11 @@ function cautionsOf(a: Report, b: Report): readonly string[] {
 
 function isPartlyMeasured({ regions }: Report): boolean {
   return regions.some(({ unmeasured }) => Object.keys(unmeasured?.bounds ?? {}).length > 0);
+}
+
+/** Releases before 0.4 computed latencies from successful operations only. */
+function omitsFailures({ regions }: Report): boolean {
+  return regions.some(({ operations }) => operations.failed > 0 && operations.failedByMetric === undefined);
 }
 
 /** Omits roles, since the leader at the end of a run is arbitrary. */
@@ -151,10 +162,13 @@ function metricComparisons([
 ]: Sides): readonly MetricComparison[] {
   return REGION_METRICS.flatMap(({ name }): readonly MetricComparison[] => {
     const [a, b] = [distributionOf(rowA, name), distributionOf(rowB, name)];
-    if (!isMeasured(a) && !isMeasured(b)) {
+    const failedOf = (row: RegionRow): MetricComparison["failedA"] =>
+      (["p50", "p99"] as const).filter((percentile) => isAmongFailures(row, name, percentile));
+    const [failedA, failedB] = [failedOf(rowA), failedOf(rowB)];
+    if (!isMeasured(a) && !isMeasured(b) && failedA.length + failedB.length === 0) {
       return [];
     }
-    const what = { region: rowA.region, figure: name, countA: a?.count ?? 0, countB: b?.count ?? 0 };
+    const what = { region: rowA.region, figure: name, countA: a?.count ?? 0, countB: b?.count ?? 0, failedA, failedB };
     if (!isMeasured(a) || !isMeasured(b)) {
       return [{ ...what, p50: null, p99: null, distance: null }];
     }
