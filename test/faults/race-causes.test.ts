@@ -75,3 +75,21 @@ test("findRaces: a search that ran out of time says what it covered, and how to 
   const report = await findRaces({ actions: { read } }, { timeMs: 30, onProgress: () => nowMs++ });
   expect(formatRaceReport(report)).toMatch(/^Incomplete search: .* 1 pair .*\d+ schedules.* 1 pair unfinished.*--time/);
 });
+
+test.for([false, true])(
+  "findRaces: a limit on a list needs a version key (own key read too: %s)",
+  async (readsOwnKey) => {
+    const book =
+      (user: string) =>
+      async (kv: Kv): Promise<boolean> => {
+        const seats = await Array.fromAsync(kv.list({ prefix: ["seat"] }));
+        if (seats.length > 0 || (readsOwnKey && (await kv.get(["seat", user])).value !== null)) {
+          return false;
+        }
+        await kv.set(["seat", user], 1);
+        return true;
+      };
+    const { findings } = await findRaces({ actions: { ada: book("ada"), ...(readsOwnKey && { bob: book("bob") }) } });
+    expect(findings).toMatchObject([{ fix: expect.stringContaining("version key") }]);
+  },
+);

@@ -277,7 +277,8 @@ test("recorded races: a queue handler's mail and a cron job's lost update are ra
   );
   const { findings, notChecked } = await search(project);
   expect(findings).toHaveLength(2);
-  expect(findings.flatMap(({ observed }) => observed).join()).toMatch(/sent .*mail/);
+  expect(findings.flatMap(({ observed }) => observed).join()).toMatch(/sent .*mail.*\(2 times\)/);
+  expect(findings.map(({ routes }) => routes)).toContainEqual(["POST /join"]);
   expect(findings.map(({ routes }) => routes.toSorted())).toContainEqual(["POST /use", "cron billing"]);
   expect({ mails, notChecked }).toMatchObject({ mails: 1, notChecked: [{ names: ["cron leap day"] }] });
 });
@@ -309,4 +310,29 @@ test("recorded races: each strong read gets its result, which does not change th
   ]);
   expect(reads[4]?.example?.stale).toEqual(['get ["price"] → 5', expect.stringContaining("sum=5")]);
   expect(exitCode).toBe(0);
+});
+
+test("recorded races: the emitted test has the race between two users as well as the double click", async () => {
+  const project = await recordUsers(
+    `const routes = {
+      book: async (user) => {
+        if ((await Array.fromAsync(kv.list({ prefix: ["seat"] }))).length > 0) return 409;
+        await kv.set(["seat", user], 1);
+      },
+    };`,
+    ["book ada", "book bob"],
+  );
+  expect((await search(project, "--emit-test", "race.test.mjs")).findings).toHaveLength(1);
+  const checks = readFileSync(join(project.directory, "race.test.mjs"), "utf8").matchAll(/assertNoRace\((\{.*\})\);/g);
+  expect([...checks].map(([, json = ""]) => JSON.parse(json).requests.length).sort()).toEqual([1, 2]);
+});
+
+test("recorded races: a syntax error is reported although a file watcher keeps the command running", async () => {
+  const project = createProject(application('{ hit: () => count("hits") }'));
+  await record(project, ["--", "deno", "run", "-A", "--watch", "main.mjs"], { hit: {} });
+  writeFileSync(join(project.directory, "main.mjs"), "const = ;");
+  expect(await project.run("races")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringMatching(/failed to start.*const = ;/s),
+  });
 });

@@ -113,6 +113,9 @@ export const RACES_PROGRESS_INTERVAL_MS = 100;
 export const RACES_SILENCE_MS_MAX = 30_000;
 /** The same while an application loads, which may include downloads and compiling. It gives up by itself after a minute. */
 export const RACES_LOAD_SILENCE_MS_MAX = 90_000;
+
+/** After a file watcher reports that its program failed, the time that another program of the command has to connect. */
+export const RACES_WATCHER_GRACE_MS = 10_000;
 /** For the pairs of a recording. */
 export const RACES_TIME_MS_DEFAULT = 60_000;
 /** For a replayed application, if it is free. Away from the ports that the application uses when it runs as well. */

@@ -49,11 +49,16 @@ export function regressionTestsOf(
   directory: string,
 ): string | undefined {
   const tests = report.findings.flatMap((finding) => {
-    const found = cases.find(({ site, id }) => site === finding.site && finding.ids.includes(id));
+    const found = cases.filter(({ site, id }) => site === finding.site && finding.ids.includes(id));
+    // A fix for a double click may leave the race between two users. Other routes could fail the test with races of their own.
+    const routes = found[0]?.recording.requests.map(({ route }) => route) ?? [];
+    const checks = found
+      .filter(({ recording }) => recording.requests.every(({ route }) => routes.includes(route)))
+      .map(({ recording }) => `  assertNoRace(${JSON.stringify(recording)});\n`);
     const title = `no ${headingOf(finding, report).replace(/^Race: /, "")}`;
-    return found === undefined || finding.kind !== "race" || finding.isAccepted
+    return checks.length === 0 || finding.kind !== "race" || finding.isAccepted
       ? []
-      : `test(${JSON.stringify(title)}, () => {\n  assertNoRace(${JSON.stringify(found.recording)});\n});\n`;
+      : `test(${JSON.stringify(title)}, () => {\n${[...new Set(checks)].join("")}});\n`;
   });
   const project = `./${relative(dirname(path), directory).split(sep).map(encodeURIComponent).join("/")}`;
   const constant = `const PROJECT = fileURLToPath(new URL(${JSON.stringify(project)}, import.meta.url));\n`;

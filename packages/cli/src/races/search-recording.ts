@@ -25,7 +25,13 @@ import { Databases } from "../application/databases.ts";
 import { type HookConnection, HookServer } from "../application/hook-server.ts";
 import { planInvocation } from "../application/invocation.ts";
 import { readPreloadBundle, writePortTable, writePreload } from "../application/preload-files.ts";
-import { RACES_LOAD_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX, RACES_TIME_MS_DEFAULT, REPLAY_PORT } from "../limits.ts";
+import {
+  RACES_LOAD_SILENCE_MS_MAX,
+  RACES_STDERR_CHARS_MAX,
+  RACES_TIME_MS_DEFAULT,
+  RACES_WATCHER_GRACE_MS,
+  REPLAY_PORT,
+} from "../limits.ts";
 
 export interface RecordingJob {
   readonly directory: string;
@@ -37,6 +43,8 @@ export interface RecordingJob {
 
 /** In place of a region, for a development server's own output directory. */
 const COPY_NAME = "races";
+/** What `deno --watch` and `node --watch` print, instead of exiting, when their program fails. */
+const WATCHER_FAILURE = /Process failed\. Restarting on file change|^Failed running '/;
 
 /** @throws KvorumError invalid_argument — the application does not start, or ends */
 export async function searchRecording(job: RecordingJob): Promise<SearchResult> {
@@ -90,6 +98,7 @@ class Replay {
   readonly #ports: Record<number, number> = {};
   readonly #databases: Databases;
   readonly #watchdog: NodeJS.Timeout;
+  #watcherTimer: NodeJS.Timeout | undefined;
   #connections = 0;
   #exitCode: number | undefined;
   #output = "";
@@ -112,6 +121,7 @@ class Replay {
     await using opened = new AsyncDisposableStack();
     opened.defer(() => {
       clearTimeout(this.#watchdog);
+      clearTimeout(this.#watcherTimer);
       rmSync(this.#directory, { recursive: true, force: true });
     });
     const server = opened.use(new HookServer((_, send) => this.#connect(send)));
@@ -149,7 +159,15 @@ class Replay {
       },
     );
     const output = (_: string, line: string): void => {
-      this.#output = `${this.#output}${stripVTControlCharacters(line)}\n`.slice(-2 * RACES_STDERR_CHARS_MAX);
+      const text = stripVTControlCharacters(line);
+      this.#output = `${this.#output}${text}\n`.slice(-2 * RACES_STDERR_CHARS_MAX);
+      if (WATCHER_FAILURE.test(text)) {
+        this.#watcherTimer ??= setTimeout(() => {
+          if (this.#connections === 0) {
+            this.#fail("failed to start");
+          }
+        }, RACES_WATCHER_GRACE_MS);
+      }
     };
     return await Copy.start({ region: recording.region, invocation, directory, port, nodeOptions, output });
   }

@@ -1,7 +1,7 @@
 // Compares the outcomes of two concurrent actions with those of their serial orders.
 import { mustExist } from "@kvorum/base";
 import { MISTAKE_EXAMPLES_MAX } from "../limits.ts";
-import { keyId } from "../model/footprint.ts";
+import { conflicts, keyId } from "../model/footprint.ts";
 import { describeFailure } from "../options.ts";
 import { type Diagnosis, firstKeyOf, refineWithSerialRuns } from "../report/diagnose.ts";
 import { rowsOf, shorten } from "../report/format-trace.ts";
@@ -22,6 +22,8 @@ export type Anomaly = Omit<Finding, "pairs" | "routes" | "ids" | "isAccepted"> &
   readonly releasedIds: readonly string[];
   /** The places in the code that make up the mistake. Anomalies that share one have the same cause. */
   readonly places: readonly string[];
+  /** The actions of the pair that take part. A queue handler can race with itself beside any request. */
+  readonly participants: readonly string[];
 };
 
 export interface PairListener {
@@ -164,7 +166,7 @@ function describe(
   const cause = run.failure === null ? diagnosis.cause : "stuck";
   const linesOf = ({ results, data }: OutcomeText): string[] => [
     ...results.map((result, i) => `${run.actors[i]} ${result}`),
-    ...data,
+    ...withCounts(data),
   ];
   const observed = linesOf(exactText(run));
   const [closest] = serial
@@ -194,7 +196,31 @@ function describe(
       idOf(name, key && partsOfKey(key)[0]),
     ),
     places: placesOf(diagnosis, action),
+    participants: actions.filter((_, i) => takesPart(run, run.actors[i], diagnosis)).map(({ name }) => name),
   };
+}
+
+/** Whether the actor makes the mistake, enqueues a message, or conflicts with another actor. */
+function takesPart({ steps, firstActionStep }: ActionsRun, actor: string | undefined, { step }: Diagnosis): boolean {
+  const tasks = steps.slice(firstActionStep).map(({ task }) => task);
+  const own = tasks.filter((task) => task.actor === actor);
+  return (
+    step?.task.actor === actor ||
+    own.some(
+      ({ action }) =>
+        action.kind === "call" &&
+        action.operation.kind === "commit" &&
+        (action.operation.write.enqueues?.length ?? 0) > 0,
+    ) ||
+    own.some(({ footprint }) => tasks.some((other) => other.actor !== actor && conflicts(footprint, other.footprint)))
+  );
+}
+
+/** Merges equal lines, so that a message that is sent twice instead of once shows on both sides of a difference. */
+export function withCounts(lines: readonly string[]): readonly string[] {
+  return [...Map.groupBy(lines, (line) => line)].map(([line, { length }]) =>
+    length > 1 ? `${line} (${length} times)` : line,
+  );
 }
 
 /** Long lines are cut around the first difference from their counterpart. */

@@ -152,10 +152,25 @@ function groupByCause(found: readonly Occurrence[], accept: readonly string[]): 
     return [...Map.groupBy(group, ({ anomaly }) => accepted.includes(anomaly.action))];
   });
   const findings = parts.map(([isAccepted, group]): Finding => {
-    const { id, action, releasedIds, places, ...example } = mustExist(group[0], "an anomaly").anomaly;
-    const pairs = [...new Map(group.map(({ pair }) => [pair.toSorted().join("\n"), pair])).values()];
+    const shown = withoutUnrelatedActions(group);
+    const { id, action, releasedIds, places, participants, ...example } = mustExist(shown[0], "an anomaly").anomaly;
+    const pairs = [...new Map(shown.map(({ pair }) => [pair.toSorted().join("\n"), pair])).values()];
     const ids = [...new Set(group.map(({ anomaly }) => anomaly.id))];
-    return { ...example, pairs, routes: [...new Set(pairs.flat())], ids, isAccepted };
+    // Checking the overwritten key does not fix a phantom in the same commit.
+    const phantom = group.find(({ anomaly }) => anomaly.cause === "phantom" && anomaly.site === example.site);
+    const sentences = [example.fix, phantom?.anomaly.fix].flatMap((text) => text?.split(/(?<=\.) /) ?? []);
+    const fix = [...new Set(sentences)].join(" ");
+    return { ...example, fix, pairs, routes: [...new Set(pairs.flat())], ids, isAccepted };
   });
   return findings.sort((a, b) => Number(b.kind === "race") - Number(a.kind === "race"));
+}
+
+/** Omits a pair in which only one action takes part, if a pair of two participants has that action. */
+function withoutUnrelatedActions(group: readonly Occurrence[]): readonly Occurrence[] {
+  const covered = new Set(
+    group.flatMap(({ anomaly: { participants } }) => (participants.length > 1 ? participants : [])),
+  );
+  return group.filter(
+    ({ anomaly: { participants } }) => participants.length !== 1 || !participants.every((name) => covered.has(name)),
+  );
 }

@@ -7,7 +7,7 @@ import { partsOfVersionstamp } from "@kvorum/keyspace";
 import { MISSED_WRITES_MAX } from "../limits.ts";
 import { covers } from "../model/footprint.ts";
 import type { Snapshot } from "../model/log.ts";
-import { excerpt, without } from "../races/check-pair.ts";
+import { excerpt, withCounts, without } from "../races/check-pair.ts";
 import { OUT_OF_TIME } from "../races/check-pairs.ts";
 import { anonymous } from "../races/classify-run.ts";
 import { maskOutcome, type Outcome, type OutcomeText } from "../races/outcome.ts";
@@ -303,7 +303,7 @@ function exampleOf(site: string, strongRun: ActionsRun, staleRun: ActionsRun): R
     const failed = failedChecksOf(run)
       .slice(0, 1)
       .flatMap((step) => linesOf(step).slice(0, 1));
-    return [[...new Set(reads.flatMap(linesOf))], [...failed, ...results, ...data]];
+    return [[...new Set(reads.flatMap(linesOf))], [...failed, ...results, ...withCounts(data)]];
   });
   const differenceOf = (
     [reads = [], effects = []]: string[][],

@@ -43,6 +43,7 @@ export interface Diagnosis {
 type Rule = (steps: readonly Step[]) => Diagnosis | undefined;
 
 const CHECK_AND_RETRY = "Commit with atomic().check(entry), and retry when it fails.";
+const VERSION_KEY = "A list cannot be checked: keep a counter or version key that every writer checks and updates.";
 const REQUEST_ID = "Write a request id in the same commit, and look for it before retrying.";
 const ONE_COMMIT = "Put writes that belong together into one atomic().";
 
@@ -217,6 +218,9 @@ function describeUnchecked({ read, write, commit, id, mutation }: Unchecked, fro
   const own = mutationsOf(commit).find((candidate) => candidate.id === id)?.mutation.kind;
   const entries = read.outcome?.kind === "read" ? read.outcome.ranges.flat() : [];
   const wasPresent = entries.some((entry) => keyId("", entry.key) === keyId("", mutation.key));
+  const { action } = read.task;
+  const isList =
+    action.kind === "call" && action.operation.kind === "read" && !action.operation.ranges.every(isSingleKeyRange);
   const result = (cause: Cause, explanation: string, fix = CHECK_AND_RETRY): Diagnosis => ({
     cause,
     step: commit,
@@ -238,17 +242,15 @@ function describeUnchecked({ read, write, commit, id, mutation }: Unchecked, fro
     return result("double-delete", `${actor} and ${other} both found ${key}, and both deleted it.`);
   }
   if (own === "set" && mutation.kind !== "delete" && !wasPresent) {
-    return result("double-create", `${actor} and ${other} both found ${key} absent, and both created it.`);
+    // After a list, a check of this key would stop a double click, but not a second user with another key.
+    const fix = isList ? VERSION_KEY : CHECK_AND_RETRY;
+    return result("double-create", `${actor} and ${other} both found ${key} absent, and both created it.`, fix);
   }
   if ((own === "set" || isReplaced) && wasPresent) {
     return result("lost-update", `${actor} overwrote ${key} without having read what ${other} wrote there.`);
   }
-  const { action } = read.task;
-  const isList =
-    action.kind === "call" && action.operation.kind === "read" && !action.operation.ranges.every(isSingleKeyRange);
   if (isList && !wasPresent) {
-    const fix = "A list cannot be checked: keep a counter or version key that every writer checks and updates.";
-    return result("phantom", `${actor} acted on a list to which ${other} had since added ${key}.`, fix);
+    return result("phantom", `${actor} acted on a list to which ${other} had since added ${key}.`, VERSION_KEY);
   }
   return result("unchecked-read", `${actor} acted on its read of ${key}, which ${other} had since changed.`);
 }
