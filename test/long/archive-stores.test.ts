@@ -1,6 +1,6 @@
 // The archive's stores against a real directory, and against a loopback server that misbehaves as S3 providers do.
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -83,6 +83,21 @@ test("S3 store: a denial and a listing that cannot be continued are errors", asy
   await expect(Array.fromAsync(store.list())).rejects.toThrow("no continuation token");
 });
 
+test("S3 store: a web page is not an empty bucket, and an error page is reported with its status", async () => {
+  const page =
+    (status: number): Answer =>
+    (response) =>
+      response.writeHead(status).end("<html><body>Proxy</body></html>");
+  const { store } = await openBucket([
+    page(200),
+    page(407),
+    (response) => response.end("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"),
+  ]);
+  await expect(Array.fromAsync(store.list())).rejects.toThrow("not an S3 listing");
+  await expect(Array.fromAsync(store.list())).rejects.toThrow("HTTP 407");
+  expect(await Array.fromAsync(store.list())).toEqual([]);
+});
+
 test.for([
   ["", "us-east-1", false],
   ["region = eu-central-1\nrequest_checksum_calculation = when_supported", "eu-central-1", true],
@@ -105,4 +120,16 @@ test("directory store: it lists all its objects, and enters no other directory",
   for (const location of ["gs://bucket", "lost+found/file"]) {
     await expect(openStore(directory, location, signal)).rejects.toThrow("an archive is");
   }
+});
+
+test("directory store: it follows a symbolic link, and refuses a broken one", async () => {
+  const directory = createDirectory();
+  const disk = join(directory, "disk");
+  mkdirSync(disk);
+  symlinkSync(disk, join(directory, "v2"), "junction");
+  const store = await openStore(directory, ".", signal);
+  await store.create("v2/c@1/log/1", BYTES);
+  expect(await Array.fromAsync(store.list())).toEqual(["v2/c@1/log/1"]);
+  rmSync(disk, { recursive: true });
+  await expect(Array.fromAsync(store.list())).rejects.toThrow("symbolic link");
 });

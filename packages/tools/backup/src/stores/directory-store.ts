@@ -1,9 +1,10 @@
 // An archive in a directory.
 import { randomUUID } from "node:crypto";
-import { existsSync } from "node:fs";
-import { mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
+import { existsSync, type Stats } from "node:fs";
+import { mkdir, readdir, readFile, rename, rm, rmdir, stat, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
+import { KvorumError } from "@kvorum/base";
 import { OWNER_ONLY_MODE, writeFailure } from "@kvorum/runtime/files";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import type { ObjectStore } from "./object-store.ts";
@@ -36,11 +37,24 @@ async function* listFiles(root: string, prefix: string): AsyncGenerator<string> 
     error.code === "ENOENT" ? [] : Promise.reject(error),
   );
   for (const entry of entries.filter(({ name }) => prefix !== "" || /^v\d+$/.test(name))) {
-    if (entry.isDirectory()) {
+    // A broken link is an error: skipping it, as when its disk is not mounted, would hide a part of the archive.
+    const target = entry.isSymbolicLink() ? await followLink(join(root, prefix, entry.name)) : entry;
+    if (target.isDirectory()) {
       yield* listFiles(root, `${prefix}${entry.name}/`);
     } else {
       yield prefix + entry.name;
     }
+  }
+}
+
+async function followLink(path: string): Promise<Stats> {
+  try {
+    return await stat(path);
+  } catch (cause) {
+    throw new KvorumError("invalid_config", `cannot list the archive: the symbolic link ${path} cannot be followed`, {
+      cause,
+      remedy: "mount its target, or remove the link",
+    });
   }
 }
 

@@ -61,6 +61,12 @@ export class S3Store implements ObjectStore {
       const page = await this.#send("list the objects", (options) =>
         this.#client.send(new ListObjectsV2Command(input), options),
       );
+      // The SDK parses a web page, such as a provider's console, as an empty listing.
+      if ((page.Name ?? page.IsTruncated ?? page.KeyCount ?? page.Contents) === undefined) {
+        throw new KvorumError("invalid_config", `cannot list ${this.destination}: the response is not an S3 listing`, {
+          remedy: "check that AWS_ENDPOINT_URL names the S3 API, not a web console or a proxy",
+        });
+      }
       yield* (page.Contents ?? []).map(({ Key = "" }) => Key.slice(this.#prefix.length));
       ContinuationToken = page.NextContinuationToken;
       if (page.IsTruncated === true && !ContinuationToken) {
@@ -198,11 +204,12 @@ function statusOf(error: unknown): number {
 
 function failureOf(attempt: string, cause: unknown): KvorumError {
   const { name, message } = cause instanceof Error ? cause : new Error(String(cause));
+  const status = statusOf(cause) >= 300 ? ` (HTTP ${statusOf(cause)})` : "";
   const isRefused = cause instanceof S3ServiceException && cause.$fault === "client";
   const isUnconfigured = name === "CredentialsProviderError" || /Region is missing|Invalid URL/.test(message);
   return new KvorumError(
     isRefused || isUnconfigured ? "invalid_config" : "unreachable",
-    `cannot ${attempt}: ${message || name}`,
+    `cannot ${attempt}: ${message || name}${status}`,
     {
       remedy: `check the bucket's name, and ${SETTINGS}`,
     },
