@@ -1,6 +1,8 @@
 // Restores of one backup are separate histories: they share no versionstamp, bookmark or peer.
 // @module-tag full
-import { renameSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, renameSync, rmSync } from "node:fs";
 import { openKv as openStore } from "@kvorum/embedded";
 import { openKv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
@@ -32,6 +34,24 @@ test("restore: a check and a bookmark of one restore mean nothing in another of 
     });
     kv.close();
   }
+});
+
+test("restore: the directory of a killed restore is refused until a restore finishes", async () => {
+  await using workplace = new Workplace();
+  const target = `${workplace.directory}/target`;
+  await workplace.pipe('{"key":["balance"],"value":7}', "import", "--embedded", "original");
+  await workplace.json("backup", "night.backup", "--embedded", "original");
+  // A pipe without a writer blocks the restore.
+  execFileSync("mkfifo", [`${workplace.directory}/pipe`]);
+  const restore = workplace.start("restore", "pipe", "--embedded", "--data", "target");
+  await expect.poll(() => existsSync(`${target}/.restoring`), { timeout: TIMEOUT_MS }).toBe(true);
+  restore.kill("SIGKILL");
+  await once(restore, "exit");
+  await expect(openStore(target)).rejects.toThrow("has not finished");
+  expect((await workplace.run("up", "--detach", "--data", "target")).stderr).toContain("has not finished");
+  await workplace.json("restore", "night.backup", "--embedded", "--data", "target");
+  using kv = await openStore(target);
+  expect((await kv.get(["balance"])).value).toBe(7);
 });
 
 test("restore: a node that kept its old data is rejected and named by doctor, and joins once it is wiped", async () => {

@@ -155,7 +155,7 @@ const retire: Work<ClusterOptions> = async ({ directory }, location, { cluster }
   const { destination, unreached } = await retireArchive(mustFindCluster(directory, cluster), names);
   const ok = unreached.length === 0;
   const rest = ok
-    ? "; its objects remain"
+    ? "; its objects remain. If its archiver is still running, stop it and run this again"
     : `, except on ${unreached.join(", ")}: run this again when all datacenters answer`;
   return { document: { ok, destination, unreached }, text: `retired ${destination}${rest}\n`, exitCode: ok ? 0 : 1 };
 };

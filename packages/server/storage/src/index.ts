@@ -6,6 +6,7 @@ export {
   removeProtectionExemption,
   saveProtectionExemption,
 } from "./directory/protection-exemption.ts";
+export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfinished-restore.ts";
 export { MEMORY_MARGIN_BYTES } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";
 export {

@@ -10,6 +10,7 @@ import {
   type LmdbStores,
   openLmdbStores,
   openMemoryStores,
+  refuseUnfinishedRestore,
   type Stores,
 } from "@kvorum/storage";
 import { DIRECTORY_SETTINGS, MEMORY_SETTINGS } from "../limits.ts";
@@ -41,7 +42,7 @@ export async function openMemoryStore(): Promise<Submitter> {
 /**
  * Opens a store in a directory, creating it if missing. All callers in this process share it.
  * @throws KvorumError data_locked — it is open in another process
- * @throws KvorumError data_mismatch — the directory holds a cluster's datacenter, or other data
+ * @throws KvorumError data_mismatch — the directory holds a cluster's datacenter, an unfinished restore, or other data
  * @throws KvorumError data_corrupt, disk_full, disk_failed
  */
 export async function openFolderStore(directory: string): Promise<Submitter> {
@@ -130,6 +131,7 @@ function holderFrom({ pid }: KvorumError["details"]): string {
 }
 
 async function openStoresIn(directory: string): Promise<LmdbStores> {
+  refuseUnfinishedRestore(directory);
   try {
     return await openLmdbStores({
       isAlone: true,

@@ -5,7 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import { parseDatacenterId } from "@kvorum/base";
 import { STORE_IDENTITY } from "@kvorum/embedded";
 import { SNAPSHOT_CHUNK_BYTES, type StateRow, type StateStore } from "@kvorum/replica";
-import { openLmdbStores } from "@kvorum/storage";
+import { openLmdbStores, RESTORING_DIRECTORY } from "@kvorum/storage";
 import type { Target } from "../archive/parse-target.ts";
 import { type ReplayOptions, replay } from "../archive/replay.ts";
 import { type Found, findTarget } from "../archive/target.ts";
@@ -19,7 +19,7 @@ export async function openArchivePoint(
   { directory, signal, onProgress }: Omit<ReplayOptions, "state"> & { readonly directory: string },
 ): Promise<RestoreSource> {
   const found = await findTarget(store, target);
-  const scratch = join(directory, ".replay");
+  const scratch = join(directory, RESTORING_DIRECTORY, "replay");
   await using opened = new AsyncDisposableStack();
   // An interrupted restore may have left it.
   await rm(scratch, { recursive: true, force: true });

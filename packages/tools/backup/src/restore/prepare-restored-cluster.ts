@@ -1,10 +1,13 @@
 // Prepares a cluster directory from a backup. A failure leaves nothing behind.
 import { existsSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { type ClusterRecord, createRecord, listForeignFiles, planCluster, writeClusterRecord } from "@kvorum/cluster";
 import { STORE_IDENTITY } from "@kvorum/embedded";
+import { writeFailure } from "@kvorum/runtime/files";
+import { syncDirectory } from "@kvorum/runtime/platform";
+import { RESTORING_DIRECTORY } from "@kvorum/storage";
 import type { Topology } from "@kvorum/wan";
 import { drawRestore, type RestoreSource, restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
 
@@ -71,6 +74,8 @@ async function restoreInto<T>(
   }
   onProgress(null);
   const isNew = !existsSync(directory);
+  const marker = join(directory, RESTORING_DIRECTORY);
+  await mkdir(marker, { recursive: true }).catch((error: unknown) => Promise.reject(writeFailure(directory, error)));
   try {
     await using backup = await open(directory);
     return await fill(backup, directory);
@@ -79,5 +84,11 @@ async function restoreInto<T>(
     const made = isNew ? [directory] : listForeignFiles(directory).map((name) => join(directory, name));
     await Promise.all(made.map((path) => rm(path, { recursive: true, force: true })));
     throw error;
+  } finally {
+    await rm(marker, { recursive: true, force: true });
+    // A power cut must not bring the marker back.
+    if (existsSync(directory)) {
+      await syncDirectory(directory);
+    }
   }
 }

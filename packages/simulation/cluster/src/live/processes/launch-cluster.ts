@@ -6,6 +6,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { requireOutputDirectory } from "@kvorum/runtime/files";
+import { refuseUnfinishedRestore } from "@kvorum/storage";
 import type { ClusterStatus } from "../../cluster.ts";
 import { PORT_ATTEMPTS_MAX } from "../../limits.ts";
 import { configureAdversary, forgetAdversary } from "../adversary-settings.ts";
@@ -49,12 +50,13 @@ export interface LaunchedCluster {
  * @throws KvorumError invalid_argument — its directory is not writable
  * @throws KvorumError port_busy — a chosen port was taken before use, five times in a row
  * @throws KvorumError data_locked — the data directory's cluster is already running
- * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology
+ * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology, or an unfinished restore
  * @throws KvorumError unreachable — a node did not start; the message says which and why
  * @throws KvorumError no_leader — all started, none was elected
  */
 export async function launchCluster(options: LaunchOptions): Promise<LaunchedCluster> {
   const plan = planCluster(options);
+  refuseUnfinishedRestore(plan.directory);
   requireOutputDirectory(plan.directory);
   for (let attempt = 1; ; attempt++) {
     try {
