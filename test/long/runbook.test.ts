@@ -79,6 +79,7 @@ test("runbook: a lost disk is replaced by an empty one, and a restored one in it
 }, async () => {
   await using cluster = await start({ "us-east4": US });
   await cluster.json("backup", "night.backup");
+  await cluster.json("export", "night.ndjson");
   await write(cluster, "a", "order", "shipped");
   await loseDisks(cluster, ["c"]);
 
@@ -89,9 +90,11 @@ test("runbook: a lost disk is replaced by an empty one, and a restored one in it
     exitCode: 1,
     stdout: expect.stringMatching(/at a, b \(.* at c \(/),
   });
-  expect(await run(cluster, "backup", "which.backup")).toMatchObject({
-    stderr: expect.stringContaining("different histories"),
-  });
+  for (const command of ["backup", "export", "import"]) {
+    expect(await run(cluster, command, "night.ndjson")).toMatchObject({
+      stderr: expect.stringContaining("different histories"),
+    });
+  }
   expect((await request(cluster, "c", "/readyz")).status).toBe(503);
   expect(await read(cluster, "a", "order")).toBe("shipped");
 
@@ -100,6 +103,22 @@ test("runbook: a lost disk is replaced by an empty one, and a restored one in it
   await untilCaughtUp(cluster);
   expect(await run(cluster, "doctor")).toMatchObject({ exitCode: 0 });
   await cluster.stopNode("a");
+  expect(await read(cluster, "c", "order")).toBe("shipped");
+});
+
+test("runbook: after two voters lose their disks, a failover keeps a write that only a learner has", {
+  tags: ["full"],
+}, async () => {
+  await using cluster = await start({ "us-east4": US, "europe-west3": ["eu"] });
+  await cluster.stopNode("c");
+  await write(cluster, "a", "order", "shipped");
+  const readInEurope = () => cluster.json("get", '["order"]', "--region", "europe-west3", "--consistency", "eventual");
+  await expect.poll(readInEurope, WAIT).toMatchObject({ value: "shipped" });
+  await loseDisks(cluster, ["a", "b"]);
+
+  await cluster.json("failover", "--to", "europe-west3", "--force", "--primary-down");
+  await startAll(cluster, US, NO_BOOTSTRAP);
+  await untilCaughtUp(cluster);
   expect(await read(cluster, "c", "order")).toBe("shipped");
 });
 

@@ -64,7 +64,7 @@ test("history problems: no failover is advised while a voter that does not respo
 
 test("history problems: of two running histories neither is preferred", () => {
   expect(report("eu", { eu: LEADER, us: { ...LEADER, history: NEW } })).toMatch(
-    /^bad: .*cannot know.*keep their data$/,
+    /^bad: .*cannot know.*keep their data.*same run of kvorum restore$/,
   );
 });
 
@@ -87,4 +87,11 @@ test.for<[string, Record<string, Partial<NodeStatus>>, boolean]>([
   expect(replaceDiskAdvice(["c"], cluster("a b c", { ...others, c: {} }))).toMatch(
     isAdvised ? /empty directory/ : /^keep the data/,
   );
+});
+
+test("replace a disk: a diverged node may have writes that the leader lacks", () => {
+  const d = { diverged: { index: 9, own: "aa", others: "bb" } };
+  const advice = replaceDiskAdvice(["d"], cluster("a b c", { a: LEADER, b: {}, c: {}, d }));
+  expect(advice).toMatch(/keep the data of d: it may be the only copy/);
+  expect(advice).not.toContain("healthy");
 });

@@ -98,7 +98,8 @@ function severalHistories(nodes: readonly ClusterNodeStatus[], { clusterFlag }: 
         detail: listed,
         remedy:
           "kvorum cannot know which one you want, and each may have writes that the other lacks: correct the addresses in the cluster file, " +
-          "or stop the nodes of the history that you do not want, and keep their data",
+          "or stop the nodes of the history that you do not want, and keep their data. " +
+          "After a restore, every node needs its directory from the same run of kvorum restore",
       }
     : {
         verdict: "warning",

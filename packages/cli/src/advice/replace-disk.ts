@@ -10,8 +10,15 @@ export function replaceDiskAdvice(replaced: readonly string[], nodes: readonly C
       : `stop ${names} together, move their data aside, and start each on an empty directory`;
   const isOneHistory = groupByHistory(nodes.filter((node) => !isStoppedByHistory(node))).length === 1;
   const leader = findHealthyLeader(nodes.filter(({ datacenter }) => !replaced.includes(datacenter)));
-  return leader === undefined || !isOneHistory
-    ? `keep the data of ${names}: no other copy is known to be healthy`
+  if (leader === undefined || !isOneHistory) {
+    return `keep the data of ${names}: no other copy is known to be healthy`;
+  }
+  // A node also diverges from a leader that lacks committed entries, and no status shows which side is right.
+  const hasDiverged = nodes.some(
+    (node) => replaced.includes(node.datacenter) && node.diverged !== null && !isStoppedByHistory(node),
+  );
+  return hasDiverged
+    ? `if a majority of the voters lost their disks, keep the data of ${names}: it may be the only copy of acknowledged writes; otherwise ${steps}`
     : `${leader.datacenter} leads with a healthy copy, so ${steps}`;
 }
 

@@ -1,7 +1,14 @@
 // A client of a local cluster for the duration of one command.
 
 import { formatLatency, KvorumError, type Region, shellWord } from "@kvorum/base";
-import { type ClusterRecord, grpcAddressOf, mustFindCluster, runningNodes } from "@kvorum/cluster";
+import {
+  ClusterConnections,
+  type ClusterRecord,
+  grpcAddressOf,
+  mustFindCluster,
+  ofOneHistory,
+  runningNodes,
+} from "@kvorum/cluster";
 import { Kv, type KvProvenance, openSubmitter, type Submitter } from "@kvorum/sdk";
 import { clientRegionsOf } from "@kvorum/wan";
 import { type AdviceRequest, withAdvice } from "../advice/advise.ts";
@@ -96,6 +103,7 @@ async function openClient({ shared, directory }: CliContext, options: ClientOpti
 /**
  * Like withClient, for cluster-wide commands that use encoded keys and values.
  * @throws KvorumError cluster_not_found, unreachable — no node is running
+ * @throws KvorumError data_mismatch — the hosts of the cluster file have several histories
  */
 export async function withSubmitter<T>(
   context: CliContext,
@@ -103,6 +111,9 @@ export async function withSubmitter<T>(
   work: (submitter: Submitter, record: ClusterRecord) => Promise<T>,
 ): Promise<T> {
   const record = mustFindCluster(context.directory, options.cluster);
+  if (record.site.kind === "hosts") {
+    await assertOneHistory(record);
+  }
   return await withAdvice(adviceRequestFrom(record, options), async () => {
     const submitter = await connect(record, options);
     try {
@@ -111,6 +122,13 @@ export async function withSubmitter<T>(
       submitter.close();
     }
   });
+}
+
+/** A client uses whichever history answers first, so it could export from or import into the wrong cluster. */
+async function assertOneHistory(record: ClusterRecord): Promise<void> {
+  using connections = new ClusterConnections(record);
+  // A token may have access to data but not to statuses. Other refusals recur when the client connects.
+  ofOneHistory(await connections.statuses().catch(() => []));
 }
 
 /** @throws KvorumError unreachable — no node of the cluster runs, or none answers */
