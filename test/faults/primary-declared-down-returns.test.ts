@@ -7,7 +7,7 @@ test("--primary-down: a claimant that hears the old leader waits for its lease t
   const cluster = new ReplicaCluster({ seed: 1, topology: "three-continents" });
   const [america = [], europe = []] = cluster.topology.regions.map(({ datacenters }) => datacenters);
   const [claimant = "", sibling = ""] = europe;
-  await cluster.untilLeader();
+  expect(await write(cluster, await cluster.untilLeader())).toBe("committed");
   await cluster.untilCaughtUp();
   for (const id of [...america, sibling]) {
     cluster.crash(id);
@@ -46,6 +46,15 @@ test("--primary-down: a leader that hears of a later epoch stops acknowledging, 
   expect(await write(cluster, claimant)).toBe("committed");
   expect(cluster.statusOf(oldLeader)).toMatchObject({ epoch: 0, lease: { held: true } });
   expect(await write(cluster, oldLeader, 20)).toBe("failed");
+});
+
+test("--primary-down: regions that have never heard from the cluster do not begin an empty one", async () => {
+  const cluster = new ReplicaCluster({ seed: 1, topology: "three-continents" });
+  const [, europe = []] = cluster.topology.regions.map(({ datacenters }) => datacenters);
+  cluster.cutOff(cluster.topology.primaryRegion);
+  await cluster.untilLeader();
+  const begin = { kind: "begin_epoch", voters: europe, isPrimaryDown: true } as const;
+  await expect(cluster.control(europe[0] ?? "", begin)).rejects.toThrow("would be a new, empty cluster");
 });
 
 async function write(cluster: ReplicaCluster, at: string, timeoutMs = 1000): Promise<string> {
