@@ -116,8 +116,10 @@ test("runbook: after two voters lose their disks, a failover keeps a write that 
   await expect.poll(readInEurope, WAIT).toMatchObject({ value: "shipped" });
   await loseDisks(cluster, ["a", "b"]);
 
-  await cluster.json("failover", "--to", "europe-west3", "--force", "--primary-down");
   await startAll(cluster, US, NO_BOOTSTRAP);
+  // An empty voter may also fetch the write from the learner, and is then elected.
+  await untilStatus(cluster, /^leader [abc] |kvorum failover --to europe-west3 --force --primary-down/);
+  await run(cluster, "failover", "--to", "europe-west3", "--force", "--primary-down");
   await untilCaughtUp(cluster);
   expect(await read(cluster, "c", "order")).toBe("shipped");
 });

@@ -77,6 +77,18 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     killedBy: { checker: "one-history" },
   },
   {
+    name: "lost-majority-ignores-learners",
+    pitfall: "two empty voters elect the third, although a learner has committed more",
+    edits: [
+      {
+        file: "packages/core/replica/src/failover/lost-majority-guard.ts",
+        find: "return !message.isBlank || hasLeader ||",
+        replace: "return true ||",
+      },
+    ],
+    killedBy: { test: "test/faults/two-voters-lose-their-disks.test.ts" },
+  },
+  {
     name: "removed-member-counts",
     pitfall: "a forced failover waits for the promise of a removed datacenter",
     edits: [

@@ -62,6 +62,14 @@ test("history problems: no failover is advised while a voter that does not respo
   expect(report("us silent", { eu: {}, us: STOPPED })).not.toContain("failover");
 });
 
+test("history problems: after two of three disks are lost, a failover is advised only if a learner is ahead of the third voter", () => {
+  const empty = { isRecovering: true, lastIndex: 0 };
+  expect(report("a b c", { a: empty, b: empty, c: { lastIndex: 8 }, eu: {} })).toContain(
+    "kvorum failover --to eu --force",
+  );
+  expect(report("a b c", { a: empty, b: empty, eu: {}, c: {} })).toBe("");
+});
+
 test("history problems: of two running histories neither is preferred", () => {
   expect(report("eu", { eu: LEADER, us: { ...LEADER, history: NEW } })).toMatch(
     /^bad: .*cannot know.*keep their data.*same run of kvorum restore$/,

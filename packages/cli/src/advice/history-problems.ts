@@ -1,6 +1,6 @@
 // What `status` and `doctor` say about histories: several of them, a provisional cluster, and nodes that have lost their data.
 import { formatBytes } from "@kvorum/base";
-import { type ClusterNodeStatus, findLeader, findNewest, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
+import { type ClusterNodeStatus, findLeader, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
 import { type HistorySummary, isSameHistory } from "@kvorum/replica";
 import { replaceDiskAdvice } from "./replace-disk.ts";
 
@@ -109,25 +109,29 @@ function severalHistories(nodes: readonly ClusterNodeStatus[], { clusterFlag }: 
       };
 }
 
-/** Empty voters never elect a leader for a history that they do not have, so only a forced failover resumes it. */
+/** Voters elect no leader while only a learner has the newest commits, so only a forced failover resumes the cluster. */
 function votersWithoutData(
   nodes: readonly ClusterNodeStatus[],
   { clusterFlag, needsPrimaryDown }: CommandContext,
 ): HistoryProblem | null {
   const isLost = (node: ClusterNodeStatus): boolean =>
     isStoppedByHistory(node) || node.isRecovering || node.lastIndex === 0;
-  const survivor = findNewest(nodes.filter((node) => !isLost(node) && node.diverged === null));
+  const copies = nodes.filter((node) => !isLost(node) && node.diverged === null);
+  const [survivor] = copies.toSorted((a, b) => b.epoch - a.epoch || b.lastIndex - a.lastIndex);
   if (survivor === undefined || findLeader(nodes) !== undefined) {
     return null;
   }
   const { voters } = survivor.configuration;
   const lost = nodes.filter((node) => voters.includes(node.datacenter) && isLost(node));
+  const behind = copies.filter(
+    ({ datacenter, lastIndex }) => voters.includes(datacenter) && lastIndex < survivor.lastIndex,
+  );
   // A voter that does not respond may still have newer data than any learner.
-  return lost.length < voters.length
+  return 2 * lost.length <= voters.length || lost.length + behind.length < voters.length
     ? null
     : {
         verdict: "bad",
-        detail: `every voter (${voters.join(", ")}) has lost its disk, and ${survivor.datacenter} has the newest copy that responds`,
+        detail: `the voters ${namesOf(lost).join(", ")} have lost their disks, and ${survivor.datacenter} has the newest copy that responds`,
         remedy: `to write again: kvorum failover --to ${survivor.region} --force${needsPrimaryDown ? " --primary-down" : ""}${clusterFlag}`,
       };
 }

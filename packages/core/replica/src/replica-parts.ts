@@ -16,6 +16,7 @@ import { RpoLedger } from "./cluster/rpo-ledger.ts";
 import { DivergenceAlarm } from "./divergence/divergence-alarm.ts";
 import { EpochCoordinator } from "./failover/epoch-coordinator.ts";
 import { LeaderlessProbe } from "./failover/leaderless-probe.ts";
+import { LostMajorityGuard } from "./failover/lost-majority-guard.ts";
 import { CommitTimes } from "./log/commit-times.ts";
 import { SerialLog } from "./log/serial-log.ts";
 import { FullDiskHandler } from "./loop/full-disk-handler.ts";
@@ -88,6 +89,7 @@ interface EpochParts {
   readonly announcements: Announcements;
   readonly epochs: EpochCoordinator;
   readonly leaderless: LeaderlessProbe;
+  readonly lostMajority: LostMajorityGuard;
   readonly controls: ControlHandler;
   readonly sources: SourcePlan;
   readonly leadership: LeadershipEvents;
@@ -215,6 +217,7 @@ function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
     announcements,
     epochs,
     leaderless,
+    lostMajority: new LostMajorityGuard(wiring),
     controls: new ControlHandler({ self, membership, epochs }),
     sources: new SourcePlan({ self, membership, epochs, leaderless, announcements }),
     leadership: new LeadershipEvents({ self, observer, epochs }),
@@ -329,6 +332,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     transport,
   });
   const messages = new RoleMessages({
+    lostMajority: components.lostMajority,
     membership,
     roles,
     capacity,

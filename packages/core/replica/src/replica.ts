@@ -331,6 +331,9 @@ export class Replica implements Gateway {
       case "epoch_promise":
       case "epoch_refused":
       case "epoch_notice":
+        if (message.kind === "epoch_refused") {
+          this.#parts.lostMajority.answered(from, message);
+        }
         this.#parts.epochs.receive(from, message, this.#parts.housekeeping.epochView(now));
         this.#parts.housekeeping.request();
         break;
