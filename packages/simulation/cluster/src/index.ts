@@ -108,7 +108,7 @@ export { isServing } from "./live/serving.ts";
 export { configureWan, readWanSettings } from "./live/wan-settings.ts";
 export { certifyLater } from "./operator/certificate.ts";
 export { ClusterPoller, type PolledCluster, type PolledStatus, summarizeStatus } from "./operator/cluster-poller.ts";
-export { findLeader, findNewest } from "./operator/find-leader.ts";
+export { findLeader } from "./operator/find-leader.ts";
 export { forceFailover } from "./operator/forced-failover.ts";
 export { groupByHistory, isStoppedByHistory, ofOneHistory } from "./operator/histories.ts";
 export { memberStatusFrom, moveRegion } from "./operator/move-region.ts";
