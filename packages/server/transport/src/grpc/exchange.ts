@@ -1,10 +1,12 @@
 // Passes a unary call's operation and outcome through the caller's emulated link.
+
 import { KvorumError } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
-import { encodeOperations, encodeOutcomes } from "@kvorum/protocol";
+import { encodeOperations } from "@kvorum/protocol";
 import { FRAME_OVERHEAD_BYTES, SMALL_MESSAGE_BYTES } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import type { OperationIntake } from "../operation-intake.ts";
+import { outcomeBytes as contentBytesOf } from "../peer-codec/content-bytes.ts";
 import { arrival, type Caller, departure } from "./caller.ts";
 
 export async function exchange(intake: OperationIntake, caller: Caller, parse: () => Operation): Promise<Outcome> {
@@ -31,9 +33,9 @@ export function submit(intake: OperationIntake, { region, token, trace }: Caller
   return new Promise((resolve) => intake.submit(operation, { clientRegion: region, source: "grpc", token }, resolve));
 }
 
-/** An outcome's size on the link. The packed form approximates the unary message. */
+/** An outcome's size on the link. It is not encoded for this, since a copy of every large response raises the peak memory. */
 export function outcomeBytes(outcome: Outcome): number {
-  return encodeOutcomes([{ requestId: 0, outcome }]).length + FRAME_OVERHEAD_BYTES;
+  return contentBytesOf({ outcome }) + SMALL_MESSAGE_BYTES;
 }
 
 export function errorFromOutcome(outcome: Outcome): KvorumError {
