@@ -27,8 +27,6 @@ export class ViolationError extends Error {
 
 export const PROGRESS_CHECKER = "recovery-progress";
 
-const QUIETLY = { signal: new AbortController().signal, onProgress: (): void => undefined };
-
 /** Precondition: the replicas agree. Its clients write from now on. */
 export class RecoveryRun {
   readonly world: World;
@@ -39,6 +37,8 @@ export class RecoveryRun {
   readonly load: WriteLoad;
   /** The id of the cluster's history before the procedure. */
   readonly history: string;
+  /** One per run: the listeners of a shared signal would keep every finished run in memory. */
+  readonly #quietly = { signal: new AbortController().signal, onProgress: (): void => undefined };
   #leader: ReplicaStatus;
 
   constructor(world: World, random: Prng, settings: ReplicaSettings) {
@@ -89,7 +89,7 @@ export class RecoveryRun {
   }
 
   sleep(durationMs: number): Promise<void> {
-    return this.cluster.clock.sleepUntil(this.cluster.clock.nowMs() + durationMs, QUIETLY.signal);
+    return this.cluster.clock.sleepUntil(this.cluster.clock.nowMs() + durationMs, this.#quietly.signal);
   }
 
   /** Starts each at a random time. */
@@ -149,7 +149,7 @@ export class RecoveryRun {
     await reconcile(
       this.cluster.operator,
       (statuses) => nextConfigurationMove(desired, statuses.map(memberStatusFrom)),
-      QUIETLY,
+      this.#quietly,
     );
     await this.untilHealthy();
   }
@@ -168,7 +168,7 @@ export class RecoveryRun {
     for (let attempt = 1; ; attempt++) {
       await this.sleep(RESTART_PAUSE_MS);
       try {
-        await forceFailover(this.cluster.operator, request, QUIETLY);
+        await forceFailover(this.cluster.operator, request, this.#quietly);
         return;
       } catch (error) {
         const { code, message } = KvorumError.from(error);

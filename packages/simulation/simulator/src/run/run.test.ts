@@ -50,7 +50,8 @@ test("run: the default topology without faults has no failures, and every consis
   const topology = mustExist(findPreset("deploy"), "deploy");
   const plan = drawRunPlan({ seed: 1, safetyMs: SAFETY_MS, topology });
   const result = await run({ ...plan, faults: [], clocks: {} });
-  expect([result.outcome, result.faults, result.violations]).toEqual(["ok", 0, []]);
+  // The one fault is the recovery procedure that ends every run.
+  expect([result.outcome, result.faults, result.violations]).toEqual(["ok", 1, []]);
   expect(result.history.filter(({ type }) => type === "info")).toEqual([]);
 });
 
