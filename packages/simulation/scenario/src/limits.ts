@@ -126,14 +126,14 @@ export const CAUGHT_UP_MARGIN_MS = 50;
 /** A fault has set a region back if its lag exceeded that by this many ms: more than spikes and a lazy follower add. */
 export const FELL_BEHIND_MS = 100;
 
-/** The operations that every live node serves while the links are checked. */
+/** The operations that every live node serves before the links are checked. */
 export const WARM_UP = {
   /** Several times the calls after which a node optimizes a function. */
   rounds: 250,
   /** Leaves CPU time for the compiler's threads. */
   roundMsMin: 15,
-  /** A slow machine stops early: this is a little more than the check of an intercontinental link takes. */
-  durationMsMax: 5_000,
+  /** The warm-up adds at most this to a run, even if rounds are left. */
+  durationMsMax: 3_000,
   valueBytes: 100,
   /** Writes need every link to have this bandwidth, over twenty times what they use. */
   bytesPerSecondMin: 500_000,

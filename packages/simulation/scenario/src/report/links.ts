@@ -60,8 +60,6 @@ export async function measureLinks(
     readonly clock?: ClusterClock;
     readonly signal: AbortSignal;
     readonly retry?: boolean;
-    /** Load that runs beside the first attempt. Retries wait for its end. */
-    readonly load?: Promise<void> | undefined;
   },
 ): Promise<readonly LinkRow[]> {
   const { topology, clock = liveClock, signal, retry = true } = options;
@@ -70,7 +68,6 @@ export async function measureLinks(
   let suspects = nodes;
   for (let attempt = 1; attempt <= attemptsMax && suspects.length > 0 && !signal.aborted; attempt++) {
     if (attempt > 1) {
-      await options.load;
       await clock.sleepUntil(clock.nowMs() + LINK_RETRY_PAUSE_MS, signal);
     }
     const settled = await measureStaggered(suspects, { clock, signal }, [...rows.values()]);

@@ -189,11 +189,12 @@ class Run {
     this.#ticker.enter("links");
     const statuses = await Promise.all(nodes.map(statusOf));
     const isLive = this.#cluster.mode === "live";
-    const load = isLive ? this.#startAudit().then(() => warmUp(this.#cluster, statuses, this.#signal)) : undefined;
-    const [linksBefore] = await Promise.all([
-      measureLinks(nodes, { topology, clock, signal: this.#signal, load }),
-      load,
-    ]);
+    if (isLive) {
+      await this.#startAudit();
+      // Beside the link check, this load would delay the pings, and every link would have to be measured twice.
+      await warmUp(this.#cluster, statuses, this.#signal);
+    }
+    const linksBefore = await measureLinks(nodes, { topology, clock, signal: this.#signal });
     const hasAdversary =
       this.#options.scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
     // The adversary hides entries that a journal shows as applied.
