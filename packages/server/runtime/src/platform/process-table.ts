@@ -2,7 +2,7 @@
 import { readProc } from "./read-proc.ts";
 
 export interface ProcessInfo {
-  /** `ending`: a zombie whose other threads still hold its files. */
+  /** `ending`: it is exiting, and it or its other threads may still hold its files. */
   readonly state: "running" | "stopped" | "ending";
   /** In clock ticks since boot; tells a process from a later one with the same pid. Null without a process table. */
   readonly startTicks: string | null;
@@ -10,10 +10,13 @@ export interface ProcessInfo {
   readonly commandLine: string | null;
 }
 
-/** Positions after the command name in /proc/PID/stat: fields 3, 20 and 22 of proc(5). */
+/** Positions after the command name in /proc/PID/stat: fields 3, 9, 20 and 22 of proc(5). */
 const STATE_FIELD = 0;
+const FLAGS_FIELD = 6;
 const THREADS_FIELD = 17;
 const START_TIME_FIELD = 19;
+/** PF_EXITING of the Linux kernel: set before an exiting process loses its command line, and long before it is a zombie. */
+const EXITING_FLAG = 0x4;
 
 export function hasProcessTable(): boolean {
   return readProc("self/stat") !== null;
@@ -24,6 +27,8 @@ export function findProcessInfo(pid: number): ProcessInfo | undefined {
   if (!(pid > 0)) {
     return undefined;
   }
+  // Read first, so that the flags explain a command line that has just become empty.
+  const commandLine = (readProc(`${pid}/cmdline`) ?? "").replaceAll("\0", " ");
   const stat = readProc(`${pid}/stat`);
   if (stat === null) {
     // Also where /proc hides the processes of other users.
@@ -37,9 +42,9 @@ export function findProcessInfo(pid: number): ProcessInfo | undefined {
   }
   const liveState = fields[STATE_FIELD] === "T" ? "stopped" : "running";
   return {
-    state: isZombie ? "ending" : liveState,
+    state: isZombie || (Number(fields[FLAGS_FIELD]) & EXITING_FLAG) !== 0 ? "ending" : liveState,
     startTicks: fields[START_TIME_FIELD] ?? null,
-    commandLine: (readProc(`${pid}/cmdline`) ?? "").replaceAll("\0", " "),
+    commandLine,
   };
 }
 
