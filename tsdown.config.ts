@@ -158,7 +158,7 @@ const replayPreload = defineConfig({
 /** The process of `kvorum races`, also one file: Deno resolves imports by the application's manifest, which lacks our libraries. */
 const racesProcess = defineConfig({
   name: "races-process",
-  entry: { "races-process": "packages/cli/src/races/races-process.ts" },
+  entry: { "races-process": "packages/tools/supervisor/src/races/races-process.ts" },
   outDir: BUILT,
   platform: "node",
   target: "node20",

@@ -9,9 +9,9 @@ import {
   replay,
 } from "@kvorum/backup";
 import { createLogIndex, createPrng, KvorumError, mustExist, type Prng } from "@kvorum/base";
-import { SimCluster, type SimDatacenter, topologyFrom, VirtualTime } from "@kvorum/cluster/simulated";
 import type { ArchivePosition } from "@kvorum/protocol";
 import { type ReplicaSettings, restoreStores, type StateRow } from "@kvorum/replica";
+import { SimCluster, type SimDatacenter, topologyFrom, VirtualTime } from "@kvorum/sim-cluster";
 import { createMemoryDisk, openMemoryStores } from "@kvorum/storage";
 import { readState } from "../../packages/node/src/state-reading.ts";
 

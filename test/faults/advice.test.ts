@@ -1,11 +1,11 @@
 // Applies each kind of advice of `kvorum dev` to an example, for a client in Singapore on a simulated cluster.
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { parseRegion } from "@kvorum/base";
-import { createSimCluster, topologyFrom } from "@kvorum/cluster/simulated";
 import type { CallEvent } from "@kvorum/profile";
 import { Profiler } from "@kvorum/profile/profiler";
 import { realTime } from "@kvorum/runtime";
 import { Kv } from "@kvorum/sdk";
+import { createSimCluster, topologyFrom } from "@kvorum/sim-cluster";
 import { findRaces } from "kvorum/testing";
 import { expect, test, vi } from "vitest";
 import { RequestRecorder } from "../../packages/client/hook/src/dev/request-recorder.ts";

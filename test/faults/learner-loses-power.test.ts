@@ -1,7 +1,7 @@
 // A learner whose disk was replaced after a forced failover may hold the last copy of a write when the power fails everywhere.
 
 import { mustExist } from "@kvorum/base";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 

@@ -1,7 +1,7 @@
 // The forced failover of the command line, with an operator or a cluster that is not as it assumes.
 import { parseRegion } from "@kvorum/base";
 import { forceFailover } from "@kvorum/cluster";
-import { createSimCluster, type SimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster, type SimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, onTestFinished, test } from "vitest";
 import { setOperation } from "../support/replica-cluster.ts";

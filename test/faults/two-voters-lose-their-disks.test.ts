@@ -1,6 +1,6 @@
 // Two of three voters lose their disks. That is beyond the guarantees, but a write that a learner still has must not be hidden.
 import { mustExist } from "@kvorum/base";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 

@@ -21,7 +21,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     pitfall: "--primary-down leaves a leader serving that the command can reach",
     edits: [
       {
-        file: "packages/simulation/cluster/src/operator/forced-failover.ts",
+        file: "packages/operations/cluster/src/operator/forced-failover.ts",
         find: "await fenceVoters(operator, { claimant, statuses }, run);",
         replace: "",
       },

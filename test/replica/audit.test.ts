@@ -1,9 +1,9 @@
 // On virtual time, an audit finds exactly the anomalies of a program that reads its own writes at eventual consistency.
 import { bytesToHex, createInstantMs, createWallMs, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { createCluster, type EmulatedCluster } from "@kvorum/cluster/simulated";
 import { ReadAudit, type VerdictObserver } from "@kvorum/measurements";
 import { SILENT_OBSERVER } from "@kvorum/replica";
 import type { Kv } from "@kvorum/sdk";
+import { createCluster, type EmulatedCluster } from "@kvorum/sim-cluster";
 import { expect, test } from "vitest";
 
 const EVENTUAL = { consistency: "eventual" } as const;

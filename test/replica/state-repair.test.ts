@@ -1,8 +1,8 @@
 // A replica whose state and checkpoint are both corrupt, on virtual time.
 
 import { addMs, mustExist } from "@kvorum/base";
-import { createSimCluster } from "@kvorum/cluster/simulated";
 import { outOfSpace } from "@kvorum/replica";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology, datacentersOf } from "@kvorum/wan";
 import { expect, test, vi } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";

@@ -1,9 +1,9 @@
 // Every file in scenarios/ loads and is listed in the manual. test/simulation/scenarios.test.ts checks their expectations.
 import { readFileSync } from "node:fs";
 import { basename, extname, join } from "node:path";
+import { LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
+import { loadScenarioFile } from "@kvorum/scenario/loading";
 import { expect, test } from "vitest";
-import { LIBRARY_DIRECTORY, libraryFiles } from "../../packages/cli/src/scenario/find-scenario.ts";
-import { loadScenarioFile } from "../../packages/cli/src/scenario/load-scenario-file.ts";
 
 const SCHEMA_LINE = "# yaml-language-server: $schema=./schema.json";
 

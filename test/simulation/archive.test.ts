@@ -4,7 +4,7 @@ import type { ArchiveNode, ObjectStore } from "@kvorum/backup";
 import { Archiver, type ArchiverEvent, verifyArchive } from "@kvorum/backup";
 import { createPrng, KvorumError, mustExist } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
-import { createSimCluster, type SimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster, type SimCluster } from "@kvorum/sim-cluster";
 import { expect, test } from "vitest";
 import { readState } from "../../packages/node/src/state-reading.ts";
 import { Bank, epochOf, indexOf, readRestored } from "../support/archived-bank.ts";

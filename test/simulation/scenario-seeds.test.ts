@@ -4,8 +4,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { libraryFiles } from "@kvorum/scenario/find";
 import { afterAll, expect, test } from "vitest";
-import { libraryFiles } from "../../packages/cli/src/scenario/find-scenario.ts";
 import { KVORUM } from "../support/kvorum.ts";
 import { runTool } from "../support/run-tool.ts";
 

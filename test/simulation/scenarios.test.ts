@@ -1,10 +1,10 @@
 // Every library scenario meets its expectations on virtual time under one seed. Others are in scenario-seeds.test.ts.
 import { basename } from "node:path";
-import { createSimCluster } from "@kvorum/cluster/simulated";
 import { isReportOk, runScenario } from "@kvorum/scenario";
+import { libraryFiles } from "@kvorum/scenario/find";
+import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { expect, test } from "vitest";
-import { libraryFiles } from "../../packages/cli/src/scenario/find-scenario.ts";
-import { loadScenarioFile } from "../../packages/cli/src/scenario/load-scenario-file.ts";
 
 /** A day of virtual time takes minutes. */
 const LONG = { tags: ["full"], timeout: 1_800_000 };

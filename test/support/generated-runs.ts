@@ -1,7 +1,7 @@
 // The two independent checks of a report, each on a scenario generated from a seed.
 import { createPrng, mustExist, type Prng } from "@kvorum/base";
-import { createSimCluster } from "@kvorum/cluster/simulated";
 import { loadScenario, type Report, runScenario } from "@kvorum/scenario";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect } from "vitest";
 import { runWithTruth } from "./true-run.ts";

@@ -1,7 +1,6 @@
 // Helpers for scripted replica tests on a SimCluster: time advances only when the test says so, and operations go straight to one
 // replica, without a client's routing and retries.
 import { assert, type DatacenterId, type InstantMs, mustExist, parseClientId } from "@kvorum/base";
-import { SimCluster, VirtualTime } from "@kvorum/cluster/simulated";
 import { encodeKey } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { ReadVerdict } from "@kvorum/measurements";
@@ -14,6 +13,7 @@ import type {
   ReplicaStatus,
 } from "@kvorum/replica";
 import { SILENT_OBSERVER } from "@kvorum/replica";
+import { SimCluster, VirtualTime } from "@kvorum/sim-cluster";
 import { findPreset, type Topology } from "@kvorum/wan";
 
 interface ReplicaClusterOptions {

@@ -5,10 +5,10 @@ import { expect, test } from "vitest";
 import { codeOf, findings, importsOf, isTestPath, mustReadFiles, type SourceFile } from "./source-files.ts";
 
 /** From the lowest. The programs, directly under packages/, are above all groups. */
-const GROUPS = ["core", "server", "client", "simulation", "tools"];
+const GROUPS = ["core", "server", "client", "operations", "simulation", "tools"];
 
 /** The released exports of the embedded store include createCluster and routeOpenKv. */
-const UPWARD_IMPORTS = ["packages/client/embedded/src/index.ts: imports @kvorum/cluster"];
+const UPWARD_IMPORTS = ["packages/client/embedded/src/index.ts: imports @kvorum/sim-cluster"];
 
 /** No Node module, clock, timer or randomness of their own. Only the replica's ports are asynchronous. */
 const PURE = /^packages\/(?:core\/|simulation\/(?:checker|drawing)\/)/;

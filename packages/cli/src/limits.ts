@@ -107,24 +107,6 @@ export const CLOCK_SKEW_MS_MAX = 500;
 /** Messages that `kvorum queue` lists unless told otherwise: one screen. */
 export const QUEUE_LISTED_DEFAULT = 20;
 
-/** How often the process of `kvorum races` reports progress. */
-export const RACES_PROGRESS_INTERVAL_MS = 100;
-/** One run takes milliseconds, or 2 s if it is stuck. A process that is silent for this long is in a synchronous loop. */
-export const RACES_SILENCE_MS_MAX = 30_000;
-/** The same while an application loads, which may include downloads and compiling. It gives up by itself after a minute. */
-export const RACES_LOAD_SILENCE_MS_MAX = 90_000;
-
-/** After a file watcher reports that its program failed, the time that another program of the command has to connect. */
-export const RACES_WATCHER_GRACE_MS = 10_000;
-/** For the pairs of a recording. */
-export const RACES_TIME_MS_DEFAULT = 60_000;
-/** For a replayed application, if it is free. Away from the ports that the application uses when it runs as well. */
-export const REPLAY_PORT = 18_400;
-/** Above what the limits of a recording allow. */
-export const RECORDING_FILE_BYTES_MAX: number = 256 * 1024 * 1024;
-/** Characters of that process's stderr that are kept, to explain a crash. */
-export const RACES_STDERR_CHARS_MAX = 2_000;
-
 /** A profile.json lists up to 20,000 calls of about 1 kB each when indented. */
 export const PROFILE_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -138,23 +120,6 @@ export const SCENARIO_SEEDS_MAX = 2_000;
 export const JSON_VALUES_MAX = 2_000_000;
 /** A report.json of 64 datacenters and 16 phases has about 20 MB. */
 export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
-
-/** The measurements of `kvorum fidelity --calibrate`. */
-export const CALIBRATION = {
-  /** Enough operations for batches to reach their full size. */
-  inFlight: 512,
-  smallBytes: 100,
-  largeBytes: 2_000,
-  keys: 1_000,
-  /** Until the JIT has compiled the hot path. */
-  warmUpMs: 8_000,
-  /** The fastest of these windows counts: other work on the machine only slows one down. */
-  windows: 3,
-  windowMs: 2_000,
-  diskWindowMs: 500,
-  /** A small machine may stall for seconds under this load. */
-  timeoutMs: 30_000,
-} as const;
 
 /** Of `sweep --replicas`: with two datacenters each and the voters, a cluster that still simulates in minutes. */
 export const REPLICA_REGIONS_MAX = 12;

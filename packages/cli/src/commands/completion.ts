@@ -1,7 +1,7 @@
 // kvorum completion: scripts that complete kvorum's commands, options and scenarios in a shell.
 import tab from "@bomb.sh/tab/commander";
+import { knownScenarios } from "@kvorum/scenario/find";
 import type { Command } from "commander";
-import { knownScenarios } from "../scenario/find-scenario.ts";
 
 /** Commands whose argument is a scenario. */
 const PLAYERS = ["run", "fidelity", "scenario describe", "scenario check"];

@@ -30,7 +30,7 @@ export function createFidelityCommand(context: CliContext): Command {
     .sharedOptions("json")
     .examples("kvorum fidelity --calibrate", "kvorum fidelity replication-lag --machine machine.yaml")
     .action(async (name: string | undefined, options: FidelityOptions, command: Command) => {
-      const { findScenario } = await import("../scenario/find-scenario.ts");
+      const { findScenario } = await import("@kvorum/scenario/find");
       if (options.calibrate) {
         const { runCalibrateCommand } = await import("../scenario/calibrate-command.ts");
         await runCalibrateCommand(context, { ...options, file: name && findScenario(context.directory, name) });

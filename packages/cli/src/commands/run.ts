@@ -1,9 +1,10 @@
 // kvorum run: a scenario file, on processes or on virtual time.
 import { KvorumError, shellWord } from "@kvorum/base";
+import type { SeedRange } from "@kvorum/simulator/corpus";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { CliCommand, type SeedRange, seedOption, seedsOption } from "../input/options.ts";
+import { CliCommand, seedOption, seedsOption } from "../input/options.ts";
 
 interface RunOptions extends OutputOptions {
   readonly out?: string;
@@ -52,7 +53,7 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
     await runCommand(context, options, () => Promise.reject(new KvorumError("invalid_argument", wrong)));
     return;
   }
-  const { findScenario } = await import("../scenario/find-scenario.ts");
+  const { findScenario } = await import("@kvorum/scenario/find");
   const files = names.map((name) => findScenario(context.directory, name));
   if (options.seeds !== undefined) {
     const { runSeedsCommand } = await import("../scenario/seeds-command.ts");

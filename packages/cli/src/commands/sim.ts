@@ -2,9 +2,8 @@
 import { RUN_MINUTES_MAX } from "@kvorum/simulator/limits";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { CliCommand, integerBetween, numberBetween, seedOption, seedsOption } from "../input/options.ts";
+import { CliCommand, integerBetween, numberBetween, parseShard, seedOption, seedsOption } from "../input/options.ts";
 import { SIM_JOBS_MAX } from "../limits.ts";
-import { parseShard } from "../simulation/shard.ts";
 import type { SimOptions } from "../simulation/sim-command.ts";
 
 export function createSimCommand(context: CliContext): Command {

@@ -4,12 +4,12 @@ import { KvorumError } from "@kvorum/base";
 import type { RaceSearch, RaceSource } from "@kvorum/console/server";
 import { formatRaceReport } from "@kvorum/explore/reports";
 import type { Recording } from "@kvorum/hook/recording";
+import type { SessionRecorder } from "@kvorum/supervisor";
+import { searchRecording } from "@kvorum/supervisor/races";
 import type { CliContext } from "../frame/cli-context.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { raceViewOf, writeRacePage } from "../races/race-page.ts";
 import { showProgress } from "../races/report-races.ts";
-import { searchRecording } from "../races/search-recording.ts";
-import type { SessionRecorder } from "./session-recorder.ts";
 import type { Terminal } from "./terminal.ts";
 
 export class ConsoleRaces implements RaceSource, AsyncDisposable {

@@ -17,10 +17,10 @@ import type { Recording } from "@kvorum/hook/recording";
 import type { Profile } from "@kvorum/profile";
 import { Profiler, type ProfilerOptions } from "@kvorum/profile/profiler";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
+import type { Copy } from "@kvorum/supervisor";
+import { Databases, planInvocation, SessionRecorder, Supervisor } from "@kvorum/supervisor";
+import { writeRecording } from "@kvorum/supervisor/races";
 import { clientRegionsOf, createLatencyMatrix, type Topology } from "@kvorum/wan";
-import type { Copy } from "../application/application-copy.ts";
-import { Databases } from "../application/databases.ts";
-import { planInvocation } from "../application/invocation.ts";
 import { isPageWanted, openAddress } from "../console/console-address.ts";
 import { showCluster } from "../console/show-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -28,13 +28,10 @@ import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, reportError, writeReport } from "../frame/run-command.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
 import { PORT_MAX } from "../limits.ts";
-import { writeRecording } from "../races/recording-file.ts";
 import { ConsoleRaces, reportFinalRaces } from "./dev-races.ts";
 import { FIRST_PORT_DEFAULT } from "./limits.ts";
 import { type ManagedCluster, startManagedCluster } from "./managed-cluster.ts";
 import { formatSummary, roundTripViolations } from "./profile-text.ts";
-import { SessionRecorder } from "./session-recorder.ts";
-import { Supervisor } from "./supervisor.ts";
 import { Terminal } from "./terminal.ts";
 
 export interface DevOptions extends OutputOptions {

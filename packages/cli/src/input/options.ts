@@ -1,4 +1,5 @@
 // Options that several commands share, and the checks of their values.
+import type { SeedRange, Shard } from "@kvorum/simulator/corpus";
 import { SEEDS_MAX } from "@kvorum/simulator/limits";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { OPERATION_TIMEOUT_MS, OPERATION_TIMEOUT_MS_MAX, TRANSFER_TIMEOUT_MS } from "../limits.ts";
@@ -48,12 +49,6 @@ export function seedOption(): Option {
 
 const SEED_RANGE = /^(\d{1,15})\.\.(\d{1,15})$/;
 
-/** Every seed of a range, both ends included. */
-export interface SeedRange {
-  readonly first: number;
-  readonly last: number;
-}
-
 export function seedsOption(description: string): Option {
   return new Option("--seeds <range>", description).argParser((text: string): SeedRange => {
     const match = SEED_RANGE.exec(text);
@@ -98,4 +93,14 @@ export function numberBetween(low: number, high: number): (text: string) => numb
 /** Examples for a command's help; each line is a runnable command. */
 export function examplesText(...lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  $ ${line}`).join("\n")}\n`;
+}
+
+/** A parser of `3/200` for commander. */
+export function parseShard(text: string): Shard {
+  const match = /^(\d{1,15})\/(\d{1,15})$/.exec(text);
+  const [index, count] = [Number(match?.[1]), Number(match?.[2])];
+  if (match === null || index >= count) {
+    throw new InvalidArgumentError("expected INDEX/COUNT, counted from 0: of four shards 0/4 to 3/4.");
+  }
+  return { index, count };
 }

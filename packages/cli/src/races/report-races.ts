@@ -5,16 +5,20 @@ import { dirname, join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { formatRaceReport, mergeRaceReports, type RaceProgress, type SearchResult } from "@kvorum/explore/reports";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
+import type { Runtime } from "@kvorum/supervisor/races";
+import {
+  RECORDING_PATH,
+  readRecording,
+  regressionTestsOf,
+  searchFile,
+  searchRecording,
+  type Timeouts,
+} from "@kvorum/supervisor/races";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
-import { regressionTestsOf } from "./emit-test.ts";
 import { writeRacePage } from "./race-page.ts";
-import { RECORDING_PATH, readRecording } from "./recording-file.ts";
-import type { Runtime } from "./runtimes.ts";
-import { searchFile, type Timeouts } from "./search-file.ts";
-import { searchRecording } from "./search-recording.ts";
 
 export interface RacesOptions extends OutputOptions {
   readonly runs?: number;

@@ -1,13 +1,13 @@
 // kvorum fidelity --calibrate: writes this machine's profile.
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
+import { calibrateMachine } from "@kvorum/bench/calibration";
 import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
+import { loadScenarioFile } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { calibrateMachine } from "./calibrate-machine.ts";
-import { loadScenarioFile } from "./load-scenario-file.ts";
 import { createRunView } from "./run-view.ts";
 
 interface CalibrateOptions extends OutputOptions {

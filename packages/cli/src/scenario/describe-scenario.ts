@@ -1,10 +1,11 @@
 // kvorum scenario describe: a scenario's description, steps and expectations, without running it.
+
+import { findScenario } from "@kvorum/scenario/find";
+import { type LoadedScenario, loadScenarioFile, shownPath } from "@kvorum/scenario/loading";
 import { votersOf } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
-import { findScenario } from "./find-scenario.ts";
-import { type LoadedScenario, loadScenarioFile, shownPath } from "./load-scenario-file.ts";
 import { durationMsOf, durationText, expectationTexts, phaseText, stepText, workloadText } from "./scenario-texts.ts";
 
 /** @throws KvorumError invalid_config — as loadScenarioFile */

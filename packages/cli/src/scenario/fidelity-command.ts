@@ -5,12 +5,12 @@ import { join, relative, resolve } from "node:path";
 import { topologyFilesIn } from "@kvorum/cluster";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
+import { loadScenarioFile } from "@kvorum/scenario/loading";
 import type { Column } from "@kvorum/scenario/table";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
-import { loadScenarioFile } from "./load-scenario-file.ts";
 import { runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
 

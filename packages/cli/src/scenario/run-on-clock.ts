@@ -1,14 +1,14 @@
 // One run of a scenario, on processes or on virtual time: from a loaded file to a report.
 import type { HistoryEvent } from "@kvorum/checker";
 import { LiveCluster, mustFindCluster, type NodeSettings, readClusterStatus, TemporaryCluster } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/simulated";
 import { type Progress, type Report, requireScale, runScenario, type Scenario } from "@kvorum/scenario";
+import type { LoadedScenario } from "@kvorum/scenario/loading";
+import { requireCapabilities } from "@kvorum/scenario/loading";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { isPageWanted } from "../console/console-address.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { Interruption } from "../frame/interruption.ts";
 import { VERSION } from "../version.ts";
-import type { LoadedScenario } from "./load-scenario-file.ts";
-import { requireCapabilities } from "./require-capabilities.ts";
 
 export interface ClockedRun {
   readonly loaded: LoadedScenario;

@@ -13,10 +13,10 @@ import {
   type Scenario,
   writeReport,
 } from "@kvorum/scenario";
+import { loadScenarioFile } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { loadScenarioFile } from "./load-scenario-file.ts";
 import { type ClockedRun, runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
 

@@ -4,11 +4,11 @@ import { writeFile } from "node:fs/promises";
 import { basename, extname, isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { KvorumError, shellWord } from "@kvorum/base";
+import { findScenario, LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
+import { loadScenarioFile, shownPath } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
-import { findScenario, LIBRARY_DIRECTORY, libraryFiles } from "./find-scenario.ts";
-import { loadScenarioFile, shownPath } from "./load-scenario-file.ts";
 import { scenarioFromProfile } from "./scenario-from-profile.ts";
 import { durationMsOf, durationText } from "./scenario-texts.ts";
 

@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { KvorumError } from "@kvorum/base";
+import { findScenario, LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
+import { loadScenarioFile } from "@kvorum/scenario/loading";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { SCENARIO_TEMPLATES } from "../commands/scenario.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { createPaint } from "../output/paint.ts";
 import { describeScenario, headerOf } from "./describe-scenario.ts";
-import { findScenario, LIBRARY_DIRECTORY } from "./find-scenario.ts";
-import { loadScenarioFile } from "./load-scenario-file.ts";
 import { checkScenarios, createScenario, listScenarios } from "./scenario-commands.ts";
 
 const MINIMAL = `# A story.

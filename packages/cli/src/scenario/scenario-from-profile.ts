@@ -4,11 +4,11 @@ import { KvorumError } from "@kvorum/base";
 import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { readTextFile } from "@kvorum/runtime/files";
 import { findRegionProblems, loadScenario, trafficSchema, workloadsFromTraffic } from "@kvorum/scenario";
+import { shownPath } from "@kvorum/scenario/loading";
 import { findPreset, PRESET_NAMES } from "@kvorum/wan";
 import { z } from "zod";
 import { parseJson } from "../input/parse-json.ts";
 import { PROFILE_BYTES_MAX } from "../limits.ts";
-import { shownPath } from "./load-scenario-file.ts";
 
 interface ProfileOptions {
   readonly directory: string;

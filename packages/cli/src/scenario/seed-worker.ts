@@ -1,11 +1,11 @@
 // A worker of `kvorum run --seeds` and `kvorum sweep`.
 import { shellWord } from "@kvorum/base";
-import { createSimCluster } from "@kvorum/cluster/simulated";
 import { type Report, runScenario } from "@kvorum/scenario";
+import { type LoadedScenario, loadScenarioFile, withSettings } from "@kvorum/scenario/loading";
 import type { Settings } from "@kvorum/scenario/sweep";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { serveTasks } from "../frame/worker-pool.ts";
 import { VERSION } from "../version.ts";
-import { type LoadedScenario, loadScenarioFile, withSettings } from "./load-scenario-file.ts";
 
 export interface SeedTask {
   /** Absolute path of the scenario file. */

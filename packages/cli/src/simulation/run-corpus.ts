@@ -1,12 +1,18 @@
 // Runs a range of seeds in parallel. Apart from its wall time the result does not depend on the number of workers.
+
+import type { SeedSummary, SeedTask } from "@kvorum/simulator/corpus";
+import {
+  addCorpus,
+  type Corpus,
+  corpusFromSeed,
+  countSeeds,
+  EMPTY_CORPUS,
+  type SeedRange,
+} from "@kvorum/simulator/corpus";
 import type { CliContext } from "../frame/cli-context.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";
-import type { SeedRange } from "../input/options.ts";
 import { SIM_PROGRESS_LINES } from "../limits.ts";
 import { createProgressLine } from "../output/progress-line.ts";
-import { addCorpus, type Corpus, corpusFromSeed, EMPTY_CORPUS } from "./corpus.ts";
-import type { SeedSummary, SeedTask } from "./seed-summary.ts";
-import { countSeeds } from "./shard.ts";
 
 export interface CorpusOptions {
   readonly seeds: SeedRange;

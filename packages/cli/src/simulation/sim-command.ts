@@ -19,21 +19,29 @@ import {
   type ShrunkRun,
   shrinkRun,
 } from "@kvorum/simulator";
+import {
+  createShardResult,
+  describeShard,
+  type FoundShard,
+  findShardResult,
+  mergeShards,
+  probesMissedBy,
+  runTimed,
+  type SeedRange,
+  type SeedTask,
+  type Shard,
+  seedsOfShard,
+  summarizeSeed,
+} from "@kvorum/simulator/corpus";
 import { RUN_MINUTES_DEFAULT } from "@kvorum/simulator/limits";
 import { linesOf, readUtf8 } from "../data/read-utf8.ts";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import type { SeedRange } from "../input/options.ts";
 import { SHRINK_MS_MAX } from "../limits.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { VERSION } from "../version.ts";
-import { probesMissedBy } from "./corpus.ts";
-import { describeShard, mergeShards } from "./merge-shards.ts";
 import { runCorpus } from "./run-corpus.ts";
-import { runTimed, type SeedTask, summarizeSeed } from "./seed-summary.ts";
-import { type Shard, seedsOfShard } from "./shard.ts";
-import { createShardResult, type FoundShard, findShardResult } from "./shard-result.ts";
 import { reportCorpus, reportSeed, type SimReport } from "./sim-report.ts";
 
 /** The name of standard input among files. */

@@ -1,10 +1,9 @@
 // Output of `kvorum sim` for one seed or many; detailed only for failures.
 import { countFaults, type RunOutcome } from "@kvorum/simulator";
+import type { Corpus, SeedSummary } from "@kvorum/simulator/corpus";
 import type { ExitCode } from "../frame/cli-context.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
-import type { Corpus } from "./corpus.ts";
-import type { SeedSummary } from "./seed-summary.ts";
 
 export interface SimReport {
   readonly document: object;

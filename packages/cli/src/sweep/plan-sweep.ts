@@ -1,5 +1,6 @@
 // From the options of kvorum sweep to its points. Every path and value is validated here, before anything runs.
 import { KvorumError } from "@kvorum/base";
+import { type LoadedScenario, withSettings } from "@kvorum/scenario/loading";
 import {
   defaultCandidates,
   mustFindSetting,
@@ -16,7 +17,6 @@ import {
   spreadOver,
 } from "@kvorum/scenario/sweep";
 import { CLOUD_REGIONS, clientRegionsOf, nearestName, placeSuggestion, withClientRegions } from "@kvorum/wan";
-import { type LoadedScenario, withSettings } from "../scenario/load-scenario-file.ts";
 
 export interface SweepQuestion {
   readonly vary?: readonly string[];

@@ -1,12 +1,12 @@
 // Runs points of a sweep under every seed, in workers on virtual time or one after the other on processes, and keeps the finished ones.
 import { availableParallelism } from "node:os";
 import type { Report } from "@kvorum/scenario";
+import { type LoadedScenario, withSettings } from "@kvorum/scenario/loading";
 import { type Settings, type SweepPoint, settingsText, summarizePoint } from "@kvorum/scenario/sweep";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { Interruption } from "../frame/interruption.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";
 import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
-import { type LoadedScenario, withSettings } from "../scenario/load-scenario-file.ts";
 import { runLive } from "../scenario/run-on-clock.ts";
 import type { SeedTask } from "../scenario/seed-worker.ts";
 

@@ -4,6 +4,8 @@ import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { counted, shellWord } from "@kvorum/base";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
+import { findScenario } from "@kvorum/scenario/find";
+import { loadScenarioFile } from "@kvorum/scenario/loading";
 import {
   type Boundary,
   findBoundary,
@@ -15,13 +17,11 @@ import {
   type Sweep,
   sweepColumns,
 } from "@kvorum/scenario/sweep";
+import type { SeedRange } from "@kvorum/simulator/corpus";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import type { SeedRange } from "../input/options.ts";
 import { formatTable } from "../output/table.ts";
-import { findScenario } from "../scenario/find-scenario.ts";
-import { loadScenarioFile } from "../scenario/load-scenario-file.ts";
 import { refusePipe, seedsFor } from "../scenario/seeds-command.ts";
 import { planSweep, type SweepPlan, type SweepQuestion } from "./plan-sweep.ts";
 import { PointRunner } from "./point-runner.ts";

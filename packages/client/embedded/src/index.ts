@@ -1,19 +1,19 @@
 export { ERROR_CODES, type ErrorCode, type ErrorCodeInfo, KvorumError } from "@kvorum/base";
-export {
-  installRoutedOpenKv,
-  type OpenKvRouting,
-  type RouteOpenKvOptions,
-  routeOpenKv,
-} from "@kvorum/cluster/routing";
+export type { KvTarget, OpenKvOptions } from "@kvorum/sdk";
 export type {
   ClientOptions,
   DatacenterStatus,
   EmulatedCluster,
   LinkDirection,
   ObservedDatacenter,
-} from "@kvorum/cluster/simulated";
-export { type CreateClusterOptions, createCluster } from "@kvorum/cluster/simulated";
-export type { KvTarget, OpenKvOptions } from "@kvorum/sdk";
+} from "@kvorum/sim-cluster";
+export { type CreateClusterOptions, createCluster } from "@kvorum/sim-cluster";
+export {
+  installRoutedOpenKv,
+  type OpenKvRouting,
+  type RouteOpenKvOptions,
+  routeOpenKv,
+} from "@kvorum/sim-cluster/routing";
 export { openDenoPath, storeFolderOf } from "./open-deno-path.ts";
 export { openKv } from "./open-kv.ts";
 export { openFolderReplica, openFolderStore, openMemoryStore, STORE_IDENTITY } from "./store/local-store.ts";

@@ -1,14 +1,11 @@
 // The API of kvorum/testing: a SimCluster as an application's tests use it, with places named by strings.
 
 import { createInstantMs, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { DEFAULT_RUN, findLeader, type LinkDirection, linkFault, transferLeadershipTo } from "@kvorum/cluster/portable";
 import type { LostWrites } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
 import { type LinkChange, regionOf, type Topology, type WanChange } from "@kvorum/wan";
-import { type LinkDirection, linkFault } from "../faults/link-fault.ts";
-import { findLeader } from "../operator/find-leader.ts";
-import { DEFAULT_RUN } from "../operator/operator.ts";
-import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
 import { type DatacenterStatus, statusesOf } from "./datacenter-status.ts";
 import type { SimCluster } from "./sim-cluster.ts";
 import { type SimDatacenter, slowDisksOf } from "./sim-datacenter.ts";

@@ -1,4 +1,4 @@
-export type { LinkDirection } from "../faults/link-fault.ts";
+export type { LinkDirection } from "@kvorum/cluster/portable";
 export type { ClusterListener, SimMessage, TrafficObserver } from "./cluster-listener.ts";
 export { type CreateClusterOptions, createCluster, topologyFrom } from "./create-cluster.ts";
 export type { ClockSettings } from "./datacenter-clock.ts";

@@ -1,6 +1,6 @@
 import { mustExist } from "@kvorum/base";
+import { testCluster } from "@kvorum/cluster/testing/cluster-contract";
 import { findPreset } from "@kvorum/wan";
-import { testCluster } from "../testing/cluster-contract.ts";
 import { createSimCluster } from "./sim-cluster.ts";
 
 const topology = mustExist(findPreset("deploy"), "deploy");

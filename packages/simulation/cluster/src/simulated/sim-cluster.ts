@@ -9,12 +9,7 @@ import {
   type Prng,
   type Region,
 } from "@kvorum/base";
-import type { Outcome } from "@kvorum/kv";
-import type { VerdictObserver } from "@kvorum/measurements";
-import type { Configuration } from "@kvorum/raft";
-import { historyForClients, type Replica, type ReplicaSettings, type ReplicaStatus } from "@kvorum/replica";
-import { Kv } from "@kvorum/sdk";
-import { datacentersOf, learnersOf, regionOf, type Topology, votersOf } from "@kvorum/wan";
+import type { FaultControls, FaultEffect } from "@kvorum/cluster/portable";
 import {
   auditOf,
   type ClientOptions,
@@ -22,18 +17,26 @@ import {
   type ClusterClock,
   type ClusterNode,
   type ClusterStatus,
+  DEFAULT_RUN,
+  describeCluster,
   type Failover,
+  type FailoverOperator,
   type FailoverRequest,
+  type FaultAction,
+  findLeader,
+  findNewest,
+  forceFailover,
+  injectFault,
   type LinksInForce,
+  moveRegion,
   type SlowDisks,
-} from "../cluster.ts";
-import type { FaultControls, FaultEffect } from "../faults/fault-controls.ts";
-import { type FaultAction, injectFault } from "../faults/faults.ts";
-import { describeCluster } from "../operator/describe-cluster.ts";
-import { findLeader, findNewest } from "../operator/find-leader.ts";
-import { forceFailover } from "../operator/forced-failover.ts";
-import { moveRegion } from "../operator/move-region.ts";
-import { DEFAULT_RUN, type FailoverOperator } from "../operator/operator.ts";
+} from "@kvorum/cluster/portable";
+import type { Outcome } from "@kvorum/kv";
+import type { VerdictObserver } from "@kvorum/measurements";
+import type { Configuration } from "@kvorum/raft";
+import { historyForClients, type Replica, type ReplicaSettings, type ReplicaStatus } from "@kvorum/replica";
+import { Kv } from "@kvorum/sdk";
+import { datacentersOf, learnersOf, regionOf, type Topology, votersOf } from "@kvorum/wan";
 import type { ClusterListener, TrafficObserver } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import { type ClockSettings, DatacenterClock } from "./datacenter-clock.ts";

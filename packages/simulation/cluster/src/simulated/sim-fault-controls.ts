@@ -1,10 +1,7 @@
 // The fault primitives of a simulated cluster.
 
-import type { Cluster } from "../cluster.ts";
-import type { FaultControls, SimControls } from "../faults/fault-controls.ts";
-import { failedOver } from "../operator/lost-writes-summary.ts";
-import { DEFAULT_RUN, type Operator } from "../operator/operator.ts";
-import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
+import type { Cluster, FaultControls, SimControls } from "@kvorum/cluster/portable";
+import { DEFAULT_RUN, failedOver, type Operator, transferLeadershipTo } from "@kvorum/cluster/portable";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 import type { SimNetwork } from "./sim-network.ts";
 

@@ -1,11 +1,11 @@
 // The finite CPU and disk of a simulated datacenter. Client operations queue for the CPU. Peer messages use its time too, but do not
 // wait behind operations, since a real node reads its sockets in turn.
 import { createInstantMs, type Prng } from "@kvorum/base";
+import type { MachineLoad } from "@kvorum/cluster/portable";
 import type { Operation } from "@kvorum/kv";
 import type { Clock, PeerTransport } from "@kvorum/replica";
 import { dataBytes, operationBytes } from "@kvorum/transport";
 import { LinkQueue, type Machine } from "@kvorum/wan";
-import type { MachineLoad } from "../cluster.ts";
 import { CPU_BACKLOG_MS_MAX } from "./limits.ts";
 
 interface SimMachineOptions {

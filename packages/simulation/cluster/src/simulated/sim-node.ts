@@ -1,8 +1,8 @@
 // A simulated datacenter as an operator sees it. It measures with a real node's code, so metrics mean the same on every clock.
 import { KvorumError } from "@kvorum/base";
+import type { ClusterNode, ClusterNodeStatus } from "@kvorum/cluster/portable";
 import { Measurements, medianOf, ReadAudit, type VerdictObserver } from "@kvorum/measurements";
 import type { LinkMeasurement } from "@kvorum/protocol";
-import type { ClusterNode, ClusterNodeStatus } from "../cluster.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 
 /** They outlive the processes of a datacenter. */

@@ -1,10 +1,9 @@
 // The operator of a simulated cluster. It reaches every running node without delay, and the disks of the others.
 import { type DatacenterId, KvorumError, LOG_INDEX_MAX, mustExist } from "@kvorum/base";
+import type { ClusterClock, FailoverOperator } from "@kvorum/cluster/portable";
+import { voterLogFromTail } from "@kvorum/cluster/portable";
 import type { EpochTailBatch, Fork } from "@kvorum/protocol";
 import { readEpochTail, type VoterLog } from "@kvorum/replica";
-import type { ClusterClock } from "../cluster.ts";
-import { voterLogFromTail } from "../operator/certificate.ts";
-import type { FailoverOperator } from "../operator/operator.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 
 export function createOperator(

@@ -2,8 +2,13 @@
 import nodeCrypto, { randomUUID } from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import type { Prng } from "@kvorum/base";
-import { type ApplicationClock, ApplicationTimers, replaceClocks, replaceProperties } from "@kvorum/cluster/routing";
 import { isCalledByApplication } from "@kvorum/sdk";
+import {
+  type ApplicationClock,
+  ApplicationTimers,
+  replaceClocks,
+  replaceProperties,
+} from "@kvorum/sim-cluster/routing";
 import { START_WALL_MS } from "../limits.ts";
 import { replaceNodeClocks } from "./node-clocks.ts";
 import { type Context, currentContext, type Run } from "./run.ts";

@@ -1,7 +1,7 @@
 // Puts the clocks and timers other than the global ones on an actor's time. They stay replaced, and are the real ones outside actors.
 import { createRequire } from "node:module";
 import process from "node:process";
-import type { ApplicationClock } from "@kvorum/cluster/routing";
+import type { ApplicationClock } from "@kvorum/sim-cluster/routing";
 
 type FindClock = () => ApplicationClock | undefined;
 type Callback = (...values: unknown[]) => void;

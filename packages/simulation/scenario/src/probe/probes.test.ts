@@ -1,6 +1,6 @@
 import { createPrng, mustExist, parseRegion } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { afterEach, expect, test } from "vitest";
 import { ClusterSampler } from "../measurements/cluster-sampler.ts";

@@ -1,6 +1,6 @@
 import { mustExist } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { ClientHistory } from "./client-history.ts";

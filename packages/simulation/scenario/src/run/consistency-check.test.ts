@@ -1,7 +1,7 @@
 import { mustExist } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/simulated";
 import type { Outcome } from "@kvorum/kv";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { isReportOk, outcomeOf, type Report } from "../report/report.ts";

@@ -1,7 +1,7 @@
 // What a report says when journals are lost, as with a process that is killed or runs an earlier release.
 import { KvorumError } from "@kvorum/base";
 import type { ClusterNode } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { type Report, reportSchema } from "../report/report.ts";

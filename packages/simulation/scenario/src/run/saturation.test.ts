@@ -1,4 +1,4 @@
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { type Report, reportSchema } from "../report/report.ts";

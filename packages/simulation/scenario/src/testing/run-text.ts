@@ -1,5 +1,5 @@
 // Runs a scenario's text on virtual time.
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology, type TopologyInput } from "@kvorum/wan";
 import { type Report, reportSchema } from "../report/report.ts";
 import { loadScenario } from "../run/load-scenario.ts";

@@ -2,7 +2,7 @@
 // to inject client faults.
 import { createPrng, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
-import { createCluster, type EmulatedCluster } from "@kvorum/cluster/simulated";
+import { createCluster, type EmulatedCluster } from "@kvorum/sim-cluster";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";

@@ -2,7 +2,7 @@
 // ships.
 import { mustExist } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 
 export interface SimTime extends AsyncDisposable {

@@ -3,10 +3,10 @@
 // run's liveness condition.
 import type { DatacenterId } from "@kvorum/base";
 import type { Failover } from "@kvorum/cluster";
-import type { SimCluster } from "@kvorum/cluster/simulated";
 import { partsOfVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { Bookmark, Operation, Outcome } from "@kvorum/kv";
 import { type BranchStore, branchEntries, type Lineage } from "@kvorum/replica";
+import type { SimCluster } from "@kvorum/sim-cluster";
 import type { OnViolation, Violation } from "../trace/violation.ts";
 
 interface Acknowledged extends Bookmark {

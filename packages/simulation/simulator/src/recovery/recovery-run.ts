@@ -1,7 +1,6 @@
 // The operator's steps and the checks that the recovery procedures share. The steps are those of the command line.
 import { type DatacenterId, KvorumError, mustExist, type Prng, type Region } from "@kvorum/base";
 import { findLeader, forceFailover, memberStatusFrom, reconcile } from "@kvorum/cluster";
-import type { SimCluster, SimDatacenter } from "@kvorum/cluster/simulated";
 import { type Configuration, membersOf } from "@kvorum/raft";
 import {
   type DesiredConfiguration,
@@ -10,6 +9,7 @@ import {
   type ReplicaStatus,
 } from "@kvorum/replica";
 import { isAbandoned } from "@kvorum/scenario/workloads";
+import type { SimCluster, SimDatacenter } from "@kvorum/sim-cluster";
 import { INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RECOVERY, RESTART_PAUSE_MS } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
 import type { World } from "../world/world.ts";

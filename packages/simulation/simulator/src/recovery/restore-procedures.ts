@@ -1,8 +1,8 @@
 // Procedures that restore a backup: as a drill beside production, and in place of production while some old hosts return.
 import { createLogIndex, mustExist } from "@kvorum/base";
 import { drawOne } from "@kvorum/cluster";
-import { SimCluster, type SimDatacenter } from "@kvorum/cluster/simulated";
 import { restoreStores, SILENT_OBSERVER } from "@kvorum/replica";
+import { SimCluster, type SimDatacenter } from "@kvorum/sim-cluster";
 import { RECOVERY } from "../limits.ts";
 import { type RecoveryRun, ViolationError } from "./recovery-run.ts";
 import { holds } from "./write-load.ts";

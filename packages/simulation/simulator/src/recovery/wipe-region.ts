@@ -2,7 +2,7 @@
 // client there writes. That is beyond the guarantees. The weaker promise must hold: data that some disk still has is never discarded or
 // hidden without an operator's command.
 import { drawOne } from "@kvorum/cluster";
-import type { SimDatacenter } from "@kvorum/cluster/simulated";
+import type { SimDatacenter } from "@kvorum/sim-cluster";
 import { RECOVERY } from "../limits.ts";
 import { type RecoveryRun, ViolationError } from "./recovery-run.ts";
 import { holds, WriteLoad } from "./write-load.ts";

@@ -1,9 +1,9 @@
 // The load during a recovery procedure: SDK clients that each write new keys and read them back, and a record of what was acknowledged.
 import { type DatacenterId, KvorumError, type Region, successorOf } from "@kvorum/base";
-import type { SimCluster, SimDatacenter } from "@kvorum/cluster/simulated";
 import { encodeKey } from "@kvorum/keyspace";
 import { readRanges } from "@kvorum/kv";
 import { Kv } from "@kvorum/sdk";
+import type { SimCluster, SimDatacenter } from "@kvorum/sim-cluster";
 import { RECOVERY } from "../limits.ts";
 
 export interface AcknowledgedWrite {

@@ -3,8 +3,8 @@
 // Each part of the plan has its own random stream, as does each client and datacenter during the run, so that removing
 // one changes the others as little as possible.
 import { createPrng, mustExist, type Prng } from "@kvorum/base";
-import type { ClockSettings } from "@kvorum/cluster/simulated";
 import { OPERATIONS_OPEN_MAX, REGION_LEASE_DURATION_MS, type ReplicaSettings } from "@kvorum/replica";
+import type { ClockSettings } from "@kvorum/sim-cluster";
 import { createTopology, datacentersOf, findPreset, PRESET_NAMES, type Topology } from "@kvorum/wan";
 import { drawFaults } from "../faults/fault-plan.ts";
 import type { TimedFault } from "../faults/timed-fault.ts";

@@ -11,10 +11,10 @@ import {
 } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import { isHealthy, toleratesDiskLoss } from "@kvorum/cluster";
-import type { SimDatacenter } from "@kvorum/cluster/simulated";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import type { StateStore } from "@kvorum/replica";
 import { isAbandoned } from "@kvorum/scenario/workloads";
+import type { SimDatacenter } from "@kvorum/sim-cluster";
 import { checkCatchUpRate } from "../checkers/catch-up-rate.ts";
 import { checkRun, type FinalLog } from "../checkers/check-run.ts";
 import { CommittedLog } from "../checkers/committed-log.ts";

@@ -2,11 +2,11 @@
 import type { DatacenterId, Prng } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { ClusterKv } from "@kvorum/cluster";
-import type { SimClient } from "@kvorum/cluster/simulated";
 import type { Outcome } from "@kvorum/kv";
 import { ClientHistory, type ClientRequest, pick } from "@kvorum/scenario/workloads";
 import { Kv, type KvObserver } from "@kvorum/sdk";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
+import type { SimClient } from "@kvorum/sim-cluster";
 import { CLIENT_CLOCK_ERROR_MS_MAX, CLIENT_CLOCK_WRONG_SHARE } from "../limits.ts";
 import type { World } from "../world/world.ts";
 

@@ -1,10 +1,10 @@
 // The simulated cluster of one run, with the trace and the probes of everything that happens in it.
 import type { DatacenterId } from "@kvorum/base";
-import { type ClockSettings, type ClusterListener, SimCluster, VirtualTime } from "@kvorum/cluster/simulated";
 import type { Operation } from "@kvorum/kv";
 import type { VerdictObserver } from "@kvorum/measurements";
 import type { MessagePart, PeerMessage, ReplicaSettings } from "@kvorum/replica";
 import { SILENT_OBSERVER } from "@kvorum/replica";
+import { type ClockSettings, type ClusterListener, SimCluster, VirtualTime } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
 import { FLUSH_JITTER_SHARE } from "../limits.ts";
 import { Probes } from "../trace/probes.ts";

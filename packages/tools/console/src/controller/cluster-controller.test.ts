@@ -1,5 +1,5 @@
 import type { FaultAction } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, onTestFinished, test } from "vitest";
 import type { Scene } from "../protocol/scene.ts";

@@ -1,7 +1,7 @@
 import type { ClusterStatus } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/simulated";
 import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import type { SentMessages } from "@kvorum/protocol";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset, type Topology } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { flowsBetween, linkDelaysOf, type Poll } from "./live-flows.ts";

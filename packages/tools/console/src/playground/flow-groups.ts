@@ -1,5 +1,5 @@
 // Groups messages of one kind that are sent on one link at about the same time into one flow.
-import type { SimMessage } from "@kvorum/cluster/simulated";
+import type { SimMessage } from "@kvorum/sim-cluster";
 import type { Flow } from "../protocol/update.ts";
 import { FRAME_MS } from "./limits.ts";
 

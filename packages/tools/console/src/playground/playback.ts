@@ -1,8 +1,8 @@
 // Plays, pauses and rewinds the playground. A moment is a topology, a seed and timed actions, so rewinding replays from the
 // start. Independent of the page and the worker.
 import { assert, KvorumError } from "@kvorum/base";
-import { topologyFrom } from "@kvorum/cluster/simulated";
 import { loadScenario } from "@kvorum/scenario";
+import { topologyFrom } from "@kvorum/sim-cluster";
 import { createTopology } from "@kvorum/wan";
 import type { Command, Moment } from "../protocol/channel.ts";
 import type { TimeState, Update } from "../protocol/update.ts";

@@ -2,7 +2,7 @@
 // advances time, in ms since the start.
 import { RunningHash } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
-import { createSimCluster, type TrafficObserver, VirtualTime } from "@kvorum/cluster/simulated";
+import { createSimCluster, type TrafficObserver, VirtualTime } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
 import { ClusterController } from "../controller/cluster-controller.ts";
 import type { ClusterSettings, Flow, Update } from "../protocol/update.ts";

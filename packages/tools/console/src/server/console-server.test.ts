@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import type { Cluster } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset, type Topology } from "@kvorum/wan";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { LiveChannel } from "../page/live-channel.ts";

@@ -1,6 +1,6 @@
 // A channel to an in-process cluster, for tests that need neither a browser nor rewinding.
 import { mustExist } from "@kvorum/base";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { ClusterController } from "../../../controller/cluster-controller.ts";
 import type { Channel } from "../../../protocol/channel.ts";

@@ -1,13 +1,29 @@
 // Measures the service times of a node on this machine, for the machine profile of a topology. All processes of the cluster and its
 // client share this machine's cores, so the profile is that of a node under that contention.
 import { mustExist } from "@kvorum/base";
-import { measureClosedLoop, measureDisk } from "@kvorum/bench";
-import { type Cluster, LiveCluster, TemporaryCluster } from "@kvorum/cluster";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { type Cluster, LiveCluster, TemporaryCluster, type TemporaryClusterOptions } from "@kvorum/cluster";
 import { loadScenario, type Report, runScenario } from "@kvorum/scenario";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import type { Machine, Topology } from "@kvorum/wan";
-import type { Interruption } from "../frame/interruption.ts";
-import { CALIBRATION } from "../limits.ts";
+import { measureDisk } from "../baselines/fdatasync.ts";
+import { measureClosedLoop } from "../closed-loop.ts";
+
+/** The measurements of `kvorum fidelity --calibrate`. */
+const CALIBRATION = {
+  /** Enough operations for batches to reach their full size. */
+  inFlight: 512,
+  smallBytes: 100,
+  largeBytes: 2_000,
+  keys: 1_000,
+  /** Until the JIT has compiled the hot path. */
+  warmUpMs: 8_000,
+  /** The fastest of these windows counts: other work on the machine only slows one down. */
+  windows: 3,
+  windowMs: 2_000,
+  diskWindowMs: 500,
+  /** A small machine may stall for seconds under this load. */
+  timeoutMs: 30_000,
+} as const;
 
 export interface Calibration {
   readonly machine: Machine;
@@ -17,7 +33,7 @@ export interface Calibration {
 
 interface CalibrationOptions {
   readonly topology: Topology;
-  readonly interruption: Interruption;
+  readonly interruption: TemporaryClusterOptions["interruption"];
   readonly onMessage: (message: string) => void;
 }
 

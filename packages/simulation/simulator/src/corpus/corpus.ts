@@ -1,6 +1,7 @@
 // Aggregate results of many seeds. Corpora add up exactly, so a range's result does not depend on its sharding.
-import { CORPUS_PROBES, CORPUS_SEEDS_MIN } from "@kvorum/simulator";
+
 import { z } from "zod";
+import { CORPUS_PROBES, CORPUS_SEEDS_MIN } from "../run/corpus.ts";
 import { type SeedSummary, seedSummarySchema, traceHashSchema } from "./seed-summary.ts";
 
 export const corpusSchema = z.object({

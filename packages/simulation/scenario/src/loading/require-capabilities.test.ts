@@ -1,7 +1,8 @@
 import { parseRegion, type Region } from "@kvorum/base";
 import { type ClusterRecord, ComposeSite, HOST_SITE, PROCESS_SITE, readComposeCluster } from "@kvorum/cluster";
-import { loadScenario, type Scenario } from "@kvorum/scenario";
 import { expect, test } from "vitest";
+import { loadScenario } from "../run/load-scenario.ts";
+import type { Scenario } from "../schema/scenario-schema.ts";
 import { requireCapabilities } from "./require-capabilities.ts";
 
 const CONTAINERS = readComposeCluster();

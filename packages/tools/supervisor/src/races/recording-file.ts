@@ -6,7 +6,7 @@ import { RECORDING_VERSION, type Recording } from "@kvorum/hook/recording";
 import { decodeCommand } from "@kvorum/kv";
 import { writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import { z } from "zod";
-import { RECORDING_FILE_BYTES_MAX } from "../limits.ts";
+import { RECORDING_FILE_BYTES_MAX } from "./limits.ts";
 
 /** Relative to the directory in which `kvorum dev` ran. */
 export const RECORDING_PATH: string = join(".kvorum", "recording", "requests.json");

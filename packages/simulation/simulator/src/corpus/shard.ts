@@ -1,23 +1,17 @@
 // A shard is one of the nearly equal parts of a seed range. Shards are numbered from 0, like the pods of an indexed
 // Job.
 import { KvorumError } from "@kvorum/base";
-import { InvalidArgumentError } from "commander";
-import type { SeedRange } from "../input/options.ts";
+
+/** Every seed of a range, both ends included. */
+export interface SeedRange {
+  readonly first: number;
+  readonly last: number;
+}
 
 export interface Shard {
   /** Invariant: 0 ≤ index < count. */
   readonly index: number;
   readonly count: number;
-}
-
-/** A parser of `3/200` for commander. */
-export function parseShard(text: string): Shard {
-  const match = /^(\d{1,15})\/(\d{1,15})$/.exec(text);
-  const [index, count] = [Number(match?.[1]), Number(match?.[2])];
-  if (match === null || index >= count) {
-    throw new InvalidArgumentError("expected INDEX/COUNT, counted from 0: of four shards 0/4 to 3/4.");
-  }
-  return { index, count };
 }
 
 /** How many seeds a range has. */

@@ -17,7 +17,13 @@ import { HookConnections } from "./hook-connections.ts";
 import { LeaderClient } from "./leader-client.ts";
 import { CLUSTER_TIMEOUT_MS } from "./limits.ts";
 import type { SessionRecorder } from "./session-recorder.ts";
-import type { Terminal } from "./terminal.ts";
+
+/** Receives the output of the copies when there are several. */
+interface ApplicationTerminal {
+  applicationLine(region: string, stream: "stdout" | "stderr", text: string): void;
+  /** Called once all copies have stopped. */
+  flush(): void;
+}
 
 export interface SupervisorOptions {
   readonly directory: string;
@@ -30,7 +36,7 @@ export interface SupervisorOptions {
   readonly overridesPort: boolean;
   readonly json: boolean;
   readonly profiler: Profiler;
-  readonly terminal: Terminal;
+  readonly terminal: ApplicationTerminal;
   readonly databases: Databases;
   readonly recorder: SessionRecorder | undefined;
 }

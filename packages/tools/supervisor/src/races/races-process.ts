@@ -2,7 +2,7 @@
 import process from "node:process";
 import { KvorumError } from "@kvorum/base";
 import { findRacesInFile, type RaceProgress, type SearchMessage } from "@kvorum/explore";
-import { RACES_PROGRESS_INTERVAL_MS } from "../limits.ts";
+import { RACES_PROGRESS_INTERVAL_MS } from "./limits.ts";
 import { type FileRequest, MESSAGE_PREFIX } from "./messages.ts";
 
 const nowMs = performance.now.bind(performance);

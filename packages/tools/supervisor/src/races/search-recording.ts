@@ -31,7 +31,7 @@ import {
   RACES_TIME_MS_DEFAULT,
   RACES_WATCHER_GRACE_MS,
   REPLAY_PORT,
-} from "../limits.ts";
+} from "./limits.ts";
 
 export interface RecordingJob {
   readonly directory: string;

@@ -4,7 +4,7 @@
 import { KvorumError, type Region } from "@kvorum/base";
 import { type ClusterRecord, type FaultName, faultKind, REGION_LEASE_MS_DEFAULT } from "@kvorum/cluster";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
-import type { Scenario } from "@kvorum/scenario";
+import type { Scenario } from "../schema/scenario-schema.ts";
 import type { LoadedScenario } from "./load-scenario-file.ts";
 
 /** A cluster, and where its voters are now. */

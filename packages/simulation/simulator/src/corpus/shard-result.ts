@@ -1,7 +1,7 @@
 // The output of `kvorum sim --shard --json`: one line that can be extracted from a log.
 import { KvorumError } from "@kvorum/base";
-import { SEEDS_MAX } from "@kvorum/simulator/limits";
 import { z } from "zod";
+import { SEEDS_MAX } from "../limits.ts";
 import { corpusSchema } from "./corpus.ts";
 import { traceHashSchema } from "./seed-summary.ts";
 import { countSeeds, seedsOfShard } from "./shard.ts";

@@ -6,8 +6,6 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { KvorumError } from "@kvorum/base";
 import { loadTopology, topologyFilesIn } from "@kvorum/cluster";
 import { readTextFile } from "@kvorum/runtime/files";
-import { findRegionProblems, loadScenario, type PlayedScenario, type Scenario, withClientsOf } from "@kvorum/scenario";
-import { applySettings, type Settings } from "@kvorum/scenario/sweep";
 import {
   type ConfigProblem,
   checkTopology,
@@ -16,11 +14,16 @@ import {
   parseYamlFile,
   type Topology,
 } from "@kvorum/wan";
+import { loadScenario, type PlayedScenario } from "../run/load-scenario.ts";
+import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
+import type { Scenario } from "../schema/scenario-schema.ts";
+import { applySettings } from "../sweep/apply-settings.ts";
+import type { Settings } from "../sweep/setting-values.ts";
 import { libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
 
 const KVORUM_MODULE = /^kvorum(?:\/|$)/;
 /** In a clone kvorum itself is TypeScript, which is left to Node. */
-const KVORUM_SOURCES = new URL("../../../", import.meta.url).href;
+const KVORUM_SOURCES = new URL("../../../../", import.meta.url).href;
 
 export interface LoadedScenario {
   /** Absolute path. */

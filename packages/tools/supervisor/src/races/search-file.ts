@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { KvorumError } from "@kvorum/base";
 import type { RaceProgress, RaceReport, SearchMessage, SearchRequest } from "@kvorum/explore/reports";
-import { RACES_LOAD_SILENCE_MS_MAX, RACES_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX } from "../limits.ts";
+import { RACES_LOAD_SILENCE_MS_MAX, RACES_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX } from "./limits.ts";
 import { type FileRequest, MESSAGE_PREFIX } from "./messages.ts";
 import { chooseRuntimes, commandsOf, programFor, type Runtime, type RuntimeCommand } from "./runtimes.ts";
 

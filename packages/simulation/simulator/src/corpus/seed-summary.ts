@@ -1,7 +1,10 @@
 // One seed's result as plain data, reported locally or included in a shard's result.
-import { describeFailure, describeTopology, type RunPlan, type RunResult, run } from "@kvorum/simulator";
+
 import type { Topology } from "@kvorum/wan";
 import { z } from "zod";
+import { describeFailure, describeTopology } from "../run/describe-run.ts";
+import { type RunResult, run } from "../run/run.ts";
+import type { RunPlan } from "../run/run-plan.ts";
 
 export const traceHashSchema = z.string().regex(/^[0-9a-f]{16}$/);
 

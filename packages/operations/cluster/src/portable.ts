@@ -1,0 +1,27 @@
+// What a simulated cluster shares with a live one. None of it needs Node, so the playground runs it in a browser.
+
+export {
+  auditOf,
+  type ClientOptions,
+  type Cluster,
+  type ClusterClock,
+  type ClusterNode,
+  type ClusterNodeStatus,
+  type ClusterStatus,
+  type Failover,
+  type FailoverRequest,
+  type LinksInForce,
+  type MachineLoad,
+  type SlowDisks,
+} from "./cluster.ts";
+export type { FaultControls, FaultEffect, SimControls } from "./faults/fault-controls.ts";
+export { type FaultAction, injectFault } from "./faults/faults.ts";
+export { type LinkDirection, linkFault } from "./faults/link-fault.ts";
+export { voterLogFromTail } from "./operator/certificate.ts";
+export { describeCluster } from "./operator/describe-cluster.ts";
+export { findLeader, findNewest } from "./operator/find-leader.ts";
+export { forceFailover } from "./operator/forced-failover.ts";
+export { failedOver } from "./operator/lost-writes-summary.ts";
+export { moveRegion } from "./operator/move-region.ts";
+export { DEFAULT_RUN, type FailoverOperator, type Operator } from "./operator/operator.ts";
+export { transferLeadershipTo } from "./operator/transfer-leadership.ts";

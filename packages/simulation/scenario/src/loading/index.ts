@@ -1,0 +1,2 @@
+export { type LoadedScenario, loadScenarioFile, shownPath, withSettings } from "./load-scenario-file.ts";
+export { requireCapabilities } from "./require-capabilities.ts";

@@ -1,0 +1,33 @@
+// Limits and timeouts of `kvorum dev`.
+
+/** Calls listed per request; further ones are only counted. */
+export const REQUEST_CALLS_MAX = 1_000;
+
+/** Calls of background work or of an event stream form one group while the pauses between them are shorter than this. */
+export const GROUP_GAP_MS = 100;
+/** How long such a group waits for its next call to finish: several of the longest round trips. */
+export const GROUP_WAIT_MS = 1_000;
+
+/** Reads that are compared with the leader at the same time; the staleness of further ones is unknown. */
+export const LEADER_READS_MAX = 64;
+export const LEADER_TIMEOUT_MS = 1_000;
+/** For connecting and cleaning up, which may coincide with the start of all copies. */
+export const CLUSTER_TIMEOUT_MS = 10_000;
+
+/** How long the leader's name and the links' faults are cached. */
+export const CLUSTER_STATE_AGE_MS_MAX = 250;
+
+/** A write that the leader has applied is acknowledged to a distant copy within this time. */
+export const WRITE_REPORT_MS = 500;
+
+/** Of the data in a recording, as base64. Past it no further request is recorded. */
+export const RECORDED_DATA_BYTES_MAX: number = 48 * 1024 * 1024;
+/** The part of it for what the databases held when they were opened. Beyond it, only entries that a request read are recorded. */
+export const RECORDED_BASE_BYTES_MAX: number = 12 * 1024 * 1024;
+/** Of the requests in a recording with their fetches, and of the fetches outside requests. */
+export const RECORDED_HTTP_BYTES_MAX: number = 32 * 1024 * 1024;
+/** Per route and status: the first half of them, and the latest. */
+export const RECORDED_REQUESTS_PER_ROUTE_MAX = 6;
+export const RECORDED_REQUESTS_MAX = 1_000;
+/** Pairs of a route and a line that makes a strong read: 50 lines for each route of a full profile. */
+export const RECORDED_READ_LINES_MAX = 10_000;

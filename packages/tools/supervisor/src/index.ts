@@ -1,0 +1,5 @@
+export type { Copy } from "./application/application-copy.ts";
+export { Databases } from "./application/databases.ts";
+export { planInvocation } from "./application/invocation.ts";
+export { SessionRecorder } from "./dev/session-recorder.ts";
+export { Supervisor } from "./dev/supervisor.ts";
