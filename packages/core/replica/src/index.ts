@@ -1,3 +1,4 @@
+export type { ApplyEntries } from "./apply/applier.ts";
 export { type CommitRecord, commitRecordsOf } from "./apply/commit-records.ts";
 export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
 export type { Member, Placement } from "./cluster/placement.ts";

@@ -19,6 +19,7 @@ import {
   type LogIndex,
 } from "@kvorum/base";
 import type { ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
+import type { ApplyEntries } from "./apply/applier.ts";
 import { type CommitRecord, commitRecordsBetween } from "./apply/commit-records.ts";
 import type { Membership } from "./cluster/membership.ts";
 import { SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
@@ -132,6 +133,11 @@ export class Replica implements Gateway {
   configureAdversary(boundMs: number | null): void {
     this.#parts.adversary.configure(boundMs);
     this.#requestIteration();
+  }
+
+  /** Lets a simulator apply the entries, until a snapshot replaces the state. The adversary's entries are not delegated. */
+  delegateApply(apply: ApplyEntries): void {
+    this.#parts.applier.delegateTo(apply);
   }
 
   /** Round-trip times in ms to another datacenter over the real data path; fewer than requested on timeout. */

@@ -17,6 +17,7 @@ export {
   type WriteFailure,
 } from "./memory/disk.ts";
 export { openMemoryStores } from "./memory/open-stores.ts";
+export { MemoryStateStore } from "./memory/state-store.ts";
 export { type OfflineLog, openLogOffline } from "./offline-log.ts";
 export { type LmdbStores, type LmdbStoresOptions, openLmdbStores } from "./open-stores.ts";
 export { checkFlushDelay, SlowLogStore } from "./slow-log-store.ts";

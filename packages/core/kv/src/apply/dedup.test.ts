@@ -27,7 +27,7 @@ function send(store: MemoryState, table: DedupTable, client: number, index: numb
     stage.write(writer);
     return known?.kind ?? "new";
   });
-  stage.commit();
+  table.commit(stage.finish());
   return kind;
 }
 
@@ -131,7 +131,7 @@ test("dedup: a transaction with more clients than the table holds keeps the newe
     }
     stage.write(writer);
   });
-  stage.commit();
+  table.commit(stage.finish());
   expect(store.dump().map((row) => row.split(" ")[1])).toEqual(
     [1, 5, 6].map((client) => client.toString(16).padStart(32, "0")),
   );

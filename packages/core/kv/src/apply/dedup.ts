@@ -20,6 +20,13 @@ export interface DedupOptions {
   readonly clientsMax: number;
 }
 
+/** What one transaction changed in the table. Immutable. */
+export interface DedupChanges {
+  readonly evicted: ReadonlySet<ClientId>;
+  /** Least recently used first. */
+  readonly used: readonly { readonly clientId: ClientId; readonly session: ClientSession }[];
+}
+
 /** Sessions as of the last committed transaction. */
 export class DedupTable {
   /** Least recently used first. Invariant: at most clientsMax, strictly ascending by lastUsed. */
@@ -36,11 +43,22 @@ export class DedupTable {
   stage(): DedupStage {
     return new DedupStage(this.#sessions, this.#options);
   }
+
+  /** Merges a stage's changes, after its transaction has committed. */
+  commit({ evicted, used }: DedupChanges): void {
+    for (const clientId of evicted) {
+      this.#sessions.delete(clientId);
+    }
+    for (const { clientId, session } of used) {
+      this.#sessions.delete(clientId);
+      this.#sessions.set(clientId, session);
+    }
+  }
 }
 
 /** One transaction's changes to the table. */
 export class DedupStage {
-  readonly #base: Map<ClientId, ClientSession>;
+  readonly #base: ReadonlyMap<ClientId, ClientSession>;
   readonly #options: DedupOptions;
   /** Clients used in this transaction, least recently used first. All are more recent than those of the base. */
   readonly #used = new Map<ClientId, SessionDraft>();
@@ -52,7 +70,7 @@ export class DedupStage {
   #latest: { readonly clientId: ClientId; readonly draft: SessionDraft } | undefined;
   #count: number;
 
-  constructor(base: Map<ClientId, ClientSession>, options: DedupOptions) {
+  constructor(base: ReadonlyMap<ClientId, ClientSession>, options: DedupOptions) {
     this.#base = base;
     this.#options = options;
     this.#oldest = base.keys();
@@ -82,15 +100,13 @@ export class DedupStage {
     }
   }
 
-  /** Merges the changes into the table, after the transaction has committed. */
-  commit(): void {
-    for (const clientId of this.#forgotten) {
-      this.#base.delete(clientId);
-    }
+  /** Ends the stage. */
+  finish(): DedupChanges {
+    const used: DedupChanges["used"][number][] = [];
     for (const [clientId, draft] of this.#used) {
-      this.#base.delete(clientId);
-      this.#base.set(clientId, draft.commit());
+      used.push({ clientId, session: draft.commit() });
     }
+    return { evicted: this.#forgotten, used };
   }
 
   /** Returns the client's draft and marks it as most recently used. */

@@ -32,17 +32,27 @@ import { firstDueAtMs } from "../state/timers.ts";
 import type { ApplyContext, EntryChanges } from "./apply-context.ts";
 import { applyWrite } from "./apply-write.ts";
 import { dropDatabase } from "./database-lifetime.ts";
-import { type DedupStage, DedupTable } from "./dedup.ts";
+import { type DedupChanges, type DedupStage, DedupTable } from "./dedup.ts";
 import { formatDigest, nextDigest } from "./digest.ts";
 import { applyQueueStep } from "./queue.ts";
 import { rewind } from "./rewind.ts";
 import { sweep } from "./sweep.ts";
 import { ChecksummedWriter } from "./write-checksum.ts";
 
+/** What a transaction changes in the machine's memory. Immutable. */
+export interface Transition {
+  readonly base: AppliedState;
+  readonly state: AppliedState;
+  readonly cluster: ClusterState;
+  readonly dedup: DedupChanges;
+  readonly sweepDueAtMs: WallMs | null;
+}
+
 /** Entries applied in a transaction that may still fail. */
 export interface StagedEntries {
   /** One per entry, in order. */
   readonly entries: readonly AppliedEntry[];
+  readonly transition: Transition;
   /** Call once, after the transaction has committed and before anything else is staged. */
   commit(): void;
 }
@@ -147,17 +157,24 @@ export class StateMachine {
       writeClusterState(writer, cluster);
     }
     const sweepDueAtMs = checksummed.haveTimersChanged ? firstDueAtMs(writer) : this.#sweepDueAtMs;
-    return { entries: applied, commit: () => this.#commit(base, { state, cluster, sweepDueAtMs }, dedup) };
+    const transition = { base, state, cluster, dedup: dedup.finish(), sweepDueAtMs };
+    return { entries: applied, transition, commit: () => this.commit(transition) };
   }
 
-  #commit(base: AppliedState, next: Omit<StateMachineParts, "dedup">, dedup: DedupStage): void {
-    if (this.#state !== base) {
-      broken(`staged after index ${base.position.index}, now at ${this.#state.position.index}`);
+  /** Whether the transition was staged on a state with this machine's position and digest, by any machine. */
+  canCommit({ base }: Transition): boolean {
+    return base.position.index === this.#state.position.index && base.digest === this.#state.digest;
+  }
+
+  /** Precondition: the store holds the rows that the transition's transaction left. */
+  commit(next: Transition): void {
+    if (!this.canCommit(next)) {
+      broken(`staged after index ${next.base.position.index}, now at ${this.#state.position.index}`);
     }
     this.#state = next.state;
     this.#cluster = next.cluster;
     this.#sweepDueAtMs = next.sweepDueAtMs;
-    dedup.commit();
+    this.#dedup.commit(next.dedup);
   }
 }
 

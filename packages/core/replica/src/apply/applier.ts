@@ -26,9 +26,13 @@ export interface VisibleEntry extends AppliedEntry {
 
 type ApplicableLog = Pick<CommittedLog, "applicableIndex" | "entries">;
 
+/** Advances the machine and its store by the entries, and returns one result for each. */
+export type ApplyEntries = (machine: StateMachine, entries: readonly Entry[]) => readonly AppliedEntry[];
+
 export class Applier {
   readonly #store: StateStore;
   #machine: StateMachine;
+  #delegate: ApplyEntries | null = null;
 
   constructor(store: StateStore) {
     this.#store = store;
@@ -38,6 +42,12 @@ export class Applier {
   /** Call after the store's state was replaced. */
   reload(): void {
     this.#machine = this.#store.read(createStateMachine);
+    this.#delegate = null;
+  }
+
+  /** Uses `apply` in place of its own transactions, until the state is replaced. */
+  delegateTo(apply: ApplyEntries): void {
+    this.#delegate = apply;
   }
 
   /** Position of the last applied entry. */
@@ -87,9 +97,14 @@ export class Applier {
   }
 
   #apply(entries: readonly Entry[]): readonly VisibleEntry[] {
+    const results = this.#delegate?.(this.#machine, entries) ?? this.#transact(entries);
+    return results.map((applied, i) => visibleEntryOf(applied, mustExist(entries[i], "applied entry"), null));
+  }
+
+  #transact(entries: readonly Entry[]): readonly AppliedEntry[] {
     const staged = this.#store.transact((writer) => this.#machine.stage(writer, entries));
     staged.commit();
-    return staged.entries.map((applied, i) => visibleEntryOf(applied, mustExist(entries[i], "applied entry"), null));
+    return staged.entries;
   }
 
   #applyKeeping(entry: Entry): VisibleEntry {

@@ -139,9 +139,24 @@ export class MemoryStateStore implements StateStore {
     };
   }
 
+  /** All tables, as an immutable value. */
+  get image(): StateImage {
+    return this.#file.current;
+  }
+
+  /** A transaction that replaces all tables by those of another store. */
+  replaceImage(image: StateImage): void {
+    this.#assertUsable();
+    this.#file.write(image);
+    this.#session.counters.transactions += 1;
+    this.#tables = { ...image };
+  }
+
   get usage(): StateUsage {
     // With the values, since log retention follows the state's size.
-    const sizeBytes = Object.values(this.#file.current).reduce((sum, tree) => sum + tree.sizeBytes, 0);
+    const { records, databases, queue, timers, dedup, meta } = this.#file.current;
+    const sizeBytes =
+      records.sizeBytes + databases.sizeBytes + queue.sizeBytes + timers.sizeBytes + dedup.sizeBytes + meta.sizeBytes;
     return { sizeBytes, inUseBytes: sizeBytes };
   }
 

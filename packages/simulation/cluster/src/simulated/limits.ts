@@ -51,3 +51,10 @@ export const START_MS_MAX = 60_000;
 export const CPU_BACKLOG_MS_MAX = 2_000;
 /** In a scaled run, one part of a message takes at least this long on its link, in ms. Smaller parts would only add events. */
 export const SCALED_PART_MS = 20;
+
+/** Results kept for lagging replicas: a second of entries at the highest rates. Each retains its own nodes of the state's trees. */
+export const SHARED_RESULTS_MAX = 4_096;
+/** The same, in bytes of entries. */
+export const SHARED_RESULTS_BYTES_MAX = 16 * 1024 * 1024;
+/** Every replica applies one in so many entries itself. A prime, so that a periodic workload has all of its kinds checked. */
+export const SEPARATE_APPLY_INTERVAL_ENTRIES = 31;

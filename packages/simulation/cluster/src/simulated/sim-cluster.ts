@@ -43,6 +43,7 @@ import { type ClockSettings, DatacenterClock } from "./datacenter-clock.ts";
 import { CLUSTER_SETTINGS, LEASED_REGIONS_MIN, REGION_LEASE_MS, SIM_EPOCH_MS, START_MS_MAX } from "./limits.ts";
 import { PollActivity } from "./poll-activity.ts";
 import { RealTime } from "./real-time.ts";
+import { shareApply } from "./shared-apply.ts";
 import { SimClient, type SimClientOptions } from "./sim-client.ts";
 import { type ConnectionContext, type Served, viewOf } from "./sim-connection.ts";
 import { SimDatacenter, slowDisksOf } from "./sim-datacenter.ts";
@@ -288,6 +289,8 @@ export class SimCluster implements Cluster {
       lost: null,
     };
   };
+
+  readonly shareApply = (): void => shareApply(this.datacenters);
 
   readonly setAdversary = async (boundMs: number | null): Promise<void> => {
     for (const datacenter of this.datacenters) {

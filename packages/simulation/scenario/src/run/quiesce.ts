@@ -1,7 +1,7 @@
-// Waits until the cluster is quiescent: every replica has applied the last commit, and no stale-read check is pending.
-// Measurements taken then are complete.
+// Waits until the cluster is quiescent: every replica has applied the last commit with the same result, and no stale-read
+// check is pending. Measurements taken then are complete.
 import { KvorumError } from "@kvorum/base";
-import type { ClusterClock, ClusterNode } from "@kvorum/cluster";
+import type { ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import { QUIESCE_LOADS_MAX, QUIESCE_POLL_MS, QUIESCE_TIMEOUT_MS } from "../limits.ts";
 import { intervalIn } from "../schema/run-plan.ts";
 
@@ -33,6 +33,7 @@ export async function quiesce(options: QuiesceOptions): Promise<QuiesceResult> {
     const { reason, progress = last.progress } = unsettled;
     last = progress === last.progress ? last : { progress, atMs: clock.nowMs() };
     if (
+      unsettled.isFinal ||
       clock.nowMs() - last.atMs >= QUIESCE_TIMEOUT_MS ||
       tookMs >= QUIESCE_TIMEOUT_MS + QUIESCE_LOADS_MAX * options.loadMs
     ) {
@@ -46,6 +47,8 @@ interface Unsettled {
   readonly reason: string;
   /** Changes while the replicas that are behind advance. */
   readonly progress?: string;
+  /** Waiting cannot help. */
+  readonly isFinal?: boolean;
 }
 
 async function findUnsettled({ nodes, throughIndex }: QuiesceOptions): Promise<Unsettled | null> {
@@ -64,11 +67,26 @@ async function findUnsettled({ nodes, throughIndex }: QuiesceOptions): Promise<U
           .join(),
       };
     }
+    const divergence = findDivergence(statuses);
+    if (divergence !== undefined) {
+      return { reason: divergence, isFinal: true };
+    }
     const pending = statuses.reduce((sum, status) => sum + status.readsAwaitingVerdict, 0);
     return pending > 0 ? { reason: `${pending} eventual reads are not yet checked` } : null;
   } catch (thrown) {
     return { reason: KvorumError.from(thrown).message };
   }
+}
+
+/** Compares the digests of replicas at equal positions. @param statuses of one epoch */
+function findDivergence(statuses: readonly ClusterNodeStatus[]): string | undefined {
+  for (const { datacenter, appliedIndex, stateDigest } of statuses) {
+    const other = statuses.find((status) => status.appliedIndex === appliedIndex && status.stateDigest !== stateDigest);
+    if (other !== undefined) {
+      return `${datacenter} and ${other.datacenter} have different states at index ${appliedIndex}`;
+    }
+  }
+  return undefined;
 }
 
 /** @throws KvorumError the node's error, with the datacenter's name instead of its address */
