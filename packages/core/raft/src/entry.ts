@@ -55,7 +55,8 @@ export function createEntry(fields: Omit<Entry, "frame">): Entry {
   view.setFloat64(20, fields.leaderTimeMs);
   frame.set(fields.payload, ENTRY_HEADER_BYTES);
   view.setUint32(0, crc32Of(frame.subarray(4)));
-  return { ...fields, payload: frame.subarray(ENTRY_HEADER_BYTES), frame };
+  const { epoch, term, index, kind, leaderTimeMs } = fields;
+  return { epoch, term, index, kind, leaderTimeMs, payload: frame.subarray(ENTRY_HEADER_BYTES), frame };
 }
 
 /**

@@ -104,9 +104,16 @@ export class WanModel {
 
   /** The counters of the links from every other datacenter to this one. */
   inboundCounters(to: DatacenterId, nowMs: number): readonly LinkCounters[] {
-    return datacentersOf(this.#topology)
-      .filter((from) => from !== to)
-      .map((from) => ({ from, ...this.link({ from, to }).load(nowMs) }));
+    const counters: LinkCounters[] = [];
+    for (const { datacenters } of this.#topology.regions) {
+      for (const from of datacenters) {
+        if (from !== to) {
+          const { bytes, busyMs, waitingBytes, bandwidthBytesPerSecond } = this.link({ from, to }).load(nowMs);
+          counters.push({ from, bytes, busyMs, waitingBytes, bandwidthBytesPerSecond });
+        }
+      }
+    }
+    return counters;
   }
 
   /** The queue of a shared bandwidth, by its name in LinkConditions. */

@@ -44,7 +44,7 @@ export interface Cluster extends AsyncDisposable {
   failOver(wanted: FailoverRequest, run?: Partial<Run>): Promise<Failover>;
   /** Serves every eventual read from the oldest allowed state, up to `boundMs` old; null disables it. */
   setAdversary(boundMs: number | null): Promise<void>;
-  /** Speeds a simulated cluster up: the replicas that run now apply most entries once for all (simulated/shared-apply.ts). */
+  /** Speeds a simulated cluster up: the replicas that run now apply most entries once for all. */
   readonly shareApply?: () => void;
   /** Closes the connections and, if it runs in this process, the cluster. */
   close(): Promise<void>;

@@ -107,7 +107,13 @@ export { removeFromCluster } from "./live/remove-from-cluster.ts";
 export { isServing } from "./live/serving.ts";
 export { configureWan, readWanSettings } from "./live/wan-settings.ts";
 export { certifyLater } from "./operator/certificate.ts";
-export { ClusterPoller, type PolledCluster, type PolledStatus, summarizeStatus } from "./operator/cluster-poller.ts";
+export {
+  ClusterPoller,
+  type PolledCluster,
+  type PolledStatus,
+  pollingGroups,
+  summarizeStatus,
+} from "./operator/cluster-poller.ts";
 export { findLeader } from "./operator/find-leader.ts";
 export { forceFailover } from "./operator/forced-failover.ts";
 export { groupByHistory, isStoppedByHistory, ofOneHistory } from "./operator/histories.ts";

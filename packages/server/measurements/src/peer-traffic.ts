@@ -21,7 +21,11 @@ export class PeerTraffic {
 
   /** Totals since startup. */
   get totals(): readonly SentMessages[] {
-    return [...this.#sent].map(([to, counts]) => ({ to, ...counts }));
+    const totals: SentMessages[] = [];
+    this.#sent.forEach(({ append, ship, request, answer, heartbeat, other }, to) => {
+      totals.push({ to, append, ship, request, answer, heartbeat, other });
+    });
+    return totals;
   }
 
   #countsOf(to: DatacenterId): Record<FlowKind, number> {

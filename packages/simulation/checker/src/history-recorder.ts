@@ -17,7 +17,7 @@ import type {
 interface OperationInputBase {
   /** The calling client; it may have several operations in flight. */
   readonly client: string;
-  readonly session?: string;
+  readonly session?: string | undefined;
   readonly clientRegion?: string;
 }
 
@@ -26,8 +26,8 @@ export type OperationInput =
       readonly f: "read";
       readonly keys: readonly string[];
       readonly consistency: ConsistencyLevel;
-      readonly bookmark?: BookmarkRecord;
-      readonly maxStalenessMs?: number;
+      readonly bookmark?: BookmarkRecord | undefined;
+      readonly maxStalenessMs?: number | undefined;
     })
   | (OperationInputBase & {
       readonly f: "write" | "commit";
@@ -41,7 +41,7 @@ export type OperationResult =
       readonly f: "read";
       readonly reads: readonly KeyObservation[];
       readonly provenance?: ProvenanceRecord;
-      readonly servedAtNs?: number;
+      readonly servedAtNs?: number | undefined;
     }
   | { readonly f: "commit"; readonly versionstamp: string };
 
@@ -79,7 +79,7 @@ export function createHistoryRecorder({ sink, nowNs }: HistoryRecorderOptions): 
       const complete = (type: "ok" | "fail" | "info", fields: Partial<HistoryEvent>): void => {
         assert(isOpen, `an operation of process ${process} was completed twice`);
         isOpen = false;
-        sink({ ...headOf(invocation), type, timeNs: nowNs(), ...fields });
+        sink(Object.assign(completionOf(invocation, type, nowNs()), fields));
         if (type !== "info") {
           processes.giveBack(input.client, process);
         }
@@ -118,42 +118,59 @@ class ProcessNames {
   }
 }
 
+/** Optional fields are assigned, because object spreads are slow and this runs for every operation. */
+type MutableEvent = { -readonly [Field in keyof HistoryEvent]: HistoryEvent[Field] };
+
 function invocationOf(input: OperationInput, process: string, timeNs: number): HistoryEvent {
-  const common = {
+  const { f } = input;
+  const event: MutableEvent = {
     process,
-    type: "invoke" as const,
-    f: input.f,
+    type: "invoke",
+    f,
+    key: null,
+    value: null,
     versionstamp: null,
     timeNs,
-    ...(input.session === undefined ? {} : { session: input.session }),
-    ...(input.clientRegion === undefined ? {} : { clientRegion: input.clientRegion }),
+    consistency: "strong",
   };
+  if (input.session !== undefined) {
+    event.session = input.session;
+  }
+  if (input.clientRegion !== undefined) {
+    event.clientRegion = input.clientRegion;
+  }
   if (input.f === "read") {
-    return {
-      ...common,
-      key: single(input.keys) ?? null,
-      value: null,
-      consistency: input.consistency,
-      ...(input.keys.length === 1 ? {} : { keys: input.keys }),
-      ...(input.bookmark === undefined ? {} : { bookmark: input.bookmark }),
-      ...(input.maxStalenessMs === undefined ? {} : { maxStalenessMs: input.maxStalenessMs }),
-    };
+    event.key = single(input.keys) ?? null;
+    event.consistency = input.consistency;
+    if (input.keys.length !== 1) {
+      event.keys = input.keys;
+    }
+    if (input.bookmark !== undefined) {
+      event.bookmark = input.bookmark;
+    }
+    if (input.maxStalenessMs !== undefined) {
+      event.maxStalenessMs = input.maxStalenessMs;
+    }
+    return event;
   }
   const mutation = single(input.mutations);
-  return {
-    ...common,
-    key: mutation?.key ?? null,
-    value: mutation?.kind === "set" ? mutation.value : null,
-    consistency: "strong",
-    ...(mutation === undefined ? { mutations: input.mutations } : {}),
-    ...(input.checks === undefined || input.checks.length === 0 ? {} : { checks: input.checks }),
-    ...(input.commitId === undefined ? {} : { commitId: input.commitId }),
-  };
+  event.key = mutation?.key ?? null;
+  event.value = mutation?.kind === "set" ? mutation.value : null;
+  if (mutation === undefined) {
+    event.mutations = input.mutations;
+  }
+  if (input.checks !== undefined && input.checks.length > 0) {
+    event.checks = input.checks;
+  }
+  if (input.commitId !== undefined) {
+    event.commitId = input.commitId;
+  }
+  return event;
 }
 
-/** The fields that a completion copies from its invocation. */
-function headOf(invocation: HistoryEvent): HistoryEvent {
-  const { process, type, f, key, value, versionstamp, timeNs, consistency } = invocation;
+/** A completion without its result. */
+function completionOf(invocation: HistoryEvent, type: HistoryEvent["type"], timeNs: number): HistoryEvent {
+  const { process, f, key, value, versionstamp, consistency } = invocation;
   return { process, type, f, key, value, versionstamp, timeNs, consistency };
 }
 
@@ -163,11 +180,16 @@ function resultFields(result: OperationResult, invocation: HistoryEvent): Partia
   }
   const only = single(result.reads);
   const isSingle = only !== undefined && only.key === invocation.key;
-  return {
-    ...(isSingle ? { value: only.value, versionstamp: only.versionstamp } : { reads: result.reads }),
-    ...(result.provenance === undefined ? {} : { provenance: result.provenance }),
-    ...(result.servedAtNs === undefined ? {} : { servedAtNs: result.servedAtNs }),
-  };
+  const fields: Partial<MutableEvent> = isSingle
+    ? { value: only.value, versionstamp: only.versionstamp }
+    : { reads: result.reads };
+  if (result.provenance !== undefined) {
+    fields.provenance = result.provenance;
+  }
+  if (result.servedAtNs !== undefined) {
+    fields.servedAtNs = result.servedAtNs;
+  }
+  return fields;
 }
 
 function single<T>(list: readonly T[]): T | undefined {

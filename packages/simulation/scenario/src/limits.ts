@@ -180,6 +180,11 @@ export const HISTORY_VALUE_CHARS_MAX = 1_024;
 export const SPOOL_CHUNK_CHARS = 128 * 1024;
 /** Chunks before a spool opens a file: a short run needs none. */
 export const SPOOL_MEMORY_CHUNKS_MAX = 32;
+/**
+ * History events, and keys in their lists, that a simulated run keeps as objects: a few hundred bytes each. A live run keeps none,
+ * since garbage collection would show in its latencies.
+ */
+export const HISTORY_OBJECTS_MAX = 100_000;
 /** Between two reads of the log during a run: the 64 KiB logs of a chaos run last several times as long. */
 export const MONITOR_INTERVAL_MS = 250;
 /** The same in a long run: a log is compacted at most every five seconds. */

@@ -20,7 +20,7 @@ export interface PolledStatus {
 }
 
 /** What a statusPoller needs of a cluster. */
-export type PolledCluster = Pick<Cluster, "nodes" | "clock" | "topology">;
+export type PolledCluster = Pick<Cluster, "mode" | "nodes" | "clock" | "topology">;
 
 /** Polls the datacenters, with at most one request in flight to each. */
 export class ClusterPoller {
@@ -33,15 +33,24 @@ export class ClusterPoller {
 
   /** Never rejects, and takes at most POLL_TIMEOUT_MS: a datacenter that has not responded by then counts as down. */
   async poll(): Promise<PolledStatus> {
-    const { nodes, clock, topology } = this.#cluster;
-    const answered = new AbortController();
-    const timeout = clock.sleepUntil(clock.nowMs() + POLL_TIMEOUT_MS, answered.signal).then(() => null);
-    const answers = await Promise.all(nodes.map((node) => Promise.race([this.#ask(node), timeout])));
-    answered.abort(null); // without a reason, it would create an error with a stack
+    const { mode, nodes, clock, topology } = this.#cluster;
+    // Simulated nodes respond or fail at once, so they need no timeout.
+    const answers = await (mode === "sim"
+      ? Promise.all(nodes.map((node) => node.status().catch(() => null)))
+      : this.#askWithTimeout());
     return summarizeStatus(
       answers.filter((status) => status !== null),
       { topology, atMs: clock.nowMs() },
     );
+  }
+
+  async #askWithTimeout(): Promise<readonly (ClusterNodeStatus | null)[]> {
+    const { nodes, clock } = this.#cluster;
+    const answered = new AbortController();
+    const timeout = clock.sleepUntil(clock.nowMs() + POLL_TIMEOUT_MS, answered.signal).then(() => null);
+    const answers = await Promise.all(nodes.map((node) => Promise.race([this.#ask(node), timeout])));
+    answered.abort(null); // without a reason, it would create an error with a stack
+    return answers;
   }
 
   #ask(node: ClusterNode): Promise<ClusterNodeStatus | null> {
@@ -55,6 +64,11 @@ export class ClusterPoller {
     this.#underWay.set(datacenter, asked);
     return asked;
   }
+}
+
+/** Groups the nodes that one loop may poll in sequence. A live node may hang, so it needs its own loop; simulated nodes share one. */
+export function pollingGroups<Node>(mode: Cluster["mode"], nodes: readonly Node[]): readonly (readonly Node[])[] {
+  return mode === "sim" ? [nodes] : nodes.map((node) => [node]);
 }
 
 /** Summarizes the responses. */

@@ -142,12 +142,12 @@ export class SimDatacenter {
       return null;
     }
     const { reads, traffic } = this.#process;
-    return {
-      ...replica.status,
+    // A spread would copy some thirty fields at every poll.
+    return Object.assign(replica.status, {
       readsAwaitingVerdict: reads.awaiting,
       readsUnjudged: reads.unjudged,
       sentMessages: traffic.totals,
-    };
+    });
   }
 
   /** How much longer its flushes take, in ms. */

@@ -57,16 +57,14 @@ export function createNode(
     datacenter,
     region,
     machineLoad: machine && (() => machine.load),
-    status: async () => ({ ...mustAnswer(), uptimeMs: observed.uptimeMs }),
+    status: async () => Object.assign(mustAnswer(), { uptimeMs: observed.uptimeMs }),
     takeFigures: async (options) => {
       mustAnswer();
       return { datacenter, region, ...metrics().measurements.take(options), inboundLinks: observed.inboundLinks };
     },
     // It responds while the process is down too, so that nothing is unmeasured on virtual time.
-    readJournal: async (cursor) => ({
-      ...metrics().measurements.journal.page(cursor),
-      inboundLinks: observed.inboundLinks,
-    }),
+    readJournal: async (cursor) =>
+      Object.assign(metrics().measurements.journal.page(cursor), { inboundLinks: observed.inboundLinks }),
     traceEntries: async (indexes) => {
       mustAnswer();
       return { datacenter, region, traces: metrics().measurements.trace(indexes) };

@@ -1,6 +1,6 @@
 // Reads every datacenter's journal during a run.
 import type { Region } from "@kvorum/base";
-import type { Cluster, ClusterNode } from "@kvorum/cluster";
+import { type Cluster, type ClusterNode, pollingGroups } from "@kvorum/cluster";
 import type { JournalCursor, JournalEntry, JournalPage } from "@kvorum/protocol";
 import { JOURNAL_FLUSH_MS_MAX, JOURNAL_TIMEOUT_MS } from "../limits.ts";
 import { keyTextOf } from "../recording/eventual-reads.ts";
@@ -32,13 +32,18 @@ export class JournalReader {
   readonly #scale: number;
   readonly #links: LinkTrafficLog;
   readonly #sources: readonly Source[];
+  readonly #groups: readonly (readonly Source[])[];
   #base: Position = { epoch: 0, index: 0 };
 
-  constructor({ nodes, clock, scale }: Pick<Cluster, "nodes" | "clock" | "scale">, links: LinkTrafficLog) {
+  constructor(
+    { mode, nodes, clock, scale }: Pick<Cluster, "mode" | "nodes" | "clock" | "scale">,
+    links: LinkTrafficLog,
+  ) {
     this.#scale = scale?.factor ?? 1;
     this.#clock = clock;
     this.#links = links;
     this.#sources = nodes.map((node) => ({ node, record: new ReplicaRecord(node), cursor: null, reading: null }));
+    this.#groups = pollingGroups(mode, this.#sources);
   }
 
   get replicas(): readonly ReplicaRecord[] {
@@ -60,13 +65,15 @@ export class JournalReader {
   /** Reads until the signal. Never rejects. */
   async run(intervalMs: number, signal: AbortSignal): Promise<void> {
     await Promise.all(
-      this.#sources.map(async (source, position) => {
+      this.#groups.map(async (group, position) => {
         // Live nodes are read one after another, or they would all compete for the CPU at the same moment.
-        const share = source.node.observe === undefined ? 1 : (position + 1) / this.#sources.length;
+        const share = (position + 1) / this.#groups.length;
         let dueAtMs = this.#clock.nowMs() + share * intervalMs;
         while (!signal.aborted) {
           await this.#clock.sleepUntil(dueAtMs, signal);
-          await this.#read(source);
+          for (const source of group) {
+            await this.#read(source);
+          }
           dueAtMs += intervalMs * Math.max(1, Math.ceil((this.#clock.nowMs() - dueAtMs) / intervalMs));
         }
       }),

@@ -46,7 +46,8 @@ export interface RecordedClient {
 export class InjectedFailure extends Error {}
 
 interface Client {
-  readonly identity: { readonly client: string; readonly clientRegion: string };
+  readonly name: string;
+  readonly region: string;
   readonly session: string;
   clientId: ClientId | "";
   /** The SDK numbers commits in the order of submission. */
@@ -79,9 +80,9 @@ export class ClientHistory {
     open: (observer: KvObserver) => Promise<ClusterKv>,
   ): Promise<ClusterKv> {
     const name = `${region}/${++this.#clients}`;
-    const identity = { client: name, clientRegion: region };
     const client: Client = {
-      identity,
+      name,
+      region,
       session: session ?? name,
       clientId: "",
       commits: 0,
@@ -136,7 +137,8 @@ export class ClientHistory {
     const isModeled = ({ key }: { readonly key: string }): boolean => this.#isModeled(key, write.database);
     const mutations = this.mutationsOf(write);
     const open = this.#recorder.invoke({
-      ...client.identity,
+      client: client.name,
+      clientRegion: client.region,
       session: client.session,
       f: method !== "commit" && mutations.length === 1 ? "write" : "commit",
       mutations,
@@ -158,16 +160,18 @@ export class ClientHistory {
 
   #invokeRead(client: Client, { ranges, consistency }: Read): Complete {
     const invokedAtNs = this.#options.nowNs();
-    const { level, ...bounds } = consistency;
+    const { level } = consistency;
     // A read of no ranges is the SDK's confirmation of an earlier epoch's bookmark, and is held to that bookmark only.
     const isInSession = level === "strong" || (level === "session" && !client.isConcurrent && ranges.length > 0);
     const open = this.#recorder.invoke({
-      ...client.identity,
-      ...(isInSession ? { session: client.session } : {}),
+      client: client.name,
+      clientRegion: client.region,
+      session: isInSession ? client.session : undefined,
       f: "read",
       keys: ranges.filter(isPoint).map(({ start }) => keyToText(start)),
       consistency: level,
-      ...bounds,
+      bookmark: level === "session" ? consistency.bookmark : undefined,
+      maxStalenessMs: level === "bounded" ? consistency.maxStalenessMs : undefined,
     });
     return (outcome) => {
       if (outcome.kind !== "read") {
@@ -175,10 +179,10 @@ export class ClientHistory {
         return;
       }
       const { region, datacenter, versionstamp, ageMs } = outcome.provenance;
-      const { incarnation, ...served } = this.#options.inspectRead?.(outcome, invokedAtNs) ?? { incarnation: 0 };
+      const { incarnation = 0, servedAtNs } = this.#options.inspectRead?.(outcome, invokedAtNs) ?? {};
       const reads = ranges.flatMap((range, i) => this.#observe(range, outcome.ranges[i] ?? []));
       const provenance = { region, datacenter, incarnation, versionstamp: versionstampToHex(versionstamp), ageMs };
-      open.ok({ f: "read", reads: reads.filter(({ key }) => this.#isModeled(key, "")), provenance, ...served });
+      open.ok({ f: "read", reads: reads.filter(({ key }) => this.#isModeled(key, "")), provenance, servedAtNs });
     };
   }
 
@@ -188,6 +192,9 @@ export class ClientHistory {
       value: valueToText(value),
       versionstamp: versionstampToHex(versionstamp),
     }));
+    if (present.length === 1 && isSingleKeyRange(range)) {
+      return present;
+    }
     const covered = isPoint(range) ? [keyToText(range.start)] : this.#keysCoveredBy(range, entries);
     const absent = covered.filter((key) => !present.some((entry) => entry.key === key));
     return [...present, ...absent.map((key) => ({ key, value: null, versionstamp: null }))];
@@ -229,7 +236,8 @@ function errorOf(outcome: Outcome): string {
 }
 
 function keyToText(key: Uint8Array): string {
-  return JSON.stringify(decodeKey(key), typedParts);
+  // A key is flat, so it needs no replacer, which is slow.
+  return JSON.stringify(decodeKey(key).map(typedPart));
 }
 
 /** Bytes are shown as text up to their first zero, where the kv workload's unique prefix ends. */
@@ -241,7 +249,7 @@ function valueToText(value: EncodedValue): string {
     const text =
       encoding === "bytes"
         ? TEXT_DECODER.decode(end < 0 ? data : data.subarray(0, end))
-        : String(JSON.stringify(decodeValue(value, v8Serializer), typedParts));
+        : String(JSON.stringify(decodeValue(value, v8Serializer), (_, part) => typedPart(part)));
     return text.length <= HISTORY_VALUE_CHARS_MAX ? text : checksum();
   } catch {
     return checksum(); // a cyclic value has no JSON
@@ -249,7 +257,7 @@ function valueToText(value: EncodedValue): string {
 }
 
 /** Keeps apart what JSON would merge or reject. */
-function typedParts(_: string, part: unknown): unknown {
+function typedPart(part: unknown): unknown {
   if (typeof part === "number" && (!Number.isFinite(part) || Object.is(part, -0))) {
     return { number: part === 0 ? "-0" : String(part) };
   }

@@ -1,6 +1,12 @@
 // Collects during a run what cannot be asked for afterwards: the commit ids in the log, which compaction removes, and when each
 // process was running.
-import type { ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
+import {
+  type Cluster,
+  type ClusterClock,
+  type ClusterNode,
+  type ClusterNodeStatus,
+  pollingGroups,
+} from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
 import { LOG_TAIL_LEADER_INTERVALS, LOG_TAIL_STALL_INTERVALS_MAX } from "../limits.ts";
 import { isAbandoned } from "./abandoned-branches.ts";
@@ -14,6 +20,7 @@ interface Interval {
 
 export class ClusterMonitor {
   readonly #clock: ClusterClock;
+  readonly #mode: Cluster["mode"];
   readonly #intervalMs: number;
   readonly #commits = new Spool<LoggedCommit>();
   /** Entries that were compacted before they were read. */
@@ -24,8 +31,9 @@ export class ClusterMonitor {
   #epoch = 0;
   #readAtMs = 0;
 
-  constructor(clock: ClusterClock, intervalMs: number) {
+  constructor({ clock, mode }: Pick<Cluster, "clock" | "mode">, intervalMs: number) {
     this.#clock = clock;
+    this.#mode = mode;
     this.#intervalMs = intervalMs;
   }
 
@@ -39,10 +47,12 @@ export class ClusterMonitor {
     this.#startIndex = start.appliedIndex + 1;
     [this.#nextIndex, this.#epoch, this.#readAtMs] = [this.#startIndex, start.epoch, this.#clock.nowMs()];
     await Promise.all(
-      nodes.map(async (node) => {
+      pollingGroups(this.#mode, nodes).map(async (group) => {
         while (!signal.aborted) {
           const startedAtMs = this.#clock.nowMs();
-          await this.#poll(node).catch(() => {}); // the scenario may have stopped the node
+          for (const node of group) {
+            await this.#poll(node).catch(() => {}); // the scenario may have stopped the node
+          }
           await this.#clock.sleepUntil(startedAtMs + this.#intervalMs, signal);
         }
       }),

@@ -13,3 +13,13 @@ test("spool: values come back in order, from memory and from the file", () => {
   expect([...spool].map((value) => value.trimEnd())).toEqual(values.map((value) => value.trimEnd()));
   spool.close();
 });
+
+test("spool: only the first values stay objects, even if a later one would fit", () => {
+  const spool = new Spool<object>(3);
+  const values = [{ weight: 2 }, { weight: 2 }, { weight: 1 }];
+  for (const value of values) {
+    spool.add(value, value.weight);
+  }
+  expect([...spool]).toEqual(values);
+  expect([...spool].map((value, i) => value === values[i])).toEqual([true, false, false]);
+});

@@ -3,6 +3,9 @@
 import { SPOOL_CHUNK_CHARS, SPOOL_MEMORY_CHUNKS_MAX } from "../limits.ts";
 
 export class Spool<T> implements Iterable<T> {
+  /** The first values, which are not serialized. */
+  readonly #head: T[] = [];
+  #headCapacity: number;
   /** Each returns a JSON array. */
   readonly #chunks: (() => string)[] = [];
   #pending: string[] = [];
@@ -11,7 +14,17 @@ export class Spool<T> implements Iterable<T> {
   #fileBytes = 0;
   #canWrite = true;
 
-  add(value: T): void {
+  /** @param headCapacity the total weight of the first values, which are kept as objects and must not change */
+  constructor(headCapacity = 0) {
+    this.#headCapacity = headCapacity;
+  }
+
+  add(value: T, weight = 1): void {
+    this.#headCapacity -= weight;
+    if (this.#headCapacity >= 0) {
+      this.#head.push(value);
+      return;
+    }
     const text = JSON.stringify(value);
     this.#pending.push(text);
     this.#pendingChars += text.length;
@@ -21,6 +34,7 @@ export class Spool<T> implements Iterable<T> {
   }
 
   *[Symbol.iterator](): Iterator<T> {
+    yield* this.#head;
     this.#flush();
     for (const read of this.#chunks) {
       yield* JSON.parse(read());
@@ -28,6 +42,7 @@ export class Spool<T> implements Iterable<T> {
   }
 
   close(): void {
+    this.#head.length = 0;
     this.#chunks.length = 0;
     if (this.#file !== null) {
       process.getBuiltinModule("node:fs").closeSync(this.#file);

@@ -1,8 +1,8 @@
 // The consistency check of a run. The history is spooled while the load runs and checked afterwards, so that checking adds nothing
 // to the measured latencies.
 import { type CompletedOperation, checkStream, commitIdToText, type HistoryEvent } from "@kvorum/checker";
-import type { ClusterClock, ClusterNodeStatus } from "@kvorum/cluster";
-import { REPORTED_VIOLATIONS_MAX } from "../limits.ts";
+import type { Cluster, ClusterNodeStatus } from "@kvorum/cluster";
+import { HISTORY_OBJECTS_MAX, REPORTED_VIOLATIONS_MAX } from "../limits.ts";
 import { abandonedBranches, lastVersionstampOf } from "../recording/abandoned-branches.ts";
 import type { FinalLog } from "../recording/acknowledged-writes.ts";
 import { ClientHistory } from "../recording/client-history.ts";
@@ -26,7 +26,7 @@ const NOT_APPLIED_CODES: readonly unknown[] = ["deadline_exceeded", "unreachable
 export class ConsistencyCheck {
   readonly history: ClientHistory;
   readonly #originMs: number;
-  readonly #events = new Spool<HistoryEvent>();
+  readonly #events: Spool<HistoryEvent>;
   readonly #counts = { commits: 0, strong: 0, session: 0, bounded: 0, eventual: 0, unknownOutcomes: 0 };
   /** Commit ids, by process. */
   readonly #inFlight = new Map<string, string>();
@@ -35,7 +35,8 @@ export class ConsistencyCheck {
   /** A commit that the SDK rejects for a full queue gets no sequence number, so that the later recorded ids are wrong. */
   #areIdsExact = true;
 
-  constructor(clock: ClusterClock, onEvent?: (event: HistoryEvent) => void) {
+  constructor({ clock, mode }: Pick<Cluster, "clock" | "mode">, onEvent?: (event: HistoryEvent) => void) {
+    this.#events = new Spool(mode === "sim" ? HISTORY_OBJECTS_MAX : 0);
     this.#originMs = clock.nowMs();
     this.history = new ClientHistory({
       nowNs: () => Math.round((clock.nowMs() - this.#originMs) * NS_PER_MS),
@@ -73,7 +74,7 @@ export class ConsistencyCheck {
 
   #record(event: HistoryEvent): void {
     const { type, f, process, consistency, commitId, error } = event;
-    this.#events.add(event);
+    this.#events.add(event, 1 + ((event.reads ?? event.mutations ?? event.keys)?.length ?? 0));
     this.#counts[f === "read" ? (consistency ?? "strong") : "commits"] += type === "ok" ? 1 : 0;
     this.#counts.unknownOutcomes += type === "info" ? 1 : 0;
     this.#areIdsExact &&= error !== "resource_exhausted";

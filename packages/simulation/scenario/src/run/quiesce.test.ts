@@ -1,5 +1,5 @@
 import { mustExist } from "@kvorum/base";
-import { createSimCluster } from "@kvorum/cluster/simulated";
+import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { quiesce } from "./quiesce.ts";

@@ -115,13 +115,13 @@ class Run {
     const { scenario, onHistoryEvent } = options;
     this.#options = options;
     this.#cluster = options.cluster;
-    this.#consistency = new ConsistencyCheck(this.#cluster.clock, onHistoryEvent);
+    this.#consistency = new ConsistencyCheck(this.#cluster, onHistoryEvent);
     this.#seed = options.seed ?? scenario.seed;
     const given = options.signal === undefined ? [] : [options.signal];
     this.#signal = AbortSignal.any([...given, this.#broken.signal]);
     this.#plan = planRun(scenario);
     const monitorIntervalMs = Math.min(intervalIn(this.#plan, MONITOR_INTERVAL_MS), MONITOR_INTERVAL_MS_MAX);
-    this.#monitor = new ClusterMonitor(this.#cluster.clock, monitorIntervalMs);
+    this.#monitor = new ClusterMonitor(this.#cluster, monitorIntervalMs);
     this.#recorder = new RunRecorder(this.#plan);
     const { clock, topology, mode, scale } = this.#cluster;
     this.#scheduling = new SchedulingDelays(
@@ -251,6 +251,7 @@ class Run {
     const { writes, drivers, visibility } = this.#participants;
     const { signal } = this.#observing;
     const fromMs = clock.nowMs();
+    this.#cluster.shareApply?.();
     await this.#journals.open({ epoch: start.epoch, index: start.appliedIndex });
     this.#background.push(
       this.#monitor.run(this.#observed, start, signal),
