@@ -9,8 +9,6 @@ export const AUDIT_POLL_INTERVAL_MS = 100;
 /** A node whose audit began this much later than the first node's has restarted since the audit started. */
 export const AUDIT_LATE_START_MS = 2_000;
 export const AUDIT_PREFIX_PARTS_DEFAULT = 1;
-/** The protocol's limit, duplicated so that the help needs no connection. */
-export const AUDIT_PREFIX_PARTS_MAX = 8;
 /** A day, in ms: nothing that is audited is older. */
 export const AUDIT_MIN_AGE_MS_MAX = 86_400_000;
 /** Per node; the report prints fewer. */
@@ -22,30 +20,25 @@ export const REDRAW_INTERVAL_MS = 200;
 export const PLAIN_LINE_INTERVAL_MS = 1_000;
 /** The longest interval: CI systems end a job that prints nothing for minutes. */
 export const PLAIN_LINE_INTERVAL_MS_MAX = 60_000;
-/** Default --timeout of get, set, delete and list. */
-export const OPERATION_TIMEOUT_MS = 5_000;
+/** The longest --timeout of get, set, delete and list. */
 export const OPERATION_TIMEOUT_MS_MAX = 600_000;
 /** Launchers, npm and the terminal each forward a Ctrl-C: signals within this time count as one. */
 export const INTERRUPT_REPEAT_MS = 500;
 /** Time for `up | head` to close the pipe, in ms: the next write then fails and ends the command. */
 export const READER_PAUSE_MS = 250;
-/** Of TCP. */
+/** The highest TCP port. */
 export const PORT_MAX = 65_535;
 /** Entries that `list` prints when no --limit is given: a terminal, not an export. */
 export const LIST_LIMIT_DEFAULT = 100;
 export const LIST_LIMIT_MAX = 1_000_000;
 /** Nesting depth shown in text output: ample for reading, and far below the stack limit. */
 export const SHOWN_DEPTH_MAX = 100;
-/** A shorter lease expires between two of its renewals on a busy machine; a longer one is an outage by itself (as in node). */
+/** A shorter lease expires between two of its renewals on a busy machine. */
 export const REGION_LEASE_MS_MIN = 500;
-export const REGION_LEASE_MS_MAX = 60_000;
-/** Range of the adversary's staleness bound (as in replica): a millisecond reveals nothing, a minute everything. */
+/** The smallest staleness bound of the adversary, in ms: a shorter one reveals nothing. */
 export const ADVERSARY_BOUND_MS_MIN = 1;
-export const ADVERSARY_BOUND_MS_MAX = 60_000;
 /** Long enough for a program that reads right after it wrote, short enough for a person who waits. */
 export const ADVERSARY_BOUND_MS_DEFAULT = 2_000;
-/** With less, any datacenter that pauses briefly would need a snapshot (as in node). */
-export const LOG_KEPT_BYTES_MIN = 65_536;
 /** Lost keys that a failover names: what fits a line or two; --json has all. */
 export const LOST_KEYS_SHOWN_MAX = 5;
 /** Commands of a branch that `branch show` prints when no --limit is given. */

@@ -1,11 +1,12 @@
 // What the archiver of each destination last reported. It is kept in a file, so that a restart neither releases the log nor hides a
 // stopped archiver. Only an operator's command removes a destination.
+
 import { readFileSync } from "node:fs";
-import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import type { ArchivePosition, ArchiveStatus } from "@kvorum/protocol";
 import type { Replica } from "@kvorum/replica";
+import { replaceFile } from "@kvorum/storage";
 import { z } from "zod";
 import { ARCHIVE_DESTINATIONS_MAX, ARCHIVE_SAVE_INTERVAL_MS } from "./limits.ts";
 
@@ -85,8 +86,7 @@ export class ArchiveProgress {
   #save(): void {
     this.#savedAtMs = Date.now();
     this.#saving = this.#saving
-      .then(() => writeFile(`${this.#file}.new`, JSON.stringify([...this.#reports.values()]), { flush: true }))
-      .then(() => rename(`${this.#file}.new`, this.#file))
+      .then(() => replaceFile(this.#file, JSON.stringify([...this.#reports.values()])))
       // A full disk must not fail the archiver. The file is then only older.
       .catch(() => undefined);
   }

@@ -1,41 +1,19 @@
 // Limits and timeouts of a datacenter process.
 import { assert } from "@kvorum/base";
-import type { RaftTiming } from "@kvorum/raft";
-import { LEADERSHIP_TRANSFER_MS_MAX } from "@kvorum/replica";
+import { DRAIN_MS_MAX } from "@kvorum/replica";
 import { REQUESTS_IN_FLIGHT_MAX } from "./kv-connect/limits.ts";
 
-/** Grace period for in-flight operations at shutdown, in ms. Equals the SDK's default timeout. */
-export const DRAIN_MS_MAX = 5_000;
 /** Terminals, npm and container engines each forward signals, so duplicates within this many ms count as one. */
 export const SIGNAL_REPEAT_MS = 500;
 /** Shutdown timeout, in ms: below the ten seconds that container engines wait. */
 export const STOP_MS_MAX = 9_000;
 
-assert(
-  LEADERSHIP_TRANSFER_MS_MAX < DRAIN_MS_MAX,
-  "operations that waited for a new leader have time to be answered by it",
-);
-assert(DRAIN_MS_MAX < STOP_MS_MAX, "a stop in order is not cut off");
-
-/**
- * Voters are a few ms apart, so a 100 ms heartbeat is cheap. An election timeout of 1-2 s tolerates CPU starvation on
- * two busy cores, and stays within the 5 s of the published failure table.
- */
-export const RAFT_TIMING: RaftTiming = { heartbeatIntervalMs: 100, electionTimeoutMs: 1_000 };
+assert(DRAIN_MS_MAX < STOP_MS_MAX, "a graceful shutdown is not cut off");
 
 /** How long a reapplied branch commit may wait for a leader, in ms: two elections. */
 export const BRANCH_COMMIT_TIMEOUT_MS = 10_000;
 /** How often a lagging node checks whether it has caught up, in ms. */
 export const BRANCH_APPLIED_POLL_MS = 20;
-
-/** How long the primary region may serve after its last contact with a majority of regions, in ms. */
-export const REGION_LEASE_MS_DEFAULT = 10_000;
-/** A forced failover waits for the lease to expire, so more than a minute would itself be an outage. */
-export const REGION_LEASE_MS_MAX = 60_000;
-/** Log retained for offline learners, in bytes: four minutes at 1 MB/s. Beyond it they need a snapshot. */
-export const LOG_KEPT_BYTES_DEFAULT = 256 * 1024 * 1024;
-/** With less, any briefly paused learner would need a snapshot. */
-export const LOG_KEPT_BYTES_MIN = 64 * 1024;
 
 /** The largest injected wall-clock offset, in ms. More than an hour would test nothing new. */
 export const WALL_OFFSET_MS_MAX = 3_600_000;

@@ -3,7 +3,7 @@
 import { type ErrorCode, KvorumError } from "@kvorum/base";
 import type { ClusterRecord } from "@kvorum/cluster";
 import { readWanSettings } from "@kvorum/cluster";
-import { OPERATION_TIMEOUT_MS } from "../limits.ts";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import { type Caller, obstacleError } from "./advice.ts";
 import { obstacleTo } from "./obstacle.ts";
 import { readSituation } from "./situation.ts";
@@ -35,7 +35,7 @@ function isKnownAtOnce({ record }: AdviceRequest): boolean {
 /** @throws KvorumError no_leader, region_fenced — the cluster cannot currently serve the request; nothing was sent */
 export async function withAdvice<T>(request: AdviceRequest, work: () => Promise<T>): Promise<T> {
   // A longer timeout than the default means that the user wants to wait for recovery.
-  if (request.isForLeader && isKnownAtOnce(request) && request.timeoutMs <= OPERATION_TIMEOUT_MS) {
+  if (request.isForLeader && isKnownAtOnce(request) && request.timeoutMs <= TIMEOUT_MS_DEFAULT) {
     await precheck(request);
   }
   try {

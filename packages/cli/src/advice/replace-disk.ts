@@ -1,5 +1,6 @@
 // The one place that advises giving up a node's data. It does so only if the statuses show that the cluster does not need that copy.
-import { type ClusterNodeStatus, findLeader, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
+import { type ClusterNodeStatus, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
+import { findLeader } from "@kvorum/replica";
 
 /** @param replaced the nodes whose data would be given up */
 export function replaceDiskAdvice(replaced: readonly string[], nodes: readonly ClusterNodeStatus[]): string {

@@ -2,7 +2,8 @@
 // the old epoch, however healthy they are. Only another forced failover, or a new disk, releases them.
 
 import type { DatacenterId, Region } from "@kvorum/base";
-import { type ClusterNodeStatus, findLeader } from "@kvorum/cluster";
+import type { ClusterNodeStatus } from "@kvorum/cluster";
+import { findLeader } from "@kvorum/replica";
 import { replaceDiskAdvice } from "./replace-disk.ts";
 
 export interface UnfinishedFailover {

@@ -1,12 +1,13 @@
 // kvorum adversary on | off: eventual reads return the stalest value that the model allows, to expose bugs early.
 
 import { LiveCluster, mustFindCluster } from "@kvorum/cluster";
+import { ADVERSARY_BOUND_MS_MAX } from "@kvorum/replica";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand } from "../input/options.ts";
-import { ADVERSARY_BOUND_MS_DEFAULT, ADVERSARY_BOUND_MS_MAX, ADVERSARY_BOUND_MS_MIN } from "../limits.ts";
+import { ADVERSARY_BOUND_MS_DEFAULT, ADVERSARY_BOUND_MS_MIN } from "../limits.ts";
 
 interface AdversaryOptions extends OutputOptions {
   readonly cluster?: string;

@@ -1,13 +1,14 @@
 // kvorum audit start | stop | report: which of an application's eventual reads were stale, and their call sites.
 
 import { ClusterConnections, mustFindCluster } from "@kvorum/cluster";
+import { AUDIT_PREFIX_PARTS_MAX } from "@kvorum/protocol";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand, examplesText, integerBetween } from "../input/options.ts";
-import { AUDIT_MIN_AGE_MS_MAX, AUDIT_PREFIX_PARTS_DEFAULT, AUDIT_PREFIX_PARTS_MAX } from "../limits.ts";
+import { AUDIT_MIN_AGE_MS_MAX, AUDIT_PREFIX_PARTS_DEFAULT } from "../limits.ts";
 
 interface AuditOptions extends OutputOptions {
   readonly cluster?: string;

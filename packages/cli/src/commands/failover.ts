@@ -1,7 +1,8 @@
 // kvorum failover: moves the primary region, planned or forced.
 
 import { KvorumError } from "@kvorum/base";
-import { type ClusterNodeStatus, type Failover, findLeader, LiveCluster, mustFindCluster } from "@kvorum/cluster";
+import { type ClusterNodeStatus, type Failover, LiveCluster, mustFindCluster } from "@kvorum/cluster";
+import { findLeader } from "@kvorum/replica";
 import type { Command } from "commander";
 import { findMissingVoters } from "../advice/missing-voters.ts";
 import { clusterFlagOf } from "../advice/situation.ts";

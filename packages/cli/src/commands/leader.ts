@@ -1,12 +1,7 @@
 // kvorum leader: shows the leader, or transfers leadership to another voter.
 import { KvorumError, parseDatacenterId } from "@kvorum/base";
-import {
-  ClusterConnections,
-  findLeader,
-  mustFindCluster,
-  mustFindDatacenter,
-  transferLeadershipTo,
-} from "@kvorum/cluster";
+import { ClusterConnections, mustFindCluster, mustFindDatacenter, transferLeadershipTo } from "@kvorum/cluster";
+import { findLeader } from "@kvorum/replica";
 import type { Command } from "commander";
 import { requireLeader } from "../advice/advise.ts";
 import type { CliContext } from "../frame/cli-context.ts";

@@ -7,7 +7,6 @@ import {
   datacentersAt,
   describeFault,
   type FaultAction,
-  FLUSH_MS_MAX,
   HOST_PAUSE_MS_DEFAULT,
   LiveCluster,
   type LocatedNode,
@@ -16,6 +15,7 @@ import {
   mustFindDatacenter,
 } from "@kvorum/cluster";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
+import { FLUSH_DELAY_MS_MAX } from "@kvorum/storage";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
@@ -160,7 +160,7 @@ function createSlowDiskCommand(context: CliContext): CliCommand {
     .argument("<datacenter>", "such as us-east4-a")
     .addOption(
       new Option("--flush-ms <duration>", "added delay; 0 removes it")
-        .argParser(durationMsBetween(0, FLUSH_MS_MAX))
+        .argParser(durationMsBetween(0, FLUSH_DELAY_MS_MAX))
         .makeOptionMandatory(),
     )
     .examples("kvorum fault slow-disk us-east4-a --flush-ms 200")

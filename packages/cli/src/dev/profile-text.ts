@@ -1,6 +1,6 @@
 // The request profile as the terminal shows it.
 
-import { counted, formatWholeMs } from "@kvorum/base";
+import { counted, formatMs } from "@kvorum/base";
 import type { Finding, Profile, ProfiledRequest, RouteSummary } from "@kvorum/profile";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
@@ -15,7 +15,7 @@ export function formatRequest(request: ProfiledRequest, paint: Paint): string {
   const parts = [
     paint.strong(name),
     failed ? paint.bad("error") : status,
-    `${formatWholeMs(durationMs)} (KV ${formatWholeMs(kvMs)})`,
+    `${formatMs(durationMs)} (KV ${formatMs(kvMs)})`,
     roundTrips === 0 ? "served by the nearest replica" : `${trips} to ${primaryRegion}`,
     staleReads > 0 && paint.warning(counted(staleReads, "stale read")),
     ...[...errors].map(paint.bad),
@@ -32,7 +32,7 @@ export function formatSummary({ routes, estimates, findings }: Profile, paint: P
   const rows = [...Map.groupBy(routes, ({ route }) => route)].flatMap(([route, summaries]) => {
     const measured = summaries.map(
       ({ region, requests, durationMs: { p50, p99 }, kvMs, roundTripsMax, staleReads }) => [
-        ...[region, `${requests}`, ...[p50, p99, kvMs].map(formatWholeMs), `${roundTripsMax}`, `${staleReads}`],
+        ...[region, `${requests}`, ...[p50, p99, kvMs].map(formatMs), `${roundTripsMax}`, `${staleReads}`],
       ],
     );
     const estimated = estimates
@@ -40,9 +40,9 @@ export function formatSummary({ routes, estimates, findings }: Profile, paint: P
       .map(({ region, durationMs, kvMs }) => [
         region,
         "estimate",
-        `~${formatWholeMs(durationMs)}`,
+        `~${formatMs(durationMs)}`,
         "",
-        `~${formatWholeMs(kvMs)}`,
+        `~${formatMs(kvMs)}`,
         "",
         "",
       ]);
@@ -70,7 +70,7 @@ export function roundTripViolations(routes: readonly RouteSummary[], limit: numb
 }
 
 function formatFinding({ summary, durationMs, savedMs, frames, advice }: Finding, paint: Paint): string {
-  const fix = savedMs >= 1 ? `${advice} (saves ${formatWholeMs(savedMs)})` : advice;
-  const parts = [paint.warning(summary), formatWholeMs(durationMs), frames.join(" < "), fix && paint.faint(fix)];
+  const fix = savedMs >= 1 ? `${advice} (saves ${formatMs(savedMs)})` : advice;
+  const parts = [paint.warning(summary), formatMs(durationMs), frames.join(" < "), fix && paint.faint(fix)];
   return `    ${parts.filter(Boolean).join("  ")}\n`;
 }

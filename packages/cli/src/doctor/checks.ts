@@ -1,10 +1,12 @@
 // The checks of `kvorum doctor`, one function each.
+
 import { spawnSync } from "node:child_process";
 import { mkdtemp, open, rm } from "node:fs/promises";
 import { freemem, totalmem } from "node:os";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { findFreePorts, findLeftovers, NODE_PROGRAM, temporaryStartDirectory } from "@kvorum/cluster";
+import { medianOf } from "@kvorum/measurements";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import type { CliContext } from "../frame/cli-context.ts";
 import { FSYNC_SLOW_MS, MEMORY_NEEDED_BYTES } from "../limits.ts";
@@ -103,7 +105,7 @@ async function medianFsyncMs(directory: string): Promise<number> {
       await file.datasync();
       samplesMs.push(performance.now() - startedAtMs);
     }
-    return samplesMs.sort((a, b) => a - b)[(FSYNC_SAMPLES - 1) / 2] ?? 0;
+    return medianOf(samplesMs) ?? 0;
   } finally {
     await rm(trial, { recursive: true, force: true });
   }

@@ -1,8 +1,9 @@
 // Derives the doctor's findings from a cluster's responses, one pure function per check.
 
-import { findLeader, findOtherMemberLists, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
+import { formatSeconds } from "@kvorum/base";
+import { findOtherMemberLists, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
-import { CLOCK_TOLERANCE_MS } from "@kvorum/replica";
+import { CLOCK_TOLERANCE_MS, findLeader } from "@kvorum/replica";
 import { historyProblems, seenHistories } from "../advice/history-problems.ts";
 import { findMissingVoters } from "../advice/missing-voters.ts";
 import { replaceDiskAdvice } from "../advice/replace-disk.ts";
@@ -274,7 +275,7 @@ function clocks({ datacenters, statuses }: Answers): readonly Finding[] {
         // With one wrong clock among the voters, another makes the majority wrong.
         verdict: voters.includes(where) && Math.abs(wallMs - middle.wallMs) > CLOCK_TOLERANCE_MS ? "bad" : "warning",
         where,
-        what: `${(Math.abs(wallMs - middle.wallMs) / 1000).toFixed(1)} s ${wallMs > middle.wallMs ? "ahead of" : "behind"} the others`,
+        what: `${formatSeconds(Math.abs(wallMs - middle.wallMs))} ${wallMs > middle.wallMs ? "ahead of" : "behind"} the others`,
         remedy:
           "run NTP there: consistency does not depend on it, but lag measurements, expiries, queue delays, tokens and certificates do",
       }),

@@ -1,8 +1,10 @@
 // Options that several commands share, and the checks of their values.
+
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { SeedRange, Shard } from "@kvorum/simulator/corpus";
 import { SEEDS_MAX } from "@kvorum/simulator/limits";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { OPERATION_TIMEOUT_MS, OPERATION_TIMEOUT_MS_MAX, TRANSFER_TIMEOUT_MS } from "../limits.ts";
+import { OPERATION_TIMEOUT_MS_MAX, TRANSFER_TIMEOUT_MS } from "../limits.ts";
 import { wholeMsBetween } from "./duration-argument.ts";
 
 const SHARED_OPTIONS = {
@@ -15,7 +17,7 @@ const SHARED_OPTIONS = {
   region: () => new Option("--region <region>", "the client's region (default: the primary region)"),
   database: () =>
     new Option("--database <name>", "the database to use, created by its first write (default: the unnamed database)"),
-  timeout: () => timeoutOption("timeout of the operation", OPERATION_TIMEOUT_MS),
+  timeout: () => timeoutOption("timeout of the operation", TIMEOUT_MS_DEFAULT),
   transferTimeout: () => timeoutOption("timeout of each read or write", TRANSFER_TIMEOUT_MS),
 };
 

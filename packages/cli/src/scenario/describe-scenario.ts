@@ -1,12 +1,13 @@
 // kvorum scenario describe: a scenario's description, steps and expectations, without running it.
 
+import { formatExactMs } from "@kvorum/base";
 import { findScenario } from "@kvorum/scenario/find";
 import { type LoadedScenario, loadScenarioFile, shownPath } from "@kvorum/scenario/loading";
 import { votersOf } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
-import { durationMsOf, durationText, expectationTexts, phaseText, stepText, workloadText } from "./scenario-texts.ts";
+import { durationMsOf, expectationTexts, phaseText, stepText, workloadText } from "./scenario-texts.ts";
 
 /** @throws KvorumError invalid_config — as loadScenarioFile */
 export async function describeScenario({ directory, paint }: CliContext, name: string): Promise<CommandReport> {
@@ -39,7 +40,7 @@ function titleText({ scenario, play }: LoadedScenario, file: string, paint: Pain
   const { name, title, clocks, seed } = scenario;
   const facts = [
     `on ${clocks.join(" and ")}`,
-    durationText(durationMsOf(scenario)),
+    formatExactMs(durationMsOf(scenario)),
     `seed ${seed}`,
     ...(play === null ? [] : ["plays itself"]),
     shownPath(file),

@@ -1,7 +1,7 @@
 // Renders a run's progress as terminal lines: a bar, a row per client region, and the active faults. Pure; no line is
 // wider than the terminal.
 
-import { formatMs } from "@kvorum/base";
+import { formatMs, formatSeconds } from "@kvorum/base";
 import type { LiveRegion, Progress } from "@kvorum/scenario";
 import type { Paint } from "../output/paint.ts";
 import { BAR_COLUMNS, formatBar } from "../output/progress-line.ts";
@@ -66,7 +66,7 @@ export function formatStep({ step, phase, loadMs, acknowledgedWrites }: Progress
   if (step !== "load") {
     return STEP_TEXTS[step];
   }
-  return `${phase} · ${(loadMs / 1_000).toFixed(1)} s · ${acknowledgedWrites} writes`;
+  return `${phase} · ${formatSeconds(loadMs)} · ${acknowledgedWrites} writes`;
 }
 
 export function formatBlock(progress: Progress, options: BlockOptions): readonly string[] {

@@ -3,14 +3,14 @@ import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, extname, isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
-import { KvorumError, shellWord } from "@kvorum/base";
+import { formatExactMs, KvorumError, shellWord } from "@kvorum/base";
 import { findScenario, LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
 import { loadScenarioFile, shownPath } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
 import { scenarioFromProfile } from "./scenario-from-profile.ts";
-import { durationMsOf, durationText } from "./scenario-texts.ts";
+import { durationMsOf } from "./scenario-texts.ts";
 
 /** Lists the bundled scenarios. @throws KvorumError invalid_config — one of them does not load */
 export async function listScenarios({ paint }: CliContext): Promise<CommandReport> {
@@ -28,7 +28,7 @@ export async function listScenarios({ paint }: CliContext): Promise<CommandRepor
       { title: "load", align: "right" },
       { title: "what it shows", align: "left" },
     ],
-    scenarios.map(({ name, title, clocks, durationMs }) => [name, clocks.join(", "), durationText(durationMs), title]),
+    scenarios.map(({ name, title, clocks, durationMs }) => [name, clocks.join(", "), formatExactMs(durationMs), title]),
     paint,
   );
   return { document: { scenarios }, text: `${table}\nrun one with: kvorum run NAME, on virtual time with --on sim\n` };

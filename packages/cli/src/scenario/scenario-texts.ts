@@ -1,21 +1,11 @@
 // Human-readable descriptions of a scenario's parts.
 
-import { counted, formatMs } from "@kvorum/base";
+import { counted, formatExactMs } from "@kvorum/base";
 import { labelPlannedFault, type PlannedFault } from "@kvorum/cluster";
 import { describeCondition, formatExpectation, type Scenario, WORKLOAD_KINDS } from "@kvorum/scenario";
 
 type Workload = Scenario["workloads"][number];
 type TimelineStep = Scenario["timeline"][number];
-
-const SECOND_MS = 1_000;
-const HOUR_MS = 3_600_000;
-
-export function durationText(durationMs: number): string {
-  if (durationMs >= HOUR_MS) {
-    return formatMs(durationMs);
-  }
-  return durationMs < SECOND_MS ? `${durationMs} ms` : `${durationMs / SECOND_MS} s`;
-}
 
 /** Duration of the load phases only: that of the other steps is not known in advance. */
 export function durationMsOf({ phases }: Scenario): number {
@@ -24,7 +14,7 @@ export function durationMsOf({ phases }: Scenario): number {
 
 export function phaseText({ durationMs, load, recorded }: Scenario["phases"][number]): string {
   const notes = [load === 1 ? "" : `${load} times the load`, recorded ? "" : "not recorded"];
-  return [durationText(durationMs), ...notes.filter((note) => note !== "")].join(", ");
+  return [formatExactMs(durationMs), ...notes.filter((note) => note !== "")].join(", ");
 }
 
 /** A workload's rate and description: `30 a second from 2 clients in us-east4: …`. */
@@ -36,7 +26,7 @@ export function workloadText(workload: Workload): string {
 }
 
 function rateText({ ratePerSecond, ramp = [], rampRepeatsEvery }: Workload): string {
-  const period = rampRepeatsEvery === undefined ? "" : `, repeated every ${durationText(rampRepeatsEvery)},`;
+  const period = rampRepeatsEvery === undefined ? "" : `, repeated every ${formatExactMs(rampRepeatsEvery)},`;
   return `${ratePerSecond ?? ramp.map((point) => point.ratePerSecond).join(" → ")} a second${period}`;
 }
 
@@ -45,17 +35,17 @@ export function stepText(step: TimelineStep): string {
     case "timed": {
       const { atMs, everyMs, times } = step;
       const howOften = times === null ? "until the load ends" : `${times} times`;
-      const again = everyMs === null ? "" : `, ${howOften}, every ${durationText(everyMs)}`;
-      return `at ${durationText(atMs)}${again}: ${faultText(step)}`;
+      const again = everyMs === null ? "" : `, ${howOften}, every ${formatExactMs(everyMs)}`;
+      return `at ${formatExactMs(atMs)}${again}: ${faultText(step)}`;
     }
     case "conditional": {
       const { when, afterMs, times } = step;
-      const after = afterMs === 0 ? "" : `, ${durationText(afterMs)} later`;
+      const after = afterMs === 0 ? "" : `, ${formatExactMs(afterMs)} later`;
       const again = times === 1 ? "" : `, ${times} times`;
       return `when ${describeCondition(when)}${after}${again}: ${faultText(step)}`;
     }
     case "random":
-      return `${step.count} drawn from the seed between ${durationText(step.fromMs)} and ${durationText(step.untilMs)}: ${step.kinds.join(", ")}, for ${durationText(step.forMs)} each`;
+      return `${step.count} drawn from the seed between ${formatExactMs(step.fromMs)} and ${formatExactMs(step.untilMs)}: ${step.kinds.join(", ")}, for ${formatExactMs(step.forMs)} each`;
   }
 }
 
@@ -64,7 +54,7 @@ function faultText({ fault, forMs }: { readonly fault: PlannedFault; readonly fo
   const parts = [
     `${fault.kind} ${"to" in fault ? "to " : ""}${target}`,
     detail,
-    forMs === null ? "" : `for ${durationText(forMs)}`,
+    forMs === null ? "" : `for ${formatExactMs(forMs)}`,
   ];
   return parts.filter((part) => part !== "").join(", ");
 }

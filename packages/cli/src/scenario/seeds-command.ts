@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
-import { counted, KvorumError } from "@kvorum/base";
+import { counted, formatSeconds, KvorumError } from "@kvorum/base";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import { type Report, type SeedSummary, summarizeSeeds, writeReport } from "@kvorum/scenario";
 import { checkTitle } from "@kvorum/scenario/check-title";
@@ -171,7 +171,7 @@ function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: See
   const isOne = only !== undefined && others.length === 0;
   const table = isOne ? `${metricsTable(context, only.summary)}\n` : "";
   const text = found.map((one) => verdictOn(context, one)).join("");
-  const seconds = `in ${(wallMs / 1_000).toFixed(1)} s`;
+  const seconds = `in ${formatSeconds(wallMs)}`;
   const took = complete
     ? `${counted(runs, "run")} ${seconds}`
     : context.paint.bad(`stopped early, after ${runs} of ${runsPlanned} runs ${seconds}`);

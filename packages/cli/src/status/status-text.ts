@@ -1,5 +1,5 @@
 // The cluster status as text.
-import { counted, type Region } from "@kvorum/base";
+import { counted, formatBytes, formatSeconds, type Region } from "@kvorum/base";
 import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
 import type { RpoExposure } from "@kvorum/protocol";
 import type { Column } from "@kvorum/scenario/table";
@@ -50,7 +50,7 @@ function formatLease({ datacenters, leader }: ClusterStatus): string | null {
     return null;
   }
   return lease.held
-    ? `region lease held for another ${(lease.expiresInMs / 1000).toFixed(1)} s`
+    ? `region lease held for another ${formatSeconds(lease.expiresInMs)}`
     : "region lease not held: the primary region rejects writes until a majority of regions is reachable";
 }
 
@@ -76,10 +76,6 @@ function formatExposure(region: Region, exposures: readonly RpoExposure[], cutOf
   return entries === 0
     ? `${region} nothing`
     : `${region} ${counted(entries, "entry", "entries")}, ${formatBytes(bytes)}, ${age}`;
-}
-
-function formatBytes(bytes: number): string {
-  return bytes < 1_000_000 ? `${(bytes / 1_000).toFixed(1)} kB` : `${(bytes / 1_000_000).toFixed(1)} MB`;
 }
 
 function formatRow(

@@ -2,7 +2,7 @@
 
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import { counted, shellWord } from "@kvorum/base";
+import { counted, formatSeconds, shellWord } from "@kvorum/base";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import { findScenario } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
@@ -133,7 +133,7 @@ function describe({ directory, paint }: CliContext, sweep: Sweep, out: string): 
   );
   const method = seeds.length === 1 ? "1 seed" : `means of ${seeds.length} seeds, ± the 95% confidence interval`;
   const lines = [
-    `${table}${paint.faint(`${counted(points.length, "point")} in ${(wallMs / 1_000).toFixed(1)} s; ${method}`)}`,
+    `${table}${paint.faint(`${counted(points.length, "point")} in ${formatSeconds(wallMs)}; ${method}`)}`,
     findingsOf(sweep).join("\n"),
     ["html", "csv"]
       .map((kind) => `${paint.faint(kind.padEnd(6))}${relative(directory, join(out, `sweep.${kind}`))}`)

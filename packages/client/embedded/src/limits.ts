@@ -1,23 +1,18 @@
 // Limits and constants of the embedded store.
+
 import { assert } from "@kvorum/base";
-import { OPERATIONS_OPEN_MAX, type ReplicaSettings } from "@kvorum/replica";
+import { DEFAULT_SETTINGS, OPERATIONS_OPEN_MAX, type ReplicaSettings } from "@kvorum/replica";
 
 const MIB = 1024 * 1024;
-
-/** Default timeout of a call in ms, as in the SDK. */
-export const TIMEOUT_MS_DEFAULT = 5_000;
 
 /** A single voter needs no election or heartbeats, so an idle store wakes up only once a second. */
 export const LOCAL_RAFT_TIMING = { heartbeatIntervalMs: 1_000, electionTimeoutMs: 3_000 } as const;
 
 /** Nothing is shipped, so the log serves only recovery: entries covered by a checkpoint are not needed. */
 export const DIRECTORY_SETTINGS: ReplicaSettings = {
-  reads: { kind: "read_index" },
+  ...DEFAULT_SETTINGS,
   regionLeaseMs: 0,
-  operationsOpenMax: OPERATIONS_OPEN_MAX,
   logKeptBytesMax: 64 * MIB,
-  checkpointIntervalMsMin: 5_000,
-  snapshotChunkBytes: 256 * 1024,
 };
 
 /** An in-memory store is never recovered. It has a log only because the replica writes one. */

@@ -1,10 +1,9 @@
 // Limits and intervals of the SDK. Limits on keys, values and operations are in the keyspace package.
+
 import { assert } from "@kvorum/base";
 import { QUEUE_BACKOFF_INTERVALS_MAX } from "@kvorum/keyspace";
-import { COMMIT_WINDOW_MAX, QUEUE_LEASE_MS } from "@kvorum/kv";
+import { COMMIT_WINDOW_MAX, QUEUE_LEASE_MS, TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 
-/** Default timeout of an operation, in ms. */
-export const TIMEOUT_MS_DEFAULT = 5_000;
 /** One day. A longer timeout is a unit mistake. */
 export const TIMEOUT_MS_MAX = 86_400_000;
 

@@ -1,11 +1,11 @@
 // openKv(): opens a Kv for a target. This package has no storage engine, so in-process stores are opened by one that
 // has.
 import { KvorumError } from "@kvorum/base";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import { type ClientAccess, completeAccess } from "@kvorum/protocol/client";
 import { environment, realTime } from "@kvorum/runtime";
 import { Kv, type KvParts } from "./kv.ts";
 import type { KvConsistencyLevel } from "./kv-types.ts";
-import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { type AuditOptions, auditFrom } from "./observers/audit-options.ts";
 import { openCluster } from "./open-submitter.ts";
 import { assertConsistency, assertDatabase, assertTimeout, clientRegionFrom } from "./options.ts";

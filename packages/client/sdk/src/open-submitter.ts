@@ -2,10 +2,10 @@
 
 import { randomBytes } from "node:crypto";
 import { bytesToHex, type ClientId, parseClientId, type Region } from "@kvorum/base";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { KvConnection } from "@kvorum/protocol";
 import { type ClientAccess, completeAccess, connectKv } from "@kvorum/protocol/client";
 import { environment } from "@kvorum/runtime";
-import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { assertTimeout, clientRegionFrom } from "./options.ts";
 import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
 import type { Connect } from "./remote/discovery.ts";

@@ -25,12 +25,15 @@ export function formatLatency(durationMs: number): string {
   return `${durationMs < 10 ? durationMs.toFixed(1) : Math.round(durationMs)} ms`;
 }
 
-/** In whole ms, for totals: 2,733 ms. */
-export function formatWholeMs(durationMs: number): string {
-  return `${Math.round(durationMs).toLocaleString("en-US")} ms`;
+/** A configured duration, which is not rounded below an hour: 250 ms, 1.25 s, 90 s. */
+export function formatExactMs(durationMs: number): string {
+  if (durationMs >= 3_600_000) {
+    return formatMs(durationMs);
+  }
+  return durationMs < 1_000 ? `${durationMs} ms` : `${durationMs / 1_000} s`;
 }
 
-/** 0.5 s, 21.0 s. */
+/** Always in seconds, for elapsed time: 0.5 s, 21.0 s. */
 export function formatSeconds(durationMs: number): string {
   return `${(durationMs / 1_000).toFixed(1)} s`;
 }
@@ -60,7 +63,7 @@ export function formatCount(count: number, noun: string, plural = `${noun}s`): s
   return `${count.toLocaleString("en-US")} ${count === 1 ? noun : plural}`;
 }
 
-/** The same without separators, for output that a script may read: 1200 reads. */
+/** A count with its noun and without separators, for output that a script may read: 1200 reads. */
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${count} ${count === 1 ? noun : plural}`;
 }

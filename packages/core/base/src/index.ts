@@ -46,6 +46,7 @@ export {
   counted,
   formatBytes,
   formatCount,
+  formatExactMs,
   formatLatency,
   formatMoment,
   formatMs,
@@ -53,7 +54,6 @@ export {
   formatPercent,
   formatRoughMs,
   formatSeconds,
-  formatWholeMs,
 } from "./format.ts";
 export { VOTERS_MAX } from "./limits.ts";
 export { createPrng, type Prng } from "./prng.ts";

@@ -23,6 +23,7 @@ export {
   SEQUENCE_MAX,
   STALENESS_MS_MAX,
   SWEEP_ROWS_MAX,
+  TIMEOUT_MS_DEFAULT,
 } from "./limits.ts";
 export {
   type AuditMetadata,

@@ -85,3 +85,6 @@ assert(QUEUE_UNDELIVERED_KEYS_MAX <= UINT8_MAX, "the number of a message's keys 
 assert(QUEUE_DELIVERIES_MAX <= UINT16_MAX, "the number of deliveries is encoded in two bytes");
 assert(QUEUE_TAKE_MESSAGES_MAX <= QUEUE_DELIVERIES_MAX, "what was taken at once can be finished at once");
 assert(QUEUE_TAKE_BYTES_MAX >= VALUE_BYTES_MAX, "the largest payload is not held back");
+
+/** The default timeout of an operation in every client and protocol, in ms: long enough for an election and a retry. */
+export const TIMEOUT_MS_DEFAULT = 5_000;

@@ -24,6 +24,7 @@ export type {
   VoteResponse,
 } from "./message.ts";
 export type { RaftOptions, RaftTiming, ReadConfirmation } from "./options.ts";
+export { majorityOf } from "./quorum.ts";
 export type { Proposal, Raft, ReadTicket, Transfer } from "./raft.ts";
 export type {
   ConfirmedRead,

@@ -6,7 +6,7 @@ import { type Configuration, halvesOf, isJoint, votersOf } from "./configuration
 export type VoteResult = "won" | "lost" | "pending";
 
 /** The quorum size: the smallest size at which any two sets of voters intersect. */
-export function majorityOf(voters: readonly DatacenterId[]): number {
+export function majorityOf(voters: readonly unknown[]): number {
   return Math.floor(voters.length / 2) + 1;
 }
 

@@ -3,17 +3,24 @@ export { type CommitRecord, commitRecordsOf } from "./apply/commit-records.ts";
 export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
 export type { Member, Placement } from "./cluster/placement.ts";
 export type { RegionExposure } from "./cluster/rpo-ledger.ts";
+export {
+  DEFAULT_SETTINGS,
+  DRAIN_MS_MAX,
+  LOG_KEPT_BYTES_DEFAULT,
+  LOG_KEPT_BYTES_MIN,
+  RAFT_TIMING,
+  REGION_LEASE_MS_DEFAULT,
+  REGION_LEASE_MS_MAX,
+} from "./defaults.ts";
 export { createHistory, decodeHistory, encodeHistory, type History, type HistorySummary } from "./history/history.ts";
 export { HistoryGate, type HistoryStatus } from "./history/history-gate.ts";
 export { historyNumberOf, historyOf, isSameHistory, legacyHistoryId } from "./history/history-id.ts";
 export {
   ADVERSARY_BOUND_MS_MAX,
-  CHECKPOINT_INTERVAL_MS_MIN,
   CLOCK_TOLERANCE_MS,
   LEADERSHIP_TRANSFER_MS_MAX,
-  LOG_KEPT_BYTES_MAX,
   OPERATIONS_OPEN_MAX,
-  REGION_LEASE_DURATION_MS,
+  REGION_LEASE_REGIONS_MIN,
   SNAPSHOT_CHUNK_BYTES,
   SNAPSHOT_IDLE_MS_MAX,
 } from "./limits.ts";
@@ -43,6 +50,7 @@ export {
 } from "./operator/lost-writes.ts";
 export {
   type DesiredConfiguration,
+  findLeader,
   type MemberStatus,
   type Move,
   nextConfigurationMove,

@@ -165,8 +165,6 @@ assert(SHIP_SILENCE_MS_MAX < SHIP_FIRST_ANSWER_MS_MAX, "a first answer takes a r
 assert(TRANSFER_QUEUE_MS >= 2 * SHIP_HEARTBEAT_INTERVAL_MS, "a credit that waited for a heartbeat is not late");
 assert(ENTRY_COMMANDS_MAX <= 0xffff, "the position of a command has two bytes in the versionstamp");
 
-/** Default region lease duration, in ms: the longest that a forced failover waits for lease expiry. */
-export const REGION_LEASE_DURATION_MS = 10_000;
 /** Minimum number of regions for a lease: with two, losing either region loses the majority. */
 export const REGION_LEASE_REGIONS_MIN = 3;
 /** Renewal interval of a held lease, as a fraction of its duration: four renewals may be lost before it expires. */
@@ -226,11 +224,6 @@ export const SNAPSHOT_IDLE_MS_MAX = 30_000;
 /** Chunks per transfer that may fail their checksum; more indicate a fault in the source's disk. */
 export const SNAPSHOT_BAD_CHUNKS_MAX = 8;
 
-/**
- * Log retention, in bytes of frames: at 1 MB/s of writes a learner may be offline for four minutes without needing a
- * snapshot, and a restart after power loss replays it in a few seconds.
- */
-export const LOG_KEPT_BYTES_MAX = 256 * 1024 * 1024;
 /** Checkpoints start at least this far apart, in ms, unless the log is past its bound: one may copy the whole state. */
 export const CHECKPOINT_INTERVAL_MS_MIN = 5000;
 

@@ -13,6 +13,7 @@ import {
   findTraceContext,
   type Gateway,
   type Outcome,
+  TIMEOUT_MS_DEFAULT,
 } from "@kvorum/kv";
 import { type AccessTokens, createAccessTokens, GUARDED_TOKENS, tokenIn } from "./access-tokens.ts";
 import type { ClientAudit } from "./client-audit.ts";
@@ -32,13 +33,7 @@ import {
   ResponseWriter,
   sessionOf,
 } from "./http-messages.ts";
-import {
-  BODIES_BYTES_MAX,
-  BODY_BYTES_MAX,
-  HEADERS_BYTES,
-  METADATA_BODY_BYTES_MAX,
-  OPERATION_TIMEOUT_MS,
-} from "./limits.ts";
+import { BODIES_BYTES_MAX, BODY_BYTES_MAX, HEADERS_BYTES, METADATA_BODY_BYTES_MAX } from "./limits.ts";
 import { metadataOf, negotiateVersion } from "./metadata.ts";
 import { type Caller, OperationHandler } from "./operation-handler.ts";
 import { errorReply, jsonReply, protobufReply, type Reply, textReply } from "./reply.ts";
@@ -308,7 +303,7 @@ export class KvConnect {
         kind: "read",
         ranges,
         consistency: { level: target.endpointKind },
-        timeoutMs: OPERATION_TIMEOUT_MS,
+        timeoutMs: TIMEOUT_MS_DEFAULT,
         database: target.database,
         ...(audit === null ? {} : { audit }),
       },

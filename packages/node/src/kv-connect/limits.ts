@@ -27,9 +27,6 @@ export const METADATA_BODY_BYTES_MAX = 4_096;
 /** Metadata lifetime, in ms. npm's client refreshes five minutes before expiry, and Deno every minute. */
 export const METADATA_VALID_MS = 24 * 60 * 60 * 1_000;
 
-/** Read timeout, in ms, after which the client gets a retryable error. Same as the SDK's default. */
-export const OPERATION_TIMEOUT_MS = 5_000;
-
 /**
  * Commit timeout, in ms, including retries after an unknown outcome. Covers a datacenter restart or a forced failover's
  * wait for the region lease. A client's own retry could not be deduplicated; neither client times out earlier.

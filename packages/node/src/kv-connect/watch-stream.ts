@@ -1,19 +1,21 @@
 // Streams the initial state of the watched keys and each change, until the client disconnects or the node stops. It
 // long-polls the local replica with a bookmark, so frames are monotonic whichever replica answers.
 import { setTimeout as delay } from "node:timers/promises";
-import { bookmarkOf, type Consistency, isWatchChange, type Outcome, seenIn, type WatchOperation } from "@kvorum/kv";
+import {
+  bookmarkOf,
+  type Consistency,
+  isWatchChange,
+  type Outcome,
+  seenIn,
+  TIMEOUT_MS_DEFAULT,
+  type WatchOperation,
+} from "@kvorum/kv";
 import type { ClientAudit } from "./client-audit.ts";
 import { type ClientLink, departure } from "./client-link.ts";
 import type { TaggedClient } from "./client-tags.ts";
 import { encodeWatchFrame, PING_FRAME } from "./datapath-responses.ts";
 import type { ResponseWriter } from "./http-messages.ts";
-import {
-  HEADERS_BYTES,
-  OPERATION_TIMEOUT_MS,
-  RETRY_PAUSE_MS,
-  WATCH_FRAMES_IN_FLIGHT_MAX,
-  WATCH_POLL_MS,
-} from "./limits.ts";
+import { HEADERS_BYTES, RETRY_PAUSE_MS, WATCH_FRAMES_IN_FLIGHT_MAX, WATCH_POLL_MS } from "./limits.ts";
 import type { Caller, OperationHandler } from "./operation-handler.ts";
 import type { EndpointKind } from "./target.ts";
 
@@ -47,7 +49,7 @@ export async function streamWatch(
   const first = await poll(options, {
     seen: null,
     consistency: { level: endpointKind },
-    timeoutMs: OPERATION_TIMEOUT_MS,
+    timeoutMs: TIMEOUT_MS_DEFAULT,
   });
   if (first.kind === "failed") {
     return first;

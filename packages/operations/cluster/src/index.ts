@@ -42,12 +42,7 @@ export {
 } from "./faults/faults.ts";
 export { type LinkDirection, linkFault } from "./faults/link-fault.ts";
 export { datacentersIn, drawLink, drawOne, type Place, type Places } from "./faults/targets.ts";
-export {
-  FLUSH_MS_MAX,
-  HOST_PAUSE_MS_DEFAULT,
-  REGION_LEASE_MS_DEFAULT,
-  VOTERS_TO_LOSE_ONE_MIN,
-} from "./limits.ts";
+export { HOST_PAUSE_MS_DEFAULT, VOTERS_TO_LOSE_ONE_MIN } from "./limits.ts";
 export { linksFromStatus } from "./live/active-faults.ts";
 export { configureAdversary } from "./live/adversary-settings.ts";
 export { awaitReady } from "./live/await-ready.ts";
@@ -114,7 +109,6 @@ export {
   pollingGroups,
   summarizeStatus,
 } from "./operator/cluster-poller.ts";
-export { findLeader } from "./operator/find-leader.ts";
 export { forceFailover } from "./operator/forced-failover.ts";
 export { groupByHistory, isStoppedByHistory, ofOneHistory } from "./operator/histories.ts";
 export { memberStatusFrom, moveRegion } from "./operator/move-region.ts";

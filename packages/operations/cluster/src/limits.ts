@@ -48,10 +48,6 @@ export const CLOCK_OFFSET_AGE_MS_MAX = 20_000;
 export const POLL_TIMEOUT_MS = 500;
 /** One /healthz request on loopback. */
 export const HEALTH_TIMEOUT_MS = 1_000;
-/** The maximum injected flush delay in ms, as in storage: every timeout has expired by then. */
-export const FLUSH_MS_MAX = 10_000;
-/** A node's default region lease (as in node). */
-export const REGION_LEASE_MS_DEFAULT = 10_000;
 /** Poll interval during a region move: well below the write pause being measured. */
 export const MOVE_POLL_INTERVAL_MS = 30;
 /** Without a new step, the interval grows to this share of the time since the last one, and up to an election timeout. */

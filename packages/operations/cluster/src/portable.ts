@@ -19,7 +19,7 @@ export { type FaultAction, injectFault } from "./faults/faults.ts";
 export { type LinkDirection, linkFault } from "./faults/link-fault.ts";
 export { voterLogFromTail } from "./operator/certificate.ts";
 export { describeCluster } from "./operator/describe-cluster.ts";
-export { findLeader, findNewest } from "./operator/find-leader.ts";
+export { findNewest } from "./operator/find-newest.ts";
 export { forceFailover } from "./operator/forced-failover.ts";
 export { failedOver } from "./operator/lost-writes-summary.ts";
 export { moveRegion } from "./operator/move-region.ts";

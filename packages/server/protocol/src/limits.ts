@@ -20,9 +20,6 @@ const OUTCOME_BYTES_MAX = READ_ENTRIES_MAX * (2 * KEY_STORED_BYTES_MAX + VALUE_B
 /** The largest gRPC message that either side accepts: a frame that ends with the largest response. */
 export const MESSAGE_BYTES_MAX = OUTCOME_BYTES_MAX + SESSION_FRAME_BYTES + MEBIBYTE;
 
-/** Default operation timeout of a unary call (kv.proto). */
-export const TIMEOUT_MS_DEFAULT = 5_000;
-
 /** The default limit of a range (kv.proto). */
 export const RANGE_LIMIT_DEFAULT = 100;
 

@@ -1,5 +1,5 @@
 // Fields common to most Kv requests. Defaults for absent fields are applied here.
-import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 
 export function timeoutMsFromMessage({ timeoutMs }: { readonly timeoutMs: number }): number {
   return timeoutMs === 0 ? TIMEOUT_MS_DEFAULT : timeoutMs;

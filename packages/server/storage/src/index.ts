@@ -7,7 +7,8 @@ export {
   saveProtectionExemption,
 } from "./directory/protection-exemption.ts";
 export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfinished-restore.ts";
-export { MEMORY_MARGIN_BYTES } from "./limits.ts";
+export { replaceFile } from "./disk/synced-file.ts";
+export { FLUSH_DELAY_MS_MAX, MEMORY_MARGIN_BYTES } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";
 export {
   createMemoryDisk,

@@ -1,5 +1,7 @@
 // Every bound of a scenario and of its run, with unit and reason.
+
 import { assert } from "@kvorum/base";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 
 /** Longest run, in ms: a week. */
 export const DURATION_MS_MAX = 7 * 24 * 3_600_000;
@@ -66,7 +68,7 @@ export const KEY_COUNT_MAX = 1_000_000_000;
 export const VALUE_SIZE_BYTES_MAX = 65_536;
 
 /** How long one operation may take before it counts as failed, in ms: the SDK's default. */
-export const OPERATION_TIMEOUT_MS = 5_000;
+export const OPERATION_TIMEOUT_MS: number = TIMEOUT_MS_DEFAULT;
 /** Operations of one workload in flight at a time: five seconds of the highest rate would not fit a stalled cluster. */
 export const IN_FLIGHT_MAX = 10_000;
 

@@ -1,7 +1,7 @@
 // The status of every datacenter of a cluster.
 import type { DatacenterId, Region } from "@kvorum/base";
-import { findLeader } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
+import { findLeader } from "@kvorum/replica";
 import type { ContainerState, StartedDatacenter } from "./started-datacenter.ts";
 
 export interface DatacenterStatus {

@@ -4,9 +4,10 @@
 import { randomBytes } from "node:crypto";
 import { bytesToHex, KvorumError, parseClientId, WeightedSemaphore } from "@kvorum/base";
 import type { ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import { isStateCorrupt, type Replica, type ReplicaSettings, sizeOfWrite } from "@kvorum/replica";
 import type { Stores } from "@kvorum/storage";
-import { IN_FLIGHT_BYTES_MAX, OPERATION_BYTES_MIN, TIMEOUT_MS_DEFAULT } from "../limits.ts";
+import { IN_FLIGHT_BYTES_MAX, OPERATION_BYTES_MIN } from "../limits.ts";
 import { createLocalClock } from "./local-clock.ts";
 import { LOCAL_REGION, openLocalReplica } from "./local-replica.ts";
 import { LocalSubmitter } from "./local-submitter.ts";

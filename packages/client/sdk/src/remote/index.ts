@@ -1,4 +1,3 @@
-export { TIMEOUT_MS_DEFAULT } from "../limits.ts";
 export type { ClientClock } from "./client-clock.ts";
 export { SYSTEM_CLOCK } from "./client-clock.ts";
 export { pinHistory } from "./history-pin.ts";

@@ -9,6 +9,7 @@
 // always ends first. This is the only place that corrects for drift.
 //
 // A leader checks isHeld *after* the work that needs the lease, and before it responds.
+
 import {
   addMs,
   assert,
@@ -18,6 +19,7 @@ import {
   type InstantMs,
   type Region,
 } from "@kvorum/base";
+import { majorityOf } from "@kvorum/raft";
 import type { Member } from "../cluster/placement.ts";
 import {
   REGION_LEASE_REGIONS_MIN,
@@ -52,7 +54,7 @@ export function isLeaseNeeded(members: readonly Member[], durationMs: number): b
 
 /** The region quorum size: the smallest at which any two sets of regions intersect. */
 export function majorityOfRegions(members: readonly Member[]): number {
-  return Math.floor(regionsOf(members).size / 2) + 1;
+  return majorityOf([...regionsOf(members)]);
 }
 
 function regionsOf(members: readonly Member[]): ReadonlySet<Region> {

@@ -4,8 +4,9 @@
 // if the others form such a majority. Deletes, which free space, continue until the disks are exhausted.
 //
 // A voter reports a full disk in its heartbeats (peer-heartbeats.ts).
+
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
-import { votersOf } from "@kvorum/raft";
+import { majorityOf, votersOf } from "@kvorum/raft";
 import { DISK_FULL_REPORT_TTL_MS, LEADERSHIP_TRANSFER_MS_MAX } from "../limits.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { Router } from "../requests/router.ts";
@@ -117,6 +118,6 @@ function hasMajorityWithout(
   const canWrite = (voter: DatacenterId): boolean =>
     !isExcluded(voter) && progress.get(voter)?.recentlyActive !== false;
   return [configuration.voters, configuration.outgoing].every(
-    (voters) => voters.length === 0 || voters.filter(canWrite).length > voters.length / 2,
+    (voters) => voters.length === 0 || voters.filter(canWrite).length >= majorityOf(voters),
   );
 }

@@ -9,10 +9,11 @@
 //
 // It lists committed writes, slightly more than the acknowledged ones: a response may have been in flight, or held back
 // because the region lease had expired.
+
 import { assert, createLogIndex, type DatacenterId, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { WrittenKey } from "@kvorum/kv";
-import { isJoint, type LogReader, votersOf } from "@kvorum/raft";
+import { isJoint, type LogReader, majorityOf, votersOf } from "@kvorum/raft";
 import { LOST_WRITES_SLICE_BYTES } from "../limits.ts";
 import { configurationsIn } from "../log/configurations.ts";
 import { LostCommits, type LostCommitsOptions } from "./lost-commits.ts";
@@ -198,7 +199,7 @@ function withCompactedEntries(newest: VoterLog, logs: readonly VoterLog[]): Vote
 /** Both bounds only move backwards along the log: a voter that holds an entry holds all earlier ones. */
 function reachOf(input: LostWritesInput, newest: VoterLog): CommitBounds {
   const { voters, logs, forkIndex } = input;
-  const majority = Math.floor(voters.length / 2) + 1;
+  const majority = majorityOf(voters);
   const unread = voters.length - logs.length;
   const known = logs.map((one) => Math.min(one.commitIndex, one.log.lastIndex));
   const certainWith = (holders: number): number => {

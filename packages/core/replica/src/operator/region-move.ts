@@ -69,8 +69,10 @@ export function nextConfigurationMove(desired: DesiredConfiguration, statuses: r
   return isSame(configuration, desired) ? whenReached(desired, leader) : towards(desired, leader, statuses);
 }
 
-/** If several replicas claim leadership, the one with the latest term wins. */
-function findLeader(statuses: readonly MemberStatus[]): MemberStatus | undefined {
+/** If several replicas claim leadership, the one with the latest epoch and term wins. A null role means no response. */
+export function findLeader<
+  Status extends { readonly role: MemberStatus["role"] | null; readonly epoch: number; readonly term: number },
+>(statuses: readonly Status[]): Status | undefined {
   return statuses
     .filter((status) => status.role === "leader")
     .sort((a, b) => b.epoch - a.epoch || b.term - a.term)

@@ -1,4 +1,5 @@
 // A voter of the primary region: drives raft over the ports. Persist before send, send before reply (ready.ts of raft).
+
 import {
   createInstantMs,
   createLogIndex,
@@ -19,6 +20,7 @@ import {
   isJoint,
   isVoter,
   type LogBase,
+  majorityOf,
   type PersistRequest,
   type Proposal,
   type Raft,
@@ -301,7 +303,7 @@ export class VoterRole implements CommittedLog {
    * implies.
    */
   datacentersDurable(index: LogIndex): number {
-    return this.isLeader ? this.#raft.durableVoters(index) : Math.floor(this.#raft.configuration.voters.length / 2) + 1;
+    return this.isLeader ? this.#raft.durableVoters(index) : majorityOf(this.#raft.configuration.voters);
   }
 
   /** Processes Raft's Ready until none is left. Disk writes complete later and trigger another iteration. */

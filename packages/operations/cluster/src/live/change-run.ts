@@ -3,7 +3,7 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { type Configuration, membersOf } from "@kvorum/raft";
 import { type DesiredConfiguration, nextConfigurationMove } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
-import { findNewest } from "../operator/find-leader.ts";
+import { findNewest } from "../operator/find-newest.ts";
 import { memberStatusFrom } from "../operator/move-region.ts";
 import { type NextStep, reconcile } from "../operator/reconcile.ts";
 import { ClusterConnections } from "./cluster-connections.ts";

@@ -25,7 +25,7 @@ import {
 import type { FaultControls, FaultEffect } from "../faults/fault-controls.ts";
 import { type FaultAction, injectFault } from "../faults/faults.ts";
 import { ADMIN_TIMEOUT_MS, HOST_PAUSE_MS_DEFAULT } from "../limits.ts";
-import { findNewest } from "../operator/find-leader.ts";
+import { findNewest } from "../operator/find-newest.ts";
 import { forceFailover } from "../operator/forced-failover.ts";
 import { failedOver } from "../operator/lost-writes-summary.ts";
 import { DEFAULT_RUN } from "../operator/operator.ts";

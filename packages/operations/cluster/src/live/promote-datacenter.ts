@@ -1,7 +1,7 @@
 // Promotes a learner to a voter once it has caught up.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
+import { findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
-import { findLeader } from "../operator/find-leader.ts";
 import { type NextStep, reconcile } from "../operator/reconcile.ts";
 import { type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { ClusterConnections } from "./cluster-connections.ts";

@@ -4,10 +4,16 @@ import { createEpoch, createLogIndex, createWallMs, type DatacenterId, KvorumErr
 import type { WrittenKey } from "@kvorum/kv";
 import type { EpochTailBatch, Fork } from "@kvorum/protocol";
 import { decodeEntry } from "@kvorum/raft";
-import { estimateLostWrites, type LostWrites, lostWrites, type VoterLog, votersNamedAfter } from "@kvorum/replica";
+import {
+  estimateLostWrites,
+  findLeader,
+  type LostWrites,
+  lostWrites,
+  type VoterLog,
+  votersNamedAfter,
+} from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { readCommitsBeforeFork } from "./commits-before-fork.ts";
-import { findLeader } from "./find-leader.ts";
 import { readKeysAtFork } from "./keys-at-fork.ts";
 import type { FailoverOperator, VoterLogs } from "./operator.ts";
 

@@ -1,10 +1,11 @@
 // Polls the status of all datacenters concurrently. The result is no consistent snapshot, and an unresponsive node does not delay it
 // beyond a timeout.
 import type { DatacenterId, Region } from "@kvorum/base";
+import { findLeader } from "@kvorum/replica";
 import { type Topology, votersOf } from "@kvorum/wan";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "../cluster.ts";
 import { POLL_TIMEOUT_MS } from "../limits.ts";
-import { findLeader, findNewest } from "./find-leader.ts";
+import { findNewest } from "./find-newest.ts";
 
 /** The result of one poll. */
 export interface PolledStatus {

@@ -2,9 +2,10 @@
 
 import { rpoExposureOf } from "@kvorum/measurements/rpo-exposure";
 import type { Configuration } from "@kvorum/raft";
+import { findLeader } from "@kvorum/replica";
 import type { Topology } from "@kvorum/wan";
 import type { ClusterStatus, DatacenterStatus } from "../cluster.ts";
-import { findLeader, findNewest, lagEntriesOf } from "./find-leader.ts";
+import { findNewest, lagEntriesOf } from "./find-newest.ts";
 import { groupByHistory } from "./histories.ts";
 
 /** One datacenter's response, before comparison with the others. */

@@ -6,16 +6,11 @@
 import { createEpoch, createLogIndex, type DatacenterId, KvorumError, type Region, VOTERS_MAX } from "@kvorum/base";
 import type { LogPosition } from "@kvorum/protocol";
 import { membersOf } from "@kvorum/raft";
+import { REGION_LEASE_MS_DEFAULT } from "@kvorum/replica";
 import type { ClusterNodeStatus, Failover, Run } from "../cluster.ts";
-import {
-  CUT_OFF_MS,
-  POLL_INTERVAL_MS,
-  PROBE_INTERVAL_MS,
-  PROBE_TIMEOUT_MS,
-  REGION_LEASE_MS_DEFAULT,
-} from "../limits.ts";
+import { CUT_OFF_MS, POLL_INTERVAL_MS, PROBE_INTERVAL_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
 import { certify } from "./certificate.ts";
-import { findNewest } from "./find-leader.ts";
+import { findNewest } from "./find-newest.ts";
 import { ofOneHistory } from "./histories.ts";
 import type { FailoverOperator } from "./operator.ts";
 

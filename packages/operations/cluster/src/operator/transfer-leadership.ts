@@ -1,8 +1,9 @@
 // Transfers leadership to another voter without data loss, retrying until it succeeds.
 
 import { type DatacenterId, KvorumError } from "@kvorum/base";
+import { findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
-import { findLeader, findNewest } from "./find-leader.ts";
+import { findNewest } from "./find-newest.ts";
 import { ofOneHistory } from "./histories.ts";
 import type { Operator } from "./operator.ts";
 import { type NextStep, reconcile } from "./reconcile.ts";

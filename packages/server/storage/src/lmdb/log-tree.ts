@@ -69,18 +69,6 @@ export class LogTree {
     return entries;
   }
 
-  /** Total frame bytes of the entries from..to. */
-  measureEntries(from: number, to: number): number {
-    let bytes = 0;
-    for (const { value } of this.#database.getRange({
-      start: entryKeyFromIndex(from),
-      end: entryKeyFromIndex(to + 1),
-    })) {
-      bytes += value.length;
-    }
-    return bytes;
-  }
-
   /** The number of entries at or after `index`. */
   countFrom(index: number): number {
     return this.#database.getKeysCount({ start: entryKeyFromIndex(index), end: ENTRY_KEY_END });

@@ -1,10 +1,11 @@
 // The API of kvorum/testing: a SimCluster as an application's tests use it, with places named by strings.
 
 import { createInstantMs, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { DEFAULT_RUN, findLeader, type LinkDirection, linkFault, transferLeadershipTo } from "@kvorum/cluster/portable";
+import { DEFAULT_RUN, type LinkDirection, linkFault, transferLeadershipTo } from "@kvorum/cluster/portable";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { LostWrites } from "@kvorum/replica";
+import { findLeader } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
-import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
 import { type LinkChange, regionOf, type Topology, type WanChange } from "@kvorum/wan";
 import { type DatacenterStatus, statusesOf } from "./datacenter-status.ts";
 import type { SimCluster } from "./sim-cluster.ts";

@@ -1,28 +1,9 @@
 // Limits and constants of the simulated cluster, with units and rationale.
-import { OPERATIONS_OPEN_MAX, type ReplicaSettings } from "@kvorum/replica";
 
 /** Wall time at virtual time zero, in ms since 1970: a fixed date, so that equal seeds give equal reports. */
 export const SIM_EPOCH_MS: number = Date.UTC(2026, 0, 1);
 
-/** Raft's timing in a simulated cluster: production's. */
-export const CLUSTER_RAFT_TIMING = { heartbeatIntervalMs: 100, electionTimeoutMs: 1_000 } as const;
-
-/** A simulated cluster is small and ships to every learner. */
-export const CLUSTER_SETTINGS: ReplicaSettings = {
-  reads: { kind: "read_index" },
-  regionLeaseMs: 0,
-  operationsOpenMax: OPERATIONS_OPEN_MAX,
-  logKeptBytesMax: 256 * 1024 * 1024,
-  checkpointIntervalMsMin: 5_000,
-  snapshotChunkBytes: 256 * 1024,
-};
-/** How long a region lease lasts in a cluster of so many regions, in ms: production's defaults. */
-export const REGION_LEASE_MS = 10_000;
-export const LEASED_REGIONS_MIN = 3;
-
-/** Timeout for draining in-flight operations during a graceful shutdown, in ms: as in node. */
-export const DRAIN_MS_MAX = 5_000;
-/** How long it then takes to close its servers, in ms. Its replica still responds to peers meanwhile. */
+/** How long a node that has drained its operations takes to close its servers, in ms. Its replica still responds to peers meanwhile. */
 export const CLOSE_MS = 2;
 
 /** How long a flush of a simulated disk takes, in ms: a common disk's median (docs/reference/benchmark.md). */

@@ -13,15 +13,9 @@ import {
   type Region,
 } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { ClusterView } from "@kvorum/protocol";
-import {
-  type ClientClock,
-  pinHistory,
-  type Reach,
-  RemoteSubmitter,
-  Router,
-  TIMEOUT_MS_DEFAULT,
-} from "@kvorum/sdk/remote";
+import { type ClientClock, pinHistory, type Reach, RemoteSubmitter, Router } from "@kvorum/sdk/remote";
 import { clockBehind, Gate } from "@kvorum/transport";
 import { settlingClock } from "./cluster-time.ts";
 import type { PollActivity } from "./poll-activity.ts";

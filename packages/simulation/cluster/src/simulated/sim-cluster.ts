@@ -23,7 +23,6 @@ import {
   type FailoverOperator,
   type FailoverRequest,
   type FaultAction,
-  findLeader,
   findNewest,
   forceFailover,
   injectFault,
@@ -34,13 +33,22 @@ import {
 import type { Outcome } from "@kvorum/kv";
 import type { VerdictObserver } from "@kvorum/measurements";
 import type { Configuration } from "@kvorum/raft";
-import { historyForClients, type Replica, type ReplicaSettings, type ReplicaStatus } from "@kvorum/replica";
+import {
+  DEFAULT_SETTINGS,
+  findLeader,
+  historyForClients,
+  REGION_LEASE_MS_DEFAULT,
+  REGION_LEASE_REGIONS_MIN,
+  type Replica,
+  type ReplicaSettings,
+  type ReplicaStatus,
+} from "@kvorum/replica";
 import { Kv } from "@kvorum/sdk";
 import { datacentersOf, learnersOf, regionOf, type Topology, votersOf } from "@kvorum/wan";
 import type { ClusterListener, TrafficObserver } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import { type ClockSettings, DatacenterClock } from "./datacenter-clock.ts";
-import { CLUSTER_SETTINGS, LEASED_REGIONS_MIN, REGION_LEASE_MS, SIM_EPOCH_MS, START_MS_MAX } from "./limits.ts";
+import { SIM_EPOCH_MS, START_MS_MAX } from "./limits.ts";
 import { PollActivity } from "./poll-activity.ts";
 import { RealTime } from "./real-time.ts";
 import { shareApply } from "./shared-apply.ts";
@@ -341,12 +349,12 @@ function settingsOf({
   settings,
 }: SimClusterOptions): ReplicaSettings {
   return {
-    ...CLUSTER_SETTINGS,
-    regionLeaseMs: regionLeaseMs ?? (topology.regions.length >= LEASED_REGIONS_MIN ? REGION_LEASE_MS : 0),
-    operationsOpenMax: operationsOpenMax ?? CLUSTER_SETTINGS.operationsOpenMax,
-    logKeptBytesMax: Math.ceil(CLUSTER_SETTINGS.logKeptBytesMax / scale),
+    ...DEFAULT_SETTINGS,
+    regionLeaseMs: regionLeaseMs ?? (topology.regions.length >= REGION_LEASE_REGIONS_MIN ? REGION_LEASE_MS_DEFAULT : 0),
+    operationsOpenMax: operationsOpenMax ?? DEFAULT_SETTINGS.operationsOpenMax,
+    logKeptBytesMax: Math.ceil(DEFAULT_SETTINGS.logKeptBytesMax / scale),
     scale,
-    snapshotChunkBytes: Math.ceil(CLUSTER_SETTINGS.snapshotChunkBytes / scale),
+    snapshotChunkBytes: Math.ceil(DEFAULT_SETTINGS.snapshotChunkBytes / scale),
     ...settings,
   };
 }

@@ -24,13 +24,13 @@ import type {
   ReplicaSettings,
   ReplicaStatus,
 } from "@kvorum/replica";
-import { HistoryGate } from "@kvorum/replica";
+import { DRAIN_MS_MAX, HistoryGate } from "@kvorum/replica";
 import { checkFlushDelay, type MemoryDisk, openMemoryStores, type Stores } from "@kvorum/storage";
 import { clockBehind, Gate } from "@kvorum/transport";
 import type { ClusterListener } from "./cluster-listener.ts";
 import { type ClusterTime, settlingClock } from "./cluster-time.ts";
 import type { DatacenterClock } from "./datacenter-clock.ts";
-import { CLOSE_MS, DRAIN_MS_MAX } from "./limits.ts";
+import { CLOSE_MS } from "./limits.ts";
 import type { DiskOptions, SimDisk } from "./sim-disk.ts";
 import type { SimMachine } from "./sim-machine.ts";
 import type { SimNetwork } from "./sim-network.ts";

@@ -2,10 +2,9 @@
 import { KvorumError, mustExist } from "@kvorum/base";
 import { PeerTraffic, type VerdictObserver } from "@kvorum/measurements";
 import { StaleReadLedger } from "@kvorum/measurements/stale-read-ledger";
-import { type HistoryGate, Replica, type ReplicaOptions } from "@kvorum/replica";
+import { type HistoryGate, RAFT_TIMING, Replica, type ReplicaOptions } from "@kvorum/replica";
 import type { Stores } from "@kvorum/storage";
 import { clockBehind, type Gate, OperationIntake, transportBehind } from "@kvorum/transport";
-import { CLUSTER_RAFT_TIMING } from "./limits.ts";
 
 interface ProcessOptions
   extends Pick<ReplicaOptions, "placement" | "settings" | "onFatal">,
@@ -69,7 +68,7 @@ export class SimProcess {
     const onFatal = (error: unknown): void => this.#fail(error);
     const options = {
       placement,
-      timing: CLUSTER_RAFT_TIMING,
+      timing: RAFT_TIMING,
       settings,
       ports,
       observer,

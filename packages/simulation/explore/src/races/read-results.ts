@@ -1,5 +1,5 @@
 // Whether each line's strong read could be eventual: the result of the check, and its text.
-import { formatWholeMs, mustExist } from "@kvorum/base";
+import { formatMs, mustExist } from "@kvorum/base";
 
 export interface ReadResult {
   /** `file:line` of the strong read. */
@@ -72,7 +72,7 @@ export function detailsOfRead({
   example,
   result,
 }: ReadResult): readonly (readonly [string, readonly string[]])[] {
-  const times = Object.entries(savedMs).map(([region, ms]) => `${formatWholeMs(ms)} in ${region}`);
+  const times = Object.entries(savedMs).map(([region, ms]) => `${formatMs(ms)} in ${region}`);
   const details: readonly (readonly [string, readonly string[]])[] = [
     ["strong", example?.strong ?? []],
     ["stale", example?.stale ?? []],

@@ -269,36 +269,26 @@ function readAfterWrite(steps: readonly Step[]): Diagnosis | undefined {
 }
 
 function splitWrite(steps: readonly Step[]): Diagnosis | undefined {
-  const {
-    first: earlier,
-    last,
-    between,
-  } = findInterleaved(
+  const found = findInterleaved(
     steps,
     (first, other, second) =>
       mutationsOf(first).length > 0 &&
       mutationsOf(second).length > 0 &&
       conflicts(other.task.footprint, second.task.footprint),
-  ) ?? {};
-  const explanation = `${between?.task.actor} ran between two commits of ${last?.task.actor}.`;
-  return (
-    last && { cause: "split-write", step: last, first: earlier, key: firstKeyOf(last), explanation, fix: ONE_COMMIT }
   );
+  const explanation = `${found?.between.task.actor} ran between two commits of ${found?.last.task.actor}.`;
+  return found && { cause: "split-write", ...locate(found), explanation, fix: ONE_COMMIT };
 }
 
 function tornRead(steps: readonly Step[]): Diagnosis | undefined {
-  const {
-    first: earlier,
-    last,
-    between,
-  } = findInterleaved(
+  const found = findInterleaved(
     steps,
     (first, other, second) =>
       isRead(first) && isRead(second) && mutationsOf(other).some(({ id }) => covers(second.task.footprint.reads, id)),
-  ) ?? {};
-  const explanation = `${last?.task.actor} combined reads from before and after a commit of ${between?.task.actor}.`;
+  );
+  const explanation = `${found?.last.task.actor} combined reads from before and after a commit of ${found?.between.task.actor}.`;
   const fix = "Read keys that belong together with one getMany(), or tolerate the mismatch.";
-  return last && { cause: "torn-read", step: last, first: earlier, key: firstKeyOf(last), explanation, fix };
+  return found && { cause: "torn-read", ...locate(found), explanation, fix };
 }
 
 function messageOrder(steps: readonly Step[]): Diagnosis | undefined {
@@ -309,10 +299,20 @@ function messageOrder(steps: readonly Step[]): Diagnosis | undefined {
 }
 
 /** Two steps of one actor with a step of another between them. */
+interface Interleaving {
+  readonly first: Step;
+  readonly between: Step;
+  readonly last: Step;
+}
+
+function locate({ first, last }: Interleaving): Pick<Diagnosis, "step" | "first" | "key"> {
+  return { step: last, first, key: firstKeyOf(last) };
+}
+
 function findInterleaved(
   steps: readonly Step[],
   matches: (first: Step, between: Step, last: Step) => boolean,
-): { readonly first: Step; readonly between: Step; readonly last: Step } | undefined {
+): Interleaving | undefined {
   for (const [at, last] of steps.entries()) {
     for (const [betweenAt, between] of steps.slice(0, at).entries()) {
       const isMatch = (first: Step): boolean => first.task.actor === last.task.actor && matches(first, between, last);
@@ -325,7 +325,7 @@ function findInterleaved(
   return undefined;
 }
 
-/** Of a successful commit. */
+/** The mutations of a step that committed; empty for any other step. */
 export function mutationsOf({
   task: { action, footprint },
   outcome,

@@ -2,8 +2,9 @@
 // measured.
 
 import { KvorumError, type Region } from "@kvorum/base";
-import { type ClusterRecord, type FaultName, faultKind, REGION_LEASE_MS_DEFAULT } from "@kvorum/cluster";
+import { type ClusterRecord, type FaultName, faultKind } from "@kvorum/cluster";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
+import { REGION_LEASE_MS_DEFAULT } from "@kvorum/replica";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { LoadedScenario } from "./load-scenario-file.ts";
 

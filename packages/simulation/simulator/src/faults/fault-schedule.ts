@@ -9,7 +9,6 @@ import {
   type FaultControls,
   FaultRunner,
   faultKind,
-  findLeader,
   forceFailover,
   isHealthy,
   memberStatusFrom,
@@ -20,7 +19,7 @@ import {
   requireControls,
   transferLeadershipTo,
 } from "@kvorum/cluster";
-import { nextConfigurationMove } from "@kvorum/replica";
+import { findLeader, nextConfigurationMove } from "@kvorum/replica";
 import { DISK_FAULT_WAIT_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
 import type { World } from "../world/world.ts";
 import { kindOfProbe, probeNameOf, type TimedFault } from "./timed-fault.ts";

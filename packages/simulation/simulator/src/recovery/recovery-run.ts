@@ -1,9 +1,10 @@
 // The operator's steps and the checks that the recovery procedures share. The steps are those of the command line.
 import { type DatacenterId, KvorumError, mustExist, type Prng, type Region } from "@kvorum/base";
-import { findLeader, forceFailover, memberStatusFrom, reconcile } from "@kvorum/cluster";
+import { forceFailover, memberStatusFrom, reconcile } from "@kvorum/cluster";
 import { type Configuration, membersOf } from "@kvorum/raft";
 import {
   type DesiredConfiguration,
+  findLeader,
   nextConfigurationMove,
   type ReplicaSettings,
   type ReplicaStatus,

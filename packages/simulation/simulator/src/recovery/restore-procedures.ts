@@ -1,6 +1,8 @@
 // Procedures that restore a backup: as a drill beside production, and in place of production while some old hosts return.
+
 import { createLogIndex, mustExist } from "@kvorum/base";
 import { drawOne } from "@kvorum/cluster";
+import { majorityOf } from "@kvorum/raft";
 import { restoreStores, SILENT_OBSERVER } from "@kvorum/replica";
 import { SimCluster, type SimDatacenter } from "@kvorum/sim-cluster";
 import { RECOVERY } from "../limits.ts";
@@ -50,7 +52,7 @@ export async function restoreInPlace(run: RecoveryRun): Promise<void> {
   const restore = backUp(run);
   const backedUp = load.acknowledged.filter((write) => holds(run.cluster.datacenter(run.leader.datacenter), write));
   await run.untilHealthy();
-  const quorum = voters.slice(0, Math.floor(voters.length / 2) + 1);
+  const quorum = voters.slice(0, majorityOf(voters));
   const hosts = Map.groupBy(nodes, (node) =>
     quorum.includes(node) ? "restored" : drawOne(run.random, ["restored", "old", "empty"]),
   );

@@ -2,8 +2,9 @@
 //
 // Each part of the plan has its own random stream, as does each client and datacenter during the run, so that removing
 // one changes the others as little as possible.
+
 import { createPrng, mustExist, type Prng } from "@kvorum/base";
-import { OPERATIONS_OPEN_MAX, REGION_LEASE_DURATION_MS, type ReplicaSettings } from "@kvorum/replica";
+import { DEFAULT_SETTINGS, OPERATIONS_OPEN_MAX, REGION_LEASE_MS_DEFAULT, type ReplicaSettings } from "@kvorum/replica";
 import type { ClockSettings } from "@kvorum/sim-cluster";
 import { createTopology, datacentersOf, findPreset, PRESET_NAMES, type Topology } from "@kvorum/wan";
 import { drawFaults } from "../faults/fault-plan.ts";
@@ -50,11 +51,9 @@ export interface DrawOptions {
 /** The clock drift bound that replicas with lease reads assume; the simulated clocks respect it. */
 const CLOCK_DRIFT_SHARE_ASSUMED = 0.01;
 const REGION_LEASE_MS_SHORT = 2000;
-/** A few dozen entries, so that a replica that was down needs a snapshot; and practically unbounded. */
+/** A few dozen entries, so that a replica that was down needs a snapshot. */
 const LOG_KEPT_BYTES_SMALL = 8 * 1024;
-const LOG_KEPT_BYTES_LARGE = 256 * 1024 * 1024;
 const CHECKPOINT_INTERVAL_MS_SHORT = 1000;
-const CHECKPOINT_INTERVAL_MS = 5000;
 /** Small enough that a run's few keys span several chunks. */
 const SNAPSHOT_CHUNK_BYTES = 512;
 const WALL_SKEW_MS_MAX = 2000;
@@ -85,10 +84,11 @@ function drawSettings(random: Prng): ReplicaSettings {
   const leaseDraw = random.float();
   return {
     reads,
-    regionLeaseMs: leaseDraw < 0.3 ? 0 : leaseDraw < 0.6 ? REGION_LEASE_MS_SHORT : REGION_LEASE_DURATION_MS,
+    regionLeaseMs: leaseDraw < 0.3 ? 0 : leaseDraw < 0.6 ? REGION_LEASE_MS_SHORT : REGION_LEASE_MS_DEFAULT,
     operationsOpenMax: OPERATIONS_OPEN_MAX,
-    logKeptBytesMax: random.float() < 0.5 ? LOG_KEPT_BYTES_SMALL : LOG_KEPT_BYTES_LARGE,
-    checkpointIntervalMsMin: random.float() < 0.5 ? CHECKPOINT_INTERVAL_MS_SHORT : CHECKPOINT_INTERVAL_MS,
+    logKeptBytesMax: random.float() < 0.5 ? LOG_KEPT_BYTES_SMALL : DEFAULT_SETTINGS.logKeptBytesMax,
+    checkpointIntervalMsMin:
+      random.float() < 0.5 ? CHECKPOINT_INTERVAL_MS_SHORT : DEFAULT_SETTINGS.checkpointIntervalMsMin,
     snapshotChunkBytes: SNAPSHOT_CHUNK_BYTES,
   };
 }

@@ -1,6 +1,7 @@
 // Validates the commands that a page sends to a running cluster.
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
-import { type FaultAction, FLUSH_MS_MAX } from "@kvorum/cluster";
+import type { FaultAction } from "@kvorum/cluster";
+import { FLUSH_DELAY_MS_MAX } from "@kvorum/storage";
 import { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "@kvorum/wan";
 import { z } from "zod";
 import type { UserAction } from "../protocol/user-action.ts";
@@ -30,7 +31,7 @@ const fault: z.ZodType<FaultAction> = z.discriminatedUnion("kind", [
   z.strictObject({
     kind: z.literal("slow-disk"),
     datacenters,
-    flushMs: z.number().min(0).max(FLUSH_MS_MAX).nullable(),
+    flushMs: z.number().min(0).max(FLUSH_DELAY_MS_MAX).nullable(),
   }),
   z.strictObject({ kind: z.literal("transfer-leadership"), to: datacenter.nullable() }),
   z.strictObject({ kind: z.literal("failover"), to: z.string().transform(parseRegion), force: z.boolean() }),

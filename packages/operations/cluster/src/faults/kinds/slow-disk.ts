@@ -1,11 +1,12 @@
 // Delays every flush. A null delay removes the fault.
+
+import { FLUSH_DELAY_MS_MAX } from "@kvorum/storage";
 import { z } from "zod";
-import { FLUSH_MS_MAX } from "../../limits.ts";
 import { defineFault } from "../fault-kind.ts";
 import { datacenters, resolveTarget, target } from "../targets.ts";
 
 const kind = z.literal("slow-disk");
-const flushMs = z.number().max(FLUSH_MS_MAX);
+const flushMs = z.number().max(FLUSH_DELAY_MS_MAX);
 
 export const slowDisk = defineFault({
   action: z.strictObject({ kind, datacenters, flushMs: flushMs.min(0).nullable() }),

@@ -2,8 +2,9 @@
 
 import { KvorumError, type Region } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
+import { findLeader } from "@kvorum/replica";
 import type { Failover, Run } from "../../cluster.ts";
-import { findLeader, findNewest } from "../../operator/find-leader.ts";
+import { findNewest } from "../../operator/find-newest.ts";
 import { moveRegion } from "../../operator/move-region.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import type { ClusterRecord } from "../cluster-record.ts";

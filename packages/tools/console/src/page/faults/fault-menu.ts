@@ -1,5 +1,5 @@
 // The entries of the fault menu for a datacenter, region or link.
-import { type DatacenterId, formatCount, type Region } from "@kvorum/base";
+import { type DatacenterId, formatCount, formatExactMs, type Region } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import { placeOf, type Topology } from "@kvorum/wan";
 import type { Scene } from "../../protocol/scene.ts";
@@ -124,7 +124,7 @@ function linkEntries(a: string, b: string | null): readonly MenuEntry[] {
     {
       title: "Add latency",
       hint: "Set the round-trip time.",
-      choices: RTT_CHOICES_MS.map((rttMs) => sure(msText(rttMs), { kind: "slow-link", a, b, rttMs })),
+      choices: RTT_CHOICES_MS.map((rttMs) => sure(formatExactMs(rttMs), { kind: "slow-link", a, b, rttMs })),
     },
     {
       title: "Packet loss",
@@ -171,7 +171,7 @@ function leadEntry(datacenter: DatacenterId, isLeader: boolean): MenuEntry {
 
 function diskEntry(datacenters: readonly DatacenterId[], scene: Scene): MenuEntry {
   const slower = FLUSH_CHOICES_MS.map((flushMs) =>
-    sure(`+${msText(flushMs)}`, { kind: "slow-disk", datacenters, flushMs }),
+    sure(`+${formatExactMs(flushMs)}`, { kind: "slow-disk", datacenters, flushMs }),
   );
   const isSlow = chosenOf(datacenters, scene).some(({ flushMs }) => flushMs !== null);
   const asBefore = isSlow ? [sure("Normal", { kind: "slow-disk", datacenters, flushMs: null })] : [];
@@ -221,8 +221,4 @@ function entry(title: string, hint: string, action: FaultAction): MenuEntry {
 
 function sure(label: string, action: FaultAction): Choice {
   return { label, action, warning: null };
-}
-
-function msText(ms: number): string {
-  return ms < 1_000 ? `${ms} ms` : `${ms / 1_000} s`;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { nodeStatus } from "../testing/node-status.ts";
-import { lagEntriesOf } from "./find-leader.ts";
+import { lagEntriesOf } from "./find-newest.ts";
 
 test("lagEntriesOf: a partitioned node's lag is measured against the leader's commit index, not its own", () => {
   const leader = nodeStatus({ role: "leader", commitIndex: 42, appliedIndex: 42 });

@@ -1,4 +1,4 @@
-// Finds the leader and the most up-to-date node from several statuses. Responses are not simultaneous, and a
+// Finds the most up-to-date node from several statuses. Responses are not simultaneous, and a
 // partitioned leader still reports itself as leader for a while, so epochs are compared, then terms.
 import type { NodeStatus } from "@kvorum/protocol";
 
@@ -7,14 +7,6 @@ interface RoleResponse {
   readonly role: NodeStatus["role"] | null;
   readonly epoch: number;
   readonly term: number;
-}
-
-/** The leader of the latest term in the latest epoch among the responses. */
-export function findLeader<Status extends RoleResponse>(statuses: readonly Status[]): Status | undefined {
-  return statuses
-    .filter(({ role }) => role === "leader")
-    .toSorted((a, b) => b.epoch - a.epoch || b.term - a.term)
-    .at(0);
 }
 
 /** The node with the newest configuration: in the latest epoch the leader, else the one with the longest log. */
