@@ -157,7 +157,7 @@ test("page: draw calls per frame stay bounded under any load", async () => {
   const { page } = shown;
   await page.evaluate(COUNTING);
   const elements = await page.locator("*").count();
-  await tell(page, { kind: "time", time: { atMs: 0, endMs: 0, speed: 0.001, isOurs: false, traceHash: null } });
+  await tell(page, { kind: "time", time: { atMs: 0, endMs: 0, speed: 0.001, isVirtual: false, traceHash: null } });
   const flow = { kind: "ship", from: "us-east4-a", to: "asia-southeast1-a", messages: 1, sentAtMs: 0 } as const;
   const flows = Array.from({ length: 20_000 }, (_, i) => ({ ...flow, arrivesAtMs: 100 + i }));
   await tell(page, { kind: "flows", flows });

@@ -48,7 +48,7 @@ export class ArchiveProgress {
     }));
   }
 
-  /** Of the destination that is furthest behind. 0: no archiver is known. */
+  /** The age of the archive that is furthest behind. 0: no archiver is known. */
   get ageMs(): number {
     return Math.max(0, ...this.statuses.map(({ ageMs }) => ageMs));
   }

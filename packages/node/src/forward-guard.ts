@@ -13,7 +13,7 @@ export interface ForwardGuardOptions {
 /** Wraps the transport, and fails forwarded operations with `unauthenticated` if their token is revoked. */
 export function guardForwards(transport: PeerTransport, options: ForwardGuardOptions): PeerTransport {
   const findRefusal = createCheck(options);
-  /** By sender and request id. A watch or a take may wait past the revocation, so its response is checked too. */
+  /** The tokens of long polls, by sender and request id. A poll may outlast a revocation, so its response is checked too. */
   const longPolls = new Map<string, TokenId>();
   return {
     send(to, message) {

@@ -19,7 +19,7 @@ export type CommitDisposition =
   | "settled"
   /** Never retried, and the client declared it finished. It would be rejected under its own id. */
   | "finished"
-  /** It can be committed under its own id, as far as is known. */
+  /** The write can be committed under its own id, as far as is known. */
   | "open";
 
 interface Client {

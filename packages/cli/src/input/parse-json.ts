@@ -21,10 +21,10 @@ export function parseJson<T>(text: string, schema: z.ZodType<T>, refuse: (reason
   } catch {
     refuse("it is not JSON");
   }
-  // zod collects every problem, and millions of them do not fit in memory. So it gets ever longer beginnings of the lists.
+  // zod collects every problem, and millions of them do not fit in memory. So validate prefixes of the lists, doubling their length.
   for (let elements = ELEMENTS_FIRST; ; elements *= 2) {
     const budget = { elements };
-    const parsed = schema.safeParse(elements < values ? beginningOf(value, budget, 0) : value);
+    const parsed = schema.safeParse(elements < values ? truncateLists(value, budget, 0) : value);
     if (!parsed.success) {
       refuse(schemaProblems(parsed.error.issues, value)[0]?.message ?? "");
     } else if (budget.elements > 0) {
@@ -36,16 +36,16 @@ export function parseJson<T>(text: string, schema: z.ZodType<T>, refuse: (reason
 /** Deeper than any schema here; the rest is kept as it is. */
 const DEPTH_MAX = 20;
 
-function beginningOf(value: unknown, budget: { elements: number }, depth: number): unknown {
+function truncateLists(value: unknown, budget: { elements: number }, depth: number): unknown {
   if (typeof value !== "object" || value === null || depth > DEPTH_MAX) {
     return value;
   }
   if (!Array.isArray(value)) {
     return Object.fromEntries(
-      Object.entries(value).map(([name, inner]) => [name, beginningOf(inner, budget, depth + 1)]),
+      Object.entries(value).map(([name, inner]) => [name, truncateLists(inner, budget, depth + 1)]),
     );
   }
   const kept = value.slice(0, Math.max(SHORT_LIST_LENGTH, budget.elements));
   budget.elements -= kept.length;
-  return kept.map((element) => beginningOf(element, budget, depth + 1));
+  return kept.map((element) => truncateLists(element, budget, depth + 1));
 }

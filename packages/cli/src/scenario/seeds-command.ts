@@ -44,7 +44,7 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
     const tasks = options.files.flatMap((file) => seeds.map((seed): SeedTask => ({ file, seed })));
     const progress = createProgressLine(context.stderr, context.errorPaint);
     const startedAtMs = performance.now();
-    const found = new FoundScenarios(context, { ...options, seeds: seeds.length });
+    const found = new ScenarioResults(context, { ...options, seeds: seeds.length });
     await using pool = new WorkerPool<SeedTask, Report>({
       module: new URL("./seed-worker.ts", import.meta.url),
       workersMax: availableParallelism(),
@@ -68,7 +68,7 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
   });
 }
 
-/** The seeds under which so many scenarios or points each run. @throws KvorumError invalid_argument — too many */
+/** Lists the seeds of a range, each of which runs `points` times. @throws KvorumError invalid_argument — too many runs */
 export function seedsFor(points: number, { first, last }: SeedRange): readonly number[] {
   const count = last - first + 1;
   if (count > SCENARIO_SEEDS_MAX || points * count > SCENARIO_RUNS_MAX) {
@@ -90,7 +90,7 @@ export function refusePipe(file: string, what: string): void {
 }
 
 /** Keeps a scenario's reports until its last seed completes, and then only their summary. */
-class FoundScenarios {
+class ScenarioResults {
   readonly #context: CliContext;
   readonly #options: Pick<SeedsOptions, "files" | "out"> & { readonly seeds: number };
   readonly #reports = new Map<string, Report[]>();

@@ -25,7 +25,7 @@ export class ClusterTokens implements Disposable {
   /** @returns the datacenters that are not known to have it yet */
   async add(token: KeptToken): Promise<readonly DatacenterId[]> {
     await (await this.#ask()).connection.add(token);
-    return await this.#untilEverywhere(token.grant.name, { isThere: true });
+    return await this.#untilEverywhere(token.grant.name, { exists: true });
   }
 
   /**
@@ -40,7 +40,7 @@ export class ClusterTokens implements Disposable {
       });
     }
     await connection.revoke(name);
-    const behind = await this.#untilEverywhere(name, { isThere: false });
+    const behind = await this.#untilEverywhere(name, { exists: false });
     await delay(TOKEN_CACHE_MS);
     return behind;
   }
@@ -62,10 +62,10 @@ export class ClusterTokens implements Disposable {
     }
   }
 
-  async #untilEverywhere(name: string, { isThere }: { readonly isThere: boolean }): Promise<readonly DatacenterId[]> {
+  async #untilEverywhere(name: string, { exists }: { readonly exists: boolean }): Promise<readonly DatacenterId[]> {
     const giveUpAtMs = performance.now() + TOKEN_SPREAD_MS_MAX;
     const hasHeard = async (connection: TokenConnection): Promise<boolean> => {
-      while ((await connection.list()).some((grant) => grant.name === name) !== isThere) {
+      while ((await connection.list()).some((grant) => grant.name === name) !== exists) {
         if (performance.now() >= giveUpAtMs) {
           return false;
         }

@@ -71,14 +71,14 @@ export interface KvWriteOptions {
 
 export interface KvSetOptions extends KvWriteOptions {
   /**
-   * Time to live in ms, an integer, by this client's clock. The key is removed soon after it expires, and stays visible
-   * until it is removed. Default: no expiry.
+   * Time to live in ms, an integer, counted from when the leader receives the write. The key is removed soon after it
+   * expires, and stays visible until it is removed. Default: no expiry.
    */
   readonly expireIn?: number | undefined;
 }
 
 export interface KvEnqueueOptions {
-  /** Delay before the first delivery in ms, up to 30 days, by this client's clock. Default: 0. */
+  /** Delay before the first delivery in ms, up to 30 days, counted from when the leader receives the write. Default: 0. */
   readonly delay?: number | undefined;
   /** Up to ten keys to which the message is written if all delivery attempts fail. Default: none. */
   readonly keysIfUndelivered?: readonly KvKey[] | undefined;

@@ -105,18 +105,22 @@ async function openByUrl(
   const { accessToken = environment.DENO_KV_ACCESS_TOKEN || undefined, tls = isHttps ? {} : undefined } = options;
   const access = completeAccess({ accessToken, tls }, environment);
   const startedAtMs = realTime.nowMs();
-  const said = await fetchClusterEndpoints({ url, ...access, timeoutMs });
-  const { database = said.database, consistency = said.consistency, region = said.region ?? undefined } = options;
-  if (said.database !== "" && database !== said.database) {
-    const [named, wanted] = [said.database, database].map((name) => JSON.stringify(name));
+  const endpoints = await fetchClusterEndpoints({ url, ...access, timeoutMs });
+  const {
+    database = endpoints.database,
+    consistency = endpoints.consistency,
+    region = endpoints.region ?? undefined,
+  } = options;
+  if (endpoints.database !== "" && database !== endpoints.database) {
+    const [named, wanted] = [endpoints.database, database].map((name) => JSON.stringify(name));
     throw new TypeError(`the URL names the database ${named}, the options ${wanted}: received ${url}`);
   }
   const leftMs = Math.max(1, timeoutMs - (realTime.nowMs() - startedAtMs));
   // Behind a TLS-terminating proxy the cluster may use plaintext. An explicit `tls` option is never downgraded.
-  const grpcTls = said.isClearText && options.tls === undefined ? undefined : access.tls;
-  const place = { ...access, tls: grpcTls, clientRegion: clientRegionFrom(region), timeoutMs: leftMs };
+  const grpcTls = endpoints.isClearText && options.tls === undefined ? undefined : access.tls;
+  const clusterOptions = { ...access, tls: grpcTls, clientRegion: clientRegionFrom(region), timeoutMs: leftMs };
   try {
-    return { submitter: await openCluster(said.cluster, place), database, consistency };
+    return { submitter: await openCluster(endpoints.cluster, clusterOptions), database, consistency };
   } catch (error) {
     const { code, message } = KvorumError.from(error);
     if (code !== "unreachable") {

@@ -38,13 +38,13 @@ export interface OpenSubmitterOptions extends ClientAccess {
  */
 export async function openSubmitter(
   target: string | readonly string[],
-  { region, timeoutMs = TIMEOUT_MS_DEFAULT, ...way }: OpenSubmitterOptions = {},
+  { region, timeoutMs = TIMEOUT_MS_DEFAULT, ...access }: OpenSubmitterOptions = {},
 ): Promise<Submitter> {
   assertTimeout(timeoutMs);
   return await openCluster(parseAddresses(target), {
     clientRegion: clientRegionFrom(region),
     timeoutMs,
-    ...way,
+    ...access,
   });
 }
 

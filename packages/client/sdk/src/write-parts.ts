@@ -130,7 +130,7 @@ function boundsFrom(sum: KvSumMutation): SumBounds | null {
   return { min: encoded(min), max: encoded(max), clamp };
 }
 
-/** By the client's clock, which the leader replaces by its own. */
+/** The expiry time on the client's clock. The leader moves it to its own clock. */
 function expireAtMsFrom(expireIn: number | undefined, nowMs: number): WallMs | undefined {
   if (expireIn === undefined) {
     return undefined;

@@ -16,7 +16,7 @@ export interface Progress {
   readonly inflightBytes: number;
   /** A message from it arrived within the last election timeout. */
   readonly recentlyActive: boolean;
-  /** It last reported that it is shutting down and declines leadership. */
+  /** The follower last reported that it is shutting down and declines leadership. */
   readonly isLeaving: boolean;
 }
 
@@ -45,7 +45,7 @@ export interface RaftStatus {
    * committed.
    */
   readonly confirmedAtMs: InstantMs;
-  /** It lost data on disk, and is still recovering it (recovery.ts). */
+  /** The voter lost data on disk, and is still recovering it (recovery.ts). */
   readonly isRecovering: boolean;
   /** The target of the leadership transfer in flight. */
   readonly transferTo: DatacenterId | null;

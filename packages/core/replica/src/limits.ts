@@ -102,7 +102,7 @@ export const SHIP_UNANNOUNCED_BYTES_MAX = 24 * 1024;
 export const LEARNER_WRITE_BYTES_MAX = 8 * 1024 * 1024;
 /** Interval, in ms, of the heartbeats in which a source without new entries reports its freshness. */
 export const SHIP_HEARTBEAT_INTERVAL_MS = 100;
-/** The same for an idle learner, in ms. With the longest one-way delay (0.2 s) it stays below SHIP_SILENCE_MS_MAX. */
+/** The heartbeat interval for an idle learner, in ms. With the longest one-way delay (0.2 s) it stays below SHIP_SILENCE_MS_MAX. */
 export const SHIP_HEARTBEAT_IDLE_INTERVAL_MS = 500;
 /** An idle heartbeat may be sent this much early or late, in ms, to share a wake-up with other work. */
 export const SHIP_HEARTBEAT_SLACK_MS = 50;
@@ -110,7 +110,7 @@ export const SHIP_HEARTBEAT_SLACK_MS = 50;
 export const IDLE_PROVEN_AGE_MS_MAX = 1_300;
 /** A replica is idle this long after its log last changed, in ms: a client that writes once a second keeps the full rate. */
 export const IDLE_AFTER_WRITE_MS = 2_000;
-/** The same after a bounded read, in ms. Longer, because a read that finds the age proof too old costs a round trip to the leader. */
+/** How long a replica stays active after a bounded read, in ms. Longer, because a read that finds the age proof too old costs a round trip to the leader. */
 export const IDLE_AFTER_BOUNDED_READ_MS = 60_000;
 /** Flushed bytes at which a learner returns credit without waiting for its next heartbeat: half a frame between peers. */
 export const SHIP_CREDIT_BYTES = 32 * 1024;
@@ -236,7 +236,7 @@ export const DIGEST_STATEMENTS_AHEAD_MAX = 8;
  * a shorter interval would only detect divergence sooner.
  */
 export const PEER_HEARTBEAT_INTERVAL_MS = 1000;
-/** The same while idle, in ms. Below DIGEST_GRACE_MS, so that an idle voter is not counted as silent. */
+/** The interval of peer heartbeats while idle, in ms. Below DIGEST_GRACE_MS, so that an idle voter is not counted as silent. */
 export const PEER_HEARTBEAT_IDLE_INTERVAL_MS = 2000;
 /** How long a replica with a digest mismatch waits for the remaining voters, in ms: several heartbeats. */
 export const DIGEST_GRACE_MS = 3 * PEER_HEARTBEAT_INTERVAL_MS;

@@ -20,7 +20,7 @@ export interface ReplicaPorts {
   readonly transport: PeerTransport;
   /** Default: all peers run this build, as they do within one process. */
   readonly findPeerVersion?: FindPeerVersion;
-  /** The gate that the transport consults too. Absent without peers. */
+  /** Drops messages from other histories. The transport must use the same instance. Absent without peers. */
   readonly histories?: HistoryGate;
 }
 
@@ -33,7 +33,7 @@ export interface ReplicaSettings {
   readonly operationsOpenMax: number;
   /** Log retention for lagging learners, in bytes of frames. */
   readonly logKeptBytesMax: number;
-  /** As the leader, it expires no keys and delivers no queue messages. Default: false. */
+  /** If true, a leader expires no keys and delivers no queue messages. Default: false. */
   readonly pausesTimers?: boolean;
   /** Whether an empty replica may help to create a new cluster. If not, it waits for a peer with data. Default: true. */
   readonly mayBootstrap?: boolean;

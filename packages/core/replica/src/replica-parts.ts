@@ -65,7 +65,7 @@ interface Wiring extends LoopHooks, ReplicaPorts, Omit<ReplicaOptions, "ports"> 
 
 /** The log, the state, and the operations on them. */
 interface DataParts {
-  readonly writes: SerialLog;
+  readonly serialLog: SerialLog;
   readonly commitTimes: CommitTimes;
   readonly rpo: RpoLedger;
   readonly applier: Applier;
@@ -79,7 +79,7 @@ interface DataParts {
   readonly readServer: ReadServer;
   readonly forwarded: ForwardedOperations;
   readonly gracefulShutdown: GracefulShutdown;
-  readonly disk: FullDiskHandler;
+  readonly fullDisk: FullDiskHandler;
   readonly work: LeaderWork;
 }
 
@@ -154,9 +154,9 @@ function createDataParts(wiring: Wiring): DataParts {
   const adversary = new Adversary();
   const readWallTime: ReadWallTime = (end) => quorumClock.read(clock.wallNow(), clock.now(), end);
   const router = new Router({ transport, clusterVersion, readWallTime, operationsOpenMax, now });
-  const disk = new FullDiskHandler({ self, membership, observer, capacity, router, requestIteration: requestTick });
+  const fullDisk = new FullDiskHandler({ self, membership, observer, capacity, router, requestIteration: requestTick });
   const { electionTimeoutMs } = wiring.timing;
-  const stalledDisk = new StalledDiskHandler({ self, membership, observer, electionTimeoutMs, router, disk });
+  const stalledDisk = new StalledDiskHandler({ self, membership, observer, electionTimeoutMs, router, fullDisk });
   const limits = { logKeptBytesMax, checkpointIntervalMsMin, scale };
   return {
     commitTimes,
@@ -165,8 +165,8 @@ function createDataParts(wiring: Wiring): DataParts {
     quorumClock,
     adversary,
     router,
-    disk,
-    writes: new SerialLog(log),
+    fullDisk,
+    serialLog: new SerialLog(log),
     rpo: new RpoLedger({ membership, commitTimes, region }),
     compactor: new Compactor({ ...limits, log, state, capacity, observer, now, onDone: requestTick, onFatal }),
     alarm: new DivergenceAlarm({ self, membership, observer, applied: applier.digest }),
@@ -181,7 +181,7 @@ function createDataParts(wiring: Wiring): DataParts {
       state,
       applier,
       router,
-      disk,
+      fullDisk,
       stalledDisk,
       capacity,
       pausesTimers,
@@ -189,7 +189,7 @@ function createDataParts(wiring: Wiring): DataParts {
   };
 }
 
-function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
+function createEpochParts(wiring: Wiring, { serialLog }: DataParts): EpochParts {
   const { self, membership, placement, settings, log, transport, observer, now, want, requestTick, onFatal } = wiring;
   const pendingRequests = new PendingRequests(now);
   const ranking = new SourceRanking();
@@ -199,7 +199,7 @@ function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
     membership,
     announcements,
     log,
-    writes,
+    serialLog,
     transport,
     observer,
     regionLeaseMs: settings.regionLeaseMs,
@@ -283,7 +283,7 @@ function createReplicationParts(
 function createRoles(wiring: Wiring, components: Components): Roles {
   const { self, membership, timing, settings, clock, random, observer, requestStep, onFatal } = wiring;
   const { log, state, capacity, branches, transport } = wiring;
-  const { commitTimes, rpo, ranking, pendingRequests, writes } = components;
+  const { commitTimes, rpo, ranking, pendingRequests, serialLog } = components;
   return new Roles({
     self,
     membership,
@@ -298,7 +298,7 @@ function createRoles(wiring: Wiring, components: Components): Roles {
     ranking,
     pendingRequests,
     log,
-    writes,
+    serialLog,
     state,
     capacity,
     branches,
@@ -311,7 +311,7 @@ function createRoles(wiring: Wiring, components: Components): Roles {
 
 function createLoopParts(wiring: Wiring, components: Components, roles: Roles): LoopParts {
   const { self, membership, clock, capacity, transport } = wiring;
-  const { applier, compactor, alarm, clusterVersion, quorumClock, activity, router, disk } = components;
+  const { applier, compactor, alarm, clusterVersion, quorumClock, activity, router, fullDisk } = components;
   const { pendingRequests, announcements, epochs, leaderless, controls, ages, catchUp, participation, shipping } =
     components;
   const heartbeats = new PeerHeartbeats({
@@ -320,7 +320,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     announcements,
     alarm,
     epochs,
-    disk,
+    fullDisk,
     roles,
     shipping,
     visible: components.visible,

@@ -41,6 +41,8 @@ import { prepareStores } from "./roles/prepare-stores.ts";
 import type { VoterRole } from "./roles/voter-role.ts";
 import { freshnessAgeMs } from "./staleness/freshness.ts";
 
+const NEVER = Number.POSITIVE_INFINITY;
+
 interface Received {
   readonly from: DatacenterId;
   readonly message: Exclude<PeerMessage, { readonly kind: "ping" | "pong" }> | MessagePart;
@@ -55,7 +57,7 @@ export class Replica implements Gateway {
   #submitted: Request[] = [];
   #isIterationDue = false;
   /** The earliest wake-up that needs a tick. Those of a leader's Raft do not: in a stream of writes they are frequent. */
-  #tickAtMs = Number.POSITIVE_INFINITY;
+  #tickAtMs = NEVER;
 
   /**
    * Runs crash recovery on the stores, then starts a replica on them.
@@ -88,8 +90,8 @@ export class Replica implements Gateway {
    * validated.
    */
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
-    const { clientRegion, source, isThere } = context;
-    this.#submit({ operation, clientRegion, source, isThere, fromPeer: false, onOutcome }, context.history);
+    const { clientRegion, source, isConnected } = context;
+    this.#submit({ operation, clientRegion, source, isConnected, fromPeer: false, onOutcome }, context.history);
   }
 
   /**
@@ -110,7 +112,7 @@ export class Replica implements Gateway {
     return this.#options.ports.branches;
   }
 
-  /** Such as a claim of an epoch, which continues when its caller has lost the connection. */
+  /** Whether an operator's request is in flight. An epoch claim, for example, continues after its caller has disconnected. */
   get hasOperatorRequests(): boolean {
     return this.#parts.controls.isBusy;
   }
@@ -201,7 +203,7 @@ export class Replica implements Gateway {
   stop(): void {
     this.#parts.gracefulShutdown.stop();
     this.#timer.cancel();
-    this.#parts.disk.stop();
+    this.#parts.fullDisk.stop();
     this.#parts.shipping.closeSnapshots();
   }
 
@@ -210,9 +212,9 @@ export class Replica implements Gateway {
   }
 
   #submit(fields: Omit<ConstructorParameters<typeof Request>[0], "deadlineAtMs">, usedHistory?: string): void {
-    const { operation, clientRegion, source, isThere, fromPeer, onOutcome } = fields;
+    const { operation, clientRegion, source, isConnected, fromPeer, onOutcome } = fields;
     const deadlineAtMs = addMs(this.#clock.now(), operation.timeoutMs);
-    const request = new Request({ operation, clientRegion, source, isThere, fromPeer, onOutcome, deadlineAtMs });
+    const request = new Request({ operation, clientRegion, source, isConnected, fromPeer, onOutcome, deadlineAtMs });
     if (this.#parts.gracefulShutdown.refuse(request, this.#role.leader)) {
       return;
     }
@@ -264,7 +266,7 @@ export class Replica implements Gateway {
         return;
       }
       if (now >= this.#tickAtMs) {
-        this.#tickAtMs = Number.POSITIVE_INFINITY;
+        this.#tickAtMs = NEVER;
         this.#parts.housekeeping.request();
       }
       this.#role.takePersisted(now);
@@ -275,11 +277,11 @@ export class Replica implements Gateway {
       if (!this.#parts.roles.isChangeRunning) {
         this.#step(now);
         this.#parts.housekeeping.tickIfDue(now);
-        this.#parts.roles.pursue();
+        this.#parts.roles.startChangeIfIdle();
       }
       this.#parts.router.sweep(this.#leaderView(now), now);
-      this.#parts.leadership.look(this.#role, now);
-      this.#parts.disk.tick();
+      this.#parts.leadership.reportChanges(this.#role, now);
+      this.#parts.fullDisk.tick();
       this.#finishIteration(now);
     } catch (error) {
       this.stop();
@@ -401,7 +403,7 @@ export class Replica implements Gateway {
       return;
     }
     const view = this.#leaderView(now);
-    if (!this.#parts.roles.isChanging) {
+    if (!this.#parts.roles.isChangeRequested) {
       this.#parts.work.propose(role, view, now);
       this.#parts.router.confirmReads(() => role.readIndex(now), view, now);
     }
@@ -431,7 +433,7 @@ export class Replica implements Gateway {
       ageMs: freshnessAgeMs(this.#role, position.index, this.#parts.commitTimes, now),
       provenAgeMs: Number.isNaN(provenAsOfMs) ? null : now - provenAsOfMs,
       mayServe: this.#parts.epochs.mayServe(this.#role.isLeader, now),
-      canServe: this.#parts.alarm.divergence === null && this.#parts.visible.canServeReads,
+      isStateReadable: this.#parts.alarm.divergence === null && this.#parts.visible.canServeReads,
       checkBookmark: (bookmark) => {
         const place = checkBookmark(this.#parts.membership.lineage, bookmark, this.#role.lastIndex);
         return place.kind === "lost" ? { ok: false, message: place.message } : { ok: true };
@@ -441,31 +443,33 @@ export class Replica implements Gateway {
 
   #finishIteration(now: InstantMs): void {
     this.#parts.gracefulShutdown.endIfDrained();
-    const needsPolling = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
-    const roleWakeAtMs = this.#parts.participation.isTicking ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY;
-    this.#tickAtMs = Math.min(
-      this.#tickAtMs,
-      this.#role.isLeader ? Number.POSITIVE_INFINITY : roleWakeAtMs,
-      // A role change that holds the state schedules an iteration when it ends; an earlier wake-up would busy-loop.
-      this.#parts.router.wakeAtMs(!this.#parts.roles.isChangeRunning) ?? Number.POSITIVE_INFINITY,
-      this.#parts.epochs.wakeAtMs,
-      this.#parts.gracefulShutdown.wakeAtMs,
-      this.#parts.catchUp.wakeAtMs,
-      // No more entries become visible while a role change holds the state.
-      this.#parts.roles.isChangeRunning ? Number.POSITIVE_INFINITY : this.#parts.adversary.wakeAtMs,
-      // A learner has no leader work, even if some was pending when it was the leader.
-      this.#role.kind === "learner" || this.#parts.roles.isChanging
-        ? Number.POSITIVE_INFINITY
-        : this.#parts.work.wakeAtMs(now),
-      this.#parts.roles.isChangeRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
-      needsPolling ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
-    );
+    const roleWakeAtMs = this.#parts.participation.isTicking ? this.#role.wakeAtMs : NEVER;
+    this.#tickAtMs = Math.min(this.#tickAtMs, this.#role.isLeader ? NEVER : roleWakeAtMs, this.#nextDeadlineMs(now));
     this.#timer.fireBy(createInstantMs(Math.max(now, Math.min(roleWakeAtMs, this.#tickAtMs))));
+  }
+
+  /** The earliest timeout of any component but the role. */
+  #nextDeadlineMs(now: InstantMs): number {
+    const { roles, router, epochs, gracefulShutdown, catchUp, adversary, shipping, work, controls } = this.#parts;
+    // A role change that holds the state schedules an iteration when it ends; an earlier wake-up would busy-loop.
+    const isStateAvailable = !roles.isChangeRunning;
+    // A learner has no leader work, even if some was pending when it was the leader.
+    const mayPropose = this.#role.kind === "voter" && !roles.isChangeRequested;
+    const needsPolling = controls.isBusy || roles.isChangeRequested;
+    return Math.min(
+      router.wakeAtMs(isStateAvailable) ?? NEVER,
+      epochs.wakeAtMs,
+      gracefulShutdown.wakeAtMs,
+      catchUp.wakeAtMs,
+      isStateAvailable ? Math.min(adversary.wakeAtMs, shipping.wakeAtMs) : NEVER,
+      mayPropose ? work.wakeAtMs(now) : NEVER,
+      needsPolling ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : NEVER,
+    );
   }
 
   #leaderView(now: InstantMs): LeaderView {
     const role = this.#role;
-    const isReady = !this.#parts.roles.isChanging && !(role.isLeader && this.#parts.epochs.isAcquiring(now));
+    const isReady = !this.#parts.roles.isChangeRequested && !(role.isLeader && this.#parts.epochs.isAcquiring(now));
     const isLeader = role.isLeader && isReady;
     return {
       self: this.#options.placement.datacenter,

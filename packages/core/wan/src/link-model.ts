@@ -105,7 +105,7 @@ export class LinkModel {
   #lossRandom: Prng;
   readonly #sharedQueueOf: LinkModelOptions["sharedQueueOf"];
   readonly #ownQueue = new LinkQueue();
-  /** That of the bottleneck. */
+  /** The queue of the link's bottleneck. */
   #queue: LinkQueue = this.#ownQueue;
   /** Set while loss allows less than the bandwidth. It is then the bottleneck, and messages pass both queues. */
   #lossLimit: { readonly bytesPerSecond: number; readonly bandwidthQueue: LinkQueue } | null = null;

@@ -40,7 +40,7 @@ const threeContinents = {
   ],
 } as const satisfies WholeTopologyInput;
 
-/** By name. */
+/** The preset topologies, by name. */
 export const PRESET_FILES: ReadonlyMap<string, WholeTopologyInput> = new Map(
   [deploy, local, threeContinents].map((preset) => [preset.name, preset]),
 );

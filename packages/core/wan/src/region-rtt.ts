@@ -11,7 +11,7 @@ const RTT_MS = new Map(table.links.map((link) => [pairKey(placeOf(link.a), place
 
 /** The line with the least mean relative error over the measured links. Light in fibre would need 0.01 ms per km. */
 const ESTIMATE = { baseMs: 4, msPerKm: 0.0151 } as const;
-/** Its relative error over those links, in percent. The line was fitted to them, and does worse on the clouds' published tables. */
+/** The estimate's relative error over the measured links, in percent. The line was fitted to them, and does worse on the clouds' published tables. */
 export const ESTIMATE_ERROR_PERCENT = { median: 14, p90: 30, max: 44, publishedMax: 75 } as const;
 
 /** Every region of the table, sorted. */

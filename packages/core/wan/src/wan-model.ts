@@ -44,10 +44,10 @@ type LinkTable = ReadonlyMap<string, ReadonlyMap<string, ModelledLink>>;
 
 export class WanModel {
   #topology: Topology;
-  /** By source, then destination. Nested, to avoid building a key for every message. */
+  /** The links by source, then destination. Nested, to avoid building a key for every message. */
   #links: LinkTable = new Map();
   readonly #sharedQueues = new Map<string, LinkQueue>();
-  /** By queue; null until needed after a change. */
+  /** The datacenters that share each queue; null until needed after a change. */
   #sharers: ReadonlyMap<string | null, readonly DatacenterId[]> | null = null;
   #prng: Prng;
   #changes: ActiveChanges;

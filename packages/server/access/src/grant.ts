@@ -82,7 +82,7 @@ export function needOf(operation: Operation): RequiredAccess {
 
 /** Describes the missing permission without revealing whether a database exists; null if none is missing. */
 export function findMissingPermission(grant: Grant, { rights, database }: RequiredAccess): string | null {
-  if (database !== undefined && !opens(grant, database)) {
+  if (database !== undefined && !coversDatabase(grant, database)) {
     const named = database === "" ? "the default database" : `the database ${JSON.stringify(database)}`;
     return `the token ${grant.name} is not for ${named}`;
   }
@@ -90,7 +90,7 @@ export function findMissingPermission(grant: Grant, { rights, database }: Requir
   return missing === undefined ? null : `the token ${grant.name} may ${grant.rights.join(" and ")}, not ${missing}`;
 }
 
-export function opens({ databases }: Grant, database: string): boolean {
+export function coversDatabase({ databases }: Grant, database: string): boolean {
   return databases.some((name) => (name.endsWith("*") ? database.startsWith(name.slice(0, -1)) : name === database));
 }
 

@@ -1,24 +1,24 @@
 // The entry point for client operations of every protocol. Each operation is authorized separately, so revoking or
 // expiring a token ends its open streams and watches.
 import type { Gateway, Outcome } from "@kvorum/kv";
-import { needOf, opens } from "./grant.ts";
+import { coversDatabase, needOf } from "./grant.ts";
 import type { Guard, Refusal, Verdict } from "./guard.ts";
 import { TOKEN_DATABASE } from "./token-table.ts";
 
 export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
   return {
-    submit(asked, context, onOutcome): void {
-      const need = needOf(asked);
+    submit(requested, context, onOutcome): void {
+      const need = needOf(requested);
       const verdict = guard.authorize(context.token, need);
       if (!verdict.ok) {
         onOutcome(outcomeOf(verdict));
         return;
       }
-      const operation = verdict.id === undefined ? asked : { ...asked, tokenId: verdict.id };
+      const operation = verdict.id === undefined ? requested : { ...requested, tokenId: verdict.id };
       if (operation.kind === "watch" || operation.kind === "queue" || operation.kind === "list_databases") {
         // The token may have become invalid while a watch or take was waiting.
         gateway.submit(operation, context, (outcome) =>
-          onOutcome(shown(outcome, guard.authorize(context.token, need))),
+          onOutcome(authorizedOutcome(outcome, guard.authorize(context.token, need))),
         );
       } else {
         gateway.submit(operation, context, onOutcome);
@@ -27,14 +27,16 @@ export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
   };
 }
 
-function shown(outcome: Outcome, verdict: Verdict): Outcome {
+function authorizedOutcome(outcome: Outcome, verdict: Verdict): Outcome {
   if (!verdict.ok) {
     return outcomeOf(verdict);
   }
   if (outcome.kind !== "databases") {
     return outcome;
   }
-  const databases = outcome.databases.filter(({ name }) => name !== TOKEN_DATABASE && opens(verdict.grant, name));
+  const databases = outcome.databases.filter(
+    ({ name }) => name !== TOKEN_DATABASE && coversDatabase(verdict.grant, name),
+  );
   return { kind: "databases", databases };
 }
 

@@ -25,7 +25,7 @@ export class Journal implements JournalWriter {
   readonly #openedAtMs: number;
   /** Null while it is not recording. */
   #records: JournalRecord[] | null = [];
-  /** Of the first record. */
+  /** The sequence number of the first record. */
   #sequence = 0;
   #bytes = 0;
   #bytesMax = JOURNAL_UNREAD_BYTES_MAX;

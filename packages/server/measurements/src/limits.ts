@@ -35,7 +35,7 @@ export const STALE_READ_VERSIONS_KEPT_MAX = 100;
 export const JOURNAL_RECORD_BYTES = 100;
 /** A journal whose reader is slow or gone is discarded at this size: several seconds of the highest load. */
 export const JOURNAL_BYTES_MAX = 64 * 1024 * 1024;
-/** The same before its first reader: 20,000 records, for the seconds until a scenario reconnects to a restarted node. */
+/** The size of a journal before its first reader: 20,000 records, for the seconds until a scenario reconnects to a restarted node. */
 export const JOURNAL_UNREAD_BYTES_MAX = 2 * 1024 * 1024;
 /** One response: short enough to encode without delaying the operations that are being measured. */
 export const JOURNAL_PAGE_BYTES = 256 * 1024;

@@ -68,7 +68,7 @@ export class PendingRead implements ReadVerdict {
     }
   }
 
-  /** It may have missed versions that were committed from `sinceMs` on. */
+  /** Records that the read may have missed versions that were committed from `sinceMs` on. */
   leaveUndecided(sinceMs: InstantMs): void {
     if (sinceMs < this.readAtMs) {
       this.isUndecided = true;

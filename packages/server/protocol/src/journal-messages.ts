@@ -24,7 +24,7 @@ export interface JournalEntry {
   /** NaN: unknown. */
   readonly commitAtMs: number;
   readonly sizeBytes: number;
-  /** Of the replica that applied it: `leader`, `follower` or `learner`. */
+  /** The role of the replica that applied the entry: `leader`, `follower` or `learner`. */
   readonly role: string;
   /** What it wrote (journalKeyOf of measurements). Empty at a learner. */
   readonly keys: readonly Uint8Array[];

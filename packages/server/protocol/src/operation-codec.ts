@@ -66,7 +66,7 @@ export function packOperations(items: readonly OperationItem[], frameBytes: numb
   return packSessionFrames(items, frameBytes).map(({ packed }) => packed);
 }
 
-/** The same frames, each with the traces of its operations. */
+/** Packs operations into frames, each with the traces of its operations. */
 export function packSessionFrames(items: readonly OperationItem[], frameBytes: number): readonly PackedFrame[] {
   const frames: PackedFrame[] = [];
   const writer = new ByteWriter();

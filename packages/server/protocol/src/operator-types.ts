@@ -30,7 +30,7 @@ export interface BranchInfo {
   readonly epoch: Epoch;
   /** The last index that it shares with the surviving lineage. */
   readonly forkIndex: LogIndex;
-  /** Its first entry on this node: the one after the fork, unless the node's log was compacted past that. */
+  /** The branch's first entry on this node: the one after the fork, unless the node's log was compacted past that. */
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
   /** The node's commit index in that epoch. Later entries may never have been acknowledged. */
@@ -57,7 +57,7 @@ export interface EpochTailBatch {
 
 /** One atomic write of a branch. */
 export interface BranchCommand {
-  /** Its original versionstamp on the branch. */
+  /** The command's original versionstamp on the branch. */
   readonly versionstamp: Versionstamp;
   /** Encoded for decodeCommand of @kvorum/kv. */
   readonly command: Uint8Array;

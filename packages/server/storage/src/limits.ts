@@ -128,7 +128,7 @@ export const NEW_ENVIRONMENT_BYTES: number = 256 * 1024;
 
 /** The margin of a memory disk: a few seconds of a simulation's writes. */
 export const MEMORY_MARGIN_BYTES: number = 8 * 1024;
-/** Its ballast: a few votes and small entries, so that simulations also exhaust it. */
+/** The ballast of a simulated disk: a few votes and small entries, so that simulations also exhaust it. */
 export const MEMORY_BALLAST_BYTES = 512;
 /** The size charged on a memory disk for a state row, or for a log append without its entries. */
 export const MEMORY_RECORD_BYTES = 64;

@@ -20,7 +20,7 @@ export interface LmdbStoresOptions {
   /** The datacenter's data directory; created if missing. */
   readonly directory: string;
   readonly identity: DataIdentity;
-  /** It sends nothing to peers before a flush (log-file/flush.ts). Default: false. */
+  /** The replica has no peers, so a flush need not wait for outgoing messages (log-file/flush.ts). Default: false. */
   readonly isAlone?: boolean;
 }
 
@@ -64,7 +64,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
     return joinStores(directory, { log, state, branches, history }, onClosing);
   } catch (error) {
     await opened.disposeAsync();
-    await directory.putBack();
+    await directory.releaseUnchanged();
     throw diskErrorFrom(error, { attempt: "open the stores", directory: options.directory });
   }
 }

@@ -10,7 +10,7 @@ type Endpoint = Pick<Socket, "remoteAddress" | "remotePort">;
 
 export class ConnectionLimit {
   readonly #max: number;
-  /** By remote address and port, oldest first. */
+  /** The connections that may be evicted, by remote address and port, oldest first. */
   readonly #evictable = new Map<string, Socket>();
   readonly #kept = new Map<string, Socket>();
   #evictions = 0;

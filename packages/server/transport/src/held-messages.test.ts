@@ -115,9 +115,9 @@ test("held messages: a keep-alive that finds no leader is retried well within a 
 test("held messages: a pending take delivers nothing to a disconnected listener", () => {
   const { held, step, contexts } = connect();
   step({ kind: "take", messagesMax: 1 });
-  expect(contexts[0]?.isThere?.()).toBe(true);
+  expect(contexts[0]?.isConnected?.()).toBe(true);
   held.end();
-  expect(contexts[0]?.isThere?.()).toBe(false);
+  expect(contexts[0]?.isConnected?.()).toBe(false);
 });
 
 test("held messages: after a lost ping, messages that the listener never received are released", async () => {

@@ -64,9 +64,9 @@ export class HeldMessages implements Gateway {
   }
 
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
-    const isThere = (): boolean => !this.#isOver;
+    const isConnected = (): boolean => !this.#isOver;
     const isTake = operation.kind === "queue" && operation.step.kind === "take";
-    this.#options.gateway.submit(operation, isTake ? { ...context, isThere } : context, (outcome) => {
+    this.#options.gateway.submit(operation, isTake ? { ...context, isConnected } : context, (outcome) => {
       if (operation.kind === "queue" && outcome.kind === "queue" && !this.#isOver) {
         this.#note(operation, context, outcome.deliveries);
       }

@@ -20,7 +20,7 @@ export interface StartedDatacenterParts {
   readonly datacenter: DatacenterId;
   readonly region: Region;
   readonly container: StartedTestContainer;
-  /** That of the cluster. */
+  /** The Docker network of the cluster. */
   readonly network: StartedNetwork;
 }
 

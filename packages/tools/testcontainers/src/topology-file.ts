@@ -2,7 +2,7 @@
 import type { Topology, TopologyInput } from "@kvorum/wan";
 
 export interface TopologyFile {
-  /** Its path in the container: the variable KVORUM_TOPOLOGY. */
+  /** The file's path in the container: the variable KVORUM_TOPOLOGY. */
   readonly target: string;
   readonly content: string;
 }

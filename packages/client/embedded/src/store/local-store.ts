@@ -29,7 +29,7 @@ const open = new Map<string, Promise<SharedReplica>>();
  */
 const closing = new Map<string, Promise<void>>();
 
-/** By real path. */
+/** The stores that are still open, by the real path of their directory. */
 const unclosed = new Map<string, LmdbStores>();
 
 /** Opens a private in-memory store, which is discarded on close. */

@@ -57,7 +57,7 @@ export class LocalSubmitter implements Submitter {
       this.#begin(open);
       const abort = (): void => this.#answer(open, failed({ code: "closed", message: "the caller has cancelled it" }));
       signal?.addEventListener("abort", abort);
-      const context = { clientRegion: LOCAL_REGION, isThere: () => this.#open.has(open) };
+      const context = { clientRegion: LOCAL_REGION, isConnected: () => this.#open.has(open) };
       this.#options.gateway.submit(operation, context, (outcome) => {
         signal?.removeEventListener("abort", abort);
         this.#answer(open, outcome);

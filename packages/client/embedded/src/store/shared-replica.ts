@@ -60,7 +60,7 @@ export class SharedReplica {
     this.#opened = opened;
   }
 
-  /** For a backup. */
+  /** The state store, which a backup reads directly. */
   get state(): Stores["state"] {
     return this.#opened.stores.state;
   }
@@ -110,7 +110,7 @@ export class SharedReplica {
     }
   }
 
-  /** They may be in the log, so they cannot be retried. */
+  /** Fails the in-flight writes. They may be in the log, so they cannot be retried. */
   #failWrites({ message }: KvorumError): void {
     for (const submission of [...this.#inFlight]) {
       if (submission.operation.kind === "commit" || submission.operation.kind === "drop_database") {
@@ -126,7 +126,7 @@ export class SharedReplica {
     const { promise: failed, reject } = Promise.withResolvers<never>();
     this.#opened = await openReplica(this.#options, (error) => (this.#repair ? reject(error) : this.#fail(error)));
     const { replica } = this.#opened;
-    const context = { clientRegion: LOCAL_REGION, isThere: () => true };
+    const context = { clientRegion: LOCAL_REGION, isConnected: () => true };
     const submit = (operation: Operation): Promise<Outcome> =>
       new Promise((resolve) => replica.submit(operation, context, resolve));
     await Promise.race([untilRecovered(replica, submit), failed]);

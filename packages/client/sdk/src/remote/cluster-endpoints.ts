@@ -14,7 +14,7 @@ const ELSEWHERE = "databases of Deno Deploy and denokv are opened by openKv of @
 
 export interface ClusterEndpoints {
   readonly cluster: ClusterTarget;
-  /** Its gRPC ports have no TLS. */
+  /** The cluster's gRPC ports have no TLS. */
   readonly isClearText: boolean;
   /** Null: colocated with the datacenter that serves the URL. */
   readonly region: string | null;

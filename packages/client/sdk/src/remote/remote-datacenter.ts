@@ -12,7 +12,7 @@ export type Reach =
 export class RemoteDatacenter {
   readonly datacenter: DatacenterId;
   readonly region: Region;
-  /** Its address is one of those that the client was opened with. */
+  /** The datacenter's address is one of those that the client was opened with. */
   readonly named: boolean;
   readonly connection: KvConnection;
   reach: Reach = { status: "unmeasured" };

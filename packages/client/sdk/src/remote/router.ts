@@ -54,7 +54,7 @@ export class Router {
   #primaryRegion: Region;
   /** Live ones, nearest first. */
   #ranked: readonly RemoteDatacenter[] = [];
-  /** The same with those of the primary region before all others, and the leader before those. */
+  /** The datacenters to try for an operation that needs the leader: the leader, then the primary region, then the others. */
   #rankedForLeader: readonly RemoteDatacenter[] = [];
   /** The last reported leader; null if unknown. */
   #leader: DatacenterId | null;

@@ -118,7 +118,7 @@ export class FakeCluster {
   submit(
     operation: Operation,
     target: FakeDatacenter,
-    isThere: () => boolean,
+    isConnected: () => boolean,
     onOutcome: (outcome: Outcome) => void,
   ): void {
     const server = isForLeader(operation) && this.leader !== null ? this.at(this.leader) : target;
@@ -127,7 +127,7 @@ export class FakeCluster {
       return;
     }
     const { datacenter, region } = server;
-    this.store.submit(operation, { clientRegion: target.region, isThere }, (outcome) => {
+    this.store.submit(operation, { clientRegion: target.region, isConnected }, (outcome) => {
       if (outcome.kind === "committed") {
         this.versionstamps.add(versionstampToHex(outcome.versionstamp));
       }

@@ -27,7 +27,7 @@ export class MemorySubmitter implements Submitter {
     return await new Promise((resolve) => {
       this.store.submit(
         operation,
-        { clientRegion: this.store.member.region, isThere: () => !stopSignal.aborted },
+        { clientRegion: this.store.member.region, isConnected: () => !stopSignal.aborted },
         resolve,
       );
       stopSignal.addEventListener("abort", () => resolve(CLOSED));

@@ -34,7 +34,7 @@ const DENO_DESCRIBE = Symbol.for("Deno.core.hostObject");
 const UNKNOWN_PART = "00000000-0000-0000-0000-000000000000";
 const OPAQUE_TAGS = new Set(["Promise", "WeakMap", "WeakSet", "WeakRef", "Module", "Arguments"]);
 
-/** Of Blobs that were read from a store, which can therefore be written again synchronously. */
+/** The contents of Blobs that were read from a store, which can therefore be written again synchronously. */
 const knownContents = new WeakMap<Blob, ArrayBuffer>();
 
 /** The stored form of a host object; undefined for any other object. */

@@ -6,18 +6,19 @@ import { REGEXP_FLAGS, VIEW_FLAGS, VIEW_TAGS } from "./v8-format.ts";
 /** Up to this length a loop is faster than a call into Buffer, and V8 keeps the string flat. */
 const SHORT_STRING_LENGTH = 12;
 const DOUBLE = new DataView(new ArrayBuffer(8));
-/** By the number that `serialize` of node:v8 gives their class. Number 10 is Buffer. */
+/** V8's tags of typed arrays, indexed by the class number that `serialize` of node:v8 writes. Number 10 is Buffer. */
 const NODE_VIEW_TAGS = "bBCwWdDfF?BqQh";
 
 export function readLeaf(tag: string, reader: ByteReader): unknown {
   switch (tag) {
-    case '"':
+    case '"': // one-byte string
       return readLatin1(reader);
     case "I": {
+      // int32
       const zigzag = reader.varint();
       return (zigzag >>> 1) ^ -(zigzag & 1);
     }
-    case "N":
+    case "N": // double
       return readDouble(reader);
     case "T":
     case "F":
@@ -26,11 +27,11 @@ export function readLeaf(tag: string, reader: ByteReader): unknown {
       return null;
     case "_":
       return undefined;
-    case "c":
+    case "c": // two-byte string
       return decode(reader.bytes(), "utf16le");
-    case "S":
+    case "S": // UTF-8 string
       return reader.string();
-    case "U":
+    case "U": // uint32
       return reader.varint();
     case "Z":
       return readBigint(reader);
@@ -62,9 +63,10 @@ function readLeafObject(tag: string, reader: ByteReader): object {
   switch (tag) {
     case "D":
       return new Date(readDouble(reader));
-    case "B":
+    case "B": // ArrayBuffer
       return reader.bytes().slice().buffer;
     case "~": {
+      // resizable ArrayBuffer
       const [length, maxByteLength] = [reader.varint(), reader.varint()];
       const bytes = reader.raw(length);
       const buffer = new ArrayBuffer(length, { maxByteLength });
@@ -75,14 +77,14 @@ function readLeafObject(tag: string, reader: ByteReader): object {
       const [source, bits] = [readString(reader), reader.varint()];
       return new RegExp(source, REGEXP_FLAGS.filter((_, bit) => bits & (1 << bit)).join(""));
     }
-    case "n":
+    case "n": // Number object
       return Object(readDouble(reader));
-    case "z":
+    case "z": // BigInt object
       return Object(readBigint(reader));
-    case "s":
+    case "s": // String object
       return Object(readString(reader));
-    case "y":
-    case "x":
+    case "y": // Boolean object: true
+    case "x": // Boolean object: false
       return Object(tag === "y");
     default:
       return reader.fail(`an unknown tag ${JSON.stringify(tag)}`);

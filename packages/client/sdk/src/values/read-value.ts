@@ -13,7 +13,7 @@ interface Frame {
   readonly parent: Frame | null;
   readonly kind: V8Container;
   readonly container: object;
-  /** Of a dense array. They come first, without keys. */
+  /** The unread elements of a dense array. They come first, without keys. */
   elementsLeft: number;
   key: unknown;
 }
@@ -29,7 +29,7 @@ export function readValue(data: Uint8Array): { readonly value: unknown; readonly
 class ValueBuilder implements V8Visitor {
   value: unknown;
   readonly #reader: ByteReader;
-  /** By id, which is the order in which they begin. */
+  /** The objects read so far, by id, which is the order in which they begin. */
   readonly #objects: unknown[];
   #frame: Frame | null = null;
 

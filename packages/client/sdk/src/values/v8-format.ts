@@ -27,7 +27,7 @@ export const ERROR_CLASSES: Readonly<Record<string, ErrorConstructor>> = {
   U: URIError,
 };
 
-/** By bit, lowest first. */
+/** The flags of a RegExp by bit, lowest first. */
 export const REGEXP_FLAGS = [..."gimyusldv"];
 
 /** Follows the host object tag where Deno wrote it. Then comes a HostObject. */

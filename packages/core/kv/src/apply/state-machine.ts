@@ -247,7 +247,7 @@ function applyEntry(
       const context = { writer, databases, changes, versionstamp, nowMs };
       commands.push(applyCommand(context, dedup, decodeCommand(bytes)));
     }
-    databases.endEntry((key, row) => writer.count(key, row));
+    databases.endEntry((key, row) => writer.addToChecksum(key, row));
   }
   const { writtenKeys, droppedDatabases, queuesChanged } = changes;
   return { commands, writtenKeys, droppedDatabases, queuesChanged: [...queuesChanged] };

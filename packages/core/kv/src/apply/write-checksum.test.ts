@@ -35,8 +35,8 @@ test("checksum: counting a row that is written elsewhere equals writing it", () 
     writer.remove("queue", KEY);
   });
   const counted = checksumOf((writer) => {
-    writer.count(KEY, Uint8Array.of(1));
-    writer.count(KEY, null);
+    writer.addToChecksum(KEY, Uint8Array.of(1));
+    writer.addToChecksum(KEY, null);
   });
   expect(counted).toBe(written);
 });

@@ -5,7 +5,7 @@ import type { StateReader, StateTable, StateWriter } from "../state/state-access
 
 const REMOVED = Uint8Array.of(0);
 
-/** Writes through to `writer`. Covers records, queues and timers; the code that stages databases counts their rows. */
+/** Writes through to `writer`. Covers records, queues and timers; the code that stages databases adds their rows. */
 export class ChecksummedWriter implements StateWriter {
   readonly #writer: StateWriter;
   #checksum = 0;
@@ -37,18 +37,18 @@ export class ChecksummedWriter implements StateWriter {
     this.#writer.put(table, key, value);
     this.#haveTimersChanged ||= table === "timers";
     this.#rowsChanged += 1;
-    this.count(key, value);
+    this.addToChecksum(key, value);
   }
 
   remove(table: StateTable, key: Uint8Array): void {
     this.#writer.remove(table, key);
     this.#haveTimersChanged ||= table === "timers";
     this.#rowsChanged += 1;
-    this.count(key, null);
+    this.addToChecksum(key, null);
   }
 
   /** Adds a row that is written elsewhere to the checksum; null means removed. */
-  count(key: Uint8Array, value: Uint8Array | null): void {
+  addToChecksum(key: Uint8Array, value: Uint8Array | null): void {
     this.#checksum = crc32Of(value ?? REMOVED, crc32Of(key, this.#checksum));
   }
 

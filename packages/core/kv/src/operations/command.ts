@@ -127,12 +127,16 @@ export interface AppliedPosition {
   readonly index: LogIndex;
 }
 
-/** The expiries and delivery times of a write that its client gave as durations. */
+/** Whether a write has any expiry or delivery time. */
 export function hasTimes({ mutations, enqueues = [] }: Pick<AtomicWrite, "mutations" | "enqueues">): boolean {
   return enqueues.length > 0 || mutations.some((mutation) => "expireAtMs" in mutation);
 }
 
-/** @param resolve gives the time that is a duration from now */
+/**
+ * Moves a write's expiry and delivery times to another clock.
+ * @param fromMs the client's time from which they were calculated
+ * @param resolve returns the time on the other clock that is a duration from now
+ */
 export function withTimesFrom(
   write: AtomicWrite,
   fromMs: WallMs,

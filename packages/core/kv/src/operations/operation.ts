@@ -140,7 +140,7 @@ export interface ClientContext {
   /**
    * Whether the client is still connected; no message is delivered to a disconnected client. Absent: always connected.
    */
-  readonly isThere?: () => boolean;
+  readonly isConnected?: () => boolean;
 }
 
 /** A node's gateway: accepts any operation from any client at any node, and responds exactly once. */

@@ -130,11 +130,11 @@ class HeldBackReplica {
     const commitAtMs = isCommitTimeKnown ? this.#lastCommitAtMs : Number.NaN;
     this.entries.push(entryOf(this.entries.length + 1, this.#nowMs, commands));
     this.#committedFromMs.push(isCommitTimeKnown ? commitAtMs : beforeMs);
-    const [applied] = this.#applier.applyNext(logOf(this.entries), { keepsFormer: this.#boundMs !== null });
+    const [applied] = this.#applier.applyNext(logOf(this.entries), { recordsUndo: this.#boundMs !== null });
     const entry = mustExist(applied, "an applied entry");
-    if (entry.former !== null) {
+    if (entry.undo !== null) {
       this.#adversary.applied(
-        entry.former,
+        entry.undo,
         { ...entry, commitAtMs: createInstantMs(commitAtMs) },
         { appliedAtMs: createInstantMs(this.#nowMs), isCommitTimePending: false },
       );
@@ -145,7 +145,7 @@ class HeldBackReplica {
 /** Reads from a state to which only these entries were applied. */
 function readAt(entries: readonly Entry[], ranges: readonly ReadRange[]): KvEntry[][][] {
   const state = new MapState();
-  applierOn(state).applyNext(logOf(entries), { keepsFormer: false });
+  applierOn(state).applyNext(logOf(entries), { recordsUndo: false });
   return state.read((reader) => DATABASES.map((database) => readRanges(reader, ranges, database)));
 }
 

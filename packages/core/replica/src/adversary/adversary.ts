@@ -29,13 +29,13 @@ export interface HeldBackView {
 }
 
 interface HeldEntry {
-  readonly former: UndoRecord;
+  readonly undo: UndoRecord;
   writes: EntryWrites;
   /** An upper bound on its commit time by the local clock, regardless of the leader's clock. */
   readonly appliedAtMs: InstantMs;
-  /** Its commit time has not arrived yet. */
+  /** The entry's commit time has not arrived yet. */
   isCommitTimePending: boolean;
-  /** Its effective commit time. Invariant: never decreases from entry to entry. */
+  /** The entry's effective commit time. Invariant: never decreases from entry to entry. */
   committedAtMs: number;
 }
 
@@ -70,15 +70,15 @@ export class Adversary {
    * @param options isCommitTimePending: its commit time is not known yet, and will be passed to `told`
    */
   applied(
-    former: UndoRecord,
+    undo: UndoRecord,
     writes: EntryWrites,
     options: { readonly appliedAtMs: InstantMs; readonly isCommitTimePending: boolean },
   ): void {
-    const entry = { former, writes, ...options, committedAtMs: Number.NEGATIVE_INFINITY };
+    const entry = { undo, writes, ...options, committedAtMs: Number.NEGATIVE_INFINITY };
     entry.committedAtMs = committedAtMs(entry, this.#held.at(-1));
     this.#held.push(entry);
-    this.#rows.add(former.rows);
-    this.#bytes += former.sizeBytes;
+    this.#rows.add(undo.rows);
+    this.#bytes += undo.sizeBytes;
   }
 
   /** An applied entry's commit time has arrived, or never will. A no-op if the entry is already shown. */
@@ -98,9 +98,9 @@ export class Adversary {
   /** Makes the entries that are due visible. @returns their writes, in log order */
   advance(now: InstantMs): readonly EntryWrites[] {
     const shown = this.#held.splice(0, this.#countDue(now));
-    for (const { former } of shown) {
-      this.#rows.removeOldest(former.rows);
-      this.#bytes -= former.sizeBytes;
+    for (const { undo } of shown) {
+      this.#rows.removeOldest(undo.rows);
+      this.#bytes -= undo.sizeBytes;
     }
     return shown.map(({ writes }) => writes);
   }
@@ -111,7 +111,7 @@ export class Adversary {
     return first === undefined
       ? null
       : {
-          position: first.former.position,
+          position: first.undo.position,
           firstHiddenCommitAtMs: first.writes.commitAtMs,
           missed: this.#held.map(({ writes }) => writes),
           over: (snapshot) => this.#rows.over(snapshot),
@@ -144,7 +144,7 @@ export class Adversary {
       if (this.#dueAtMs(entry) > now && isWithinLimits) {
         break;
       }
-      bytesKept -= entry.former.sizeBytes;
+      bytesKept -= entry.undo.sizeBytes;
       count += 1;
     }
     return count;

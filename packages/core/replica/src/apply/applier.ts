@@ -18,10 +18,10 @@ import type { StateStore } from "../ports/state-store.ts";
 export interface VisibleEntry extends AppliedEntry {
   readonly term: Term;
   readonly leaderTimeMs: WallMs;
-  /** Of its frame in the log. */
+  /** The size of the entry's frame in the log. */
   readonly sizeBytes: number;
-  /** Null unless requested with `keepsFormer`. */
-  readonly former: UndoRecord | null;
+  /** The rows that the entry replaced. Null unless requested with `recordsUndo`. */
+  readonly undo: UndoRecord | null;
 }
 
 type ApplicableLog = Pick<CommittedLog, "applicableIndex" | "entries">;
@@ -84,16 +84,16 @@ export class Applier {
   }
 
   /**
-   * Applies at most APPLY_BATCH_BYTES_MAX of entries in one transaction; call again while `behind`. With `keepsFormer`,
+   * Applies at most APPLY_BATCH_BYTES_MAX of entries in one transaction; call again while `behind`. With `recordsUndo`,
    * each entry runs in its own transaction, to record the rows that it replaced.
    */
-  applyNext(log: ApplicableLog, { keepsFormer }: { readonly keepsFormer: boolean }): readonly VisibleEntry[] {
+  applyNext(log: ApplicableLog, { recordsUndo }: { readonly recordsUndo: boolean }): readonly VisibleEntry[] {
     if (!this.behind(log)) {
       return [];
     }
     const from = createLogIndex(this.appliedIndex + 1);
     const entries = log.entries(from, log.applicableIndex, APPLY_BATCH_BYTES_MAX);
-    return keepsFormer ? entries.map((entry) => this.#applyKeeping(entry)) : this.#apply(entries);
+    return recordsUndo ? entries.map((entry) => this.#applyWithUndo(entry)) : this.#apply(entries);
   }
 
   #apply(entries: readonly Entry[]): readonly VisibleEntry[] {
@@ -107,7 +107,7 @@ export class Applier {
     return staged.entries;
   }
 
-  #applyKeeping(entry: Entry): VisibleEntry {
+  #applyWithUndo(entry: Entry): VisibleEntry {
     const { position } = this;
     const { staged, rows } = this.#store.transact((writer) => {
       const undoWriter = new UndoRowsWriter(writer);
@@ -131,7 +131,7 @@ export class Applier {
 function visibleEntryOf(
   applied: AppliedEntry,
   { term, leaderTimeMs, frame }: Entry,
-  former: UndoRecord | null,
+  undo: UndoRecord | null,
 ): VisibleEntry {
   const { epoch, index, commands, writtenKeys, droppedDatabases, queuesChanged, digest } = applied;
   const sizeBytes = frame.length;
@@ -146,6 +146,6 @@ function visibleEntryOf(
     term,
     leaderTimeMs,
     sizeBytes,
-    former,
+    undo,
   };
 }

@@ -49,7 +49,7 @@ class Acknowledgements {
   }
 }
 
-type TimedEntry = Omit<VisibleEntry, "term" | "former" | "digest" | "queuesChanged"> & {
+type TimedEntry = Omit<VisibleEntry, "term" | "undo" | "digest" | "queuesChanged"> & {
   readonly commitAtMs: InstantMs;
 };
 
@@ -168,7 +168,7 @@ export class VisibleEntries {
   #applyBatch(role: VoterRole | LearnerRole): boolean {
     const { applier, clock, membership, readObserver, adversary } = this.#options;
     this.#learnCommitTimes(role);
-    const entries = applier.applyNext(role, { keepsFormer: adversary.boundMs !== null });
+    const entries = applier.applyNext(role, { recordsUndo: adversary.boundMs !== null });
     const now = clock.now();
     if (entries.length > 0) {
       membership.learn(applier.cluster);
@@ -203,8 +203,8 @@ export class VisibleEntries {
     } else {
       this.#report(writes, role);
     }
-    if (entry.former !== null) {
-      adversary.applied(entry.former, writes, { appliedAtMs: now, isCommitTimePending });
+    if (entry.undo !== null) {
+      adversary.applied(entry.undo, writes, { appliedAtMs: now, isCommitTimePending });
     }
     router.entryVisible(entry);
     if (role.kind === "learner") {
@@ -249,7 +249,7 @@ export class VisibleEntries {
     const mayServe = epochs.mayServe(isLeader, clock.now());
     for (const applied of this.#acknowledgements.take(mayServe || !isLeader)) {
       if (!mayServe) {
-        router.disown(applied, leaderView(now), now);
+        router.settleAsUnknown(applied, leaderView(now), now);
         continue;
       }
       const acknowledged = router.settle(applied, leaderView(now), now);

@@ -71,7 +71,7 @@ export class Membership {
     return this.#log.lineage.epoch === currentEpoch(applied) ? applied : this.#lineageOfLog(applied);
   }
 
-  /** For a status, which must also be available from a replica whose log has failed: without the epochs that cannot be read. */
+  /** The lineage without the epochs that cannot be read, so that a replica whose log has failed can still report its status. */
   get readableLineage(): Lineage {
     try {
       return this.lineage;

@@ -5,19 +5,19 @@ import type { LogStore } from "../ports/log-store.ts";
 
 /** In order of precedence: the first that applies. */
 export type Part =
-  /** Its state has diverged from its peers': it is permanently inactive. */
+  /** The replica's state has diverged from its peers': it is permanently inactive. */
   | { readonly kind: "diverged" }
   /** Changing role: the change has exclusive use of log and state. */
   | { readonly kind: "changing" }
-  /** Its disk is empty, and it has not yet learned from its peers what it may have lost. */
+  /** The replica's disk is empty, and it has not yet learned from its peers what it may have lost. */
   | { readonly kind: "blank" }
-  /** It has promised a later epoch to a claimant, and has left the current one. `isFetching`: as below. */
+  /** The replica has promised a later epoch to a claimant, and has left the current one. `isFetching`: as below. */
   | { readonly kind: "frozen"; readonly claimant: DatacenterId | null; readonly isFetching: boolean }
-  /** It is fetching a snapshot to replace its state. */
+  /** The replica is fetching a snapshot to replace its state. */
   | { readonly kind: "fetching" }
-  /** It is shutting down. */
+  /** The replica is shutting down. */
   | { readonly kind: "leaving" }
-  /** It acts as a voter or learner, according to its role. */
+  /** The replica acts as a voter or learner, according to its role. */
   | { readonly kind: "active" };
 
 export interface ParticipationOptions {
@@ -28,7 +28,7 @@ export interface ParticipationOptions {
   readonly catchUp: { readonly isBusy: boolean };
   readonly gracefulShutdown: { readonly isInProgress: boolean };
   readonly roles: () => {
-    readonly isChanging: boolean;
+    readonly isChangeRequested: boolean;
     readonly role: { readonly kind: "voter" | "learner"; readonly isLeader: boolean };
   };
 }
@@ -45,7 +45,7 @@ export class Participation {
     if (alarm.divergence !== null) {
       return { kind: "diverged" };
     }
-    if (roles().isChanging) {
+    if (roles().isChangeRequested) {
       return { kind: "changing" };
     }
     if (epochs.isStartingBlank) {
@@ -96,7 +96,7 @@ export class Participation {
     return kind === "active" || kind === "leaving";
   }
 
-  /** Its disk accepts no entries while others may advance: its learners should use another source. */
+  /** The replica's disk accepts no entries while others may advance: its learners should use another source. */
   get isFallingBehind(): boolean {
     const { capacity, roles, epochs } = this.#options;
     return capacity.isExhausted && !roles().role.isLeader && !epochs.isFrozen;

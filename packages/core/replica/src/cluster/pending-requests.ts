@@ -10,7 +10,7 @@ import { REQUESTS_PENDING_MAX } from "../limits.ts";
 export type Purpose = "entries" | "announcement" | "snapshot";
 
 export class PendingRequests {
-  /** By request id, in sending order. Bounded by REQUESTS_PENDING_MAX. */
+  /** The unanswered requests by id, in sending order. Bounded by REQUESTS_PENDING_MAX. */
   readonly #open = new Map<number, { readonly to: DatacenterId; readonly purpose: Purpose }>();
   #next: number;
 

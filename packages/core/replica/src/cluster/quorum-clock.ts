@@ -18,7 +18,7 @@ interface OffsetRange {
   readonly maxMs: number;
 }
 
-/** For the latest time that a majority has reached, and the earliest that a majority has not passed. */
+/** The clock offsets for the latest time that a majority has reached, and the earliest that a majority has not passed. */
 type Ranges = Readonly<Record<"earliest" | "latest", OffsetRange>>;
 
 const ANY_OFFSET: OffsetRange = { minMs: Number.NEGATIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY };

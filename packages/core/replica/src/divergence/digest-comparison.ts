@@ -112,8 +112,8 @@ export class DigestComparison {
     }
     const lastIndex = createLogIndex(Math.max(...others.map((other) => other.index)));
     const { agreeing, contradicting, silent } = this.#countVotes(voters, lastIndex);
-    const isHeard = now >= addMs(this.#contradictedAtMs, DIGEST_GRACE_MS);
-    const undecided = isHeard ? 0 : silent;
+    const hasGraceExpired = now >= addMs(this.#contradictedAtMs, DIGEST_GRACE_MS);
+    const undecided = hasGraceExpired ? 0 : silent;
     if (agreeing > contradicting + undecided) {
       return { kind: "agrees" };
     }

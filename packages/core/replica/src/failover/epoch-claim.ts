@@ -130,7 +130,7 @@ export class EpochClaim {
   #lastSentAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #refusal: string | null = null;
   #isLeaderHeard = false;
-  /** Those that have promised the claimed epoch to another claimant. */
+  /** The datacenters that have promised the claimed epoch to another claimant. */
   readonly #rivalPromises = new Set<DatacenterId>();
   readonly #ignoredLogs = new Set<DatacenterId>();
 
@@ -285,7 +285,7 @@ export class EpochClaim {
       : this.#missingOfMajority(this.#regionOwning(this.#epoch), answers);
   }
 
-  /** By name, since nodes may list their peers in any order. */
+  /** The region that may claim an epoch. Regions are ordered by name, since nodes may list their peers in any order. */
   #regionOwning(epoch: number): Region {
     const regions = [...new Set(this.#options.members.map(({ region }) => region))].sort();
     return mustExist(regions[(epoch - 1) % regions.length], "a region");

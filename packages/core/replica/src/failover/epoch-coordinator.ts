@@ -42,7 +42,7 @@ export interface EpochCoordinatorOptions {
   readonly membership: Membership;
   readonly announcements: Announcements;
   readonly log: LogStore;
-  readonly writes: SerialLog;
+  readonly serialLog: SerialLog;
   readonly transport: PeerTransport;
   readonly observer: ReplicaObserver;
   readonly histories: Pick<HistoryGate, "id" | "blankStartEnded"> | undefined;
@@ -77,7 +77,7 @@ export interface EpochView {
 export interface EndedEpoch {
   readonly epoch: Epoch;
   readonly voters: readonly DatacenterId[];
-  /** They are those of several configurations, so a majority of them is no quorum. */
+  /** The voters come from several configurations, so a majority of them is no quorum. */
   readonly wereVotersChanging: boolean;
 }
 
@@ -329,12 +329,12 @@ export class EpochCoordinator {
 
   /** Restores a possibly forgotten promise before this replica sends or accepts anything. */
   #endBlankStart({ kind, record }: BlankStartOutcome, isLearner: boolean): void {
-    const { writes, log, onPersisted, onFatal } = this.#options;
+    const { serialLog, log, onPersisted, onFatal } = this.#options;
     if (record.promised !== null) {
       this.#promises.fenceBefore(record.promised.epoch);
       this.#isPromising = true;
       const { promised } = record;
-      writes
+      serialLog
         .append(() => ({ hardState: undefined, entries: [], lineage: { ...log.lineage, promised } }))
         .then(() => {
           this.#isPromising = false;
@@ -468,10 +468,10 @@ export class EpochCoordinator {
 
   /** The replica is frozen from this point; the claimant's retry gets the promise once it is durable. */
   #promise(epoch: Epoch, claimant: DatacenterId): void {
-    const { log, writes, onPersisted, onFatal } = this.#options;
+    const { log, serialLog, onPersisted, onFatal } = this.#options;
     this.#isPromising = true;
     this.#promises.fenceBefore(epoch);
-    writes
+    serialLog
       .append(() => ({
         hardState: undefined,
         entries: [],

@@ -42,7 +42,7 @@ export interface HistoryGateOptions {
 
 export interface HistoryStatus extends HistorySummary {
   readonly unconfirmed: readonly DatacenterId[];
-  /** Those that this node has heard from recently, and the one that stopped it. */
+  /** The other histories that this node has heard from recently, and the one that stopped it. */
   readonly others: readonly OtherHistory[];
 }
 

@@ -101,7 +101,7 @@ export class HistoryConflict {
     const { log, applier } = this.#options;
     const whole = { applicableIndex: log.lastIndex, entries: log.slice.bind(log) };
     while (applier.behind(whole)) {
-      applier.applyNext(whole, { keepsFormer: false });
+      applier.applyNext(whole, { recordsUndo: false });
     }
   }
 }

@@ -26,7 +26,7 @@ interface HousekeepingOptions {
   readonly membership: Pick<Membership, "lineage" | "isMember">;
   readonly applier: Pick<Applier, "appliedIndex">;
   readonly histories: Pick<HistoryGate, "retainUnconfirmed"> | undefined;
-  readonly roles: Pick<Roles, "role" | "isChanging">;
+  readonly roles: Pick<Roles, "role" | "isChangeRequested">;
   readonly participation: Pick<Participation, "isSound" | "isInItsEpoch">;
   readonly activity: Activity;
   readonly epochs: Pick<EpochCoordinator, "tick" | "isFencedForLong" | "isFrozen">;
@@ -66,7 +66,7 @@ export class Housekeeping {
     activity.observeLog(lastIndex, now);
     const isIdle = activity.isIdle(now);
     const hasChanged = leader !== this.#leader || term !== this.#term || isIdle !== this.#wasIdle;
-    if (now >= this.#dueAtMs || hasChanged || controls.isBusy || catchUp.isBusy || roles.isChanging) {
+    if (now >= this.#dueAtMs || hasChanged || controls.isBusy || catchUp.isBusy || roles.isChangeRequested) {
       this.#dueAtMs = now + HOUSEKEEPING_INTERVAL_MS;
       this.#leader = leader;
       this.#term = term;
@@ -99,14 +99,14 @@ export class Housekeeping {
     histories?.retainUnconfirmed((member) => this.#options.membership.isMember(member));
     epochs.tick(this.epochView(now));
     const isLeaderless = this.#isLeaderless(now) || epochs.isFrozen;
-    controls.tick({ role, isLeaderless, isChanging: roles.isChanging, now });
+    controls.tick({ role, isLeaderless, isChangeRequested: roles.isChangeRequested, now });
     catchUp.tick(now);
     leaderless.tick(role, now);
     heartbeats.tick(role, now);
     if (alarm.tick(now)) {
       this.stopServing();
     }
-    if (!roles.isChanging) {
+    if (!roles.isChangeRequested) {
       const { compactor, shipping } = this.#options;
       const acknowledged = (): readonly LogIndex[] => [
         ...shipping.acknowledged,

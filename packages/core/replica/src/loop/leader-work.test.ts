@@ -14,7 +14,7 @@ function workWithDueTake() {
     quorumClock: { read: (ownMs: number) => ownMs, isConfirmed: true },
     state: { read: () => null },
     applier: { appliedIndex: createLogIndex(1), sweepDueAtMs: null },
-    disk: { transferIfDiskFull: () => null },
+    fullDisk: { transferIfDiskFull: () => null },
     stalledDisk: { tick: () => undefined },
     router: {
       takeDue: () => looks.push("looked"),

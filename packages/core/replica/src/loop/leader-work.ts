@@ -25,7 +25,7 @@ export interface LeaderWorkOptions {
     Router,
     "takesWakeAtMs" | "takeDue" | "propose" | "rerouteProposals" | "refuseGrowth" | "proposedBytes"
   >;
-  readonly disk: Pick<FullDiskHandler, "transferIfDiskFull" | "acceptsDeletes">;
+  readonly fullDisk: Pick<FullDiskHandler, "transferIfDiskFull" | "acceptsDeletes">;
   readonly stalledDisk: Pick<StalledDiskHandler, "tick">;
   readonly capacity: Pick<DiskCapacity, "expect">;
   readonly pausesTimers: boolean;
@@ -118,9 +118,9 @@ export class LeaderWork {
 
   /** Rejects pending writes that do not fit on a full disk. @returns the disks that block even deletes, or null */
   #findBlockingDisks(role: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
-    const { disk, router } = this.#options;
-    const full = disk.transferIfDiskFull(role, now);
-    if (full === null || !disk.acceptsDeletes(role)) {
+    const { fullDisk, router } = this.#options;
+    const full = fullDisk.transferIfDiskFull(role, now);
+    if (full === null || !fullDisk.acceptsDeletes(role)) {
       return full;
     }
     router.refuseGrowth(full);

@@ -7,7 +7,7 @@ const SELF = parseDatacenterId("us-east4-a");
 const OTHER = parseDatacenterId("us-east4-b");
 const NOW = createInstantMs(1);
 
-interface Part {
+interface LeadershipState {
   readonly role: RaftStatus["role"] | "learner";
   readonly term: number;
   readonly epoch: number;
@@ -15,10 +15,10 @@ interface Part {
   readonly mayServe: boolean;
 }
 
-const FOLLOWER: Part = { role: "follower", term: 3, epoch: 1, leader: OTHER, mayServe: false };
+const FOLLOWER: LeadershipState = { role: "follower", term: 3, epoch: 1, leader: OTHER, mayServe: false };
 
 /** The events emitted for this sequence of states; the first is the baseline. */
-function told(...parts: readonly Partial<Part>[]): readonly string[] {
+function told(...parts: readonly Partial<LeadershipState>[]): readonly string[] {
   const events: string[] = [];
   let mayServe = false;
   const watch = new LeadershipEvents({
@@ -26,19 +26,19 @@ function told(...parts: readonly Partial<Part>[]): readonly string[] {
     observer: { event: (name, details) => events.push(`${name} ${JSON.stringify(details)}`) },
     epochs: { mayServe: () => mayServe },
   });
-  watch.look(roleOf(FOLLOWER), NOW);
+  watch.reportChanges(roleOf(FOLLOWER), NOW);
   events.length = 0;
   for (const change of parts) {
-    const part = { ...FOLLOWER, ...change };
-    mayServe = part.mayServe;
-    watch.look(roleOf(part), NOW);
+    const state = { ...FOLLOWER, ...change };
+    mayServe = state.mayServe;
+    watch.reportChanges(roleOf(state), NOW);
   }
   return events;
 }
 
-function roleOf({ role, leader, ...part }: Part): Parameters<LeadershipEvents["look"]>[0] {
-  const term = createTerm(part.term);
-  const epoch = createEpoch(part.epoch);
+function roleOf({ role, leader, ...state }: LeadershipState): Parameters<LeadershipEvents["reportChanges"]>[0] {
+  const term = createTerm(state.term);
+  const epoch = createEpoch(state.epoch);
   return role === "learner"
     ? { kind: "learner", term, epoch, leader }
     : { kind: "voter", term, epoch, leader, raftRole: role };

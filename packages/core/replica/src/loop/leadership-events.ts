@@ -17,38 +17,38 @@ type WatchedRole =
   | Pick<LearnerRole, "kind" | "term" | "epoch" | "leader">
   | Pick<VoterRole, "kind" | "term" | "epoch" | "leader" | "raftRole">;
 
-interface Part {
+interface LeadershipState {
   readonly role: ReplicaStatus["role"];
   readonly term: Term;
   readonly epoch: Epoch;
   readonly leader: DatacenterId | null;
-  /** It is the leader, and may acknowledge writes and serve strong reads. */
+  /** The replica is the leader, and may acknowledge writes and serve strong reads. */
   readonly mayServe: boolean;
 }
 
 export class LeadershipEvents {
   readonly #options: LeadershipEventsOptions;
-  #before: Part | null = null;
+  #before: LeadershipState | null = null;
 
   constructor(options: LeadershipEventsOptions) {
     this.#options = options;
   }
 
   /** Precondition: called at the end of every iteration. */
-  look(role: WatchedRole, now: InstantMs): void {
-    const part = this.#partOf(role, now);
+  reportChanges(role: WatchedRole, now: InstantMs): void {
+    const state = this.#stateOf(role, now);
     const before = this.#before;
-    if (before !== null && isSame(before, part)) {
+    if (before !== null && isSame(before, state)) {
       return;
     }
-    this.#before = part;
-    this.#reportEpoch(before, part);
-    this.#reportLeadership(before, part);
-    this.#reportLeaderChange(before, part);
-    this.#reportServing(before, part);
+    this.#before = state;
+    this.#reportEpoch(before, state);
+    this.#reportLeadership(before, state);
+    this.#reportLeaderChange(before, state);
+    this.#reportServing(before, state);
   }
 
-  #partOf(role: WatchedRole, now: InstantMs): Part {
+  #stateOf(role: WatchedRole, now: InstantMs): LeadershipState {
     const { term, epoch, leader } = role;
     if (role.kind === "learner") {
       return { role: role.kind, term, epoch, leader, mayServe: false };
@@ -58,13 +58,13 @@ export class LeadershipEvents {
     return { role: raftRole, term, epoch, leader, mayServe };
   }
 
-  #reportEpoch(before: Part | null, { epoch, leader }: Part): void {
+  #reportEpoch(before: LeadershipState | null, { epoch, leader }: LeadershipState): void {
     if (before !== null && before.epoch !== epoch) {
       this.#options.observer.event("epoch_begun", { epoch, leader });
     }
   }
 
-  #reportLeadership(before: Part | null, { role, term }: Part): void {
+  #reportLeadership(before: LeadershipState | null, { role, term }: LeadershipState): void {
     const isNew = before === null || before.role !== role || before.term !== term;
     if (before?.role === "leader" && isNew) {
       this.#options.observer.event("leadership_lost", { term: before.term });
@@ -77,7 +77,7 @@ export class LeadershipEvents {
     }
   }
 
-  #reportLeaderChange(before: Part | null, { role, leader, term }: Part): void {
+  #reportLeaderChange(before: LeadershipState | null, { role, leader, term }: LeadershipState): void {
     if (leader === (before?.leader ?? null)) {
       return;
     }
@@ -89,14 +89,14 @@ export class LeadershipEvents {
     }
   }
 
-  #reportServing(before: Part | null, { mayServe, term }: Part): void {
+  #reportServing(before: LeadershipState | null, { mayServe, term }: LeadershipState): void {
     if (mayServe !== (before?.mayServe ?? false)) {
       this.#options.observer.event(mayServe ? "serving_begun" : "serving_ended", { term });
     }
   }
 }
 
-function isSame(a: Part, b: Part): boolean {
+function isSame(a: LeadershipState, b: LeadershipState): boolean {
   return (
     a.role === b.role && a.term === b.term && a.epoch === b.epoch && a.leader === b.leader && a.mayServe === b.mayServe
   );

@@ -28,7 +28,7 @@ interface PeerHeartbeatsOptions {
   readonly announcements: Pick<Announcements, "mayAnnounce" | "heard">;
   readonly alarm: Pick<DivergenceAlarm, "newest" | "stated">;
   readonly epochs: Pick<EpochCoordinator, "receive" | "isFrozen">;
-  readonly disk: Pick<FullDiskHandler, "heardFull">;
+  readonly fullDisk: Pick<FullDiskHandler, "heardFull">;
   readonly roles: Pick<Roles, "role">;
   readonly shipping: Pick<Shipping, "isIdle" | "acknowledged">;
   readonly visible: Pick<VisibleEntries, "isObserved">;
@@ -54,7 +54,7 @@ export class PeerHeartbeats {
 
   receive(from: DatacenterId, heartbeat: PeerHeartbeat, view: EpochView): void {
     const { digest, announcement, isDiskFull, acceptsDeletes, acceptsBatches, wallAtMs } = heartbeat;
-    const { epochs, announcements, alarm, disk, roles, quorumClock } = this.#options;
+    const { epochs, announcements, alarm, fullDisk, roles, quorumClock } = this.#options;
     if (roles.role.kind === "voter") {
       roles.role.setBatching(from, acceptsBatches);
     }
@@ -75,7 +75,7 @@ export class PeerHeartbeats {
       }
     }
     if (isDiskFull) {
-      disk.heardFull(from, { acceptsDeletes }, view.now);
+      fullDisk.heardFull(from, { acceptsDeletes }, view.now);
     }
   }
 

@@ -203,7 +203,7 @@ export class RoleMessages {
       // A probe has ended, or the first stop was lost, as in a partition. The source would keep filling the link.
       this.#options.transport.send(from, { kind: "ship_stop", subscription: message.subscription });
     }
-    if (purpose === null || roles.isChanging) {
+    if (purpose === null || roles.isChangeRequested) {
       return;
     }
     switch (message.kind) {

@@ -17,7 +17,7 @@ import type { FullDiskHandler } from "./full-disk-handler.ts";
 export interface StalledDiskHandlerOptions extends ShutdownTransferOptions {
   readonly electionTimeoutMs: number;
   readonly router: Pick<Router, "abandonProposals">;
-  readonly disk: Pick<FullDiskHandler, "isFullAt">;
+  readonly fullDisk: Pick<FullDiskHandler, "isFullAt">;
 }
 
 /** A committed entry that is not on the local disk yet. */
@@ -39,14 +39,14 @@ export class StalledDiskHandler {
 
   /** Called in every iteration of a voter. It needs no timer, since Raft's heartbeats cause iterations. */
   tick(voter: VoterRole, now: InstantMs): void {
-    const { self, electionTimeoutMs, router, disk } = this.#options;
+    const { self, electionTimeoutMs, router, fullDisk } = this.#options;
     const { applicableIndex, commitIndex } = voter;
     if (this.#unflushed?.voter !== voter || this.#unflushed.index <= applicableIndex) {
       this.#unflushed =
         applicableIndex < commitIndex ? { voter, index: commitIndex, seenAtMs: now, probe: null } : null;
     }
     // FullDiskHandler handles a write that waits for free space.
-    if (this.#unflushed === null || now - this.#unflushed.seenAtMs < electionTimeoutMs || disk.isFullAt(self)) {
+    if (this.#unflushed === null || now - this.#unflushed.seenAtMs < electionTimeoutMs || fullDisk.isFullAt(self)) {
       return;
     }
     if (voter.isLeader) {
@@ -74,12 +74,12 @@ export class StalledDiskHandler {
   }
 
   #transfer(leader: VoterRole, probeIndex: LogIndex, now: InstantMs): void {
-    const { observer, disk } = this.#options;
+    const { observer, fullDisk } = this.#options;
     const { status } = leader;
     const fast = transferTargets(status, this.#options).filter(
       (voter) => (status.progress.get(voter)?.matchIndex ?? 0) >= probeIndex,
     );
-    const to = fast.find((voter) => !disk.isFullAt(voter)) ?? fast[0];
+    const to = fast.find((voter) => !fullDisk.isFullAt(voter)) ?? fast[0];
     if (to !== undefined && leader.transferLeadership(to, now).ok) {
       observer.event("disk_stalled", { unflushedEntries: status.lastIndex - status.persistedIndex });
       observer.event("hand_over", { to, term: status.term });

@@ -29,7 +29,7 @@ export interface ControlView {
   /** Whether this voter has long been without a leader that can serve. */
   readonly isLeaderless: boolean;
   /** A role change is in progress: the request must wait. */
-  readonly isChanging: boolean;
+  readonly isChangeRequested: boolean;
   readonly now: InstantMs;
 }
 
@@ -80,7 +80,7 @@ export class ControlHandler {
     if (view.now >= pending.deadlineAtMs) {
       return new KvorumError("deadline_exceeded", `${pending.request.kind}: not done within ${CONTROL_MS_MAX} ms`);
     }
-    if (view.isChanging) {
+    if (view.isChangeRequested) {
       return null;
     }
     if (pending.isDone === null) {

@@ -19,7 +19,7 @@ export interface LogPage {
   readonly stateDigest: string;
   /** No commit acknowledged before this time is after the applied index; 0 if unknown. */
   readonly completeAtMs: number;
-  /** Of one epoch. Empty if the entry that was asked for is compacted, or not applied yet. */
+  /** Encoded entries, all of one epoch. Empty if the entry that was asked for is compacted, or not applied yet. */
   readonly frames: readonly Uint8Array[];
 }
 

@@ -24,7 +24,7 @@ import { LostCommits, type LostCommitsOptions } from "./lost-commits.ts";
  */
 export interface VoterLog {
   readonly datacenter: DatacenterId;
-  /** Its persisted commit index (HardState); may lag. */
+  /** The voter's persisted commit index (HardState); may lag. */
   readonly commitIndex: LogIndex;
   readonly log: Pick<LogReader, "firstIndex" | "lastIndex" | "termAt" | "slice">;
 }
@@ -36,7 +36,7 @@ export interface LostWritesInput extends LostCommitsOptions {
   readonly forkIndex: LogIndex;
   /** The voters of that epoch. */
   readonly voters: readonly DatacenterId[];
-  /** They are those of several configurations. Also assumed if a log names other voters after the fork. */
+  /** The voters come from several configurations. Also assumed if a log names other voters after the fork. */
   readonly wereVotersChanging?: boolean;
   /** The logs of the voters whose disks are readable. */
   readonly logs: readonly VoterLog[];

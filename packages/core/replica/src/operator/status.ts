@@ -89,7 +89,7 @@ export interface ReplicaStatus {
   readonly isRecovering: boolean;
   /** Per other region that has reported to this voter; empty at a learner. */
   readonly rpoExposure: readonly RegionExposure[];
-  /** Its disk is full: it writes nothing new and continues serving reads. Clears automatically once space is freed. */
+  /** The replica's disk is full: it writes nothing new and continues serving reads. Clears automatically once space is freed. */
   readonly isDiskFull: boolean;
   readonly openOperations: number;
   /** The maximum deliberate delay of eventual reads, in ms; null if the adversary is off. */
@@ -118,7 +118,7 @@ export interface StatusSources {
   readonly catchUp: { readonly snapshotProgress: SnapshotProgress | null };
   readonly alarm: { readonly divergence: Divergence | null };
   readonly epochs: { leaseStatus(now: InstantMs): ReplicaStatus["lease"] };
-  readonly disk: { readonly isFull: boolean };
+  readonly fullDisk: { readonly isFull: boolean };
   readonly router: { readonly openCount: number };
   readonly adversary: { readonly boundMs: number | null };
 }
@@ -171,7 +171,7 @@ export function describeReplica(
     diverged: parts.alarm.divergence,
     history: ports.histories?.status ?? null,
     lease: parts.epochs.leaseStatus(now),
-    isDiskFull: parts.disk.isFull,
+    isDiskFull: parts.fullDisk.isFull,
     openOperations: parts.router.openCount,
     adversaryBoundMs: parts.adversary.boundMs,
   };

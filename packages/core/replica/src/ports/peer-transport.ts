@@ -44,7 +44,7 @@ export interface PeerHeartbeat {
   /** Only from the leader. */
   readonly announcement: Announcement | null;
   readonly isDiskFull: boolean;
-  /** Its disk is full, but has space for deletes. */
+  /** The sender's disk is full, but has space for deletes. */
   readonly acceptsDeletes: boolean;
   /** Nothing reads from the sender, so it may get entries in batches. False before protocol version 3. */
   readonly acceptsBatches: boolean;

@@ -39,7 +39,7 @@ export interface StateInstall {
 export interface StateUsage {
   /** The size of the file, and so of a checkpoint. */
   readonly sizeBytes: number;
-  /** The same without free pages. */
+  /** The size of the state without free pages. */
   readonly inUseBytes: number;
 }
 

@@ -53,7 +53,7 @@ export interface SourceList {
   readonly byPreference: readonly DatacenterId[];
   /** Sources whose freshness does not depend on another source. */
   readonly voters: readonly DatacenterId[];
-  /** Those of this region that may relay to it. */
+  /** The datacenters of this region that may relay to this learner. */
   readonly relays: readonly DatacenterId[];
   /** The learners of this region. */
   readonly siblings: readonly DatacenterId[];
@@ -80,7 +80,7 @@ interface Subscription {
   broughtAtMs: InstantMs;
   /** The commit index of its last message. */
   announcedIndex: number;
-  /** That message announced entries which the source did not send: a relay is still receiving them. */
+  /** The source's last message announced entries which it did not send: a relay is still receiving them. */
   isSourceBehind: boolean;
   /** A trial of a source that failed of late: it must know of entries that the learner lacks. */
   readonly isEarly?: true;

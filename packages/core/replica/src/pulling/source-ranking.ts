@@ -9,7 +9,7 @@ export class SourceRanking {
   /** Until it has responded or failed. */
   #snapshotSource: DatacenterId | null = null;
 
-  /** It comes first, since only it has retained the entries that follow its snapshot. */
+  /** Ranks this source first, since only it has retained the entries that follow its snapshot. */
   sentSnapshot(source: DatacenterId): void {
     this.#snapshotSource = source;
   }

@@ -130,7 +130,7 @@ export class CommandQueue {
       const requests = group.map((waiting) => waiting.request);
       for (const request of requests) {
         request.stage = { kind: "proposed" };
-        request.exposed = true;
+        request.wasDispatched = true;
       }
       const sizeBytes = group.reduce((sum, { command }) => sum + command.length, 0);
       this.#proposedBytes += sizeBytes - (this.#proposed.get(proposal.index)?.sizeBytes ?? 0);
@@ -167,7 +167,7 @@ export class CommandQueue {
    * Handles an applied entry that this replica may not acknowledge: it no longer leads, and its region may no longer be
    * the primary. The outcomes are unknown. Returns the requests that were never in the log.
    */
-  disown(applied: AppliedCommands): readonly Request[] {
+  settleAsUnknown(applied: AppliedCommands): readonly Request[] {
     const proposed = this.#proposed.get(applied.index);
     this.#forget(applied.index);
     if (proposed === undefined || proposed.term !== applied.term) {

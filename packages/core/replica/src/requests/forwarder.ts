@@ -30,7 +30,7 @@ export class Forwarder {
   send(request: Request, to: DatacenterId, now: InstantMs): void {
     const requestId = this.#nextId++;
     request.stage = { kind: "forwarded", to, askedAtMs: now };
-    request.exposed = request.exposed || isChange(request.operation);
+    request.wasDispatched = request.wasDispatched || isChange(request.operation);
     this.#pending.set(requestId, request);
     const operation = withTimeout(request.operation, request.deadlineAtMs - now);
     this.#transport.send(to, { kind: "forward_request", requestId, operation, clientRegion: request.clientRegion });

@@ -10,9 +10,9 @@ const READY = createWallMs(10_000);
 const LATER = createWallMs(10_040);
 const TAKE: TakeOperation = { kind: "queue", step: { kind: "take", messagesMax: 1 }, timeoutMs: 5000 };
 
-function take(isThere = () => true): Request {
+function take(isConnected = () => true): Request {
   return new Request({
-    isThere,
+    isConnected,
     operation: TAKE,
     clientRegion: parseRegion("us-east4"),
     deadlineAtMs: createInstantMs(5000),

@@ -102,7 +102,7 @@ export class QueueWaiters {
 }
 
 function takeFirst({ waiting, proposed }: Queue): readonly Request[] {
-  for (const request of [...waiting].filter(({ isThere }) => !isThere())) {
+  for (const request of [...waiting].filter(({ isConnected }) => !isConnected())) {
     waiting.delete(request);
     request.fail("closed", "the listener has disconnected");
   }

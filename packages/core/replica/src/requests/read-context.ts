@@ -34,7 +34,7 @@ export interface ReadContext {
   /** The region lease is held, or none is needed. While false, a leader serves no linearizable operation. */
   readonly mayServe: boolean;
   /** False if the state has diverged or is being replaced: nothing is read from it. */
-  readonly canServe: boolean;
+  readonly isStateReadable: boolean;
   checkBookmark(bookmark: Bookmark): BookmarkCheck;
 }
 
@@ -49,7 +49,7 @@ export type ReadDecision =
 
 /** Whether a read of any level but strong may be served from the current applied state. */
 export function verifyLocalRead(operation: ReadOperation, context: ReadContext): ReadDecision {
-  if (!context.canServe) {
+  if (!context.isStateReadable) {
     return diverged;
   }
   const consistency = consistencyOf(operation);
@@ -74,7 +74,7 @@ export function verifyLocalRead(operation: ReadOperation, context: ReadContext):
  * this leader knows of; the read is never served behind the bookmark.
  */
 export function verifyConfirmedRead(operation: ReadOperation, context: ReadContext): ReadDecision {
-  if (!context.canServe) {
+  if (!context.isStateReadable) {
     return diverged;
   }
   if (!context.mayServe) {

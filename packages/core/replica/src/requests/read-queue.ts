@@ -33,7 +33,7 @@ export class ReadQueue {
   /** The state against which waiting session reads were last checked, to skip redundant checks. */
   #sessionsSeen: { readonly index: LogIndex; readonly epoch: Epoch } | null = null;
   #unconfirmed: Read[] = [];
-  /** By the read sequence of the heartbeat round that will confirm them. */
+  /** Strong reads, by the read sequence of the heartbeat round that will confirm them. */
   readonly #confirming = new Map<number, Read[]>();
   #confirmed: ConfirmedAt[] = [];
   /** Some due reads exceeded their iteration's budget. */
@@ -122,7 +122,7 @@ export class ReadQueue {
   }
 
   /** Requeues a due read that can no longer be answered, for the next `takeDue`. */
-  putBack(read: Read | ConfirmedAt): void {
+  requeue(read: Read | ConfirmedAt): void {
     if ("index" in read) {
       this.#confirmed.push(read);
     } else {
@@ -133,7 +133,7 @@ export class ReadQueue {
   /** Defers a due read to the next iteration. */
   defer(read: Read | ConfirmedAt): void {
     this.#isAnyPutOff = true;
-    this.putBack(read);
+    this.requeue(read);
   }
 
   /** Removes session reads whose local wait has timed out. */
@@ -168,9 +168,9 @@ export class ReadQueue {
     }
   }
 
-  #takeSessions({ position, epoch, canServe }: ReadContext): readonly Read[] {
+  #takeSessions({ position, epoch, isStateReadable }: ReadContext): readonly Read[] {
     const seen = this.#sessionsSeen;
-    if (this.#sessions.length === 0 || (canServe && seen?.index === position.index && seen.epoch === epoch)) {
+    if (this.#sessions.length === 0 || (isStateReadable && seen?.index === position.index && seen.epoch === epoch)) {
       return [];
     }
     this.#sessionsSeen = { index: position.index, epoch };

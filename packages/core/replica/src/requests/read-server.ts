@@ -101,13 +101,13 @@ export class ReadServer {
   answer({ read, outcome, missed }: PreparedResponse, now: InstantMs): void {
     const { operation, request } = read;
     if (operation.kind !== "list_databases" && outcome.kind === "read" && !request.answered) {
-      this.#toBeChecked(request, operation, { outcome, missed, now });
+      this.#reportToObservers(request, operation, { outcome, missed, now });
     }
     request.answer(outcome);
   }
 
-  /** A watch that timed out without a change exposes no data. */
-  #toBeChecked(
+  /** Reports a read for the staleness checks. Skips strong reads, and watches that timed out without exposing data. */
+  #reportToObservers(
     { clientRegion, source }: Request,
     operation: RangeOperation,
     answer: { readonly outcome: ReadOutcome; readonly missed: readonly EntryWrites[]; readonly now: InstantMs },

@@ -19,7 +19,7 @@ export class Request {
   readonly clientRegion: Region;
   readonly source: ClientSource;
   /** Whether the client is still connected. */
-  readonly isThere: () => boolean;
+  readonly isConnected: () => boolean;
   readonly deadlineAtMs: InstantMs;
   /**
    * When a long poll stops waiting and returns the current result: early enough for a last read to finish by the
@@ -32,8 +32,8 @@ export class Request {
   readonly sizeBytes: number;
   stage: RequestStage = { kind: "waiting" };
   /** A write was proposed or forwarded at least once: on timeout its outcome is unknown, not rejected. */
-  exposed = false;
-  /** It was retried after an unanswered attempt that may have taken effect, so a rejection is not definitive. */
+  wasDispatched = false;
+  /** The request was retried after an unanswered attempt that may have taken effect, so a rejection is not definitive. */
   mayHaveApplied = false;
   /** A session read waits locally for its bookmark until this time, and is then forwarded to the leader. */
   waitsHereUntilMs: InstantMs | undefined;
@@ -47,7 +47,7 @@ export class Request {
     /** Default: the SDK. */
     readonly source?: ClientSource | undefined;
     /** Default: always. */
-    readonly isThere?: (() => boolean) | undefined;
+    readonly isConnected?: (() => boolean) | undefined;
     readonly deadlineAtMs: InstantMs;
     readonly fromPeer: boolean;
     readonly onOutcome: (outcome: Outcome) => void;
@@ -57,7 +57,7 @@ export class Request {
     this.operation = operation;
     this.clientRegion = fields.clientRegion;
     this.source = fields.source ?? "sdk";
-    this.isThere = fields.isThere ?? (() => true);
+    this.isConnected = fields.isConnected ?? (() => true);
     this.deadlineAtMs = deadlineAtMs;
     this.pollEndsAtMs = addMs(deadlineAtMs, -reserveMs);
     this.fromPeer = fields.fromPeer;

@@ -169,14 +169,14 @@ export class Router {
   }
 
   /** Like `settle`, for when this replica may not acknowledge. */
-  disown(applied: AppliedCommands, view: LeaderView, now: InstantMs): void {
-    this.#routeAll(this.#commands.disown(applied), view, now);
+  settleAsUnknown(applied: AppliedCommands, view: LeaderView, now: InstantMs): void {
+    this.#routeAll(this.#commands.settleAsUnknown(applied), view, now);
   }
 
   /** Fails every open operation with the same error: this replica has stopped serving. */
   failAll(code: ErrorCode, message: string): void {
     for (const request of [...this.#open]) {
-      request.fail(request.exposed && isChange(request.operation) ? "outcome_unknown" : code, message);
+      request.fail(request.wasDispatched && isChange(request.operation) ? "outcome_unknown" : code, message);
     }
   }
 
@@ -216,7 +216,7 @@ export class Router {
    * Serves all servable reads from one snapshot, then rechecks the context before responding: the region lease or an
    * age proof may have expired during a process pause.
    */
-  serveReads(server: ReadServer, look: () => ReadContext, view: LeaderView, now: InstantMs): void {
+  serveReads(server: ReadServer, readContext: () => ReadContext, view: LeaderView, now: InstantMs): void {
     const woken = this.#woken;
     this.#woken = [];
     this.#routeAll(woken, view, now);
@@ -227,24 +227,24 @@ export class Router {
     if (this.#reads.hasNoneToServe) {
       return;
     }
-    const context = look();
+    const context = readContext();
     const due = this.#reads.takeDue(context, (read) => this.#routeToLeader(read.request, view, context.now));
     const answers = server.read(due, context, (read) => this.#reads.defer(read));
     if (answers.length === 0) {
       return;
     }
-    const after = look();
+    const after = readContext();
     for (const answer of answers) {
       if (!mayStillAnswer(answer, after)) {
-        this.#reads.putBack(answer.read);
-      } else if (!this.#waitsOn(answer.read.request, answer.outcome, after.now)) {
+        this.#reads.requeue(answer.read);
+      } else if (!this.#parkIfUnchanged(answer.read.request, answer.outcome, after.now)) {
         server.answer(answer, after.now);
       }
     }
   }
 
-  /** Whether a watch's read found no change, so that it is parked again. */
-  #waitsOn(request: Request, outcome: Outcome, now: InstantMs): boolean {
+  /** Parks a watch again if its read found no change, and returns whether it did. */
+  #parkIfUnchanged(request: Request, outcome: Outcome, now: InstantMs): boolean {
     const { operation } = request;
     if (
       operation.kind !== "watch" ||
@@ -416,12 +416,12 @@ function mayStillAnswer({ read }: PreparedResponse, context: ReadContext): boole
 
 /** The outcome on timeout depends on the operation's stage. */
 function expire(request: Request, view: LeaderView): void {
-  const { operation, stage, exposed } = request;
+  const { operation, stage, wasDispatched } = request;
   const what = nameOf(operation);
   const within = `within ${operation.timeoutMs} ms`;
   const where =
     stage.kind === "forwarded" ? `forwarded from ${view.self} to ${stage.to}, which did not answer` : `at ${view.self}`;
-  if (exposed && isChange(operation)) {
+  if (wasDispatched && isChange(operation)) {
     request.fail(
       "outcome_unknown",
       `${what}: no answer ${within} (${where}); it may or may not be applied`,

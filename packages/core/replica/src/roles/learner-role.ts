@@ -28,7 +28,7 @@ export interface LearnerRoleOptions {
   readonly pendingRequests: SourceFollowerOptions["pendingRequests"];
   readonly log: LogStore;
   readonly capacity: DiskCapacity;
-  readonly writes: SerialLog;
+  readonly serialLog: SerialLog;
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
   readonly observer: ReplicaObserver;
@@ -123,7 +123,7 @@ export class LearnerRole implements CommittedLog {
     return this.#isPaused ? createInstantMs(Number.POSITIVE_INFINITY) : this.#follower.wakeAtMs;
   }
 
-  /** It lacks entries that it knows of, and is not receiving them. */
+  /** Whether the learner lacks entries that it knows of, and is not receiving them. */
   get isStalled(): boolean {
     return this.#receivedIndex < this.#commitIndex && this.#follower.hasLostSource;
   }
@@ -190,7 +190,7 @@ export class LearnerRole implements CommittedLog {
     this.#follower.stop();
   }
 
-  /** It needs a snapshot and has no space for one. Each further pull would make a source open one. */
+  /** Stops pulling while the learner needs a snapshot and has no space for one. Each further pull would make a source open one. */
   pauseWhileFull(): void {
     this.#isPaused = true;
     this.#follower.stop();
@@ -210,7 +210,7 @@ export class LearnerRole implements CommittedLog {
 
   /** Starts the next disk write if none is in flight: entries received meanwhile form one group. */
   iterate(): void {
-    const { writes, onPersisted, onDiskFailure } = this.#options;
+    const { serialLog, onPersisted, onDiskFailure } = this.#options;
     if (this.#writing !== null || this.#unwritten.length === 0) {
       return;
     }
@@ -220,7 +220,7 @@ export class LearnerRole implements CommittedLog {
     }
     const write: LearnerWrite = { entries: this.#unwritten.splice(0, count), done: false };
     this.#writing = write;
-    writes
+    serialLog
       .append(() => ({ hardState: this.#hardStateAfter(write), entries: write.entries }))
       .then(() => {
         write.done = true;

@@ -14,7 +14,7 @@ import { clearStores } from "./clear-stores.ts";
 
 export interface RoleChangeStores {
   readonly log: LogStore;
-  readonly writes: SerialLog;
+  readonly serialLog: SerialLog;
   readonly state: StateStore;
   readonly branches: BranchStore;
 }
@@ -24,10 +24,10 @@ export interface RoleChangeStores {
  * commits that it can no longer learn of, so those entries become a quarantined branch.
  */
 export async function prepareLearner(stores: RoleChangeStores, former: FormerPosition): Promise<Branch | null> {
-  const { log, writes } = stores;
+  const { log, serialLog } = stores;
   const { commitIndex } = former;
   const branch = isFrozen(log.lineage) ? await quarantine(stores, commitIndex, former) : null;
-  await writes.append(() => ({ hardState: undefined, entries: [], truncateAfter: commitIndex }));
+  await serialLog.append(() => ({ hardState: undefined, entries: [], truncateAfter: commitIndex }));
   return branch;
 }
 
@@ -56,13 +56,13 @@ export interface Rejoined {
  * are kept.
  */
 export async function rejoin(stores: RoleChangeStores, lineage: Lineage, former: FormerPosition): Promise<Rejoined> {
-  const { log, writes } = stores;
+  const { log, serialLog } = stores;
   const epoch = currentEpoch(lineage);
   const forkIndex = forkIndexOf(lineage, { lineage: former.lineage, lastIndex: log.lastIndex });
   const branch = forkIndex === null ? null : await quarantine(stores, forkIndex, former);
   const keptIndex = createLogIndex(Math.min(forkIndex ?? log.lastIndex, former.commitIndex));
   const stateGivenUp = keptIndex < former.appliedIndex;
-  await writes.append(() => ({
+  await serialLog.append(() => ({
     hardState: hardStateInEpoch(log, epoch, stateGivenUp ? createLogIndex(0) : keptIndex),
     entries: [],
     ...(stateGivenUp ? {} : { truncateAfter: keptIndex }),
@@ -103,7 +103,7 @@ export interface EpochBeginning {
  * other entry, once a majority of the new voters holds it and one of them is the leader.
  */
 export async function beginEpoch(
-  { log, writes }: RoleChangeStores,
+  { log, serialLog }: RoleChangeStores,
   { epoch, voters, learners, origin }: EpochBeginning,
 ): Promise<{ readonly hardState: HardState }> {
   const last = log.entryAt(log.lastIndex) ?? log.base;
@@ -123,13 +123,13 @@ export async function beginEpoch(
   );
   const hardState: HardState = { term, vote: null, commitIndex: log.lastIndex };
   const promised = promisedAfter(log, epoch);
-  await writes.append(() => ({ hardState, entries, lineage: { epoch, promised, resetting: false } }));
+  await serialLog.append(() => ({ hardState, entries, lineage: { epoch, promised, resetting: false } }));
   return { hardState };
 }
 
 /** Resets the log to the base of a snapshot that the state store has installed. */
-export async function startLogAfter({ log, writes }: RoleChangeStores, base: LogBase): Promise<void> {
-  await writes.reset(base, { hardState: hardStateAt(log.hardState, base.index) });
+export async function startLogAfter({ log, serialLog }: RoleChangeStores, base: LogBase): Promise<void> {
+  await serialLog.reset(base, { hardState: hardStateAt(log.hardState, base.index) });
 }
 
 /** Saves the entries after the fork as a branch; null if there are none, or they were already saved before a crash. */

@@ -59,7 +59,7 @@ export interface RolesOptions {
   readonly clock: Clock;
   readonly random: Prng;
   readonly log: LogStore;
-  readonly writes: SerialLog;
+  readonly serialLog: SerialLog;
   readonly state: StateStore;
   readonly capacity: DiskCapacity;
   readonly branches: BranchStore;
@@ -108,8 +108,8 @@ export class Roles {
     return this.#role;
   }
 
-  /** From the request for a change until it completes: the role accepts no input. */
-  get isChanging(): boolean {
+  /** True from the request for a change until the change completes. The role accepts no input meanwhile. */
+  get isChangeRequested(): boolean {
     return this.#wanted !== null;
   }
 
@@ -133,9 +133,9 @@ export class Roles {
   }
 
   /** Starts the requested change once no write is in flight. */
-  pursue(): void {
+  startChangeIfIdle(): void {
     const change = this.#wanted;
-    const isQuiet = this.#role.isAtRest && this.#options.writes.isIdle && !this.#options.isStateBusy();
+    const isQuiet = this.#role.isAtRest && this.#options.serialLog.isIdle && !this.#options.isStateBusy();
     if (change === null || this.#isChangeRunning || !isQuiet) {
       return;
     }

@@ -50,7 +50,7 @@ export interface VoterRoleOptions {
   readonly reads: RaftOptions["reads"];
   readonly firstPayload: RaftOptions["firstPayload"];
   readonly log: LogStore;
-  readonly writes: SerialLog;
+  readonly serialLog: SerialLog;
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
   readonly rpo: RpoLedger;
@@ -338,11 +338,11 @@ export class VoterRole implements CommittedLog {
   }
 
   #persist(request: PersistRequest): void {
-    const { writes, rpo, onPersisted, onDiskFailure } = this.#options;
+    const { serialLog, rpo, onPersisted, onDiskFailure } = this.#options;
     this.#writesPending += 1;
     const { hardState, entries } = request;
     rpo.appended(entries);
-    writes
+    serialLog
       .append(() => ({ hardState, entries }))
       .then(() => {
         this.#persisted.push(request);

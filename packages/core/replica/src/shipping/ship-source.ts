@@ -19,7 +19,7 @@ import type {
   ShipLaneMessage,
   ShippedEntries,
 } from "../ports/peer-transport.ts";
-import { AskedEcho } from "../staleness/state-age.ts";
+import { TimestampEcho } from "../staleness/state-age.ts";
 import { TransferWindow } from "../transfer/transfer-window.ts";
 
 interface Subscription {
@@ -37,7 +37,7 @@ interface Subscription {
   sentAsOfMs: number;
   /** The learner asked for heartbeats at the idle rate, and no entry was sent since. */
   isIdle: boolean;
-  readonly echo: AskedEcho;
+  readonly echo: TimestampEcho;
   durableIndex: LogIndex;
 }
 
@@ -50,10 +50,10 @@ export type PullVerdict =
   | { readonly kind: "serve" }
   | { readonly kind: "refuse"; readonly reason: Refusal }
   /**
-   * It is in an earlier epoch, or its log has diverged from the lineage. `isPart`: its whole log is part of the
-   * lineage.
+   * The learner is in an earlier epoch, or its log has left the source's lineage. If `isLogOnLineage`, only its epoch is
+   * out of date, and it keeps its whole log.
    */
-  | { readonly kind: "elsewhere"; readonly lineage: Lineage; readonly isPart: boolean };
+  | { readonly kind: "diverged"; readonly lineage: Lineage; readonly isLogOnLineage: boolean };
 
 /** The source's current state. */
 export interface SourceState {
@@ -134,7 +134,7 @@ export class ShipSource {
           }
           subscription.window.acknowledged(message.durableIndex, state.now);
           subscription.durableIndex = message.durableIndex;
-          hear(subscription, message.askedAtMs, state);
+          recordContact(subscription, message.askedAtMs, state);
         }
         return;
       }
@@ -155,7 +155,7 @@ export class ShipSource {
         continue;
       }
       if (subscription.nextIndex < state.firstIndex) {
-        this.#offerInstead(subscription.learner, subscription.id);
+        this.#switchToSnapshot(subscription.learner, subscription.id);
         continue;
       }
       const { window } = subscription;
@@ -187,14 +187,14 @@ export class ShipSource {
   #subscribe(learner: DatacenterId, pull: Pull, state: SourceState): void {
     const known = this.#subscriptions.get(learner);
     if (known?.id === pull.subscription) {
-      hear(known, pull.askedAtMs, state);
+      recordContact(known, pull.askedAtMs, state);
       return;
     }
     const { transport, verify } = this.#options;
     const { subscription } = pull;
     const verdict = verify(learner, pull);
-    if (verdict.kind === "elsewhere") {
-      if (verdict.isPart) {
+    if (verdict.kind === "diverged") {
+      if (verdict.isLogOnLineage) {
         // Learners of release 0.1 find the new primary only by following a source that ships in a later epoch, even an
         // empty batch.
         this.#send(createSubscription(learner, pull, state), { entries: [], commitAtMs: [] }, state);
@@ -205,13 +205,13 @@ export class ShipSource {
     } else if (this.#subscriptions.size >= SHIP_SUBSCRIPTIONS_MAX && known === undefined) {
       transport.send(learner, { kind: "ship_refused", subscription, reason: "overloaded" });
     } else if (pull.fromIndex < state.firstIndex) {
-      this.#offerInstead(learner, subscription);
+      this.#switchToSnapshot(learner, subscription);
     } else {
       this.#subscriptions.set(learner, createSubscription(learner, pull, state));
     }
   }
 
-  #offerInstead(learner: DatacenterId, subscription: number): void {
+  #switchToSnapshot(learner: DatacenterId, subscription: number): void {
     this.#subscriptions.delete(learner);
     this.#options.offerSnapshot(learner, subscription);
   }
@@ -259,7 +259,7 @@ export class ShipSource {
 }
 
 function createSubscription(learner: DatacenterId, pull: Pull, { now }: SourceState): Subscription {
-  const echo = new AskedEcho();
+  const echo = new TimestampEcho();
   echo.received(pull.askedAtMs, now);
   return {
     id: pull.subscription,
@@ -289,7 +289,7 @@ function isHeartbeatDue(subscription: Subscription, { log, now }: SourceState): 
   return now >= heartbeatDeadlineMs(subscription) || (subscription.isIdle && log.asOfMs(now) > subscription.sentAsOfMs);
 }
 
-function hear(subscription: Subscription, askedAtMs: InstantMs, { now }: SourceState): void {
+function recordContact(subscription: Subscription, askedAtMs: InstantMs, { now }: SourceState): void {
   subscription.heardAtMs = now;
   subscription.echo.received(askedAtMs, now);
 }

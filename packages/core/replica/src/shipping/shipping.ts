@@ -106,7 +106,7 @@ export class Shipping {
   pump(now: InstantMs): void {
     const { roles, gracefulShutdown, participation } = this.#options;
     if (
-      roles().isChanging ||
+      roles().isChangeRequested ||
       gracefulShutdown.isInProgress ||
       participation.isFallingBehind ||
       participation.isFetching
@@ -161,7 +161,7 @@ export class Shipping {
   /** A replica that fetches or installs a snapshot can serve it soon, so its siblings need not fetch it across the WAN too. */
   get #refusal(): Refusal {
     const { participation, roles } = this.#options;
-    return participation.isFetching || roles().isChanging ? "overloaded" : "not_a_source";
+    return participation.isFetching || roles().isChangeRequested ? "overloaded" : "not_a_source";
   }
 
   #sourceState(now: InstantMs): SourceState {
@@ -188,7 +188,7 @@ export class Shipping {
     const { lineage } = membership;
     const place = placeOnLineage(lineage, { epoch: pull.lastEpoch, index: createLogIndex(pull.fromIndex - 1) });
     if (membership.knowsItsEpoch && pull.epoch < role.epoch) {
-      return { kind: "elsewhere", lineage, isPart: place.kind === "on" };
+      return { kind: "diverged", lineage, isLogOnLineage: place.kind === "on" };
     }
     // A claimant needs what was promised to it, also from a log without an entry of the epoch that this replica last joined.
     const isOfUse = participation.part.kind === "frozen" || (membership.knowsItsEpoch && pull.epoch === role.epoch);
@@ -199,7 +199,7 @@ export class Shipping {
       case "on":
         return { kind: "serve" };
       case "branch":
-        return { kind: "elsewhere", lineage, isPart: false };
+        return { kind: "diverged", lineage, isLogOnLineage: false };
       case "later":
         return { kind: "refuse", reason: this.#refusal };
     }

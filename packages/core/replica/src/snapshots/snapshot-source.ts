@@ -42,7 +42,7 @@ interface OpenSnapshot {
   /** When it was opened or last pulled. An offer does not count, or a learner that only asks would keep it open forever. */
   usedAtMs: InstantMs;
   isPulled: boolean;
-  /** Those that have been sent a chunk, and not the last one. */
+  /** The datacenters that have been sent a chunk, but not yet the last one. */
   readonly receivers: Set<DatacenterId>;
 }
 

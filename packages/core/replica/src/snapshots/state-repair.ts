@@ -15,7 +15,7 @@ export interface StateRepairOptions {
   readonly clock: Clock;
   readonly log: LogStore;
   readonly state: StateStore;
-  /** Its handler is replaced for each step. */
+  /** Each step of the repair replaces the transport's message handler. */
   readonly transport: PeerTransport;
   readonly observer: Pick<ReplicaObserver, "event">;
   /** Nearest first. */

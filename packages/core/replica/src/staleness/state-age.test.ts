@@ -2,7 +2,7 @@ import { createInstantMs, createLogIndex } from "@kvorum/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { AGE_PROOFS_PENDING_MAX } from "../limits.ts";
-import { AskedEcho, StateAge } from "./state-age.ts";
+import { StateAge, TimestampEcho } from "./state-age.ts";
 
 const ms = createInstantMs;
 const at = createLogIndex;
@@ -79,8 +79,8 @@ test("StateAge: after a reset nothing is proven, and old echoes are invalid", ()
   expect(age.provenAsOfMs(at(1))).toBeNaN();
 });
 
-test("AskedEcho: returns the latest timestamp and the age of the source's knowledge on its receipt", () => {
-  const echo = new AskedEcho();
+test("TimestampEcho: returns the latest timestamp and the age of the source's knowledge on its receipt", () => {
+  const echo = new TimestampEcho();
   expect(echo.answer(ms(5))).toEqual({ echoMs: Number.NaN, completeAgeMs: Number.NaN });
   echo.received(ms(7000), ms(100));
   echo.received(ms(7100), ms(200));
@@ -117,7 +117,7 @@ test("StateAge: over any delays, offsets and allowed drifts, and over a relay, n
       // Two rates within 2 % of real time differ by at most 0.04 / 0.98.
       const options = { clockDriftShareMax: 0.041 };
       const [relay, learner] = [new StateAge(options), new StateAge(options)];
-      const [leaderEcho, relayEcho] = [new AskedEcho(), new AskedEcho()];
+      const [leaderEcho, relayEcho] = [new TimestampEcho(), new TimestampEcho()];
       let realMs = 0;
       // One commit is acknowledged per ms of real time, index n at n ms. The leader knows those up to its last
       // leadership confirmation: later ones may have been acknowledged without its knowledge.

@@ -98,7 +98,7 @@ export class StateAge {
 }
 
 /** The source's side of one subscription. Instants are on the source's clock, except for the learner's timestamp. */
-export class AskedEcho {
+export class TimestampEcho {
   #askedAtMs = UNKNOWN;
   #receivedAtMs = UNKNOWN;
 

@@ -80,7 +80,7 @@ export class RouterHarness {
       ageMs: 0,
       provenAgeMs: 50,
       mayServe: true,
-      canServe: true,
+      isStateReadable: true,
       checkBookmark: () => ({ ok: true }),
     };
   }

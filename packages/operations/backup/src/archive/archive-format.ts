@@ -58,7 +58,7 @@ export interface ParsedName {
   readonly numbers: readonly number[];
   /** The number of a part, or a header's count of parts. */
   readonly count: number;
-  /** Of an origin. */
+  /** The parent history that an origin object names; null for other kinds. */
   readonly parent: string | null;
 }
 

@@ -102,7 +102,9 @@ export class Archiver {
 
   async #untilDrainTimeout(): Promise<void> {
     const { clock, signal } = this.#options;
-    await (signal.aborted || new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true })));
+    if (!signal.aborted) {
+      await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
+    }
     this.#stopAtMs = Math.floor(clock.wallMs());
     await clock.sleepUntil(clock.nowMs() + ARCHIVE_DRAIN_MS_MAX, this.#ended.signal);
   }
@@ -156,7 +158,9 @@ export class Archiver {
   async #placeIfDue(): Promise<void> {
     const previous = this.#cursor;
     const isStopping = this.#options.signal.aborted;
-    await (isStopping && this.#sources.poll(() => null));
+    if (isStopping) {
+      await this.#sources.poll(() => null);
+    }
     if (this.#sources.liveHistories().length > 0) {
       await this.#tasks.place.runIfDue(() => this.#place());
       this.#hasMore = this.#cursor !== previous;

@@ -82,7 +82,9 @@ export class LogSources {
   async *readState(history: string): AsyncGenerator<StateChunk> {
     const node = this.#choose(history, 0);
     for await (const chunk of node.readState()) {
-      await (chunk.isLast && this.#callIn(history, node, 0));
+      if (chunk.isLast) {
+        await this.#callIn(history, node, 0);
+      }
       yield chunk;
     }
   }

@@ -16,7 +16,9 @@ export interface Retirement {
 export async function retireArchive({ datacenters }: ClusterRecord, names: readonly string[]): Promise<Retirement> {
   const calls = datacenters.map((node) => withAdmin(node, (admin) => admin.getStatus()));
   const statuses = (await Promise.allSettled(calls)).flatMap((call) => (call.status === "fulfilled" ? call.value : []));
-  await (statuses.length === 0 && Promise.all(calls));
+  if (statuses.length === 0) {
+    await Promise.all(calls);
+  }
   const known = [...new Set(statuses.flatMap(({ runtime }) => runtime?.archives ?? []).map((one) => one.destination))];
   const exact = known.filter((one) => names.includes(one));
   const [destination, ...others] =

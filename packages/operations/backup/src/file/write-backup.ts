@@ -120,7 +120,9 @@ class Draft {
       for (let done = 0; done < bytes.length; ) {
         done += (await promisify(write)(fd, bytes, done, bytes.length - done, offset + done)).bytesWritten;
       }
-      await (this.#spool === null && this.#output.wrote(bytes.length));
+      if (this.#spool === null) {
+        await this.#output.wrote(bytes.length);
+      }
     } catch (error) {
       throw writeFailure(this.#spool?.name ?? this.#file, error);
     }

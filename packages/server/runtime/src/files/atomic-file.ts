@@ -17,11 +17,11 @@ export interface AtomicFileOptions {
   readonly path: string;
   /** In the directory of `path`. */
   readonly temporaryPath: string;
-  /** Of a new temporary file, less the umask; null: append to the one that exists. */
+  /** The permissions of a new temporary file, less the umask; null: append to the one that exists. */
   readonly mode: number | null;
 }
 
-/** Its methods throw the errors of node:fs. */
+/** A file that is written under a temporary name, and renamed when complete. Its methods throw the errors of node:fs. */
 export class AtomicFile {
   readonly fd: number;
   readonly #options: AtomicFileOptions;

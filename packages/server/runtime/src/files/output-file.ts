@@ -44,7 +44,7 @@ export interface OutputFile {
 }
 
 export interface OutputFileOptions {
-  /** It holds a database's contents: other users must not read it. */
+  /** The file holds a database's contents: other users must not read it. */
   readonly isPrivate?: boolean;
 }
 

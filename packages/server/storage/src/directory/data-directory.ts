@@ -35,7 +35,7 @@ export interface DataDirectory {
   /** Releases the directory as cleanly closed, after the state was flushed. */
   release(): Promise<void>;
   /** Releases the directory in its original state, if its stores could not be opened or flushed. */
-  putBack(): Promise<void>;
+  releaseUnchanged(): Promise<void>;
   /** Releases the directory with an untrusted state: the next open restores the checkpoint. */
   distrust(): Promise<void>;
 }
@@ -59,7 +59,7 @@ export async function openDataDirectory(directory: string, identity: DataIdentit
     try {
       return await prepareDirectory(directory, identity, lock);
     } catch (error) {
-      await lock.putBack().finally(lock.release);
+      await lock.restoreRecord().finally(lock.release);
       throw error;
     }
   } catch (error) {
@@ -88,7 +88,7 @@ async function prepareDirectory(
     refuseEarlierReleases: () => writeIdentity(directory, identity),
     markClean: lock.markClean,
     release: () => Promise.resolve().then(lock.markClean).finally(lock.release),
-    putBack: () => lock.putBack().finally(lock.release),
+    releaseUnchanged: () => lock.restoreRecord().finally(lock.release),
     distrust: () => lock.distrust().finally(lock.release),
   };
 }

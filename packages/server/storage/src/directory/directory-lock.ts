@@ -16,7 +16,7 @@ export interface DirectoryLock {
   /** Records a clean shutdown. Precondition: the state is flushed and will not change. */
   markClean(): void;
   /** Restores the original record, so that an unclean shutdown is still detected. */
-  putBack(): Promise<void>;
+  restoreRecord(): Promise<void>;
   /** Records an unknown boot, so that the next holder does not trust unflushed data. */
   distrust(): Promise<void>;
   release(): Promise<void>;
@@ -48,7 +48,7 @@ export async function acquireDirectoryLock(directory: string): Promise<Directory
   return {
     abandonedBy,
     markClean,
-    putBack: async () => (abandonedBy === undefined ? markClean() : await write(abandonedBy)),
+    restoreRecord: async () => (abandonedBy === undefined ? markClean() : await write(abandonedBy)),
     distrust: () => write({ pid: NO_PROCESS, startTicks: null, bootId: null }),
     release,
   };
@@ -88,7 +88,7 @@ function isCertainlyHeld(directory: string, mark: LockMark): boolean {
   return !isCopy && isRunning(mark) && (mark.startTicks !== null || mark.hasKernelLock !== true);
 }
 
-/** The same through a symlink, a bind mount or a rename. A copy has another inode, and a volume snapshot another device. */
+/** An id that survives a symlink, a bind mount or a rename. A copy has another inode, and a volume snapshot another device. */
 function readDirectoryId(directory: string): string {
   const { dev, ino } = statSync(directory, { bigint: true });
   return `${dev}-${ino}`;

@@ -13,9 +13,9 @@ import { LOCK_ATTEMPTS_MAX, LOCK_BACKOFF_MS_MAX } from "../limits.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "../lmdb/environment.ts";
 
 const FLOCK_PATHS = ["/usr/bin/flock", "/bin/flock"];
-/** Of `flock -n`, in util-linux and BusyBox. */
+/** The exit code of `flock -n` for a lock that is held, in util-linux and BusyBox. */
 const EXIT_CODE_HELD = 1;
-/** Of macOS's fcntl.h. */
+/** The flag of open() that takes an exclusive lock, from macOS's fcntl.h. */
 const O_EXLOCK = 0x20;
 
 const ANY_KEY = Uint8Array.of(1);

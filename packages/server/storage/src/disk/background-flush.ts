@@ -40,6 +40,8 @@ export class BackgroundFlush {
 
   /** Resolves when no flush is in flight. Never rejects. */
   async settle(): Promise<void> {
-    await (this.#state.kind === "flushing" && this.#state.done);
+    if (this.#state.kind === "flushing") {
+      await this.#state.done;
+    }
   }
 }

@@ -56,7 +56,7 @@ export class LmdbBranchStore implements BranchStore {
   readonly #capacity: DirectoryCapacity | undefined;
   readonly #status: StoreStatus;
   #tables: Tables | undefined;
-  /** By id. */
+  /** The quarantined branches, by id. */
   readonly #branches = new Map<string, Branch>();
   #saveInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;

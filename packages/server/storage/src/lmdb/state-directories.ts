@@ -39,9 +39,9 @@ export type StateOrigin =
   | "kept"
   /** The directory is new, so the state is empty. */
   | "created"
-  /** It could not be trusted, and was rolled back to its checkpoint. */
+  /** The state could not be trusted, and was rolled back to its checkpoint. */
   | "restored"
-  /** It could not be trusted and had no intact checkpoint, so it is empty. */
+  /** The state could not be trusted and had no intact checkpoint, so it is empty. */
   | "lost";
 
 /** How the previous process ended: flushed and closed, killed during this boot, or neither. */

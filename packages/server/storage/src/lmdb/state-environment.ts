@@ -57,7 +57,7 @@ export interface StateEnvironmentOptions {
 export interface SnapshotHandle {
   readonly transaction: Transaction;
   readonly openedAtMs: number;
-  /** It is closed when the file grows past this. */
+  /** The snapshot is closed when the file grows past this. */
   readonly usedBytesMax: number;
 }
 
@@ -100,7 +100,9 @@ export class StateEnvironment {
       environment = openEnvironment({ directory: options.directory, noSync: true });
       return new StateEnvironment(options, environment);
     } catch (error) {
-      await (environment && closeEnvironment(environment));
+      if (environment !== undefined) {
+        await closeEnvironment(environment);
+      }
       const failure = diskErrorFrom(error, { attempt: "open the state", directory: options.directory });
       throw failure.code === "data_corrupt" ? corruptionIn(options.directory, failure.message) : failure;
     }
@@ -137,7 +139,7 @@ export class StateEnvironment {
     return Object.values(this.#tables).reduce((sum, table) => sum + statisticOf(table.getStats(), "entryCount"), 0);
   }
 
-  /** Its changes are visible to `get` and `range` immediately, and to snapshots, copies and the file after `commit`. */
+  /** A transaction's changes are visible to `get` and `range` immediately, and to snapshots, copies and the file after `commit`. */
   transact<T>(work: () => T): T {
     return this.#commits.transact(work);
   }
@@ -233,7 +235,7 @@ export class StateEnvironment {
     return snapshot;
   }
 
-  /** Those whose growth is limited: all but that of a running copy. */
+  /** Closes the snapshots that limit the file's growth: all but that of a running copy. */
   closeLimitedSnapshots(isDue: (snapshot: SnapshotHandle) => boolean = () => true): void {
     for (const snapshot of this.#snapshots) {
       if (Number.isFinite(snapshot.usedBytesMax) && isDue(snapshot)) {

@@ -315,7 +315,9 @@ export class LmdbStateStore implements StateStore {
     this.#rewrite = undefined;
     const retired = this.#switchTo(target);
     // Otherwise the disk would count as full until the old file is gone.
-    await (isTight && retired);
+    if (isTight) {
+      await retired;
+    }
   }
 
   async #restoreCheckpoint(): Promise<void> {
@@ -347,7 +349,9 @@ export class LmdbStateStore implements StateStore {
     }
     const retired = this.#switchTo(environment);
     await this.#directories.damaged.removeAll();
-    await (isTight && retired);
+    if (isTight) {
+      await retired;
+    }
     await this.#restoreCheckpoint();
   }
 

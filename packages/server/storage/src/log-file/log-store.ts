@@ -247,7 +247,7 @@ export class FileLogStore implements LogStore {
     await this.#withSpace(0, () => tailCopies.writeSlot());
     this.#capacity?.wrote(body.length);
     if (this.#nextOffset === file.sizeBytes && body.length < SMALL_GROUP_BYTES) {
-      this.#makeSpace(file);
+      this.#preallocate(file);
     }
     await file.flush();
     const placed = entries.map(({ index, term, frame }, i) => ({
@@ -277,7 +277,7 @@ export class FileLogStore implements LogStore {
    * Flushing a grown file also writes its length, so small groups overwrite preallocated zeros. Preallocation stops at
    * the segment size, so only the last file has zeros, and they are truncated like a torn group.
    */
-  #makeSpace(file: LogFile): void {
+  #preallocate(file: LogFile): void {
     const zeroBytes = Math.min(LOG_PREALLOCATED_BYTES, this.#fileBytes - this.#nextOffset);
     if (zeroBytes <= 0 || this.#capacity?.isFull === true) {
       return;

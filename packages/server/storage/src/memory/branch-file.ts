@@ -9,7 +9,7 @@ export interface SavedBranch {
 }
 
 export class BranchFile {
-  /** By id. */
+  /** The saved branches, by id. */
   readonly #saved = new Map<string, SavedBranch>();
   #saving: SavedBranch | undefined;
 

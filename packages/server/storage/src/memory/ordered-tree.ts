@@ -22,7 +22,7 @@ export class OrderedTree {
     new BTree<Bytes, Bytes>(undefined, compareBytes, TREE_NODE_ITEMS_MAX),
     0,
   );
-  /** Of its keys and values. */
+  /** The total size of the keys and values. */
   readonly sizeBytes: number;
   readonly #tree: Tree;
 

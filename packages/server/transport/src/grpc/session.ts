@@ -25,7 +25,7 @@ import {
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import type { OnRejected } from "../operation-intake.ts";
 import type { Caller } from "./caller.ts";
-import { TOO_MUCH_UNTAKEN } from "./unread-responses.ts";
+import { UNREAD_LIMIT_EXCEEDED } from "./unread-responses.ts";
 
 export type SessionCall = ServerDuplexStream<SessionFrame, SessionFrameInput>;
 
@@ -104,8 +104,8 @@ export class Session {
     const { region, token, history } = this.#caller;
     this.#gateway.submit(operation, { clientRegion: region, source: "sdk", token, history }, (outcome: Outcome) => {
       this.#operationsInFlight -= 1;
-      const isTooMuch = operation.kind === "read" && this.#outgoingBytes > UNREAD_BYTES_MAX;
-      this.#complete({ requestId, outcome: isTooMuch ? TOO_MUCH_UNTAKEN : outcome }, arrivedAtMs);
+      const isOverUnreadLimit = operation.kind === "read" && this.#outgoingBytes > UNREAD_BYTES_MAX;
+      this.#complete({ requestId, outcome: isOverUnreadLimit ? UNREAD_LIMIT_EXCEEDED : outcome }, arrivedAtMs);
     });
   }
 

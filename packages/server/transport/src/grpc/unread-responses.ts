@@ -4,7 +4,7 @@ import type { Outcome } from "@kvorum/kv";
 import { UNREAD_BYTES_MAX } from "../limits.ts";
 
 /** Sent instead of the response. */
-export const TOO_MUCH_UNTAKEN: Outcome = {
+export const UNREAD_LIMIT_EXCEEDED: Outcome = {
   kind: "failed",
   code: "resource_exhausted",
   message: `read refused: this client has more than ${UNREAD_BYTES_MAX} bytes of unread responses`,
@@ -28,7 +28,7 @@ export class UnreadResponses {
     }
     const peer = call.getPeer();
     if ((this.#bytes.get(peer) ?? 0) > UNREAD_BYTES_MAX) {
-      return TOO_MUCH_UNTAKEN;
+      return UNREAD_LIMIT_EXCEEDED;
     }
     const bytes = outcome.ranges.flat().reduce((sum, { key, value }) => sum + key.length + value.data.length, 0);
     this.#add(peer, bytes);

@@ -28,7 +28,7 @@ const EPOCH_NOTICE = 25;
 const DIGEST = 26;
 /** Since protocol version 2. */
 const HEARTBEAT = 27;
-/** The same with `acceptsBatches`, since protocol version 3. */
+/** A heartbeat with `acceptsBatches`, since protocol version 3. */
 const BATCHING_HEARTBEAT = 28;
 
 /** Defaults for the fields that protocol version 1 lacks. */

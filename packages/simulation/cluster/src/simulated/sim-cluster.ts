@@ -77,7 +77,7 @@ export interface SimClusterOptions {
   readonly settings?: Partial<ReplicaSettings> | undefined;
   /** Default: virtual. */
   readonly time?: "virtual" | "real" | ClusterTime | undefined;
-  /** By datacenter. Default: exact. */
+  /** The clock of each datacenter. Default: exact. */
   readonly clocks?: Readonly<Record<string, ClockSettings>>;
   /** Default: in memory. */
   readonly createDisk?: ((options: DiskOptions) => SimDisk) | undefined;
@@ -174,12 +174,12 @@ export class SimCluster implements Cluster {
     this.#clientContext = { time, network, listener, datacenters, polls, served: new WeakMap() };
   }
 
-  /** Of every process that has started, paused or not. */
+  /** The replica of every process that has started, paused or not. */
   get replicas(): readonly Replica[] {
     return this.datacenters.flatMap(({ process }) => process?.replica ?? []);
   }
 
-  /** Of every node that responds. */
+  /** The status of every node that responds. */
   get statuses(): readonly ReplicaStatus[] {
     return this.datacenters.flatMap(({ replica }) => replica?.status ?? []);
   }

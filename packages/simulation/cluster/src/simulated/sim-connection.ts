@@ -58,7 +58,7 @@ export class SimConnection implements KvConnection {
   readonly #context: ConnectionContext;
   readonly #client: ClientProcess;
   readonly #datacenter: SimDatacenter;
-  /** For new calls. As in the production client, a call that times out replaces it, and open streams keep theirs. */
+  /** The socket for new calls. As in the production client, a call that times out replaces it, and open streams keep theirs. */
   #socket: Socket;
   /** Open at the client's end. */
   readonly #streams = new Set<Stream>();

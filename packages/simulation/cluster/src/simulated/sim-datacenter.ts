@@ -107,7 +107,7 @@ export class SimDatacenter {
     return this.#starts;
   }
 
-  /** Of the latest process, in true time. */
+  /** When the latest process started, in true time. */
   get startedAtMs(): number {
     return this.#startedAtMs;
   }

@@ -5,7 +5,7 @@ import { Measurements, medianOf, ReadAudit, type VerdictObserver } from "@kvorum
 import type { LinkMeasurement } from "@kvorum/protocol";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 
-/** They outlive the processes of a datacenter. */
+/** The metrics of a datacenter, which survive its restarts. */
 export interface NodeMetrics {
   readonly measurements: Measurements;
   readonly audit: ReadAudit;

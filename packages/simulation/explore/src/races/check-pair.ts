@@ -53,7 +53,7 @@ export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: Pai
       diagnosis = diagnosisIn(await classify(other));
       return diagnosis !== undefined;
     };
-    const smallest = await shrink(program, run, stillFails, subject.options.shouldHurry);
+    const smallest = await shrink(program, run, stillFails, subject.options.isBudgetSpent);
     const last = mustExist<Diagnosis>(diagnosis, "the diagnosis of the shrunk run");
     return withHiddenValues(subject.hide, () => describe(smallest, found.kind, last, serial.runs, subject));
   };

@@ -76,7 +76,7 @@ async function runJob(job: Job, fraction: number, options: PairsOptions): Promis
   }
   const { pair, start } = job;
   const { remainingMs } = budget;
-  const shouldHurry = budget.share(fraction);
+  const isBudgetSpent = budget.share(fraction);
   const onAnomaly = (given: Anomaly): void => {
     const anomaly = { ...given, id: given.releasedIds.find((id) => accept.includes(id)) ?? given.id };
     job.found.push({ anomaly, pair: pair.actions.map(({ name }) => name) });
@@ -84,11 +84,11 @@ async function runJob(job: Job, fraction: number, options: PairsOptions): Promis
   };
   let isCutShort = false;
   const shouldStop = (runs: number): boolean => {
-    isCutShort = runs < runsMax && (budget.isSpent || (runs >= PAIR_RUNS_MIN && shouldHurry()));
+    isCutShort = runs < runsMax && (budget.isSpent || (runs >= PAIR_RUNS_MIN && isBudgetSpent()));
     return isCutShort;
   };
   try {
-    const subject = { ...pair, runActions: start.runActions, options: { runs: runsMax, seed, shouldHurry } };
+    const subject = { ...pair, runActions: start.runActions, options: { runs: runsMax, seed, isBudgetSpent } };
     const { runs, isExhaustive } = await checkPair(subject, { onAnomaly, shouldStop });
     job.runs = Math.max(job.runs, runs);
     job.durationMs = isCutShort ? remainingMs - budget.remainingMs : 0;

@@ -19,7 +19,7 @@ export interface Subject {
 
 export class SerialOutcomes {
   readonly #subject: Subject;
-  /** By exact outcome. */
+  /** One serial run for each distinct outcome, keyed by its unmasked text. */
   readonly #runs = new Map<string, ActionsRun>();
   #masked: readonly OutcomeText[] | undefined;
   /** Undefined until a mask is needed: finding out takes a run. */
@@ -58,12 +58,14 @@ export class SerialOutcomes {
     return this.#isUncontrolled === true;
   }
 
-  /** With ids and timestamps masked. */
+  /** The serial outcomes, with ids and timestamps masked. */
   async masked(): Promise<readonly OutcomeText[]> {
     if (this.#masked === undefined) {
       // One sample of each order may miss outcomes that depend on the values.
       for (let i = 0; (await this.isUncontrolled()) && i < UNCONTROLLED_REPEATS; i++) {
-        await (this.#subject.options.shouldHurry?.() ? undefined : this.#search());
+        if (!this.#subject.options.isBudgetSpent?.()) {
+          await this.#search();
+        }
       }
       const masked: OutcomeText[] = [];
       for (const run of this.runs) {

@@ -33,8 +33,8 @@ export interface Coverage {
 export interface SearchOptions {
   readonly runs: number;
   readonly seed: number;
-  /** Whether time is short, so that optional runs are left out. */
-  readonly shouldHurry?: () => boolean;
+  /** Whether this search has spent its share of the time budget, so that optional runs are left out. */
+  readonly isBudgetSpent?: () => boolean;
 }
 
 const NONDETERMINISM_REMEDY =
@@ -82,12 +82,12 @@ export async function shrink<Result extends Trace>(
   program: Program<Result>,
   failed: Result,
   stillFails: (result: Result) => boolean | Promise<boolean>,
-  shouldHurry?: () => boolean,
+  isBudgetSpent?: () => boolean,
 ): Promise<Result> {
   let smallest = scheduleOf(failed);
   let runs = 0;
   await minimalList(smallest, async (part) => {
-    const result = ++runs > SHRINK_RUNS_MAX || shouldHurry?.() ? undefined : await program(() => follow(part), false);
+    const result = ++runs > SHRINK_RUNS_MAX || isBudgetSpent?.() ? undefined : await program(() => follow(part), false);
     const fails = result !== undefined && (await stillFails(result));
     smallest = fails ? scheduleOf(result) : smallest;
     return fails;

@@ -1,7 +1,6 @@
 // What a checker found: which guarantee was violated, in one sentence with numbers.
 export interface Violation {
-  /** The broken invariant by its name, such as `log-matching`. */
-  /** The checker or the kind of workload. `--json` and replay files have this field. */
+  /** The checker, such as `log-matching`, or the kind of workload. `--json` and replay files have this field. */
   readonly judge: string;
   readonly message: string;
 }

@@ -118,7 +118,6 @@ async function measureRestarts(directory: string, options: BenchOptions): Promis
   return { name: "embedded restart", against: "writes in the log", unit: "ms", points };
 }
 
-/** Enough to saturate the leader with any number of followers. */
 /**
  * Scaling with datacenters: writes by number of voters, and a region's lag by number of learners. Each size gets its
  * own cluster.

@@ -12,7 +12,7 @@ export class LiveChannel implements Channel {
   readonly #address: URL;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #listeners = new Set<Listener>();
-  #time: TimeState = { atMs: 0, endMs: 0, speed: 0, isOurs: false, traceHash: null };
+  #time: TimeState = { atMs: 0, endMs: 0, speed: 0, isVirtual: false, traceHash: null };
   /** Resolves when all commands so far were accepted or rejected. Never rejects. */
   #sent: Promise<void> = Promise.resolve();
   #refusals = 0;

@@ -208,7 +208,7 @@ export class Playback {
 
   #explainTime(updates: readonly Update[], moment: Pick<TimeState, "atMs" | "way"> & Partial<TimeState>): void {
     const { endMs } = this.#here.recording;
-    const time = { endMs, speed: this.#speed, isOurs: true, traceHash: null, ...moment };
+    const time = { endMs, speed: this.#speed, isVirtual: true, traceHash: null, ...moment };
     this.#options.onUpdates([...updates, { kind: "time", time }]);
   }
 

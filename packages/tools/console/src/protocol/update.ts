@@ -138,8 +138,8 @@ export interface TimeState {
   readonly way?: { readonly atMs: number; readonly toMs: number };
   /** Cluster time per real time; 0: paused. */
   readonly speed: number;
-  /** Whether it can be paused, rewound and sped up. */
-  readonly isOurs: boolean;
+  /** Whether time can be paused, rewound and sped up. */
+  readonly isVirtual: boolean;
   /** A hash of all delivered messages: equal hashes mean equal histories. Null for a live cluster. */
   readonly traceHash: string | null;
 }

@@ -87,5 +87,5 @@ function addCommandRoute(app: Hono, controller: ClusterController): void {
 
 /** A live clock cannot be paused and has no end. */
 function timeOf({ nowMs }: ClusterController): Update {
-  return { kind: "time", time: { atMs: nowMs, endMs: nowMs, speed: 1, isOurs: false, traceHash: null } };
+  return { kind: "time", time: { atMs: nowMs, endMs: nowMs, speed: 1, isVirtual: false, traceHash: null } };
 }

@@ -20,13 +20,13 @@ export const CLUSTER_STATE_AGE_MS_MAX = 250;
 /** A write that the leader has applied is acknowledged to a distant copy within this time. */
 export const WRITE_REPORT_MS = 500;
 
-/** Of the data in a recording, as base64. Past it no further request is recorded. */
+/** The size of the data in a recording, as base64. Past it no further request is recorded. */
 export const RECORDED_DATA_BYTES_MAX: number = 48 * 1024 * 1024;
 /** The part of it for what the databases held when they were opened. Beyond it, only entries that a request read are recorded. */
 export const RECORDED_BASE_BYTES_MAX: number = 12 * 1024 * 1024;
-/** Of the requests in a recording with their fetches, and of the fetches outside requests. */
+/** The size of the requests in a recording with their fetches, and of the fetches outside requests. */
 export const RECORDED_HTTP_BYTES_MAX: number = 32 * 1024 * 1024;
-/** Per route and status: the first half of them, and the latest. */
+/** Requests recorded per route and status: half are the first ones, and half the latest. */
 export const RECORDED_REQUESTS_PER_ROUTE_MAX = 6;
 export const RECORDED_REQUESTS_MAX = 1_000;
 /** Pairs of a route and a line that makes a strong read: 50 lines for each route of a full profile. */

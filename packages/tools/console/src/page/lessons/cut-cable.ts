@@ -50,7 +50,7 @@ function cut({ cast: { home, far } }: Observations): Step {
       // The latency of local writes varies by a few ms anyway.
       const isAsQuick = afterMs < 3 * beforeMs + 10;
       return {
-        isTrue: isWritten ? (isAsQuick ? 2 : 1) : 0,
+        correctChoice: isWritten ? (isAsQuick ? 2 : 1) : 0,
         description: [
           `${isWritten ? "Saved" : "Failed"} after *${formatRoughMs(afterMs)}*. Before the cut it had taken ${formatRoughMs(beforeMs)}.`,
         ],
@@ -74,7 +74,7 @@ function ask({ cast: { far } }: Observations): Step {
     narration: (seen) => {
       const answer = seen.outcome("old", "read");
       return {
-        isTrue: answer === null ? 0 : answer.value === "10" ? 1 : answer.value === "20" ? 2 : null,
+        correctChoice: answer === null ? 0 : answer.value === "10" ? 1 : answer.value === "20" ? 2 : null,
         description: [
           answer === null
             ? `There was no answer within ${formatRoughMs(seen.tookMs("old"))}.`
@@ -104,7 +104,7 @@ function insist({ cast: { far } }: Observations): Step {
     narration: (seen) => {
       const answer = seen.outcome("strong", "read");
       return {
-        isTrue: answer === null ? 1 : answer.value === "10" ? 0 : null,
+        correctChoice: answer === null ? 1 : answer.value === "10" ? 0 : null,
         description: [
           answer === null
             ? `It tried for *${formatRoughMs(seen.tookMs("strong"))}* and failed rather than return a stale value.`
@@ -135,9 +135,12 @@ function healed({ cast: { far } }: Observations): Step {
     narration: (seen) => {
       const waitedMs = seen.reachedAfterMs("caught up", "heal");
       return waitedMs === null
-        ? { isTrue: null, description: [`Not within ${formatRoughMs(20_000)}. Another fault blocks replication.`] }
+        ? {
+            correctChoice: null,
+            description: [`Not within ${formatRoughMs(20_000)}. Another fault blocks replication.`],
+          }
         : {
-            isTrue: 0,
+            correctChoice: 0,
             description: [`After *${formatRoughMs(waitedMs)}*. It fetched everything that it had missed, in order.`],
           };
     },

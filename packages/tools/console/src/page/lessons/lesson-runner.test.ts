@@ -32,7 +32,7 @@ async function playThrough(
   let stage = await readersTurn(play, null);
   while (stage.kind === "asking" || stage.kind === "explanation") {
     if (stage.kind === "explanation") {
-      came.push(stage.explanation.isTrue);
+      came.push(stage.explanation.correctChoice);
     }
     play.answer(0);
     stage = await readersTurn(play, stage);
@@ -69,7 +69,7 @@ test.for([5_000, 14_000])("lesson: a read misses its own write after a pause of 
     play.answer(0);
     stage = await readersTurn(play, stage);
   }
-  expect(stage).toMatchObject({ kind: "explanation", explanation: { isTrue: 1 } });
+  expect(stage).toMatchObject({ kind: "explanation", explanation: { correctChoice: 1 } });
 });
 
 test("lesson: a user who leaves in the middle finds the cluster healed", async () => {

@@ -156,7 +156,7 @@ export class LessonRunner {
   async #returnToRecording(seen: Observations): Promise<void> {
     const { time } = this.#model;
     const atMs = this.#reportedAtMs;
-    if (seen.isTimeOurs && seen.nowMs < atMs && atMs <= (time.peek()?.endMs ?? 0)) {
+    if (seen.isTimeVirtual && seen.nowMs < atMs && atMs <= (time.peek()?.endMs ?? 0)) {
       this.#model.send({ kind: "go", atMs });
       await found(() => ((time.value?.atMs ?? 0) < atMs ? null : true), this.#left.signal);
     }
@@ -198,7 +198,7 @@ export class LessonRunner {
   /** A live cluster's clock cannot be controlled. */
   #runTime(speed = this.#speed): void {
     const time = this.#model.time.peek();
-    if (time?.isOurs === true && time.speed !== speed) {
+    if (time?.isVirtual === true && time.speed !== speed) {
       this.#model.send({ kind: "speed", speed });
     }
   }

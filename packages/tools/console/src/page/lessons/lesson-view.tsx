@@ -133,9 +133,9 @@ interface FeedbackProps {
   readonly explanation: Explanation;
 }
 
-function Feedback({ step: { asks }, chosen, explanation: { isTrue, description } }: FeedbackProps) {
+function Feedback({ step: { asks }, chosen, explanation: { correctChoice, description } }: FeedbackProps) {
   const choice = typeof asks === "string" || chosen === null ? null : (asks.choices[chosen] ?? null);
-  const isRight = chosen === isTrue;
+  const isRight = chosen === correctChoice;
   return (
     <div class="lessons-told">
       {choice === null ? null : (
@@ -143,7 +143,7 @@ function Feedback({ step: { asks }, chosen, explanation: { isTrue, description }
           <strong>
             {isRight
               ? "✓ As you predicted."
-              : isTrue === null
+              : correctChoice === null
                 ? "◔ None of these, this time."
                 : "◔ It came out differently."}
           </strong>
@@ -152,7 +152,7 @@ function Feedback({ step: { asks }, chosen, explanation: { isTrue, description }
       <Words description={description} />
       {choice === null || isRight ? null : (
         <p class="lessons-otherwise">
-          {isTrue === null
+          {correctChoice === null
             ? "Another fault interfered. Restart the lesson to heal the cluster."
             : `You said “${choice.text}”. ${choice.otherwise}`}
         </p>

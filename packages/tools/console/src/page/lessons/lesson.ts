@@ -41,8 +41,8 @@ export interface Choice {
 
 /** What really happened. */
 export interface Explanation {
-  /** The correct choice; null if none was, or there was no question. */
-  readonly isTrue: number | null;
+  /** The index of the correct choice; null if none was correct, or there was no question. */
+  readonly correctChoice: number | null;
   readonly description: readonly string[];
 }
 

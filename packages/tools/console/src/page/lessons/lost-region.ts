@@ -45,7 +45,7 @@ function lastOrder({ cast: { home } }: Observations): Step {
     narration: (seen) => {
       const isWritten = seen.outcome("second", "written") !== null;
       return {
-        isTrue: isWritten ? 0 : 1,
+        correctChoice: isWritten ? 0 : 1,
         description: [
           isWritten
             ? `Saved in *${formatRoughMs(seen.tookMs("second"))}*, on disks in ${home.name}, and nowhere else. The customer reads “thank you”.`
@@ -91,12 +91,15 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
       const failover = seen.outcome("failover", "failed_over");
       const answer = seen.outcome("look", "read");
       if (failover === null) {
-        return { isTrue: null, description: [`${near.name} could not take over: ${failureOf(seen, "failover")}`] };
+        return {
+          correctChoice: null,
+          description: [`${near.name} could not take over: ${failureOf(seen, "failover")}`],
+        };
       }
       const { lost } = failover;
       const isThere = answer?.value === "order 2";
       return {
-        isTrue: isThere ? 0 : lost === null || lost.commits === null ? 1 : lost.commits > 0 ? 2 : null,
+        correctChoice: isThere ? 0 : lost === null || lost.commits === null ? 1 : lost.commits > 0 ? 2 : null,
         description: [
           `${near.name} took over in *${formatRoughMs(seen.tookMs("failover"))}*. Its newest order is *${answer?.value ?? "unknown"}*.`,
           lost === null || lost.commits === null
@@ -144,7 +147,7 @@ function recoveryStep({ cast: { home, near }, datacenters }: Observations): Step
       const branch = seen.events.find((event) => event.kind === "branch_kept");
       const isHome = seen.outcome("home", "failed_over") !== null;
       return {
-        isTrue: value === "order 1" ? 1 : value === "order 2" ? 0 : null,
+        correctChoice: value === "order 1" ? 1 : value === "order 2" ? 0 : null,
         description: [
           `${home.name} says *${value ?? "nothing yet"}*, like every other region.`,
           ...(branch === undefined

@@ -34,8 +34,8 @@ export class Observations {
   }
 
   /** Whether time can be paused and rewound. */
-  get isTimeOurs(): boolean {
-    return this.#model.time.value?.isOurs ?? false;
+  get isTimeVirtual(): boolean {
+    return this.#model.time.value?.isVirtual ?? false;
   }
 
   get leader(): string | null {

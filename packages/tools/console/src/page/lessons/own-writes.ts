@@ -44,7 +44,7 @@ function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
       ),
     ],
     narration: (seen) => ({
-      isTrue: null,
+      correctChoice: null,
       description: [
         `“draft 1” was saved in *${formatRoughMs(seen.tookMs("first"))}*, one round trip to ${home.name}. It has now reached every region.`,
         `From here on, a write takes about ${formatRoughMs(SLOW_RTT_MS / 2)} to get to ${near.name}.`,
@@ -78,7 +78,7 @@ function saveAndLook({ cast: { near } }: Observations): Step {
       const answer = seen.outcome("look", "read");
       const isOld = answer?.value === "draft 1";
       return {
-        isTrue: answer?.value === "draft 2" ? 0 : isOld ? 1 : null,
+        correctChoice: answer?.value === "draft 2" ? 0 : isOld ? 1 : null,
         description: [
           `Your page showed *${answer?.value ?? "nothing"}*${answer?.missed == null ? "" : `, ${formatRoughMs(answer.missed.committedBeforeMs)} after “${answer.missed.value ?? "nothing"}” had been committed`}.`,
           ...(isOld
@@ -123,7 +123,7 @@ function session({ cast: { near } }: Observations): Step {
       const answer = seen.outcome("session", "read");
       const [sessionMs, lookMs] = [seen.tookMs("session"), seen.tookMs("look")];
       return {
-        isTrue: answer === null ? null : answer.value !== "draft 3" ? 0 : sessionMs > 2 * lookMs ? 1 : 2,
+        correctChoice: answer === null ? null : answer.value !== "draft 3" ? 0 : sessionMs > 2 * lookMs ? 1 : 2,
         description: [
           answer === null
             ? `This time there was no answer within ${formatRoughMs(sessionMs)}.`

@@ -59,7 +59,7 @@ function listen({ cast: { home, near } }: Observations): Step {
       send("first", "order 1", home),
       untilDelivered("order 1"),
     ],
-    narration: (seen) => ({ isTrue: null, description: [describeDelivery(seen, "first", "order 1")] }),
+    narration: (seen) => ({ correctChoice: null, description: [describeDelivery(seen, "first", "order 1")] }),
   };
 }
 
@@ -93,7 +93,7 @@ function move({ cast: { home, near } }: Observations): Step {
     narration: (seen) => {
       const isSent = seen.outcome("second", "failed") === null;
       return {
-        isTrue: deliveriesOf(seen, "order 2").length > 0 ? 2 : isSent ? 0 : 1,
+        correctChoice: deliveriesOf(seen, "order 2").length > 0 ? 2 : isSent ? 0 : 1,
         description: [
           describeDelivery(seen, "second", "order 2"),
           seen.outcome("move", "failed_over") === null
@@ -133,7 +133,7 @@ function crash({ cast: { home }, leader }: Observations): Step {
       const isSent = seen.outcome("third", "written") !== null;
       const deliveries = deliveriesOf(seen, "order 3").length;
       return {
-        isTrue: isSent || deliveries > 0 ? Math.min(2, deliveries) : null,
+        correctChoice: isSent || deliveries > 0 ? Math.min(2, deliveries) : null,
         description: [
           isSent
             ? `The shop was told “sent” after *${formatRoughMs(seen.tookMs("third"))}*: a new leader had to be elected first.`

@@ -34,7 +34,7 @@ function copies({ cast: { home, far } }: Observations): Step {
     narration: (seen) => {
       const crossedMs = seen.reachedAfterMs("blue everywhere", "blue");
       return {
-        isTrue: null,
+        correctChoice: null,
         description: [
           `Saved in *${formatRoughMs(seen.tookMs("blue"))}*, on disks in ${home.name}.`,
           crossedMs === null
@@ -82,23 +82,23 @@ function explainRace(seen: Observations): Explanation {
   const answer = seen.outcome("race", "read");
   if (answer === null) {
     return {
-      isTrue: null,
+      correctChoice: null,
       description: [`This time there was no answer in ${far.name}.`],
     };
   }
   const took = `${far.name} answered *${answer.value ?? "nothing"}* in *${formatRoughMs(seen.tookMs("race"))}*`;
   if (answer.missed === null) {
     return {
-      isTrue: answer.value === "green" ? 0 : answer.value === "blue" ? 1 : null,
+      correctChoice: answer.value === "green" ? 0 : answer.value === "blue" ? 1 : null,
       description: [`${took}, and nothing newer had been committed that it did not show.`],
     };
   }
   return {
-    isTrue: answer.value === "blue" ? 1 : null,
+    correctChoice: answer.value === "blue" ? 1 : null,
     description: [
       `${took}, from its own replica. *${answer.missed.value ?? "The deletion"}* had been committed ${formatRoughMs(answer.missed.committedBeforeMs)} before, in ${home.name}.`,
       "That is a *stale read*: an answer that was true a moment ago. Nothing is broken. Replication takes time, and this reader was faster.",
-      ...(seen.isTimeOurs ? ["The simulation is paused: on the map, green is on its way."] : []),
+      ...(seen.isTimeVirtual ? ["The simulation is paused: on the map, green is on its way."] : []),
     ],
   };
 }
@@ -119,12 +119,12 @@ function price({ cast: { home, far } }: Observations): Step {
       const [strongMs, nearMs] = [seen.tookMs("strong"), seen.tookMs("race")];
       if (answer === null) {
         return {
-          isTrue: null,
+          correctChoice: null,
           description: [`This time the leader did not answer, and the read failed after ${formatRoughMs(strongMs)}.`],
         };
       }
       return {
-        isTrue: strongMs > 2 * nearMs ? 1 : 0,
+        correctChoice: strongMs > 2 * nearMs ? 1 : 0,
         description: [
           `*${answer.value ?? "nothing"}*, after *${formatRoughMs(strongMs)}*. The local replica had taken ${formatRoughMs(nearMs)}.`,
           `The request went to ${home.name}, where all writes go, and the answer came back.`,

@@ -49,7 +49,7 @@ function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
       const isWritten = seen.outcome("without one", "written") !== null;
       const elected = seen.events.findLast((event) => event.kind === "elected");
       return {
-        isTrue: isWritten ? 1 : 0,
+        correctChoice: isWritten ? 1 : 0,
         description: [
           `${isWritten ? "Saved" : "Failed"} after *${formatRoughMs(seen.tookMs("without one"))}*.`,
           ...(elected === undefined
@@ -95,7 +95,7 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
       const isWritten = seen.outcome("alone", "written") !== null;
       const answer = seen.outcome("read alone", "read");
       return {
-        isTrue: isWritten ? 0 : 1,
+        correctChoice: isWritten ? 0 : 1,
         description: [
           isWritten
             ? `Saved after ${formatRoughMs(seen.tookMs("alone"))}.`
@@ -124,7 +124,7 @@ function recoveryStep({ cast: { home }, datacenters }: Observations): Step {
       write("together", "all here", { client: "a", at: home, key: KEY }),
     ],
     narration: (seen) => ({
-      isTrue: null,
+      correctChoice: null,
       description: [
         seen.outcome("together", "written") === null
           ? "Not yet: this time it takes longer."

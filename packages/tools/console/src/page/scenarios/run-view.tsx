@@ -44,7 +44,7 @@ export function RunView({ model, canRun }: { readonly model: Model; readonly can
         <button type="button" disabled={!isRunning} onClick={() => model.act({ kind: "stop_run" })}>
           Stop
         </button>
-        {isRunning && (model.time.value?.speed ?? 0) > 0 && model.time.value?.isOurs ? (
+        {isRunning && (model.time.value?.speed ?? 0) > 0 && model.time.value?.isVirtual ? (
           <span>You can raise the speed on the timeline.</span>
         ) : null}
       </div>

@@ -3,7 +3,7 @@ import type { Model } from "../model.ts";
 
 export function PausedNote({ model }: { readonly model: Model }) {
   const time = model.time.value;
-  return time === null || !time.isOurs || time.speed > 0 ? null : (
+  return time === null || !time.isVirtual || time.speed > 0 ? null : (
     <p class="timeline-stopped">
       The simulation is paused.{" "}
       <button type="button" onClick={() => model.send({ kind: "speed", speed: 1 })}>

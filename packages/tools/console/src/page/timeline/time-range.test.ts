@@ -8,8 +8,8 @@ test("axis of time: extends past the present, and stays fixed for a while", () =
 });
 
 test("axis of time: the playground shows its whole history, a live cluster its last minutes", () => {
-  expect(timeRangeTo(3_840_000, { isOurs: true })).toEqual({ fromMs: 0, toMs: 3_840_000 });
-  expect(timeRangeTo(3_840_000, { isOurs: false })).toEqual({ fromMs: 3_540_000, toMs: 3_840_000 });
+  expect(timeRangeTo(3_840_000, { isVirtual: true })).toEqual({ fromMs: 0, toMs: 3_840_000 });
+  expect(timeRangeTo(3_840_000, { isVirtual: false })).toEqual({ fromMs: 3_540_000, toMs: 3_840_000 });
 });
 
 test("axis of time: earlier times are clamped to its start", () => {

@@ -26,8 +26,8 @@ export function reachOf({ endMs }: Pick<TimeState, "endMs">): number {
   return Math.max(LENGTH_MS_MIN, Math.ceil(endMs / stepMs) * stepMs);
 }
 
-export function timeRangeTo(reachMs: number, { isOurs }: Pick<TimeState, "isOurs">): TimeRange {
-  return { fromMs: isOurs ? 0 : Math.max(0, reachMs - RUNNING_MS_MAX), toMs: reachMs };
+export function timeRangeTo(reachMs: number, { isVirtual }: Pick<TimeState, "isVirtual">): TimeRange {
+  return { fromMs: isVirtual ? 0 : Math.max(0, reachMs - RUNNING_MS_MAX), toMs: reachMs };
 }
 
 /** A time's position on the axis, clamped to 0..1. */

@@ -19,16 +19,16 @@ const REDRAWN_MS_MIN = 250;
 const TABLE_ROWS_MAX = 40;
 
 export function TimelinePanel({ model }: { readonly model: Model }) {
-  const isOurs = useComputed(() => model.time.value?.isOurs ?? false);
+  const isVirtual = useComputed(() => model.time.value?.isVirtual ?? false);
   const reachMs = useComputed(() => (model.time.value === null ? null : reachOf(model.time.value)));
   if (reachMs.value === null) {
     return null;
   }
-  const timeRange = timeRangeTo(reachMs.value, { isOurs: isOurs.value });
+  const timeRange = timeRangeTo(reachMs.value, { isVirtual: isVirtual.value });
   return (
     <section class="timeline" aria-labelledby="timeline-title">
       <h2 id="timeline-title">Timeline</h2>
-      {isOurs.value ? <PlaybackControls model={model} timeRange={timeRange} /> : null}
+      {isVirtual.value ? <PlaybackControls model={model} timeRange={timeRange} /> : null}
       <Plots model={model} timeRange={timeRange} />
     </section>
   );

@@ -25,7 +25,7 @@ export async function openTestChannel(preset: string): Promise<TestChannel> {
     cluster,
     onUpdates: (updates) => {
       const atMs = controller.nowMs;
-      tell([...updates, { kind: "time", time: { atMs, endMs: atMs, speed: 1, isOurs: false, traceHash: null } }]);
+      tell([...updates, { kind: "time", time: { atMs, endMs: atMs, speed: 1, isVirtual: false, traceHash: null } }]);
     },
   });
   const world: Update = { kind: "world", world: { mode: "sim", topology, seed: 1 } };

@@ -1,7 +1,7 @@
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { MemberAddress } from "@kvorum/protocol";
 import { expect, test } from "vitest";
-import { Directory } from "./directory.ts";
+import { AddressBook } from "./address-book.ts";
 
 const A = parseDatacenterId("dc-a");
 const B = parseDatacenterId("dc-b");
@@ -11,19 +11,19 @@ function memberAt(datacenter: MemberAddress["datacenter"], port: number): Member
   return { datacenter, region: HERE, grpc: `127.0.0.1:${port}`, http: `http://127.0.0.1:${port + 1}` };
 }
 
-test("directory: a member's new address replaces its old one", () => {
-  const directory = new Directory([memberAt(A, 10)]);
-  directory.add(memberAt(B, 20));
-  directory.add(memberAt(B, 30));
-  expect(directory.members).toEqual([memberAt(A, 10), memberAt(B, 30)]);
-  directory.remove(B);
-  expect(directory.members).toEqual([memberAt(A, 10)]);
+test("address book: a member's new address replaces its old one", () => {
+  const addressBook = new AddressBook([memberAt(A, 10)]);
+  addressBook.add(memberAt(B, 20));
+  addressBook.add(memberAt(B, 30));
+  expect(addressBook.members).toEqual([memberAt(A, 10), memberAt(B, 30)]);
+  addressBook.remove(B);
+  expect(addressBook.members).toEqual([memberAt(A, 10)]);
 });
 
-test("directory: the voters reported to clients come from the configuration, not the region", () => {
-  const directory = new Directory([memberAt(A, 10), memberAt(B, 20)]);
+test("address book: the voters reported to clients come from the configuration, not the region", () => {
+  const addressBook = new AddressBook([memberAt(A, 10), memberAt(B, 20)]);
   const configuration = { voters: [B], outgoing: [], learners: [A] };
-  const view = directory.view({ cluster: "c", datacenter: A, primaryRegion: HERE, leader: B, configuration });
+  const view = addressBook.view({ cluster: "c", datacenter: A, primaryRegion: HERE, leader: B, configuration });
   expect(view).toMatchObject({ cluster: "c", leader: "dc-b", answeredBy: "dc-a" });
   expect(view.datacenters.map(({ datacenter, voter }) => [datacenter, voter])).toEqual([
     ["dc-a", false],

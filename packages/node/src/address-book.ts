@@ -1,5 +1,5 @@
 // The known datacenters and their addresses, initialized from the settings and updated by operators. The log, not this
-// directory, determines the voters.
+// address book, determines the voters.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { ClusterView, MemberAddress } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
@@ -14,7 +14,7 @@ export interface ClusterKnowledge {
 }
 
 /** Mutable; owned by the composition root. */
-export class Directory {
+export class AddressBook {
   #members: readonly MemberAddress[];
 
   constructor(members: readonly MemberAddress[]) {
