@@ -14,7 +14,8 @@ permissions:
 jobs:
   suites:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    # The nightly run with --full has taken 88 minutes on two shared cores.
+    timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 90 }}
     steps:
       - uses: actions/checkout@v4
         with:

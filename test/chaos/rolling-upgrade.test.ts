@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { mustExist } from "@kvorum/base";
 import { connectAdmin } from "@kvorum/protocol";
 import { PROTOCOL_VERSION } from "@kvorum/replica";
@@ -40,7 +40,8 @@ function checkOutRelease({ commit }: Release, directory: string): string {
   execFileSync("tar", ["-xf", archive, "-C", checkout]);
   symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
   for (const path of globSync("packages/{*,*/*}/package.json", { cwd: checkout }).map(dirname)) {
-    symlinkSync(join(checkout, path), join(checkout, "node_modules/@kvorum", basename(path)));
+    const { name } = JSON.parse(readFileSync(join(checkout, path, "package.json"), "utf8"));
+    symlinkSync(join(checkout, path), join(checkout, "node_modules", name));
   }
   return join(checkout, "packages/node/bin/kvorum-node.mjs");
 }

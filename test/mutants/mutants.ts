@@ -6,6 +6,7 @@ import { MEASUREMENT_MUTANTS } from "./measurement-mutants.ts";
 import type { Mutant } from "./mutant.ts";
 import { REGRESSION_MUTANTS } from "./regression-mutants.ts";
 import { SDK_MUTANTS } from "./sdk-mutants.ts";
+import { SERVER_MUTANTS } from "./server-mutants.ts";
 
 export const MUTANTS: readonly Mutant[] = [
   ...FAILOVER_MUTANTS,
@@ -364,6 +365,7 @@ export const MUTANTS: readonly Mutant[] = [
     ],
     killedBy: { checker: "database" },
   },
+  ...SERVER_MUTANTS,
 ];
 
 export function mustFindMutant(name: string): Mutant {

@@ -6,7 +6,7 @@ import { codeOf, findings, mustReadFiles, REPOSITORY_DIRECTORY } from "./source-
 
 const LINES_MAX = 500;
 
-const isSource = (path: string): boolean => /^(?:packages\/.+\/(?:src|bin)|test|tools)\/.*\.(?:ts|mjs)$/.test(path);
+const isSource = (path: string): boolean => /^(?:packages\/.+\/(?:src|bin)|test|tools)\/.*\.(?:tsx?|mjs)$/.test(path);
 const sources = mustReadFiles(".", isSource);
 const tests = sources.filter(({ path }) => path.endsWith(".test.ts"));
 const documents = mustReadFiles(".", (path) => path.endsWith(".md"));
@@ -30,7 +30,7 @@ test("files: each says in its first line what it is", () => {
 test("files: names are kebab-case", () => {
   const odd = sources.filter(
     ({ path }) =>
-      !/^[a-z0-9-]+(?:\.(?:property|bench|worker))?(?:\.test)?\.(?:ts|mjs)$/.test(path.split("/").at(-1) ?? ""),
+      !/^[a-z0-9-]+(?:\.(?:property|bench|worker))?(?:\.test)?\.(?:tsx?|mjs)$/.test(path.split("/").at(-1) ?? ""),
   );
   expect(odd.map(({ path }) => path)).toEqual([]);
 });

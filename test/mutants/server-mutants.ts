@@ -1,0 +1,53 @@
+// Bugs around the replica: in the write-ahead log, in authorization and in the node.
+import type { Mutant } from "./mutant.ts";
+
+export const SERVER_MUTANTS: readonly Mutant[] = [
+  {
+    name: "append-without-flush",
+    pitfall: "an append is acknowledged while it is only in the page cache",
+    edits: [
+      {
+        file: "packages/server/storage/src/log-file/log-store.ts",
+        find: "await file.flush();\n    const placed",
+        replace: "const placed",
+      },
+    ],
+    killedBy: { test: "packages/server/storage/src/power-cut.test.ts" },
+  },
+  {
+    name: "log-directory-not-flushed",
+    pitfall: "a new log file is flushed but its directory is not, so a power cut loses the file",
+    edits: [
+      {
+        file: "packages/server/storage/src/log-file/log-store.ts",
+        find: "await this.#files.flushNames();",
+        replace: "",
+      },
+    ],
+    killedBy: { test: "packages/server/storage/src/power-cut.test.ts" },
+  },
+  {
+    name: "token-covers-every-database",
+    pitfall: "a token for one database is accepted for another",
+    edits: [
+      {
+        file: "packages/server/access/src/grant.ts",
+        find: "database !== undefined && !coversDatabase(grant, database)",
+        replace: "false",
+      },
+    ],
+    killedBy: { test: "packages/server/access/src/guard.test.ts" },
+  },
+  {
+    name: "watch-outlives-token",
+    pitfall: "a forwarded watch returns data after its token was revoked",
+    edits: [
+      {
+        file: "packages/node/src/forward-guard.ts",
+        find: "(tokenId && findRefusal(tokenId)) ?? message.outcome",
+        replace: "message.outcome",
+      },
+    ],
+    killedBy: { test: "packages/node/src/forward-guard.test.ts" },
+  },
+];
