@@ -22,10 +22,16 @@ const links = [...documents].flatMap(([from, text]) =>
 
 test("links: every anchor is a heading of its page", () => {
   const anchorsOf = (path: string): readonly string[] =>
-    [...(documents.get(path) ?? "").matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) => anchorOf(heading));
+    [...(documents.get(path) ?? "").matchAll(/^#+ (.*)$/gm)]
+      .map(([, heading = ""]) => anchorOf(heading))
+      .map((anchor, index, all) => {
+        const repetition = all.slice(0, index).filter((earlier) => earlier === anchor).length;
+        return repetition === 0 ? anchor : `${anchor}-${repetition}`;
+      });
+  const anchors = new Map([...documents.keys()].map((path) => [path, anchorsOf(path)]));
   const anchored = links.filter(({ to, anchor }) => anchor !== undefined && documents.has(to));
   expect(anchored).not.toEqual([]);
-  expect(anchored.filter(({ to, anchor = "" }) => !anchorsOf(to).includes(anchor))).toEqual([]);
+  expect(anchored.filter(({ to, anchor = "" }) => !anchors.get(to)?.includes(anchor))).toEqual([]);
 });
 
 test("links: a published page links only to published files", () => {

@@ -9,3 +9,17 @@ test.for(Object.entries(REFERENCE_PAGES))("reference: %s is up to date", ([path,
   const committed = readFileSync(join(REPOSITORY_DIRECTORY, path), "utf8");
   expect(committed, "run `npm run generate` and commit docs/reference").toBe(render());
 });
+
+test("reference: the API has docstrings above line comments and inherited options, but no implementation signatures", () => {
+  const api = readFileSync(join(REPOSITORY_DIRECTORY, "docs/reference/api.md"), "utf8");
+  for (const member of [
+    "get<",
+    "async listenQueue(",
+    "readonly accessToken?: string |",
+    "readonly tls?",
+    "readonly runs?",
+  ]) {
+    expect(api).toContain(`*/\n  ${member}`);
+  }
+  expect(api).not.toContain("async get<");
+});

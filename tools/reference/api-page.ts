@@ -1,135 +1,132 @@
-// The reference of the public API: the declaration of everything that an entry point exports, without implementations.
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
+// The reference of the public API: everything that an entry point exports, and every type that those exports refer to.
 import { join } from "node:path";
-import { type Class, type Comment, type Declaration, parseSync, type Span } from "oxc-parser";
-import { code, page } from "./markdown.ts";
+import { z } from "zod";
+import { mustExist } from "../../packages/core/base/src/index.ts";
+import * as faultKinds from "../../packages/operations/cluster/src/faults/kinds/index.ts";
+import { DeclarationReader, type Declared } from "./declarations.ts";
+import { anchorOf, code, page, table } from "./markdown.ts";
+import { type Schema, typeText } from "./schema-tables.ts";
 
-const ENTRY_POINTS = {
-  kvorum: "index.ts",
-  "kvorum/testing": "testing.ts",
-  "kvorum/testcontainers": "testcontainers.ts",
-  "kvorum/scenario": "scenario.ts",
+/** Each entry point, with the exports that a reader looks for first. The others follow by name. */
+const ENTRY_POINTS = [
+  { entryPoint: "kvorum", file: "index.ts", first: ["openKv", "OpenKvOptions", "Kv", "AtomicOperation"] },
+  { entryPoint: "kvorum/testing", file: "testing.ts", first: ["createCluster", "EmulatedCluster", "explore", "World"] },
+  { entryPoint: "kvorum/testcontainers", file: "testcontainers.ts", first: ["KvorumCluster", "StartedKvorumCluster"] },
+  { entryPoint: "kvorum/scenario", file: "scenario.ts", first: ["defineScenario", "Stage"] },
+];
+
+/** Text in place of a declaration that is derived from a schema, or that would lead into kvorum's internals. */
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
+  ERROR_CODES: "An object with an [`ErrorCodeInfo`](#errorcodeinfo) for every [error code](errors.md#error-codes).",
+  FaultAction: faultActionText(),
+  Check:
+    "`{ name: string, ok: boolean, detail: string, notJudged?: string }`. An inconclusive check has `ok: true`, and its reason in `notJudged`.",
+  ScenarioInput: "An object with the fields of a [scenario file](scenario-file.md).",
+  Scenario: "A validated `ScenarioInput`, with its defaults filled in, its durations in ms, and at least one phase.",
+  TopologyInput: "An object with the fields of a [topology file](topology-file.md).",
+  Machine: "A [machine profile](topology-file.md#machine), with its defaults filled in.",
+  NodeStatus: "A node's response to the `Status` call of [admin.proto](../../proto/kvorum/v1/admin.proto).",
+  ReplicaSettings:
+    "A replica's internal timeouts and limits, for tests of kvorum itself. The package's type declarations list them.",
+  ReplicaStatus:
+    "A replica's internal status, whose `role` is for example `leader`, `follower` or `learner`. Prefer `EmulatedCluster.status`.",
+  SimDatacenter: "The internal model of one datacenter. Prefer `EmulatedCluster.status`.",
+  VerdictObserver: "Callbacks for a replica's raw measurements, from which scenarios compute lag and stale reads.",
 };
 
-interface Module {
-  readonly text: string;
-  readonly comments: readonly Comment[];
-  /** By exported name: its declarations (several for overloads), or where it is re-exported from. */
-  readonly exports: ReadonlyMap<string, readonly Export[]>;
+interface Entry {
+  readonly heading: string;
+  readonly declared: Declared;
 }
 
-type Export =
-  | { readonly kind: "declared"; readonly declaration: Declaration; readonly start: number }
-  | { readonly kind: "forwarded"; readonly from: string; readonly name: string };
-
 export function apiPage(): string {
-  const modules = new Map<string, Module>();
-  const load = (path: string): Module => {
-    const module = modules.get(path) ?? parseModule(path);
-    modules.set(path, module);
-    return module;
-  };
-  const declarationOf = (path: string, name: string): string => {
-    const module = load(path);
-    const found = module.exports.get(name);
-    if (found === undefined) {
-      throw new Error(`${path} has no export ${name} that the reference can follow`);
-    }
-    const texts = found.map((entry) =>
-      entry.kind === "forwarded"
-        ? declarationOf(createRequire(path).resolve(entry.from), entry.name)
-        : docstringAt(module, entry.start) + signatureOf(module, entry.declaration),
-    );
-    return texts.join("\n");
-  };
+  const reader = new DeclarationReader();
+  const sections = ENTRY_POINTS.map(({ entryPoint, file, first }) => {
+    const path = join(import.meta.dirname, "../../packages/kvorum/src", file);
+    const names = [...new Set([...first, ...reader.exportedNames(path).toSorted()])];
+    const entries = names.map((name) => ({ heading: name, declared: mustExist(reader.findExport(path, name), name) }));
+    return { title: code(entryPoint), entries };
+  });
+  const exported = sections.flatMap(({ entries }) => entries);
+  const referenced = referencedEntries(reader, exported);
+  const all = [...exported, ...referenced];
+  const blocksOf = (entry: Entry): readonly string[] => entryBlocks(entry, usedBy(reader, entry.declared), all);
   return page("API", [
     "The exports of each entry point. `kvorum/register` and `kvorum/testing/register` export nothing: importing one " +
       "[replaces `Deno.openKv`](../guides/runtimes.md#replace-denoopenkv). For an introduction see [Use the SDK](../guides/use-the-sdk.md).",
-    ...Object.entries(ENTRY_POINTS).flatMap(([entryPoint, file]) => {
-      const path = join(import.meta.dirname, "../../packages/kvorum/src", file);
-      return [
-        `## ${code(entryPoint)}`,
-        ...[...load(path).exports.keys()].sort().flatMap((name) => [`### ${name}`, blockOf(declarationOf(path, name))]),
-      ];
-    }),
+    table(
+      ["Import", "Exports"],
+      sections.map(({ title, entries }) => [title, entries.map((entry) => linkTo(entry, all)).join(", ")]),
+    ),
+    ...sections.flatMap(({ title, entries }) => [`## ${title}`, ...entries.flatMap(blocksOf)]),
+    "## Referenced types",
+    "The declarations above use these names, which cannot be imported.",
+    ...referenced.flatMap(blocksOf),
   ]);
 }
 
-/** A type that is derived from the scenario schema has no readable declaration. */
-function blockOf(declaration: string): string {
-  const [, summary] = /^\/\*\* (.*) \*\/\ntype \w+ = .*\bz\.(?:input|output)</.exec(declaration) ?? [];
-  return summary === undefined
-    ? `\`\`\`\`ts\n${declaration}\n\`\`\`\``
-    : `${summary} The type follows the fields of a [scenario file](scenario-file.md).`;
+function referencedEntries(reader: DeclarationReader, exported: readonly Entry[]): readonly Entry[] {
+  const entries = [...exported];
+  // The iteration also reaches the entries that it appends.
+  for (const entry of entries) {
+    const added = usedBy(reader, entry.declared).filter((used) => findEntry(entries, used) === undefined);
+    entries.push(...added.map((declared) => ({ heading: declared.name, declared })));
+  }
+  return entries.slice(exported.length).sort((a, b) => a.heading.localeCompare(b.heading, "en"));
 }
 
-function parseModule(path: string): Module {
-  const text = readFileSync(path, "utf8");
-  const { program, comments } = parseSync(path, text);
-  const exports = new Map<string, Export[]>();
-  const imports = new Map<string, string>();
-  const classes = new Map<string, Export>();
-  const add = (name: string, entry: Export): void => void exports.set(name, [...(exports.get(name) ?? []), entry]);
-  const sourceOf = ({ start, end }: Span): string => text.slice(start, end);
-  for (const statement of program.body) {
-    if (statement.type === "ImportDeclaration") {
-      for (const { local } of statement.specifiers) {
-        imports.set(local.name, statement.source.value);
-      }
-    } else if (statement.type === "ClassDeclaration" && statement.id) {
-      // KvU64 is exported through an alias, under the name of its class.
-      classes.set(statement.id.name, { kind: "declared", declaration: statement, start: statement.start });
-    } else if (statement.type === "ExportNamedDeclaration") {
-      const { declaration, start, specifiers, source } = statement;
-      const id = declaration?.type === "VariableDeclaration" ? declaration.declarations[0]?.id : declaration?.id;
-      if (declaration && id) {
-        add(id.type === "Identifier" ? id.name : sourceOf(id), { kind: "declared", declaration, start });
-      }
-      for (const { local, exported } of specifiers) {
-        const from = source?.value ?? imports.get(sourceOf(local));
-        const ownClass = classes.get(sourceOf(exported));
-        if (from !== undefined) {
-          add(sourceOf(exported), { kind: "forwarded", from, name: sourceOf(local) });
-        } else if (ownClass !== undefined) {
-          add(sourceOf(exported), ownClass);
-        }
-      }
-    }
+function usedBy(reader: DeclarationReader, { name, path, text }: Declared): readonly Declared[] {
+  const source = name in DESCRIPTIONS ? "" : text.replace(/\/\*.*?\*\/|"[^"]*"/gs, "");
+  if (/\bz\./.test(source)) {
+    throw new Error(`${name} in ${path} is derived from a schema: add it to DESCRIPTIONS`);
   }
-  return { text, comments, exports };
+  const names = [...new Set(source.match(/\b[A-Z]\w+/g))].filter((used) => used !== name);
+  return names.flatMap((used) => reader.find(path, used) ?? []);
 }
 
-function signatureOf(module: Module, declaration: Declaration): string {
-  const upTo = (end: number): string => module.text.slice(declaration.start, end).replace(/\s*=?\s*$/, "");
-  if (declaration.type === "FunctionDeclaration" && declaration.body) {
-    return `${upTo(declaration.body.start)};`;
-  }
-  if (declaration.type === "VariableDeclaration") {
-    const init = declaration.declarations[0]?.init;
-    return init && init.type !== "Literal" ? `${upTo(init.start)};` : upTo(declaration.end);
-  }
-  if (declaration.type === "ClassDeclaration") {
-    return `${upTo(declaration.body.start)} {\n${membersOf(module, declaration).join("")}}`;
-  }
-  return upTo(declaration.end);
+function entryBlocks(
+  { heading, declared }: Entry,
+  used: readonly Declared[],
+  all: readonly Entry[],
+): readonly string[] {
+  const usedEntries = used.map((type) => mustExist(findEntry(all, type), type.name));
+  // A declaration is shown with the names under which it and its types are exported.
+  const text = [{ heading, declared }, ...usedEntries].reduce(
+    (renamed, entry) => renamed.replace(new RegExp(`\\b${entry.declared.name}\\b`, "g"), entry.heading),
+    declared.text,
+  );
+  return [
+    `### ${heading}`,
+    DESCRIPTIONS[declared.name] ?? `\`\`\`\`ts\n${text}\n\`\`\`\``,
+    usedEntries.length === 0 ? "" : `See ${usedEntries.map((entry) => linkTo(entry, all)).join(", ")}.`,
+  ];
 }
 
-function membersOf(module: Module, { body }: Class): readonly string[] {
-  return body.body.flatMap((member) => {
-    if (!("key" in member) || member.key.type === "PrivateIdentifier" || member.accessibility) {
-      return [];
-    }
-    const implementation = member.value && "body" in member.value ? member.value.body : null;
-    const end = implementation && "start" in implementation ? implementation.start : member.end;
-    const signature = module.text.slice(member.start, end).replace(/[\s;]*$/, ";");
-    const docstring = docstringAt(module, member.start);
-    return [`  ${docstring}${docstring === "" ? "" : "  "}${signature}\n`];
-  });
+function findEntry(entries: readonly Entry[], { name, path }: Declared): Entry | undefined {
+  return entries.find(({ declared }) => declared.name === name && declared.path === path);
 }
 
-function docstringAt({ text, comments }: Module, start: number): string {
-  const comment = comments.findLast(({ end }) => end <= start);
-  const isAttached = comment?.value.startsWith("*") && text.slice(comment.end, start).trim() === "";
-  return comment && isAttached ? `${text.slice(comment.start, comment.end)}\n` : "";
+/** GitHub numbers the anchors of repeated headings. */
+function linkTo(entry: Entry, all: readonly Entry[]): string {
+  const anchor = anchorOf(entry.heading);
+  const repetition = all.filter(({ heading }) => anchorOf(heading) === anchor).indexOf(entry);
+  return `[${entry.heading}](#${anchor}${repetition === 0 ? "" : `-${repetition}`})`;
+}
+
+function faultActionText(): string {
+  const rows = Object.values(faultKinds)
+    .filter(({ step }) => step !== undefined)
+    .map(({ action }) => {
+      const { properties: { kind, ...fields } = {}, required = [] } = z.toJSONSchema(action, { io: "input" }) as Schema;
+      const texts = Object.entries(fields).map(
+        ([name, field]) =>
+          `${code(required.includes(name) || "default" in field ? name : `${name}?`)}: ${typeText(field)}`,
+      );
+      return [code(kind?.const), texts.join("; ")];
+    });
+  return (
+    'A fault for `Stage.inflict()`, such as `{ kind: "slow-link", a: "us-east4", b: null, rttMs: 400 }`. Unlike a ' +
+    "[fault in a scenario file](scenario-file.md#timelinefault), it names datacenters or regions, not roles such as `leader`. " +
+    `A \`b\` of null means all others.\n\n${table(["`kind`", "Other fields"], rows.sort())}`
+  );
 }

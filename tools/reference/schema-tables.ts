@@ -79,17 +79,26 @@ function formBlocks(forms: readonly Schema[], path: string, sections: Sections):
   const isShared = (name: string): boolean => forms.every((form) => textOf(form, name) === textOf(first, name));
   const shared = fieldTable(withFields(first, isShared), path, sections);
   return [
-    ...(shared === "" ? [] : ["Fields of every form:", shared]),
-    ...forms.flatMap((form, index) => {
+    ...(shared === "" ? [] : ["These fields are common to all the forms below:", shared]),
+    ...forms.flatMap((form) => {
       const kind = form.properties?.kind?.const;
       const own = withFields(form, (name) => !isShared(name) && (name !== "kind" || kind === undefined));
       return [
-        kind === undefined ? `**Form ${index + 1}**` : `### kind: ${kind}`,
+        kind === undefined ? `### ${formHeading(own)}` : `### kind: ${kind}`,
         prose(form.description ?? form.properties?.kind?.description ?? ""),
         fieldTable(own, path, sections),
       ];
     }),
   ];
+}
+
+/** Names a form by its first field, with that field's first values if it has a fixed set. */
+function formHeading({ properties = {} }: Schema): string {
+  const [name, field] = Object.entries(properties).find(([, { deprecated }]) => deprecated !== true) ?? [];
+  const values = field?.enum ?? (field?.const === undefined ? [] : [field.const]);
+  return values.length === 0
+    ? `With ${code(name)}`
+    : `${name}: ${values.slice(0, 2).join(", ")}${values.length > 2 ? ", …" : ""}`;
 }
 
 function withFields(schema: Schema, isKept: (name: string) => boolean): Schema {

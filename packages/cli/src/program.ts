@@ -39,7 +39,7 @@ import { CliCommand } from "./input/options.ts";
 import { VERSION } from "./version.ts";
 
 const DESCRIPTION =
-  "A geo-replicated key-value store with the consistency model of Deno KV, and a simulator of one:\n" +
+  "A geo-replicated key-value store with the consistency model of Deno KV, and a simulator of one: " +
   "run a multi-region cluster on this machine, with real-world latency between its datacenters.";
 
 export function createProgram(context: CliContext): Command {

@@ -43,7 +43,7 @@ export function createBackupCommand(context: CliContext): Command {
     .sharedOptions("cluster")
     .addOption(embeddedOption())
     .sharedOptions("json")
-    .examples("kvorum backup monday.backup", "kvorum backup ./backups --datacenter europe-west3-a")
+    .examples("kvorum backup monday.backup", "kvorum backup backups/ --datacenter europe-west3-a")
     .action((target: string, options: BackupOptions) => runBackup(context, target, options));
 }
 

@@ -52,16 +52,16 @@ export function createLinkFaultCommands(context: CliContext): readonly CliComman
   const commands = [
     new CliCommand("partition")
       .description("block traffic between two regions or datacenters, or between one and all others")
-      .argument("<a>", "region or datacenter")
-      .argument("[b]", "region or datacenter (default: all others)")
-      .option("--one-way", "block only traffic from a to b")
+      .argument("<place>", "region or datacenter")
+      .argument("[other]", "region or datacenter (default: all others)")
+      .option("--one-way", "block only traffic from the first place to the other")
       .examples("kvorum fault partition us-east4 asia-southeast1 --one-way")
       .action((a: string, b: string | undefined, options: LinkFaultOptions & { readonly oneWay?: boolean }) =>
         inflict("partition", options, { kind: "partition", a, b: b ?? null, oneWay: options.oneWay ?? false }),
       ),
     new CliCommand("isolate")
       .description("block all traffic to and from a region or datacenter")
-      .argument("<a>", "region or datacenter")
+      .argument("<place>", "region or datacenter")
       .examples("kvorum fault isolate us-east4-a")
       .action((a: string, options: LinkFaultOptions) =>
         inflict("isolate", options, { kind: "partition", a, b: null, oneWay: false }),
@@ -76,7 +76,7 @@ export function createLinkFaultCommands(context: CliContext): readonly CliComman
       .action((a: string, b: string, options: LinkFaultOptions & { readonly rtt: number }) =>
         inflict("slow", options, { kind: "slow-link", a, b, rttMs: options.rtt }),
       ),
-    betweenTwo("loss", "drop packets between two regions or datacenters; retransmissions add latency")
+    betweenTwo("loss", "drop packets between two regions or datacenters, which adds latency and limits throughput")
       .addOption(
         new Option("--percent <number>", "percentage of packets to drop")
           .argParser(numberBetween(0, 100))
@@ -98,7 +98,7 @@ export function createLinkFaultCommands(context: CliContext): readonly CliComman
       ),
     new CliCommand("heal")
       .description("remove injected network and disk faults")
-      .argument("[a]", "region or datacenter (default: everything)")
+      .argument("[place]", "region or datacenter (default: everything)")
       .examples("kvorum fault heal", "kvorum fault heal asia-southeast1")
       .action((a: string | undefined, options: LinkFaultOptions) =>
         inflict("heal", options, { kind: "heal", a: a ?? null, b: null }),
@@ -110,8 +110,8 @@ export function createLinkFaultCommands(context: CliContext): readonly CliComman
 function betweenTwo(name: string, description: string): CliCommand {
   return new CliCommand(name)
     .description(description)
-    .argument("<a>", "region or datacenter")
-    .argument("<b>", "region or datacenter");
+    .argument("<place>", "region or datacenter")
+    .argument("<other>", "region or datacenter");
 }
 
 /** Nodes that are still down or paused: healing links does not start them. */

@@ -45,7 +45,10 @@ export class AtomicOperation {
   readonly #blobs: PendingBlob[] = [];
   readonly #serializer = createSerializer((pending) => this.#blobs.push(pending));
 
-  /** @param nowMs the base time for expiry and delivery, in integer ms since 1970 */
+  /**
+   * @param nowMs the base time for expiry and delivery, in integer ms since 1970
+   * @internal Use Kv.atomic().
+   */
   constructor(commit: CommitWrite, nowMs: () => number = Date.now) {
     this.#commit = commit;
     this.#nowMs = nowMs;

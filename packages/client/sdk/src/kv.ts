@@ -52,7 +52,10 @@ export class Kv {
   readonly #session: KvSession;
   readonly #onClose: () => void;
 
-  /** @throws TypeError — `parts` is missing (Deno's message) */
+  /**
+   * @throws TypeError — `parts` is missing (Deno's message)
+   * @internal Use openKv().
+   */
   constructor(parts: KvParts) {
     if (typeof parts !== "object") {
       throw new TypeError("Deno.Kv can not be constructed: use Deno.openKv instead");

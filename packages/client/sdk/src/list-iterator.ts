@@ -34,6 +34,7 @@ export class KvListIterator<T> implements AsyncIterableIterator<KvEntry<T>> {
   #batchOffset = 0;
   #yielded = 0;
 
+  /** @internal Use Kv.list(). */
   constructor(plan: ListPlan) {
     this.#plan = plan;
   }

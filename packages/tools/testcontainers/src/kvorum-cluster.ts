@@ -32,7 +32,7 @@ import { StartedKvorumCluster } from "./started-kvorum-cluster.ts";
 import { topologyFile } from "./topology-file.ts";
 
 export interface KvorumClusterOptions {
-  /** A preset's name (deploy, local, three-continents), or a topology from `parseTopology()`. Default: deploy. */
+  /** A preset's name (deploy, local, three-continents), or a topology from `createTopology()`. Default: deploy. */
   readonly topology?: string | Topology;
   /** Default: KVORUM_IMAGE if set, else kvorum's own image, which is built on first start. */
   readonly image?: string;

@@ -33,6 +33,7 @@ export class StartedDatacenter {
   readonly container: StartedTestContainer;
   readonly #network: StartedNetwork;
 
+  /** @internal Use KvorumCluster.start(). */
   constructor({ datacenter, region, container, network }: StartedDatacenterParts) {
     this.datacenter = datacenter;
     this.region = region;
@@ -50,6 +51,7 @@ export class StartedDatacenter {
     return `http://${this.container.getHost()}:${this.container.getMappedPort(HTTP_PORT)}`;
   }
 
+  /** @internal */
   get record(): DatacenterRecord {
     const host = this.container.getHost();
     const [grpcPort, httpPort] = [GRPC_PORT, HTTP_PORT].map((port) => this.container.getMappedPort(port)) as [
@@ -76,7 +78,10 @@ export class StartedDatacenter {
     }
   }
 
-  /** Uses a new connection per call: one that outlives a restart would back off before reconnecting. */
+  /**
+   * Uses a new connection per call: one that outlives a restart would back off before reconnecting.
+   * @internal
+   */
   async withAdmin<T>(exchange: (admin: AdminConnection) => Promise<T>): Promise<T> {
     const admin = connectAdmin(this.grpcAddress);
     try {

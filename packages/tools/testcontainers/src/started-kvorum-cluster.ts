@@ -45,6 +45,7 @@ export class StartedKvorumCluster implements AsyncDisposable {
   readonly #claim: Claim;
   #linkChanges: readonly LinkChange[] = [];
 
+  /** @internal Use KvorumCluster.start(). */
   constructor({ record, claim, network, datacenters }: StartedKvorumClusterParts) {
     this.#topology = record.topology;
     this.#record = record;

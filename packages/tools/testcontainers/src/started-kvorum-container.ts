@@ -7,7 +7,10 @@ import { GRPC_PORT, HTTP_PORT } from "./limits.ts";
 export class StartedKvorumContainer extends AbstractStartedContainer {
   readonly #claim: Claim | null;
 
-  /** @param claim removes it when this process dies; null disables that */
+  /**
+   * @param claim removes it when this process dies; null disables that
+   * @internal Use KvorumContainer.start().
+   */
   constructor(container: StartedTestContainer, claim: Claim | null) {
     super(container);
     this.#claim = claim;

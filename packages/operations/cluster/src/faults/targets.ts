@@ -32,7 +32,7 @@ export const target = z
   .describe(
     "a region, a datacenter, or a role: leader, follower, relay:REGION, primary-region, random, random-learner, random-region",
   );
-export const linkTargets = { a: target, b: target.optional().describe("default: everyone else") };
+export const linkTargets = { a: target, b: target.optional().describe("the other end; default: all others") };
 
 export function resolveTarget<Step extends { target: string }>(
   { target: name, ...rest }: Step,

@@ -42,6 +42,7 @@ export class EmulatedCluster {
   readonly #clientNames = new Set<string>();
   readonly #closing = new AbortController();
 
+  /** @internal Use createCluster(). */
   constructor(cluster: SimCluster) {
     this.topology = cluster.topology;
     this.#cluster = cluster;

@@ -30,7 +30,7 @@ export interface PlayedScenario {
 
 /**
  * Defines a TypeScript scenario. A file in scenarios/ exports the result as `scenario`.
- * @throws KvorumError invalid_config — as loadScenario, without line and column
+ * @throws KvorumError invalid_config — the input does not match the schema of a scenario file
  * @example
  * export const scenario = defineScenario({ name: "two-writers", duration: "10s" }, async (stage) => {
  *   const kv = await stage.openClient("asia-southeast1");

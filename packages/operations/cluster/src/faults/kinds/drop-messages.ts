@@ -8,7 +8,9 @@ const percent = z.number().min(0).max(100).describe("the share of messages that 
 
 export const dropMessages = defineFault({
   action: z.strictObject({ kind, ...linkEnds, percent }),
-  step: z.strictObject({ kind, ...linkTargets, percent }),
+  step: z
+    .strictObject({ kind, ...linkTargets, percent })
+    .describe("drops messages between a and b, without retransmission; only with --on sim"),
   resolve: (step, places) => resolveLink(step, places),
   needs: ["virtual"],
   describe: (action) => `${action.percent} % of the messages between ${linkText(action)} are dropped`,

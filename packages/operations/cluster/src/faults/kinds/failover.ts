@@ -15,12 +15,14 @@ const primaryDown = z
 
 export const failover = defineFault({
   action: z.strictObject({ kind, to: region, force, primaryDown }),
-  step: z.strictObject({
-    kind,
-    to: z.string().describe("the region that becomes the primary one"),
-    force,
-    primaryDown,
-  }),
+  step: z
+    .strictObject({
+      kind,
+      to: z.string().describe("the region that becomes the primary one"),
+      force,
+      primaryDown,
+    })
+    .describe("makes another region the primary one"),
   resolve: (step) => ({ ...step, to: parseRegion(step.to) }),
   needs: ["failOver"],
   describe: ({ to }) => `${to} is the primary region`,

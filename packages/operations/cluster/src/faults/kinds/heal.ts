@@ -7,7 +7,9 @@ const kind = z.literal("heal");
 
 export const heal = defineFault({
   action: z.strictObject({ kind, a: place.nullable(), b: place.nullable() }),
-  step: z.strictObject({ kind, target: target.optional().describe("default: everything") }),
+  step: z
+    .strictObject({ kind, target: target.optional().describe("default: everything") })
+    .describe("removes link and disk faults"),
   resolve: ({ kind, target }, places) => ({ kind, a: target === undefined ? null : places.at(target), b: null }),
   needs: ["datacenters", "changeLinks", "slowDisks"],
   describe: ({ a, b }) => (a === null ? "all links are healed" : `the links between ${linkText({ a, b })} are healed`),

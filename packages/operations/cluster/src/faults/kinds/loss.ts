@@ -8,7 +8,9 @@ const percent = z.number().min(0).max(100).describe("the share of packets that a
 
 export const loss = defineFault({
   action: z.strictObject({ kind, ...linkEnds, percent }),
-  step: z.strictObject({ kind, ...linkTargets, percent }),
+  step: z
+    .strictObject({ kind, ...linkTargets, percent })
+    .describe("drops packets between a and b, which adds latency and limits throughput"),
   resolve: (step, places) => resolveLink(step, places),
   needs: ["changeLinks"],
   describe: (action) => `${action.percent} % of the packets between ${linkText(action)} are lost`,

@@ -7,7 +7,9 @@ const kind = z.literal("stall-connections");
 
 export const stallConnections = defineFault({
   action: z.strictObject({ kind, ...linkEnds }),
-  step: z.strictObject({ kind, ...linkTargets }),
+  step: z
+    .strictObject({ kind, ...linkTargets })
+    .describe("stalls the connections that a opened to b, whose messages arrive on healing; only with --on sim"),
   resolve: (step, places) => resolveLink(step, places),
   needs: ["virtual"],
   describe: ({ a, b }) => `the connections from ${a} to ${b ?? "everyone else"} are stalled`,

@@ -22,10 +22,10 @@ import { writeChecked } from "../write-checked.ts";
 
 const bankSchema = z
   .strictObject({
-    kind: z.literal("bank"),
+    kind: z.literal("bank").describe("transfers between accounts, and snapshots whose total must not change"),
     ...loadFields,
     accounts: z.int().min(2).max(BANK_ACCOUNTS_MAX).default(8).describe("number of accounts"),
-    initialBalance: z.int().min(1).max(1_000_000).default(100).describe("of each account"),
+    initialBalance: z.int().min(1).max(1_000_000).default(100).describe("the balance with which each account starts"),
     snapshotPercent: percentNumber
       .default(50)
       .describe("percent of operations that read all accounts; the others transfer"),

@@ -19,7 +19,7 @@ import { writeChecked } from "../write-checked.ts";
 
 const counterSchema = z
   .strictObject({
-    kind: z.literal("counter"),
+    kind: z.literal("counter").describe("increments of counters, whose final values must match"),
     ...loadFields,
     counters: z.int().min(1).max(1_000).default(1).describe("number of counters"),
     method: z

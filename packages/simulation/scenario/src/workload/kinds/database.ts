@@ -14,7 +14,7 @@ import { WorkloadDriver } from "../workload-driver.ts";
 import type { WorkloadKind } from "../workload-kind.ts";
 
 const databaseSchema = z
-  .strictObject({ kind: z.literal("database"), ...loadFields })
+  .strictObject({ kind: z.literal("database").describe("writes to, lists and drops its own databases"), ...loadFields })
   .refine(...ONE_RATE)
   .readonly();
 

@@ -16,7 +16,10 @@ import { type IsLost, WorkloadDriver } from "../workload-driver.ts";
 import type { WorkloadKind } from "../workload-kind.ts";
 
 const expirySchema = z
-  .strictObject({ kind: z.literal("expiry"), ...loadFields })
+  .strictObject({
+    kind: z.literal("expiry").describe("writes with expireIn, and checks that exactly those keys expire"),
+    ...loadFields,
+  })
   .refine(...ONE_RATE)
   .readonly();
 

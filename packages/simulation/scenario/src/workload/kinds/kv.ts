@@ -34,7 +34,7 @@ const kvSchema = z
   .strictObject({
     kind: z.literal("kv").default("kv").describe("reads and writes of single keys"),
     ...loadFields,
-    mix: mixSchema.optional().describe("the relative weights of the operations"),
+    mix: mixSchema.optional().describe("the percentage of each operation; they must add up to 100"),
     ycsb: ycsbSchema,
     readConsistency: levelSchema.optional().describe("consistency level of a ycsb workload's reads; default: eventual"),
     keys: keysSchema.describe("which keys are used, and how often"),

@@ -19,7 +19,9 @@ import type { WorkloadKind } from "../workload-kind.ts";
 
 const registerSchema = z
   .strictObject({
-    kind: z.literal("register"),
+    kind: z
+      .literal("register")
+      .describe("every kind of read and write on a few shared keys, for the consistency check"),
     ...loadFields,
     levels: z
       .array(levelSchema)
