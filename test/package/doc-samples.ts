@@ -15,6 +15,7 @@ declare const KvorumContainer: typeof import("kvorum/testcontainers").KvorumCont
 declare function assert(condition: unknown): void;
 declare function book(kv: import("kvorum").Kv, name: string): Promise<boolean>;
 declare function ship(message: unknown): void;
+interface Note { id: string; text: string; likes: number }
 `,
   "notes.ts": `
 export async function addNote(_text: string): Promise<void> {}
