@@ -127,6 +127,7 @@ export interface KvListOptions extends KvReadOptions {
   readonly limit?: number | undefined;
   /** Resumes from the cursor of an earlier list with the same selector. */
   readonly cursor?: string | undefined;
+  /** Lists in descending key order. Default: false. */
   readonly reverse?: boolean | undefined;
   /** Entries per batch, 1..1000. Each batch is read from one snapshot. Default: `limit` or 100, at most 500. */
   readonly batchSize?: number | undefined;

@@ -13,7 +13,7 @@ export interface ClientTls {
 }
 
 export interface ClientAccess {
-  /** Default: KVORUM_TOKEN. For a KV Connect URL, DENO_KV_ACCESS_TOKEN takes precedence over it. */
+  /** The token that authorizes the client. Default: KVORUM_TOKEN. For a KV Connect URL, DENO_KV_ACCESS_TOKEN takes precedence over it. */
   readonly accessToken?: string | undefined;
   /**
    * Enables TLS, as kvorums:// and https:// do. Its fields default to KVORUM_TLS_CA, KVORUM_TLS_CLIENT_CERT and
