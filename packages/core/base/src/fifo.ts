@@ -29,6 +29,11 @@ export class Fifo<Item> {
     return item;
   }
 
+  /** A copy of the items, oldest first. */
+  toArray(): Item[] {
+    return this.#items.filter((item) => item !== undefined);
+  }
+
   #compact(): void {
     if (this.length === 0 || (this.#head >= COMPACT_AT && 2 * this.#head >= this.#items.length)) {
       this.#items = this.#items.slice(this.#head);

@@ -34,7 +34,7 @@ export class PendingRead implements ReadVerdict {
   monotonicReads: MissedVersion | null = null;
   missedVersions: readonly MissedVersion[] = NONE;
 
-  constructor(read: ServedRead) {
+  constructor(read: ServedRead, ranges: readonly ReadRange[] = read.ranges) {
     this.kind = read.kind;
     this.clientRegion = read.clientRegion;
     this.source = read.source;
@@ -42,7 +42,7 @@ export class PendingRead implements ReadVerdict {
     this.readAtMs = read.readAtMs;
     this.position = read.position;
     this.database = read.database;
-    this.ranges = read.ranges;
+    this.ranges = ranges;
     this.audit = read.audit;
   }
 

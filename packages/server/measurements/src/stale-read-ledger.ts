@@ -11,21 +11,21 @@
 //
 // Whether a missed version violates a session guarantee follows from the client's metadata (missed-version.ts). Fresh
 // reads incur no such cost.
-import { compareBytes, createInstantMs, type InstantMs, mustExist } from "@kvorum/base";
+import { compareBytes, createInstantMs, Fifo, type InstantMs } from "@kvorum/base";
 import { createVersionstamp, isSingleKeyRange } from "@kvorum/keyspace";
 import type { ReadRange, WrittenKey, WrittenVersion } from "@kvorum/kv";
 import type { EntryWrites, ReadObserver, ServedRead } from "@kvorum/replica";
 import { STALE_READS_PENDING_MAX } from "./limits.ts";
 import type { CommittedVersion } from "./missed-version.ts";
+import { PackedReadQueue } from "./packed-read-queue.ts";
 import { PendingRead } from "./pending-read.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
 
 export class StaleReadLedger implements ReadObserver {
   readonly #verify: (verdict: ReadVerdict) => void;
-  /** In the order of readAtMs; those before #head are checked. Invariant: #head ≤ #indexed ≤ #pending.length. */
-  #pending: PendingRead[] = [];
-  #head = 0;
-  #indexed = 0;
+  /** The reads without a verdict are those of #indexed followed by those of #unindexed, in the order of readAtMs. */
+  readonly #indexed = new Fifo<PendingRead>();
+  readonly #unindexed = new PackedReadQueue();
   readonly #pointsByKey = new Map<string, Set<PendingRead>>();
   readonly #spans = new Set<PendingRead>();
   #unjudged = 0;
@@ -42,24 +42,23 @@ export class StaleReadLedger implements ReadObserver {
 
   /** Reads that were served and have no verdict yet. */
   get awaiting(): number {
-    return this.#pending.length - this.#head;
+    return this.#indexed.length + this.#unindexed.length;
   }
 
   served(read: ServedRead, missed: readonly EntryWrites[] = []): void {
-    if (this.#pending.length - this.#head >= STALE_READS_PENDING_MAX) {
-      this.#pending[this.#head]?.leaveUndecided(this.#completeAsOfMs);
-      this.#finishOldest();
+    if (this.awaiting >= STALE_READS_PENDING_MAX) {
+      this.#leaveOldestUndecided(this.#completeAsOfMs);
     }
     const pending = new PendingRead(read);
-    this.#pending.push(pending);
     for (const writes of missed) {
       missWrites(pending, writes);
     }
+    this.#unindexed.push(pending);
   }
 
   /** When the oldest read without a verdict was served; null if there is none. */
   get awaitingSinceMs(): InstantMs | null {
-    return this.#pending[this.#head]?.readAtMs ?? null;
+    return this.#indexed.first?.readAtMs ?? this.#unindexed.oldestAtMs ?? null;
   }
 
   /** Records an applied entry, which a pending read may already have seen. */
@@ -73,22 +72,21 @@ export class StaleReadLedger implements ReadObserver {
       this.#forEachAffected(writes, (read) => read.position.index < writes.index && read.leaveUndecided(sinceMs));
       return;
     }
-    for (let read = this.#pending[this.#head]; read !== undefined; read = this.#pending[this.#head]) {
-      read.leaveUndecided(sinceMs);
-      this.#finishOldest();
+    while (this.awaiting > 0) {
+      this.#leaveOldestUndecided(sinceMs);
     }
   }
 
   /** Everything committed before `asOfMs` has been applied, so reads up to then get their verdict. NaN is ignored. */
   completeAsOf(asOfMs: InstantMs): void {
     this.#completeAsOfMs = Number.isNaN(asOfMs) ? this.#completeAsOfMs : asOfMs;
-    while ((this.#pending[this.#head]?.readAtMs ?? Number.NaN) <= asOfMs) {
-      this.#finishOldest();
+    while ((this.awaitingSinceMs ?? Number.NaN) <= asOfMs) {
+      this.#finish(this.#takeOldest());
     }
   }
 
   #forEachAffected(writes: EntryWrites, visit: (read: PendingRead, version: CommittedVersion) => void): void {
-    if (this.#head === this.#pending.length) {
+    if (this.awaiting === 0) {
       return;
     }
     this.#indexPending();
@@ -104,53 +102,53 @@ export class StaleReadLedger implements ReadObserver {
       }
     }
     for (const dropped of writes.droppedDatabases) {
-      for (const read of this.#pending.slice(this.#head).filter(({ database }) => database === dropped)) {
+      for (const read of this.#indexed.toArray().filter(({ database }) => database === dropped)) {
         visit(read, dropOf(read, writes));
       }
     }
   }
 
-  #finishOldest(): void {
-    const read = mustExist(this.#pending[this.#head], "a pending read");
-    this.#pop();
+  #leaveOldestUndecided(sinceMs: InstantMs): void {
+    const read = this.#takeOldest();
+    read.leaveUndecided(sinceMs);
+    this.#finish(read);
+  }
+
+  #finish(read: PendingRead): void {
     this.#unjudged += read.isUndecided ? 1 : 0;
     this.#verify(read);
   }
 
   #indexPending(): void {
-    for (; this.#indexed < this.#pending.length; this.#indexed++) {
-      const read = this.#pending[this.#indexed];
-      if (read?.ranges.every(isSingleKeyRange) === true) {
+    while (this.#unindexed.length > 0) {
+      const read = this.#unindexed.take();
+      this.#indexed.push(read);
+      if (read.ranges.every(isSingleKeyRange)) {
         for (const range of read.ranges) {
           const text = textOf({ database: read.database, key: range.start });
           const reads = this.#pointsByKey.get(text) ?? new Set();
           this.#pointsByKey.set(text, reads.add(read));
         }
-      } else if (read !== undefined) {
+      } else {
         this.#spans.add(read);
       }
     }
   }
 
-  #pop(): void {
-    const read = this.#pending[this.#head];
-    if (read !== undefined && this.#head < this.#indexed) {
-      this.#spans.delete(read);
-      for (const range of read.ranges) {
-        const text = textOf({ database: read.database, key: range.start });
-        const reads = this.#pointsByKey.get(text);
-        if (reads?.delete(read) === true && reads.size === 0) {
-          this.#pointsByKey.delete(text);
-        }
+  #takeOldest(): PendingRead {
+    const read = this.#indexed.take();
+    if (read === undefined) {
+      return this.#unindexed.take();
+    }
+    this.#spans.delete(read);
+    for (const range of read.ranges) {
+      const text = textOf({ database: read.database, key: range.start });
+      const reads = this.#pointsByKey.get(text);
+      if (reads?.delete(read) === true && reads.size === 0) {
+        this.#pointsByKey.delete(text);
       }
     }
-    this.#head += 1;
-    this.#indexed = Math.max(this.#indexed, this.#head);
-    if (this.#head > 1024 && this.#head * 2 > this.#pending.length) {
-      this.#pending = this.#pending.slice(this.#head);
-      this.#indexed -= this.#head;
-      this.#head = 0;
-    }
+    return read;
   }
 }
 
