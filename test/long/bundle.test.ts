@@ -58,7 +58,7 @@ test("code cache: a node that is stopped right after its start leaves one", asyn
   expect(globSync("cache/kvorum-node/**/*.cache", { cwd: workplace.directory })).toHaveLength(1);
 });
 
-test("bundle of a clone: it is rebuilt when a source or the bundle has changed, and only then", () => {
+test("bundle of a clone: it is rebuilt when a source, a manifest or the bundle has changed, and only then", () => {
   const clone = realpathSync(mkdtempSync(join(tmpdir(), "kvorum-bundle-")));
   onTestFinished(() => rmSync(clone, { recursive: true }));
   const write = (path: string, text: string): void => {
@@ -83,4 +83,34 @@ test("bundle of a clone: it is rebuilt when a source or the bundle has changed, 
   expect(run()).toBe("two");
   write(bundle, "damaged");
   expect(run()).toBe("two");
+
+  write("packages/node/src/three.ts", 'export const answer = "three";');
+  write("packages/node/src/main.ts", 'export { answer } from "#answer";');
+  write("packages/node/package.json", '{ "imports": { "#answer": "./src/answer.ts" } }');
+  expect(run()).toBe("two");
+  write("packages/node/package.json", '{ "imports": { "#answer": "./src/three.ts" } }');
+  expect(run()).toBe("three");
+});
+
+test("bundle of a clone: simulations use it, unless they import a scenario or their sources are patched", () => {
+  const script = `const { loadBundledMain } = await import("./packages/cli/bin/bundled-main.mjs");
+    for (const line of process.argv.slice(1)) if (await loadBundledMain(line.split(" "))) console.log(line);`;
+  const bundledOf = (lines: readonly string[], ...flags: string[]): string =>
+    execFileSync(process.execPath, [...flags, "--input-type=module", "-e", script, ...lines], { cwd: ROOT })
+      .toString()
+      .trim();
+  const bundled = ["run bank --on=sim", "sweep bank", "sim --seeds 1..2"];
+
+  expect(bundledOf([...bundled, "run bank", "run cart-merge --on sim", "sim --seed 1"])).toBe(bundled.join("\n"));
+  expect(bundledOf(bundled, "--import", "node:os")).toBe("");
+});
+
+test("bundle of a clone: a worker's trace equals that of the sources", { tags: ["full"] }, () => {
+  const command = ["packages/cli/bin/kvorum.mjs", "sim", "--seeds", "4..4", "--minutes", "0.1"];
+  const traceOf = (...flags: string[]): string | undefined =>
+    /trace (\w+)/.exec(
+      execFileSync(process.execPath, [...flags, ...command], { cwd: ROOT, stdio: "pipe" }).toString(),
+    )?.[1];
+
+  expect(traceOf()).toBe(traceOf("--import", "node:os") ?? "a trace");
 });

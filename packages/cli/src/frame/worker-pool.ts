@@ -3,7 +3,7 @@
 // Terminating a worker while it loads LMDB aborts the whole process (the addon throws where it cannot be caught), so a worker
 // reports when it has loaded its modules and is left alone until then.
 import { once } from "node:events";
-import { parentPort, Worker } from "node:worker_threads";
+import { getEnvironmentData, parentPort, Worker } from "node:worker_threads";
 import { type ErrorCode, KvorumError } from "@kvorum/base";
 import { tuneGarbageCollector } from "@kvorum/runtime";
 
@@ -76,7 +76,12 @@ export class WorkerPool<Task, Result> implements AsyncDisposable {
   }
 
   async #start(): Promise<Worker> {
-    const worker = new Worker(this.#options.module);
+    const { module } = this.#options;
+    // Set by bin/bundled-main.mjs.
+    const launcher = getEnvironmentData("kvorum.workerLauncher");
+    const worker = new Worker(typeof launcher === "string" ? launcher : module, {
+      workerData: { module: module.href },
+    });
     await once(worker, "message");
     tuneGarbageCollector();
     return worker;

@@ -1,0 +1,30 @@
+// Entry of the command line with the simulations alone, which a clone runs from a bundle.
+import { extname } from "node:path";
+import { findScenario, MODULE_SUFFIXES } from "@kvorum/scenario/find";
+import { Command } from "commander";
+import { createRunCommand } from "./commands/run.ts";
+import { createSimCommand } from "./commands/sim.ts";
+import { createSweepCommand } from "./commands/sweep.ts";
+import { createCliContext, type ExitCode } from "./frame/cli-context.ts";
+import { runProgram } from "./frame/run-program.ts";
+import { VERSION } from "./version.ts";
+
+/** Never throws. */
+export async function main(argv: readonly string[]): Promise<ExitCode> {
+  let exitCode: ExitCode = 0;
+  const context = createCliContext((code) => {
+    exitCode = code;
+  });
+  const program = new Command("kvorum")
+    .version(VERSION)
+    .addCommand(createRunCommand(context))
+    .addCommand(createSweepCommand(context))
+    .addCommand(createSimCommand(context));
+  await runProgram(context, program, argv);
+  return exitCode;
+}
+
+/** A scenario that is a program imports kvorum's sources, whose classes are not those of a bundle. */
+export function mayImportScenario(argv: readonly string[]): boolean {
+  return argv.some((word) => MODULE_SUFFIXES.includes(extname(findScenario(process.cwd(), word))));
+}
