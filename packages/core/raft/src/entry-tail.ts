@@ -1,5 +1,5 @@
 // The end of the log in memory: contiguous entries, those not yet persisted and a bounded cache of recent ones.
-import { assert, broken, createLogIndex, type LogIndex } from "@kvorum/base";
+import { broken, createLogIndex, type LogIndex } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 
 /** Mutable; owned by RaftLog. Invariant: entries[i].index === firstIndex + i. */
@@ -40,7 +40,9 @@ export class EntryTail {
   }
 
   push(entry: Entry): void {
-    assert(entry.index === this.lastIndex + 1, `entry ${entry.index} must follow ${this.lastIndex}`);
+    if (entry.index !== this.lastIndex + 1) {
+      broken(`entry ${entry.index} must follow ${this.lastIndex}`);
+    }
     this.#entries.push(entry);
     this.#bytes += entry.frame.length;
   }

@@ -3,7 +3,7 @@
 // Frame, big-endian: u32 crc32 of all that follows · u8 frame version (1) · u8 kind · u16 epoch · u48 term · u48 index ·
 // f64 leader wall time in ms · payload. Decoding is lazy: the payload is a view into the frame.
 import {
-  assert,
+  broken,
   crc32Of,
   createEpoch,
   createLogIndex,
@@ -104,7 +104,9 @@ export function peekEntry(frame: Uint8Array): Pick<Entry, "index" | "term"> {
 }
 
 function writeUint48(view: DataView, offset: number, value: number): void {
-  assert(value >= 0 && value < 2 ** 48, `a 48-bit field holds 0..2^48-1, found ${value}`);
+  if (!(value >= 0 && value < 2 ** 48)) {
+    broken(`a 48-bit field holds 0..2^48-1, found ${value}`);
+  }
   view.setUint16(offset, Math.floor(value / 2 ** 32));
   view.setUint32(offset + 2, value % 2 ** 32);
 }

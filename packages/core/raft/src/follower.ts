@@ -1,5 +1,5 @@
 // The follower: appends the leader's entries, and reports where the logs diverge (Raft §5.3).
-import { assert, createLogIndex, type DatacenterId, type LogIndex, type Term } from "@kvorum/base";
+import { broken, createLogIndex, type DatacenterId, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import { type Append, COMMIT_NOTICE_ROUND, type Heartbeat } from "./message.ts";
 import { beginRecovery, endRecoveryIfCaughtUp } from "./recovery.ts";
@@ -30,13 +30,17 @@ export function becomeFollower(
 export function followLeader(state: RaftState, leader: DatacenterId): void {
   const { role } = state;
   state.leaderHeardAtMs = state.now;
-  assert(role.role !== "leader", `${leader} claims to lead term ${state.term}, which ${state.id} leads`);
+  if (role.role === "leader") {
+    broken(`${leader} claims to lead term ${state.term}, which ${state.id} leads`);
+  }
   if (role.role !== "follower" || role.leader === null) {
     becomeFollower(state, { term: state.term, leader });
     notifyIfLeaving(state, leader);
     return;
   }
-  assert(role.leader === leader, `${leader} claims to lead term ${state.term}, which ${role.leader} leads`);
+  if (role.leader !== leader) {
+    broken(`${leader} claims to lead term ${state.term}, which ${role.leader} leads`);
+  }
   role.electionAtMs = state.drawElectionAtMs();
 }
 

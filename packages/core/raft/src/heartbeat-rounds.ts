@@ -5,7 +5,7 @@
 // Rounds and read sequences increase over the life of the process and are never reused, even across terms. Reads that
 // arrive together share a round. No read joins a round that has been broadcast: an echo that predates the read may
 // already be in flight.
-import { assert, createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
+import { assert, broken, createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
 import { READ_ROUNDS_IN_FLIGHT_MAX, ROUNDS_UNCONFIRMED_MAX } from "./limits.ts";
 import { majorityValue } from "./quorum.ts";
@@ -84,7 +84,9 @@ export class HeartbeatRounds {
    * Records an echo. The voter still followed this leader when it echoed `round`, and so also when the round was sent.
    */
   echo(from: DatacenterId, round: number): void {
-    assert(round <= this.#round, `${from} echoed round ${round}, broadcast were ${this.#round}`);
+    if (!(round <= this.#round)) {
+      broken(`${from} echoed round ${round}, broadcast were ${this.#round}`);
+    }
     this.#echoes.set(from, Math.max(this.#echoes.get(from) ?? 0, round));
   }
 

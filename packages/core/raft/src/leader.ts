@@ -1,6 +1,6 @@
 // The leader: opens its term with a no-op, appends, commits what a majority has, confirms reads, and steps down when it
 // loses its quorum (Raft §5.3, §5.4.2, §8; thesis §6.2, §6.4).
-import { addMs, assert, createLogIndex, type DatacenterId, type LogIndex } from "@kvorum/base";
+import { addMs, broken, createLogIndex, type DatacenterId, type LogIndex } from "@kvorum/base";
 import { votersOf } from "./configuration.ts";
 import { becomeFollower } from "./follower.ts";
 import { FollowerProgress } from "./follower-progress.ts";
@@ -129,10 +129,9 @@ function handleAppendResponse(
     return;
   }
   const { lastIndex } = state.log;
-  assert(
-    message.matchIndex <= lastIndex,
-    `${message.from} acknowledges ${message.matchIndex}, the log ends at ${lastIndex}`,
-  );
+  if (!(message.matchIndex <= lastIndex)) {
+    broken(`${message.from} acknowledges ${message.matchIndex}, the log ends at ${lastIndex}`);
+  }
   if (progress.acknowledged(message.matchIndex, stallAtMs(state))) {
     advanceCommit(state, role);
   }

@@ -2,7 +2,15 @@
 //
 // A message that makes a promise (a vote, an acknowledgement, a term) is sent only once everything it depends on is on
 // disk. Changes made during a write are batched into the next one.
-import { assert, createLogIndex, type DatacenterId, LOG_INDEX_MAX, type LogIndex, type Term } from "@kvorum/base";
+import {
+  assert,
+  broken,
+  createLogIndex,
+  type DatacenterId,
+  LOG_INDEX_MAX,
+  type LogIndex,
+  type Term,
+} from "@kvorum/base";
 import type { RaftMessage } from "./message.ts";
 import type { RaftLog } from "./raft-log.ts";
 import type { HardState, PersistRequest } from "./ready.ts";
@@ -138,8 +146,12 @@ export class Persistence {
    * @returns the deferred messages that can now be sent
    */
   acknowledge(sequence: number): readonly RaftMessage[] {
-    assert(this.#writing !== undefined, `no write is outstanding, yet ${sequence} is said to be durable`);
-    assert(sequence === this.#sequence, `write ${this.#sequence} is outstanding, found ${sequence}`);
+    if (this.#writing === undefined) {
+      broken(`no write is outstanding, yet ${sequence} is said to be durable`);
+    }
+    if (sequence !== this.#sequence) {
+      broken(`write ${this.#sequence} is outstanding, found ${sequence}`);
+    }
     this.#durable = this.#writing;
     this.#writing = undefined;
     this.#log.endWrite();

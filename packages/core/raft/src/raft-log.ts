@@ -7,7 +7,16 @@
 // suffix is never counted.
 //
 // The reader's log may be compacted at any time, so its start is never cached.
-import { assert, createLogIndex, type Epoch, type LogIndex, mustExist, type Term, type WallMs } from "@kvorum/base";
+import {
+  assert,
+  broken,
+  createLogIndex,
+  type Epoch,
+  type LogIndex,
+  mustExist,
+  type Term,
+  type WallMs,
+} from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import { EntryTail } from "./entry-tail.ts";
 import { TAIL_BYTES_MAX } from "./limits.ts";
@@ -142,7 +151,9 @@ export class RaftLog {
       this.#truncateFrom(first.index);
     }
     for (const entry of entries) {
-      assert(entry.term >= this.#lastTerm, `entry ${entry.index} of term ${entry.term} follows term ${this.#lastTerm}`);
+      if (!(entry.term >= this.#lastTerm)) {
+        broken(`entry ${entry.index} of term ${entry.term} follows term ${this.#lastTerm}`);
+      }
       this.#tail.push(entry);
       this.#uncommittedBytes += entry.frame.length;
       this.#lastTerm = entry.term;
@@ -155,10 +166,9 @@ export class RaftLog {
     if (index <= this.#commitIndex) {
       return false;
     }
-    assert(
-      index <= this.lastIndex,
-      `index ${index} is committed, but the log ends at ${this.lastIndex}: entries were lost`,
-    );
+    if (!(index <= this.lastIndex)) {
+      broken(`index ${index} is committed, but the log ends at ${this.lastIndex}: entries were lost`);
+    }
     this.#uncommittedBytes -= this.#tail.bytesOf(createLogIndex(this.#commitIndex + 1), index);
     this.#commitIndex = index;
     this.#evict();

@@ -2,6 +2,7 @@
 // follower.ts, candidate.ts and leader.ts.
 import {
   assert,
+  broken,
   createInstantMs,
   createLogIndex,
   type DatacenterId,
@@ -147,7 +148,9 @@ class RaftVoter implements Raft {
 
   step(message: RaftMessage, now: InstantMs): void {
     const state = this.#enter(now);
-    assert(message.to === state.id, `a message to ${message.to} reached ${state.id}`);
+    if (message.to !== state.id) {
+      broken(`a message to ${message.to} reached ${state.id}`);
+    }
     handleMessage(state, message);
   }
 

@@ -9,8 +9,8 @@
 // A replica changes its role while it runs (roles.ts). During such a change the loop touches neither log nor state.
 import {
   addMs,
-  assert,
   assertNever,
+  broken,
   createInstantMs,
   createLogIndex,
   type DatacenterId,
@@ -183,10 +183,9 @@ export class Replica implements Gateway {
     }
     const { appliedIndex } = this.#parts.applier;
     const { base } = this.#options.ports.log;
-    assert(
-      this.#parts.roles.isChangeRunning || appliedIndex >= base.index,
-      `applied ${appliedIndex} ≥ the log's base ${base.index}`,
-    );
+    if (!this.#parts.roles.isChangeRunning && appliedIndex < base.index) {
+      broken(`applied ${appliedIndex} ≥ the log's base ${base.index}`);
+    }
   }
 
   /**
@@ -302,7 +301,9 @@ export class Replica implements Gateway {
       this.#requestIteration();
     }
     this.#options.ports.histories?.learn(this.#parts.applier, now);
-    this.#serveReads();
+    if (this.#parts.router.mayHaveReads) {
+      this.#serveReads();
+    }
     this.#parts.shipping.pump(now);
   }
 
@@ -408,7 +409,9 @@ export class Replica implements Gateway {
       this.#parts.router.confirmReads(() => role.readIndex(now), view, now);
     }
     const { confirmed, abandoned, snapshotFrom } = role.iterate(now);
-    this.#parts.router.readsConfirmed(confirmed, abandoned, this.#leaderView(now), now);
+    if (confirmed.length + abandoned.length > 0) {
+      this.#parts.router.readsConfirmed(confirmed, abandoned, this.#leaderView(now), now);
+    }
     if (snapshotFrom !== null) {
       this.#parts.catchUp.ask(snapshotFrom, now);
     }

@@ -158,7 +158,8 @@ function covers(range: ReadRange, key: Uint8Array): boolean {
 
 /** A Map key: the database name, which contains no line break, and the key with one character per byte. */
 function textOf({ database, key }: WrittenKey): string {
-  return `${database}\n${String.fromCharCode(...key)}`;
+  // A spread would iterate over the bytes, which is several times slower.
+  return `${database}\n${Reflect.apply(String.fromCharCode, null, key)}`;
 }
 
 function reads({ database, ranges }: ServedRead, written: WrittenKey): boolean {

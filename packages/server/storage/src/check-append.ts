@@ -1,6 +1,6 @@
 // Preconditions of an append in every log store: contiguous entries with no gap to the log, and no regression of term
 // or vote.
-import { assert, createLogIndex, type LogIndex } from "@kvorum/base";
+import { assert, broken, createLogIndex, type LogIndex } from "@kvorum/base";
 import type { LogReader } from "@kvorum/raft";
 import type { LogAppend, LogStore } from "@kvorum/replica";
 
@@ -21,13 +21,21 @@ export function checkAppend(
   if (start === undefined) {
     return;
   }
-  assert(start >= log.firstIndex, `the log starts at ${log.firstIndex}, entries at ${start} are before it`);
-  assert(start <= log.lastIndex + 1, `the log ends at ${log.lastIndex}, entries at ${start} would leave a gap`);
+  if (!(start >= log.firstIndex)) {
+    broken(`the log starts at ${log.firstIndex}, entries at ${start} are before it`);
+  }
+  if (!(start <= log.lastIndex + 1)) {
+    broken(`the log ends at ${log.lastIndex}, entries at ${start} would leave a gap`);
+  }
   let index: number = start;
   let term: number = log.termAt(createLogIndex(start - 1)) ?? 0;
   for (const entry of entries) {
-    assert(entry.index === index, `entry ${index} was expected, found ${entry.index}`);
-    assert(entry.term >= term, `terms never decrease: ${term}, then ${entry.term} at index ${entry.index}`);
+    if (entry.index !== index) {
+      broken(`entry ${index} was expected, found ${entry.index}`);
+    }
+    if (!(entry.term >= term)) {
+      broken(`terms never decrease: ${term}, then ${entry.term} at index ${entry.index}`);
+    }
     term = entry.term;
     index += 1;
   }

@@ -1,6 +1,6 @@
 // An in-memory, run-length encoded index of a log's terms. Memory grows with the number of elections, not entries, and
 // votes and appends need no disk read for `termAt`.
-import { assert, createLogIndex, createTerm, type LogIndex, type Term } from "@kvorum/base";
+import { assert, broken, createLogIndex, createTerm, type LogIndex, type Term } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 
 interface TermRun {
@@ -48,9 +48,13 @@ export class TermRuns {
 
   /** Adds entries up to `lastIndex`, all of `term`. */
   extend(lastIndex: LogIndex, term: Term): void {
-    assert(lastIndex > this.#lastIndex, `a log that ends at ${this.#lastIndex} is not extended to ${lastIndex}`);
+    if (!(lastIndex > this.#lastIndex)) {
+      broken(`a log that ends at ${this.#lastIndex} is not extended to ${lastIndex}`);
+    }
     const lastTerm = this.#runs.at(-1)?.term ?? this.#base.term;
-    assert(lastTerm <= term, `terms never decrease: ${lastTerm}, then ${term}`);
+    if (!(lastTerm <= term)) {
+      broken(`terms never decrease: ${lastTerm}, then ${term}`);
+    }
     if (this.#runs.at(-1)?.term !== term) {
       this.#runs.push({ startIndex: this.#lastIndex + 1, term });
     }

@@ -97,6 +97,9 @@ export class Adversary {
 
   /** Makes the entries that are due visible. @returns their writes, in log order */
   advance(now: InstantMs): readonly EntryWrites[] {
+    if (this.#held.length === 0) {
+      return [];
+    }
     const shown = this.#held.splice(0, this.#countDue(now));
     for (const { undo } of shown) {
       this.#rows.removeOldest(undo.rows);

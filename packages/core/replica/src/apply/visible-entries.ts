@@ -29,6 +29,10 @@ import type { Applier, VisibleEntry } from "./applier.ts";
 class Acknowledgements {
   #held: AppliedCommands[] = [];
 
+  get isEmpty(): boolean {
+    return this.#held.length === 0;
+  }
+
   add(applied: AppliedCommands): void {
     this.#held.push(applied);
   }
@@ -40,7 +44,7 @@ class Acknowledgements {
 
   /** Removes and returns all held entries, in log order; none while the region may not serve. */
   take(mayServe: boolean): readonly AppliedCommands[] {
-    if (!mayServe || this.#held.length === 0) {
+    if (!mayServe) {
       return [];
     }
     const taken = this.#held;
@@ -179,13 +183,16 @@ export class VisibleEntries {
       this.#entryVisible(entry, role, now);
     }
     this.#showHeldBack(now);
-    this.#acknowledge(role.isLeader, now);
+    if (!this.#acknowledgements.isEmpty) {
+      this.#acknowledge(role.isLeader, now);
+    }
     const isBehind = applier.behind(role);
     this.#caughtUpAtMs = isBehind || entries.length === 0 ? this.#caughtUpAtMs : now;
     if (!isBehind && applier.appliedIndex === role.commitIndex) {
-      this.#completeAt(role.asOfMs(now));
-      readObserver?.completeAsOf(role.asOfMs(now));
-      this.#isFilling &&= applier.appliedIndex === 0 || Number.isNaN(role.asOfMs(now));
+      const asOfMs = role.asOfMs(now);
+      this.#completeAt(asOfMs);
+      readObserver?.completeAsOf(asOfMs);
+      this.#isFilling &&= applier.appliedIndex === 0 || Number.isNaN(asOfMs);
     }
     return isBehind;
   }

@@ -1,7 +1,7 @@
 // The cluster version: the lowest protocol version among the members. Every replica applies every command, so a leader proposes
 // a command only when all members understand it.
 import type { DatacenterId } from "@kvorum/base";
-import { type Configuration, membersOf } from "@kvorum/raft";
+import type { Configuration } from "@kvorum/raft";
 import type { ReplicaObserver } from "../observer.ts";
 
 /** Raise it with every change to peer messages or to the result of applying a command. */
@@ -30,9 +30,11 @@ export class ClusterVersion {
    * For voters, whose heartbeats connect them to every member.
    * @param loggedVersion that of the log's last commands, which every member had reached; it stands for those not reached since
    */
-  update(configuration: Configuration, loggedVersion: number): void {
-    const members = membersOf(configuration);
-    const version = Math.min(PROTOCOL_VERSION, ...members.map((member) => this.#findVersion(member) ?? loggedVersion));
+  update({ voters, outgoing, learners }: Configuration, loggedVersion: number): void {
+    let version = PROTOCOL_VERSION;
+    for (const member of voters.concat(outgoing, learners)) {
+      version = Math.min(version, this.#findVersion(member) ?? loggedVersion);
+    }
     if (version !== this.#current) {
       this.#current = version;
       this.#observer.event("cluster_version", { version });

@@ -64,8 +64,13 @@ export class QuorumClock {
   #compare(now: InstantMs): void {
     const voters = this.#voters;
     this.#comparedAtMs = now;
+    // The voters are unknown before the first configuration, and at a learner.
+    if (voters.length === 0) {
+      this.#ranges = null;
+      return;
+    }
     const others = voters.filter((voter) => voter !== this.#self);
-    const reports = others.flatMap((voter) => this.#reports.get(voter) ?? []);
+    const reports = others.map((voter) => this.#reports.get(voter)).filter((report) => report !== undefined);
     const othersNeeded = Math.floor(voters.length / 2);
     if (reports.filter(({ heardAtMs }) => now - heardAtMs <= CLOCK_REPORT_TTL_MS).length < othersNeeded) {
       // Voters of the first protocol version never report.
@@ -79,7 +84,6 @@ export class QuorumClock {
     const rangeOf = (minMs = ANY_OFFSET.minMs, maxMs = ANY_OFFSET.maxMs): OffsetRange => ({ minMs, maxMs });
     const earliest = rangeOf(falling[othersNeeded], falling[othersNeeded - 1]);
     const latest = rangeOf(rising[othersNeeded - 1], rising[othersNeeded]);
-    // The voters are unknown before the first configuration.
-    this.#ranges = voters.length === 0 ? null : { earliest, latest };
+    this.#ranges = { earliest, latest };
   }
 }

@@ -30,7 +30,7 @@ interface PeerHeartbeatsOptions {
   readonly epochs: Pick<EpochCoordinator, "receive" | "isFrozen">;
   readonly fullDisk: Pick<FullDiskHandler, "heardFull">;
   readonly roles: Pick<Roles, "role">;
-  readonly shipping: Pick<Shipping, "isIdle" | "acknowledged">;
+  readonly shipping: Pick<Shipping, "isIdle" | "hasReceivers">;
   readonly visible: Pick<VisibleEntries, "isObserved">;
   readonly activity: Pick<Activity, "isIdle" | "hasRecentRead">;
   readonly clock: Pick<Clock, "wallNow">;
@@ -86,8 +86,8 @@ export class PeerHeartbeats {
     role.setIdle(isIdle);
     if (role.kind === "voter") {
       // A cluster without any commands is new, and its members are expected to run this release.
-      clusterVersion.update(role.status.configuration, role.leaderTimeMs === 0 ? PROTOCOL_VERSION : membership.version);
-      quorumClock.update(role.status.configuration.voters, now);
+      clusterVersion.update(role.configuration, role.leaderTimeMs === 0 ? PROTOCOL_VERSION : membership.version);
+      quorumClock.update(role.configuration.voters, now);
       this.#sendDue(role, isIdle, now);
     }
   }
@@ -96,7 +96,7 @@ export class PeerHeartbeats {
   #sendDue(role: VoterRole, isIdle: boolean, now: InstantMs): void {
     const { membership, announcements, capacity, visible, activity, shipping } = this.#options;
     const acceptedBatches = this.#acceptsBatches;
-    this.#acceptsBatches = !(visible.isObserved || activity.hasRecentRead(now) || shipping.acknowledged.length > 0);
+    this.#acceptsBatches = !(visible.isObserved || activity.hasRecentRead(now) || shipping.hasReceivers);
     const hasNewReader = acceptedBatches && !this.#acceptsBatches && !role.isLeader;
     const isAnnouncing = role.isLeader && announcements.mayAnnounce(now);
     const intervalMs = isIdle ? PEER_HEARTBEAT_IDLE_INTERVAL_MS : PEER_HEARTBEAT_INTERVAL_MS;
@@ -106,7 +106,7 @@ export class PeerHeartbeats {
       this.#send(members, role, isAnnouncing);
     } else if (capacity.isFull && now >= this.#reportedFullAtMs + DISK_FULL_REPEAT_MS) {
       this.#reportedFullAtMs = now;
-      this.#send(votersOf(role.status.configuration), role, isAnnouncing);
+      this.#send(votersOf(role.configuration), role, isAnnouncing);
     } else if ((role.leader !== this.#leader || hasNewReader) && role.leader !== null) {
       this.#send([role.leader], role, isAnnouncing);
     }

@@ -20,12 +20,36 @@ export interface SourcePlanOptions {
 
 export class SourcePlan {
   readonly #options: SourcePlanOptions;
+  #cached: { readonly inputs: readonly unknown[]; readonly list: SourceList } | null = null;
 
   constructor(options: SourcePlanOptions) {
     this.#options = options;
   }
 
+  /** Cached, because a learner asks ten times a second. */
   list(leader: DatacenterId | null): SourceList {
+    const { membership, epochs, leaderless, announcements } = this.#options;
+    const { lastAnnounced } = announcements;
+    // All that #compute depends on. These values are immutable, so they are compared by identity.
+    const inputs = [
+      leader,
+      announcements.laterAt,
+      lastAnnounced?.voters,
+      lastAnnounced?.epoch,
+      lastAnnounced?.by,
+      epochs.sourceBound?.source,
+      leaderless.removalSource,
+      membership.peers,
+      membership.configuration,
+      lastAnnounced && membership.lineage,
+    ];
+    if (this.#cached === null || this.#cached.inputs.some((input, i) => input !== inputs[i])) {
+      this.#cached = { inputs, list: this.#compute(leader) };
+    }
+    return this.#cached.list;
+  }
+
+  #compute(leader: DatacenterId | null): SourceList {
     const { self, membership, epochs, leaderless, announcements } = this.#options;
     const { lastAnnounced, laterAt } = announcements;
     const { siblings } = membership;

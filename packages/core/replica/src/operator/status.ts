@@ -131,13 +131,14 @@ export function describeReplica(
   const { commitTimes, membership } = parts;
   const { log } = ports;
   const { role } = parts.roles;
+  const raft = role.kind === "voter" ? role.status : null;
   const applied = parts.applier.position;
   // The loop of a diverged replica has stopped, and with it any change of leader.
   const isStoppedLeader = parts.alarm.divergence !== null && role.isLeader;
   return {
     datacenter: placement.datacenter,
     region: placement.region,
-    role: isStoppedLeader ? "follower" : role.kind === "voter" ? role.status.role : "learner",
+    role: isStoppedLeader ? "follower" : (raft?.role ?? "learner"),
     term: role.term,
     epoch: role.epoch,
     leader: isStoppedLeader ? null : role.leader,
@@ -149,8 +150,8 @@ export function describeReplica(
     lagEntries: role.commitIndex - applied.index,
     lagBytes: bytesToApply(role, applied.index),
     shipSource: role.kind === "learner" ? role.source : null,
-    configuration: role.kind === "voter" ? role.status.configuration : membership.configuration,
-    configurationIndex: role.kind === "voter" ? role.status.configurationIndex : applied.index,
+    configuration: raft?.configuration ?? membership.configuration,
+    configurationIndex: raft?.configurationIndex ?? applied.index,
     lineage: membership.readableLineage,
     unknownMembers: membership.members
       .filter(({ region }) => region === UNKNOWN_REGION)
@@ -165,8 +166,7 @@ export function describeReplica(
             .exposures(role.commitIndex, now)
             .filter(({ region }) => membership.members.some((member) => member.region === region))
         : [],
-    isRecovering:
-      role.kind === "voter" ? role.status.isRecovering : isVoter(membership.configuration, placement.datacenter),
+    isRecovering: raft?.isRecovering ?? isVoter(membership.configuration, placement.datacenter),
     stateDigest: parts.applier.stateDigest,
     diverged: parts.alarm.divergence,
     history: ports.histories?.status ?? null,

@@ -81,6 +81,9 @@ export class CommandQueue {
 
   /** Removes the commands that wait to be proposed, on loss of leadership. */
   takeWaiting(): readonly Request[] {
+    if (this.#waiting.length === 0) {
+      return [];
+    }
     const requests = this.#waiting.map(({ request }) => request);
     this.#waiting = [];
     this.#waitingBytes = 0;

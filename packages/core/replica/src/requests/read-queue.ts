@@ -49,6 +49,10 @@ export class ReadQueue {
     return this.#local.length + this.#sessions.length + this.#confirmed.length === 0;
   }
 
+  get isEmpty(): boolean {
+    return this.hasNoneToServe && this.#unconfirmed.length + this.#confirming.size === 0;
+  }
+
   /** Queues a read of any level but strong, to be evaluated in `takeDue`. */
   addLocal(read: Read): void {
     this.#local.push(read);

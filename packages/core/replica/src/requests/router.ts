@@ -85,6 +85,11 @@ export class Router {
     return this.#commands.proposedBytes;
   }
 
+  /** False if `serveReads` has nothing to do. A read that has expired is no longer open, but stays queued until then. */
+  get mayHaveReads(): boolean {
+    return this.#open.size > 0 || this.#woken.length > 0 || !this.#reads.isEmpty;
+  }
+
   get openCount(): number {
     return this.#open.size;
   }

@@ -198,7 +198,7 @@ export class LearnerRole implements CommittedLog {
 
   tick(now: InstantMs): void {
     this.#isPaused &&= this.#options.capacity.isFull;
-    if (this.#isPaused) {
+    if (this.#isPaused || now < this.#follower.wakeAtMs) {
       return;
     }
     this.#follower.tick({ now, leader: this.#leader, asOfMs: this.#options.provenAsOfMs(now) });

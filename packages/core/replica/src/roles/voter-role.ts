@@ -117,6 +117,10 @@ export class VoterRole implements CommittedLog {
     return this.#raft.status;
   }
 
+  get configuration(): Configuration {
+    return this.#raft.configuration;
+  }
+
   get raftRole(): RaftStatus["role"] {
     return this.#raft.role;
   }
@@ -318,8 +322,10 @@ export class VoterRole implements CommittedLog {
       if (ready.persist !== undefined) {
         this.#persist(ready.persist);
       }
-      confirmed.push(...ready.confirmedReads);
-      abandoned.push(...ready.abandonedReads);
+      if (ready.confirmedReads.length + ready.abandonedReads.length > 0) {
+        confirmed.push(...ready.confirmedReads);
+        abandoned.push(...ready.abandonedReads);
+      }
       snapshotFrom = ready.snapshotWanted?.from ?? snapshotFrom;
     }
     this.#options.rpo.tick(this.#raft);

@@ -64,6 +64,10 @@ export class Shipping {
     });
   }
 
+  get hasReceivers(): boolean {
+    return this.#entries.hasLearners || this.#snapshots.baseIndexes.length > 0;
+  }
+
   get isIdle(): boolean {
     return this.#entries.isIdle;
   }

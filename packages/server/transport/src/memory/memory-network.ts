@@ -262,7 +262,7 @@ export class MemoryNetwork {
     return number >= latest;
   }
 
-  #createStream(connection: Connection, ends: Pick<Stream, "from" | "receiver">): Stream {
-    return { ...ends, connection, lastArrivalMs: this.#options.clock.now(), held: [] };
+  #createStream(connection: Connection, { from, receiver }: Pick<Stream, "from" | "receiver">): Stream {
+    return { from, receiver, connection, lastArrivalMs: this.#options.clock.now(), held: [] };
   }
 }

@@ -159,7 +159,12 @@ export class SimNetwork {
     const { clock, scale } = this.#options;
     const callAt = (atMs: number, callback: () => void): void => void clock.callAt(createInstantMs(atMs), callback);
     const options = { link: this.#wan.link(ends), callAt, isClosed, scale: scale.factor };
-    return { ...ends, buffer: new SendBuffer(options), scaledLoad: scale.factor > 1 ? new SendBuffer(options) : null };
+    return {
+      from: ends.from,
+      to: ends.to,
+      buffer: new SendBuffer(options),
+      scaledLoad: scale.factor > 1 ? new SendBuffer(options) : null,
+    };
   }
 
   /** Between a client and a datacenter; the message may never arrive. */
