@@ -226,11 +226,12 @@ export class LinkModel {
             this.#queue.enqueue(sentAtMs, (sizeBytes / limit.bytesPerSecond) * 1e3) - 2 * oneWayMs,
           );
     this.#acceptedBytes += sizeBytes;
-    while ((this.#queued[0]?.leftAtMs ?? Number.POSITIVE_INFINITY) <= sentAtMs) {
-      this.#queued.shift();
-    }
     if (sendingMs > 0) {
       this.#queued.push({ sizeBytes, sendingMs, leftAtMs });
+    }
+    // After the push: V8 frees the storage of an array that becomes empty.
+    while ((this.#queued[0]?.leftAtMs ?? Number.POSITIVE_INFINITY) <= sentAtMs) {
+      this.#queued.shift();
     }
     return leftAtMs;
   }

@@ -12,16 +12,30 @@ export interface ScheduledEvent {
 
 export class EventHeap {
   readonly #events: ScheduledEvent[] = [];
+  /** An event before all of the heap. Many events are due at once, and so never enter the heap. */
+  #front: ScheduledEvent | undefined;
 
   get size(): number {
-    return this.#events.length;
+    return this.#events.length + (this.#front === undefined ? 0 : 1);
   }
 
   get next(): ScheduledEvent | undefined {
-    return this.#events[0];
+    return this.#front ?? this.#events[0];
   }
 
   push(event: ScheduledEvent): void {
+    const { next } = this;
+    if (next !== undefined && isBefore(next, event)) {
+      this.#insert(event);
+      return;
+    }
+    if (this.#front !== undefined) {
+      this.#insert(this.#front);
+    }
+    this.#front = event;
+  }
+
+  #insert(event: ScheduledEvent): void {
     const events = this.#events;
     let index = events.push(event) - 1;
     while (index > 0) {
@@ -38,6 +52,11 @@ export class EventHeap {
 
   /** Removes and returns the earliest event; undefined if the heap is empty. */
   pop(): ScheduledEvent | undefined {
+    const front = this.#front;
+    if (front !== undefined) {
+      this.#front = undefined;
+      return front;
+    }
     const earliest = this.#events[0];
     const last = this.#events.pop();
     if (last !== undefined && last !== earliest) {

@@ -180,7 +180,10 @@ export class ClientHistory {
       }
       const { region, datacenter, versionstamp, ageMs } = outcome.provenance;
       const { incarnation = 0, servedAtNs } = this.#options.inspectRead?.(outcome, invokedAtNs) ?? {};
-      const reads = ranges.flatMap((range, i) => this.#observe(range, outcome.ranges[i] ?? []));
+      const reads: KeyObservation[] = [];
+      for (const [i, range] of ranges.entries()) {
+        reads.push(...this.#observe(range, outcome.ranges[i] ?? []));
+      }
       const provenance = { region, datacenter, incarnation, versionstamp: versionstampToHex(versionstamp), ageMs };
       open.ok({ f: "read", reads: reads.filter(({ key }) => this.#isModeled(key, "")), provenance, servedAtNs });
     };

@@ -69,5 +69,5 @@ export class EventualReads {
 
 /** A key of a journal with one character per byte, so that texts compare as the keys do. */
 export function keyTextOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString("latin1");
+  return Reflect.apply(String.fromCharCode, null, key);
 }
