@@ -1,5 +1,5 @@
 // Deno's error classes where Deno's API has them: wrong arguments are TypeErrors, use after close() is BadResource.
-import { assert, KvorumError } from "@kvorum/base";
+import { assert, KvorumError, shareInstanceof } from "@kvorum/base";
 import type { Outcome } from "@kvorum/kv";
 
 const BadResourceBase: new (message: string) => Error = Reflect.get(globalThis, "Deno")?.errors?.BadResource ?? Error;
@@ -17,6 +17,9 @@ export class BadResource extends BadResourceBase {
 export class DataCloneError extends TypeError {
   override readonly name = "DataCloneError";
 }
+
+shareInstanceof(BadResource, "BadResource");
+shareInstanceof(DataCloneError, "DataCloneError");
 
 /** Runs `compute`, and rethrows an invalid-argument error as a TypeError with the same message, as in Deno. */
 export function checkingArguments<T>(compute: () => T): T {

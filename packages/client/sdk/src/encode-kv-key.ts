@@ -4,8 +4,8 @@ import { encodeKey, type KeyPart } from "@kvorum/keyspace";
 import { checkingArguments } from "./deno-errors.ts";
 import type { KvKey } from "./kv-types.ts";
 
-/** Placeholder for the commit's versionstamp, as the last part of a key passed to set. */
-export const COMMIT_VERSIONSTAMP: unique symbol = Symbol("KvCommitVersionstamp");
+/** Placeholder for the commit's versionstamp, as the last part of a key passed to set. All copies of the SDK share it. */
+export const COMMIT_VERSIONSTAMP: unique symbol = Symbol.for("KvCommitVersionstamp");
 
 export interface SetKey {
   /** Without the versionstamp placeholder. */

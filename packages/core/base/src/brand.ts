@@ -3,8 +3,8 @@
 import { broken } from "./assert.ts";
 import { KvorumError } from "./errors.ts";
 
-declare const brand: unique symbol;
-export type Brand<T, Name extends string> = T & { readonly [brand]: Name };
+/** The key is a string, not a unique symbol, so that the types of `kvorum` and `@kvorum/sdk` are assignable to each other. */
+export type Brand<T, Name extends string> = T & { readonly "~brand": Name };
 
 /** Raft term, 0 before the first election. Safe integer. */
 export type Term = Brand<number, "Term">;

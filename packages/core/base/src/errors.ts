@@ -2,6 +2,7 @@
 //
 // Failures are of three kinds: an expected rejection is a returned union, an operational error is a thrown
 // KvorumError, and a violated invariant is a KvorumError with code `invariant_broken` that stops the process.
+import { shareInstanceof } from "./share-instanceof.ts";
 
 /** Properties of an error code: whether to retry, the CLI's exit code, and the suggested fix. */
 export interface ErrorCodeInfo {
@@ -231,6 +232,8 @@ export class KvorumError extends Error {
     return new KvorumError("internal", message, { cause: thrown });
   }
 }
+
+shareInstanceof(KvorumError, "KvorumError");
 
 /** Whether a string from the wire names a known code. */
 export function isErrorCode(text: string): text is ErrorCode {

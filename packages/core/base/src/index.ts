@@ -59,6 +59,7 @@ export { VOTERS_MAX } from "./limits.ts";
 export { createPrng, type Prng } from "./prng.ts";
 export { recreated } from "./recreated.ts";
 export { RunningHash } from "./running-hash.ts";
+export { shareInstanceof } from "./share-instanceof.ts";
 export { sharedBytes, sharedCopy, sharedUtf8 } from "./shared-bytes.ts";
 export { addMs, createInstantMs, createWallMs, type InstantMs, type WallMs } from "./time.ts";
 export { times } from "./times.ts";

@@ -1,4 +1,6 @@
 // Deno.KvU64: the 64-bit unsigned integer value type that sum, min and max operate on.
+import { shareInstanceof } from "@kvorum/base";
+
 const U64_MAX = 0xffff_ffff_ffff_ffffn;
 
 /**
@@ -38,6 +40,7 @@ class KvU64 {
   }
 }
 
+shareInstanceof(KvU64, "KvU64");
 Reflect.set(KvU64.prototype, Symbol.for("Deno.privateCustomInspect"), function (this: KvU64): string {
   return `[Deno.KvU64: ${this.value}n]`;
 });

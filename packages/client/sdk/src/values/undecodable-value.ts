@@ -1,5 +1,5 @@
 // A stored value that this runtime cannot decode.
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, shareInstanceof } from "@kvorum/base";
 
 /**
  * get(), getMany() and watch() fail with it. list() yields it as the entry's value, so that the other entries stay reachable.
@@ -18,3 +18,5 @@ export class UndecodableValue extends KvorumError {
     this.bytes = new Uint8Array(bytes);
   }
 }
+
+shareInstanceof(UndecodableValue, "UndecodableValue");
