@@ -1,5 +1,5 @@
 export { ERROR_CODES, type ErrorCode, type ErrorCodeInfo, KvorumError } from "@kvorum/base";
-export { openKv } from "@kvorum/embedded";
+export { openKv } from "@kvorum/embedded/open-kv";
 export {
   type AtomicCheck,
   AtomicOperation,

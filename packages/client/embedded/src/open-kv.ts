@@ -1,6 +1,5 @@
 // openKv(): one function for a store in this process and for a cluster, so that one program runs on both.
-import { type Kv, type KvTarget, type OpenKvOptions, openKvWith } from "@kvorum/sdk";
-import { openFolderStore, openMemoryStore } from "./store/local-store.ts";
+import { type Kv, type KvTarget, type OpenKvOptions, openKvWith, type StoreTarget, type Submitter } from "@kvorum/sdk";
 
 /**
  * Opens a store with the full Kv API, either on LMDB in this process or on a cluster.
@@ -24,9 +23,11 @@ import { openFolderStore, openMemoryStore } from "./store/local-store.ts";
  * await kv.set(["user", 1], { name: "Ada" });
  */
 export async function openKv(target?: KvTarget, options: OpenKvOptions = {}): Promise<Kv> {
-  return await openKvWith(
-    (store) => (store.kind === "memory" ? openMemoryStore() : openFolderStore(store.directory)),
-    target,
-    options,
-  );
+  return await openKvWith(openStore, target, options);
+}
+
+/** The replica is imported here, so that the client of a cluster never loads it. */
+async function openStore(store: StoreTarget): Promise<Submitter> {
+  const { openFolderStore, openMemoryStore } = await import("./store/local-store.ts");
+  return await (store.kind === "memory" ? openMemoryStore() : openFolderStore(store.directory));
 }

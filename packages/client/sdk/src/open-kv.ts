@@ -2,7 +2,7 @@
 // has.
 import { KvorumError } from "@kvorum/base";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
-import { type ClientAccess, completeAccess } from "@kvorum/protocol/client";
+import type { ClientAccess } from "@kvorum/protocol/client";
 import { environment, realTime } from "@kvorum/runtime";
 import { Kv, type KvParts } from "./kv.ts";
 import type { KvConsistencyLevel } from "./kv-types.ts";
@@ -103,6 +103,7 @@ async function openByUrl(
     throw new TypeError(`with the option tls a URL begins with https://: received ${url}`);
   }
   const { accessToken = environment.DENO_KV_ACCESS_TOKEN || undefined, tls = isHttps ? {} : undefined } = options;
+  const { completeAccess } = await import("@kvorum/protocol/client");
   const access = completeAccess({ accessToken, tls }, environment);
   const startedAtMs = realTime.nowMs();
   const endpoints = await fetchClusterEndpoints({ url, ...access, timeoutMs });

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { bytesToHex, type ClientId, parseClientId, type Region } from "@kvorum/base";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { KvConnection } from "@kvorum/protocol";
-import { type ClientAccess, completeAccess, connectKv } from "@kvorum/protocol/client";
+import type { ClientAccess } from "@kvorum/protocol/client";
 import { environment } from "@kvorum/runtime";
 import { assertTimeout, clientRegionFrom } from "./options.ts";
 import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
@@ -59,6 +59,8 @@ export async function openCluster(
     isConfined = false,
   }: Omit<OpenSubmitterOptions, "region"> & { readonly clientRegion: Region | null; readonly timeoutMs: number },
 ): Promise<Submitter> {
+  // Loaded on first use: Node's TLS and HTTP/2 modules are slow to load, and a local store needs neither.
+  const { completeAccess, connectKv } = await import("@kvorum/protocol/client");
   const access = completeAccess({ accessToken, tls: tls ?? (wantsTls ? {} : undefined) }, environment);
   const connect: Connect = (options) => {
     const connection = connectKv(options, access);

@@ -1,7 +1,6 @@
 // Finds the application's frames in the stack of a call. Uses the formatted stack, because that is where runtimes and test runners
 // apply source maps.
 import { isAbsolute, relative, sep } from "node:path";
-import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { APPLICATION_FRAMES_MAX, CALL_SITE_FRAMES_MAX, CALL_SITES_CACHED_MAX } from "../limits.ts";
 
