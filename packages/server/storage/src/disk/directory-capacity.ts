@@ -6,8 +6,7 @@
 import { type CancelTimer, type DiskCapacity, outOfSpace } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
 import { DISK_BYTES_PER_ENTRY_BYTE, SPACE_CHECK_BYTES, SPACE_CHECK_INTERVAL_MS } from "../limits.ts";
-import { Ballast } from "./ballast.ts";
-import { diskSpaceOf, type Volume } from "./volume.ts";
+import type { Volume } from "./volume.ts";
 
 /** In multiples of the margin. The recovery threshold is well above the full threshold, to avoid flapping. */
 const EXHAUSTED_BELOW = 0.5;
@@ -246,15 +245,4 @@ export class DirectoryCapacity implements DiskCapacity {
 function setUnrefTimer(delayMs: number, callback: () => void): CancelTimer {
   const timer = realTime.setTimeout(callback, delayMs).unref();
   return () => realTime.clearTimeout(timer);
-}
-
-/** The file system of a data directory. */
-export function volumeOf(directory: string): Volume {
-  const ballast = new Ballast(directory);
-  return {
-    name: directory,
-    space: () => diskSpaceOf(directory),
-    fillBallast: () => ballast.fill(),
-    releaseBallast: (bytes) => ballast.release(bytes),
-  };
 }

@@ -1,8 +1,20 @@
 // A file system as full-disk handling sees it: a real one, or a memory disk.
 import { type StatsFs, statfsSync } from "node:fs";
 import { MARGIN_BYTES_MAX, MARGIN_BYTES_MIN, MARGIN_SHARE } from "../limits.ts";
+import { Ballast } from "./ballast.ts";
 
 const UNKNOWN: DiskSpace = { freeBytes: Number.POSITIVE_INFINITY, marginBytes: MARGIN_BYTES_MAX };
+
+/** The file system of a data directory. */
+export function volumeOf(directory: string): Volume {
+  const ballast = new Ballast(directory);
+  return {
+    name: directory,
+    space: () => diskSpaceOf(directory),
+    fillBallast: () => ballast.fill(),
+    releaseBallast: (bytes) => ballast.release(bytes),
+  };
+}
 
 /** The free space of a file system. */
 export function diskSpaceOf(directory: string): DiskSpace {

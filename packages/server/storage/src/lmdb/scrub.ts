@@ -2,7 +2,8 @@
 import { join } from "node:path";
 import { isStateCorrupt, type StateRow } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
-import { DirectoryCapacity, volumeOf } from "../disk/directory-capacity.ts";
+import { DirectoryCapacity } from "../disk/directory-capacity.ts";
+import { volumeOf } from "../disk/volume.ts";
 import { SCAN_STEP_BYTES } from "../limits.ts";
 import { type RowPosition, snapshotRows } from "../snapshot-rows.ts";
 import { DATA_FILE, isCutShort } from "./data-file.ts";

@@ -1,5 +1,6 @@
 import type { StateStore } from "@kvorum/replica";
-import { DirectoryCapacity, volumeOf } from "../disk/directory-capacity.ts";
+import { DirectoryCapacity } from "../disk/directory-capacity.ts";
+import { volumeOf } from "../disk/volume.ts";
 import { stateStoreContract } from "../testing/state-store-contract.ts";
 import { createTemporaryDirectory } from "../testing/temporary-directory.ts";
 import { isStateIntact } from "./scrub.ts";

@@ -1,12 +1,12 @@
 // createCluster(): a simulated cluster for Node, with its data in memory or in a directory.
 
-import { KvorumError } from "@kvorum/base";
 import type { VerdictObserver } from "@kvorum/measurements";
 import { type ReplicaSettings, SILENT_OBSERVER } from "@kvorum/replica";
-import { createTopology, findPreset, PRESET_NAMES, type Topology, type TopologyInput } from "@kvorum/wan";
+import type { Topology, TopologyInput } from "@kvorum/wan";
 import { EmulatedCluster } from "./emulated-cluster.ts";
 import { createSimCluster } from "./sim-cluster.ts";
 import { createSimLmdbDisk } from "./sim-lmdb-disk.ts";
+import { topologyFrom } from "./topology-from.ts";
 
 export interface CreateClusterOptions {
   /** Seeds delays and elections: on virtual time and in memory, the same calls give the same run. Default: 1. */
@@ -65,16 +65,4 @@ export async function createCluster(
     throw error;
   }
   return new EmulatedCluster(cluster);
-}
-
-/** @throws KvorumError invalid_argument, invalid_config — there is no such topology */
-export function topologyFrom(topology: string | TopologyInput | Topology): Topology {
-  if (typeof topology !== "string") {
-    return createTopology(topology, { source: "topology" });
-  }
-  const preset = findPreset(topology);
-  if (preset === undefined) {
-    throw new KvorumError("invalid_argument", `there is no topology ${topology}; there are ${PRESET_NAMES.join(", ")}`);
-  }
-  return preset;
 }
