@@ -1,6 +1,10 @@
-// Builds the published package: `npm run build`. npm also runs it before packing.
+// Builds the published packages: `npm run build`. npm also runs it before packing. Every library is bundled, except the `dependencies`
+// of the root manifest (ADR 1).
 import { basename, dirname, join, relative, sep } from "node:path";
 import { defineConfig, type Rolldown } from "tsdown";
+import kvorumManifest from "./package.json" with { type: "json" };
+import sdkManifest from "./packages/client/sdk/package.json" with { type: "json" };
+import { bundledLicenses } from "./tools/bundled-licenses.ts";
 
 const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
 
@@ -72,6 +76,32 @@ const installedLibraryFiles: Rolldown.Plugin = {
   },
 };
 
+/** The ES modules of a library can be tree-shaken, and the CommonJS build of jsonc-parser hides its imports from bundlers. */
+const PREFER_ES_MODULES: Rolldown.InputOptions["resolve"] = { mainFields: ["module", "main"] };
+
+/** With `#private` in its declaration, TypeScript would refuse a Kv of one published package where the other's is expected. */
+const structuralClasses: Rolldown.Plugin = {
+  name: "structural-classes",
+  renderChunk: {
+    order: "post",
+    handler: (code, { fileName }) => (fileName.endsWith(".d.ts") ? code.replaceAll(/^\s*#private;\n/gm, "") : null),
+  },
+};
+
+/** The types of scenarios are inferred by zod. Its manifest points to CommonJS declarations, which cannot be bundled. */
+const zodDeclarations: Rolldown.Plugin = {
+  name: "zod-declarations",
+  resolveId: {
+    order: "pre",
+    filter: { id: /^zod$/ },
+    handler: (_, importer) =>
+      importer?.endsWith(".d.ts") ? join(import.meta.dirname, "node_modules", "zod", "index.d.ts") : null,
+  },
+};
+
+/** For a program in one file. Its documentation comments would only add to the size of the package. */
+const ONE_FILE: Rolldown.OutputOptions = { codeSplitting: false, comments: { legal: true, jsdoc: false } };
+
 const published = defineConfig({
   entry: {
     index: "packages/kvorum/src/index.ts",
@@ -87,14 +117,46 @@ const published = defineConfig({
   platform: "node",
   // The oldest supported Node: `using` is compiled to plain JavaScript, and a library provides its run-time support.
   target: "node20",
-  inputOptions: { transform: NODE20_TRANSFORM },
+  inputOptions: (options) => ({
+    ...options,
+    transform: { ...options.transform, ...NODE20_TRANSFORM },
+    resolve: { ...options.resolve, ...PREFER_ES_MODULES },
+    checks: { ...options.checks, bundlerTimings: false },
+    // Before tsdown's own resolver of declarations.
+    plugins: [zodDeclarations, options.plugins],
+  }),
+  deps: { onlyBundle: false },
   fixedExtension: false,
   dts: true,
   outputOptions: {
     // Named after their source package, for readable stack traces.
     chunkFileNames: ({ name, moduleIds }) => `${name === "src" ? packageOf(moduleIds.at(-1)) : name}-[hash].js`,
   },
-  plugins: [filesNamedByPlace],
+  plugins: [filesNamedByPlace, structuralClasses, bundledLicenses],
+});
+
+/** The workspace's manifest cannot be published: it exports sources and depends on private packages. */
+const publishedSdkManifest: Rolldown.Plugin = {
+  name: "published-sdk-manifest",
+  generateBundle() {
+    const { name, description } = sdkManifest;
+    const { version, type, license, keywords, engines } = kvorumManifest;
+    const exports = { ".": { types: "./index.d.ts", default: "./index.js" }, "./package.json": "./package.json" };
+    const manifest = { name, version, description, keywords, license, type, engines, exports, sideEffects: false };
+    this.emitFile({ type: "asset", fileName: "package.json", source: `${JSON.stringify(manifest, null, 2)}\n` });
+  },
+};
+
+/** The whole package `@kvorum/sdk`. */
+const sdk = defineConfig({
+  ...published,
+  name: "sdk",
+  entry: "packages/client/sdk/src/index.ts",
+  outDir: "dist/sdk",
+  // Drops the modules that the client reaches only through an index.ts.
+  treeshake: { moduleSideEffects: false },
+  copy: ["LICENSE", "packages/client/sdk/README.md"],
+  plugins: [publishedSdkManifest, structuralClasses, bundledLicenses],
 });
 
 const NODE_TRACING = "kvorum-node-tracing";
@@ -109,8 +171,8 @@ const separateTracing: Rolldown.Plugin = {
 };
 
 /**
- * The process of a datacenter as one script with its libraries, which its launcher compiles with a code cache. LMDB has a
- * native module, and the histogram library loads zlib through `eval`.
+ * The process of a datacenter as one script with its libraries, which its launcher compiles with a code cache. It also has
+ * a copy of the gRPC libraries, whose many files would slow its start.
  */
 const nodeProcess = defineConfig({
   name: "node-process",
@@ -120,19 +182,17 @@ const nodeProcess = defineConfig({
   format: "cjs",
   target: "node20",
   inputOptions: { transform: NODE20_TRANSFORM, checks: { bundlerTimings: false } },
-  deps: {
-    alwaysBundle: (name) => !/^(?:lmdb$|hdr-histogram-js|@opentelemetry\/(?!api$))/.test(name),
-    onlyBundle: false,
-  },
+  deps: { alwaysBundle: [/^(?:@grpc\/|grpc-|protobufjs)/], onlyBundle: false },
   dts: false,
-  outputOptions: { codeSplitting: false, dynamicImportInCjs: false, strict: true },
-  plugins: [separateTracing, filesNamedByPlace, installedLibraryFiles],
+  outputOptions: { ...ONE_FILE, dynamicImportInCjs: false, strict: true },
+  plugins: [separateTracing, filesNamedByPlace, installedLibraryFiles, bundledLicenses],
 });
 
 const nodeTracing = defineConfig({
   ...nodeProcess,
   name: "node-tracing",
   entry: { [NODE_TRACING]: "packages/node/src/tracing/provider.ts" },
+  deps: { onlyBundle: false },
 });
 
 /** The hook of `kvorum dev`, as one file without dependencies. */
@@ -145,7 +205,8 @@ const devPreload = defineConfig({
   target: "node22",
   deps: { alwaysBundle: [/./], onlyBundle: false },
   dts: false,
-  outputOptions: { codeSplitting: false },
+  outputOptions: ONE_FILE,
+  plugins: [bundledLicenses],
 });
 
 /** The same for a replay. */
@@ -166,7 +227,8 @@ const racesProcess = defineConfig({
   fixedExtension: true,
   deps: { alwaysBundle: [/./], onlyBundle: false },
   dts: false,
-  outputOptions: { codeSplitting: false },
+  outputOptions: ONE_FILE,
+  plugins: [bundledLicenses],
 });
 
-export default [published, nodeProcess, nodeTracing, devPreload, replayPreload, racesProcess];
+export default [published, sdk, nodeProcess, nodeTracing, devPreload, replayPreload, racesProcess];

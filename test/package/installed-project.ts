@@ -1,10 +1,12 @@
 // A user's project with kvorum installed: an empty directory outside the clone, npm, and a chosen Node version.
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
+
+export const INSTALL_TIMEOUT_MS = 600_000;
 
 const PROGRAMS = join(import.meta.dirname, "programs");
 
@@ -33,10 +35,36 @@ export class InstalledProject implements Disposable {
     return project;
   }
 
-  /** Packs the clone as it is built (test/support/build-kvorum.ts). @returns the tarball, in this project */
-  async pack(): Promise<string> {
-    const output = await this.mustRun("npm", "pack", "--silent", "--ignore-scripts", REPOSITORY_DIRECTORY);
+  /** Packs a directory of the clone as it is built (test/support/build-kvorum.ts). @returns the tarball, in this project */
+  async pack(directory = "."): Promise<string> {
+    const output = await this.mustRun(
+      "npm",
+      "pack",
+      "--silent",
+      "--ignore-scripts",
+      join(REPOSITORY_DIRECTORY, directory),
+    );
     return join(this.directory, output.trim().split("\n").at(-1) ?? "");
+  }
+
+  /** Their directories, as npm recorded them. */
+  installedPackages(): readonly string[] {
+    return Object.keys(
+      JSON.parse(readFileSync(join(this.directory, "node_modules", ".package-lock.json"), "utf8")).packages,
+    );
+  }
+
+  /** The disk space of node_modules. */
+  async installedMib(): Promise<number> {
+    return Number.parseInt(await this.mustRun("du", "-sk", "node_modules"), 10) / 1024;
+  }
+
+  /** The licence of a library that is bundled into `built`, a directory in node_modules. */
+  licenseOf(built: string, library: string): string | undefined {
+    const directory = join(this.directory, "node_modules", built, "third-party-licenses");
+    return readdirSync(directory)
+      .map((file) => readFileSync(join(directory, file), "utf8"))
+      .find((text) => text.startsWith(`${library} `));
   }
 
   /** Starts one command there, with `node` first on the PATH. */

@@ -5,13 +5,13 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { DevSession } from "../support/dev-session.ts";
+import { NodeProcess } from "../support/node-process.ts";
 import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 import { writeDocSamples } from "./doc-samples.ts";
-import { InstalledProject } from "./installed-project.ts";
+import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
 
 const NODES = ["20", "22", "24", "26"] as const;
 const OLDEST_AND_NEWEST = ["20", "26"] as const;
-const INSTALL_TIMEOUT_MS = 600_000;
 const DEMO_TIMEOUT_MS = 300_000;
 
 const { devDependencies } = JSON.parse(readFileSync(join(REPOSITORY_DIRECTORY, "package.json"), "utf8"));
@@ -29,7 +29,7 @@ beforeAll(async () => {
   );
   packed = await tools.pack();
   const beside = ["typescript", "@types/node", "testcontainers"].map((name) => `${name}@${devDependencies[name]}`);
-  project = await InstalledProject.create(packed, ...beside);
+  project = await InstalledProject.create(packed, await tools.pack("dist/sdk"), ...beside);
 }, INSTALL_TIMEOUT_MS);
 
 afterAll(() => {
@@ -81,6 +81,25 @@ test.each(NODES)("package: on Node %s doctor names a host whose port hangs up", 
   });
 });
 
+test("package: values and errors pass between kvorum and @kvorum/sdk, on every Node", async () => {
+  await using node = await NodeProcess.create();
+  node.start();
+  await node.untilServing();
+  for (const major of NODES) {
+    expect(await project.run(["node", "both-packages.mjs", node.address], nodeOf(major)), major).toEqual({
+      exitCode: 0,
+      output: "ok\n",
+    });
+  }
+});
+
+test("package: the replica is loaded for a local store, and not for a cluster", async () => {
+  await using node = await NodeProcess.create();
+  node.start();
+  await node.untilServing();
+  expect(await project.mustRun("node", "lazy-replica.mjs", node.address, ":memory:")).toBe("false\ntrue\n");
+});
+
 test("package: Deno has them too", async () => {
   const deno = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
   const { exitCode, output } = await project.run([deno, "run", "--allow-all", "emulated.mjs"]);
@@ -100,6 +119,7 @@ test.each(["nodenext", "bundler"])("package: a strict program has its types, res
       "--moduleResolution",
       resolution,
       "typed.ts",
+      "both-typed.ts",
     ]),
   );
   expect(checked).toEqual({ exitCode: 0, output: "" });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type UpDocument, Workplace } from "../support/kvorum.ts";
 import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
-import { InstalledProject } from "./installed-project.ts";
+import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
 
 const BUN_PACKAGE = `@oven/bun-${process.platform}-${process.arch === "arm64" ? "aarch64" : process.arch}`;
 const TOOLS = [
@@ -20,7 +20,6 @@ const TOOLS = [
   "react-dom@19",
 ];
 const DENO = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
-const INSTALL_TIMEOUT_MS = 600_000;
 const OK = { exitCode: 0, output: "ok\n" };
 
 const workplace = new Workplace();
@@ -31,7 +30,7 @@ let address: string;
 
 beforeAll(async () => {
   packed = await tarballs.pack();
-  project = await InstalledProject.create(packed, ...TOOLS);
+  project = await InstalledProject.create(packed, await tarballs.pack("dist/sdk"), ...TOOLS);
   const { datacenters } = await workplace.json<UpDocument>("up", "--topology", "local", "--no-wan", "--detach");
   address = datacenters[0]?.grpc ?? "";
 }, INSTALL_TIMEOUT_MS);
@@ -71,6 +70,7 @@ test("Bun: memory, a directory, a cluster and an emulated cluster work", async (
     expect(await project.run([...bun, "client.mjs", target]), target).toEqual(OK);
   }
   expect(await project.run([...bun, "routed.mjs"])).toEqual(OK);
+  expect(await project.run([...bun, "both-packages.mjs", address])).toEqual(OK);
 });
 
 test.each([

@@ -15,16 +15,23 @@ const packages = mustReadFiles("packages", (path) => path.endsWith("/package.jso
   ({ text }) => JSON.parse(text) as Manifest,
 );
 
-/** Only what the build puts in place of something that an older Node lacks. */
-const ADDED_BY_THE_BUILD = ["@whatwg-node/disposablestack"];
+const libraries = packages
+  .flatMap(({ dependencies = {} }) => Object.entries(dependencies))
+  .filter(([name]) => name !== "kvorum" && !name.startsWith("@kvorum/"));
 
-test("published: it depends on the libraries of its packages, in the same versions, and on nothing else", () => {
-  const libraries = packages
-    .flatMap(({ dependencies = {} }) => Object.entries(dependencies))
-    .filter(([name]) => name !== "kvorum" && !name.startsWith("@kvorum/"));
-  const { dependencies } = published;
-  const own = Object.entries(dependencies).filter(([name]) => !ADDED_BY_THE_BUILD.includes(name));
-  expect(new Set(own.map((entry) => entry.join("@")))).toEqual(new Set(libraries.map((entry) => entry.join("@"))));
+test("published: its dependencies are libraries of its packages, in the same versions", () => {
+  const installed = libraries.filter(([name]) => name in published.dependencies);
+  expect(new Set(installed.map((entry) => entry.join("@")))).toEqual(
+    new Set(Object.entries(published.dependencies).map((entry) => entry.join("@"))),
+  );
+});
+
+test("published: ADR 1 lists every library, as installed or as bundled", () => {
+  const record = readFileSync(join(REPOSITORY_DIRECTORY, "docs/internals/adr/0001-dependencies.md"), "utf8");
+  const [installed = "", bundled = ""] = record.split("| Bundled |");
+  const isListed = (name: string): boolean =>
+    (name in published.dependencies ? installed : bundled).includes(`\`${name}\``);
+  expect(libraries.filter(([name]) => !isListed(name))).toEqual([]);
 });
 
 test("published: what it exports is what `kvorum` exports in a clone", () => {

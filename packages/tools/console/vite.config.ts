@@ -1,7 +1,9 @@
 // Builds the page as a static directory that works under any path: index.html is the playground, live.html the live
 // console.
+import { isBuiltin } from "node:module";
 import { join } from "node:path";
-import { defineConfig } from "vite";
+import { defineConfig, type Plugin } from "vite";
+import { bundledLicenses } from "../../../tools/bundled-licenses.ts";
 
 const STAND_INS = join(import.meta.dirname, "src", "playground", "node");
 
@@ -11,12 +13,28 @@ const treeshake = {
 };
 
 /** hdr-histogram-js looks for zlib with eval, and falls back without it. */
-const checks = { eval: false };
+const checks = { eval: false, bundlerTimings: false };
+
+/** Loads only the used modules behind an index.ts. The others import gRPC and Node's modules. */
+const experimental = { lazyBarrel: true };
+
+/** Vite would only warn, and substitute a module that fails in the browser. */
+const refuseNodeModules: Plugin = {
+  name: "refuse-node-modules",
+  apply: "build",
+  enforce: "pre",
+  resolveId(source, importer) {
+    if (isBuiltin(source)) {
+      this.error(`${importer} imports ${source}, which a browser lacks: move what the page needs to another module`);
+    }
+  },
+};
 
 export default defineConfig({
   root: import.meta.dirname,
   base: "./",
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
+  plugins: [refuseNodeModules, bundledLicenses],
   resolve: {
     // Shims for the Node modules that a cluster needs.
     alias: [
@@ -34,7 +52,12 @@ export default defineConfig({
       input: [join(import.meta.dirname, "index.html"), join(import.meta.dirname, "live.html")],
       treeshake,
       checks,
+      experimental,
     },
   },
-  worker: { format: "es", rolldownOptions: { treeshake, checks } },
+  worker: {
+    format: "es",
+    plugins: () => [refuseNodeModules, bundledLicenses],
+    rolldownOptions: { treeshake, checks, experimental },
+  },
 });
