@@ -9,7 +9,7 @@ export interface Rule {
   readonly before?: string;
   /** A script that checks the command's effect. */
   readonly after?: string;
-  /** A placeholder in the command, and its value here. */
+  /** A part of the command, such as a placeholder, and what is run in its place. */
   readonly replace?: readonly [string, string];
   /** The command runs until Ctrl-C, and is ready when it has printed this. */
   readonly ready?: RegExp;
@@ -72,7 +72,10 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
   "docs/guides/races.md": { setup: NOTES },
   "docs/guides/run-a-scenario.md": {
     rules: [
-      { command: "report compare", before: "cp -r reports/bank reports/before; cp -r reports/bank reports/after" },
+      {
+        command: "report compare",
+        before: "cp -r reports/leader-crash reports/before; cp -r reports/leader-crash reports/after",
+      },
     ],
   },
   "docs/guides/shell.md": { setup: "kvorum up --detach" },
@@ -80,6 +83,8 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
     setup: NOTES,
     rules: [
       { command: "--calibrate", skip: "docs/reference/fidelity.md has the same command" },
+      // With three seeds per point, the sweeps take six minutes of CPU time.
+      { command: "kvorum sweep", replace: ["sweep", "sweep --seeds 1..1"] },
       { command: "kvorum dev", after: "curl -fsS http://127.0.0.1:8000/notes" },
     ],
   },

@@ -17,7 +17,7 @@ import { type Kv, type KvTarget, type OpenKvOptions, openKvWith, type StoreTarge
  * @throws KvorumError data_locked — another process has the directory open
  * @throws KvorumError data_mismatch, data_corrupt, disk_full, disk_failed — the directory cannot be used
  * @throws KvorumError unreachable — no datacenter responds in time; invalid_argument — the cluster rejects the region
- * or token
+ * @throws KvorumError unauthenticated — the cluster rejects the token
  * @example
  * await using kv = await openKv("./data");
  * await kv.set(["user", 1], { name: "Ada" });

@@ -1,4 +1,4 @@
-// kvorum's only error class and the fixed table of its codes.
+// KvorumError and the fixed table of its codes.
 //
 // Failures are of three kinds: an expected rejection is a returned union, an operational error is a thrown
 // KvorumError, and a violated invariant is a KvorumError with code `invariant_broken` that stops the process.
@@ -198,7 +198,10 @@ export interface KvorumErrorOptions {
   readonly cause?: unknown;
 }
 
-/** The only error class that kvorum throws. `message` states the operation and the actual and expected values. */
+/**
+ * Every error that Deno KV does not define; those that it does, such as a TypeError for an invalid key, keep their class.
+ * `message` states the operation and the actual and expected values.
+ */
 export class KvorumError extends Error {
   override readonly name = "KvorumError";
   readonly code: ErrorCode;
