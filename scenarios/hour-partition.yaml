@@ -3,7 +3,7 @@
 # Singapore is cut off for an hour from a database of 5 GB, and catches up over a link of 10 MB/s.
 #
 # Writes of 4 kB at 250 a second leave a backlog of 3.7 GB. That is more than the log keeps, so Singapore needs a snapshot, and then
-# the writes that were made meanwhile: about 5.1 GB / (10 - 1) MB/s. The run is scaled down, and its report says what that affects.
+# the writes that were made meanwhile: about 5.1 GB / (10 - 1) MB/s. The run is sampled: its results have ranges.
 #       kvorum run hour-partition --on sim
 name: hour-partition
 title: A one-hour partition with 5 GB of data

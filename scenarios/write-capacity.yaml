@@ -15,7 +15,6 @@ topology:
   machine:
     { writeCpuMs: 0.06, readCpuMs: 0.04, cpuBytesPerSecond: 30000000, flushMs: 0.3, diskBytesPerSecond: 200000000 }
 scale: 50
-warmup: 1s
 duration: 10s
 workloads:
   - clientRegion: us-east4

@@ -42,7 +42,7 @@ const COMMON_RULES: readonly Rule[] = [
   { command: "kubectl", skip: "needs Kubernetes; test/kubernetes runs the Job" },
   { command: "kvorum bench", skip: "a benchmark needs an idle machine for minutes" },
   { command: "npm:kvorum", skip: "needs the unpacked tarball and the npm registry" },
-  { command: "run day-of-traffic", skip: "takes minutes; test/simulation/scenarios.test.ts runs this scenario" },
+  { command: "run day-of-traffic", skip: "test/simulation/scenarios.test.ts runs this scenario" },
 ];
 
 export const PAGE_RULES: Readonly<Record<string, PageRules>> = {

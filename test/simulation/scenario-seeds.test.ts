@@ -23,7 +23,7 @@ const out = mkdtempSync(join(tmpdir(), "kvorum-scenarios-"));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
 
 test("scenarios: the whole library meets its expectations under each seed", () => {
-  // These take minutes per seed, and their scaled arrivals are regular.
+  // These take half a minute per seed.
   const files = libraryFiles().filter((file) => !/hour-partition|day-of-traffic/.test(file));
   const seeds = `${SEED_FIRST}..${SEED_LAST}`;
   const command = ["run", ...files, "--on", "sim", "--seeds", seeds, "--out", out, "--json"];

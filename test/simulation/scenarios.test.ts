@@ -16,7 +16,7 @@ for (const [position, path] of libraryFiles().entries()) {
     ? LONG
     : { tags: position % 2 === 0 ? [] : ["full"] };
   test(`scenarios: ${basename(path)} meets its expectations`, options, async () => {
-    await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax, scale });
+    await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax });
     const report = await runScenario({
       scenario,
       cluster,

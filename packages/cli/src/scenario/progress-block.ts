@@ -11,6 +11,8 @@ const BLOCKS = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"];
 export interface BlockOptions {
   readonly columns: number;
   readonly paint: Paint;
+  /** Follows the step. */
+  readonly note?: string;
 }
 
 /** What the steps of a run are called. */
@@ -75,7 +77,7 @@ export function formatBlock(progress: Progress, options: BlockOptions): readonly
   const bar = hasSpaceForBar ? `${formatBar(progress.fraction, paint)}${GAP}` : "";
   const available = columns - 1 - (hasSpaceForBar ? BAR_COLUMNS + GAP.length : 0);
   return [
-    `${bar}${cut(formatStep(progress), available)}`,
+    `${bar}${cut(`${formatStep(progress)}${options.note ?? ""}`, available)}`,
     ...regionLines(progress.regions, options),
     ...faultLines(progress.faults, options),
   ];

@@ -33,7 +33,6 @@ export async function runOnSim(run: ClockedRun): Promise<Report> {
     seed: run.seed ?? scenario.seed,
     regionLeaseMs: scenario.regionLeaseMs,
     operationsOpenMax: scenario.operationsOpenMax,
-    scale: scenario.scale,
   });
   return await runScenario({ ...runOptions(run), cluster });
 }

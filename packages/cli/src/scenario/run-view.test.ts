@@ -195,3 +195,14 @@ test("run view: without a terminal a long phase gets a line a minute", () => {
   }
   expect(written).toHaveLength(3);
 });
+
+test("run view: without a terminal, a long run prints the time left after three seconds, once", () => {
+  const lines: string[] = [];
+  let nowMs = 0;
+  const stderr = { isTty: false, columns: 80, write: (text: string) => void lines.push(text) };
+  const view = createRunView({ stderr, errorPaint: createPaint(false) }, () => nowMs);
+  for (; nowMs <= 10_000; nowMs += 1_000) {
+    view.show(progress({ fraction: nowMs / 600_000 }));
+  }
+  expect(lines).toEqual(["measure · 12.3 s · 99 writes\n", "measure · 12.3 s · 99 writes · about 10 min left\n"]);
+});

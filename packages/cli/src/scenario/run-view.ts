@@ -1,5 +1,6 @@
 // Live progress of a run: on a terminal a block that is redrawn in place and finally cleared; elsewhere a line per
 // step, phase, fault and minute.
+import { formatRoughMs } from "@kvorum/base";
 import type { Progress } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
 import { PLAIN_LINE_INTERVAL_MS, PLAIN_LINE_INTERVAL_MS_MAX, REDRAW_INTERVAL_MS } from "../limits.ts";
@@ -22,12 +23,32 @@ export function createRunView(
   { stderr, errorPaint }: Pick<CliContext, "stderr" | "errorPaint">,
   nowMs: Clock = () => performance.now(),
 ): RunView {
+  const timeLeftOf = createEstimator(nowMs);
   return stderr.isTty
     ? createRedrawnView(stderr, {
         nowMs,
-        format: (progress, columns) => formatBlock(progress, { columns, paint: errorPaint }),
+        format: (progress, columns) =>
+          formatBlock(progress, { columns, paint: errorPaint, note: timeLeftOf(progress) }),
       })
-    : createPlainView(stderr, nowMs);
+    : createPlainView(stderr, nowMs, timeLeftOf);
+}
+
+/** A shorter measurement of a run's speed is mostly that of the compiler's warm-up, in ms. */
+const ESTIMATE_AFTER_MS = 3_000;
+/** A run that has less time left by then gets no estimate, in ms. */
+const ESTIMATED_MS_MIN = 20_000;
+
+/** Gives the time that the load still needs, from its speed so far; empty while that is unknown, and in a short run. */
+function createEstimator(nowMs: Clock): (progress: Progress) => string {
+  let start: { readonly atMs: number; readonly fraction: number } | null = null;
+  return ({ step, fraction }) => {
+    start = step === "load" ? (start ?? { atMs: nowMs(), fraction }) : null;
+    if (start === null || nowMs() - start.atMs < ESTIMATE_AFTER_MS || fraction <= start.fraction) {
+      return "";
+    }
+    const leftMs = ((nowMs() - start.atMs) * (1 - fraction)) / (fraction - start.fraction);
+    return leftMs < ESTIMATED_MS_MIN ? "" : ` · about ${formatRoughMs(10_000 * Math.round(leftMs / 10_000))} left`;
+  };
 }
 
 /** The smallest common terminal height. */
@@ -72,18 +93,21 @@ interface Printed {
 
 const NOTHING_PRINTED: Printed = { place: "", faults: [] };
 
-function createPlainView(sink: TextSink, nowMs: Clock): RunView {
+function createPlainView(sink: TextSink, nowMs: Clock, timeLeftOf: (progress: Progress) => string): RunView {
   let told = NOTHING_PRINTED;
   let message = "";
+  let hasEstimate = false;
   let reportedAtMs = Number.NEGATIVE_INFINITY;
   return {
     show: (progress) => {
       const now: Printed = { place: `${progress.step} ${progress.phase}`, faults: progress.faults };
-      const update = describeChanges(told, now);
+      const timeLeft = timeLeftOf(progress);
+      const update = describeChanges(told, now) ?? (timeLeft === "" || hasEstimate ? null : "");
       if (nowMs() - reportedAtMs >= (update === null ? PLAIN_LINE_INTERVAL_MS_MAX : PLAIN_LINE_INTERVAL_MS)) {
         told = now;
+        hasEstimate ||= timeLeft !== "";
         reportedAtMs = nowMs();
-        sink.write(`${formatStep(progress)}${update ?? ""}\n`);
+        sink.write(`${formatStep(progress)}${timeLeft}${update ?? ""}\n`);
       }
     },
     message: (text) => {

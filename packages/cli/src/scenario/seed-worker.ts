@@ -24,8 +24,8 @@ serveTasks(async ({ file, seed, settings }: SeedTask) => {
 });
 
 async function runSeed({ file, scenario, play, topology }: LoadedScenario, seed: number): Promise<Report> {
-  const { regionLeaseMs, operationsOpenMax, scale } = scenario;
-  await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax, scale });
+  const { regionLeaseMs, operationsOpenMax } = scenario;
+  await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax });
   return await runScenario({
     scenario,
     cluster,

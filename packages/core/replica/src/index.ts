@@ -1,5 +1,6 @@
 export type { ApplyEntries } from "./apply/applier.ts";
 export { type CommitRecord, commitRecordsOf } from "./apply/commit-records.ts";
+export { nextCompaction } from "./apply/compaction.ts";
 export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
 export type { Member, Placement } from "./cluster/placement.ts";
 export type { RegionExposure } from "./cluster/rpo-ledger.ts";
@@ -21,6 +22,7 @@ export {
   LEADERSHIP_TRANSFER_MS_MAX,
   OPERATIONS_OPEN_MAX,
   REGION_LEASE_REGIONS_MIN,
+  SNAPSHOT_BYTES_PER_MS_MAX,
   SNAPSHOT_CHUNK_BYTES,
   SNAPSHOT_IDLE_MS_MAX,
 } from "./limits.ts";

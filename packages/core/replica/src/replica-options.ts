@@ -39,8 +39,6 @@ export interface ReplicaSettings {
   readonly mayBootstrap?: boolean;
   /** Checkpoints of the state start at least this far apart, in ms, unless the log is past its bound. */
   readonly checkpointIntervalMsMin: number;
-  /** The bytes that one byte stands for in a scaled simulation. It divides the sizes that count as small. Default: 1. */
-  readonly scale?: number | undefined;
   /** The approximate size of a snapshot chunk. */
   readonly snapshotChunkBytes: number;
 }

@@ -145,7 +145,7 @@ function isCausedByStop(error: unknown): boolean {
 function createDataParts(wiring: Wiring): DataParts {
   const { self, membership, clock, log, state, transport, capacity, observer, now, requestTick, onFatal } = wiring;
   const { findPeerVersion = () => PROTOCOL_VERSION, readObserver = null, placement } = wiring;
-  const { logKeptBytesMax, checkpointIntervalMsMin, scale, operationsOpenMax, pausesTimers = false } = wiring.settings;
+  const { logKeptBytesMax, checkpointIntervalMsMin, operationsOpenMax, pausesTimers = false } = wiring.settings;
   const { region } = placement;
   const commitTimes = new CommitTimes();
   const applier = new Applier(state);
@@ -157,7 +157,7 @@ function createDataParts(wiring: Wiring): DataParts {
   const fullDisk = new FullDiskHandler({ self, membership, observer, capacity, router, requestIteration: requestTick });
   const { electionTimeoutMs } = wiring.timing;
   const stalledDisk = new StalledDiskHandler({ self, membership, observer, electionTimeoutMs, router, fullDisk });
-  const limits = { logKeptBytesMax, checkpointIntervalMsMin, scale };
+  const limits = { logKeptBytesMax, checkpointIntervalMsMin };
   return {
     commitTimes,
     applier,
@@ -253,7 +253,6 @@ function createReplicationParts(
     commitTimes,
     rpo,
     snapshotChunkBytes: settings.snapshotChunkBytes,
-    scale: settings.scale,
     applier,
     compactor,
     ages,

@@ -3,6 +3,8 @@
 export class LinkQueue {
   /** Bytes that wait in the send buffers of its connections. Only they write it. */
   waitingBytes = 0;
+  /** All bytes that were given to those buffers. */
+  offeredBytes = 0;
   /** When it finishes sending what it has accepted. */
   #busyUntilMs = Number.NEGATIVE_INFINITY;
   #acceptedMs = 0;

@@ -17,8 +17,6 @@ export interface SendBufferOptions {
   readonly onQueued?: (sizeBytes: number) => void;
   /** Once it is true, the waiting messages are dropped. */
   readonly isClosed?: () => boolean;
-  /** Multiplies its capacity, where one message stands for many. Default: 1. */
-  readonly scale?: number;
 }
 
 interface Waiting {
@@ -59,9 +57,10 @@ export class SendBuffer {
 
   /** `onTransmitted` is called once, in the order of sending: at once, unless the link is full. */
   send(message: LinkMessage, onTransmitted: Waiting["onTransmitted"]): void {
+    this.#options.link.queue.offeredBytes += message.sizeBytes;
     if (this.#first === null && this.#mayTransmit(message.sentAtMs)) {
       this.#transmit(message, onTransmitted);
-    } else if (this.#waitingBytes > SEND_BUFFER_BYTES_MAX * (this.#options.scale ?? 1)) {
+    } else if (this.#waitingBytes > SEND_BUFFER_BYTES_MAX) {
       onTransmitted({ kind: "dropped", reason: "buffer_full" });
     } else {
       const waiting = { message, onTransmitted, queue: this.#options.link.queue, next: null };

@@ -1,5 +1,6 @@
 // The interface for operating a cluster: its clients, datacenters, faults and clock. Implemented for processes,
 // containers, remote hosts and the in-process simulated cluster; callers do not depend on which.
+
 import type { DatacenterId, Region } from "@kvorum/base";
 import type {
   AdminConnection,
@@ -16,6 +17,7 @@ import type { Kv, KvAudit, KvObserver } from "@kvorum/sdk";
 import type { LinkChange, Topology } from "@kvorum/wan";
 import type { FaultControls, FaultEffect } from "./faults/fault-controls.ts";
 import type { FaultAction } from "./faults/faults.ts";
+import type { SamplingControls } from "./sampling-controls.ts";
 
 export interface Cluster extends AsyncDisposable {
   /** `live`: real sockets and wall time. `sim`: the same replicas in this process, on virtual time. */
@@ -23,8 +25,8 @@ export interface Cluster extends AsyncDisposable {
   readonly topology: Topology;
   readonly clock: ClusterClock;
   readonly nodes: readonly ClusterNode[];
-  /** Of a simulated cluster that was created for a scaled run. From `begin` on, each operation is charged `factor` times. */
-  readonly scale?: { readonly factor: number; readonly begin: () => void } | undefined;
+  /** Only a simulated cluster has these. */
+  readonly sampling?: SamplingControls | undefined;
   /** The status of all datacenters; an unresponsive one is reported as down. */
   status(): Promise<ClusterStatus>;
   /** The active link faults. */

@@ -115,4 +115,5 @@ export { memberStatusFrom, moveRegion } from "./operator/move-region.ts";
 export type { FailoverOperator, Operator } from "./operator/operator.ts";
 export { reconcile } from "./operator/reconcile.ts";
 export { transferLeadershipTo } from "./operator/transfer-leadership.ts";
+export type { SampledRead, SamplingControls, Shipment } from "./sampling-controls.ts";
 export { loadTopology, TOPOLOGY_DEFAULT, topologyFilesIn } from "./topology/load-topology.ts";

@@ -7,8 +7,9 @@ import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 export const DURATION_MS_MAX = 7 * 24 * 3_600_000;
 /** Operations per second of one workload, including its phase's load factor: far more than one leader can serve. */
 export const RATE_PER_SECOND_MAX = 1_000_000;
-/** A scenario within all of these runs every operation. */
+/** The most that a run of every operation can take. */
 export const UNSCALED = {
+  /** Probes count as operations only beyond this duration. */
   durationMsMax: 3_600_000,
   /** Of one workload: about the most that one event loop can start on schedule. */
   ratePerSecondMax: 20_000,
@@ -16,20 +17,20 @@ export const UNSCALED = {
   operationsMax: 2_000_000,
   /** Every simulated datacenter holds them in memory. */
   preloadedBytesMax: 16 * 1024 * 1024,
-  /** Of one workload: the zipf table has 8 bytes a key. */
-  keysMax: 1_000_000,
 } as const;
-/** The operations that a scaled run simulates: enough for a precision of 1%, and few enough for 1 GB of memory. */
-export const SCALED_OPERATIONS = { perSecond: 4, min: 20_000, max: 50_000 } as const;
-/** A scaled run with a coarser step gets a warning, in ms: a week's operations are 12 s apart. */
-export const SCALED_STEP_MS_MAX = 15_000;
-/** With more, the default log retention would hold fewer than 3 kB. */
+/** On virtual time a run is sampled beyond this many operations, about a minute of CPU time. In a run of over an hour, heartbeats take as long. */
+export const SAMPLED_OPERATIONS_MIN = { short: 200_000, long: 20_000 } as const;
+/** The reads that a probe of the time to visible makes, about. */
+export const VISIBILITY_PROBE_READS = 100;
+/** The ranks of a Zipf distribution that are tabulated, at 8 bytes each. An integral gives the others. */
+export const ZIPF_TABLE_KEYS_MAX = 1_000_000;
+/** A higher `scale` would change nothing, since a sample has a minimum size. */
 export const SCALE_MAX = 100_000;
 /** A run's samples are further apart, in proportion, from this duration on, in ms: so their number is bounded. */
 export const FULLY_SAMPLED_MS_MAX = 1_800_000;
 /** Per second, about the most that a real leader served in docs/reference/benchmark.md. */
 export const PLAUSIBLE_OPERATIONS_PER_SECOND = 15_000;
-/** A leader's CPU or disk is saturated when it is busy for this share of at least this time, in ms. */
+/** A CPU or a disk is saturated when it is busy for this share of at least this time, in ms. */
 export const MACHINE_SATURATION = { busyShare: 0.98, durationMsMin: 2_000 } as const;
 /** SDK clients of one workload: each holds a stream and two timers. */
 export const CLIENTS_PER_WORKLOAD_MAX = 64;
@@ -209,6 +210,8 @@ export const PROBE_RATE_PER_SECOND_MAX = 20;
 export const PROGRESS_INTERVAL_MS = 250;
 /** Progress reports of a long run on virtual time, where a quarter of a second passes in milliseconds. */
 export const PROGRESS_REPORTS_SIM = 200;
+/** The longest virtual time between two of them, in ms, so that even a slow run reports within seconds. */
+export const PROGRESS_INTERVAL_SIM_MS_MAX = 2_000;
 /** Points of a drawn CDF: one per percent. */
 export const CDF_POINTS = 100;
 

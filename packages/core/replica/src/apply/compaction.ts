@@ -36,7 +36,6 @@ export interface CompactionOptions {
   readonly logKeptBytesMax: number;
   /** Checkpoints start at least this far apart, unless the log is past its bound. */
   readonly checkpointIntervalMsMin: number;
-  readonly scale?: number | undefined;
 }
 
 export type CompactionStep =
@@ -66,7 +65,7 @@ export function nextCompaction(view: CompactionView, options: CompactionOptions)
     return { kind: "compact", through: throughNow };
   }
   const isDue = sizeBytes > boundBytes || now - checkpointAtMs >= options.checkpointIntervalMsMin;
-  const worthBytes = Math.min(stateBytes - CHECKPOINT_CHEAP_BYTES / (options.scale ?? 1), affordableBytes * LEFT_SHARE);
+  const worthBytes = Math.min(stateBytes - CHECKPOINT_CHEAP_BYTES, affordableBytes * LEFT_SHARE);
   return isDue && bytesThrough(view, through) >= Math.max(gainBytesMin, worthBytes)
     ? { kind: "checkpoint", through }
     : { kind: "none" };

@@ -72,8 +72,6 @@ export interface SourceState {
 export interface ShipSourceOptions {
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
-  /** As in ReplicaSettings. */
-  readonly scale?: number | undefined;
   readonly verify: (learner: DatacenterId, pull: Pull) => PullVerdict;
   /** Offers a snapshot to a learner that needs compacted entries. */
   readonly offerSnapshot: (learner: DatacenterId, subscription: number) => void;
@@ -222,7 +220,7 @@ export class ShipSource {
     const entries = log.entries(subscription.nextIndex, log.shippableIndex, bytesMax);
     const commitAtMs = entries.map((entry) => this.#options.commitTimes.at(entry.index));
     const sizeBytes = entries.reduce((sum, entry) => sum + entry.frame.length, 0);
-    const isLarge = sizeBytes * (this.#options.scale ?? 1) > SHIP_UNANNOUNCED_BYTES_MAX;
+    const isLarge = sizeBytes > SHIP_UNANNOUNCED_BYTES_MAX;
     if (isLarge && subscription.announcedIndex < subscription.nextIndex) {
       this.#send(subscription, { entries: [], commitAtMs: [] }, state);
     }

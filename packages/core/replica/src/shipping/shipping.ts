@@ -29,7 +29,6 @@ export interface ShippingOptions {
   readonly commitTimes: CommitTimes;
   readonly rpo: RpoLedger;
   readonly snapshotChunkBytes: number;
-  readonly scale: number | undefined;
   readonly applier: Applier;
   readonly compactor: Pick<Compactor, "discardCorrupt">;
   readonly ages: AgeProofs;
@@ -56,7 +55,6 @@ export class Shipping {
     this.#options = options;
     this.#snapshots = new SnapshotSource({ transport, state, chunkBytes: snapshotChunkBytes, now: clock.now() });
     this.#entries = new ShipSource({
-      scale: options.scale,
       transport,
       commitTimes,
       verify: (learner, pull) => this.#verifyPull(learner, pull),

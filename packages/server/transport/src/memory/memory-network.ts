@@ -33,13 +33,8 @@ export interface MemoryNetworkOptions {
   readonly clock: Pick<Clock, "now" | "callAt">;
   /** Called for each direction of a new connection. */
   readonly openPath: (ends: PathEnds) => SendOnPath;
-  /** A message's size, and that of the parts in which it is sent. Default: as over gRPC. */
-  readonly sizesOf?: (message: PeerMessage, from: DatacenterId, to: DatacenterId) => MessageSizes;
-}
-
-export interface MessageSizes {
-  readonly sizeBytes: number;
-  readonly partBytesMax: number;
+  /** A message's size. Default: as over gRPC. */
+  readonly sizeOf?: (message: PeerMessage, from: DatacenterId, to: DatacenterId) => number;
 }
 
 /** Whether a fault affects the connection from `dialer` to `acceptor`. */
@@ -165,13 +160,10 @@ export class MemoryNetwork {
       return;
     }
     const path = isAnswer ? connection.inbound : connection.outbound;
-    const { sizeBytes, partBytesMax } = this.#options.sizesOf?.(message, sender.id, to) ?? {
-      sizeBytes: messageBytes(message),
-      partBytesMax: PEER_FRAME_BYTES,
-    };
+    const sizeBytes = this.#options.sizeOf?.(message, sender.id, to) ?? messageBytes(message);
     let isInFlight = true;
-    for (let sentBytes = 0; sentBytes < sizeBytes && isInFlight; sentBytes += partBytesMax) {
-      const partBytes = Math.min(partBytesMax, sizeBytes - sentBytes);
+    for (let sentBytes = 0; sentBytes < sizeBytes && isInFlight; sentBytes += PEER_FRAME_BYTES) {
+      const partBytes = Math.min(PEER_FRAME_BYTES, sizeBytes - sentBytes);
       const arriving = sentBytes + partBytes === sizeBytes ? message : ({ kind: "part", lane } as const);
       path.send(message, partBytes, (arrivesAtMs) => {
         isInFlight &&= arrivesAtMs !== null && this.#schedule(stream, path, arriving, arrivesAtMs);

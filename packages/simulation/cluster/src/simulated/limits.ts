@@ -30,8 +30,8 @@ export const START_MS_MAX = 60_000;
 
 /** A CPU with this much work waiting rejects operations, in ms: about what a real node's 20,000 open operations take. */
 export const CPU_BACKLOG_MS_MAX = 2_000;
-/** In a scaled run, one part of a message takes at least this long on its link, in ms. Smaller parts would only add events. */
-export const SCALED_PART_MS = 20;
+/** The recent reads of a group that a sampled run repeats in turn: enough to even out the sizes of their responses. */
+export const REPEATED_READS_KEPT = 32;
 
 /** Results kept for lagging replicas: a second of entries at the highest rates. Each retains its own nodes of the state's trees. */
 export const SHARED_RESULTS_MAX = 4_096;

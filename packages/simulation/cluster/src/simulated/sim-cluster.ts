@@ -1,5 +1,6 @@
 // The simulated cluster: production replicas and production SDK clients on a simulated network, disks and clocks, in one process.
 // The simulator, scenarios, the playground and kvorum/testing all run on it. It needs no Node, so it also runs in a browser.
+
 import {
   createPrng,
   createWallMs,
@@ -61,6 +62,7 @@ import { SimMachine } from "./sim-machine.ts";
 import { SimNetwork } from "./sim-network.ts";
 import { createNode, createNodeMetrics, type NodeMetrics } from "./sim-node.ts";
 import { createOperator } from "./sim-operator.ts";
+import { SimSampling } from "./sim-sampling.ts";
 import { VirtualTime } from "./virtual-time.ts";
 
 export interface SimClusterOptions {
@@ -71,8 +73,6 @@ export interface SimClusterOptions {
   readonly regionLeaseMs?: number | null | undefined;
   /** Client operations that a datacenter holds unanswered. Default: as in production. */
   readonly operationsOpenMax?: number | null;
-  /** The operations that one stands for, on links, CPUs and disks and in log retention. Default: 1. */
-  readonly scale?: number | undefined;
   /** Overrides any other setting. */
   readonly settings?: Partial<ReplicaSettings> | undefined;
   /** Default: virtual. */
@@ -113,7 +113,7 @@ export class SimCluster implements Cluster {
   readonly datacenters: readonly SimDatacenter[];
   readonly nodes: readonly ClusterNode[];
   readonly operator: FailoverOperator;
-  readonly scale: Cluster["scale"];
+  readonly sampling: SimSampling;
   readonly #initialConfiguration: Configuration;
   readonly #members: readonly { readonly datacenter: DatacenterId; readonly region: Region }[];
   readonly #random: Prng;
@@ -124,18 +124,11 @@ export class SimCluster implements Cluster {
   #closing: Promise<void> | undefined;
 
   constructor(options: SimClusterOptions) {
-    const { topology, seed, traffic, listener = {}, scale: factor = 1 } = options;
+    const { topology, seed, traffic, listener = {} } = options;
     const { createDisk = createSimMemoryDisk, flushJitterShare = 0 } = options;
     const time = timeOf(options.time);
-    let hasScaleBegun = false;
-    const scale = { factor, current: () => (hasScaleBegun ? factor : 1) };
-    this.scale = {
-      factor,
-      begin: () => {
-        hasScaleBegun = true;
-      },
-    };
-    const network = new SimNetwork({ topology, seed, clock: time.clock, traffic, listener, scale });
+    const network = new SimNetwork({ topology, seed, clock: time.clock, traffic, listener });
+    this.sampling = new SimSampling(network, time.clock);
     this.topology = topology;
     this.time = time;
     this.network = network;
@@ -155,7 +148,6 @@ export class SimCluster implements Cluster {
           machine: topology.machine,
           clock: time.clock,
           random: random.stream("machine"),
-          scale: scale.current,
         });
       const disk = { cluster: `emulated-${topology.name}`, datacenter, time, flushJitterShare, machine };
       return new SimDatacenter({
@@ -171,7 +163,15 @@ export class SimCluster implements Cluster {
     this.operator = createOperator(this.clock, datacenters, () => time.clock.wallNow());
     this.nodes = datacenters.map((own) => createNode(own, datacenters, () => this.#metricsOf(own.id)));
     const polls = new PollActivity(datacenters);
-    this.#clientContext = { time, network, listener, datacenters, polls, served: new WeakMap() };
+    this.#clientContext = {
+      time,
+      network,
+      listener,
+      datacenters,
+      polls,
+      sampling: this.sampling,
+      served: new WeakMap(),
+    };
   }
 
   /** The replica of every process that has started, paused or not. */
@@ -341,20 +341,11 @@ export class SimCluster implements Cluster {
   }
 }
 
-function settingsOf({
-  topology,
-  regionLeaseMs,
-  operationsOpenMax,
-  scale = 1,
-  settings,
-}: SimClusterOptions): ReplicaSettings {
+function settingsOf({ topology, regionLeaseMs, operationsOpenMax, settings }: SimClusterOptions): ReplicaSettings {
   return {
     ...DEFAULT_SETTINGS,
     regionLeaseMs: regionLeaseMs ?? (topology.regions.length >= REGION_LEASE_REGIONS_MIN ? REGION_LEASE_MS_DEFAULT : 0),
     operationsOpenMax: operationsOpenMax ?? DEFAULT_SETTINGS.operationsOpenMax,
-    logKeptBytesMax: Math.ceil(DEFAULT_SETTINGS.logKeptBytesMax / scale),
-    scale,
-    snapshotChunkBytes: Math.ceil(DEFAULT_SETTINGS.snapshotChunkBytes / scale),
     ...settings,
   };
 }

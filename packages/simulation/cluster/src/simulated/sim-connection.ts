@@ -1,15 +1,17 @@
 // A client's connection to one simulated node, in place of gRPC. Messages cross the simulated network as objects.
 // A machine without a process refuses or resets the connection; a paused process and a partitioned link are silent.
+
 import { addMs, type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { ClusterView, KvConnection, Pong, SessionEvents, SessionStream } from "@kvorum/protocol";
 import { type Clock, historyForClients, isReadyForClients, type ReplicaStatus } from "@kvorum/replica";
-import { clockBehind, type Gate, HeldMessages, operationBytes, outcomeBytes } from "@kvorum/transport";
+import { clockBehind, type Gate, HeldMessages, operationBytes } from "@kvorum/transport";
 import type { ClusterListener } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 import type { ClientMessage, Path, SimNetwork } from "./sim-network.ts";
 import type { SimProcess } from "./sim-process.ts";
+import type { SimSampling } from "./sim-sampling.ts";
 
 /** Shared, because clients ping a stopped node often and a stack trace costs more than the ping. */
 const REFUSED = new KvorumError("unreachable", "connection refused");
@@ -26,6 +28,7 @@ export interface ConnectionContext {
   readonly network: SimNetwork;
   readonly listener: ClusterListener;
   readonly datacenters: readonly SimDatacenter[];
+  readonly sampling: SimSampling;
   readonly served: WeakMap<Outcome, Served>;
 }
 
@@ -172,13 +175,16 @@ export class SimConnection implements KvConnection {
       this.#reset(stream);
       return;
     }
-    const { time, listener, served } = this.#context;
+    const { time, listener, served, sampling } = this.#context;
     const { process, gateway } = stream.server;
     const { machine } = this.#datacenter;
     const arrivedAtMs = time.clock.now();
     const respond = (outcome: Outcome): void => {
       const atMs = time.clock.now();
-      const contentBytes = outcomeBytes({ outcome });
+      const contentBytes = sampling.responseBytesOf(
+        { client: this.#client.name, socket: stream.socket, node: this.#datacenter, operation },
+        outcome,
+      );
       const clientMs = machine?.respond(contentBytes);
       served.set(outcome, { datacenter: this.address, atMs });
       this.#toStream(stream, { kind: "answer", contentBytes, workedMs: atMs - arrivedAtMs, clientMs }, () => {

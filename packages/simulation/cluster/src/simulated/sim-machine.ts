@@ -12,8 +12,6 @@ interface SimMachineOptions {
   readonly machine: Machine;
   readonly clock: Clock;
   readonly random: Prng;
-  /** The operations that one stands for. */
-  readonly scale: () => number;
 }
 
 export class SimMachine {
@@ -55,8 +53,8 @@ export class SimMachine {
 
   /** The duration of a flush, until the process has noticed its end. */
   flushMs(logBytes: number): number {
-    const { machine, clock, scale } = this.#options;
-    const writingMs = (1e3 * logBytes * scale()) / machine.diskBytesPerSecond;
+    const { machine, clock } = this.#options;
+    const writingMs = (1e3 * logBytes) / machine.diskBytesPerSecond;
     this.#disk.enqueue(clock.now(), writingMs);
     return machine.flushMs + writingMs + this.#draw(machine.wakeUpMs);
   }
@@ -83,8 +81,8 @@ export class SimMachine {
 
   /** @returns the CPU time */
   #charge(fixedMs: number, sizeBytes: number): number {
-    const { machine, clock, scale } = this.#options;
-    const durationMs = scale() * (fixedMs + (1e3 * sizeBytes) / machine.cpuBytesPerSecond);
+    const { machine, clock } = this.#options;
+    const durationMs = fixedMs + (1e3 * sizeBytes) / machine.cpuBytesPerSecond;
     this.#cpuFreeAtMs = this.#cpu.enqueue(clock.now(), durationMs);
     return durationMs;
   }

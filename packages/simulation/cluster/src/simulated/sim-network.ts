@@ -11,19 +11,20 @@ import {
 } from "@kvorum/base";
 import { flowKindOf } from "@kvorum/measurements";
 import type { Clock, History, HistoryGate, MessagePart, PeerMessage, PeerTransport } from "@kvorum/replica";
-import { dataBytes, MemoryNetwork, messageBytes, PEER_FRAME_BYTES } from "@kvorum/transport";
+import { MemoryNetwork, messageBytes } from "@kvorum/transport";
 import {
   type LinkChange,
   type LinkCounters,
   type LinkEnds,
   type LinkMessage,
+  type LinkModel,
   SendBuffer,
   type Topology,
   type WanChange,
   WanModel,
 } from "@kvorum/wan";
 import type { ClusterListener, TrafficObserver } from "./cluster-listener.ts";
-import { CLIENT_MESSAGE_BYTES, SCALED_PART_MS } from "./limits.ts";
+import { CLIENT_MESSAGE_BYTES } from "./limits.ts";
 
 /** The messages that advance a learner. */
 const SHIPPED: ReadonlySet<PeerMessage["kind"]> = new Set(["ship_entries", "snapshot_offer", "snapshot_chunk"]);
@@ -34,8 +35,6 @@ interface SimNetworkOptions {
   readonly clock: Clock;
   readonly traffic: TrafficObserver | undefined;
   readonly listener: ClusterListener;
-  /** The operations that one stands for: once the load has begun, and now. */
-  readonly scale: { readonly factor: number; readonly current: () => number };
 }
 
 /** Each end is a datacenter or a region; `to: null` is everything outside of `from`. */
@@ -47,8 +46,6 @@ interface Links {
 /** One direction of a connection. */
 export interface Path extends LinkEnds {
   readonly buffer: SendBuffer;
-  /** In a scaled run: carries the bytes of the operations that a client's message stands for, without delaying it. */
-  readonly scaledLoad: SendBuffer | null;
 }
 
 export interface ClientMessage {
@@ -65,6 +62,8 @@ export interface ClientMessage {
 type Receiver = (from: DatacenterId, history: History | null, message: PeerMessage | MessagePart) => void;
 
 export class SimNetwork {
+  /** The bytes that a peer message takes on its link. A sampled run replaces it. */
+  sizeOf: (message: PeerMessage, from: DatacenterId, to: DatacenterId) => number = messageBytes;
   readonly #options: SimNetworkOptions;
   readonly #wan: WanModel;
   readonly #peers: MemoryNetwork;
@@ -79,7 +78,7 @@ export class SimNetwork {
   #drops: readonly (Links & { readonly share: number })[] = [];
 
   constructor(options: SimNetworkOptions) {
-    const { topology, seed, clock, traffic, scale } = options;
+    const { topology, seed, clock, traffic } = options;
     this.#options = options;
     this.#wan = new WanModel({ topology, seed, enabled: true });
     this.#random = createPrng(seed, "network");
@@ -88,12 +87,7 @@ export class SimNetwork {
     );
     this.#peers = new MemoryNetwork({
       clock,
-      ...(scale.factor > 1 && {
-        sizesOf: (message, from, to) => ({
-          sizeBytes: messageBytes(message) + (scale.current() - 1) * dataBytes(message),
-          partBytesMax: this.#scaledPartBytes({ from, to }),
-        }),
-      }),
+      sizeOf: (message, from, to) => this.sizeOf(message, from, to),
       openPath: ({ from, to, isClosed }) => {
         const path = this.openPath({ from, to }, isClosed);
         return (message, sizeBytes, onSent) => {
@@ -156,15 +150,14 @@ export class SimNetwork {
 
   /** @throws KvorumError invalid_argument — the topology has no such link */
   openPath(ends: LinkEnds, isClosed: () => boolean): Path {
-    const { clock, scale } = this.#options;
+    const { clock } = this.#options;
     const callAt = (atMs: number, callback: () => void): void => void clock.callAt(createInstantMs(atMs), callback);
-    const options = { link: this.#wan.link(ends), callAt, isClosed, scale: scale.factor };
-    return {
-      from: ends.from,
-      to: ends.to,
-      buffer: new SendBuffer(options),
-      scaledLoad: scale.factor > 1 ? new SendBuffer(options) : null,
-    };
+    return { from: ends.from, to: ends.to, buffer: new SendBuffer({ link: this.link(ends), callAt, isClosed }) };
+  }
+
+  /** @throws KvorumError invalid_argument — the topology has no such link */
+  link(ends: LinkEnds): LinkModel {
+    return this.#wan.link(ends);
   }
 
   /** Between a client and a datacenter; the message may never arrive. */
@@ -190,12 +183,6 @@ export class SimNetwork {
         });
       }
     });
-    if (kind !== undefined && path.scaledLoad !== null) {
-      const partBytesMax = this.#scaledPartBytes(path);
-      for (let restBytes = (this.#options.scale.current() - 1) * sizeBytes; restBytes > 0; restBytes -= partBytesMax) {
-        path.scaledLoad.send({ sentAtMs, sizeBytes: Math.min(restBytes, partBytesMax) }, () => {});
-      }
-    }
   }
 
   /** @throws KvorumError invalid_argument — an unknown place */
@@ -260,11 +247,6 @@ export class SimNetwork {
       );
       onSent(transmission.kind === "arrives" && !isDropped ? createInstantMs(transmission.deliverAtMs) : null);
     });
-  }
-
-  #scaledPartBytes(ends: LinkEnds): number {
-    const { bandwidthBytesPerSecond } = this.#wan.link(ends).conditions;
-    return Math.max(PEER_FRAME_BYTES, Math.round((bandwidthBytesPerSecond * SCALED_PART_MS) / 1e3));
   }
 
   #matchesEitherWay(links: Links, a: string, b: string): boolean {

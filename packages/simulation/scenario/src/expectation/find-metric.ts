@@ -1,4 +1,5 @@
 // Looks up the metric of an expectation in a report.
+import { PERCENTILE_SHARES, PERCENTILES } from "../report/caveats.ts";
 import {
   distributionOf,
   EXPOSURE_METRICS,
@@ -15,6 +16,7 @@ import {
 import type { RegionMetrics } from "../report/region-schema.ts";
 import type { LinkRow, LinkTraffic, Report } from "../report/report.ts";
 import type { ExposurePoint } from "../report/series-schema.ts";
+import { atEndOfRange, type UncertainRow, uncertaintyOf } from "../report/uncertainty.ts";
 import type { Expectation } from "./expectation-schema.ts";
 
 /** The parts of a report that metrics are read from. */
@@ -24,6 +26,7 @@ export type CheckedReport = Pick<
   | "phases"
   | "durability"
   | "unmeasured"
+  | "uncertainty"
   | "recoveries"
   | "outages"
   | "failovers"
@@ -53,6 +56,43 @@ export function findRange(
   }
   const name = "percentile" in expectation ? `${expectation.metric}.${expectation.percentile}` : expectation.metric;
   return rangeOf("region" in expectation ? (rowOf(expectation, report) ?? {}) : report, name, value);
+}
+
+/** A report has up to a hundred expectations, and copying it takes milliseconds. */
+const ENDS_BY_REPORT = new WeakMap<CheckedReport, readonly CheckedReport[]>();
+
+/** In a sampled run: the range in which a run of every operation would have the metric. Otherwise null. */
+export function findUncertainty(
+  expectation: Expectation,
+  report: CheckedReport,
+): readonly [low: number, high: number] | null {
+  const measured = report.uncertainty === undefined ? null : findRange(expectation, report);
+  if (measured === null) {
+    return null;
+  }
+  const row = "region" in expectation ? (rowOf(expectation, report) ?? {}) : report;
+  if (expectation.metric === "visibleShare") {
+    return visibleShareRange(row, expectation.after);
+  }
+  // A share or a number of rows has its own range. Any other metric grows with the numbers that it is computed from.
+  const isDerived = /percent$|\.count$/i.test(expectation.metric) && !isAbout(LINK_METRICS, expectation);
+  const ends = ENDS_BY_REPORT.get(report) ?? [atEndOfRange(report, 0), atEndOfRange(report, 1)];
+  ENDS_BY_REPORT.set(report, ends);
+  const [low, high] = isDerived
+    ? uncertaintyOf(row, expectation.metric, measured[0])
+    : ends.map((end) => findMetric(expectation, end));
+  return [Math.min(low || 0, measured[0]), Math.max(high ?? 0, measured[1]) || measured[1]];
+}
+
+/** From the ranges of the percentiles: one that is certainly below the time bounds the share from below, and the reverse. */
+function visibleShareRange(row: UncertainRow, afterMs: number): readonly [low: number, high: number] {
+  const ranges = PERCENTILES.map(
+    (it) => [PERCENTILE_SHARES[it], ...uncertaintyOf(row, `timeToVisibleMs.${it}`, 0)] as const,
+  );
+  return [
+    ranges.findLast(([, , high]) => high <= afterMs)?.[0] ?? 0,
+    ranges.find(([, low]) => low > afterMs)?.[0] ?? 1,
+  ];
 }
 
 /** NaN if it is unknown. */

@@ -6,7 +6,7 @@ import { addedMsOf, PERCENTILES } from "../report/caveats.ts";
 import { sampleCountOf } from "../report/metrics.ts";
 import { type Check, leaveUnchecked, type Scheduling } from "../report/report.ts";
 import type { Expectation } from "./expectation-schema.ts";
-import { type CheckedReport, findRange, rowOf } from "./find-metric.ts";
+import { type CheckedReport, findRange, findUncertainty, rowOf } from "./find-metric.ts";
 
 /** What an expectation may be about. */
 export interface CheckedMetrics {
@@ -26,7 +26,7 @@ export function formatExpectation(expectation: Expectation): string {
 }
 
 /**
- * One check per expectation. It fails if the metric was not measured, or if missing data could put it out of bounds. It is
+ * One check per expectation. It fails if the metric was not measured, or if missing data or sampling could put it out of bounds. It is
  * inconclusive if scheduling delay explains the miss.
  */
 export function verifyExpectation(expectation: Expectation, metrics: CheckedMetrics): Check {
@@ -39,6 +39,10 @@ export function verifyExpectation(expectation: Expectation, metrics: CheckedMetr
   }
   const [low, found] = range;
   const caveat = findCaveat(expectation, metrics.report);
+  const uncertainty = findUncertainty(expectation, metrics.report);
+  if (uncertainty !== null && uncertainty[0] < uncertainty[1] && caveat?.kind !== "failed") {
+    return { name, ...verifyEstimate(uncertainty, bounds, unit) };
+  }
   if (low < found) {
     const ok = bounds.every(({ holds }) => holds(low) && holds(found));
     const between =
@@ -61,6 +65,24 @@ export function verifyExpectation(expectation: Expectation, metrics: CheckedMetr
   const check = { name, ok: false, detail: `${foundText}, which misses ${missed.text} by ${offBy}` };
   const reason = findMachineCause(expectation, found - missed.limit(found), metrics);
   return reason === null ? check : leaveUnchecked(check, reason);
+}
+
+/** An estimate passes only if its whole range does. */
+function verifyEstimate(
+  [low, high]: readonly [number, number],
+  bounds: readonly Bound[],
+  { format }: Unit,
+): Omit<Check, "name"> {
+  const found = high === Infinity ? `found at least ${format(low)}` : `found ${format(low)} to ${format(high)}`;
+  const missed = bounds.find(({ holds }) => !(holds(low) && holds(high)));
+  if (missed === undefined) {
+    return { ok: true, detail: found };
+  }
+  const isOpen = missed.holds(low) || missed.holds(high) || (low < missed.limit(low) && missed.limit(high) < high);
+  const verdict = isOpen
+    ? `so the sample cannot decide ${missed.text}; a lower scale narrows the range`
+    : `which misses ${missed.text}`;
+  return { ok: false, detail: `${found}, ${verdict}` };
 }
 
 function findCaveat(
@@ -173,7 +195,7 @@ function nearBound({ near }: Expectation, factor: number): readonly Bound[] {
 
 function unitOf(expectation: Expectation, metrics: CheckedMetrics): Unit {
   if (!isDuration(expectation)) {
-    return { factor: 1, format: (found) => String(Number(found.toFixed(3))) };
+    return { factor: 1, format: (found) => String(Number(found < 0.1 ? found.toPrecision(2) : found.toFixed(3))) };
   }
   if (!("timesRttTo" in expectation) || expectation.timesRttTo === undefined) {
     return { factor: 1, format: formatMs };

@@ -10,7 +10,7 @@ import type { ReplicaRecord } from "./replica-record.ts";
 import { WorstPoints } from "./worst-points.ts";
 
 export interface ClusterSamplerOptions {
-  readonly cluster: PolledCluster & Pick<Cluster, "mode" | "scale">;
+  readonly cluster: PolledCluster & Pick<Cluster, "mode">;
   readonly plan: RunPlan;
   /** Live nodes report at different moments, so their positions at one moment are looked up in their journals. */
   readonly journals?: readonly ReplicaRecord[];
@@ -54,13 +54,9 @@ export class ClusterSampler {
         .map((journal) => [journal.datacenter, journal.positionBefore("applied", clockMs).index]),
     );
     for (const [datacenter, series] of this.#replicas) {
-      const point = replicaPoint(polled, datacenter, atMs, appliedIndexes);
-      series.note({
-        ...point,
-        lagEntries: point.lagEntries && point.lagEntries * (this.#options.cluster.scale?.factor ?? 1),
-      });
+      series.note(replicaPoint(polled, datacenter, atMs, appliedIndexes));
     }
-    this.machines.sample(atMs, polled.leader?.datacenter);
+    this.machines.sample(atMs, polled.statuses);
   }
 }
 
@@ -82,7 +78,7 @@ function replicaPoint(
 }
 
 /** Keeps the latest role: the previous point has the earlier one. */
-function worstReplica(earlier: ReplicaPoint, later: ReplicaPoint): ReplicaPoint {
+export function worstReplica(earlier: ReplicaPoint, later: ReplicaPoint): ReplicaPoint {
   return {
     atMs: earlier.atMs,
     lagEntries: largerOf(earlier.lagEntries, later.lagEntries),

@@ -58,7 +58,7 @@ function peakTimesOf(
   return [...flushes, ...history.epochStartsMs.filter((atMs) => fromMs < atMs && atMs < toMs), toMs];
 }
 
-function exposureBefore({ history, replicas, scale }: RunRecord, region: Region, atMs: number): Exposure | null {
+function exposureBefore({ history, replicas }: RunRecord, region: Region, atMs: number): Exposure | null {
   if (history.primaryRegionAt(atMs) === region) {
     return null;
   }
@@ -70,8 +70,8 @@ function exposureBefore({ history, replicas, scale }: RunRecord, region: Region,
       // An emptied disk also lacks what was committed before the run.
       const earlier = history.base.index - position.index;
       return earlier > 0
-        ? { entries: scale * (entries + earlier), bytes: null, ageMs: null }
-        : { entries: scale * entries, bytes, ageMs: roundMs(ageMs) };
+        ? { entries: entries + earlier, bytes: null, ageMs: null }
+        : { entries, bytes, ageMs: roundMs(ageMs) };
     })
     .reduce((a, b) => (b.entries < a.entries ? b : a));
 }

@@ -29,17 +29,12 @@ export class JournalReader {
   readonly entries = new Map<number, Map<number, LoggedEntry>>();
   readonly quorums: JournalPage["quorums"][] = [];
   readonly #clock: Cluster["clock"];
-  readonly #scale: number;
   readonly #links: LinkTrafficLog;
   readonly #sources: readonly Source[];
   readonly #groups: readonly (readonly Source[])[];
   #base: Position = { epoch: 0, index: 0 };
 
-  constructor(
-    { mode, nodes, clock, scale }: Pick<Cluster, "mode" | "nodes" | "clock" | "scale">,
-    links: LinkTrafficLog,
-  ) {
-    this.#scale = scale?.factor ?? 1;
+  constructor({ mode, nodes, clock }: Pick<Cluster, "mode" | "nodes" | "clock">, links: LinkTrafficLog) {
     this.#clock = clock;
     this.#links = links;
     this.#sources = nodes.map((node) => ({ node, record: new ReplicaRecord(node), cursor: null, reading: null }));
@@ -124,7 +119,7 @@ export class JournalReader {
     const ofEpoch = this.entries.get(epoch) ?? new Map<number, LoggedEntry>();
     const entry = ofEpoch.get(index) ?? {
       commitAtMs: Infinity,
-      sizeBytes: sizeBytes * this.#scale,
+      sizeBytes,
       keys: null,
       leaderRegion: null,
     };

@@ -1,6 +1,6 @@
-// The utilization of simulated CPUs and disks, and the periods in which those of the leader were full.
+// The utilization of simulated CPUs and disks, and the periods in which one of them was full.
 import type { DatacenterId } from "@kvorum/base";
-import type { ClusterNode } from "@kvorum/cluster";
+import type { ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import { MACHINE_SATURATION } from "../limits.ts";
 import type { MachineRow, Saturation } from "../report/report.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
@@ -49,8 +49,8 @@ export class MachineUsage {
     }));
   }
 
-  /** A learner's machine is also full while it catches up, so only the leader's counts. @param atMs since the start of the load */
-  sample(atMs: number, leader: DatacenterId | undefined): void {
+  /** @param atMs since the start of the load */
+  sample(atMs: number, statuses: ReadonlyMap<DatacenterId, ClusterNodeStatus>): void {
     const fromMs = this.#lastAtMs ?? atMs;
     const phase = this.#plan.phases.find(
       (it) => it.recorded && it.fromMs <= fromMs && fromMs < it.fromMs + it.durationMs,
@@ -62,22 +62,36 @@ export class MachineUsage {
       meter.lastBusyMs = node.machineLoad?.()[resource] ?? 0;
       const busyMs = phase === undefined || atMs === fromMs ? 0 : meter.lastBusyMs - lastBusyMs;
       meter.recordedBusyMs += busyMs;
-      const isFull = node.datacenter === leader && busyMs > MACHINE_SATURATION.busyShare * (atMs - fromMs);
+      const isFull =
+        canSaturate(statuses.get(node.datacenter)) && busyMs > MACHINE_SATURATION.busyShare * (atMs - fromMs);
       meter.fullSinceMs = isFull ? (meter.fullSinceMs ?? fromMs) : null;
       const longest = this.#saturation.get(meter);
       const durationMsMin = longest === undefined ? MACHINE_SATURATION.durationMsMin : longest.toMs - longest.fromMs;
       if (phase !== undefined && meter.fullSinceMs !== null && atMs - meter.fullSinceMs >= durationMsMin) {
-        this.#saturation.set(meter, {
-          ...{ resource, from: node.datacenter, to: node.datacenter, phase: phase.name },
-          ...{
-            fromMs: meter.fullSinceMs,
-            toMs: atMs,
-            utilizationPercent: 100,
-            bytesPerSecond: 0,
-            lagGrowthMsPerSecond: 0,
-          },
-        });
+        const period = { fromMs: meter.fullSinceMs, toMs: atMs, phase: phase.name };
+        this.#saturation.set(meter, machineSaturationOf(node.datacenter, resource, period));
       }
     }
   }
+}
+
+/** A replica's machine is full at any demand while it catches up, so that time does not count. */
+export function canSaturate(status: ClusterNodeStatus | undefined): boolean {
+  return status?.role === "leader" || status?.catchUp === null;
+}
+
+export function machineSaturationOf(
+  datacenter: string,
+  resource: Meter["resource"],
+  period: { readonly fromMs: number; readonly toMs: number; readonly phase: string },
+): Saturation & typeof period {
+  return {
+    resource,
+    from: datacenter,
+    to: datacenter,
+    ...period,
+    utilizationPercent: 100,
+    bytesPerSecond: 0,
+    lagGrowthMsPerSecond: 0,
+  };
 }

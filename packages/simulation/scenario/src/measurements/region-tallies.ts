@@ -97,7 +97,7 @@ export interface EntryLag {
  * The lag of every entry at one datacenter: from its commit until the datacenter first had it, by whatever means.
  * Only of what it got as a learner. An abandoned entry that it never got is lost, and has no lag.
  */
-function* entryLagsOf(
+export function* entryLagsOf(
   history: CommitHistory,
   replica: ReplicaRecord,
   { kind, endMs }: { readonly kind: "received" | "flushed" | "applied"; readonly endMs: number },

@@ -10,6 +10,4 @@ export interface RunRecord {
   readonly loadEndMs: number;
   /** When the replicas had caught up, or the run stopped waiting for them. */
   readonly endMs: number;
-  /** The entries that one simulated entry stands for. Sizes in the history are multiplied by it already. */
-  readonly scale: number;
 }

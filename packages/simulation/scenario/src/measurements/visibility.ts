@@ -1,6 +1,8 @@
 // P(visible after t) of a client region, as measured by probes and as predicted from the links, at the same times.
+
 import { VISIBILITY_MEASURED_STEPS, VISIBILITY_POINTS } from "../limits.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
+import type { Cdf } from "../report/distribution-schema.ts";
 import type { Visibility } from "../report/region-schema.ts";
 import { type Prediction, visibleShareAfter } from "./predict-visibility.ts";
 
@@ -13,16 +15,22 @@ export function visibilityOf(
   }: Pick<RegionRecorder, "region" | "timeToVisible" | "neverVisibleAfterMs">,
   predict: Prediction,
 ): Visibility {
-  const predicted = predict(region);
-  const endMs = Math.max(1, measured.percentileMs(99.9), predicted[Math.floor(predicted.length * 0.999)] ?? 0);
-  const stepMs = endMs / (VISIBILITY_POINTS - 1);
-  const curve = measured.cdf(VISIBILITY_MEASURED_STEPS);
   const probes = measured.count + neverVisibleAfterMs.length;
+  const curve: Cdf = measured
+    .cdf(VISIBILITY_MEASURED_STEPS)
+    .map(([ms, share]) => [ms, (share * measured.count) / probes]);
+  return visibilityOfCurve(probes === 0 ? null : curve, measured.percentileMs(99.9), predict(region));
+}
+
+/** @param curve null without probes */
+export function visibilityOfCurve(curve: Cdf | null, p999Ms: number, predicted: ReturnType<Prediction>): Visibility {
+  const endMs = Math.max(1, p999Ms, predicted[Math.floor(predicted.length * 0.999)] ?? 0);
+  const stepMs = endMs / (VISIBILITY_POINTS - 1);
   return Array.from({ length: VISIBILITY_POINTS }, (_, i) => {
     const afterMs = Math.round(i * stepMs * 1_000) / 1_000;
     return {
       afterMs,
-      measured: probes === 0 ? null : ((curve.findLast(([ms]) => ms <= afterMs)?.[1] ?? 0) * measured.count) / probes,
+      measured: curve && (curve.findLast(([ms]) => ms <= afterMs)?.[1] ?? 0),
       predicted: visibleShareAfter(predicted, afterMs),
     };
   });

@@ -8,6 +8,8 @@ export interface ProbeSchedule {
   readonly plan: { readonly phases: readonly PlacedPhase[] };
   /** Its start, by the clock. */
   readonly originAtMs: number;
+  /** In a sampled run, the schedule follows this clock, and the probes in the time that it skips are left out. */
+  readonly scenarioClock?: ClusterClock | undefined;
 }
 
 export interface ProbesOptions extends ProbeSchedule {
@@ -20,14 +22,26 @@ export interface ProbesOptions extends ProbeSchedule {
 }
 
 /** Ends when the last probe has. */
-export async function runProbes({ originAtMs, clock, signal, probe, ...options }: ProbesOptions): Promise<void> {
+export async function runProbes({
+  originAtMs,
+  clock,
+  scenarioClock,
+  signal,
+  probe,
+  ...options
+}: ProbesOptions): Promise<void> {
   const underWay: Promise<void>[] = [];
   for (const atMs of probeTimes(options)) {
-    await clock.sleepUntil(originAtMs + atMs, signal);
+    const isSkipped = (): boolean => (scenarioClock?.nowMs() ?? 0) > originAtMs + atMs + 1;
+    if (!isSkipped()) {
+      await (scenarioClock ?? clock).sleepUntil(originAtMs + atMs, signal);
+    }
     if (signal.aborted) {
       break;
     }
-    underWay.push(probe(underWay.length));
+    if (!isSkipped()) {
+      underWay.push(probe(underWay.length));
+    }
   }
   await Promise.all(underWay);
 }

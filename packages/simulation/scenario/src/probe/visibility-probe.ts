@@ -144,7 +144,12 @@ export class VisibilityProbe {
   record(): void {
     for (const hit of this.#hits.splice(0)) {
       const atMs = visibleFromMs(hit, this.#journals);
-      this.#context.recorder.probed(hit.region, { ackedAtMs: hit.target.ackedAtMs, atMs, isVisible: true });
+      this.#context.recorder.probed(hit.region, {
+        ackedAtMs: hit.target.ackedAtMs,
+        atMs,
+        isVisible: true,
+        datacenter: hit.read.entry.provenance.datacenter,
+      });
     }
   }
 

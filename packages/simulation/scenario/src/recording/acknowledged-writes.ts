@@ -14,6 +14,8 @@ export interface Acknowledgement {
   readonly region: Region;
   readonly sentAtMs: number;
   readonly ackedAtMs: number;
+  /** The size of its value; only a kv workload gives it. */
+  readonly valueBytes?: number;
 }
 
 export type LoggedCommit = Omit<CommitRecord, "versionstamp"> & { readonly versionstamp: string };
@@ -34,17 +36,17 @@ export interface MissingWrites {
 
 export class AcknowledgedWrites {
   readonly #byVersionstamp = new Map<string, Acknowledgement>();
-  #count = 0;
+  readonly #inOrder: Acknowledgement[] = [];
   #datacentersDurableMin = Number.POSITIVE_INFINITY;
   #lastIndex = 0;
 
   get count(): number {
-    return this.#count;
+    return this.#inOrder.length;
   }
 
   /** The fewest datacenters that any acknowledgement named; null before the first. */
   get datacentersDurableMin(): number | null {
-    return this.#count === 0 ? null : this.#datacentersDurableMin;
+    return this.count === 0 ? null : this.#datacentersDurableMin;
   }
 
   /** Log index of the newest acknowledged write; 0 before the first. */
@@ -57,8 +59,13 @@ export class AcknowledgedWrites {
     return [...this.#byVersionstamp.values()];
   }
 
+  /** Those that were added after the first `count`. */
+  after(count: number): readonly Acknowledgement[] {
+    return this.#inOrder.slice(count);
+  }
+
   add(acknowledgement: Acknowledgement): void {
-    this.#count += 1;
+    this.#inOrder.push(acknowledgement);
     this.#datacentersDurableMin = Math.min(this.#datacentersDurableMin, acknowledgement.datacentersDurable);
     this.#byVersionstamp.set(acknowledgement.versionstamp, acknowledgement);
     this.#lastIndex = Math.max(this.#lastIndex, indexOf(acknowledgement.versionstamp));
@@ -71,7 +78,7 @@ export class AcknowledgedWrites {
    */
   async findLost(log: FinalLog): Promise<MissingWrites> {
     const unmatched = new Map(this.#byVersionstamp);
-    const duplicates = this.#count - unmatched.size;
+    const duplicates = this.count - unmatched.size;
     for await (const { versionstamp, clientId } of log) {
       if (unmatched.get(versionstamp)?.clientId === clientId) {
         unmatched.delete(versionstamp);

@@ -28,8 +28,25 @@ export interface RunRecorderOptions {
   readonly bucketMs: number;
 }
 
+/** A probe that a region has seen, or that the run has stopped waiting for. Times are by the run's clock. */
+interface ProbeResult {
+  readonly ackedAtMs: number;
+  readonly atMs: number;
+  readonly isVisible: boolean;
+  /** The replica that showed it. */
+  readonly datacenter?: string;
+}
+
+/** Receives every result, also those outside the recorded phases. */
+export interface RecordingListener {
+  /** @param code null if it succeeded */
+  onOperation(sample: Parameters<RunRecorder["failed"]>[0], code: ErrorCode | null): void;
+  onProbe(region: Region, probe: ProbeResult): void;
+}
+
 /** Mutable; written by the run's workloads and probes. */
 export class RunRecorder {
+  listener: RecordingListener | null = null;
   readonly #phases: readonly RecordedPhase[];
   readonly #bucketMs: number;
   readonly #total = new Map<Region, RegionRecorder>();
@@ -76,7 +93,9 @@ export class RunRecorder {
     return [...mustExist(this.#byPhase.get(name), `phase ${name}`).values()];
   }
 
-  succeeded({ region, kind, intendedAtMs, endedAtMs }: OperationSample): void {
+  succeeded(sample: OperationSample): void {
+    const { region, kind, intendedAtMs, endedAtMs } = sample;
+    this.listener?.onOperation(sample, null);
     const durationMs = endedAtMs - intendedAtMs;
     this.seriesOf(region).add("succeeded", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
     for (const recorder of this.#recordersOf(region, intendedAtMs)) {
@@ -87,6 +106,7 @@ export class RunRecorder {
   /** `kind` is null for a probe's write, which has no latency metric. */
   failed(sample: Omit<OperationSample, "kind"> & { readonly kind: OperationKind | null }, code: ErrorCode): void {
     const { region, kind, intendedAtMs, endedAtMs } = sample;
+    this.listener?.onOperation(sample, code);
     // An operation that is rejected at once must not count as a fast one.
     const durationMs = Math.max(OPERATION_TIMEOUT_MS, endedAtMs - intendedAtMs);
     this.seriesOf(region).add("failed", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
@@ -95,11 +115,8 @@ export class RunRecorder {
     }
   }
 
-  /** Records a probe that a region has seen, or that the run has stopped waiting for. Times are by the run's clock. */
-  probed(
-    region: Region,
-    probe: { readonly ackedAtMs: number; readonly atMs: number; readonly isVisible: boolean },
-  ): void {
+  probed(region: Region, probe: ProbeResult): void {
+    this.listener?.onProbe(region, probe);
     for (const recorder of this.#recordersOf(region, probe.ackedAtMs)) {
       recorder.recordProbe(probe.atMs - probe.ackedAtMs, probe.isVisible);
     }

@@ -1,5 +1,5 @@
 // Finds and marks the percentiles that do not describe the cluster's latency.
-import { formatNumber } from "@kvorum/base";
+
 import { PERCENTILE_SAMPLES_MIN, SCHEDULING_DOMINANT_SHARE } from "../limits.ts";
 import {
   columnsFor,
@@ -11,9 +11,18 @@ import {
 } from "./metrics.ts";
 import type { Caveat, RegionMetrics } from "./region-schema.ts";
 import type { Scheduling } from "./report.ts";
+import { withMargin } from "./uncertainty.ts";
 
 export const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const;
 export type Percentile = (typeof PERCENTILES)[number];
+export const PERCENTILE_SHARES: Readonly<Record<Percentile, number>> = {
+  min: 0,
+  p50: 0.5,
+  p90: 0.9,
+  p99: 0.99,
+  p999: 0.999,
+  max: 1,
+};
 
 const MARKS: Readonly<Record<Caveat, { readonly mark: string; readonly meaning: string }>> = {
   failed: { mark: "failed", meaning: "marks a percentile among the failed operations" },
@@ -42,7 +51,7 @@ export function percentileText(row: RegionMetrics, name: RegionMetricName, perce
   const marks = (row.caveats?.[`${name}.${percentile}`] ?? []).map((caveat) => MARKS[caveat].mark).join("");
   return isAmongFailures(row, name, percentile)
     ? marks
-    : `${formatNumber(distributionOf(row, name)?.[percentile] ?? 0)}${marks}`;
+    : `${withMargin(row, `${name}.${percentile}`, distributionOf(row, name)?.[percentile] ?? 0)}${marks}`;
 }
 
 /** Explains the marks in a table of these rows; empty if it has none. */

@@ -17,6 +17,7 @@ import { distributionOf, isMeasured, REGION_METRICS } from "./metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
 import type { Check, Report } from "./report.ts";
 import { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
+import { uncertaintyOf } from "./uncertainty.ts";
 
 export interface PercentileComparison {
   readonly a: number;
@@ -39,7 +40,7 @@ export interface MetricComparison {
   /** Null: one of them measured nothing. */
   readonly p50: PercentileComparison | null;
   readonly p99: PercentileComparison | null;
-  /** Null: one of them has no curve. */
+  /** Null: one of them has no curve, or only an estimated one. */
   readonly distance: (TwoSampleDistance & { readonly beyondNoise: boolean }) | null;
 }
 
@@ -134,6 +135,8 @@ function cautionsOf(a: Report, b: Report): readonly string[] {
     ...(b.aborted ? ["B was stopped early"] : []),
     ...(isPartlyMeasured(a) ? ["A has results that are only bounds"] : []),
     ...(isPartlyMeasured(b) ? ["B has results that are only bounds"] : []),
+    ...(a.scale === undefined ? [] : ["A was sampled: its numbers are estimates, whose ranges are in its report"]),
+    ...(b.scale === undefined ? [] : ["B was sampled: its numbers are estimates, whose ranges are in its report"]),
     ...(omitsFailures(a) ? ["the latencies of A omit its failed operations; run it again with this release"] : []),
     ...(omitsFailures(b) ? ["the latencies of B omit its failed operations; run it again with this release"] : []),
     ...onlyIn("A", a, b),
@@ -177,12 +180,26 @@ function metricComparisons([
     return [
       {
         ...what,
-        p50: comparePercentile(boundsOf(curveA, 0.5), boundsOf(curveB, 0.5)),
-        p99: comparePercentile(boundsOf(curveA, 0.99), boundsOf(curveB, 0.99)),
-        distance: curveA.cdf.length > 0 && curveB.cdf.length > 0 ? distanceOf(curveA, curveB) : null,
+        p50: comparePercentile(
+          widen(rowA, `${name}.p50`, boundsOf(curveA, 0.5)),
+          widen(rowB, `${name}.p50`, boundsOf(curveB, 0.5)),
+        ),
+        p99: comparePercentile(
+          widen(rowA, `${name}.p99`, boundsOf(curveA, 0.99)),
+          widen(rowB, `${name}.p99`, boundsOf(curveB, 0.99)),
+        ),
+        distance: [rowA, rowB].every((row) => row.cdf[name]?.length && row.uncertainty === undefined)
+          ? distanceOf(curveA, curveB)
+          : null,
       },
     ];
   });
+}
+
+/** The counts of a sampled run are at full size, so its own range is the wider one. @param unit of that range, in the unit of the bounds */
+function widen(row: RegionRow, name: string, { value, low, high }: Bounds, unit = 1): Bounds {
+  const [least, most] = uncertaintyOf(row, name, value / unit);
+  return { value, low: Math.min(low, least * unit), high: Math.max(high, most * unit) };
 }
 
 function distanceOf(a: Curve, b: Curve): MetricComparison["distance"] {
@@ -222,14 +239,17 @@ function shareComparisons([a, b]: Sides): readonly ShareComparison[] {
   );
 }
 
-function boundsOfStale({ row: { staleReads }, independentOf }: Side): Bounds | null {
-  const { stale, reads } = staleReads;
-  return reads === 0 ? null : wilsonBounds(stale / reads, independentOf(reads));
+function boundsOfStale({ row, independentOf }: Side): Bounds | null {
+  const { stale, reads } = row.staleReads;
+  return reads === 0 ? null : widen(row, "staleReads.percent", wilsonBounds(stale / reads, independentOf(reads)), 0.01);
 }
 
-function boundsOfFailed({ row: { operations }, independentOf }: Side): Bounds | null {
+function boundsOfFailed({ row, independentOf }: Side): Bounds | null {
+  const { operations } = row;
   const all = operations.succeeded + operations.failed;
-  return all === 0 ? null : wilsonBounds(operations.failed / all, independentOf(all));
+  return all === 0
+    ? null
+    : widen(row, "operations.failedPercent", wilsonBounds(operations.failed / all, independentOf(all)), 0.01);
 }
 
 function changedChecks(a: readonly Check[], b: readonly Check[]): readonly CheckComparison[] {

@@ -21,6 +21,7 @@ import {
   troublesOf,
   verdictOf,
 } from "./summary.ts";
+import { withMargin } from "./uncertainty.ts";
 
 /** Ends with a line break. */
 export function renderMarkdown(report: Report): string {
@@ -68,7 +69,7 @@ function metricsTable({ regions }: Report): string {
     row.region,
     ...columns.map(({ name }) => percentilesCell(row, name)),
     staleCell(row),
-    `${row.operations.failed}`,
+    withMargin(row, "operations.failed", row.operations.failed, String),
   ]);
   const lines = [head, ["---", ...head.slice(1).map(() => "---:")], ...rows];
   return `${lines.map((cells) => `| ${cells.map(escapeText).join(" | ")} |`).join("\n")}\n\np50 / p99 in ms`;

@@ -1,6 +1,8 @@
 // One client region in a report: what its clients saw, and how far its datacenters were behind.
+
 import { z } from "zod";
 import { cdfSchema, countOf, distributionSchema, ms } from "./distribution-schema.ts";
+import { uncertaintyField } from "./uncertainty.ts";
 
 const staleReadFields = { reads: countOf, stale: countOf, stalenessMs: distributionSchema, versionsMissedMax: countOf };
 
@@ -69,6 +71,7 @@ const metricFields = {
   probesUnseen: countOf,
   /** Absent if everything was measured. */
   unmeasured: unmeasuredSchema.optional(),
+  ...uncertaintyField,
   /** By percentile, such as `writeMs.p99`: why it does not describe the cluster's latency. Absent from the reports of earlier releases. */
   caveats: z.record(z.string(), z.array(caveatSchema).readonly()).readonly().optional(),
 };

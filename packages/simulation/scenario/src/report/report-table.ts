@@ -36,7 +36,7 @@ export interface ReportTableOptions {
 
 const WRAP_COLUMNS_MIN = 40;
 /** Metric columns that fit in 100 characters after the region's name. The rest go in a second table. */
-const TABLE_METRICS_MAX = 5;
+const TABLE_METRICS_MAX = { exact: 5, withUncertainty: 2 };
 /** The metrics that fit in a phase's row. */
 const PHASE_METRICS: readonly string[] = ["writeMs", "strongReadMs", "eventualReadMs", "replicationLagMs"];
 /** A phase's name keeps to this many columns. */
@@ -89,9 +89,10 @@ function paintFor({ color }: Pick<ReportTableOptions, "color">): Paint {
 
 function metricsTables(rows: readonly RegionMetrics[], paint: Paint): readonly string[] {
   const metrics = columnsFor(rows);
-  const tables = Array.from({ length: Math.max(1, Math.ceil(metrics.length / TABLE_METRICS_MAX)) }, (_, i) => {
-    const shown = metrics.slice(i * TABLE_METRICS_MAX, (i + 1) * TABLE_METRICS_MAX);
-    const isLast = (i + 1) * TABLE_METRICS_MAX >= metrics.length;
+  const perTable = TABLE_METRICS_MAX[rows[0]?.uncertainty === undefined ? "exact" : "withUncertainty"];
+  const tables = Array.from({ length: Math.max(1, Math.ceil(metrics.length / perTable)) }, (_, i) => {
+    const shown = metrics.slice(i * perTable, (i + 1) * perTable);
+    const isLast = (i + 1) * perTable >= metrics.length;
     return [
       ["client region", ...shown.map(({ heading }) => heading), ...(isLast ? ["stale reads"] : [])],
       ...rows.map((row) => [row.region, ...metricCells(row, shown), ...(isLast ? [paintedStaleCell(row, paint)] : [])]),

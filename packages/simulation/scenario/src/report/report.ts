@@ -1,4 +1,5 @@
 // The schema of report.json. Fields beyond the contract are for report.html and for people; consumers may ignore them.
+
 import { z } from "zod";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
 import { metricBoundsSchema, regionMetricsSchema, regionSchema } from "./region-schema.ts";
@@ -12,12 +13,14 @@ import {
   staleGroupSchema,
   workloadRowSchema,
 } from "./trace-schema.ts";
+import { uncertaintyField } from "./uncertainty.ts";
 
 const trafficFields = {
   bytes: countOf,
   bytesPerSecond: countOf,
   /** Share of the time that the link spent sending. */
   utilizationPercent: z.number().min(0).max(100),
+  ...uncertaintyField,
 };
 
 const linkTrafficSchema = z.strictObject({ from: z.string(), to: z.string(), ...trafficFields });
@@ -30,6 +33,7 @@ const machineRowSchema = z
     datacenter: z.string(),
     resource: resourceSchema,
     utilizationPercent: trafficFields.utilizationPercent,
+    ...uncertaintyField,
   })
   .readonly();
 export type MachineRow = z.output<typeof machineRowSchema>;
@@ -177,7 +181,7 @@ export const reportSchema = z
     busy: z.string().optional(),
     /** Absent on virtual time. */
     scheduling: schedulingSchema.optional(),
-    /** Set if one simulated operation stands for this many. */
+    /** Set in a sampled run: the scenario's duration over the simulated time, rounded up. */
     scale: countOf.optional(),
     /** What limits the meaning of the results; absent if nothing does. */
     warnings: z.array(z.string()).readonly().optional(),
@@ -208,6 +212,7 @@ export const reportSchema = z
     consistency: consistencySchema.optional(),
     /** Metrics of the whole run that are known only within bounds; absent if there are none. */
     unmeasured: z.strictObject({ bounds: metricBoundsSchema }).readonly().optional(),
+    ...uncertaintyField,
     faults: z.array(faultSchema).readonly(),
     /** For each injected fault and each region with datacenters. Absent from the reports of earlier releases. */
     recoveries: z.array(recoverySchema).readonly().optional(),

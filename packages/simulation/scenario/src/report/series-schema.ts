@@ -1,8 +1,10 @@
 // Time series, one point per bucket. Times are ms since the start of the load. Replica and exposure points hold the
 // worst sample of their bucket, and no bucket spans two phases, so the maximum of the run and of each phase is
 // preserved.
+
 import { z } from "zod";
 import { countOf, ms } from "./distribution-schema.ts";
+import { uncertaintyField } from "./uncertainty.ts";
 
 const clientPoint = z
   .strictObject({
@@ -41,6 +43,7 @@ const exposurePoint = z
     bytes: countOf.nullable(),
     /** The age of the oldest; null if unknown. */
     ageMs: ms.nullable(),
+    ...uncertaintyField,
   })
   .readonly();
 export type ExposurePoint = z.output<typeof exposurePoint>;

@@ -4,10 +4,12 @@ import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatP
 import { placeOf } from "@kvorum/wan";
 import { RECOVERIES_SHOWN_MAX, SATURATION } from "../limits.ts";
 import { isAmongFailures } from "./caveats.ts";
+import { percentText, stalePercentText } from "./cells.ts";
 import { isMeasured } from "./metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
 import type { FailoverRow, Outage, Recovery, StaleGroup, WorkloadRow } from "./trace-schema.ts";
+import { type UncertainRow, uncertaintyOf, withMargin } from "./uncertainty.ts";
 
 const RESOURCES = { cpu: "CPU", disk: "disk" } as const;
 
@@ -20,6 +22,12 @@ export function verdictOf(report: Report): string {
 export function failuresLine({ regions }: Report): string {
   const failed = regions.reduce((sum, { operations }) => sum + operations.failed, 0);
   const all = regions.reduce((sum, { operations }) => sum + operations.succeeded, failed);
+  const [low = 0, high = 0] = ([0, 1] as const).map((end) =>
+    regions.reduce((sum, row) => sum + uncertaintyOf(row, "operations.failed", row.operations.failed)[end], 0),
+  );
+  if (failed > 0 && low < high) {
+    return `${percentText((100 * low) / all)} to ${percentText(Math.min(100, (100 * high) / all))} of the operations failed.`;
+  }
   return failed === 0
     ? ""
     : `${failed.toLocaleString("en-US")} of ${formatCount(all, "operation")} failed (${formatPercent(failed, all)}).`;
@@ -71,11 +79,12 @@ export function saturationWarning({ saturation = [], phases }: Report): string {
   return `No steady state${when}: ${saturationText(worst)}.${more} A longer ${isLasting ? "run" : "overload"} would report ${worst.resource === undefined ? "more lag" : "worse results"}.`;
 }
 
-export function saturationText({ from, to, resource, lagGrowthMsPerSecond, bytesPerSecond }: Saturation): string {
+export function saturationText(row: Saturation): string {
+  const { from, to, resource, lagGrowthMsPerSecond, bytesPerSecond } = row;
   if (resource !== undefined) {
     return `operations queue or fail, and the ${RESOURCES[resource]} of ${from} is full`;
   }
-  return `lag grows by ${formatNumber(lagGrowthMsPerSecond)} ms per second, and the link ${from} → ${to} is full at ${formatBytes(bytesPerSecond)}/s`;
+  return `lag grows by ${withMargin(row, "lagGrowthMsPerSecond", lagGrowthMsPerSecond)} ms per second, and the link ${from} → ${to} is full at ${withMargin(row, "bytesPerSecond", bytesPerSecond, rateText)}`;
 }
 
 /** Datacenter pairs that share a link between regions have the same utilization, so their bytes decide. */
@@ -91,14 +100,15 @@ export function busiestLinkLine({ links }: Report): string {
   const { utilizationPercent, bytes = 0, bytesPerSecond = 0 } = link ?? {};
   return link === undefined || utilizationPercent === undefined
     ? ""
-    : `busiest ${link.from} → ${link.to}: ${formatPercent(utilizationPercent, 100)} utilized, ${formatBytes(bytesPerSecond)}/s, ${formatBytes(bytes)} in all`;
+    : `busiest ${link.from} → ${link.to}: ${utilizationText(link)} utilized, ${withMargin(link, "bytesPerSecond", bytesPerSecond, rateText)}, ${withMargin(link, "bytes", bytes, formatBytes)} in all`;
 }
 
 /** The busiest of the links, CPUs and disks, and of each other kind; empty without a machine profile. */
 function bottleneckLine({ links, machines = [] }: Report): string {
   const all = [
     ...machines.map((row) => ({ ...row, name: `the ${RESOURCES[row.resource]} of ${row.datacenter}` })),
-    ...busiestFirst(links).map(({ from, to, utilizationPercent = 0 }) => ({
+    ...busiestFirst(links).map(({ from, to, utilizationPercent = 0, uncertainty }) => ({
+      uncertainty,
       resource: "link",
       name: `the link ${from} → ${to}`,
       utilizationPercent,
@@ -106,7 +116,7 @@ function bottleneckLine({ links, machines = [] }: Report): string {
   ].toSorted((a, b) => b.utilizationPercent - a.utilizationPercent);
   const [first, ...others] = all
     .filter(({ resource }, i) => all.findIndex((other) => other.resource === resource) === i)
-    .map(({ name, utilizationPercent }) => `${name}, ${formatPercent(utilizationPercent, 100)}`);
+    .map((row) => `${row.name}, ${utilizationText(row)}`);
   return machines.length === 0 ? "" : `The bottleneck is ${first} utilized. Next: ${others.join("; ")}.`;
 }
 
@@ -126,10 +136,12 @@ export function regionSentence(row: RegionMetrics, report: Report): string {
 /** What went wrong for the clients of a region; empty when nothing did. */
 export function troublesOf(row: RegionMetrics): readonly string[] {
   const { failed, errors } = row.operations;
-  const codes = Object.entries(errors).map(([code, count]) => `${code} ${count}`);
+  const codes = Object.entries(errors).map(
+    ([code, count]) => `${code} ${withMargin(row, `operations.errors.${code}`, count, String)}`,
+  );
   return [
-    ...(failed > 0 ? [`${formatCount(failed, "operation")} failed (${codes.join(", ")})`] : []),
-    ...(row.probesUnseen > 0 ? [`${formatCount(row.probesUnseen, "probe")} not seen in time`] : []),
+    ...(failed > 0 ? [`${countText(row, "operations.failed", failed, "operation")} failed (${codes.join(", ")})`] : []),
+    ...(row.probesUnseen > 0 ? [`${countText(row, "probesUnseen", row.probesUnseen, "probe")} not seen in time`] : []),
     ...(row.unmeasured === undefined ? [] : unmeasuredLines(row.unmeasured)),
   ];
 }
@@ -173,10 +185,14 @@ export function recoveryLines(report: Report): readonly string[] {
         ? `was still behind when the load ended, after ${fault}`
         : catchUpMs === 0
           ? `fell behind during ${fault}, and caught up before it ended`
-          : `caught up ${formatMs(catchUpMs)} after ${fault}`;
-    const size = risk === null || risk.bytes === null ? "" : `, ${formatBytes(risk.bytes)}`;
-    const atRisk = risk === null ? "" : `, at risk ${risk.entries.toLocaleString("en-US")} entries${size}`;
-    return `${region} ${caughtUp}: peak lag ${formatMs(peakLagMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
+          : `caught up ${withMargin(recovery, "catchUpMs", catchUpMs, formatMs)} after ${fault}`;
+    const size =
+      risk === null || risk.bytes === null
+        ? ""
+        : `, ${withMargin(recovery, "peakExposure.bytes", risk.bytes, formatBytes)}`;
+    const atRisk =
+      risk === null ? "" : `, at risk ${countText(recovery, "peakExposure.entries", risk.entries)} entries${size}`;
+    return `${region} ${caughtUp}: peak lag ${withMargin(recovery, "peakLagMs", peakLagMs, formatMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
   });
   return notable.length > lines.length
     ? [...lines, `and ${notable.length - lines.length} more: see report.html`]
@@ -188,14 +204,15 @@ export function faultTitle({ faults }: Report, { fault, name }: Recovery): strin
   return `the ${name ?? kind} at ${formatMoment(atMs)}`;
 }
 
-function primarySentence({ region, writeMs }: RegionMetrics, report: Report): string {
+function primarySentence(row: RegionMetrics, report: Report): string {
+  const { region, writeMs } = row;
   const datacenters = formatCount(report.durability.datacentersDurableAtAckMin, "datacenter");
   const place = placeOf(region);
   const holds =
     report.failovers.length === 0
       ? `${place} is the primary region: a write costs`
       : `${place} was the initial primary region: a write cost`;
-  return `${holds} its clients ${formatMs(writeMs.p50)} (p50) and is acknowledged once ${datacenters} or more have it on disk.`;
+  return `${holds} its clients ${withMargin(row, "writeMs.p50", writeMs.p50, formatMs)} (p50) and is acknowledged once ${datacenters} or more have it on disk.`;
 }
 
 /** Where entries came from: after a failover, from more than one place. */
@@ -207,10 +224,10 @@ function visibilityOf(row: RegionMetrics, report: Report): string {
   const source = sourceOf(report);
   if (row.timeToVisibleMs !== null) {
     const { p50, p99 } = row.timeToVisibleMs;
-    return `A write acknowledged in ${source} became visible in ${placeOf(row.region)} after ${formatMs(p50)} (p50), ${formatMs(p99)} (p99).`;
+    return `A write acknowledged in ${source} became visible in ${placeOf(row.region)} after ${withMargin(row, "timeToVisibleMs.p50", p50, formatMs)} (p50), ${withMargin(row, "timeToVisibleMs.p99", p99, formatMs)} (p99).`;
   }
   return isMeasured(row.replicationLagMs)
-    ? `${placeOf(row.region)} runs ${formatMs(row.replicationLagMs.p50)} (p50) behind ${source}.`
+    ? `${placeOf(row.region)} runs ${withMargin(row, "replicationLagMs.p50", row.replicationLagMs.p50, formatMs)} (p50) behind ${source}.`
     : "";
 }
 
@@ -219,37 +236,45 @@ function stalenessOf(row: RegionMetrics): string {
   if (reads === 0) {
     return "";
   }
+  if (stale === 0 && row.uncertainty !== undefined) {
+    return `${stalePercentText(row)} of its eventual reads were stale.`;
+  }
   return stale === 0
     ? `None of ${formatCount(reads, "eventual read")} there was stale.`
-    : `${formatPercent(stale, reads)} of its eventual reads returned what had already been overwritten, for up to ${formatMs(stalenessMs.max)}.`;
+    : `${stalePercentText(row)} of its eventual reads returned what had already been overwritten, for up to ${withMargin(row, "staleReads.stalenessMs.max", stalenessMs.max, formatMs)}.`;
 }
 
 /** One line per outage: its duration, start and breakdown. */
-export function outageLine({ region, atMs, rtoMs, detectMs, electMs, firstCommitMs, fault }: Outage): string {
+export function outageLine(outage: Outage): string {
+  const { region, atMs, rtoMs, detectMs, electMs, firstCommitMs, fault } = outage;
   const cause = ` (${fault === null ? "" : `${fault}, `}seen from ${region})`;
   if (rtoMs === null) {
     return `no write from ${formatMoment(atMs)} until the end${cause}`;
   }
   const parts = [
-    ...(detectMs === null ? [] : [`detect ${formatMs(detectMs)}`]),
-    ...(electMs === null ? [] : [`elect ${formatMs(electMs)}`]),
-    ...(firstCommitMs === null ? [] : [`first commit ${formatMs(firstCommitMs)}`]),
+    ...(detectMs === null ? [] : [`detect ${withMargin(outage, "detectMs", detectMs, formatMs)}`]),
+    ...(electMs === null ? [] : [`elect ${withMargin(outage, "electMs", electMs, formatMs)}`]),
+    ...(firstCommitMs === null ? [] : [`first commit ${withMargin(outage, "firstCommitMs", firstCommitMs, formatMs)}`]),
   ];
-  return `no write for ${formatMs(rtoMs)} from ${formatMoment(atMs)}${cause}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`;
+  return `no write for ${withMargin(outage, "rtoMs", rtoMs, formatMs)} from ${formatMoment(atMs)}${cause}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`;
 }
 
 /** One line per failover: where to, and what it cost. */
-export function failoverLine({ atMs, toRegion, forced, epoch, certificate }: FailoverRow): string {
+export function failoverLine(row: FailoverRow): string {
+  const { atMs, toRegion, forced, epoch, certificate } = row;
   const what = `${forced ? "forced" : "planned"} to ${toRegion} at ${formatMoment(atMs)}, epoch ${epoch}`;
   if (certificate === null) {
     return `${what}: nothing lost`;
   }
   const { commits, entries, bytes, spanMs } = certificate;
-  const span = spanMs == null || commits === 0 ? "" : `, written within ${formatMs(spanMs)}`;
-  const size = bytes === null ? "" : ` (${bytes.toLocaleString("en-US")} bytes)`;
+  const span =
+    spanMs == null || commits === 0
+      ? ""
+      : `, written within ${withMargin(row, "certificate.spanMs", spanMs, formatMs)}`;
+  const size = bytes === null ? "" : ` (${countText(row, "certificate.bytes", bytes)} bytes)`;
   return commits === null
-    ? `${what}: lost the contents of ${entries.toLocaleString("en-US")} entries that could not be read from any disk`
-    : `${what}: ${formatCount(commits, "commit")} certified as lost${size}${span}`;
+    ? `${what}: lost the contents of ${countText(row, "certificate.entries", entries)} entries that could not be read from any disk`
+    : `${what}: ${countText(row, "certificate.commits", commits, "commit")} certified as lost${size}${span}`;
 }
 
 /** One line per group of keys and region: how much of what was read was stale, and how old. */
@@ -258,19 +283,34 @@ export function staleGroupLine({ keyPrefix, region, reads, stale, ...group }: St
 }
 
 /** One line per workload: what it counted. */
-export function workloadLine({ name, kind, region, counts }: WorkloadRow): string {
-  const numbers = Object.entries(counts).map(([what, value]) => `${what} ${value.toLocaleString("en-US")}`);
+export function workloadLine({ name, kind, region, counts, uncertainty }: WorkloadRow): string {
+  const numbers = Object.entries(counts).map(
+    ([what, value]) => `${what} ${countText({ uncertainty }, `counts.${what}`, value)}`,
+  );
   return `${name} (${kind}, ${region})${numbers.length === 0 ? "" : `: ${numbers.join(", ")}`}`;
 }
 
 /** The durability guarantee, and whether it was met. */
-export function durabilityLine({ durability }: Report): string {
+export function durabilityLine({ durability, uncertainty }: Report): string {
   const { acknowledged, lost, lostUncertified, datacentersDurableAtAckMin } = durability;
   if (acknowledged === 0) {
     return "no write of a workload or a probe was acknowledged";
   }
   const certified = lost === 0 ? "" : `, ${lostUncertified} of them uncertified`;
-  return `${formatCount(acknowledged, "acknowledged write")}, ${lost} lost${certified}; each on disk in at least ${formatCount(datacentersDurableAtAckMin, "datacenter")}`;
+  return `${countText({ uncertainty }, "durability.acknowledged", acknowledged, "acknowledged write")}, ${withMargin({ uncertainty }, "durability.lost", lost, String)} lost${certified}; each on disk in at least ${formatCount(datacentersDurableAtAckMin, "datacenter")}`;
+}
+
+function countText(row: UncertainRow, name: string, count: number, noun?: string): string {
+  const text = withMargin(row, name, count, (value) => value.toLocaleString("en-US"));
+  return noun === undefined ? text : `${text} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+function rateText(bytesPerSecond: number): string {
+  return `${formatBytes(bytesPerSecond)}/s`;
+}
+
+function utilizationText(row: UncertainRow & { readonly utilizationPercent?: number | undefined }): string {
+  return withMargin(row, "utilizationPercent", row.utilizationPercent ?? 0, (percent) => formatPercent(percent, 100));
 }
 
 function nameOf({ from, to, resource }: Saturation): string {

@@ -1,8 +1,10 @@
 // The events of a run: faults, outages, failovers, write traces and stale reads. Times are ms since the start of the
 // load.
+
 import type { SpaceTime } from "@kvorum/drawing";
 import { z } from "zod";
 import { countOf, ms } from "./distribution-schema.ts";
+import { uncertaintyField } from "./uncertainty.ts";
 
 /** The contract's fields, and what is there beyond them. */
 export const faultSchema = z
@@ -39,6 +41,7 @@ export const recoverySchema = z
       .readonly()
       .nullable(),
     neededSnapshot: z.boolean(),
+    ...uncertaintyField,
   })
   .readonly();
 export type Recovery = z.output<typeof recoverySchema>;
@@ -60,6 +63,7 @@ export const outageSchema = z
     firstCommitMs: ms.nullable(),
     /** The fault that it is attributed to; null if none was close in time. */
     fault: z.string().nullable(),
+    ...uncertaintyField,
   })
   .readonly();
 export type Outage = z.output<typeof outageSchema>;
@@ -70,6 +74,7 @@ export const failoverSchema = z
     toRegion: z.string(),
     forced: z.boolean(),
     epoch: countOf,
+    ...uncertaintyField,
     /** Null: planned. */
     certificate: z
       .strictObject({
@@ -159,6 +164,7 @@ export const workloadRowSchema = z
     region: z.string(),
     /** What it counted, by name; docs/guides/scenarios.md says what each means. */
     counts: z.record(z.string(), z.number()).readonly(),
+    ...uncertaintyField,
   })
   .readonly();
 export type WorkloadRow = z.output<typeof workloadRowSchema>;

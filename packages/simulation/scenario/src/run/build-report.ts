@@ -5,6 +5,7 @@ import { formatCount } from "@kvorum/base";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { NodeMeasurements } from "@kvorum/protocol";
 import { createLatencyMatrix, type Topology } from "@kvorum/wan";
+import { SampledRun } from "../estimates/sampled-run.ts";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
 import { exposureSeriesOf } from "../measurements/exposure.ts";
@@ -24,7 +25,8 @@ import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { eventsOf, outagesFrom } from "../traces/outages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
-import type { Findings } from "./findings.ts";
+import { estimateMetrics, type MetricContext } from "./estimate-metrics.ts";
+import type { Findings, Measured } from "./findings.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** What the report takes from the run's options. */
@@ -41,7 +43,6 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   const rttMs = (a: string, b: string): number => matrix.settings(a, b).rttMs;
   const measured = metricsOf(subject, findings, rttMs);
   const warnings = warningsOf(scenario, cluster.topology, findings);
-  const machines = findings.samples.machines.rows;
   return {
     schemaVersion: 1,
     scenario: scenario.name,
@@ -54,9 +55,8 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     aborted: findings.aborted,
     ...(findings.busy === null ? {} : { busy: findings.busy }),
     ...(findings.scheduling && { scheduling: findings.scheduling }),
-    ...(scenario.scale > 1 && { scale: scenario.scale }),
+    ...(findings.sampled && { scale: Math.ceil(findings.plan.totalMs / findings.sampled.simulatedMs) }),
     ...(warnings.length > 0 && { warnings }),
-    ...(machines.length > 0 && { machines }),
     versions: { kvorum: subject.version, node: versions.node },
     command: subject.command,
     ...measured,
@@ -68,43 +68,59 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
         busy: findings.busy,
         scheduling: findings.scheduling,
       }),
-      ...runChecks(findings, measured),
+      ...runChecks(findings),
     ],
   };
 }
 
-/** The parts of a report that expectations refer to. */
-type Measured = Pick<
-  Report,
-  | "topology"
-  | "links"
-  | "saturation"
-  | "regions"
-  | "phases"
-  | "quorumMs"
-  | "durability"
-  | "unmeasured"
-  | "faults"
-  | "recoveries"
-  | "outages"
-  | "failovers"
-  | "workloads"
-  | "series"
-  | "staleGroups"
-  | "spaceTimes"
->;
-
 function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rttMs: CheckedMetrics["rttMs"]): Measured {
-  const { recorder, samples, spaceTimeTraces, record, plan } = findings;
-  const tallies = new RegionTallies(record, plan, findings.reads);
-  const recoveries = recoveriesOf(record, findings.faults, rttMs);
-  const events = eventsOf(findings.nodeMeasurements, recorder.originAtMs);
+  const { recorder, sampled, faults } = findings;
   const predict = createPrediction({
     topology: cluster.topology,
     seed: findings.seed,
     writerRegion: scenario.probes.timeToVisible?.writerRegion ?? cluster.topology.primaryRegion,
     leader: findings.statuses.find(({ role }) => role === "leader")?.datacenter ?? null,
   });
+  const context: MetricContext = {
+    findings,
+    predict,
+    rttMs,
+    links: linkRows(findings, cluster.topology),
+    durability: durabilityOf(findings),
+    workloads: workloadRows(findings),
+    outages: {
+      region: scenario.probes.availability?.clientRegion ?? cluster.topology.primaryRegion,
+      faults,
+      events: eventsOf(findings.nodeMeasurements, recorder.originAtMs),
+    },
+  };
+  const metrics =
+    sampled === null
+      ? measureMetrics(context)
+      : estimateMetrics(
+          new SampledRun({ ...findings, load: sampled, isLossy: isLossy(cluster.topology, findings) }),
+          context,
+        );
+  return {
+    topology: topologyOf(cluster.topology, findings),
+    ...metrics,
+    ...unmeasuredOf(findings, metrics.durability),
+    faults,
+  };
+}
+
+function isLossy(topology: Topology, { links, faults }: Findings): boolean {
+  const { settings } = createLatencyMatrix(topology);
+  return links.some(({ from, to }) => settings(from, to).lossPercent > 0) || faults.some(({ kind }) => kind === "loss");
+}
+
+/** The metrics of a run of every operation. */
+function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "faults"> {
+  const { findings, predict, links, durability, workloads } = context;
+  const { recorder, samples, spaceTimeTraces, record, plan } = findings;
+  const tallies = new RegionTallies(record, plan, findings.reads);
+  const recoveries = recoveriesOf(record, findings.faults, context.rttMs);
+  const machines = samples.machines.rows;
   const regions = recorder.regions.map((own) =>
     regionRow(
       { recorder: own, tally: tallies.of(own.region, null) },
@@ -116,25 +132,18 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rtt
       },
     ),
   );
-  const durability = durabilityOf(findings);
   return {
-    topology: topologyOf(cluster.topology, findings),
-    links: linkRows(findings, cluster.topology),
+    links,
+    ...(machines.length > 0 && { machines }),
     saturation: [...findSaturation(record, findings.traffic.links, plan.phases), ...samples.machines.saturation],
     regions: regions.map((row) => withCaveats(row, findings.scheduling)),
     phases: phaseRows(findings, tallies),
     quorumMs: quorumOf(findings).distribution(),
     durability,
-    ...unmeasuredOf(findings, durability),
-    faults: findings.faults,
     recoveries,
-    outages: outagesFrom(findings.availability ?? [], {
-      region: scenario.probes.availability?.clientRegion ?? cluster.topology.primaryRegion,
-      faults: findings.faults,
-      events,
-    }),
+    outages: outagesFrom(findings.availability ?? [], context.outages),
     failovers: findings.failovers,
-    workloads: workloadRows(findings),
+    workloads,
     series: {
       bucketMs: findings.plan.bucketMs,
       clients: recorder.regions.map(({ region }) => ({ region, points: recorder.seriesOf(region).points })),
@@ -237,21 +246,24 @@ function expected(expectations: readonly Expectation[], measurements: CheckedMet
 }
 
 /** What every run must satisfy, whatever its scenario expects. */
-function runChecks(findings: Findings, { durability, faults }: Measured): readonly Check[] {
-  const { acknowledged, lost, lostUncertified } = durability;
+function runChecks(findings: Findings): readonly Check[] {
+  const { acknowledged, lost, lostUncertified } = durabilityOf(findings);
+  const { faults, sampled } = findings;
+  const ofSample = (check: Check): Check =>
+    sampled === null ? check : { ...check, detail: `in the simulated part, ${check.detail}` };
   const failed = faults.filter(({ failure }) => failure !== null);
   const { quiesceFailures } = findings;
   const { unread } = findings.lost;
-  const isDurable = {
+  const isDurable = ofSample({
     name: "durability: every acknowledged write is in the log, or on the certificate of a forced failover",
     ok: lostUncertified === 0,
     detail: `${acknowledged} acknowledged, ${lost} lost, ${lost - lostUncertified} of them certified`,
-  };
+  });
   return [
     isDurable.ok && unread > 0
       ? leaveUnchecked(isDurable, `${unread} were compacted before they could be verified`)
       : isDurable,
-    consistencyCheckOf(findings.consistency),
+    ofSample(consistencyCheckOf(findings.consistency)),
     linksCheck(findings.links, findings),
     {
       name: "replicas: healed and caught up in the end, every eventual read judged",

@@ -9,8 +9,9 @@ import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { ConsistencyRow, LinkRow, Scheduling } from "../report/report.ts";
+import type { ConsistencyRow, LinkRow, Report, Scheduling } from "../report/report.ts";
 import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
+import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Traces } from "../traces/collect-traces.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
@@ -48,4 +49,29 @@ export interface Findings {
   readonly samples: Pick<ClusterSampler, "replicas" | "machines">;
   readonly spaceTimeTraces: Traces;
   readonly notes: StageNotes;
+  /** Set if only a part of the scenario was simulated. The other fields describe that part. */
+  readonly sampled: SampledLoad | null;
 }
+
+/** The parts of a report that are computed from the findings. */
+export type Measured = Pick<
+  Report,
+  | "topology"
+  | "links"
+  | "machines"
+  | "saturation"
+  | "regions"
+  | "phases"
+  | "quorumMs"
+  | "durability"
+  | "unmeasured"
+  | "uncertainty"
+  | "faults"
+  | "recoveries"
+  | "outages"
+  | "failovers"
+  | "workloads"
+  | "series"
+  | "staleGroups"
+  | "spaceTimes"
+>;

@@ -9,17 +9,24 @@ const ONE = { name: "one", primaryRegion: "here", regions: [{ region: "here", da
 async function run(
   ratePerSecond: number,
   valueSizeBytes: number,
-  { scale = 20, machine = MACHINE as typeof MACHINE | null } = {},
+  { duration = "3s", arrivals = "fixed", machine = MACHINE as typeof MACHINE | null } = {},
 ) {
-  const workload = { clientRegion: "here", ratePerSecond, valueSizeBytes, mix: { write: 100 }, keys: { count: 100 } };
-  const text = JSON.stringify({ name: "load", duration: "5s", scale, workloads: [workload] });
+  const workload = {
+    clientRegion: "here",
+    arrivals,
+    ratePerSecond,
+    valueSizeBytes,
+    mix: { write: 100 },
+    keys: { count: 100 },
+  };
+  const text = JSON.stringify({ name: "load", duration, workloads: [workload] });
   const report = await runText(text, { ...ONE, ...(machine && { machine }) });
   const percentOf = (resource: string) => report.machines?.find((row) => row.resource === resource)?.utilizationPercent;
   return { report, percentOf, text: formatReportTable(report, { color: false, width: 300, details: false }) };
 }
 
 test("machine: utilization is the rate times the service time, and the report names the bottleneck", async () => {
-  const { report, percentOf, text } = await run(400, 1_000);
+  const { report, percentOf, text } = await run(400, 1_000, { duration: "1s" });
   // 400 × (1 ms + 1 kB / 10 MB/s), and 400 × 1.15 kB / 1 MB/s.
   expect(Math.abs(Number(percentOf("cpu")) - 44)).toBeLessThan(2);
   expect(Math.abs(Number(percentOf("disk")) - 46)).toBeLessThan(2);
@@ -33,7 +40,7 @@ test.for([
 ])(
   "machine: more than the $name can do is reported as saturation",
   async ({ resource, ratePerSecond, sizeBytes, name }) => {
-    const { report, text } = await run(ratePerSecond, sizeBytes, { scale: 4 });
+    const { report, text } = await run(ratePerSecond, sizeBytes);
     expect(report.saturation).toMatchObject([{ resource, from: "here-a" }]);
     expect(text).toContain(`No steady state: operations queue or fail, and the ${name} of here-a is full.`);
   },
@@ -42,16 +49,30 @@ test.for([
 test("machine: random arrivals wait for the CPU as in an M/D/1 queue", async () => {
   const machine = { ...MACHINE, writeCpuMs: 4, flushMs: 0, cpuBytesPerSecond: 1e12, diskBytesPerSecond: 1e12 };
   const meanMs = async (ratePerSecond: number) => {
-    const points = (await run(ratePerSecond, 0, { scale: 1, machine })).report.regions[0]?.cdf.writeMs ?? [];
+    const points =
+      (await run(ratePerSecond, 0, { duration: "5s", arrivals: "poisson", machine })).report.regions[0]?.cdf.writeMs ??
+      [];
     return points.reduce((sum, [ms, share], i) => sum + ms * (share - (points[i - 1]?.[1] ?? 0)), 0);
   };
   // The mean wait is ρ / (2 (1 − ρ)) service times: 3 ms at 60%, and 0.1 ms at 4%.
   expect(Math.abs((await meanMs(150)) - (await meanMs(10)) - 2.9)).toBeLessThan(1);
 });
 
+test("machine: a replica that gets more reads than its CPU serves is saturated too", async () => {
+  const text =
+    "{ name: reads, duration: 3s, workloads: [{ clientRegion: there, ratePerSecond: 130, mix: { eventualRead: 100 }, keys: { count: 9 } }] }";
+  const { saturation } = await runText(text, {
+    ...ONE,
+    regions: [...ONE.regions, { region: "there", datacenters: ["there-a"] }],
+    links: [{ a: "here", b: "there", rttMs: 50 }],
+    machine: { ...MACHINE, readCpuMs: 10 },
+  });
+  expect(saturation).toMatchObject([{ resource: "cpu", from: "there-a" }]);
+});
+
 test("machine: without one, a rate that no leader serves gets a warning", async () => {
-  const { report } = await run(100_000, 0, { scale: 10_000, machine: null });
-  expect(report.warnings?.[1]).toMatch(/^The leader gets up to 100,000 operations per second/);
+  const { report } = await run(100_000, 0, { duration: "2ms", machine: null });
+  expect(report.warnings?.[0]).toMatch(/^The leader gets up to 100,000 operations per second/);
 });
 
 test("machine: a restarted process is unavailable while it starts", async () => {

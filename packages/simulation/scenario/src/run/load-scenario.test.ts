@@ -16,6 +16,7 @@ test("loadScenario: a minimal file gets every default", () => {
     seed: 1,
     regionLeaseMs: null,
     scale: 1,
+    sampling: "none",
     operationsOpenMax: null,
     adversaryMs: null,
     phases: [{ name: "measure", kind: "measure", durationMs: 10_000, load: 1, recorded: true }],

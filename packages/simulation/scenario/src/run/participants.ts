@@ -1,5 +1,5 @@
 // The workload drivers and probes of a run, with their clients. They are opened and closed together.
-import { type ClientId, createPrng, parseRegion } from "@kvorum/base";
+import { type ClientId, createPrng, type Prng, parseRegion } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { AvailabilityProbe } from "../probe/availability-probe.ts";
@@ -9,7 +9,7 @@ import type { ClientHistory } from "../recording/client-history.ts";
 import { EventualReads } from "../recording/eventual-reads.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { workloadNamesOf } from "../schema/checked-scenario.ts";
-import { scaledWorkload } from "../schema/scale.ts";
+import { preloadShareOf } from "../schema/scale.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { ClientRequest, WorkloadContext, WorkloadDriver } from "../workload/workload-driver.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
@@ -20,6 +20,7 @@ export interface ParticipantsOptions {
   readonly recorder: RunRecorder;
   readonly history: ClientHistory;
   readonly seed: number;
+  readonly isSampled: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -47,11 +48,7 @@ export class Participants {
     const names = workloadNamesOf(scenario);
     this.drivers = scenario.workloads.map((workload, i) => {
       const name = names[i] ?? workload.kind;
-      return WORKLOAD_KINDS[workload.kind].createDriver(
-        scaledWorkload(workload, scenario.scale),
-        name,
-        this.#contextFor(`workload-${i}`),
-      );
+      return WORKLOAD_KINDS[workload.kind].createDriver(workload, name, this.#contextFor(`workload-${i}`));
     });
     const { timeToVisible, availability } = scenario.probes;
     const context = this.#contextFor("probe");
@@ -105,15 +102,30 @@ export class Participants {
   }
 
   #contextFor(stream: string): WorkloadContext {
-    const { cluster, recorder, seed, signal } = this.#options;
+    const { scenario, cluster, recorder, seed, signal, isSampled } = this.#options;
+    const random = createPrng(seed, "scenario").stream(stream);
     return {
       clock: cluster.clock,
       recorder,
       writes: this.writes,
-      random: createPrng(seed, "scenario").stream(stream),
+      random: isSampled ? withContinuedStreams(random) : random,
+      preloadShare: preloadShareOf(scenario),
       primaryRegion: cluster.topology.primaryRegion,
       signal,
       openClient: (request) => this.open(request, { isProbe: stream === "probe" }),
     };
   }
+}
+
+/** A sampled run plans each block separately, so a stream that is asked for again must not start again. */
+function withContinuedStreams(random: Prng): Prng {
+  const streams = new Map<string, Prng>();
+  return {
+    ...random,
+    stream: (name) => {
+      const stream = streams.get(name) ?? random.stream(name);
+      streams.set(name, stream);
+      return stream;
+    },
+  };
 }

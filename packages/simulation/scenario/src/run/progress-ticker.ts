@@ -8,6 +8,8 @@ export interface ProgressTickerOptions {
   readonly totalMs: number;
   readonly everyMs: number;
   readonly clock: ClusterClock;
+  /** The share of the load that is done, if that is not the share of its time. */
+  readonly loadFraction?: (() => number) | undefined;
   /** The results so far. */
   readonly snapshot: () => Omit<Progress, "step" | "fraction">;
   readonly onProgress: (progress: Progress) => void;
@@ -74,7 +76,11 @@ export class ProgressTicker {
     }
     const total = this.#plan.reduce((sum, { expectedMs }) => sum + expectedMs, 0);
     const before = this.#plan.slice(0, position).reduce((sum, { expectedMs }) => sum + expectedMs, 0);
-    const sinceMs = this.#options.clock.nowMs() - this.#stepStartedAtMs;
+    const { clock, totalMs, loadFraction } = this.#options;
+    const sinceMs =
+      this.#step === "load" && loadFraction !== undefined
+        ? totalMs * loadFraction()
+        : clock.nowMs() - this.#stepStartedAtMs;
     return (before + Math.min(this.#plan[position]?.expectedMs ?? 0, sinceMs)) / total;
   }
 }

@@ -3,15 +3,17 @@
 
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
-import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
+import type { Cluster, ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import type { NodeMeasurements } from "@kvorum/protocol";
 import {
   AUDIT_EXAMPLES_MAX,
+  FULLY_SAMPLED_MS_MAX,
   IN_FLIGHT_MAX,
   JOURNAL_INTERVAL_MS,
   MONITOR_INTERVAL_MS,
   MONITOR_INTERVAL_MS_MAX,
   PROGRESS_INTERVAL_MS,
+  PROGRESS_INTERVAL_SIM_MS_MAX,
   PROGRESS_REPORTS_SIM,
   UNSCALED,
 } from "../limits.ts";
@@ -20,13 +22,14 @@ import { CommitHistory } from "../measurements/commit-history.ts";
 import { JournalReader } from "../measurements/journal-reader.ts";
 import { LinkTrafficLog } from "../measurements/link-traffic.ts";
 import { observedNode } from "../measurements/observed-node.ts";
-import type { RunRecord } from "../measurements/run-record.ts";
 import { findBusyReason, SchedulingDelays } from "../measurements/scheduling-delays.ts";
 import { isAbandoned } from "../recording/abandoned-branches.ts";
 import { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
 import { measureLinks, remeasureLinks } from "../report/links.ts";
 import type { Report } from "../report/report.ts";
+import { SampledLoad } from "../sampling/sampled-load.ts";
+import { ScenarioClock } from "../sampling/scenario-clock.ts";
 import { intervalIn, isRecordedAt, planRun, type RunPlan } from "../schema/run-plan.ts";
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -34,6 +37,7 @@ import { Timeline } from "../timeline/timeline.ts";
 import { collectTraces } from "../traces/collect-traces.ts";
 import { buildReport } from "./build-report.ts";
 import { ConsistencyCheck } from "./consistency-check.ts";
+import { findLog } from "./find-log.ts";
 import type { Findings } from "./findings.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { Participants } from "./participants.ts";
@@ -70,15 +74,17 @@ export interface RunOptions {
  */
 export async function runScenario(options: RunOptions): Promise<Report> {
   checkScenarioRegions(options.scenario, options.cluster.topology);
-  requireScale(options.scenario, options.cluster.scale?.factor ?? 1);
+  if (options.cluster.sampling === undefined) {
+    requireScale(options.scenario, 1);
+  }
   const run = new Run(options);
   return await run.execute();
 }
 
-/** @throws KvorumError invalid_argument — the scenario needs a cluster with another scale */
+/** @throws KvorumError invalid_argument — the scenario is larger than the cluster can run; a live cluster has a scale of 1 */
 export function requireScale({ name, scale }: Scenario, clusterScale: number): void {
   if (scale !== clusterScale) {
-    const message = `scenario ${name} is scaled by ${scale}, which needs a simulated cluster that was created for it`;
+    const message = `scenario ${name} must be sampled, because of its size or its scale of ${scale}, and only a simulated cluster can do that`;
     throw new KvorumError("invalid_argument", message, { remedy: "run it with: kvorum run FILE --on sim" });
   }
 }
@@ -109,6 +115,12 @@ class Run {
   readonly #scheduling: SchedulingDelays;
   readonly #consistency: ConsistencyCheck;
   readonly #monitor: ClusterMonitor;
+  /** Null unless the run is sampled. */
+  readonly #sampled: SampledLoad | null;
+  /** The clock of phases, faults and probes. In a sampled run it includes the skipped time. */
+  readonly #schedule: ClusterClock;
+  /** The plan by which polling intervals are chosen. A sampled run is short in simulated time. */
+  readonly #polled: RunPlan;
   #hasRegionLease = true;
 
   constructor(options: RunOptions) {
@@ -120,10 +132,17 @@ class Run {
     const given = options.signal === undefined ? [] : [options.signal];
     this.#signal = AbortSignal.any([...given, this.#broken.signal]);
     this.#plan = planRun(scenario);
-    const monitorIntervalMs = Math.min(intervalIn(this.#plan, MONITOR_INTERVAL_MS), MONITOR_INTERVAL_MS_MAX);
+    const controls = scenario.sampling === "none" || options.play !== undefined ? undefined : this.#cluster.sampling;
+    const scenarioClock = new ScenarioClock(this.#cluster.clock);
+    this.#schedule = controls === undefined ? this.#cluster.clock : scenarioClock;
+    this.#polled =
+      controls === undefined
+        ? this.#plan
+        : { ...this.#plan, totalMs: Math.min(this.#plan.totalMs, FULLY_SAMPLED_MS_MAX) };
+    const monitorIntervalMs = Math.min(intervalIn(this.#polled, MONITOR_INTERVAL_MS), MONITOR_INTERVAL_MS_MAX);
     this.#monitor = new ClusterMonitor(this.#cluster, monitorIntervalMs);
     this.#recorder = new RunRecorder(this.#plan);
-    const { clock, topology, mode, scale } = this.#cluster;
+    const { clock, topology, mode } = this.#cluster;
     this.#scheduling = new SchedulingDelays(
       () => this.#recorder.originAtMs > 0 && isRecordedAt(this.#plan, clock.nowMs() - this.#recorder.originAtMs),
     );
@@ -141,22 +160,31 @@ class Run {
       signal: this.#signal,
       recorder: this.#recorder,
     };
-    this.#participants = new Participants({ ...shared, history: this.#consistency.history });
+    this.#participants = new Participants({
+      ...shared,
+      history: this.#consistency.history,
+      isSampled: controls !== undefined,
+    });
     this.#timeline = new Timeline({
       steps: scenario.timeline,
-      cluster: this.#cluster,
+      cluster: controls === undefined ? this.#cluster : { ...this.#cluster, clock: scenarioClock },
       random: createPrng(this.#seed, "timeline"),
       hasRegionLease: () => this.#hasRegionLease,
       beforeFault: () => this.#journals.readResponsive(),
     });
     this.#traffic = new LinkTrafficLog(this.#plan);
-    const cluster = { nodes: this.#observed, clock, topology, mode, scale };
+    const cluster = { nodes: this.#observed, clock, topology, mode };
     this.#journals = new JournalReader(cluster, this.#traffic);
     this.#sampler = new ClusterSampler({
       cluster,
       plan: this.#plan,
       journals: mode === "live" ? this.#journals.replicas : [],
     });
+    const { drivers, writes } = this.#participants;
+    const parts = { drivers, writes, plan: this.#plan, journals: this.#journals, timeline: this.#timeline };
+    this.#sampled =
+      controls === undefined ? null : new SampledLoad({ ...shared, ...parts, controls, clock: scenarioClock });
+    this.#recorder.listener = this.#sampled?.runner ?? null;
     this.#ticker = this.#createTicker();
   }
 
@@ -200,11 +228,11 @@ class Run {
     // The adversary hides entries that a journal shows as applied.
     this.#participants.visibility?.useJournals(hasAdversary ? [] : this.#journals.replicas, this.#cluster.mode);
     this.#ticker.enter("clients");
-    const start = (await this.#findLog()).status;
+    const start = (await findLog(this.#cluster.nodes)).status;
     this.#hasRegionLease = start.role !== "leader" || start.lease !== null;
     const { quiesceFailures, record } = await this.#exercise(start);
     this.#ticker.enter("collect");
-    const { node, status: end } = await this.#findLog();
+    const { node, status: end } = await findLog(this.#cluster.nodes);
     const log = this.#monitor.finalLog(node, end);
     const scheduling = isLive ? this.#scheduling.summarize() : null;
     // Retries on warm code: whatever delayed the first measurements may have passed.
@@ -240,6 +268,7 @@ class Run {
         originAtMs: this.#recorder.originAtMs,
         clientNameOf: (id) => this.#participants.clientNameOf(id),
       }),
+      sampled: this.#sampled?.isPartial ? this.#sampled : null,
       notes: this.#notes,
       consistency: await this.#consistency.check({ start, end, log, monitor: this.#monitor, hasAdversary }),
     };
@@ -255,18 +284,18 @@ class Run {
     await this.#journals.open({ epoch: start.epoch, index: start.appliedIndex });
     this.#background.push(
       this.#monitor.run(this.#observed, start, signal),
-      this.#journals.run(intervalIn(this.#plan, JOURNAL_INTERVAL_MS), signal),
+      this.#journals.run(intervalIn(this.#polled, JOURNAL_INTERVAL_MS), signal),
     );
     try {
       await this.#participants.prepare();
       await this.#replicatePreload();
-      this.#cluster.scale?.begin();
       await this.#load();
       const loadEndMs = clock.nowMs();
       this.#ticker.enter("rest");
       const quiesceFailures = await this.#healAndQuiesce();
+      await this.#sampled?.finish();
       const endMs = clock.nowMs();
-      const end = (await this.#findLog()).status;
+      const end = (await findLog(this.#cluster.nodes)).status;
       await this.#journals.readAll();
       visibility?.record();
       const toMs = clock.nowMs();
@@ -283,15 +312,7 @@ class Run {
         drivers.map((driver) => driver.finish((versionstamp) => isAbandoned(end.lineage, versionstamp))),
       );
       const { originAtMs } = this.#recorder;
-      const record: RunRecord = {
-        history,
-        replicas: this.#journals.replicas,
-        originAtMs,
-        loadEndMs,
-        endMs,
-        scale: this.#options.scenario.scale,
-      };
-      return { quiesceFailures, record };
+      return { quiesceFailures, record: { history, replicas: this.#journals.replicas, originAtMs, loadEndMs, endMs } };
     } finally {
       this.#observing.abort();
       await Promise.all([...this.#background, visibility?.finish()]);
@@ -330,7 +351,7 @@ class Run {
     this.#ticker.enter("load");
     const parts = [
       this.#passPhases(originAtMs),
-      ...this.#workloads(originAtMs),
+      ...(this.#sampled === null ? this.#workloads(originAtMs) : [this.#sampled.run()]),
       ...this.#probes(originAtMs),
       ...(play === undefined ? [] : [play(createStage({ ...this.#stageParts(), originAtMs }))]),
     ];
@@ -375,7 +396,9 @@ class Run {
   #probes(originAtMs: number): readonly Promise<void>[] {
     const { visibility, availability } = this.#participants;
     return [visibility, availability].flatMap((probe) =>
-      probe === null ? [] : [probe.run({ plan: this.#plan, originAtMs })],
+      probe === null
+        ? []
+        : [probe.run({ plan: this.#plan, originAtMs, scenarioClock: this.#sampled ? this.#schedule : undefined })],
     );
   }
 
@@ -386,7 +409,7 @@ class Run {
       if (phase === firstRecorded) {
         await this.#startAudit();
       }
-      await this.#cluster.clock.sleepUntil(originAtMs + phase.fromMs + phase.durationMs, this.#signal);
+      await this.#schedule.sleepUntil(originAtMs + phase.fromMs + phase.durationMs, this.#signal);
       if (this.#signal.aborted) {
         return;
       }
@@ -418,22 +441,9 @@ class Run {
   }
 
   #currentPhase(): string {
-    const sinceStartMs = this.#cluster.clock.nowMs() - this.#recorder.originAtMs;
+    const sinceStartMs = this.#schedule.nowMs() - this.#recorder.originAtMs;
     const phase = this.#plan.phases.findLast(({ fromMs }) => fromMs <= sinceStartMs);
     return phase?.name ?? "";
-  }
-
-  /** The leader, or if none responds, the replica with the highest applied index. */
-  async #findLog(): Promise<{ readonly node: ClusterNode; readonly status: ClusterNodeStatus }> {
-    const answers = await Promise.allSettled(
-      this.#cluster.nodes.map(async (node) => ({ node, status: await node.status() })),
-    );
-    const up = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
-    const [best] = up.sort((a, b) => compareLogs(b.status, a.status));
-    if (best === undefined) {
-      throw new KvorumError("unreachable", `none of ${answers.length} datacenters answers: the log cannot be compared`);
-    }
-    return best;
   }
 
   #stageParts() {
@@ -449,16 +459,20 @@ class Run {
   }
 
   #createTicker(): ProgressTicker {
+    const sampled = this.#sampled;
     return new ProgressTicker({
       totalMs: this.#plan.totalMs,
       everyMs: Math.max(
         PROGRESS_INTERVAL_MS,
-        this.#cluster.mode === "sim" ? this.#plan.totalMs / PROGRESS_REPORTS_SIM : 0,
+        this.#cluster.mode === "sim" && sampled === null
+          ? Math.min(this.#plan.totalMs / PROGRESS_REPORTS_SIM, PROGRESS_INTERVAL_SIM_MS_MAX)
+          : 0,
       ),
+      loadFraction: sampled === null ? undefined : () => sampled.fraction,
       clock: this.#cluster.clock,
       snapshot: () => ({
         phase: this.#currentPhase(),
-        loadMs: this.#recorder.originAtMs === 0 ? 0 : this.#cluster.clock.nowMs() - this.#recorder.originAtMs,
+        loadMs: this.#recorder.originAtMs === 0 ? 0 : this.#schedule.nowMs() - this.#recorder.originAtMs,
         acknowledgedWrites: this.#participants.writes.count,
         faults: this.#timeline.active,
         regions: this.#recorder.regions.map((region) =>
@@ -474,9 +488,4 @@ class Run {
 async function takeMeasurements(nodes: readonly ClusterNode[]): Promise<readonly NodeMeasurements[]> {
   const taken = await Promise.allSettled(nodes.map((node) => node.takeFigures({ reset: true })));
   return taken.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
-}
-
-function compareLogs(a: ClusterNodeStatus, b: ClusterNodeStatus): number {
-  const rank = ({ role, term }: ClusterNodeStatus): number => (role === "leader" ? 1 + term : 0);
-  return a.epoch - b.epoch || rank(a) - rank(b) || a.appliedIndex - b.appliedIndex;
 }

@@ -1,53 +1,50 @@
 // What a reader must know about a run's model before using its results.
+
 import { formatMs } from "@kvorum/base";
+import { DEFAULT_SETTINGS } from "@kvorum/replica";
 import { createLatencyMatrix, describeLatencyTable, ESTIMATE_ERROR_PERCENT, type Topology } from "@kvorum/wan";
-import { PLAUSIBLE_OPERATIONS_PER_SECOND, SCALED_STEP_MS_MAX } from "../limits.ts";
+import { PLAUSIBLE_OPERATIONS_PER_SECOND } from "../limits.ts";
+import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { primaryRoundTripsOf } from "../workload/primary-round-trips.ts";
-import { sizesFrom } from "../workload/value-sizes.ts";
+import type { Findings } from "./findings.ts";
 
 export function warningsOf(
   scenario: Scenario,
   topology: Topology,
-  { plan, mode }: { readonly plan: RunPlan; readonly mode: "live" | "sim" },
+  { plan, mode, sampled }: Pick<Findings, "plan" | "mode" | "sampled">,
 ): readonly string[] {
   const table = describeLatencyTable(
     topology,
     scenario.workloads.map(({ clientRegion }) => clientRegion),
   );
   return [
-    ...(scenario.scale > 1 ? [scaleWarning(scenario.scale), ...coarseScaleWarnings(scenario, topology, plan)] : []),
+    ...(sampled === null ? [] : samplingWarnings(sampled, plan)),
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
     ...(table === null ? [] : [table]),
     ...estimateWarnings(scenario, topology),
   ];
 }
 
-function scaleWarning(scale: number): string {
-  return (
-    `Scaled run: one simulated operation stands for ${scale.toLocaleString("en-US")}. Peak lag, catch-up, data at risk, traffic and saturation are at full size. ` +
-    "Latencies, a low lag and stale reads are distorted, and operations are counted as simulated."
+function samplingWarnings(
+  { simulatedMs, runner, blocks, backlogs }: SampledLoad,
+  { totalMs }: RunPlan,
+): readonly string[] {
+  const reads = runner.hasSampledReads ? " and a sample of the reads" : " and read";
+  const isCompacted = backlogs.points.some(({ replicas }) =>
+    replicas.some(({ bytes, bytesPerMs }) => bytesPerMs === 0 && bytes > DEFAULT_SETTINGS.logKeptBytesMax / 4),
   );
-}
-
-function coarseScaleWarnings({ workloads, scale }: Scenario, topology: Topology, plan: RunPlan): readonly string[] {
-  const { settings } = createLatencyMatrix(topology);
-  const bytesPerSecond = Math.min(
-    ...topology.regions.map(({ region }) => settings(topology.primaryRegion, region).bandwidthBytesPerSecond),
-  );
-  const sizeBytes = Math.max(...workloads.map((it) => (it.kind === "kv" ? sizesFrom(it.valueSizeBytes).max : 0)));
-  const sendingMs = (1e3 * scale * sizeBytes) / bytesPerSecond;
-  const apartMs =
-    (plan.totalMs * scale) / workloads.reduce((sum, it) => sum + expectedArrivals(it, plan.phases).count, 0);
   return [
-    ...(apartMs > SCALED_STEP_MS_MAX
-      ? [`Simulated operations are ${formatMs(apartMs)} apart, so lag may be too low by that much.`]
+    `Sampled run: ${formatMs(simulatedMs)} of ${formatMs(totalMs)} were simulated, with every write${reads}. ` +
+      "Results are at full size, with the range in which a run of every operation would have them.",
+    ...(blocks.some(({ isOverloaded }) => isOverloaded)
+      ? ["Client operations were piling up, so latencies and failures in that period are known only from below."]
       : []),
-    ...(sendingMs > SCALED_STEP_MS_MAX
+    ...(isCompacted
       ? [
-          `One simulated write takes ${formatMs(sendingMs)} on the slowest link, so the results are unreliable: use less data or a shorter run.`,
+          "Whether a disconnected replica needs a snapshot depends on when the log was last compacted. The ranges do not cover the other case.",
         ]
       : []),
   ];

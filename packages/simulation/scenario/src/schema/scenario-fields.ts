@@ -97,7 +97,7 @@ export const scenarioFields = z.strictObject({
     .max(SCALE_MAX)
     .optional()
     .describe(
-      "on virtual time, one simulated operation stands for this many; default: 1, unless the run is long or large",
+      "on virtual time, simulate about one part in this many, and estimate the rest; 1: every operation; default: by the size of the run",
     ),
   warmup: durationText.prefault("0s").describe("load before anything is recorded"),
   duration: positiveDurationText.optional().describe("measured time; instead of phases"),

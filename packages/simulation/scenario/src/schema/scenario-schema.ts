@@ -3,7 +3,7 @@ import { z } from "zod";
 import { addFigureAlias } from "../expectation/expectation-schema.ts";
 import { phasesOf } from "./phases.ts";
 import { planRun } from "./run-plan.ts";
-import { scaleOf } from "./scale.ts";
+import { scalingOf } from "./scale.ts";
 import { checkScenario } from "./scenario-checks.ts";
 import { type ScenarioFields, scenarioFields } from "./scenario-fields.ts";
 
@@ -40,6 +40,6 @@ function scenarioFrom(fields: ScenarioFields) {
     operationsOpenMax: operationsOpenMax ?? null,
     adversaryMs: adversary ?? null,
     phases,
-    scale: scaleOf({ scenario: fields, plan: planRun({ phases }) }),
+    ...scalingOf({ scenario: fields, plan: planRun({ phases }) }),
   };
 }

@@ -1,4 +1,5 @@
 // The numbers that a sweep takes from each run: some of the whole cluster, and the percentiles of each region.
+
 import {
   distributionOf,
   largest,
@@ -10,6 +11,7 @@ import {
   sampleCountOf,
 } from "../report/metrics.ts";
 import type { Report } from "../report/report.ts";
+import { atEndOfRange, uncertaintyOf } from "../report/uncertainty.ts";
 
 export interface RunMetric {
   /** Empty: of the whole cluster. */
@@ -17,6 +19,8 @@ export interface RunMetric {
   readonly name: string;
   /** The most that it can be; infinite if it never ended, or is known only from below. */
   readonly value: number;
+  /** Its uncertainty, in a sampled run. */
+  readonly range?: readonly [low: number, high: number];
 }
 
 export interface ClusterMetric {
@@ -143,6 +147,21 @@ export const CLUSTER_METRICS: readonly ClusterMetric[] = [
 
 /** Those that the run measured. */
 export function metricsOf(report: Report): readonly RunMetric[] {
+  if (report.uncertainty === undefined) {
+    return valuesOf(report);
+  }
+  const ends = [valuesOf(atEndOfRange(report, 0)), valuesOf(atEndOfRange(report, 1))];
+  return valuesOf(report).map((metric) => {
+    const { region, name, value } = metric;
+    const row = report.regions.find((it) => it.region === region) ?? {};
+    const atEnds = ends.flatMap((all) => all.find((it) => it.region === region && it.name === name)?.value ?? []);
+    const values = [...uncertaintyOf(row, name, value), ...atEnds];
+    const range = [Math.min(...values), Math.max(...values)] as const;
+    return { ...metric, value: Number.isFinite(range[1]) ? value : Infinity, range };
+  });
+}
+
+function valuesOf(report: Report): readonly RunMetric[] {
   const ofRegions = report.regions.flatMap((row) => [
     ...REGION_METRICS.filter(({ isDetail }) => isDetail !== true).flatMap(({ name }) => {
       const distribution = distributionOf(row, name);

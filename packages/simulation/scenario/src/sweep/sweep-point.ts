@@ -5,8 +5,8 @@ import { isReportOk, type LinkRow, type Report, type Saturation } from "../repor
 import type { Settings } from "./setting-values.ts";
 import { metricsOf, type RunMetric } from "./sweep-metrics.ts";
 
-/** The mean over the seeds, and its 95% confidence interval; null with one seed. */
-export interface PointMetric extends Omit<RunMetric, "value"> {
+/** The mean over the seeds, and its 95% confidence interval; null with one seed. It includes the uncertainty of sampled runs. */
+export interface PointMetric extends Pick<RunMetric, "region" | "name"> {
   readonly mean: number;
   readonly low: number | null;
   readonly high: number | null;
@@ -25,7 +25,7 @@ export interface SweepPoint {
   readonly busy: string | null;
   readonly metrics: readonly PointMetric[];
   /** Metrics without a mean: under some seed they never ended, or are known only from below. */
-  readonly unbounded: readonly Omit<RunMetric, "value">[];
+  readonly unbounded: readonly Pick<RunMetric, "region" | "name">[];
   /** The seed with the median lag. The remaining fields are from its report. */
   readonly seed: number;
   readonly saturation: readonly Saturation[];
@@ -98,18 +98,20 @@ function estimate(samples: readonly RunMetric[]): PointMetric {
   const round = (value: number): number => Math.round(value * 1_000) / 1_000;
   const mean = samples.reduce((sum, { value }) => sum + value, 0) / samples.length;
   const freedom = samples.length - 1;
-  if (freedom === 0) {
+  const endOf = (end: 0 | 1): number =>
+    samples.reduce((sum, it) => sum + (it.range?.[end] ?? it.value), 0) / samples.length;
+  if (freedom === 0 && samples[0]?.range === undefined) {
     return { region, name, mean: round(mean), low: null, high: null };
   }
   const variance = samples.reduce((sum, { value }) => sum + (value - mean) ** 2, 0) / freedom;
   // Past the table, the approximation is within 1%.
-  const margin = (T_95[freedom - 1] ?? 1.96 + 2.6 / freedom) * Math.sqrt(variance / samples.length);
+  const margin = freedom && (T_95[freedom - 1] ?? 1.96 + 2.6 / freedom) * Math.sqrt(variance / samples.length);
   const highest = /percent$/i.test(name) ? 100 : Number.POSITIVE_INFINITY;
   return {
     region,
     name,
     mean: round(mean),
-    low: round(Math.max(0, mean - margin)),
-    high: round(Math.min(highest, mean + margin)),
+    low: round(Math.max(0, Math.min(mean - margin, endOf(0)))),
+    high: round(Math.min(highest, Math.max(mean + margin, endOf(1)))),
   };
 }

@@ -10,7 +10,6 @@ export async function runText(text: string, topology: TopologyInput): Promise<Re
   await using cluster = await createSimCluster({
     topology: createTopology(topology, { source: "test" }),
     seed: 1,
-    scale: scenario.scale,
   });
   return reportSchema.parse(await runScenario({ scenario, cluster, command: "", version: "0.0.0" }));
 }

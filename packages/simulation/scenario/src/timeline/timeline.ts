@@ -45,6 +45,11 @@ export class Timeline {
   readonly #statusPoller: ClusterPoller;
   readonly #rows: (Omit<FaultRow, keyof FaultState> & { readonly state: FaultState })[] = [];
   #originAtMs = 0;
+  /** The times for which injections and healings wait. */
+  readonly #due = new Set<{ readonly atMs: number }>();
+  #changes = 0;
+  #injecting = 0;
+  #backlogConditions = 0;
 
   /** @throws KvorumError invalid_argument — the cluster cannot inject one of the kinds */
   constructor(options: TimelineOptions) {
@@ -71,6 +76,26 @@ export class Timeline {
     return this.faults
       .filter(({ endedAtMs, failure }) => endedAtMs === null && failure === null)
       .map(({ name, kind, target }) => name ?? `${kind} ${target}`);
+  }
+
+  /** The next scheduled injection or healing, in ms since the start of the load. */
+  get nextDueMs(): number {
+    return Math.min(...[...this.#due].map(({ atMs }) => atMs - this.#originAtMs));
+  }
+
+  /** The number of completed injections and healings. */
+  get changes(): number {
+    return this.#changes;
+  }
+
+  /** Whether one is in progress. */
+  get isInjecting(): boolean {
+    return this.#injecting > 0;
+  }
+
+  /** Whether a step waits for a replica to fall behind. */
+  get awaitsBacklog(): boolean {
+    return this.#backlogConditions > 0;
   }
 
   /** Times in rows count from this instant of the cluster's clock. */
@@ -127,7 +152,7 @@ export class Timeline {
     const { signal } = context;
     const injections: Promise<PolledStatus>[] = [];
     for (let repeat = 0; step.times === null || repeat < step.times; repeat++) {
-      await this.#clock.sleepUntil(this.#originAtMs + step.atMs + repeat * (step.everyMs ?? 0), signal);
+      await this.#sleepUntilDue(this.#originAtMs + step.atMs + repeat * (step.everyMs ?? 0), signal);
       if (signal.aborted) {
         break;
       }
@@ -146,7 +171,7 @@ export class Timeline {
         this.#recordMissed(step, text);
         return;
       }
-      await this.#clock.sleepUntil(this.#clock.nowMs() + step.afterMs, signal);
+      await this.#sleepUntilDue(this.#clock.nowMs() + step.afterMs, signal);
       if (signal.aborted) {
         return;
       }
@@ -167,8 +192,10 @@ export class Timeline {
       before,
       hasFaultEnded: (name) => this.#rows.some((row) => row.name === name && row.state.endedAtMs !== null),
     });
+    this.#backlogConditions += Number(condition.event === "behind");
     while (!signal.aborted) {
       if (holds(await this.#statusPoller.poll())) {
+        this.#backlogConditions -= Number(condition.event === "behind");
         return true;
       }
       await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
@@ -181,7 +208,7 @@ export class Timeline {
     const { signal, random } = context;
     const { topology } = this.#options.cluster;
     for (const drawn of drawFaults(step, random)) {
-      await this.#clock.sleepUntil(this.#originAtMs + drawn.atMs, signal);
+      await this.#sleepUntilDue(this.#originAtMs + drawn.atMs, signal);
       while (!signal.aborted && this.#elapsedMs <= step.untilMs) {
         const polled = await this.#statusPoller.poll();
         const affected = new Set(this.#runner.active.flatMap(({ datacenters }) => datacenters));
@@ -245,10 +272,11 @@ export class Timeline {
     const fault = await this.#inject(action, step);
     onInjected(polled);
     if (step.forMs !== null && fault.failure === null) {
-      await this.#clock.sleepUntil(this.#clock.nowMs() + step.forMs, signal);
+      await this.#sleepUntilDue(this.#clock.nowMs() + step.forMs, signal);
       if (!signal.aborted) {
+        this.#injecting += 1;
         await this.#runner.heal(fault);
-        this.#options.onChange?.();
+        this.#endChange();
       }
     }
   }
@@ -260,6 +288,7 @@ export class Timeline {
     await this.#options.beforeFault?.();
     const atMs = this.#elapsedMs;
     const fault = this.#runner.inject(action, forMs ?? undefined);
+    this.#injecting += 1;
     const label = labelFault(action, this.#options.cluster.topology);
     this.#rows.push({ atMs, kind: action.kind, name: name ?? null, ...label, state: fault });
     const effect = await fault.effect.catch(() => null);
@@ -267,8 +296,22 @@ export class Timeline {
       const { epoch, certificate } = effect;
       this.failovers.push({ atMs, toRegion: action.to, forced: action.force, epoch, certificate });
     }
-    this.#options.onChange?.();
+    this.#endChange();
     return fault;
+  }
+
+  #endChange(): void {
+    this.#injecting -= 1;
+    this.#changes += 1;
+    this.#options.onChange?.();
+  }
+
+  #sleepUntilDue(atMs: number, signal: AbortSignal): Promise<void> {
+    const due = { atMs };
+    this.#due.add(due);
+    const sleep = this.#clock.sleepUntil(atMs, signal);
+    void sleep.then(() => this.#due.delete(due));
+    return sleep;
   }
 
   #recordMissed({ fault, name }: TimedStep | ConditionalStep, failure: string): void {

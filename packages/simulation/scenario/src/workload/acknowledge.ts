@@ -9,6 +9,8 @@ export interface Writer {
   readonly client: ClusterKv;
   /** The client's region. */
   readonly region: Region;
+  /** The size of the value that it writes. Default: 0. */
+  readonly valueBytes?: number;
 }
 
 /** @returns null if a check failed. @throws whatever `commit` throws */
@@ -24,7 +26,7 @@ export function acknowledge(
 ): Promise<Acknowledgement | null>;
 export async function acknowledge(
   { clock, writes }: Pick<WorkloadContext, "clock" | "writes">,
-  { client, region }: Writer,
+  { client, region, valueBytes = 0 }: Writer,
   commit: () => Promise<KvCommitResult | KvCommitError>,
 ): Promise<Acknowledgement | null> {
   const sentAtMs = clock.nowMs();
@@ -34,7 +36,15 @@ export async function acknowledge(
   }
   const { versionstamp, datacentersDurable } = result;
   const { clientId } = client;
-  const acknowledgement = { versionstamp, datacentersDurable, clientId, region, sentAtMs, ackedAtMs: clock.nowMs() };
+  const acknowledgement = {
+    versionstamp,
+    datacentersDurable,
+    clientId,
+    region,
+    sentAtMs,
+    ackedAtMs: clock.nowMs(),
+    valueBytes,
+  };
   writes.add(acknowledgement);
   return acknowledgement;
 }

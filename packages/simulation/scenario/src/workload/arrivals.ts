@@ -59,6 +59,55 @@ export function expectedArrivals(
   };
 }
 
+/** A workload's rate over the whole run. */
+export class RateCurve {
+  /** How far the rate rises and falls along its ramps in all, in multiples of its peak. */
+  readonly variation: number;
+  readonly #pieces: readonly (Piece & { readonly countBefore: number })[];
+  readonly #peakRate: number;
+
+  constructor(rate: ArrivalRate, phases: readonly LoadPhase[]) {
+    let count = 0;
+    this.#pieces = phases
+      .flatMap((phase) => piecesOf(rate, phase))
+      .map((piece) => {
+        const before = count;
+        count += areaOf(piece);
+        return { ...piece, countBefore: before };
+      });
+    this.#peakRate = this.#pieces.reduce((max, { fromRate, toRate }) => Math.max(max, fromRate, toRate), 0);
+    this.variation =
+      this.#pieces.reduce((sum, it) => sum + Math.abs(it.toRate - it.fromRate), 0) / (this.#peakRate || 1);
+  }
+
+  /** The expected number of arrivals. */
+  countIn({ fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): number {
+    return Math.max(0, this.#countUntil(toMs) - this.#countUntil(fromMs));
+  }
+
+  /** The next bend of the ramp, or the first of the equal steps to it in which the rate changes by at most this share of its peak. */
+  nextChangeMs(fromMs: number, share: number): number {
+    const piece = this.#pieces[countBefore(this.#pieces, ({ toMs }) => toMs <= fromMs)];
+    if (piece === undefined || piece.fromMs > fromMs) {
+      return piece?.fromMs ?? Infinity;
+    }
+    const steps = Math.ceil(Math.abs(piece.toRate - rateIn(piece, fromMs)) / (share * this.#peakRate)) || 1;
+    return fromMs + (piece.toMs - fromMs) / steps;
+  }
+
+  #countUntil(atMs: number): number {
+    const piece = this.#pieces[countBefore(this.#pieces, ({ fromMs }) => fromMs <= atMs) - 1];
+    const toMs = Math.min(atMs, piece?.toMs ?? 0);
+    return piece === undefined
+      ? 0
+      : piece.countBefore + ((toMs - piece.fromMs) * (piece.fromRate + rateIn(piece, toMs))) / 2;
+  }
+}
+
+function rateIn({ fromMs, toMs, fromRate, toRate }: Piece, atMs: number): number {
+  return fromRate + ((toRate - fromRate) * (atMs - fromMs)) / (toMs - fromMs);
+}
+
 /** An interval in which the rate is linear; rates are per ms. */
 interface Piece {
   readonly fromMs: number;

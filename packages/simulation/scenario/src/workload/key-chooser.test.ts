@@ -1,6 +1,6 @@
 import { createPrng } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { createKeyChooser } from "./key-chooser.ts";
+import { createKeyChooser, createKeyShares, zipfCumulative } from "./key-chooser.ts";
 import type { Keys } from "./keys-schema.ts";
 
 const DRAWS = 200_000;
@@ -49,4 +49,12 @@ test("createKeyChooser: a hot spot gets its share, and its keys and the others s
 test("createKeyChooser: a hot spot as large as the key space is uniform", () => {
   const counts = countDraws({ distribution: "hot-spot", hotKeys: 1_000, hotPercent: 10 });
   expect(Math.min(...counts)).toBeGreaterThan(0);
+});
+
+test.for([0.5, 1, 1.2])("zipf: with theta %d, the ranks beyond the table have their exact share", (theta) => {
+  const keys = { prefix: "k", count: 3_000_000, distribution: "zipf", theta, hotKeys: 1, hotPercent: 80 } as const;
+  const exact = zipfCumulative(keys.count, theta)[1_999_999] ?? 0;
+  const choose = createKeyChooser(keys, { ...createPrng(1), float: () => exact });
+  expect(createKeyShares(keys)(2_000_000)).toBeCloseTo(exact, 9);
+  expect(Math.abs(choose() - 2_000_000)).toBeLessThan(2);
 });

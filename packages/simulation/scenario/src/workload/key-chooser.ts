@@ -1,5 +1,7 @@
 // Chooses an operation's key from a seeded stream: uniform, skewed (zipf, hot-spot), or recently written (latest).
+
 import { assertNever, type Prng } from "@kvorum/base";
+import { ZIPF_TABLE_KEYS_MAX } from "../limits.ts";
 import type { Keys } from "./keys-schema.ts";
 
 /**
@@ -15,14 +17,64 @@ export function createKeyChooser(keys: Keys, random: Prng): KeyChooser {
       return () => random.integer(0, keys.count - 1);
     case "zipf":
     case "latest": {
-      const cumulative = zipfCumulative(keys.count, keys.theta);
-      return () => rankOf(cumulative, random.float());
+      const zipf = zipfOf(keys);
+      return () => zipf.rankAt(random.float());
     }
     case "hot-spot":
       return createHotSpotChooser(keys, random);
     default:
       return assertNever(keys.distribution);
   }
+}
+
+/** The probability that a chooser draws a number below this one. */
+export type KeyShares = (number: number) => number;
+
+export function createKeyShares(keys: Keys): KeyShares {
+  const { count, distribution, hotKeys, hotPercent } = keys;
+  if (distribution === "zipf" || distribution === "latest") {
+    return zipfOf(keys).shareBelow;
+  }
+  const [hot, hotShare] = distribution === "uniform" || hotKeys >= count ? [count, 1] : [hotKeys, hotPercent / 100];
+  return (number) =>
+    number <= hot ? (hotShare * number) / hot : hotShare + (1 - hotShare) * Math.min(1, (number - hot) / (count - hot));
+}
+
+interface Zipf {
+  readonly shareBelow: KeyShares;
+  /** The inverse, for a share in [0, 1). */
+  readonly rankAt: (share: number) => number;
+}
+
+/** A sampled run creates a workload's chooser for every block, and the table takes tens of milliseconds. */
+const ZIPF_BY_KEYS = new WeakMap<Keys, Zipf>();
+
+/** The first ranks come from a table. For the others, the sum of the weights equals their integral to twelve digits. */
+function zipfOf(keys: Keys): Zipf {
+  const known = ZIPF_BY_KEYS.get(keys);
+  if (known !== undefined) {
+    return known;
+  }
+  const { count, theta } = keys;
+  const size = Math.min(count, ZIPF_TABLE_KEYS_MAX);
+  const table = zipfCumulative(size, theta);
+  // The integral is a logarithm at theta 1, which a tiny exponent approximates.
+  const exponent = 1 - theta || 1e-12;
+  const unit = ((table[0] ?? 1) * (size + 0.5) ** exponent) / exponent;
+  const tailBelow = (rank: number): number => unit * Math.expm1(exponent * Math.log((rank + 0.5) / (size + 0.5)));
+  const total = 1 + tailBelow(count);
+  const zipf: Zipf = {
+    shareBelow: (rank) => (rank <= size ? (table[rank - 1] ?? 0) : 1 + tailBelow(Math.min(rank, count))) / total,
+    rankAt: (share) =>
+      share * total < 1
+        ? rankOf(table, share * total)
+        : Math.min(
+            count - 1,
+            Math.floor((size + 0.5) * Math.exp(Math.log1p((share * total - 1) / unit) / exponent) - 0.5),
+          ),
+  };
+  ZIPF_BY_KEYS.set(keys, zipf);
+  return zipf;
 }
 
 /** P(rank ≤ i) for ranks 0..count-1, where rank r has weight 1 / (r + 1)^theta; the last one is 1. */

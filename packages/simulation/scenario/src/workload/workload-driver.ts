@@ -31,6 +31,8 @@ export interface WorkloadContext {
   readonly signal: AbortSignal;
   /** The run closes any client that the driver leaves open. @throws KvorumError unreachable, deadline_exceeded */
   readonly openClient: (request: ClientRequest) => Promise<ClusterKv>;
+  /** The share of its preloaded keys that a workload writes. Default: 1. */
+  readonly preloadShare?: number;
   /** Blocks a client's event loop, as a long computation does. Only the simulator can. */
   readonly blockClient?: (client: ClusterKv, durationMs: number) => void;
 }
@@ -91,7 +93,7 @@ export abstract class WorkloadDriver<
   }
 
   /** The latency metric that includes the operation. */
-  protected kindOf(_operation: Operation): OperationKind {
+  kindOf(_operation: Operation): OperationKind {
     return "write";
   }
 

@@ -70,7 +70,8 @@ function legendItem(
 /** Null without probes. */
 export function visibilitySection(report: Report): Markup | null {
   const rows = report.regions.filter(({ visibility }) => visibility.some(({ measured }) => measured !== null));
-  if (rows.length === 0) {
+  // A sampled run has no uncertainty for the points of this table.
+  if (rows.length === 0 || report.uncertainty !== undefined) {
     return null;
   }
   return markup`<p class="note">The probability that an eventual read, issued t milliseconds after a write was acknowledged to its client, returns that write: measured by a probe client per region, and, dashed, predicted from the delays of the links alone.</p>

@@ -40,9 +40,9 @@ function trafficTable(links: readonly LinkRow[]): Markup | null {
     .slice(0, BUSIEST_LINKS_MAX)
     .map(
       ({ from, to, bytes, bytesPerSecond, utilizationPercent, path }) => markup`<tr><th scope="row">${from} → ${to}</th>
-<td>${metricValue({ path: `${path}.utilizationPercent`, value: utilizationPercent, text: formatPercent(utilizationPercent, 100) })}</td>
-<td>${metricValue({ path: `${path}.bytesPerSecond`, value: bytesPerSecond, text: `${formatBytes(bytesPerSecond)}/s` })}</td>
-<td>${metricValue({ path: `${path}.bytes`, value: bytes, text: formatBytes(bytes) })}</td></tr>`,
+<td>${metricValue({ path: `${path}.utilizationPercent`, value: utilizationPercent, format: (it) => formatPercent(it, 100) })}</td>
+<td>${metricValue({ path: `${path}.bytesPerSecond`, value: bytesPerSecond, format: (it) => `${formatBytes(it)}/s` })}</td>
+<td>${metricValue({ path: `${path}.bytes`, value: bytes, format: formatBytes })}</td></tr>`,
     );
   return rows.length === 0
     ? null

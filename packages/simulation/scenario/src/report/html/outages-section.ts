@@ -131,7 +131,7 @@ function recoveryRow(report: Report, recovery: Recovery, path: string): Markup {
     risk === null ? "–" : count(`${path}.peakExposure.entries`, risk.entries),
     risk?.bytes == null
       ? "–"
-      : metricValue({ path: `${path}.peakExposure.bytes`, value: risk.bytes, text: formatBytes(risk.bytes) }),
+      : metricValue({ path: `${path}.peakExposure.bytes`, value: risk.bytes, format: formatBytes }),
     neededSnapshot ? "yes" : "no",
   ];
   return markup`<tr><th scope="row">${region}</th>${cells.map((cell) => markup`<td>${cell}</td>`)}</tr>`;

@@ -1,13 +1,15 @@
 // The summary at the top: each region's latency, replication lag and stale-read rate. The farthest region comes first,
 // since it is the most memorable.
 
-import { formatMs, formatPercent } from "@kvorum/base";
+import { formatMs } from "@kvorum/base";
 import { type Markup, markup, regionClass } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { isAmongFailures } from "../caveats.ts";
+import { stalePercentText } from "../cells.ts";
 import { isMeasured } from "../metrics.ts";
 import type { RegionRow } from "../region-schema.ts";
 import type { Report } from "../report.ts";
+import { withMargin } from "../uncertainty.ts";
 import { coloredRegions } from "./colored-regions.ts";
 import { count, duration, moment } from "./metric.ts";
 
@@ -95,14 +97,14 @@ function lossSentence({ durability: { lost, lostUncertified } }: Report): readon
 }
 
 function farthestSentence({ row, path }: PlacedRegion, leaderMetric: LeaderMetric): Markup {
-  const { reads, stale } = row.staleReads;
+  const { stale } = row.staleReads;
   const toLeader = hasMedian(row, leaderMetric)
     ? markup`, a ${leaderMetric.label} takes ${duration(`${path}.${leaderMetric.name}.p50`, row[leaderMetric.name].p50)}`
     : null;
   const nextDoor = hasMedian(row, EVENTUAL_READ)
     ? markup`, an eventual read ${toLeader === null ? "takes " : ""}${duration(`${path}.eventualReadMs.p50`, row.eventualReadMs.p50)}`
     : null;
-  const staleness = stale === 0 ? null : markup`; ${formatPercent(stale, reads)} of those are stale`;
+  const staleness = stale === 0 ? null : markup`; ${stalePercentText(row)} of those are stale`;
   return markup`From ${placeOf(row.region)}${toLeader}${nextDoor}${staleness}.`;
 }
 
@@ -134,7 +136,11 @@ function bar({ row, path }: PlacedRegion, { name, label }: OverviewMetric, longe
   ];
 }
 
-function staleShare({ staleReads: { reads, stale, stalenessMs } }: RegionRow): Markup | null {
-  const age = stale === 0 ? null : markup`, up to ${formatMs(stalenessMs.max)} old`;
-  return reads === 0 ? null : markup`<p><strong>${formatPercent(stale, reads)}</strong> stale${age}</p>`;
+function staleShare(row: RegionRow): Markup | null {
+  const { reads, stale, stalenessMs } = row.staleReads;
+  const age =
+    stale === 0
+      ? null
+      : markup`, up to ${withMargin(row, "staleReads.stalenessMs.max", stalenessMs.max, formatMs)} old`;
+  return reads === 0 ? null : markup`<p><strong>${stalePercentText(row)}</strong> stale${age}</p>`;
 }

@@ -1,9 +1,9 @@
 // Every metric, by region.
 
-import { formatNumber, formatPercent } from "@kvorum/base";
 import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import type { Distribution } from "@kvorum/measurements";
 import { legendOf, PERCENTILES, type Percentile, percentileText } from "../caveats.ts";
+import { stalePercentText } from "../cells.ts";
 import {
   columnsFor,
   distributionOf,
@@ -73,10 +73,11 @@ function percentileCells(row: RegionMetrics, { name, heading }: RegionMetric, pa
   return markup`<td class="p50" data-label="${heading}">${p50}</td><td class="p99">${p99}</td>`;
 }
 
-function staleCell({ staleReads: { reads, stale } }: RegionMetrics, path: string): Markup {
+function staleCell(row: RegionMetrics, path: string): Markup {
+  const { reads, stale } = row.staleReads;
   return reads === 0
     ? markup`<td class="none">–</td>`
-    : markup`<td data-label="stale"><span class="cell">${formatPercent(stale, reads)} (${count(`${path}.stale`, stale)} of ${count(`${path}.reads`, reads)})</span></td>`;
+    : markup`<td data-label="stale"><span class="cell">${stalePercentText(row)} (${count(`${path}.stale`, stale)} of ${count(`${path}.reads`, reads)})</span></td>`;
 }
 
 function operationsCell({ operations: { succeeded, failed } }: RegionMetrics, path: string): Markup {
@@ -117,10 +118,10 @@ function percentilesRow(
   title: string,
   path: string,
   distribution: Distribution,
-  textOf = (percentile: Percentile): string => formatNumber(distribution[percentile]),
+  textOf?: (percentile: Percentile) => string,
 ): Markup {
   return markup`<tr><th scope="row">${title}</th><td>${count(`${path}.count`, distribution.count)}</td>${PERCENTILES.map(
     (name) =>
-      markup`<td>${metricValue({ path: `${path}.${name}`, value: distribution[name], text: textOf(name) })}</td>`,
+      markup`<td>${metricValue({ path: `${path}.${name}`, value: distribution[name], ...(textOf && { text: textOf(name) }) })}</td>`,
   )}</tr>`;
 }

@@ -13,7 +13,7 @@ import type { WorkloadRow } from "../trace-schema.ts";
 import { distributionsSection, visibilitySection } from "./distributions-section.ts";
 import { linksSection } from "./links-section.ts";
 import { mapSection } from "./map-section.ts";
-import { count, member, metricValue, moment } from "./metric.ts";
+import { count, member, metricValue, moment, PAGE_REPORT } from "./metric.ts";
 import { failoversSection, outagesSection, recoveriesSection } from "./outages-section.ts";
 import { overviewSection } from "./overview-section.ts";
 import { metricsTable, regionsSection } from "./regions-section.ts";
@@ -103,7 +103,7 @@ export function renderReportPage(report: Report): string {
     const body = section.render(report);
     return body === null ? [] : [{ section, body }];
   });
-  return `<!doctype html>${renderToString(markup`<html lang="en">
+  const page = markup`<html lang="en">
 <head>
 <meta charset="utf-8"/>
 <meta http-equiv="Content-Security-Policy" content=${STATIC_PAGE_POLICY}/>
@@ -124,7 +124,8 @@ ${sections.map(({ section, body }) => sectionMarkup(section, body, report))}
 </main>
 ${footer(report)}
 </body>
-</html>`)}\n`;
+</html>`;
+  return `<!doctype html>${renderToString(h(PAGE_REPORT.Provider, { value: report }, page))}\n`;
 }
 
 /** CSS must not be HTML-escaped: entities are not decoded in a style element. */
@@ -137,9 +138,9 @@ function contents(sections: readonly Pick<PageSection, "id" | "label">[]): Marku
 }
 
 /** The durability guarantee, and whether it was met. */
-function durabilitySection({ durability }: Report): Markup {
+function durabilitySection({ durability, scale }: Report): Markup {
   const { acknowledged, lost, lostUncertified, datacentersDurableAtAckMin } = durability;
-  return markup`<p class="note">After the run, every acknowledged write was looked up in the leader's log. Writes that a forced failover discarded count as lost, and are listed in its certificate.</p>
+  return markup`<p class="note">After the run, every ${scale === undefined ? "acknowledged" : "simulated"} write was looked up in the leader's log. Writes that a forced failover discarded count as lost, and are listed in its certificate.</p>
 <dl class="numbers">
 <div><dt>acknowledged</dt><dd>${count("durability.acknowledged", acknowledged)}</dd></div>
 <div><dt>lost</dt><dd class="${lost > 0 ? "bad" : "good"}">${count("durability.lost", lost)}</dd></div>
@@ -157,8 +158,7 @@ function workloadsSection({ workloads }: Report): Markup | null {
 
 function workloadItem({ name, kind, region, counts }: WorkloadRow, path: string): Markup {
   const numbers = Object.entries(counts).map(
-    ([what, value]) =>
-      markup`<div><dt>${what}</dt><dd>${metricValue({ path: member(`${path}.counts`, what), value, text: value.toLocaleString("en-US") })}</dd></div>`,
+    ([what, value]) => markup`<div><dt>${what}</dt><dd>${count(member(`${path}.counts`, what), value)}</dd></div>`,
   );
   return markup`<li><strong>${name}</strong> <small>${kind}, in ${region}</small><dl class="counts">${numbers}</dl></li>`;
 }

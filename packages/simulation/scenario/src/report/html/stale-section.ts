@@ -15,7 +15,7 @@ export function staleSection({ staleGroups, regions }: Report): Markup | null {
     staleReads.readYourWrites + staleReads.monotonicReads === 0
       ? []
       : [
-          markup`<p>Clients in ${region} missed their own writes in ${count(`regions[${i}].staleReads.readYourWrites`, staleReads.readYourWrites)} of their reads, and what they had seen before in ${count(`regions[${i}].staleReads.monotonicReads`, staleReads.monotonicReads)}.</p>`,
+          markup`<p>Clients in ${region} violated read-your-writes in ${count(`regions[${i}].staleReads.readYourWrites`, staleReads.readYourWrites)} of their reads, and monotonic reads in ${count(`regions[${i}].staleReads.monotonicReads`, staleReads.monotonicReads)}.</p>`,
         ],
   );
   return markup`<p class="note">Every eventual read is checked against the log. It is stale if a newer version had already been committed, and its staleness is the age of that commit. The table has the reads that a datacenter could check by itself, which excludes those before a snapshot or a restart, with the worst example of each kind.</p>

@@ -105,7 +105,7 @@ class BankDriver extends WorkloadDriver<BankOperation, BankWorkload> {
     return planOperations(this.workload, { phases, random, choose });
   }
 
-  protected override kindOf(operation: BankOperation): OperationKind {
+  override kindOf(operation: BankOperation): OperationKind {
     return operation.action === "transfer" ? "transaction" : READ_KIND[this.workload.snapshotConsistency];
   }
 

@@ -102,7 +102,7 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
     return planOperations(this.workload, { phases, random, choose });
   }
 
-  protected override kindOf(): OperationKind {
+  override kindOf(): OperationKind {
     return this.workload.method === "read-modify-write" ? "transaction" : "write";
   }
 

@@ -68,7 +68,7 @@ class ExpiryDriver extends WorkloadDriver<ExpiryOperation, ExpiryWorkload> {
     return planOperations(this.workload, { phases, random, choose });
   }
 
-  protected override kindOf({ isKept }: ExpiryOperation): OperationKind {
+  override kindOf({ isKept }: ExpiryOperation): OperationKind {
     return isKept ? "transaction" : "write";
   }
 

@@ -70,7 +70,7 @@ const kvSchema = z
   }))
   .readonly();
 
-type KvWorkload = z.output<typeof kvSchema>;
+export type KvWorkload = z.output<typeof kvSchema>;
 
 const TEXT_ENCODER = new TextEncoder();
 const COUNTS = ["writes", "deletes", "transactions", "reads", "pages", "retries"] as const;
@@ -98,8 +98,7 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
   readonly checks: readonly Check[] = [];
   readonly #clients = new WorkloadClients();
   #values = 0;
-  readonly #preloadedKeys = preloadedKeysOf(this.workload);
-  readonly #ring = new KeyRing(this.workload.keys.count, this.#preloadedKeys);
+  readonly #ring = new KeyRing(this.workload.keys.count, preloadedKeysOf(this.workload));
   readonly #counts = { writes: 0, deletes: 0, transactions: 0, reads: 0, pages: 0, retries: 0 };
 
   /** Operations that succeeded, warm-up included. */
@@ -126,7 +125,7 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
     return planOperations(this.workload, { phases, random, choose });
   }
 
-  protected override kindOf({ action }: KvOperation): OperationKind {
+  override kindOf({ action }: KvOperation): OperationKind {
     return ACTION_KIND[action];
   }
 
@@ -176,9 +175,9 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
 
   /** A workload that inserts writes to the next key of its ring, not to the one that was chosen. */
   async #write(client: ClusterKv, chosenKey: KvKey, operation: KvOperation): Promise<void> {
-    const drawn = this.#isLatest || this.workload.ycsb === "e" ? this.#ring.draw() : null;
+    const drawn = isSequential(this.workload) ? this.#ring.draw() : null;
     const key = drawn === null ? chosenKey : this.#keyOf(this.#ring.keyOf(drawn));
-    await this.#acknowledge(client, () => client.set(key, this.#valueFor(operation)));
+    await this.#acknowledge(client, () => client.set(key, this.#valueFor(operation)), operation.valueSizeBytes);
     if (drawn !== null) {
       this.#ring.wrote(drawn);
     }
@@ -194,7 +193,7 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
     const attempt = async (): ReturnType<typeof acknowledge> => {
       const { versionstamp } = await client.get(key, { consistency: "strong" });
       const write = client.atomic().check({ key, versionstamp }).set(key, this.#valueFor(operation));
-      return await this.#acknowledge(client, () => write.commit());
+      return await this.#acknowledge(client, () => write.commit(), operation.valueSizeBytes);
     };
     await writeChecked(attempt, () => {
       this.#counts.retries += 1;
@@ -202,8 +201,12 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
     this.#counts.transactions += 1;
   }
 
-  #acknowledge(client: ClusterKv, commit: Parameters<typeof acknowledge>[2]): ReturnType<typeof acknowledge> {
-    return acknowledge(this.context, { client, region: this.region }, commit);
+  #acknowledge(
+    client: ClusterKv,
+    commit: Parameters<typeof acknowledge>[2],
+    valueBytes = 0,
+  ): ReturnType<typeof acknowledge> {
+    return acknowledge(this.context, { client, region: this.region, valueBytes }, commit);
   }
 
   /** The load phase of YCSB: its keys are there before the first operation. */
@@ -211,12 +214,13 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
     const client = this.#clients.at(0);
     const valueSizeBytes = sizesFrom(this.workload.valueSizeBytes).max;
     const keysPerWrite = Math.min(PRELOAD_BATCH_KEYS_MAX, Math.ceil(PRELOAD_BATCH_BYTES_MAX / (valueSizeBytes + 1)));
-    for (let first = 0; first < this.#preloadedKeys; first += keysPerWrite) {
+    const count = Math.ceil(preloadedKeysOf(this.workload) * (this.context.preloadShare ?? 1));
+    for (let first = 0; first < count; first += keysPerWrite) {
       const write = client.atomic();
-      for (let key = first; key < Math.min(first + keysPerWrite, this.#preloadedKeys); key++) {
+      for (let key = first; key < Math.min(first + keysPerWrite, count); key++) {
         write.set(this.#keyOf(key), this.#valueFor({ valueSizeBytes }));
       }
-      // With a scaled log retention, these entries may be compacted before the run could verify them.
+      // With a short log retention, these entries may be compacted before the run could verify them.
       await (this.workload.preload ? write.commit() : this.#acknowledge(client, () => write.commit()));
     }
   }
@@ -238,7 +242,12 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
   }
 }
 
-function preloadedKeysOf(workload: KvWorkload): number {
+/** Whether it writes its keys in order, so that they are not drawn at random. */
+export function isSequential({ keys, ycsb }: KvWorkload): boolean {
+  return keys.distribution === "latest" || ycsb === "e";
+}
+
+export function preloadedKeysOf(workload: KvWorkload): number {
   const withinBytes = Math.floor(PRELOADED_BYTES_MAX / (sizesFrom(workload.valueSizeBytes).max + 1));
   if (workload.preload) {
     return workload.keys.count;

@@ -1,5 +1,5 @@
 // The YAML of the bundled scenarios, in a chunk that is loaded on demand.
-// A scaled scenario needs a cluster that was created for it.
+// The sampled scenarios are left out: they skip time, which the console cannot show.
 const FILES = import.meta.glob<string>(
   ["../../../../../../scenarios/*.yaml", "!**/{hour-partition,day-of-traffic,write-capacity}.yaml"],
   {

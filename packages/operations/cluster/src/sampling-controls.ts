@@ -1,0 +1,40 @@
+// What a simulated cluster offers to a sampled run, which simulates only part of a scenario's operations but must load links and CPUs as all
+// of them would. Replicas and clients are not aware of it.
+import type { DatacenterId } from "@kvorum/base";
+
+export interface SamplingControls {
+  /** Null ends the sampling. */
+  attach(hooks: SamplingHooks | null): void;
+  /** Charges links and CPUs, at that time of the cluster's clock, for another read like a recent one of the group. */
+  repeatReadAt(atMs: number, group: string): void;
+  linkSpeed(from: DatacenterId, to: DatacenterId): { readonly bytesPerMs: number; readonly oneWayMs: number };
+  /** `busyMs` and `offeredBytes`, which may still wait to be sent, include all connections that share the link's bandwidth. */
+  linkTotals(from: DatacenterId, to: DatacenterId): Readonly<Record<"bytes" | "busyMs" | "offeredBytes", number>>;
+}
+
+export interface SamplingHooks {
+  /** The factor by which the message is larger on its link. */
+  weigh(shipment: Shipment): number;
+  /** The group of a read that was served, and the bytes to add to its response. */
+  describeRead(read: SampledRead): { readonly group: string; readonly extraBytes: number };
+}
+
+/** A message with entries of the log. */
+export interface Shipment {
+  readonly from: DatacenterId;
+  readonly to: DatacenterId;
+  readonly firstIndex: number;
+  readonly lastIndex: number;
+  /** The size of its entries, and its whole size. */
+  readonly frameBytes: number;
+  readonly wireBytes: number;
+}
+
+export interface SampledRead {
+  /** The name of its client. */
+  readonly client: string;
+  readonly level: "strong" | "session" | "bounded" | "eventual";
+  /** Its first range, and the number of entries found there. */
+  readonly range: { readonly start: Uint8Array; readonly limit: number };
+  readonly entries: number;
+}

@@ -1,0 +1,135 @@
+// Outages and lost writes at full size. Faults are simulated at the full write rate, so these are as observed, unless time was skipped during
+// an outage, or a forced failover abandoned a backlog from skipped time.
+import type { AvailabilitySample } from "../probe/availability-probe.ts";
+import type { Report } from "../report/report.ts";
+import type { FailoverRow, Outage } from "../report/trace-schema.ts";
+import { REACTION_MS } from "../sampling/limits.ts";
+import { sumOf } from "../sampling/sample.ts";
+import { type OutageContext, outagesFrom } from "../traces/outages.ts";
+import { around, countMarginOf, type Estimate, RowUncertainty, widened } from "./estimate.ts";
+import type { SampledRun } from "./sampled-run.ts";
+
+/** The interval at which a region lease is renewed by default. */
+const LEASE_RENEWAL_MS = 2_000;
+
+/** @param samples and the context's events: their times do not count the gaps */
+export function estimateOutages(
+  run: SampledRun,
+  samples: readonly AvailabilitySample[],
+  context: OutageContext,
+  ofRun: RowUncertainty,
+): readonly Outage[] {
+  const { originAtMs } = run.record;
+  const convert = (atMs: number): number => run.scenarioMsOf(originAtMs + atMs);
+  const outages = outagesFrom(
+    samples.map((it) => ({
+      ...it,
+      issuedAtMs: convert(it.issuedAtMs),
+      endedAtMs: convert(it.issuedAtMs) + it.endedAtMs - it.issuedAtMs,
+    })),
+    { ...context, events: context.events.map((event) => ({ ...event, atMs: convert(event.atMs) })) },
+  );
+  const inBlock = run.byBlock(samples, ({ issuedAtMs }) => originAtMs + issuedAtMs);
+  // If only some probes next to a gap failed, the gap may hold any number of outages.
+  const isIntermittent = run.load.gaps.some(({ windows }) => {
+    const outcomes = new Set(windows.flat().flatMap((block) => inBlock(block).map(({ code }) => code === null)));
+    return outcomes.size > 1 || (outcomes.has(true) && (run.isLossy || windows.flat().some((it) => it.isOverloaded)));
+  });
+  ofRun.count("outages.count", widened(around(outages.length), 0, isIntermittent ? Infinity : 0));
+  return outages.map((outage) => {
+    const uncertainty = new RowUncertainty();
+    const marginMs = run.reactionMsFor(outage.rtoMs ?? 0);
+    for (const name of ["rtoMs", "detectMs", "electMs", "firstCommitMs"] as const) {
+      if (outage[name] !== null) {
+        uncertainty.number(name, around(outage[name], isIntermittent ? Infinity : marginMs));
+      }
+    }
+    return { ...outage, uncertainty: uncertainty.ranges };
+  });
+}
+
+export function estimateFailovers(run: SampledRun, simulated: readonly FailoverRow[]): readonly FailoverRow[] {
+  return simulated.map((failover) => {
+    const { certificate } = failover;
+    if (certificate === null) {
+      return failover;
+    }
+    const uncertainty = new RowUncertainty();
+    const lost = lostIn(run, failover);
+    const take = (name: string, value: number, field: keyof typeof lost): number =>
+      uncertainty.count(`certificate.${name}`, lost[field](value));
+    const { entries, commits, bytes, oldestAgeMs, spanMs = null } = certificate;
+    return {
+      ...failover,
+      certificate: {
+        ...certificate,
+        entries: take("entries", entries, "entries"),
+        commits: commits === null ? null : take("commits", commits, "writes"),
+        bytes: bytes === null ? null : take("bytes", bytes, "bytes"),
+        oldestAgeMs: oldestAgeMs === null ? null : take("oldestAgeMs", oldestAgeMs, "ageMs"),
+        spanMs: spanMs === null ? null : take("spanMs", spanMs, "spanMs"),
+      },
+      uncertainty: uncertainty.ranges,
+    };
+  });
+}
+
+export function estimateDurability(
+  run: SampledRun,
+  { durability, failovers }: Pick<Report, "durability" | "failovers">,
+  uncertainty: RowUncertainty,
+): Report["durability"] {
+  const acknowledged = durability.acknowledged + sumOf(run.load.gaps, (gap) => run.curves.totalIn("writes", gap));
+  const isAnyFailed =
+    run.load.runner.operations.some(({ code }) => code !== null) || run.load.blocks.some((it) => it.isOverloaded);
+  const due = run.load.demand.writesIn({ fromMs: 0, toMs: run.endMs });
+  const failedMargin = isAnyFailed ? Math.max(0, due - acknowledged) / 4 : 0;
+  const lost = failovers.reduce((sum, failover) => {
+    const commits = failover.certificate?.commits ?? failover.certificate?.entries ?? 0;
+    const { value, low, high } = failover.certificate === null ? around(0) : lostIn(run, failover).writes(commits);
+    return { value: sum.value + value - commits, low: sum.low + low - commits, high: sum.high + high - commits };
+  }, around(durability.lost));
+  return {
+    ...durability,
+    acknowledged: uncertainty.count(
+      "durability.acknowledged",
+      around(acknowledged, countMarginOf(acknowledged) + failedMargin),
+    ),
+    lost: uncertainty.count("durability.lost", widened({ ...lost, value: Math.max(0, lost.value) }, 0)),
+  };
+}
+
+/** Turns the numbers of a simulated certificate into those at full size. */
+function lostIn(
+  { load, curves }: SampledRun,
+  { epoch, atMs, certificate }: FailoverRow,
+): Record<"entries" | "writes" | "bytes" | "ageMs" | "spanMs", (simulated: number) => Estimate> {
+  const {
+    fromBytes = 0,
+    toBytes = 0,
+    skippedBytes = 0,
+    errorBytes = 0,
+  } = load.backlogs.abandoned.find((it) => it.epoch === epoch) ?? {};
+  const calculated = curves.between(fromBytes, toBytes, { atMs, errorBytes });
+  const idleMs = curves.between(toBytes - 1, toBytes, { atMs, errorBytes: 0 }).ageMs.value;
+  const spanMs = skippedBytes === 0 ? (certificate?.spanMs ?? 0) : Math.max(0, calculated.ageMs.value - idleMs);
+  const count = Math.max(1, calculated.writes.value);
+  // A primary region that is cut off for long acknowledges writes until its lease ends.
+  const marginMs = (3 * spanMs) / count + (spanMs > 3 * LEASE_RENEWAL_MS ? LEASE_RENEWAL_MS : 0);
+  const share = countMarginOf(count) / count + (spanMs && marginMs / spanMs);
+  const size =
+    (field: "entries" | "writes" | "bytes") =>
+    (simulated: number): Estimate =>
+      skippedBytes === 0
+        ? around(simulated, share * simulated)
+        : widened(calculated[field], share * calculated[field].value);
+  const timeErrorMs = marginMs + (skippedBytes === 0 ? 0 : calculated.ageMs.high - calculated.ageMs.value);
+  const hasGap = load.gaps.some((gap) => gap.toMs > atMs - calculated.ageMs.value && gap.fromMs < atMs);
+  return {
+    entries: size("entries"),
+    writes: size("writes"),
+    bytes: size("bytes"),
+    ageMs: (simulated) => around(hasGap ? calculated.ageMs.value : simulated, timeErrorMs + (hasGap ? REACTION_MS : 0)),
+    spanMs: () => around(spanMs, timeErrorMs),
+  };
+}

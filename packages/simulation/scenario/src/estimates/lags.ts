@@ -1,0 +1,92 @@
+// Replication lag and time to visible at full size. While a replica keeps up, they are as simulated. While skipped time affects its
+// backlog, they are read from its curve.
+import { mustExist } from "@kvorum/base";
+import { type EntryLag, entryLagsOf } from "../measurements/region-tallies.ts";
+import type { Block } from "../sampling/sample.ts";
+import type { PopulationSource, Sample } from "./population.ts";
+import type { SampledRun } from "./sampled-run.ts";
+
+/** Entries that are committed within a few milliseconds have nearly the same lag, so more would only cost time. */
+const LAGS_PER_BLOCK_MAX = 40;
+
+interface Observed {
+  readonly replica: number;
+  /** Of the commit or the acknowledgement, by the cluster's clock. */
+  readonly clockMs: number;
+  readonly sample: Sample;
+}
+
+export function entryLagsIn(
+  run: SampledRun,
+  region: string,
+  kind: "received" | "flushed" | "applied",
+): PopulationSource<Sample> {
+  const { history, replicas, endMs } = run.record;
+  const observed = run.replicasIn(region).flatMap((replica) => {
+    const lags = [...entryLagsOf(history, mustExist(replicas[replica], "a replica"), { kind, endMs })];
+    const inBlock = run.byBlock(lags, ({ commit }) => commit.latestMs);
+    return run.load.blocks.flatMap((block) =>
+      thinned(inBlock(block)).map(([{ commit, lowMs, highMs }, weight]) => ({
+        replica,
+        clockMs: commit.latestMs,
+        sample: { value: Number.isFinite(highMs) ? highMs : lowMs, low: lowMs, high: highMs, weight },
+      })),
+    );
+  });
+  return { ...perEntry(run), samplesOf: samplerOf(run, observed) };
+}
+
+/** The highest lag, and evenly spaced ones with the weight of all others. */
+function thinned(lags: readonly EntryLag[]): readonly (readonly [lag: EntryLag, weight: number])[] {
+  if (lags.length <= LAGS_PER_BLOCK_MAX) {
+    return lags.map((lag) => [lag, 1]);
+  }
+  const highest = lags.reduce((a, b) => (b.highMs > a.highMs ? b : a));
+  const others = lags.filter((lag) => lag !== highest);
+  const weight = others.length / LAGS_PER_BLOCK_MAX;
+  const spaced = Array.from(
+    { length: LAGS_PER_BLOCK_MAX },
+    (_, i) => others[Math.floor((i + 0.5) * weight)] ?? highest,
+  );
+  return [[highest, 1], ...spaced.map((lag) => [lag, weight] as const)];
+}
+
+export function perEntry(run: SampledRun): Omit<PopulationSource<Sample>, "samplesOf"> {
+  return {
+    trafficOf: ({ counters }) => counters.get("entries"),
+    trafficIn: (skipped) => run.curves.totalIn("entries", skipped),
+  };
+}
+
+export function timesToVisibleIn(run: SampledRun, region: string): PopulationSource<Sample> {
+  const { runner, demand } = run.load;
+  const observed = runner.probes
+    .filter((probe) => probe.region === region)
+    .map(({ ackedAtClockMs, waitedMs, isVisible, datacenter }) => ({
+      replica: run.record.replicas.findIndex((it) => it.datacenter === datacenter),
+      clockMs: ackedAtClockMs,
+      sample: { value: waitedMs, low: waitedMs, high: isVisible ? waitedMs : Infinity, weight: 1 },
+    }));
+  const failed = runner.operations.filter(({ kind }) => kind === null).map(({ dueAtClockMs }) => dueAtClockMs);
+  const started = run.byBlock([...failed, ...observed.map(({ clockMs }) => clockMs)], (clockMs) => clockMs);
+  return {
+    trafficOf: (block) => started(block).length,
+    trafficIn: (skipped) => demand.visibilityProbesIn(skipped),
+    samplesOf: samplerOf(run, observed),
+  };
+}
+
+function samplerOf(run: SampledRun, observed: readonly Observed[]): PopulationSource<Sample>["samplesOf"] {
+  const { curves } = run;
+  const inBlock = run.byBlock(observed, ({ clockMs }) => clockMs);
+  return (block: Block, nextMs) =>
+    inBlock(block).flatMap(({ replica, clockMs, sample }) => {
+      const simulated = { fromMs: run.scenarioMsOf(clockMs), toMs: run.scenarioMsOf(clockMs + sample.value) };
+      const atMs = nextMs?.() ?? simulated.fromMs;
+      const isAsSimulated =
+        sample.high === Infinity ||
+        !(curves.isCalculatedIn(replica, simulated) || curves.isCalculatedIn(replica, { fromMs: atMs, toMs: atMs }));
+      const lag = isAsSimulated ? sample : curves.lagAt(replica, atMs);
+      return lag === null ? [] : { value: lag.value, low: lag.low, high: lag.high, weight: sample.weight };
+    });
+}

@@ -1,0 +1,273 @@
+// How far each region was behind at full size: data at risk over time, and the recovery from each fault.
+import type { Region } from "@kvorum/base";
+import { CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS, OPERATION_TIMEOUT_MS } from "../limits.ts";
+import { worstReplica } from "../measurements/cluster-sampler.ts";
+import { peakExposureOf } from "../measurements/exposure.ts";
+import { recoveriesOf } from "../measurements/recoveries.ts";
+import { WorstPoints } from "../measurements/worst-points.ts";
+import type { ReplicaPoint, Series } from "../report/series-schema.ts";
+import type { Recovery } from "../report/trace-schema.ts";
+import { REACTION_MS, SPIKE_MS } from "../sampling/limits.ts";
+import { type Block, type Gap, type Interval, type LogPoint, lengthMsOf, sumOf } from "../sampling/sample.ts";
+import { stateOf } from "./backlog-curves.ts";
+import { extrapolateMax } from "./distributions.ts";
+import { around, countMarginOf, type Estimate, largerOf, RowUncertainty, widened } from "./estimate.ts";
+import type { SampledRun } from "./sampled-run.ts";
+
+type Field = "entries" | "bytes" | "ageMs";
+type Exposure = Readonly<Record<Field, Estimate>>;
+/** The worst exposure in a block, or in a step of a gap. */
+type TimedExposure = Exposure & { readonly atMs: number; readonly toMs: number };
+
+/** The rate at which a backlog was shrinking is taken over this share of its recovery, in which it was smallest. */
+const LAST_SHARE = 0.3;
+
+export class RegionBacklogs {
+  readonly #run: SampledRun;
+  readonly #exposures: ReadonlyMap<Region, readonly TimedExposure[]>;
+
+  constructor(run: SampledRun) {
+    this.#run = run;
+    const regions = new Set(run.record.replicas.map(({ region }) => region));
+    this.#exposures = new Map([...regions].map((region) => [region, this.#exposuresOf(region)]));
+  }
+
+  get exposureSeries(): Series["exposure"] {
+    return [...this.#exposures].flatMap(([region, exposures]) => {
+      const series = new WorstPoints<TimedExposure>(this.#run.plan, (a, b) => ({ ...a, ...worseOf(a, b) }));
+      for (const exposure of exposures.filter(({ atMs }) => atMs <= this.#run.endMs)) {
+        series.note(exposure);
+      }
+      const points = series.points.map((point) => {
+        const uncertainty = new RowUncertainty();
+        return { atMs: point.atMs, ...rowOf(point, uncertainty, ""), uncertainty: uncertainty.ranges };
+      });
+      return points.length === 0 ? [] : { region, points };
+    });
+  }
+
+  get replicaSeries(): Series["replicas"] {
+    const { record, curves, plan, endMs } = this.#run;
+    return record.replicas.map(({ datacenter }, replica) => {
+      const series = new WorstPoints<ReplicaPoint>(plan, worstReplica);
+      for (const point of curves.points.filter(({ atMs }) => atMs <= endMs)) {
+        const { role, freshnessAgeMs, isCalculated } = stateOf(point, replica);
+        const { entries, ageMs } = curves.backlogAt(replica, point.atMs);
+        series.note({
+          atMs: point.atMs,
+          lagEntries: role === null ? null : Math.round(entries.value),
+          freshnessAgeMs: isCalculated && role !== null ? Math.round(ageMs.value) || null : freshnessAgeMs,
+          role,
+        });
+      }
+      return { datacenter, points: series.points };
+    });
+  }
+
+  /** @param rttMs the configured round trip between two regions */
+  recoveries(rttMs: (a: Region, b: Region) => number): readonly Recovery[] {
+    const run = this.#run;
+    const { record, faults } = run;
+    const simulatedMsOf = (atMs: number): number => run.clockMsOf(atMs) - record.originAtMs;
+    const simulated = faults.map((it) => ({
+      ...it,
+      atMs: simulatedMsOf(it.atMs),
+      endedAtMs: it.endedAtMs && simulatedMsOf(it.endedAtMs),
+    }));
+    return recoveriesOf(record, simulated, rttMs).map((recovery) => {
+      const region = recovery.region as Region;
+      const fault = { fromMs: faults[recovery.fault]?.atMs ?? 0, toMs: faults[recovery.fault]?.endedAtMs ?? run.endMs };
+      const normalMs = rttMs(record.history.primaryRegionAt(run.clockMsOf(fault.toMs)), region) + CAUGHT_UP_MARGIN_MS;
+      return this.#recoveryOf(recovery, fault, normalMs);
+    });
+  }
+
+  #recoveryOf(simulated: Recovery, fault: Interval, normalMs: number): Recovery {
+    const run = this.#run;
+    const { curves } = run;
+    const simulatedEndMs = run.scenarioMsOf(run.clockMsOf(fault.toMs) + (simulated.catchUpMs ?? Infinity));
+    const calculated = run
+      .replicasIn(simulated.region)
+      .filter((it) => curves.isCalculatedIn(it, { ...fault, toMs: simulatedEndMs }));
+    const caughtUp =
+      calculated.length === 0
+        ? around(simulated.catchUpMs ?? Infinity)
+        : calculated.map((replica) => this.#catchUpOf(replica, fault.toMs, normalMs)).reduce(largerOf);
+    const isDuring = ({ atMs }: { readonly atMs: number }): boolean => atMs <= fault.toMs + caughtUp.value;
+    const points = curves.points.filter((point) => point.atMs >= fault.fromMs && isDuring(point));
+    const exposures =
+      this.#exposures.get(simulated.region as Region)?.filter((it) => it.toMs > fault.fromMs && isDuring(it)) ?? [];
+    const peakLag = calculated
+      .map((replica) => curves.peakLagIn(replica, { ...fault, toMs: fault.toMs + caughtUp.value }))
+      .reduce(largerOf, around(calculated.length === 0 ? simulated.peakLagMs : 0));
+    const fellBehind = peakLag.value > normalMs + FELL_BEHIND_MS;
+    const isUnderLoad = caughtUp.value === 0 || fault.toMs + caughtUp.value <= run.endMs;
+    const uncertainty = new RowUncertainty();
+    const margin =
+      caughtUp.value &&
+      run.reactionMsFor(caughtUp.value) +
+        (calculated.length === 0 ? this.#catchUpMarginMs(simulated, caughtUp.value) : 0);
+    return {
+      ...simulated,
+      catchUpMs: isUnderLoad ? uncertainty.number("catchUpMs", widened(caughtUp, margin)) : null,
+      peakLagMs: uncertainty.number(
+        "peakLagMs",
+        widened(
+          peakLag,
+          fellBehind || run.isReconnectingIn({ ...fault, toMs: fault.toMs + REACTION_MS })
+            ? run.reactionMsFor(peakLag.value)
+            : 2 * SPIKE_MS,
+        ),
+      ),
+      fellBehind,
+      peakExposure:
+        exposures.length === 0
+          ? null
+          : rowOf(
+              exposures.reduce<Exposure>(
+                worseOf,
+                exposureOf(() => around(0)),
+              ),
+              uncertainty,
+              "peakExposure.",
+            ),
+      neededSnapshot:
+        calculated.length === 0
+          ? simulated.neededSnapshot
+          : calculated.some((replica) => points.some((point) => stateOf(point, replica).needsSnapshot)),
+      uncertainty: uncertainty.ranges,
+    };
+  }
+
+  /** A backlog of random size drains in a time that varies as much. */
+  #catchUpMarginMs({ peakExposure }: Recovery, catchUpMs: number): number {
+    const entries = Math.max(1, peakExposure?.entries ?? 0);
+    return catchUpMs * Math.min(1, countMarginOf(entries) / entries);
+  }
+
+  /** The time from the end of a fault until the replica's lag is normal. Its error is that of the backlog, at the rate of its decrease. */
+  #catchUpOf(replica: number, healedAtMs: number, normalMs: number): Estimate {
+    const { curves, endMs } = this.#run;
+    const isNormalAt = (atMs: number): boolean => curves.backlogAt(replica, atMs).ageMs.value <= normalMs;
+    if (isNormalAt(healedAtMs) && isNormalAt(healedAtMs + REACTION_MS)) {
+      return around(0);
+    }
+    const atMs = curves.points.find((it) => it.atMs > healedAtMs && isNormalAt(it.atMs))?.atMs;
+    if (atMs === undefined) {
+      return around(Infinity);
+    }
+    const lastMs = LAST_SHARE * (atMs - healedAtMs);
+    const { bytes } = curves.backlogAt(replica, atMs - lastMs);
+    const errorBytes = Math.max(
+      0,
+      ...curves.points
+        .filter((it) => it.atMs >= atMs - lastMs && it.atMs <= atMs)
+        .map((it) => stateOf(it, replica).errorBytes),
+    );
+    const estimate = around(
+      atMs - healedAtMs,
+      Math.min(atMs - healedAtMs, (lastMs * errorBytes) / Math.max(1, bytes.value)),
+    );
+    return healedAtMs + estimate.high > endMs ? { ...estimate, high: Infinity } : estimate;
+  }
+
+  #exposuresOf(region: Region): readonly TimedExposure[] {
+    const { record, curves, load } = this.#run;
+    const replicas = this.#run.replicasIn(region);
+    const observed = new Map(
+      load.blocks.map((block) => [
+        block,
+        peakExposureOf(record, region, block.clockFromMs, block.clockFromMs + lengthMsOf(block)),
+      ]),
+    );
+    const calculatedAt = (atMs: number): Exposure =>
+      replicas
+        .map((replica) => curves.backlogAt(replica, atMs))
+        .reduce((a, b) => (b.bytes.value < a.bytes.value ? b : a));
+    const isCalculatedIn = (interval: Interval): boolean =>
+      replicas.every((replica) => curves.isCalculatedIn(replica, interval));
+    const inBlock = (block: Block): Exposure => {
+      const peak = observed.get(block);
+      const exposure =
+        isCalculatedIn(block) || peak?.bytes == null
+          ? calculatedAt(block.toMs)
+          : withChance(this.#run, (field) => peak[field] ?? 0);
+      // The writes that waited for a new leader are committed at once, in few entries or in many.
+      const waited = { fromMs: block.toMs - OPERATION_TIMEOUT_MS, toMs: block.toMs };
+      const margins = {
+        entries: curves.totalIn("writes", waited),
+        bytes: curves.totalIn("bytes", waited),
+        ageMs: this.#run.reactionMsFor(exposure.ageMs.value),
+      };
+      return this.#run.isReconnectingIn(block)
+        ? exposureOf((field) => widened(exposure[field], margins[field]))
+        : exposure;
+    };
+    const inGap = (gap: Gap): readonly TimedExposure[] => {
+      const steady = this.#steadyExposure(
+        gap.windows
+          .flat()
+          .filter((block) => !isCalculatedIn(block))
+          .map(inBlock),
+      );
+      const steps = curves.points.filter(({ atMs }: LogPoint) => gap.fromMs <= atMs && atMs < gap.toMs);
+      return steps.map(({ atMs }) => ({
+        atMs,
+        toMs: atMs,
+        ...(isCalculatedIn({ fromMs: atMs, toMs: atMs }) ? calculatedAt(atMs) : steady),
+      }));
+    };
+    return [
+      ...load.blocks.flatMap((block) =>
+        observed.get(block) === null ? [] : { atMs: block.fromMs, toMs: block.toMs, ...inBlock(block) },
+      ),
+      ...load.gaps.flatMap((gap) => (gap.windows[0]?.some((block) => observed.get(block) === null) ? [] : inGap(gap))),
+      ...(observed.get(load.blocks.at(-1) as Block) === null ? [] : curves.points)
+        .filter(({ atMs }) => atMs > this.#run.endMs && isCalculatedIn({ fromMs: atMs, toMs: atMs }))
+        .map(({ atMs }) => ({ atMs, toMs: atMs, ...calculatedAt(atMs) })),
+    ].sort((a, b) => a.atMs - b.atMs);
+  }
+
+  /** The worst moment of a gap is worse than that of its windows. A latency spike delays all that is written meanwhile. */
+  #steadyExposure(peaks: readonly Exposure[]): Exposure {
+    const { load, endMs, isLossy } = this.#run;
+    const size = { count: load.blocks.length, factor: endMs / sumOf(load.blocks, lengthMsOf) };
+    const sorted = (field: Field): number[] => peaks.map((peak) => peak[field].value).sort((a, b) => a - b);
+    const spikeShare = SPIKE_MS / Math.max(1, sorted("ageMs").at(-1) ?? 0);
+    return exposureOf((field) => ({
+      value: sorted(field).at(-1) ?? 0,
+      low: 0,
+      high: isLossy ? Infinity : extrapolateMax(sorted(field), size, spikeShare * (sorted(field).at(-1) ?? 0)),
+    }));
+  }
+}
+
+function exposureOf(of: (field: Field) => Estimate): Exposure {
+  return { entries: of("entries"), bytes: of("bytes"), ageMs: of("ageMs") };
+}
+
+/** An observed exposure, with the range that it has in another run. */
+function withChance(run: SampledRun, observed: (field: Field) => number): Exposure {
+  const [entries, ageMs] = [Math.max(1, observed("entries")), observed("ageMs")];
+  const marginMs = ageMs > REACTION_MS / 2 ? run.reactionMsFor(ageMs) : SPIKE_MS;
+  const share = Math.min(1, countMarginOf(entries) / entries + (ageMs > REACTION_MS / 2 ? marginMs / ageMs : 0));
+  return exposureOf((field) =>
+    around(observed(field), field === "ageMs" ? ageMs && marginMs : share * observed(field)),
+  );
+}
+
+function worseOf(a: Exposure, b: Exposure): Exposure {
+  return exposureOf((field) => largerOf(a[field], b[field]));
+}
+
+function rowOf(
+  { entries, bytes, ageMs }: Exposure,
+  uncertainty: RowUncertainty,
+  prefix: string,
+): Record<Field, number> {
+  return {
+    entries: uncertainty.count(`${prefix}entries`, entries),
+    bytes: uncertainty.count(`${prefix}bytes`, bytes),
+    ageMs: uncertainty.number(`${prefix}ageMs`, ageMs),
+  };
+}

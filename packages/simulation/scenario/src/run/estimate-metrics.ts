@@ -1,0 +1,166 @@
+// The metrics of a sampled run, at full size and with their uncertainty. What cannot be estimated is left out: the audit of session
+// guarantees, with its examples, and the diagrams of single writes.
+import { mustExist, type Region } from "@kvorum/base";
+import { estimateDistribution } from "../estimates/distributions.ts";
+import { around, largerOf, RowUncertainty, widened } from "../estimates/estimate.ts";
+import { estimateDurability, estimateFailovers, estimateOutages } from "../estimates/fault-effects.ts";
+import { perEntry } from "../estimates/lags.ts";
+import { Population, type Scope } from "../estimates/population.ts";
+import { RegionBacklogs } from "../estimates/region-backlogs.ts";
+import { type EstimatedRegion, RegionEstimates } from "../estimates/region-estimates.ts";
+import { estimateLink, estimateMachine, estimateSaturation } from "../estimates/resource-use.ts";
+import type { SampledRun } from "../estimates/sampled-run.ts";
+import { StaleReads } from "../estimates/stale-reads.ts";
+import type { Prediction } from "../measurements/predict-visibility.ts";
+import { visibilityOfCurve } from "../measurements/visibility.ts";
+import { withCaveats } from "../report/caveats.ts";
+import type { RegionRow } from "../report/region-schema.ts";
+import type { Report } from "../report/report.ts";
+import type { Recovery, WorkloadRow } from "../report/trace-schema.ts";
+import { uncertaintyOf } from "../report/uncertainty.ts";
+import { countIn } from "../sampling/sample.ts";
+import type { OutageContext } from "../traces/outages.ts";
+import type { Findings, Measured } from "./findings.ts";
+
+/** What both kinds of run build their metrics from. The rows describe what was simulated. */
+export interface MetricContext extends Pick<Measured, "links" | "durability" | "workloads"> {
+  readonly findings: Findings;
+  readonly outages: OutageContext;
+  readonly predict: Prediction;
+  readonly rttMs: (a: string, b: string) => number;
+}
+
+export function estimateMetrics(run: SampledRun, context: MetricContext): Omit<Measured, "topology" | "faults"> {
+  const { findings } = context;
+  const { plan, failovers } = findings;
+  const recordedPhases = plan.phases.filter((phase) => phase.recorded);
+  const recorded = run.scopeOf(recordedPhases);
+  const uncertainty = new RowUncertainty();
+  const backlogs = new RegionBacklogs(run);
+  const recoveries = backlogs.recoveries(context.rttMs);
+  const staleReads = new StaleReads(run, findings.reads);
+  const regions = findings.recorder.regions.map(({ region }) => {
+    const estimates = new RegionEstimates(run, region, staleReads);
+    const whole = estimates.in(recorded);
+    return {
+      row: regionRow(
+        whole,
+        recoveries.filter((it) => it.region === region),
+        context,
+      ),
+      byPhase: new Map(
+        recordedPhases.map((it) => [it, recordedPhases.length > 1 ? estimates.in(run.scopeOf([it])) : whole]),
+      ),
+      series: { region, points: estimates.operations.series(plan.bucketMs) },
+    };
+  });
+  const saturation = estimateSaturation(run, findings.traffic.links);
+  uncertainty.count("saturation.count", saturation.count);
+  const machines = findings.samples.machines.rows.map((row) => estimateMachine(run, recorded, row));
+  return {
+    links: context.links.map((link) => ({ ...link, ...estimateLink(run, recorded, link) })),
+    ...(machines.length > 0 && { machines }),
+    saturation: saturation.rows,
+    regions: regions.map(({ row }) => withCaveats(row, null)),
+    phases: plan.phases.map((phase) => ({
+      name: phase.name,
+      fromMs: phase.fromMs,
+      toMs: phase.fromMs + phase.durationMs,
+      recorded: phase.recorded,
+      regions: regions.flatMap(({ byPhase }) => byPhase.get(phase)?.metrics ?? []).map((row) => withCaveats(row, null)),
+      links: phase.recorded ? context.links.map((link) => estimateLink(run, run.scopeOf([phase]), link)) : [],
+    })),
+    quorumMs: quorumOf(run, recorded, findings, uncertainty),
+    durability: estimateDurability(run, { durability: context.durability, failovers }, uncertainty),
+    recoveries,
+    outages: estimateOutages(run, findings.availability ?? [], context.outages, uncertainty),
+    failovers: estimateFailovers(run, failovers),
+    workloads: context.workloads.map((row, position) => workloadRow(run, row, position)),
+    series: {
+      bucketMs: plan.bucketMs,
+      clients: regions.map(({ series }) => series),
+      replicas: backlogs.replicaSeries,
+      exposure: backlogs.exposureSeries,
+    },
+    staleGroups: [],
+    spaceTimes: [],
+    uncertainty: uncertainty.ranges,
+  };
+}
+
+function regionRow(
+  { metrics, cdf }: EstimatedRegion,
+  recoveries: readonly Recovery[],
+  { findings, predict }: MetricContext,
+): RegionRow {
+  const { region, staleReads, timeToVisibleMs } = metrics;
+  const uncertainty = new RowUncertainty();
+  const audit = findings.spaceTimeTraces.breaches.find((it) => it.region === region);
+  // Only a stale read can violate a session guarantee, and the audit saw only the simulated ones.
+  const violations = (name: "readYourWrites" | "monotonicReads"): number => {
+    const [, high] = uncertaintyOf(metrics, "staleReads.stale", staleReads.stale);
+    return uncertainty.count(`staleReads.${name}`, { value: audit?.[name] ?? 0, low: 0, high });
+  };
+  const catchUp = recoveries
+    .map((it) => [it.catchUpMs ?? Infinity, ...uncertaintyOf(it, "catchUpMs", it.catchUpMs ?? Infinity)] as const)
+    .reduce((longest, [value, low, high]) => largerOf(longest, { value, low, high }), around(0));
+  const row = {
+    ...metrics,
+    staleReads: {
+      ...staleReads,
+      readYourWrites: violations("readYourWrites"),
+      monotonicReads: violations("monotonicReads"),
+    },
+    ...(recoveries.length > 0 && {
+      catchUpMs: catchUp.value === Infinity ? null : uncertainty.number("catchUpMs", catchUp),
+    }),
+    cdf,
+    visibility: visibilityOfCurve(cdf.timeToVisibleMs ?? null, timeToVisibleMs?.p999 ?? 0, predict(region as Region)),
+  };
+  return { ...row, uncertainty: { ...metrics.uncertainty, ...uncertainty.ranges } };
+}
+
+function quorumOf(
+  run: SampledRun,
+  scope: Scope,
+  { quorums }: Findings,
+  uncertainty: RowUncertainty,
+): Report["quorumMs"] {
+  const inBlock = run.byBlock(quorums, ({ atMs }) => atMs);
+  const population = new Population(scope, {
+    ...perEntry(run),
+    samplesOf: (block) =>
+      inBlock(block).map(({ quorumMs }) => ({
+        ...widened(around(quorumMs), 0, block.isOverloaded ? Infinity : 0),
+        weight: 1,
+      })),
+  });
+  return estimateDistribution(population, { run, name: "quorumMs", uncertainty });
+}
+
+function workloadRow(run: SampledRun, row: WorkloadRow, position: number): WorkloadRow {
+  const uncertainty = new RowUncertainty();
+  const curve = mustExist(run.load.demand.curves[position], "a workload's rate");
+  const canRetry = countIn(run.load.blocks, `workload ${position} transactions`) > 0;
+  const counts = Object.keys(row.counts).map((name) => {
+    const population = new Population(run.scopeOf(run.plan.phases), {
+      trafficOf: ({ counters }) => counters.get(`workload ${position} due`),
+      trafficIn: (skipped) => curve.countIn(skipped),
+      samplesOf: ({ counters }) => [{ ...around(counters.get(`workload ${position} ${name}`)), weight: 1 }],
+    });
+    // Conflicts come in bursts, which the windows may all have missed.
+    const unseen = name === "retries" && canRetry ? population.unseenShare * population.size : 0;
+    return [
+      name,
+      uncertainty.count(
+        `counts.${name}`,
+        widened(
+          population.total(({ value }) => value),
+          0,
+          unseen + population.unsampled,
+        ),
+      ),
+    ];
+  });
+  return { ...row, counts: Object.fromEntries(counts), uncertainty: uncertainty.ranges };
+}

@@ -1,0 +1,180 @@
+import { expect, test } from "vitest";
+import { renderReportPage } from "../report/html/report-page.ts";
+import { runText } from "../testing/run-text.ts";
+import { expectedArrivals } from "../workload/arrivals.ts";
+import { loadScenario } from "./load-scenario.ts";
+
+const PAIR = {
+  name: "pair",
+  primaryRegion: "west",
+  regions: ["west", "east"].map((region) => ({ region, datacenters: [`${region}-a`] })),
+  links: [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 1_000_000 }],
+};
+const WRITES = {
+  clientRegion: "west",
+  ratePerSecond: 50,
+  mix: { write: 100 },
+  keys: { count: 1_000 },
+  valueSizeBytes: 10_000,
+};
+
+function textOf(fields: object, workload: object = {}): string {
+  return JSON.stringify({ name: "scaled", workloads: [{ ...WRITES, arrivals: "fixed", ...workload }], ...fields });
+}
+
+function expectWithinATenth(found: unknown, expected: unknown): void {
+  expect(Math.abs(Number(found) / Number(expected) - 1), `${found} for ${expected}`).toBeLessThan(0.1);
+}
+
+const READS = { clientRegion: "east", ratePerSecond: 1_000, mix: { eventualRead: 100 } };
+const FAST = { ...PAIR, links: [{ a: "west", b: "east", rttMs: 200 }] };
+const east = <Row extends { region: string }>(rows: readonly Row[] | undefined) =>
+  rows?.find(({ region }) => region === "east") ?? expect.unreachable();
+
+test("sampling: a partition's lag, catch-up, data at risk and stale reads are those of a fluid queue", async () => {
+  const keys = { count: 10_000 };
+  const report = await runText(
+    textOf({
+      phases: ["cut", "healed", "after"].map((name) => ({ name, duration: "100s" })),
+      scale: 50,
+      timeline: [{ at: "0s", for: "100s", fault: { kind: "partition", a: "east" } }],
+      workloads: [
+        { ...WRITES, keys },
+        { ...READS, keys },
+      ],
+    }),
+    PAIR,
+  );
+  const { catchUpMs, peakLagMs, peakExposure } = east(report.recoveries);
+  // 50 MB drain at 1 − 0.5 MB/s.
+  expectWithinATenth(catchUpMs, 102_000);
+  expectWithinATenth(peakLagMs, 100_000);
+  expectWithinATenth(peakExposure?.bytes, 50e6);
+  // The mean of 1 − exp(−x) for x from 0 to 5,000 / 10,000.
+  const { stale, reads } = east(report.phases[0]?.regions).staleReads;
+  expectWithinATenth(stale / reads, 0.213);
+  expectWithinATenth(reads, 100_000);
+  expect(report.saturation).toEqual([]);
+  expect(renderReportPage(report)).toMatch(/catchUpMs" data-value="[\d.]+">[\d.]+ s ±\d+%/);
+});
+
+test("sampling: a forced failover loses the backlog of the skipped time", async () => {
+  const timeline = [
+    { at: "200s", fault: { kind: "kill", target: "west" } },
+    { at: "201s", fault: { kind: "failover", to: "east", force: true } },
+  ];
+  const report = await runText(textOf({ duration: "210s", scale: 50, timeline }, { ratePerSecond: 150 }), PAIR);
+  // The link carries 99 of 150 writes a second.
+  expectWithinATenth(report.saturation?.[0]?.lagGrowthMsPerSecond, 340);
+  expectWithinATenth(report.durability.lost, 200 * 51);
+  expectWithinATenth(report.failovers[0]?.certificate?.spanMs, 68_000);
+});
+
+test("sampling: an expectation passes only if its whole range does", async () => {
+  const expectations = [6_000, 3_000, 1_000].map((atMost) => ({
+    metric: "operations.succeeded",
+    region: "west",
+    atMost,
+  }));
+  const { checks, warnings } = await runText(textOf({ duration: "60s", scale: 10, expectations }), PAIR);
+  expect(checks.slice(0, 3)).toMatchObject([
+    { ok: true },
+    { ok: false, detail: expect.stringContaining("the sample cannot decide") },
+    { ok: false, detail: expect.stringContaining("which misses") },
+  ]);
+  expect(warnings).toEqual([expect.stringMatching(/^Sampled run: .* of 60.0 s were simulated/)]);
+});
+
+test("sampling: a wiped replica needs the time that the full size of the preloaded data takes", async () => {
+  const topology = { ...PAIR, links: [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 20_000_000 }] };
+  const timeline = [{ at: "1s", fault: { kind: "wipe", target: "east-a" } }];
+  const workload = { keys: { count: 100_000 }, ratePerSecond: 20, preload: true };
+  const { recoveries } = await runText(textOf({ duration: "65s", timeline }, workload), topology);
+  // 1 GB at 20 − 0.2 MB/s.
+  expectWithinATenth(east(recoveries).catchUpMs, 50_700);
+  expect(east(recoveries).neededSnapshot).toBe(true);
+});
+
+test("sampling: many keys and a large preload alone leave a run exact", async () => {
+  const report = await runText(
+    textOf({ duration: "4s" }, { keys: { count: 1e9, distribution: "zipf" }, preload: true }),
+    FAST,
+  );
+  expect([report.scale, report.uncertainty, report.warnings]).toEqual([undefined, undefined, undefined]);
+  expect(report.durability.acknowledged).toBe(200);
+});
+
+test("sampling: the reads that are left out still use the CPU", async () => {
+  const machine = { writeCpuMs: 1, readCpuMs: 0.2, cpuBytesPerSecond: 1e12, flushMs: 0.3, diskBytesPerSecond: 1e9 };
+  const run = (ratePerSecond: number) =>
+    runText(textOf({ duration: "30s", scale: 50, workloads: [{ ...READS, ratePerSecond, keys: { count: 9 } }] }), {
+      ...FAST,
+      machine,
+    });
+  const [fits, overloaded] = [await run(3_000), await run(6_000)];
+  expectWithinATenth(fits.machines?.find((it) => it.datacenter === "east-a")?.utilizationPercent, 60);
+  expect(fits.saturation).toEqual([]);
+  expect(overloaded.saturation).toContainEqual(expect.objectContaining({ resource: "cpu", from: "east-a" }));
+  expect(east(overloaded.regions).uncertainty?.["eventualReadMs.p50"]?.[1]).toBeNull();
+});
+
+test("sampling: two hours at 8,000 operations a second over ten million keys match arithmetic", {
+  tags: ["full"],
+}, async () => {
+  const keys = { count: 10_000_000, distribution: "zipf" };
+  const workloads = [
+    { clientRegion: "west", ratePerSecond: 800, mix: { write: 100 }, keys },
+    { clientRegion: "east", ratePerSecond: 7_200, mix: { eventualRead: 95, strongRead: 5 }, keys },
+  ];
+  const row = east((await runText(textOf({ duration: "2h", workloads }), FAST)).regions);
+  const weights = Float64Array.from({ length: keys.count }, (_, rank) => (rank + 1) ** -0.99);
+  const total = weights.reduce((sum, weight) => sum + weight);
+  // A read misses the 80 writes of the last 100 ms.
+  const staleShare = weights.reduce((sum, weight) => sum + (weight / total) * -Math.expm1((-80 * weight) / total), 0);
+  expectWithinATenth(row.staleReads.stale / row.staleReads.reads, staleShare);
+  expectWithinATenth(row.replicationLagMs?.p50, 100);
+  expectWithinATenth(row.strongReadMs.p99, 200);
+  expectWithinATenth(row.operations.succeeded, 7_200 * 7_200);
+});
+
+test.for([
+  [{ duration: "1h" }, {}, "none", 1],
+  [{ duration: "1h" }, { ratePerSecond: 500 }, "by_size", 1],
+  [{ duration: "1h", scale: 1 }, { ratePerSecond: 500 }, "none", 1],
+  [{ duration: "24h", probes: { availability: {} } }, {}, "by_size", 3],
+  [{ duration: "7d" }, { ratePerSecond: 0.01 }, "none", 1],
+  [{ duration: "1s" }, { ratePerSecond: 100_000 }, "by_size", 5],
+  [{ duration: "1s" }, { keys: { count: 50_000_000 } }, "none", 1],
+  [{ duration: "1s" }, { keys: { count: 500_000 }, preload: true }, "preload_only", 302],
+] as const)("sampling: %j with %j gives %s", ([fields, workload, sampling, scale]) => {
+  expect(loadScenario(textOf(fields, workload))).toMatchObject({ sampling, scale });
+});
+
+test.for([
+  [{ duration: "8d" }, /a duration is at most 7d/],
+  [{ duration: "24h", scale: 2 }, /4,320,000 operations need a scale of 3/],
+  [
+    { duration: "24h", workloads: [{ kind: "bank", clientRegion: "west", ratePerSecond: 50 }] },
+    /a bank workload cannot be sampled/,
+  ],
+  [
+    {
+      duration: "7d",
+      workloads: [{ ...WRITES, ratePerSecond: 5_000 }],
+      timeline: [{ at: "0s", every: "2h", for: "5s", fault: { kind: "partition", a: "east" } }],
+    },
+    /needs at least [\d,]+ simulated operations/,
+  ],
+] as const)("sampling: %j is refused", async ([fields, message]) => {
+  await expect(runText(textOf(fields), PAIR)).rejects.toThrow(message);
+});
+
+test("ramp: a repeated one returns from its last point to its first", () => {
+  const ramp = [1_000, 2_000].map((atMs, i) => ({ atMs, ratePerSecond: 100 * i }));
+  const countIn = (fromMs: number, durationMs: number) =>
+    expectedArrivals({ ramp, rampRepeatsEvery: 4_000, arrivals: "fixed" }, [{ name: "", fromMs, durationMs, load: 1 }])
+      .count;
+  expect(countIn(0, 40_000)).toBeCloseTo(10 * 200);
+  expect(countIn(9_000, 1_000)).toBeCloseTo(50);
+  expect(countIn(0, 1_000)).toBeCloseTo(100 / 6);
+});

@@ -1,0 +1,363 @@
+// Follows the log and every replica's backlog at full size: from the simulated cluster during blocks, and with the fluid model across gaps.
+
+import { KvorumError, mustExist } from "@kvorum/base";
+import type { Cluster, PolledStatus, SamplingControls, Shipment } from "@kvorum/cluster";
+import { DEFAULT_SETTINGS } from "@kvorum/replica";
+import type { JournalReader } from "../measurements/journal-reader.ts";
+import type { Demand } from "./demand.ts";
+import { advance, applyRetention, backlogBytesOf, type FluidLog, type Growth, type Inflow } from "./fluid-model.ts";
+import { FollowedReplica } from "./followed-replica.ts";
+import type { KeyModel } from "./key-model.ts";
+import { BEHIND_MS, GAP_STEPS, OVERHEAD_BYTES, REACTION_MS, STANDARD_ERRORS } from "./limits.ts";
+import {
+  type AbandonedLog,
+  type Block,
+  type Counters,
+  clamp,
+  type Interval,
+  type LogPoint,
+  lengthMsOf,
+  sumOf,
+  type Window,
+} from "./sample.ts";
+import type { SimulatedLog } from "./simulated-log.ts";
+
+interface BacklogsOptions {
+  readonly cluster: Pick<Cluster, "clock" | "topology">;
+  readonly controls: SamplingControls;
+  readonly journals: JournalReader;
+  readonly simulated: SimulatedLog;
+  readonly demand: Demand;
+  readonly keys: KeyModel;
+}
+
+/** A gap, with the window before it and what is committed in any part of it. */
+export interface PlannedGap extends Interval {
+  readonly window: Window;
+  readonly growthIn: (interval: Interval) => Growth;
+}
+
+export class Backlogs {
+  readonly points: LogPoint[] = [];
+  readonly abandoned: AbandonedLog[] = [];
+  readonly replicas: readonly FollowedReplica[];
+  readonly #options: BacklogsOptions;
+  readonly #log: FluidLog;
+  #writtenBytesPerMs = 0;
+
+  constructor(options: BacklogsOptions) {
+    const { cluster, controls, journals, demand } = options;
+    const bounded = demand.activities.filter(
+      ({ kind, workload }) => kind === "boundedRead" || (kind === "list" && workload.listConsistency === "bounded"),
+    );
+    const decisiveLagMs = BEHIND_MS + Math.max(BEHIND_MS, ...bounded.map(({ workload }) => workload.maxStalenessMs));
+    const { machine } = cluster.topology;
+    this.#options = options;
+    this.replicas = journals.replicas.map(
+      (record) => new FollowedReplica({ record, controls, machine, decisiveLagMs }),
+    );
+    this.#log = { bytes: 0, entries: 0, writes: 0, startBytes: 0, replicas: this.replicas.map(({ fluid }) => fluid) };
+  }
+
+  /** Whether the simulated replicas look to clients as they would at full size. */
+  get isRepresentative(): boolean {
+    return this.replicas.every((it) => !it.isFetchingSnapshot && it.isRepresentative(this.#writtenBytesPerMs));
+  }
+
+  /** @param isPreloadPartial only the first keys were written; the log is then given the size of all */
+  begin(polled: PolledStatus, isPreloadPartial: boolean): void {
+    const { simulated, keys } = this.#options;
+    simulated.update();
+    Object.assign(this.#log, simulated.totals);
+    if (isPreloadPartial) {
+      this.#log.bytes = Math.max(this.#log.bytes, keys.stateBytesAt(0));
+      // A database in use may be anywhere between two compactions. The middle gives the likelier outcome of a partition.
+      this.#log.startBytes = this.#log.bytes > DEFAULT_SETTINGS.logKeptBytesMax / 2 ? this.#log.bytes / 2 : 0;
+    }
+    this.#readStatus(polled);
+    this.#addPoint(0, [], []);
+  }
+
+  weigh(shipment: Shipment, counters: Counters): number {
+    const factor = this.#named(shipment.to).weigh(shipment, this.#named(shipment.from), this.#writtenBytesPerMs);
+    counters.add(`frameBytes ${shipment.to}`, factor * shipment.frameBytes);
+    counters.add(`wireBytes ${shipment.to}`, factor * shipment.wireBytes);
+    return factor;
+  }
+
+  /**
+   * Takes the state after a block. Precondition: the journals were read.
+   * @throws KvorumError invalid_argument — a replica leads that would not have caught up at full size
+   */
+  observe(block: Block, polled: PolledStatus): void {
+    const { simulated, demand } = this.#options;
+    const before = { ...simulated.totals };
+    const fork = simulated.update();
+    const grownBytes = simulated.totals.bytes - before.bytes;
+    const grownEntries = simulated.totals.entries - before.entries;
+    if (fork !== null) {
+      this.#abandon(fork, { atMs: block.fromMs, toBytes: this.#log.bytes + fork.totalBytes - before.bytes });
+    }
+    this.#log.bytes += grownBytes;
+    this.#log.entries += grownEntries;
+    this.#log.writes += simulated.totals.writes - before.writes;
+    block.counters.add("entries", grownEntries);
+    this.#writtenBytesPerMs =
+      (demand.valueBytesIn(block) + OVERHEAD_BYTES.write * demand.writesIn(block)) / Math.max(1, lengthMsOf(block));
+    this.#requireCurrentLeader(polled);
+    const wereFetching = this.replicas.filter(({ isFetchingSnapshot }) => isFetchingSnapshot);
+    this.#readStatus(polled);
+    for (const replica of this.replicas) {
+      this.#observeReplica(replica, block, { grownBytes, wasFetching: wereFetching.includes(replica) });
+      const isBehind = replica.isCalculated || replica.isLate;
+      replica.fluid.variance = isBehind
+        ? replica.fluid.variance + (2 * grownBytes ** 2) / Math.max(1, grownEntries)
+        : 0;
+      replica.fluid.biasBytes = isBehind ? replica.fluid.biasBytes : 0;
+    }
+    const inflows = this.#inflowsIn([block]);
+    if (this.#isLogLarger) {
+      this.#applyRetention(inflows, block.toMs);
+    }
+    this.#addPoint(block.toMs, inflows, [block]);
+  }
+
+  /** Whether a backlog changes at a rate that its link does not explain, as while a transfer speeds up. */
+  isChangingIn(window: Window): boolean {
+    return this.replicas.some((replica) => this.#isUnexplained(replica, window));
+  }
+
+  isAnyBehindIn(window: Window): boolean {
+    return this.replicas.some((replica) => this.#isBehind(replica, window));
+  }
+
+  /** The first step of the gap in which a backlog begins, has tripled, or ends, so that a window is needed; null if there is none. */
+  findChange(gap: PlannedGap): (Interval & { readonly isCatchUp: boolean }) | null {
+    const log = structuredClone(this.#log);
+    const inflows = this.#inflowsIn(gap.window);
+    const areBehind = this.replicas.map((replica) => this.#isBehind(replica, gap.window));
+    const soonMs = gap.fromMs + 2 * sumOf(gap.window, lengthMsOf);
+    const areGrowing = [...areBehind];
+    for (const step of stepsOf(gap)) {
+      const growth = gap.growthIn(step);
+      advance(log, inflows, growth);
+      applyRetention(log, inflows, this.#options.keys.stateBytesAt(step.toMs));
+      for (const [i, { floorBytes, bytesPerMs }] of inflows.entries()) {
+        const [first = 0, now = 0] = [this.#log, log].map(({ replicas }) => replicas[i]?.remainingBytes);
+        const hasBacklog = now > floorBytes + 1;
+        areGrowing[i] ||= hasBacklog && step.toMs <= soonMs;
+        const hasTripled = now > 3 * first + (growth.bytes / growth.durationMs) * 4 * BEHIND_MS;
+        if (bytesPerMs > 0 && (hasBacklog ? !areGrowing[i] || hasTripled : areBehind[i])) {
+          return { ...step, isCatchUp: !hasBacklog };
+        }
+      }
+    }
+    return null;
+  }
+
+  skip(gap: PlannedGap): void {
+    const inflows = this.#inflowsIn(gap.window);
+    const behind = this.replicas.filter((replica) => this.#isBehind(replica, gap.window));
+    for (const step of stepsOf(gap)) {
+      advance(this.#log, inflows, gap.growthIn(step));
+      this.#applyRetention(inflows, step.toMs);
+      this.#addPoint(step.toMs, inflows, gap.window, behind);
+    }
+  }
+
+  /** Drains the remaining backlogs, over the links as they are once the faults are healed. */
+  finish(polled: PolledStatus): void {
+    this.#readStatus(polled);
+    const behind = this.replicas.filter(({ isCalculated }) => isCalculated);
+    const inflows = this.replicas.map((it) => ({ source: this.#sourceOf(it), ...it.capacityIn([]), floorBytes: 0 }));
+    const drainMs = this.replicas.map((it) => it.fluid.remainingBytes / it.capacityIn([]).bytesPerMs);
+    const durationMs = Math.max(1, ...drainMs) / GAP_STEPS;
+    for (let step = 0; step <= 2 * GAP_STEPS && this.replicas.some(({ fluid }) => fluid.remainingBytes > 0); step++) {
+      const atMs = (this.points.at(-1)?.atMs ?? 0) + durationMs;
+      advance(this.#log, inflows, { durationMs, bytes: 0, errorBytes: 0, variance: 0, entries: 0, writes: 0 });
+      applyRetention(this.#log, inflows, this.#options.keys.stateBytesAt(atMs));
+      this.#addPoint(atMs, inflows, [], behind);
+    }
+  }
+
+  get #isLogLarger(): boolean {
+    return this.#log.bytes > this.#options.simulated.totals.bytes;
+  }
+
+  #readStatus({ statuses, leader }: PolledStatus): void {
+    for (const replica of this.replicas) {
+      replica.status = statuses.get(replica.datacenter);
+      const source = replica.status?.shipSource ?? leader?.datacenter;
+      replica.source = this.replicas.find((other) => other !== replica && other.datacenter === source);
+    }
+  }
+
+  #observeReplica(
+    replica: FollowedReplica,
+    block: Block,
+    { grownBytes, wasFetching }: { readonly grownBytes: number; readonly wasFetching: boolean },
+  ): void {
+    const { simulated, cluster } = this.#options;
+    const { record, datacenter, fluid } = replica;
+    const position = record.positionBefore("flushed", Infinity);
+    const [dueBytes, simulatedDueBytes] = [fluid.remainingBytes + grownBytes, replica.simulated.bytes + grownBytes];
+    replica.receiveThrough(position.index);
+    replica.simulated = simulated.backlogOf(position, cluster.clock.nowMs());
+    replica.ageMsAfter.set(block, replica.simulated.ageMs);
+    replica.idleMs = replica.simulated.bytes < simulatedDueBytes ? 0 : replica.idleMs + lengthMsOf(block);
+    const stepsSince = (kind: "flushed" | "snapshot") => record.stepsBetween(kind, block.clockFromMs - 1e-3, Infinity);
+    if (stepsSince("flushed").some(({ index }) => index === 0) && this.#isLogLarger) {
+      fluid.snapshot = null;
+      // Its log was emptied, so it lacks all of the lineage.
+      replica.setRemaining(this.#log.bytes - sumOf(this.abandoned, (it) => it.toBytes - it.fromBytes));
+      return;
+    }
+    // A simulated snapshot has the size of the simulated data, which says nothing about the real one.
+    const isSnapshot = this.#isLogLarger && (wasFetching || stepsSince("snapshot").length > 0);
+    let remainingBytes = isSnapshot ? dueBytes : Math.max(0, replica.simulated.bytes + replica.skippedBytes);
+    const isIdle = replica.simulated.bytes === 0 && block.counters.get(`frameBytes ${datacenter}`) === 0;
+    const canDrain = replica.source !== undefined && replica.isConnectedIn([block]);
+    if (canDrain && (isSnapshot || isIdle || !replica.receivesSkippedBytes)) {
+      const { bytesPerMs } = replica.capacityIn(isSnapshot ? [] : [block]);
+      const leastBytes = (isSnapshot ? 0 : replica.simulated.bytes) + Math.max(0, replica.source?.skippedBytes ?? 0);
+      const drainedBytes = clamp(
+        remainingBytes - leastBytes,
+        0,
+        bytesPerMs * lengthMsOf(block) - (dueBytes - remainingBytes),
+      );
+      const [link, unsentBytes] = [
+        `${replica.source?.datacenter} ${datacenter}` as const,
+        isSnapshot ? 0 : drainedBytes,
+      ];
+      remainingBytes -= drainedBytes;
+      block.counters.add(`bytes ${link}`, unsentBytes);
+      block.counters.add(`busyMs ${link}`, unsentBytes / replica.otherTrafficIn([]).linkPerMs);
+    }
+    replica.setRemaining(remainingBytes);
+    block.counters.add(`flushedBytes ${datacenter}`, Math.max(0, dueBytes - remainingBytes));
+    const { machine } = cluster.topology;
+    if (machine !== undefined && !isSnapshot) {
+      const extraBytes = dueBytes - remainingBytes - (simulatedDueBytes - replica.simulated.bytes);
+      block.counters.add(`cpu ${datacenter}`, (1e3 * extraBytes) / machine.cpuBytesPerSecond);
+      block.counters.add(`disk ${datacenter}`, (1e3 * extraBytes) / machine.diskBytesPerSecond);
+    }
+  }
+
+  /** The new epoch continues from the most advanced replica that was reachable. What that one lacked is lost. */
+  #abandon(
+    { epoch, abandonedBytes }: { readonly epoch: number; readonly abandonedBytes: number },
+    { atMs, toBytes }: Pick<AbandonedLog, "atMs" | "toBytes">,
+  ): void {
+    const lacking = ({ fluid }: FollowedReplica): number => backlogBytesOf(this.#log, fluid);
+    const [best] = this.replicas
+      .filter((it) => it.record.positionBefore("flushed", Infinity).epoch === epoch)
+      .toSorted((a, b) => lacking(a) - lacking(b));
+    const skippedBytes = best === undefined ? 0 : lacking(best) - best.simulated.bytes;
+    const fromBytes = toBytes - abandonedBytes - skippedBytes;
+    this.abandoned.push({ epoch, atMs, fromBytes, toBytes, skippedBytes, errorBytes: best ? errorBytesOf(best) : 0 });
+    for (const replica of this.replicas) {
+      const remainingBytes = Math.max(0, lacking(replica) - abandonedBytes - skippedBytes);
+      replica.simulated = { ...replica.simulated, bytes: Math.max(0, replica.simulated.bytes - abandonedBytes) };
+      replica.fluid.snapshot = null;
+      replica.setRemaining(remainingBytes);
+      // Until a relay has reached the new epoch, its siblings may pull the same backlog over its link.
+      const siblings = this.replicas.filter(({ record }) => record.region === replica.record.region).length;
+      replica.fluid.biasBytes += replica.isCalculated && siblings > 1 ? siblings * remainingBytes : 0;
+    }
+  }
+
+  /** The simulated cluster would accept a leader that lacks skipped entries, where the real one would wait for it. */
+  #requireCurrentLeader({ leader }: PolledStatus): void {
+    const replica = leader?.epoch === this.#options.simulated.epoch ? this.#named(leader.datacenter) : undefined;
+    if (replica !== undefined && replica.skippedBytes > REACTION_MS * this.#writtenBytesPerMs) {
+      throw new KvorumError(
+        "invalid_argument",
+        `the scenario cannot be sampled: ${replica.datacenter} became the leader while it would still be catching up at full size`,
+        { remedy: "let the step wait with `when: caught-up`, or run a shorter scenario with `scale: 1`" },
+      );
+    }
+    replica?.setRemaining(replica.simulated.bytes);
+  }
+
+  #isBehind(replica: FollowedReplica, window: Window): boolean {
+    const isHeldUp = (it: FollowedReplica): boolean =>
+      it.isCalculated ||
+      !it.isConnectedIn(window) ||
+      (it.isLate && it.isLinkFullIn(window)) ||
+      this.#isUnexplained(it, window);
+    return isHeldUp(replica) || (replica.isLate && replica.source !== undefined && isHeldUp(replica.source));
+  }
+
+  #isUnexplained(replica: FollowedReplica, window: Window): boolean {
+    const [first = 0, last = 0] = [window[0], window.at(-1)].map((block) => block && replica.ageMsAfter.get(block));
+    const isChanging =
+      (replica.isCalculated && replica.receivesSkippedBytes) || Math.abs(last - first) > sumOf(window, lengthMsOf) / 20;
+    const isLimited = replica.source?.isLate || replica.isLinkFullIn(window) || !replica.isConnectedIn(window);
+    return window.length > 1 && replica.isLate && isChanging && !isLimited;
+  }
+
+  #inflowsIn(window: Window): readonly Inflow[] {
+    return this.replicas.map((replica) => {
+      const rate = this.#isUnexplained(replica, window) ? replica.throughputIn(window) : replica.capacityIn(window);
+      return {
+        source: this.#sourceOf(replica),
+        ...(replica.isConnectedIn(window) ? rate : { bytesPerMs: 0, errorBytesPerMs: 0 }),
+        floorBytes: this.#isBehind(replica, window)
+          ? replica.delayMs * this.#writtenBytesPerMs
+          : replica.simulated.bytes,
+      };
+    });
+  }
+
+  #applyRetention(inflows: readonly Inflow[], atMs: number): void {
+    applyRetention(this.#log, inflows, this.#options.keys.stateBytesAt(atMs));
+    for (const replica of this.replicas) {
+      replica.setRemaining(replica.fluid.remainingBytes);
+    }
+  }
+
+  /** @param behind in skipped time: the replicas that were behind at its start */
+  #addPoint(atMs: number, inflows: readonly Inflow[], window: Window, behind?: readonly FollowedReplica[]): void {
+    const { bytes, entries, writes } = this.#log;
+    const replicas = this.replicas.map((replica, i) => {
+      const { bytesPerMs = 0, source = -1, floorBytes = 0 } = inflows[i] ?? {};
+      const isCalculated = replica.isCalculated || (behind?.includes(replica) ?? false);
+      const ofSource = replica.source?.isCalculated ? (inflows[source]?.bytesPerMs ?? Infinity) : Infinity;
+      const isFull =
+        behind === undefined
+          ? replica.isLinkFullIn(window)
+          : isCalculated && bytesPerMs > 0 && bytesPerMs < ofSource && replica.fluid.remainingBytes > floorBytes;
+      return {
+        bytes: backlogBytesOf(this.#log, replica.fluid),
+        errorBytes: errorBytesOf(replica),
+        bytesPerMs: Math.min(bytesPerMs, ofSource),
+        isCalculated,
+        needsSnapshot: replica.fluid.snapshot !== null,
+        limitedBy: isFull && bytesPerMs > 0 ? (replica.source?.datacenter ?? null) : null,
+        role: replica.status?.role ?? null,
+        freshnessAgeMs: replica.status?.freshnessAgeMs ?? null,
+      };
+    });
+    this.points.push({ atMs, bytes, entries, writes, replicas });
+  }
+
+  #sourceOf({ source }: FollowedReplica): number {
+    return source === undefined ? -1 : this.replicas.indexOf(source);
+  }
+
+  #named(datacenter: string): FollowedReplica {
+    return mustExist(
+      this.replicas.find((replica) => replica.datacenter === datacenter),
+      "a replica",
+    );
+  }
+}
+
+function errorBytesOf({ fluid }: FollowedReplica): number {
+  return Math.hypot(fluid.biasBytes, STANDARD_ERRORS * Math.sqrt(fluid.variance));
+}
+
+function stepsOf(gap: Interval): readonly Interval[] {
+  const atMs = (step: number): number => gap.fromMs + (step * lengthMsOf(gap)) / GAP_STEPS;
+  return Array.from({ length: GAP_STEPS }, (_, step) => ({ fromMs: atMs(step), toMs: atMs(step + 1) }));
+}

@@ -1,0 +1,124 @@
+// Replication as a fluid queue, for the time that a sampled run skips: a backlog grows by what is written, and shrinks by what its link
+// carries. The log is compacted by the replica's own rule, and a replica that needs compacted entries fetches a snapshot instead.
+import { createInstantMs, createLogIndex } from "@kvorum/base";
+import { DEFAULT_SETTINGS, nextCompaction } from "@kvorum/replica";
+import { clamp } from "./sample.ts";
+
+/** Positions count the bytes of the log at full size. */
+export interface FluidLog {
+  bytes: number;
+  entries: number;
+  writes: number;
+  /** The position up to which it was compacted. */
+  startBytes: number;
+  readonly replicas: FluidReplica[];
+}
+
+export interface FluidReplica {
+  /** What it must still receive: entries, and the rest of a snapshot. */
+  remainingBytes: number;
+  /** Until a snapshot is complete, the replica stays at its old position. */
+  snapshot: { readonly oldBytes: number; readonly baseBytes: number } | null;
+  /** The systematic error of `remainingBytes`, and the variance of its random error. */
+  biasBytes: number;
+  variance: number;
+}
+
+/** How a replica receives the log. */
+export interface Inflow {
+  /** The position of its source among the replicas; -1 if it has none. */
+  readonly source: number;
+  /** The most that it can receive; 0 while it is disconnected. */
+  readonly bytesPerMs: number;
+  readonly errorBytesPerMs: number;
+  /** What is in flight to it when it keeps up. */
+  readonly floorBytes: number;
+}
+
+/** What is committed during one step. */
+export interface Growth {
+  readonly durationMs: number;
+  readonly bytes: number;
+  readonly errorBytes: number;
+  /** Of `bytes`, from random arrivals. */
+  readonly variance: number;
+  readonly entries: number;
+  readonly writes: number;
+}
+
+/** The compaction rule counts entries. It is given the log in entries of this size. */
+const UNIT_BYTES = 1_024;
+
+/** The bytes of the log that the replica lacks. */
+export function backlogBytesOf(log: FluidLog, { snapshot, remainingBytes }: FluidReplica): number {
+  return snapshot === null ? remainingBytes : log.bytes - snapshot.oldBytes;
+}
+
+export function advance(log: FluidLog, inflows: readonly Inflow[], growth: Growth): void {
+  log.bytes += growth.bytes;
+  log.entries += growth.entries;
+  log.writes += growth.writes;
+  const excessBytes = new Map<number, number>();
+  // Sources go first, since a replica cannot overtake its source.
+  const update = (position: number): number => {
+    const [replica, inflow] = [log.replicas[position], inflows[position]];
+    if (replica !== undefined && inflow !== undefined && !excessBytes.has(position)) {
+      excessBytes.set(position, 0);
+      const grownBytes = replica.remainingBytes + growth.bytes;
+      const ownBytes = grownBytes - inflow.bytesPerMs * growth.durationMs;
+      const leastBytes = inflow.floorBytes + update(inflow.source);
+      replica.remainingBytes = clamp(leastBytes, ownBytes, grownBytes);
+      excessBytes.set(position, Math.max(0, replica.remainingBytes - inflow.floorBytes));
+      if (ownBytes > leastBytes) {
+        replica.biasBytes += growth.errorBytes + inflow.errorBytesPerMs * growth.durationMs;
+        replica.variance += growth.variance;
+      } else if (leastBytes > inflow.floorBytes) {
+        replica.biasBytes = log.replicas[inflow.source]?.biasBytes ?? 0;
+        replica.variance = log.replicas[inflow.source]?.variance ?? 0;
+      }
+    }
+    return excessBytes.get(position) ?? 0;
+  };
+  for (const position of log.replicas.keys()) {
+    update(position);
+  }
+}
+
+/** Compacts the log, and starts and ends snapshots. */
+export function applyRetention(log: FluidLog, inflows: readonly Inflow[], stateBytes: number): void {
+  const neededBytesOf = (replica: FluidReplica): number =>
+    replica.snapshot?.baseBytes ?? log.bytes - replica.remainingBytes;
+  const connected = log.replicas.filter((_, i) => (inflows[i]?.bytesPerMs ?? 0) > 0);
+  log.startBytes = compactedStartOf(log, stateBytes, connected.map(neededBytesOf));
+  for (const [i, replica] of log.replicas.entries()) {
+    const ofSource = log.replicas[inflows[i]?.source ?? -1]?.snapshot ?? null;
+    const isWaiting = replica.snapshot !== null && (ofSource !== null || !connected.includes(replica));
+    if (isWaiting || neededBytesOf(replica) < log.startBytes - UNIT_BYTES) {
+      const baseBytes = (connected.includes(replica) ? ofSource?.baseBytes : undefined) ?? log.bytes;
+      replica.snapshot = { oldBytes: log.bytes - backlogBytesOf(log, replica), baseBytes };
+      replica.remainingBytes = stateBytes + log.bytes - baseBytes;
+    } else if (replica.snapshot !== null && replica.remainingBytes <= log.bytes - replica.snapshot.baseBytes) {
+      replica.snapshot = null;
+    }
+  }
+}
+
+function compactedStartOf({ bytes, startBytes }: FluidLog, stateBytes: number, neededBytes: readonly number[]): number {
+  const indexAt = (position: number) => createLogIndex(Math.max(0, Math.floor(position / UNIT_BYTES)));
+  const step = nextCompaction(
+    {
+      firstIndex: indexAt(startBytes + UNIT_BYTES),
+      lastIndex: indexAt(bytes),
+      sizeBytes: bytes - startBytes,
+      stateBytes,
+      disk: { spareBytes: Infinity, marginBytes: 0 },
+      appliedIndex: indexAt(bytes),
+      checkpointIndex: indexAt(startBytes),
+      checkpointAtMs: createInstantMs(0),
+      acknowledged: () => neededBytes.map(indexAt),
+      now: createInstantMs(0),
+    },
+    { logKeptBytesMax: DEFAULT_SETTINGS.logKeptBytesMax, checkpointIntervalMsMin: 0 },
+  );
+  return step.kind === "none" ? startBytes : step.through * UNIT_BYTES;
+}

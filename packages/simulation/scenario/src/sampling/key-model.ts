@@ -1,0 +1,106 @@
+// What the skipped writes and the unwritten part of a preload mean for the data: which keys exist, and how often each is written.
+import { decodeKey } from "@kvorum/keyspace";
+import { createKeyShares, type KeyShares } from "../workload/key-chooser.ts";
+import { isSequential, type KvWorkload, preloadedKeysOf } from "../workload/kinds/kv.ts";
+import { sizesFrom } from "../workload/value-sizes.ts";
+import type { Activity, Demand } from "./demand.ts";
+import { OVERHEAD_BYTES } from "./limits.ts";
+import { clamp, type Interval, sumOf } from "./sample.ts";
+
+export interface WorkloadKey {
+  readonly prefix: string;
+  readonly number: number;
+}
+
+interface Prefix {
+  readonly workloads: readonly KvWorkload[];
+  readonly writers: readonly (Activity & { readonly shareBelow: KeyShares })[];
+}
+
+/** Keys are summed in ranges that grow by this factor. Within one, their frequencies differ little. */
+const RANGE_GROWTH = 1.5;
+
+/** Null for a probe's key. */
+export function workloadKeyOf(encoded: Uint8Array): WorkloadKey | null {
+  const [prefix, number] = decodeKey(encoded);
+  return typeof prefix === "string" && typeof number === "number" ? { prefix, number } : null;
+}
+
+export class KeyModel {
+  readonly #demand: Demand;
+  readonly #prefixes = new Map<string, Prefix>();
+
+  constructor(demand: Demand) {
+    this.#demand = demand;
+    for (const [prefix, workloads] of Map.groupBy(demand.workloads, ({ keys }) => keys.prefix)) {
+      const writers = demand.writes
+        .filter(({ workload }) => workloads.includes(workload))
+        .map((writer) => {
+          const { keys } = writer.workload;
+          return {
+            ...writer,
+            shareBelow: createKeyShares(inserts(writer) ? { ...keys, distribution: "uniform" } : keys),
+          };
+        });
+      this.#prefixes.set(prefix, { workloads, writers });
+    }
+  }
+
+  /** Whether every write under the prefix draws its key independently of the others, so that probabilities describe them. */
+  isRandom(prefix: string): boolean {
+    return this.#prefixes.get(prefix)?.writers.every(({ workload }) => !isSequential(workload)) ?? true;
+  }
+
+  /** The share of the interval's writes that change one of `count` keys, from this one on. */
+  writeShareOf(key: WorkloadKey, count: number, interval: Interval): number {
+    const writes = sumOf(this.#prefixes.get(key.prefix)?.writers ?? [], ({ action, countIn, shareBelow }) => {
+      // Deleting an absent key changes nothing.
+      const effective = action === "delete" ? this.contentOf(key, interval.fromMs).presence : 1;
+      return effective * countIn(interval) * (shareBelow(key.number + count) - shareBelow(key.number));
+    });
+    return writes && writes / this.#demand.writesIn(interval);
+  }
+
+  /** The probability that the key exists at this time, and the mean size of its value if it does. */
+  contentOf({ prefix, number }: WorkloadKey, atMs: number): { readonly presence: number; readonly valueBytes: number } {
+    const { workloads = [], writers = [] } = this.#prefixes.get(prefix) ?? {};
+    let [untouched, writes, sets, bytes] = [1, 0, 0, 0];
+    for (const writer of writers) {
+      const total = writer.countIn({ fromMs: 0, toMs: atMs });
+      const count = total * (writer.shareBelow(number + 1) - writer.shareBelow(number));
+      const isInserted = count > 0 && number < preloadedKeysOf(writer.workload) + total;
+      untouched *= inserts(writer) ? Number(!isInserted) : Math.exp(-count);
+      writes += count;
+      sets += writer.action === "delete" ? 0 : count;
+      bytes += count * writer.valueBytes;
+    }
+    const preloader = workloads.find((workload) => number < preloadedKeysOf(workload));
+    const preloaded = preloader === undefined ? 0 : untouched;
+    const written = writes && (1 - untouched) / writes;
+    const presence = preloaded + written * sets;
+    const meanBytes = preloaded * sizesFrom(preloader?.valueSizeBytes ?? 0).max + written * bytes;
+    return { presence, valueBytes: presence && meanBytes / presence };
+  }
+
+  /** The size of the database, and so of a snapshot. */
+  stateBytesAt(atMs: number): number {
+    return sumOf([...this.#prefixes], ([prefix, { workloads, writers }]) => {
+      const end = Math.max(...workloads.map(({ keys }) => keys.count));
+      const steps = [
+        ...workloads.flatMap((it) => [it.keys.count, it.keys.hotKeys, preloadedKeysOf(it)]),
+        ...writers.filter(inserts).map((it) => preloadedKeysOf(it.workload) + it.countIn({ fromMs: 0, toMs: atMs })),
+      ];
+      let bytes = 0;
+      for (let from = 0, to = 1; from < end; from = to) {
+        to = Math.ceil(clamp(from * RANGE_GROWTH, from + 1, Math.min(...steps.filter((step) => step > from))));
+        const { presence, valueBytes } = this.contentOf({ prefix, number: Math.floor((from + to - 1) / 2) }, atMs);
+        bytes += (to - from) * presence * (valueBytes + OVERHEAD_BYTES.row);
+      }
+      return bytes;
+    });
+  }
+}
+
+function inserts({ action, workload }: Activity): boolean {
+  return action === "write" && isSequential(workload);
+}

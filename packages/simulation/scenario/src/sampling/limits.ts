@@ -1,0 +1,59 @@
+// The limits of a sampled run, with units and reasons.
+
+/** What the windows of a run simulate together: about half a minute of CPU time, and well under 1 GB of memory. */
+export const SAMPLE_BUDGET = { operations: 50_000, valueBytes: 45e6, durationMs: 3_600_000 } as const;
+/** Whatever its `scale`, a run simulates this many operations or this share of its time. Fewer would say little about a p99. */
+export const SAMPLE_MIN = { operations: 20_000, timeShare: 0.15 } as const;
+/** Simulated reads per second, per region and kind. Eventual reads do not affect each other; the others share messages. */
+export const READS_PER_SECOND_MAX = { eventual: 200, other: 1_000 } as const;
+
+/** A block is long enough for this many operations, within these durations. */
+export const BLOCK = { operations: 1_000, durationMsMin: 100, durationMsMax: 500 } as const;
+/** With fewer blocks, a window gives no estimate of its own variance. */
+export const WINDOW_BLOCKS_MIN = 4;
+/** The windows of a run with constant rates. */
+export const WINDOWS_AT_CONSTANT_RATE = 12;
+/** Further windows for peaks and backlogs: available from the start, and over the run. A week of daily curves needs about 300. */
+export const EXTRA_WINDOWS = { initial: 80, overRun: 400 } as const;
+/** Between two windows, a workload's rate changes by at most this share of its peak. */
+export const RATE_CHANGE_SHARE_MAX = 0.15;
+
+/** The time from a change of rate to a window, in ms: the longest round trip. */
+export const LEAD_IN_MS = 500;
+/** The time from a fault or a change of leader to a window, in ms: an operation's timeout, and an election. */
+export const FAULT_SETTLE_MS = 7_000;
+/** Elections that continue for longer after a fault, in ms, are its steady state. */
+export const FAULT_EFFECT_MS_MAX = 30_000;
+/** A region lease with less than this share of its duration left has missed two renewals, and may expire. */
+export const LEASE_LEFT_SHARE_MIN = 0.6;
+/** How long a growing queue is simulated before time is skipped anyway. */
+export const STEADY_WAIT = { operations: 40_000, durationMsMin: 2_500, durationMsMax: 20_000 } as const;
+
+/** The steps in which a backlog is calculated across a gap. */
+export const GAP_STEPS = 64;
+/** A replica is behind when its oldest missing entry has waited this much longer than the link's delay, in ms. */
+export const BEHIND_MS = 500;
+/** A replica that makes no progress is disconnected after this much silence, in ms: several idle heartbeats. */
+export const DISCONNECTED_MS = 2_000;
+/** The skipped bytes that are added to one message take at most this long on its link, in ms: less than any timeout. */
+export const ADDED_SENDING_MS_MAX = 250;
+/** Skipped bytes barely slow entries below this rate, at which a transfer reaches its smallest window and begins to behave differently. */
+export const PACED_BYTES_PER_MS_MIN = 50;
+/**
+ * The assumed error of the rate at which a backlog drains: of the link's rate, of the share that message headers take, of the other
+ * traffic on the link, and of a rate that no link limits.
+ */
+export const DRAIN_ERROR = { link: 0.0005, headers: 0.1, otherTraffic: 0.1, unlimited: 0.2 } as const;
+/** What a stored key takes beside its value, and a write beside its value until one was measured, in bytes. */
+export const OVERHEAD_BYTES = { row: 40, write: 120 } as const;
+
+/** The half-width of an uncertainty in standard errors: Student's t for 95%, since a variance may rest on few blocks. */
+export const STANDARD_ERRORS = 2.5;
+/** How much the reaction to a fault varies between seeds, in ms: election timeouts and retries are randomized by a second. */
+export const REACTION_MS = 1_000;
+/** The same for a forced failover, which is a series of such waits: for promises, for a lease, for an election and for the clients. */
+export const FAILOVER_REACTION_MS = 6_000;
+/** The longest latency spike of a link between regions, in ms. Spikes are too rare for every window to have one. */
+export const SPIKE_MS = 20;
+/** A read is counted with its probability of being stale if that is below this, since a sample would hold too few stale ones. */
+export const RARELY_STALE = 0.2;

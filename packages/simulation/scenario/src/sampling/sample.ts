@@ -1,0 +1,129 @@
+// What a sampled run has observed. It simulates some of the scenario's time at the full write rate, in short blocks, and skips the gaps
+// between them. A window is a sequence of blocks in a steady state, and stands for the gaps next to it.
+// Unless a name says otherwise, times are scenario time: ms since the start of the load, including the gaps.
+import type { DatacenterId, Region } from "@kvorum/base";
+import type { OperationKind } from "../recording/operation-kind.ts";
+
+export interface Interval {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** The operations of one kind from one client region. */
+export type Stream = `${string} ${OperationKind}`;
+
+export interface Block extends Interval {
+  /** The cluster's clock at its start. That clock does not count the gaps. */
+  readonly clockFromMs: number;
+  /** What happened during the block. */
+  readonly counters: Counters;
+  /** Operations in flight at its end. */
+  readonly inFlight: number;
+  /** The longest operation that ended in it, in ms. */
+  readonly slowestMs: number;
+  /** A queue of client operations was growing when time was skipped, so that its latencies and failures are lower bounds. */
+  isOverloaded: boolean;
+}
+
+export type Window = readonly Block[];
+
+export interface Gap extends Interval {
+  /** Gaps with the same number have no fault and no change of phase between them. */
+  readonly period: number;
+  /** The window before it, and the one after it unless the period ended first. */
+  readonly windows: Window[];
+}
+
+export type CounterName =
+  | `${"due" | "simulated" | "succeeded" | "failed"} ${Stream}`
+  /** By the workload's position, then `due`, or the name of one of its counts. */
+  | `workload ${number} ${string}`
+  | `${"bytes" | "busyMs" | "offeredBytes"} ${string} ${string}`
+  /** Busy time in ms. `cpuFull` and `diskFull` are 1 in a block in which the node was saturated. */
+  | `${"cpu" | "disk" | "cpuFull" | "diskFull"} ${string}`
+  /** Of the log on its way to a datacenter: sent without and with headers, and flushed there. */
+  | `${"frameBytes" | "wireBytes" | "flushedBytes"} ${string}`
+  | "entries";
+
+export class Counters {
+  readonly #values = new Map<CounterName, number>();
+
+  get(name: CounterName): number {
+    return this.#values.get(name) ?? 0;
+  }
+
+  add(name: CounterName, amount: number): void {
+    this.#values.set(name, this.get(name) + amount);
+  }
+}
+
+export function sumOf<T>(items: readonly T[], of: (item: T) => number): number {
+  return items.reduce((sum, item) => sum + of(item), 0);
+}
+
+export function countIn(window: Window, name: CounterName): number {
+  return sumOf(window, ({ counters }) => counters.get(name));
+}
+
+export function lengthMsOf({ fromMs, toMs }: Interval): number {
+  return toMs - fromMs;
+}
+
+export function clamp(value: number, low: number, high: number): number {
+  return Math.max(low, Math.min(high, value));
+}
+
+/** An operation that has ended. `kind` is null for a probe's write. */
+export interface SampledOperation {
+  readonly region: Region;
+  readonly kind: OperationKind | null;
+  readonly dueAtClockMs: number;
+  readonly durationMs: number;
+  /** Null if it succeeded. */
+  readonly code: string | null;
+}
+
+export interface SampledProbe {
+  readonly region: Region;
+  readonly ackedAtClockMs: number;
+  readonly waitedMs: number;
+  readonly isVisible: boolean;
+  readonly datacenter: string | undefined;
+}
+
+/** The log at full size at one time: at the end of a block, or of a step within a gap. Totals include abandoned entries. */
+export interface LogPoint {
+  readonly atMs: number;
+  readonly bytes: number;
+  readonly entries: number;
+  readonly writes: number;
+  /** In the order of the cluster's nodes. */
+  readonly replicas: readonly ReplicaBacklog[];
+}
+
+export interface ReplicaBacklog {
+  /** The bytes of the log that the replica lacks, and their uncertainty. */
+  readonly bytes: number;
+  readonly errorBytes: number;
+  /** The rate at which it receives a backlog; 0 while it is disconnected. */
+  readonly bytesPerMs: number;
+  /** Whether skipped time has changed the backlog, so that the simulated replica's own lag is not the real one. */
+  readonly isCalculated: boolean;
+  readonly needsSnapshot: boolean;
+  /** Set while the link from this source is full. */
+  readonly limitedBy: DatacenterId | null;
+  /** Both are null while it is down. */
+  readonly role: string | null;
+  readonly freshnessAgeMs: number | null;
+}
+
+/** The part of the log that a forced failover abandoned, as positions in `LogPoint.bytes`. */
+export interface AbandonedLog {
+  readonly epoch: number;
+  readonly atMs: number;
+  readonly fromBytes: number;
+  readonly toBytes: number;
+  /** How much of it the simulated cluster does not know of. */
+  readonly skippedBytes: number;
+  readonly errorBytes: number;
+}

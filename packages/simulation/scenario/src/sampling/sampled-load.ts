@@ -1,0 +1,364 @@
+// The load of a sampled run. It simulates block after block, and skips ahead whenever the last blocks show a steady state. It stops in
+// time to simulate every fault, every change of phase, the peaks of the ramps, and the beginning and the end of every backlog.
+import { createPrng, KvorumError, type Prng } from "@kvorum/base";
+import {
+  type Cluster,
+  ClusterPoller,
+  type PolledStatus,
+  type SampledRead,
+  type SamplingControls,
+} from "@kvorum/cluster";
+import { MACHINE_SATURATION, OPERATION_TIMEOUT_MS, UNSCALED } from "../limits.ts";
+import type { JournalReader } from "../measurements/journal-reader.ts";
+import { canSaturate } from "../measurements/machine-usage.ts";
+import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
+import type { PlacedPhase, RunPlan } from "../schema/run-plan.ts";
+import { preloadShareOf } from "../schema/scale.ts";
+import type { Scenario } from "../schema/scenario-schema.ts";
+import type { Timeline } from "../timeline/timeline.ts";
+import { READ_KIND } from "../workload/consistency-schema.ts";
+import type { WorkloadDriver } from "../workload/workload-driver.ts";
+import { Backlogs, type PlannedGap } from "./backlogs.ts";
+import { BlockRunner } from "./block-runner.ts";
+import { Demand } from "./demand.ts";
+import { KeyModel, workloadKeyOf } from "./key-model.ts";
+import {
+  EXTRA_WINDOWS,
+  FAULT_EFFECT_MS_MAX,
+  FAULT_SETTLE_MS,
+  GAP_STEPS,
+  LEAD_IN_MS,
+  LEASE_LEFT_SHARE_MIN,
+  OVERHEAD_BYTES,
+  RATE_CHANGE_SHARE_MAX,
+} from "./limits.ts";
+import { type Block, clamp, countIn, type Gap, lengthMsOf, type Stream, sumOf, type Window } from "./sample.ts";
+import type { ScenarioClock } from "./scenario-clock.ts";
+import { SimulatedLog } from "./simulated-log.ts";
+import { planWindows, type WindowPlan } from "./window-plan.ts";
+
+interface SampledLoadOptions {
+  readonly scenario: Scenario;
+  readonly plan: RunPlan;
+  readonly cluster: Cluster;
+  readonly controls: SamplingControls;
+  readonly clock: ScenarioClock;
+  readonly drivers: readonly WorkloadDriver[];
+  readonly writes: AcknowledgedWrites;
+  readonly journals: JournalReader;
+  readonly timeline: Timeline;
+  readonly seed: number;
+  readonly signal: AbortSignal;
+}
+
+export class SampledLoad {
+  readonly blocks: Block[] = [];
+  readonly gaps: Gap[] = [];
+  readonly demand: Demand;
+  readonly keys: KeyModel;
+  readonly runner: BlockRunner;
+  readonly backlogs: Backlogs;
+  readonly #options: SampledLoadOptions;
+  readonly #windows: WindowPlan;
+  readonly #simulated: SimulatedLog;
+  readonly #poller: ClusterPoller;
+  readonly #random: Prng;
+  #nowMs = 0;
+  #simulatedMs = 0;
+  /** The conditions under which the windows of the current period were taken. */
+  #period = { number: 0, phase: "", faults: 0, leader: "" };
+  #faultAtMs = Number.NEGATIVE_INFINITY;
+  #leaseMs = 0;
+  /** No window begins before this. */
+  #settledAtMs: number;
+  /** The latest blocks since then, up to a window of them. */
+  #window: Block[] = [];
+  #isOverloaded = false;
+
+  /** @throws KvorumError invalid_config — its faults need more operations than a run can hold */
+  constructor(options: SampledLoadOptions) {
+    const { scenario, plan, cluster, journals, writes, seed } = options;
+    this.#options = options;
+    this.#random = createPrng(seed, "sampling");
+    this.#poller = new ClusterPoller(cluster);
+    this.#simulated = new SimulatedLog(journals, writes);
+    this.demand = new Demand(scenario, plan);
+    this.keys = new KeyModel(this.demand);
+    this.#windows = planWindows(scenario, plan, this.demand);
+    // The adversary needs its whole bound before it holds back as much as it may.
+    this.#settledAtMs = LEAD_IN_MS + this.#windows.blockMs + (scenario.adversaryMs ?? 0);
+    const { demand, keys } = this;
+    const samplesReads = scenario.sampling !== "preload_only";
+    this.runner = new BlockRunner({ ...options, demand, samplesReads, random: this.#random.stream("reads") });
+    this.backlogs = new Backlogs({ ...options, demand, keys, simulated: this.#simulated });
+    this.#requireSize(this.#windows.faultOperations);
+  }
+
+  /** Whether the results need to be estimated. If not, the run simulated everything that affects them. */
+  get isPartial(): boolean {
+    const isCalculated = this.backlogs.points.some(({ replicas }) => replicas.some((it) => it.isCalculated));
+    return this.blocks.length > 0 && (this.gaps.length > 0 || this.runner.hasSampledReads || isCalculated);
+  }
+
+  get simulatedMs(): number {
+    return this.#simulatedMs;
+  }
+
+  /** The share of the work that is done, 0..1. */
+  get fraction(): number {
+    const leftMs = (1 - this.#nowMs / this.#options.plan.totalMs) * this.#windows.simulatedMs;
+    return this.#simulatedMs / (this.#simulatedMs + leftMs);
+  }
+
+  /** Ends when the last operation has. @throws KvorumError invalid_argument, invalid_config — the scenario cannot be sampled */
+  async run(): Promise<void> {
+    const { scenario, plan, controls, signal } = this.#options;
+    this.backlogs.begin(await this.#poller.poll(), preloadShareOf(scenario) < 1);
+    controls.attach({
+      weigh: (shipment) => this.backlogs.weigh(shipment, this.runner.counters),
+      describeRead: (read) => this.#describeRead(read),
+    });
+    try {
+      for (const phase of plan.phases) {
+        while (this.#nowMs < phase.fromMs + phase.durationMs && !signal.aborted) {
+          await this.#runBlock(phase);
+        }
+      }
+      await this.runner.finish();
+    } finally {
+      controls.attach(null);
+    }
+  }
+
+  /** Call once the cluster is healed and quiescent. */
+  async finish(): Promise<void> {
+    this.backlogs.finish(await this.#poller.poll());
+  }
+
+  async #runBlock(phase: PlacedPhase): Promise<void> {
+    const { blockMs, windowMs, steadyWaitMsMax } = this.#windows;
+    const toMs = Math.min(this.#nowMs + blockMs, phase.fromMs + phase.durationMs);
+    const block = await this.runner.run({ fromMs: this.#nowMs, toMs }, phase);
+    await this.#options.journals.readAll();
+    const polled = await this.#poller.poll();
+    this.#nowMs = block.toMs;
+    this.#simulatedMs += lengthMsOf(block);
+    this.blocks.push(block);
+    this.#markFullMachines(block, polled);
+    this.backlogs.observe(block, polled);
+    this.#requireSize(this.runner.operations.length);
+    this.#detectDisturbance(phase, polled);
+    const hasWaited = block.fromMs >= this.#settledAtMs + steadyWaitMsMax;
+    const isUsable = block.fromMs >= this.#settledAtMs && (hasWaited || this.backlogs.isRepresentative);
+    this.#window = isUsable ? [...this.#window, block].slice(-windowMs / blockMs) : [];
+    if (sumOf(this.#window, lengthMsOf) < windowMs || this.#options.signal.aborted) {
+      return;
+    }
+    const [window, lastGap] = [this.#window, this.gaps.at(-1)];
+    if (lastGap?.period === this.#period.number && lastGap.windows.length === 1) {
+      lastGap.windows.push(window);
+    }
+    const isQueueGrowing = this.#isQueueGrowingIn(window);
+    this.#isOverloaded &&= isQueueGrowing;
+    // A machine that is full without a recent fault will stay full. Simulating that is expensive, and would change no result.
+    const staysFull = this.#isMachineFullIn(window) && this.#nowMs - this.#faultAtMs > FAULT_EFFECT_MS_MAX;
+    if (hasWaited || staysFull || this.#isOverloaded || !(isQueueGrowing || this.backlogs.isChangingIn(window))) {
+      this.#skip(window, phase, isQueueGrowing);
+    }
+  }
+
+  #markFullMachines(block: Block, { statuses }: PolledStatus): void {
+    for (const [datacenter, status] of statuses) {
+      for (const resource of canSaturate(status) ? (["cpu", "disk"] as const) : []) {
+        const isFull =
+          block.counters.get(`${resource} ${datacenter}`) > MACHINE_SATURATION.busyShare * lengthMsOf(block);
+        block.counters.add(`${resource}Full ${datacenter}`, Number(isFull));
+      }
+    }
+    // Clients retry what a full node rejects, and the reads that are not sampled do not.
+    block.isOverloaded = this.#isOverloaded || (this.runner.hasSampledReads && this.#isMachineFullIn([block]));
+  }
+
+  #isMachineFullIn(window: Window): boolean {
+    return this.#options.cluster.nodes.some(({ datacenter }) =>
+      (["cpuFull", "diskFull"] as const).some((name) => countIn(window, `${name} ${datacenter}`) === window.length),
+    );
+  }
+
+  /** Begins a new period after a fault, a change of leader that follows from one, or a change of phase. */
+  #detectDisturbance(phase: PlacedPhase, { leader }: PolledStatus): void {
+    const { timeline } = this.#options;
+    const before = this.#period;
+    const now = {
+      phase: phase.name,
+      faults: timeline.changes,
+      leader: `${leader?.epoch} ${leader?.term} ${leader?.lease?.held}`,
+    };
+    const isFault = now.faults !== before.faults || timeline.isInjecting;
+    this.#faultAtMs = isFault ? this.#nowMs : this.#faultAtMs;
+    this.#leaseMs = Math.max(this.#leaseMs, leader?.lease?.expiresInMs ?? 0);
+    const isExpiring = leader?.lease?.held === true && leader.lease.expiresInMs < LEASE_LEFT_SHARE_MIN * this.#leaseMs;
+    const isRecent = this.#nowMs - this.#faultAtMs < FAULT_EFFECT_MS_MAX + this.#leaseMs;
+    const isDisturbed = isFault || (isRecent && (isExpiring || now.leader !== before.leader));
+    // A lease that the fault keeps from being renewed must have had the time to show it.
+    const settleMs = Math.max(FAULT_SETTLE_MS, isFault ? (1 - LEASE_LEFT_SHARE_MIN) * this.#leaseMs : 0);
+    const isNew = isDisturbed || now.phase !== before.phase;
+    if (isNew) {
+      this.#settledAtMs = Math.max(this.#settledAtMs, isDisturbed ? this.#nowMs + settleMs : phase.fromMs + LEAD_IN_MS);
+    }
+    this.#period = { ...now, number: before.number + Number(isNew) };
+  }
+
+  /** Whether client operations pile up, in front of a machine or a link. */
+  #isQueueGrowingIn(window: Window): boolean {
+    const [first = 0, last = 0] = [window[0]?.inFlight, window.at(-1)?.inFlight];
+    const isFailing = this.demand.activities.some(({ stream }) => countIn(window, `failed ${stream}`) > 0);
+    const isLinkOverloaded = this.backlogs.replicas
+      .map((replica) => replica.otherTrafficIn(window))
+      .some(({ otherPerMs, linkPerMs }) => otherPerMs > linkPerMs);
+    // The number in flight in a steady state is about Poisson distributed.
+    const isChanging = Math.abs(last - first) > 3 * Math.sqrt(first + last) + 1;
+    return isChanging || this.#isMachineFullIn(window) || (isLinkOverloaded && !isFailing);
+  }
+
+  #skip(window: Window, phase: PlacedPhase, isQueueGrowing: boolean): void {
+    const gap = this.#planGap(window, phase, isQueueGrowing);
+    if (gap === null) {
+      return;
+    }
+    const lastGap = this.gaps.at(-1);
+    if (isQueueGrowing) {
+      this.#isOverloaded = true;
+      for (const block of [...window, ...(lastGap?.period === this.#period.number ? (lastGap.windows[1] ?? []) : [])]) {
+        block.isOverloaded = true;
+      }
+    }
+    this.backlogs.skip(gap);
+    this.gaps.push({ fromMs: gap.fromMs, toMs: gap.toMs, period: this.#period.number, windows: [window] });
+    this.#options.clock.skip(lengthMsOf(gap));
+    this.#nowMs = gap.toMs;
+    this.#settledAtMs = gap.toMs + this.#leadInMsAfter(window);
+    this.#window = [];
+  }
+
+  /** A gap that changes no rate and no backlog leaves the cluster in its steady state. */
+  #leadInMsAfter(window: Window): number {
+    return this.demand.curves.some(({ variation }) => variation > 0) || this.backlogs.isAnyBehindIn(window)
+      ? LEAD_IN_MS
+      : 0;
+  }
+
+  /** Null if the next window is due so soon that skipping would save little. */
+  #planGap(window: Window, phase: PlacedPhase, isQueueGrowing: boolean): PlannedGap | null {
+    const { timeline, plan } = this.#options;
+    const { blockMs, windowMs, gapMsMax } = this.#windows;
+    const fromMs = this.#nowMs;
+    const cycleMs = this.#leadInMsAfter(window) + blockMs + windowMs;
+    // The operations and entries of the last window before a fault must be complete when it is injected.
+    const slowestMs = Math.max(
+      ...window.map((block) => block.slowestMs),
+      ...this.backlogs.replicas.map((it) => it.delayMs),
+    );
+    const guardMs = LEAD_IN_MS + Math.min(slowestMs, 2 * OPERATION_TIMEOUT_MS);
+    const endMs = Math.min(phase.fromMs + phase.durationMs, timeline.nextDueMs - guardMs) - cycleMs;
+    if (gapMsMax === 0 || endMs - fromMs < cycleMs || (timeline.awaitsBacklog && this.backlogs.isAnyBehindIn(window))) {
+      return null;
+    }
+    const equalMs = (endMs - fromMs + cycleMs) / Math.ceil((endMs - fromMs + cycleMs) / (gapMsMax + cycleMs)) - cycleMs;
+    const gap = { fromMs, toMs: fromMs + equalMs, window, growthIn: this.#growthAfter(window, isQueueGrowing) };
+    // Gaps of random length do not fall into step with a repeated ramp.
+    const randomMs = ((0.5 + this.#random.float()) * plan.totalMs) / EXTRA_WINDOWS.overRun;
+    const toMs = this.#hasSpareWindows ? this.#findNextWindowMs(gap, cycleMs) : Math.min(gap.toMs, fromMs + randomMs);
+    return toMs - fromMs < Math.min(windowMs, equalMs) || equalMs < blockMs ? null : { ...gap, toMs: Math.floor(toMs) };
+  }
+
+  /** Without spare windows, as under a ramp that repeats thousands of times, windows are placed at random. */
+  get #hasSpareWindows(): boolean {
+    const windows = this.#simulatedMs / (this.#windows.windowMs + LEAD_IN_MS);
+    const forFaults = this.#period.number * (2 + FAULT_SETTLE_MS / this.#windows.windowMs);
+    return (
+      windows < EXTRA_WINDOWS.initial + forFaults + (EXTRA_WINDOWS.overRun * this.#nowMs) / this.#options.plan.totalMs
+    );
+  }
+
+  #findNextWindowMs(gap: PlannedGap, cycleMs: number): number {
+    const { fromMs } = gap;
+    const changesMs = this.demand.curves.map(
+      (curve) => curve.nextChangeMs(fromMs, RATE_CHANGE_SHARE_MAX) - cycleMs / 2,
+    );
+    let toMs = Math.min(gap.toMs, ...changesMs);
+    while (toMs - fromMs >= this.#windows.windowMs) {
+      const change = this.backlogs.findChange({ ...gap, toMs });
+      if (change === null) {
+        break;
+      }
+      // A change in the first steps is located again, with shorter steps.
+      if (change.fromMs - fromMs >= (GAP_STEPS / 4) * lengthMsOf(change)) {
+        return change.fromMs - (change.isCatchUp ? 2 * cycleMs : 0);
+      }
+      toMs = change.toMs + lengthMsOf(change);
+    }
+    return toMs;
+  }
+
+  /** What is committed if writes continue to succeed and to take space as in the window. */
+  #growthAfter(window: Window, isQueueGrowing: boolean): PlannedGap["growthIn"] {
+    // The writes of the last moment are not acknowledged yet.
+    const untilMs = this.#options.cluster.clock.nowMs() - LEAD_IN_MS;
+    const cost = this.#simulated.writeCostIn(untilMs - sumOf(window, lengthMsOf), untilMs);
+    const isCommitting = this.backlogs.replicas.some(
+      ({ status }) => status?.role === "leader" && status.lease?.held !== false,
+    );
+    const successOf = (stream: Stream): { readonly share: number; readonly error: number } => {
+      const [succeeded, failed] = [countIn(window, `succeeded ${stream}`), countIn(window, `failed ${stream}`)];
+      const count = isQueueGrowing ? countIn(window, `due ${stream}`) : succeeded + failed;
+      const share = count === 0 ? Number(isCommitting) : Math.min(1, succeeded / count);
+      return { share, error: Math.sqrt((share * (1 - share)) / Math.max(1, count)) };
+    };
+    const writers = this.demand.writes.map((writer) => ({ ...writer, ...successOf(writer.stream) }));
+    return (interval) => {
+      const probes = isCommitting ? this.demand.probeWritesIn(interval) : 0;
+      const growth = { writes: probes, bytes: probes * cost.overheadBytes, errorBytes: 0, variance: 0 };
+      for (const { countIn: dueIn, share, error, valueBytes, workload } of writers) {
+        const [due, sizeBytes] = [dueIn(interval), valueBytes + cost.overheadBytes];
+        growth.writes += share * due;
+        growth.bytes += share * due * sizeBytes;
+        growth.errorBytes += due * (share * cost.errorBytes + error * sizeBytes);
+        growth.variance += workload.arrivals === "fixed" ? 0 : share * due * sizeBytes ** 2;
+      }
+      return { ...growth, durationMs: lengthMsOf(interval), entries: growth.writes * cost.entries };
+    };
+  }
+
+  /** A response has the size that it would have if all keys had been written. */
+  #describeRead({ client, level, range, entries }: SampledRead): {
+    readonly group: string;
+    readonly extraBytes: number;
+  } {
+    const group = `${client} ${range.limit > 1 ? "list" : READ_KIND[level]}`;
+    const isComplete = this.gaps.length === 0 && preloadShareOf(this.#options.scenario) === 1;
+    const key = isComplete || entries >= range.limit ? null : workloadKeyOf(range.start);
+    if (key === null) {
+      return { group, extraBytes: 0 };
+    }
+    const { presence, valueBytes } = this.keys.contentOf(key, this.#nowMs);
+    // The key is known to be absent from the simulated data, which has had only the simulated writes.
+    const simulated = this.keys.contentOf(key, this.#simulatedMs).presence - this.keys.contentOf(key, 0).presence;
+    const chance = range.limit > 1 ? presence : clamp((presence - simulated) / (1 - simulated), 0, 1);
+    const missing = this.#random.float() < chance ? range.limit - entries : 0;
+    return { group, extraBytes: Math.round(missing * (valueBytes + OVERHEAD_BYTES.row)) };
+  }
+
+  #requireSize(operations: number): void {
+    if (operations > UNSCALED.operationsMax) {
+      const [found, limit] = [operations, UNSCALED.operationsMax].map((count) =>
+        Math.round(count).toLocaleString("en-US"),
+      );
+      throw new KvorumError(
+        "invalid_config",
+        `scenario ${this.#options.scenario.name} needs at least ${found} simulated operations, because the time around faults and peaks runs at the full write rate; the limit is ${limit}`,
+        { remedy: "use fewer faults, or a shorter scenario" },
+      );
+    }
+  }
+}

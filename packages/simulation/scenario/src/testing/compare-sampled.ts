@@ -1,0 +1,141 @@
+// Compares a sampled run with the run of every operation: every number of the report, and expectations near each.
+
+import { expectationSchema } from "../expectation/expectation-schema.ts";
+import { findRange, findUncertainty } from "../expectation/find-metric.ts";
+import { verifyExpectation } from "../expectation/verify-expectation.ts";
+import { PERCENTILES } from "../report/caveats.ts";
+import {
+  EXPOSURE_METRICS,
+  OUTAGE_METRICS,
+  RECOVERY_METRICS,
+  REGION_COUNTS,
+  REGION_METRICS,
+  RUN_METRICS,
+} from "../report/metrics.ts";
+import { outcomeOf, type Report } from "../report/report.ts";
+import { atEndOfRange } from "../report/uncertainty.ts";
+import { sumOf } from "../sampling/sample.ts";
+import { randomScenario } from "./random-scenario.ts";
+import { runText } from "./run-text.ts";
+
+export interface ComparedValue {
+  /** Without regions and phases, such as `writeMs.p99`. */
+  readonly metric: string;
+  readonly text: string;
+  /** Within 10% of the whole run's value, or that value is within the stated range. */
+  readonly agrees: boolean;
+  /** Half the stated range, as a share of the value. */
+  readonly uncertainty: number;
+  /** An expectation that the whole run misses by a factor of two passes in the sampled run. */
+  readonly isWronglyPassed: boolean;
+}
+
+export async function runBothWays(seed: number): Promise<readonly ComparedValue[]> {
+  const { fields, topology } = randomScenario(seed);
+  const run = (scale: number): Promise<Report> => runText(JSON.stringify({ ...fields, scale }), topology);
+  return compareSampled(await run(4), await run(1)).map((value) => ({ ...value, text: `seed ${seed}: ${value.text}` }));
+}
+
+/** Leaves out the numbers that are zero in both runs, which would agree trivially. */
+export function compareSampled(sampled: Report, whole: Report): readonly ComparedValue[] {
+  const ends = [sampled, atEndOfRange(sampled, 0), atEndOfRange(sampled, 1)].map(otherNumbersOf);
+  const others = [...otherNumbersOf(whole)].flatMap(([name, truth]) => {
+    const [value = 0, low = 0, high = 0] = ends.map((numbers) => numbers.get(name));
+    return compared(name, [truth, truth], { value, low, high }, false);
+  });
+  const expectable = subjectsOf(whole).flatMap((subject) => {
+    const expectationWith = (bound: object) => expectationSchema.parse({ ...subject, ...bound });
+    const about = expectationWith({ atLeast: 0 });
+    const [truth, found] = [findRange(about, whole), findRange(about, sampled)];
+    // A metric without samples in one of the runs is compared by its count.
+    if (truth === null || found === null) {
+      return [];
+    }
+    const [low, high] = findUncertainty(about, sampled) ?? found;
+    const wrongBounds = [
+      { below: Math.min(truth[0] / 2 - 1, 1e15) },
+      ...(truth[1] === Infinity ? [] : [{ above: 2 * truth[1] + 1 }]),
+    ];
+    const context = { report: sampled, rttMs: () => 0, busy: null, scheduling: null };
+    const isWronglyPassed = wrongBounds.some(
+      (bound) => outcomeOf(verifyExpectation(expectationWith(bound), context)) === "holds",
+    );
+    const { metric, percentile, count, ...place } = subject;
+    const name = [[metric, percentile ?? count ?? []].flat().join("."), ...Object.values(place)].join(" ");
+    return compared(name, truth, { value: found[0], low, high }, isWronglyPassed);
+  });
+  return [...expectable, ...others];
+}
+
+function compared(
+  name: string,
+  [least, most]: readonly [number, number],
+  { value, low, high }: Record<"value" | "low" | "high", number>,
+  isWronglyPassed: boolean,
+): readonly ComparedValue[] {
+  const agrees = (low <= most && least <= high) || (0.9 * least <= value && value <= 1.1 * most);
+  const uncertainty = low === high ? 0 : (high - low) / 2 / value;
+  const text = `${name}: ${value} (${low} to ${high}) for ${least}`;
+  return value === 0 && most === 0
+    ? []
+    : [{ metric: name.split(" ")[0] ?? "", text, agrees, uncertainty, isWronglyPassed }];
+}
+
+/** All that an expectation can be about. */
+function subjectsOf({
+  regions,
+  phases,
+  links,
+  workloads,
+  faults,
+}: Report): readonly Readonly<Record<string, string>>[] {
+  const recorded = phases.filter((phase) => phase.recorded);
+  const parts = [{}, ...(recorded.length > 1 ? recorded.map(({ name }) => ({ phase: name })) : [])];
+  const named = (...tables: readonly object[]) =>
+    tables.flatMap((table) => Object.keys(table)).map((metric) => ({ metric }));
+  const ofRegion = [
+    ...REGION_METRICS.flatMap(({ name }) =>
+      [...PERCENTILES, "count"].map((percentile) => ({ metric: name, percentile })),
+    ),
+    ...named(REGION_COUNTS, EXPOSURE_METRICS),
+  ];
+  // The page shows the busiest links. After a fault, chance decides the leader and the sources, so only the sums by region compare.
+  const busiest = links.toSorted((a, b) => (b.bytes ?? 0) - (a.bytes ?? 0)).slice(0, faults.length === 0 ? 8 : 0);
+  return [
+    ...named(RUN_METRICS, OUTAGE_METRICS),
+    ...regions.flatMap(({ region, operations }) => [
+      ...parts.flatMap((part) => ofRegion.map((it) => ({ ...it, region, ...part }))),
+      ...named(RECOVERY_METRICS).map((it) => ({ ...it, region })),
+      ...Object.keys(operations.errors).map((code) => ({ metric: "operations.errors", region, code })),
+      { metric: "visibleShare", region, after: "150ms" },
+    ]),
+    ...busiest.flatMap(({ from, to }) =>
+      ["link.bytes", "link.bytesPerSecond", "link.utilizationPercent"].map((metric) => ({ metric, from, to })),
+    ),
+    ...workloads.flatMap(({ name, counts }) =>
+      Object.keys(counts).map((count) => ({ metric: "workload", workload: name, count })),
+    ),
+  ];
+}
+
+/** The numbers of a report that no expectation can name. */
+function otherNumbersOf({ machines = [], quorumMs, failovers, regions, links }: Report): ReadonlyMap<string, number> {
+  return new Map<string, number>([
+    ...regions.flatMap(({ region }) => {
+      const isHere = (datacenter: string): boolean => datacenter.startsWith(region);
+      const percentOf = (resource: string): number =>
+        sumOf(machines, (it) => (isHere(it.datacenter) && it.resource === resource ? it.utilizationPercent : 0));
+      return [
+        [`link.bytes to ${region}`, sumOf(links, ({ to, bytes = 0 }) => (isHere(to) ? bytes : 0))] as const,
+        ...["cpu", "disk"].map(
+          (resource) => [`${resource}.utilizationPercent ${region}`, percentOf(resource)] as const,
+        ),
+      ];
+    }),
+    ...(["count", "min", "p90", "p999", "max"] as const).map((it) => [`quorumMs.${it}`, quorumMs[it]] as const),
+    ...(["entries", "bytes"] as const).map(
+      (it) => [`certificate.${it}`, failovers[0]?.certificate?.[it] ?? 0] as const,
+    ),
+    ...regions.map((it) => [`staleReads.versionsMissedMax ${it.region}`, it.staleReads.versionsMissedMax] as const),
+  ]);
+}
