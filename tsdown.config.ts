@@ -155,6 +155,8 @@ const sdk = defineConfig({
   outDir: "dist/sdk",
   // Drops the modules that the client reaches only through an index.ts.
   treeshake: { moduleSideEffects: false },
+  // The declarations use Node's types, which TypeScript 6 and newer load only on request.
+  banner: { dts: '/// <reference types="node" />' },
   copy: ["LICENSE", "packages/client/sdk/README.md"],
   plugins: [publishedSdkManifest, structuralClasses, bundledLicenses],
 });

@@ -90,7 +90,7 @@ test.each(["./data", ":memory:"])("sdk: the error for the store %s names the pac
 });
 
 test("sdk: a strict program has its types, and publint and are-the-types-wrong find nothing", async () => {
-  const types = ["--types", "node", "--typeRoots", join(REPOSITORY_DIRECTORY, "node_modules", "@types")];
+  const types = ["--typeRoots", join(REPOSITORY_DIRECTORY, "node_modules", "@types")];
   await project.mustRun(tool("tsc"), "--noEmit", "--strict", "--module", "nodenext", ...types, "sdk-typed.ts");
   await project.mustRun(tool("publint"), "--strict", packed);
   await project.mustRun(tool("attw"), "--profile", "esm-only", packed);

@@ -19,6 +19,12 @@ test("openKv: a path is rejected with the package that opens it, and an unset va
   await expect(openKv()).rejects.toThrow(/"host:port".*a variable that is not set/);
 });
 
+test("openKv: the error for a store in KVORUM_KV_PATH names the variable and its value", async () => {
+  vi.stubEnv("KVORUM_KV_PATH", ":memory:");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(openKv()).rejects.toThrow(/package kvorum.*received ":memory:" from KVORUM_KV_PATH$/);
+});
+
 test("openKv: another vendor's KV Connect server is rejected with the client to use, and gets the token only once", async () => {
   const received: unknown[] = [];
   const url = await serve(({ url: path, headers }, response) => {

@@ -133,8 +133,11 @@ async function openByUrl(
 }
 
 function refuseStore(target: KvTarget | undefined): OpenStore {
-  const received = target === undefined ? "undefined, perhaps a variable that is not set" : JSON.stringify(target);
   return () => {
+    const defaultTarget = environment.KVORUM_KV_PATH
+      ? `${JSON.stringify(environment.KVORUM_KV_PATH)} from KVORUM_KV_PATH`
+      : "undefined, perhaps a variable that is not set";
+    const received = target === undefined ? defaultTarget : JSON.stringify(target);
     throw new TypeError(
       'openKv of @kvorum/sdk has no storage engine and opens clusters only, by "host:port" or "kvorum://host:port"; ' +
         `that of the package kvorum opens directories and ":memory:" too: received ${received}`,
