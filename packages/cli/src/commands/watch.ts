@@ -28,7 +28,7 @@ export function createWatchCommand(context: CliContext): Command {
         .default("eventual"),
     )
     .addOption(
-      new Option("--bookmark <text>", "with --consistency session: the bookmark that an earlier command printed"),
+      new Option("--bookmark <text>", "with --consistency session: the bookmark from an earlier --json result"),
     )
     .addOption(
       new Option("--count <number>", "exit after this many results").argParser(

@@ -24,7 +24,7 @@ export function addConsistencyOptions<Extended extends Command>(command: Extende
       ),
     )
     .addOption(
-      new Option("--bookmark <text>", "with --consistency session: the bookmark that an earlier command printed"),
+      new Option("--bookmark <text>", "with --consistency session: the bookmark from an earlier --json result"),
     );
 }
 
