@@ -48,9 +48,10 @@ export class ClientOperations {
           block.clockFromMs -
           (failuresMs[countBefore(failuresMs, (atMs) => atMs < block.clockFromMs) - 1] ?? -Infinity);
         const isCrowded = kind !== "eventualRead" && run.mayShareLinkIn(region, block);
+        const isTooFresh = block.isTooFresh === true && (kind === "boundedRead" || kind === "list");
         const isAfterOutage = sinceFailureMs < FAULT_SETTLE_MS && !inWindows.has(block);
         return inBlock(block).map((it) =>
-          sampleOf(it, block.isOverloaded || isAfterOutage || isCrowded, { weight, failedMs }),
+          sampleOf(it, block.isOverloaded || isAfterOutage || isCrowded || isTooFresh, { weight, failedMs }),
         );
       };
       this.#samples.set(kind, new Map(run.load.blocks.map((block) => [block, samplesOf(block)])));

@@ -178,3 +178,17 @@ test("ramp: a repeated one returns from its last point to its first", () => {
   expect(countIn(9_000, 1_000)).toBeCloseTo(50);
   expect(countIn(0, 1_000)).toBeCloseTo(100 / 6);
 });
+
+test("sampling: bounded reads that a long partition would fail do not pass as served", async () => {
+  const fields = {
+    duration: "1h",
+    scale: 1_000,
+    workloads: [{ ...READS, ratePerSecond: 2, mix: { boundedRead: 100 }, maxStaleness: "5m", keys: { count: 9 } }],
+    timeline: [{ at: "20m", for: "20m", fault: { kind: "partition", a: "east" } }],
+    expectations: [{ metric: "operations.failedPercent", region: "east", below: 1 }],
+  };
+  const { checks, regions } = await runText(textOf(fields), FAST);
+  expect(checks[0]?.ok).toBe(false);
+  // They fail for 15 of the 60 minutes.
+  expect(east(regions).uncertainty?.["operations.failedPercent"]?.[1]).toBeGreaterThan(25);
+});

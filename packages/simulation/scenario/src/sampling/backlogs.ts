@@ -43,6 +43,8 @@ export class Backlogs {
   readonly replicas: readonly FollowedReplica[];
   readonly #options: BacklogsOptions;
   readonly #log: FluidLog;
+  /** The largest bound of a bounded read; 0 without such reads. */
+  readonly #stalenessMsMax: number;
   #writtenBytesPerMs = 0;
 
   constructor(options: BacklogsOptions) {
@@ -50,7 +52,8 @@ export class Backlogs {
     const bounded = demand.activities.filter(
       ({ kind, workload }) => kind === "boundedRead" || (kind === "list" && workload.listConsistency === "bounded"),
     );
-    const decisiveLagMs = BEHIND_MS + Math.max(BEHIND_MS, ...bounded.map(({ workload }) => workload.maxStalenessMs));
+    this.#stalenessMsMax = Math.max(0, ...bounded.map(({ workload }) => workload.maxStalenessMs));
+    const decisiveLagMs = BEHIND_MS + Math.max(BEHIND_MS, this.#stalenessMsMax);
     const { machine } = cluster.topology;
     this.#options = options;
     this.replicas = journals.replicas.map(
@@ -125,6 +128,19 @@ export class Backlogs {
   /** Whether a backlog changes at a rate that its link does not explain, as while a transfer speeds up. */
   isChangingIn(window: Window): boolean {
     return this.replicas.some((replica) => this.#isUnexplained(replica, window));
+  }
+
+  /** Whether a simulated replica is within the bound of bounded reads, while the real one may be beyond it. */
+  isAnyTooFreshIn(window: Window): boolean {
+    return this.replicas.some((replica) => {
+      const isBeyond =
+        replica.isCalculated &&
+        backlogBytesOf(this.#log, replica.fluid) > this.#stalenessMsMax * this.#writtenBytesPerMs;
+      return (
+        (replica.status?.freshnessAgeMs ?? Infinity) < this.#stalenessMsMax &&
+        (isBeyond || !replica.isConnectedIn(window))
+      );
+    });
   }
 
   isAnyBehindIn(window: Window): boolean {

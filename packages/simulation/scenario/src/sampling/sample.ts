@@ -23,6 +23,8 @@ export interface Block extends Interval {
   readonly slowestMs: number;
   /** A queue of client operations was growing when time was skipped, so that its latencies and failures are lower bounds. */
   isOverloaded: boolean;
+  /** A replica served bounded reads that it might refuse at full size, because skipped time does not age it. */
+  isTooFresh?: boolean;
 }
 
 export type Window = readonly Block[];

@@ -150,6 +150,7 @@ export class SampledLoad {
     this.#detectDisturbance(phase, polled);
     const hasWaited = block.fromMs >= this.#settledAtMs + steadyWaitMsMax;
     const isUsable = block.fromMs >= this.#settledAtMs && (hasWaited || this.backlogs.isRepresentative);
+    block.isTooFresh = isUsable && this.backlogs.isAnyTooFreshIn([...this.#window, block]);
     this.#window = isUsable ? [...this.#window, block].slice(-windowMs / blockMs) : [];
     if (sumOf(this.#window, lengthMsOf) < windowMs || this.#options.signal.aborted) {
       return;
