@@ -92,7 +92,9 @@ export class RegionBacklogs {
     const caughtUp =
       calculated.length === 0
         ? around(simulated.catchUpMs ?? Infinity)
-        : calculated.map((replica) => this.#catchUpOf(replica, fault.toMs, normalMs)).reduce(largerOf);
+        : calculated
+            .map((replica) => this.#catchUpOf(replica, Math.min(fault.toMs, run.endMs), normalMs))
+            .reduce(largerOf);
     const isDuring = ({ atMs }: { readonly atMs: number }): boolean => atMs <= fault.toMs + caughtUp.value;
     const points = curves.points.filter((point) => point.atMs >= fault.fromMs && isDuring(point));
     const exposures =

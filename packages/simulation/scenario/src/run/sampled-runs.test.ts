@@ -63,9 +63,10 @@ test("sampling: a forced failover loses the backlog of the skipped time", async 
     { at: "200s", fault: { kind: "kill", target: "west" } },
     { at: "201s", fault: { kind: "failover", to: "east", force: true } },
   ];
-  const report = await runText(textOf({ duration: "210s", scale: 50, timeline }, { ratePerSecond: 150 }), PAIR);
+  const report = await runText(textOf({ duration: "260s", scale: 50, timeline }, { ratePerSecond: 150 }), PAIR);
   // The link carries 99 of 150 writes a second.
   expectWithinATenth(report.saturation?.[0]?.lagGrowthMsPerSecond, 340);
+  expect(report.recoveries?.find(({ region }) => region === "west")?.catchUpMs).toBeNull();
   expectWithinATenth(report.durability.lost, 200 * 51);
   expectWithinATenth(report.failovers[0]?.certificate?.spanMs, 68_000);
 });
@@ -191,4 +192,15 @@ test("sampling: bounded reads that a long partition would fail do not pass as se
   expect(checks[0]?.ok).toBe(false);
   // They fail for 15 of the 60 minutes.
   expect(east(regions).uncertainty?.["operations.failedPercent"]?.[1]).toBeGreaterThan(25);
+});
+
+test("sampling: the end of a backlog is simulated before time is skipped again", { tags: ["full"] }, async () => {
+  const timeline = [
+    { at: "20m", for: "10m", fault: { kind: "bandwidth", a: "west", b: "east", bytesPerSecond: 200_000 } },
+  ];
+  const topology = { ...PAIR, links: [{ a: "west", b: "east", rttMs: 200, bandwidthBytesPerSecond: 1_000_000 }] };
+  const workload = { ratePerSecond: 100, valueSizeBytes: 4_000, arrivals: "poisson", keys: { count: 100_000 } };
+  const { recoveries } = await runText(textOf({ duration: "1h", timeline }, workload), topology);
+  // 127 MB drain at 0.59 MB/s.
+  expectWithinATenth(east(recoveries).catchUpMs, 215_000);
 });

@@ -125,9 +125,13 @@ export class Backlogs {
     this.#addPoint(block.toMs, inflows, [block]);
   }
 
-  /** Whether a backlog changes at a rate that its link does not explain, as while a transfer speeds up. */
+  /** Whether a backlog changes at a rate that its link does not explain, as while a transfer speeds up, or is just ending. */
   isChangingIn(window: Window): boolean {
-    return this.replicas.some((replica) => this.#isUnexplained(replica, window));
+    return this.replicas.some((replica) => {
+      const agesMs = window.map((block) => replica.ageMsAfter.get(block) ?? 0);
+      const isEnding = !replica.isLate && Math.max(...agesMs) > replica.delayMs + BEHIND_MS;
+      return isEnding || this.#isUnexplained(replica, window);
+    });
   }
 
   /** Whether a simulated replica is within the bound of bounded reads, while the real one may be beyond it. */

@@ -163,7 +163,14 @@ export class SampledLoad {
     this.#isOverloaded &&= isQueueGrowing;
     // A machine that is full without a recent fault will stay full. Simulating that is expensive, and would change no result.
     const staysFull = this.#isMachineFullIn(window) && this.#nowMs - this.#faultAtMs > FAULT_EFFECT_MS_MAX;
-    if (hasWaited || staysFull || this.#isOverloaded || !(isQueueGrowing || this.backlogs.isChangingIn(window))) {
+    // A backlog ends up to two windows after a gap, and the next window must lie wholly after its end.
+    const hasWaitedForWindow = block.fromMs >= this.#settledAtMs + steadyWaitMsMax + 3 * windowMs;
+    if (
+      (isQueueGrowing ? hasWaited : hasWaitedForWindow) ||
+      staysFull ||
+      this.#isOverloaded ||
+      !(isQueueGrowing || this.backlogs.isChangingIn(window))
+    ) {
       this.#skip(window, phase, isQueueGrowing);
     }
   }
