@@ -57,7 +57,12 @@ export function planWindows(scenario: Scenario, { totalMs, phases }: RunPlan, de
   const rateChanges = Math.max(0, ...demand.curves.map(({ variation }) => variation / RATE_CHANGE_SHARE_MAX));
   const windows = WINDOWS_AT_CONSTANT_RATE + Math.min(rateChanges, EXTRA_WINDOWS.overRun) + phases.length;
   const blockMs = Math.round(clamp(BLOCK.operations / perMs, BLOCK.durationMsMin, BLOCK.durationMsMax));
-  const windowMs = blockMs * Math.max(WINDOW_BLOCKS_MIN, Math.floor((budgetMs / windows - LEAD_IN_MS) / blockMs));
+  // A window in a short, busy phase may take twice its share of the operations, and no more.
+  const peakPerMs = Math.max(
+    ...phases.map(({ fromMs, durationMs }) => simulatedRateIn(demand, { fromMs, toMs: fromMs + durationMs })),
+  );
+  const shareMs = (budgetMs / windows) * Math.min(1, (2 * perMs) / peakPerMs || 1);
+  const windowMs = blockMs * Math.max(WINDOW_BLOCKS_MIN, Math.floor((shareMs - LEAD_IN_MS) / blockMs));
   const cycleMs = windowMs + LEAD_IN_MS;
   const cycles = Math.min(WINDOWS_AT_CONSTANT_RATE, budgetMs / cycleMs);
   const faultMs = Math.min(totalMs, faultEventsOf(scenario, totalMs) * (FAULT_SETTLE_MS + 2 * cycleMs));
