@@ -133,7 +133,7 @@ function findRise(
     }
   }
   const interval = { fromMs: rise?.from.atMs ?? 0, toMs: rise?.to.atMs ?? 0 };
-  if (rise === null || !run.load.gaps.some((gap) => gap.fromMs < interval.toMs && interval.fromMs < gap.toMs)) {
+  if (rise === null || !run.curves.isCalculatedIn(replica, interval)) {
     return null;
   }
   const { limitedBy, errorBytes, bytesPerMs } = stateOf(rise.to, replica);
