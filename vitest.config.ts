@@ -50,7 +50,7 @@ const QUICK_INTEGRATION = ["test/{archive,replica,faults,deno-types}/**/*.test.t
 /** Tests that take about ten seconds or more, and so stay out of `npm test`: on virtual time, and with processes. */
 const SLOW_SIMULATED = [
   "packages/simulation/simulator/src/run/run.test.ts",
-  "packages/simulation/scenario/src/run/{run-scenario,consistency-check,sampled-runs}.test.ts",
+  "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines,sampled-runs}.test.ts",
   "test/replica/{true-reports,link-use}.test.ts",
   "packages/tools/console/src/playground/playback.test.ts",
 ];
