@@ -141,7 +141,7 @@ export class Backlogs {
         replica.isCalculated &&
         backlogBytesOf(this.#log, replica.fluid) > this.#stalenessMsMax * this.#writtenBytesPerMs;
       return (
-        (replica.status?.freshnessAgeMs ?? Infinity) < this.#stalenessMsMax &&
+        (replica.status?.freshnessAgeMs ?? replica.status?.silenceMs ?? Infinity) < this.#stalenessMsMax &&
         (isBeyond || !replica.isConnectedIn(window))
       );
     });
