@@ -1,8 +1,8 @@
-// A few of the scenarios of test/simulation/sampled-accuracy.test.ts.
+// Two of the scenarios of test/simulation/sampled-accuracy.test.ts.
 import { expect, test } from "vitest";
 import { runBothWays } from "./compare-sampled.ts";
 
-test.for([64, 66, 95])(
+test.for([64, 66])(
   "sampling: the generated scenario %i agrees with its whole run",
   { timeout: 120_000 },
   async (seed) => {
