@@ -6,14 +6,17 @@
  */
 export function shareInstanceof(type: new (...parameters: never[]) => object, name: string): void {
   const mark = Symbol.for(`kvorum.${name}`);
-  Object.defineProperty(type.prototype, mark, { value: true });
+  // The mark is on the class, because the prototype of KvU64 must have exactly the keys that Deno's has.
+  Object.defineProperty(type, mark, { value: true });
   Object.defineProperty(type, Symbol.hasInstance, {
     value(this: unknown, candidate: unknown): boolean {
       if (this !== type) {
         return Function.prototype[Symbol.hasInstance].call(this, candidate);
       }
       return (
-        typeof candidate === "object" && candidate !== null && mark in candidate && !Object.hasOwn(candidate, mark)
+        typeof candidate === "object" &&
+        candidate !== null &&
+        Object.getPrototypeOf(candidate)?.constructor?.[mark] === true
       );
     },
   });
