@@ -304,12 +304,14 @@ export class SourceFollower {
     this.#wakeAtMs = addMs(this.#wakeAtMs, isIdle ? SHIP_HEARTBEAT_IDLE_INTERVAL_MS : 0);
   }
 
-  /** While a backlog arrives over the WAN, only a relay may take over: another source would resend what is in flight. */
+  /**
+   * While a voter's backlog arrives over the WAN, only a relay may take over: another source would resend what is in flight. A learner
+   * of another region is only a fallback. It may be behind itself, so that the backlog would never end.
+   */
   #candidates(sources: readonly DatacenterId[], { source, announcedIndex }: Subscription): readonly DatacenterId[] {
     const hasBacklog = announcedIndex > this.#options.position().receivedIndex;
-    return hasBacklog && !this.#siblings.includes(source) && sources.includes(source)
-      ? [...this.#relays, source]
-      : sources;
+    const isRemoteVoter = this.#voters.includes(source) && !this.#siblings.includes(source);
+    return hasBacklog && isRemoteVoter && sources.includes(source) ? [...this.#relays, source] : sources;
   }
 
   /**
