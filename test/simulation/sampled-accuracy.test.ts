@@ -14,8 +14,12 @@ test("sampling: 95% of each metric's values agree in 100 scenarios", { timeout: 
     const wrong = all.filter(({ agrees }) => !agrees);
     return wrong.length > 0.05 * all.length ? wrong : [];
   });
+  const median = medianOf(values.map(({ uncertainty }) => uncertainty));
+  console.info(
+    `${values.filter(({ agrees }) => agrees).length} of ${values.length} values agree; median uncertainty ${median}`,
+  );
   expect(byMetric.length).toBeGreaterThan(120);
-  expect(missed.map(({ text }) => text)).toEqual([]);
-  expect(values.filter(({ isWronglyPassed }) => isWronglyPassed).map(({ text }) => text)).toEqual([]);
-  expect(medianOf(values.map(({ uncertainty }) => uncertainty))).toBeLessThan(0.15);
+  expect.soft(missed.map(({ text }) => text)).toEqual([]);
+  expect.soft(values.filter(({ isWronglyPassed }) => isWronglyPassed).map(({ text }) => text)).toEqual([]);
+  expect(median).toBeLessThan(0.15);
 });

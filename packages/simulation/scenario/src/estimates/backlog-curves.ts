@@ -36,12 +36,6 @@ export class BacklogCurves {
     return this.#convert("atMs", toMs, (it) => it[total]) - this.#convert("atMs", fromMs, (it) => it[total]);
   }
 
-  /** When this share of the interval's bytes had been written. */
-  timeOfShare(interval: Interval, share: number): number {
-    const bytes = this.#convert("atMs", interval.fromMs, (it) => it.bytes) + share * this.totalIn("bytes", interval);
-    return this.#convert("bytes", bytes, (it) => it.atMs);
-  }
-
   /** Whether skipped time affected the replica at any moment of the interval. */
   isCalculatedIn(replica: number, { fromMs, toMs }: Interval): boolean {
     const [first, last] = [this.#indexAfter("atMs", fromMs) - 2, this.#indexAfter("atMs", toMs)];

@@ -6,7 +6,7 @@ import type { RegionMetrics } from "../report/region-schema.ts";
 import type { ClientPoint } from "../report/series-schema.ts";
 import { FAULT_SETTLE_MS } from "../sampling/limits.ts";
 import { type Block, lengthMsOf, type SampledOperation, type Stream, sumOf } from "../sampling/sample.ts";
-import { around, atMost, type Estimate, type RowUncertainty, widened } from "./estimate.ts";
+import { atMost, countMaxOf, type Estimate, type RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
 import { Population, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
@@ -112,11 +112,11 @@ export function estimateOperations(
     widened(
       population.total(({ code }) => Number(code !== null && code === (wanted ?? code))),
       0,
-      doubtfulOf(population),
+      doubtfulOf(population) + countMaxOf(population.unsampledAtRisk),
     );
-  const succeeded = sumOfEstimates(populations.map((it) => widened(succeededOf(it), 0, it.unsampled)));
+  const succeeded = sumOfEstimates(populations.map((it) => widened(succeededOf(it), 0, countMaxOf(it.unsampled))));
   const failed = sumOfEstimates(populations.map((it) => failedOf(it)));
-  const all = succeeded.value + failed.value;
+  const all = succeeded.value + failed.value + sumOf(populations, ({ unsampled }) => unsampled);
   if (all > 0) {
     const percent = {
       value: (100 * failed.value) / all,
@@ -153,13 +153,6 @@ function doubtfulOf(population: Population<OperationSample>): number {
   const isSlow = ({ value, code }: OperationSample): boolean => code === null && value > OPERATION_TIMEOUT_MS / 2;
   const unseen = population.windows.samples.some((samples) => samples.some(isSlow)) ? population.unseenShare : 0;
   return population.sum((it) => (it.code === null ? Math.max(Number(it.mayFail), Math.min(1, unseen)) : 0));
-}
-
-function sumOfEstimates(estimates: readonly Estimate[]): Estimate {
-  return estimates.reduce(
-    (a, b) => ({ value: a.value + b.value, low: a.low + b.low, high: a.high + b.high }),
-    around(0),
-  );
 }
 
 function sampleOf(

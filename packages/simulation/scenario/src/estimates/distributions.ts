@@ -8,7 +8,7 @@ import { PERCENTILE_SHARES, type Percentile } from "../report/caveats.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
 import { REACTION_MS, SPIKE_MS } from "../sampling/limits.ts";
 import { sumOf } from "../sampling/sample.ts";
-import { type Estimate, type RowUncertainty, widened } from "./estimate.ts";
+import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";
 import type { Population, Sample } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
@@ -41,7 +41,7 @@ export function estimateDistribution(
     return isEmpty ? 0 : uncertainty.number(`${name}.${which}`, withFaults);
   };
   return {
-    count: uncertainty.count(`${name}.count`, widened(count, 0, population.unsampled)),
+    count: uncertainty.count(`${name}.count`, widened(count, 0, countMaxOf(population.unsampled))),
     min: percentile("min"),
     p50: percentile("p50"),
     p90: percentile("p90"),

@@ -34,6 +34,18 @@ export function countMarginOf(count: number): number {
   return STANDARD_ERRORS * Math.sqrt(2 * count);
 }
 
+/** The most arrivals that a run has where this many are expected. */
+export function countMaxOf(expected: number): number {
+  return expected + countMarginOf(expected / 2);
+}
+
+export function sumOfEstimates(estimates: readonly Estimate[]): Estimate {
+  return estimates.reduce(
+    (a, b) => ({ value: a.value + b.value, low: a.low + b.low, high: a.high + b.high }),
+    around(0),
+  );
+}
+
 /** Collects the `uncertainty` of one row. Each method records an estimate's range under a name, and returns its rounded value. */
 export class RowUncertainty {
   readonly ranges: Record<string, Uncertainty[string]> = {};

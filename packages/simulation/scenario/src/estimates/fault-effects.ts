@@ -6,7 +6,7 @@ import type { FailoverRow, Outage } from "../report/trace-schema.ts";
 import { REACTION_MS } from "../sampling/limits.ts";
 import { sumOf } from "../sampling/sample.ts";
 import { type OutageContext, outagesFrom } from "../traces/outages.ts";
-import { around, countMarginOf, type Estimate, RowUncertainty, widened } from "./estimate.ts";
+import { around, countMarginOf, type Estimate, RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
 /** The interval at which a region lease is renewed by default. */
@@ -83,7 +83,10 @@ export function estimateDurability(
   const isAnyFailed =
     run.load.runner.operations.some(({ code }) => code !== null) || run.load.blocks.some((it) => it.isOverloaded);
   const due = run.load.demand.writesIn({ fromMs: 0, toMs: run.endMs });
-  const failedMargin = isAnyFailed ? Math.max(0, due - acknowledged) / 4 : 0;
+  const committed = sumOfEstimates(
+    run.load.demand.writes.map((it) => run.committed.countIn(it, { fromMs: 0, toMs: run.endMs })),
+  );
+  const failedMargin = Math.max(committed.high - committed.low, isAnyFailed ? (due - acknowledged) / 4 : 0);
   const lost = failovers.reduce((sum, failover) => {
     const commits = failover.certificate?.commits ?? failover.certificate?.entries ?? 0;
     const { value, low, high } = failover.certificate === null ? around(0) : lostIn(run, failover).writes(commits);

@@ -6,7 +6,16 @@
 // the share of samples below it, mapped through the distribution (Woodruff's method).
 import { countBefore } from "../count-before.ts";
 import { SPIKE_MS, STANDARD_ERRORS } from "../sampling/limits.ts";
-import { type Block, clamp, type Gap, type Interval, lengthMsOf, sumOf, type Window } from "../sampling/sample.ts";
+import {
+  type Block,
+  clamp,
+  type Gap,
+  type Interval,
+  lengthMsOf,
+  similarWindowOf,
+  sumOf,
+  type Window,
+} from "../sampling/sample.ts";
 import type { Estimate } from "./estimate.ts";
 
 /** `weight`: the operations of its block that it stands for. */
@@ -27,6 +36,8 @@ export interface Scope {
   readonly blocks: readonly Block[];
   readonly gaps: readonly Gap[];
   readonly intervals: readonly Interval[];
+  /** Whether operations have a cause to fail in the gap. */
+  readonly isAtRisk: (gap: Gap) => boolean;
 }
 
 interface Cell<S> {
@@ -55,6 +66,8 @@ const UNSEEN_MAX = 3;
 export class Population<S extends Sample> {
   /** The traffic of gaps that no window had a sample of. */
   readonly unsampled: number = 0;
+  /** The part of that traffic during which operations had a cause to fail. */
+  readonly unsampledAtRisk: number = 0;
   /** The number of operations or entries. */
   readonly size: number;
   readonly intervals: readonly Interval[];
@@ -62,7 +75,7 @@ export class Population<S extends Sample> {
   readonly #strata: Stratum<S>[] = [];
   readonly #curves = new Map<keyof Estimate, Curve>();
 
-  constructor({ blocks, gaps, intervals }: Scope, source: PopulationSource<S>) {
+  constructor({ blocks, gaps, intervals, isAtRisk }: Scope, source: PopulationSource<S>) {
     this.intervals = intervals;
     const cellOf = (block: Block, nextMs: (() => number) | null): Cell<S> => ({
       samples: source.samplesOf(block, nextMs),
@@ -77,13 +90,13 @@ export class Population<S extends Sample> {
       for (const { fromMs, toMs } of intervals.filter((it) => it.fromMs < gap.toMs && gap.fromMs < it.toMs)) {
         const skipped = { fromMs: Math.max(fromMs, gap.fromMs), toMs: Math.min(toMs, gap.toMs) };
         const traffic = source.trafficIn(skipped);
-        const others = (): Window => [
-          ...new Set(gaps.flatMap((it) => (it.period === gap.period ? it.windows.flat() : []))),
-        ];
         const windows =
-          traffic === 0 ? [] : (gap.windows.some(hasTraffic) ? gap.windows : [others()]).filter(hasTraffic);
+          traffic === 0
+            ? []
+            : (gap.windows.some(hasTraffic) ? gap.windows : [similarWindowOf(gaps, gap)]).filter(hasTraffic);
         if (windows.length === 0) {
           this.unsampled += traffic;
+          this.unsampledAtRisk += isAtRisk(gap) ? traffic : 0;
           continue;
         }
         const nextMs = timesIn(skipped, source.trafficIn);
@@ -122,7 +135,7 @@ export class Population<S extends Sample> {
     const count = this.size;
     const value = count && this.sum(of) / count;
     const error = count && Math.sqrt(this.#varianceOf((sample) => of(sample) - value)) / count;
-    const margin = STANDARD_ERRORS * error + (this.unsampled && this.unsampled / (count + this.unsampled));
+    const margin = STANDARD_ERRORS * error + this.#unsampledShare;
     return { value, low: Math.max(0, value - margin), high: Math.min(1, value + margin) };
   }
 
@@ -161,7 +174,7 @@ export class Population<S extends Sample> {
       low: Math.min(this.valueAt(share - margin, "low"), share - margin > 0 ? Infinity : limits.low),
       high: Math.max(
         this.valueAt(share + margin, "high"),
-        share + Math.max(this.unseenShare, UNSEEN_MAX / trials) < 1 ? 0 : limits.high,
+        share + Math.max(this.unseenShare, UNSEEN_MAX / trials) + this.#unsampledShare < 1 ? 0 : limits.high,
       ),
     };
   }
@@ -180,6 +193,10 @@ export class Population<S extends Sample> {
           ),
       ),
     };
+  }
+
+  get #unsampledShare(): number {
+    return this.unsampled && this.unsampled / (this.size + this.unsampled);
   }
 
   /** The number of equally weighted samples that would be as precise (Kish). */

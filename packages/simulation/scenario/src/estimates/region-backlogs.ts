@@ -8,7 +8,17 @@ import { WorstPoints } from "../measurements/worst-points.ts";
 import type { ReplicaPoint, Series } from "../report/series-schema.ts";
 import type { Recovery } from "../report/trace-schema.ts";
 import { REACTION_MS, SPIKE_MS } from "../sampling/limits.ts";
-import { type Block, type Gap, type Interval, type LogPoint, lengthMsOf, sumOf } from "../sampling/sample.ts";
+import {
+  type Block,
+  countIn,
+  type Gap,
+  type Interval,
+  type LogPoint,
+  lengthMsOf,
+  similarWindowOf,
+  sumOf,
+  type Window,
+} from "../sampling/sample.ts";
 import { stateOf } from "./backlog-curves.ts";
 import { extrapolateMax } from "./distributions.ts";
 import { around, countMarginOf, type Estimate, largerOf, RowUncertainty, widened } from "./estimate.ts";
@@ -206,12 +216,19 @@ export class RegionBacklogs {
         : exposure;
     };
     const inGap = (gap: Gap): readonly TimedExposure[] => {
-      const steady = this.#steadyExposure(
-        gap.windows
-          .flat()
-          .filter((block) => !isCalculatedIn(block))
-          .map(inBlock),
-      );
+      const hasWrites = (window: Window): boolean => countIn(window, "entries") > 0;
+      const isUnsampled =
+        !gap.windows.some(hasWrites) &&
+        curves.totalIn("entries", gap) > 0 &&
+        !hasWrites(similarWindowOf(load.gaps, gap));
+      const steady = isUnsampled
+        ? exposureOf(() => around(0, Infinity))
+        : this.#steadyExposure(
+            gap.windows
+              .flat()
+              .filter((block) => !isCalculatedIn(block))
+              .map(inBlock),
+          );
       const steps = curves.points.filter(({ atMs }: LogPoint) => gap.fromMs <= atMs && atMs < gap.toMs);
       return steps.map(({ atMs }) => ({
         atMs,

@@ -149,7 +149,8 @@ function findRise(
   const { bytes: _bytes, ...link } = estimateLink(run, { ...run.scopeOf([]), intervals: [interval] }, ends);
   const uncertainty = new RowUncertainty();
   // After a fault, a sibling may share the link for a while.
-  const mayMoveBytes = run.faults.some(({ atMs }) => atMs < interval.toMs) ? rise.bytes / 2 : 0;
+  const hasSiblings = run.replicasIn(run.record.replicas[replica]?.region ?? "").length > 1;
+  const mayMoveBytes = hasSiblings && run.faults.some(({ atMs }) => atMs < interval.toMs) ? rise.bytes / 2 : 0;
   const lagGrowthMsPerSecond = uncertainty.number(
     "lagGrowthMsPerSecond",
     atMost(times(widened(bytes, mayMoveBytes), 1e3 / writtenBytes), 1e3),
@@ -182,6 +183,7 @@ function simulatedSaturation(run: SampledRun, links: readonly LinkLog[]): readon
   return findSaturation(record, links, phases).flatMap((row) => {
     const [fromMs = 0, toMs = 0] = [row.fromMs, row.toMs].map((ms = 0) => run.scenarioMsOf(record.originAtMs + ms));
     const replica = record.replicas.findIndex(({ datacenter }) => datacenter === row.to);
+    // The fluid model did not follow this backlog, so its growth at full size is unknown: from none, to a replica that stands still.
     const uncertainty = { lagGrowthMsPerSecond: [0, 1_000] } as const;
     return curves.isCalculatedIn(replica, { fromMs, toMs }) ? [] : { ...row, fromMs, toMs, uncertainty };
   });

@@ -5,10 +5,11 @@ import { countBefore } from "../count-before.ts";
 import type { RunRecord } from "../measurements/run-record.ts";
 import type { FaultRow } from "../report/trace-schema.ts";
 import { FAILOVER_REACTION_MS, REACTION_MS } from "../sampling/limits.ts";
-import { type Block, clamp, type Interval } from "../sampling/sample.ts";
+import { type Block, clamp, type Gap, type Interval } from "../sampling/sample.ts";
 import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import { BacklogCurves } from "./backlog-curves.ts";
+import { CommittedWrites } from "./committed-writes.ts";
 import type { Scope } from "./population.ts";
 
 interface SampledRunOptions {
@@ -28,6 +29,7 @@ export class SampledRun {
   readonly faults: readonly FaultRow[];
   readonly isLossy: boolean;
   readonly curves: BacklogCurves;
+  readonly committed: CommittedWrites;
   /** When a datacenter stopped or changed its role. */
   readonly #roleChangesMs: readonly number[];
 
@@ -38,6 +40,10 @@ export class SampledRun {
     this.faults = faults;
     this.isLossy = isLossy;
     this.curves = new BacklogCurves(load.backlogs.points, load.backlogs.abandoned);
+    this.committed = new CommittedWrites(
+      load,
+      this.byBlock(load.runner.operations, (it) => it.dueAtClockMs),
+    );
     const { points } = this.curves;
     this.#roleChangesMs = points
       .filter(
@@ -80,7 +86,11 @@ export class SampledRun {
         toMs: Math.max(fromMs, Math.min(fromMs + durationMs, this.endMs)),
       }),
     );
-    return { blocks: this.load.blocks, gaps: this.load.gaps, intervals };
+    const isAtRisk = ({ isDegraded, fromMs, toMs }: Gap): boolean =>
+      isDegraded ||
+      this.isLossy ||
+      this.faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity));
+    return { blocks: this.load.blocks, gaps: this.load.gaps, intervals, isAtRisk };
   }
 
   /** Converts a time of the cluster's clock. */

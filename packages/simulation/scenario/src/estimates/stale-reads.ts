@@ -1,17 +1,29 @@
 // Stale reads at full size. A read is stale if one of the writes that its replica lacked changed its key. Where those writes were simulated,
 // that is observed. Where they were skipped, or a hit is too rare to be sampled, the read counts with its probability: 1 − (1 − p)^n, for
-// n missed writes of which a share p goes to its key.
+// n missed writes under its key's prefix, of which a share p goes to its key.
+
 import { createPrng, mustExist, type Prng } from "@kvorum/base";
+import { countBefore } from "../count-before.ts";
 import { MISSED_VERSIONS_MAX } from "../limits.ts";
 import { type Missed, MissedVersions } from "../measurements/missed-versions.ts";
 import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { RegionMetrics } from "../report/region-schema.ts";
-import { type WorkloadKey, workloadKeyOf } from "../sampling/key-model.ts";
-import { RARELY_STALE } from "../sampling/limits.ts";
-import { type Block, type Interval, sumOf } from "../sampling/sample.ts";
+import { type KeyWriter, type WorkloadKey, workloadKeyOf } from "../sampling/key-model.ts";
+import { MISSED_EVENTS_MAX, RARELY_STALE } from "../sampling/limits.ts";
+import { type Block, type Interval, lengthMsOf, sumOf } from "../sampling/sample.ts";
 import { weightOf } from "./client-operations.ts";
 import { estimateDistribution } from "./distributions.ts";
-import { around, atMost, countMarginOf, type Estimate, type RowUncertainty, times, widened } from "./estimate.ts";
+import {
+  around,
+  atMost,
+  countMarginOf,
+  countMaxOf,
+  type Estimate,
+  type RowUncertainty,
+  sumOfEstimates,
+  times,
+  widened,
+} from "./estimate.ts";
 import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
@@ -20,13 +32,17 @@ interface ObservedRead {
   readonly replica: number;
   readonly servedAtMs: number;
   readonly missed: Missed;
-  /** All that its replica lacked. */
+  /** The writes under its prefix that its replica lacked, and the age of the first. */
   readonly missedWrites: number;
   readonly ageMs: number;
-  /** The share of all writes that change what it read. */
+  readonly prefix: string;
+  readonly writers: readonly KeyWriter[];
+  /** The share of the missed writes that change what it read. */
   readonly writeShare: Estimate;
   readonly isList: boolean;
 }
+
+type Target = Pick<ObservedRead, "prefix" | "writers" | "isList">;
 
 /** The value is its staleness, if it is stale. */
 interface ReadSample extends Sample {
@@ -37,6 +53,10 @@ interface ReadSample extends Sample {
 
 /** How far the keys of a page may be from their expected spacing. */
 const PAGE_SPAN_ERROR = 0.3;
+/** The writers' rates are compared over at least this time, in ms: two blocks, since their successes are known per block. */
+const RATE_INTERVAL_MS_MIN = 1_000;
+/** A calculated staleness is found to this share of the backlog's age, which is itself less certain. */
+const STALENESS_PRECISION = 0.001;
 
 export class StaleReads {
   readonly #run: SampledRun;
@@ -45,33 +65,43 @@ export class StaleReads {
   constructor(run: SampledRun, reads: readonly EventualRead[]) {
     const { history, replicas } = run.record;
     const versions = new MissedVersions(history);
-    const writesBefore = [0];
-    for (const { logged } of history.commits) {
-      writesBefore.push((writesBefore.at(-1) ?? 0) + Math.max(1, logged?.keys?.length ?? 0));
-    }
+    const writesByPrefix = Map.groupBy(
+      history.commits.flatMap(({ logged }, position) => (logged?.keys ?? []).map((key) => ({ key, position }))),
+      ({ key }) => keyOf(key)?.prefix,
+    );
     this.#run = run;
     const observed = reads.map((read): ObservedRead => {
       const replica = replicas.findIndex(({ datacenter }) => datacenter === read.datacenter);
       const clockMs =
         replicas[replica]?.takeRead(read.fingerprint, read.sentAtMs, read.answeredAtMs) ?? read.answeredAtMs;
-      const spans = history.missedBy(read, clockMs, "latestMs");
       const servedAtMs = run.scenarioMsOf(clockMs);
+      const target = this.#targetOf(read, replica, servedAtMs);
+      const writes = writesByPrefix.get(target.prefix) ?? [];
+      const writesBefore = (limit: number): number => countBefore(writes, ({ position }) => position < limit);
+      const spans = history
+        .missedBy(read, clockMs, "latestMs")
+        .map(({ from, to }) => ({ from: writesBefore(from), to: writesBefore(to) }))
+        .filter(({ from, to }) => from < to);
+      const first = history.commits[writes[spans[0]?.from ?? -1]?.position ?? -1];
+      const ageMs = clockMs - (first?.latestMs ?? clockMs);
       return {
         read,
         replica,
         servedAtMs,
         missed: versions.atLeast(read, clockMs),
-        missedWrites: sumOf(spans, ({ from, to }) => (writesBefore[to] ?? 0) - (writesBefore[from] ?? 0)),
-        ageMs: clockMs - (history.commits[spans[0]?.from ?? -1]?.latestMs ?? clockMs),
-        writeShare: this.#writeShareOf(read, replica, servedAtMs),
-        isList: typeof read.covered[0] !== "string",
+        missedWrites: sumOf(spans, ({ from, to }) => to - from),
+        ageMs,
+        prefix: target.prefix,
+        writers: target.writers,
+        isList: target.isList,
+        writeShare: this.#writeShareOf(target, intervalBefore(servedAtMs, ageMs)),
       };
     });
     this.#inBlock = run.byBlock(observed, ({ read }) => read.sentAtMs);
   }
 
   estimate(region: string, scope: Scope, uncertainty: RowUncertainty): RegionMetrics["staleReads"] {
-    const source = this.#sourceFor(region);
+    const source = this.#sourceFor(region, scope);
     const all = new Population(scope, source);
     const reads = all.total();
     const shareAt = (end: keyof Estimate): number => all.share(({ probability }) => probability[end])[end];
@@ -87,7 +117,9 @@ export class StaleReads {
       },
       1,
     );
-    const stale = widened(times(share, reads.value), share.value * (reads.high - reads.value));
+    const unsampled = countMaxOf(all.unsampled);
+    const margin = share.value * (reads.high - reads.value);
+    const stale = widened(times(share, reads.value), margin, margin + share.high * unsampled);
     const staleOnes = new Population(scope, {
       ...source,
       samplesOf: (block, nextMs) =>
@@ -103,7 +135,7 @@ export class StaleReads {
     }
     const versionsMargin = Math.round(stale.high) && 2 + countMarginOf(versionsMax) + versionsMax / 4;
     return {
-      reads: uncertainty.count("staleReads.reads", reads),
+      reads: uncertainty.count("staleReads.reads", widened(reads, 0, unsampled)),
       stale: uncertainty.count("staleReads.stale", stale),
       stalenessMs: estimateDistribution(staleOnes, {
         run: this.#run,
@@ -118,9 +150,22 @@ export class StaleReads {
     };
   }
 
-  #sourceFor(region: string): PopulationSource<ReadSample> {
+  #sourceFor(region: string, { blocks, intervals }: Scope): PopulationSource<ReadSample> {
     const streams = [`${region} eventualRead`, `${region} list`] as const;
     const random = createPrng(0, "staleness");
+    const simulatedMs = sumOf(blocks, (block) =>
+      intervals.some(({ fromMs, toMs }) => fromMs <= block.fromMs && block.fromMs < toMs) ? lengthMsOf(block) : 0,
+    );
+    // The simulated time may have no write of a rare writer. Such a write is missed for about the replica's delay.
+    const unseenPerMs = new Map(
+      this.#run.load.demand.writes.map((writer) => [
+        writer,
+        Math.min(MISSED_EVENTS_MAX / simulatedMs, sumOf(intervals, writer.countIn) / sumOf(intervals, lengthMsOf)),
+      ]),
+    );
+    const delaysMs = this.#run.load.backlogs.replicas.map(({ delayMs }) => delayMs);
+    const unseenOf = ({ writers, replica }: ObservedRead): number =>
+      2 * (delaysMs[replica] ?? 0) * sumOf(writers, ({ writer, share }) => share * (unseenPerMs.get(writer) ?? 0));
     return {
       trafficOf: ({ counters }) => sumOf(streams, (stream) => counters.get(`due ${stream}`)),
       trafficIn: (skipped) => sumOf(streams, (stream) => this.#run.load.demand.countOf(stream, skipped)),
@@ -129,69 +174,108 @@ export class StaleReads {
         return this.#inBlock(block)
           .filter(({ read }) => read.region === region)
           .map((it) =>
-            this.#sampleOf(it, { atMs: nextMs?.() ?? it.servedAtMs, weight: it.isList ? ofList : ofRead }, random),
+            this.#sampleOf(
+              it,
+              { atMs: nextMs?.() ?? it.servedAtMs, weight: it.isList ? ofList : ofRead, unseen: unseenOf(it) },
+              random,
+            ),
           );
       },
     };
   }
 
-  #sampleOf(observed: ObservedRead, { atMs, weight }: Record<"atMs" | "weight", number>, random: Prng): ReadSample {
+  /** `unseen` is the most that writes outside the sample can add to its probability. */
+  #sampleOf(
+    observed: ObservedRead,
+    { atMs, weight, unseen }: Record<"atMs" | "weight" | "unseen", number>,
+    random: Prng,
+  ): ReadSample {
     const { curves } = this.#run;
     const { replica, servedAtMs, missed, missedWrites, writeShare, isList } = observed;
     const isCalculated = [atMs, servedAtMs].some((ms) => curves.isCalculatedIn(replica, { fromMs: ms, toMs: ms }));
+    if (isCalculated) {
+      return this.#calculatedSampleOf(observed, { atMs, weight }, random);
+    }
     // A page of the sparser simulated data covers too many keys, so its observation is of no use.
-    if (!isCalculated && !isList && writeShare.high * missedWrites >= RARELY_STALE) {
+    if (!isList && writeShare.high * missedWrites >= RARELY_STALE) {
       const probability = around(Number(missed.versions > 0));
       return { ...around(missed.stalenessMs), weight, probability, versions: missed.versions, isObserved: true };
     }
-    const { writes, ageMs } = isCalculated
-      ? curves.backlogAt(replica, atMs)
-      : { writes: around(missedWrites), ageMs: around(observed.ageMs) };
-    const chanceAt = (end: keyof Estimate): number => 1 - (1 - Math.min(1, writeShare[end])) ** writes[end];
-    const probability = { value: chanceAt("value"), low: chanceAt("low"), high: chanceAt("high") };
-    // The first missed write to the key is geometrically distributed among the missed writes.
-    const earlier =
-      Math.floor(Math.log(1 - random.float() * probability.value) / Math.log(1 - Math.min(1, writeShare.value))) || 0;
-    const place = earlier === 0 ? 0 : Math.min(1, (earlier - random.float()) / Math.max(1, writes.value - 1));
-    const stalenessMs = isCalculated ? this.#stalenessAt(atMs, ageMs, place) : times(ageMs, 1 - place);
-    return {
-      ...stalenessMs,
-      weight,
-      probability,
-      versions: Math.ceil(writeShare.value * writes.value),
-      isObserved: false,
+    const chanceAt = (end: keyof Estimate): number => 1 - (1 - writeShare[end]) ** missedWrites;
+    const probability = {
+      value: chanceAt("value"),
+      low: chanceAt("low"),
+      high: Math.min(1, chanceAt("high") + unseen),
     };
+    // The first missed write to the key is geometrically distributed among the missed writes.
+    const earlier = Math.floor(Math.log(1 - random.float() * probability.value) / Math.log(1 - writeShare.value)) || 0;
+    const place = earlier === 0 ? 0 : Math.min(1, (earlier - random.float()) / Math.max(1, missedWrites - 1));
+    const value = observed.ageMs * (1 - place);
+    const versions = Math.ceil(writeShare.value * missedWrites);
+    return { value, low: value, high: value, weight, probability, versions, isObserved: false };
   }
 
-  /** @param place the share of the missed writes that precede the one in question */
-  #stalenessAt(atMs: number, ageMs: Estimate, place: number): Estimate {
-    const writtenAtMs = this.#run.curves.timeOfShare({ fromMs: atMs - ageMs.value, toMs: atMs }, place);
-    return times(ageMs, ageMs.value && Math.max(0, atMs - writtenAtMs) / ageMs.value);
+  /** Behind a calculated backlog, the missed writes to the key are Poisson distributed. */
+  #calculatedSampleOf(
+    observed: ObservedRead,
+    { atMs, weight }: Record<"atMs" | "weight", number>,
+    random: Prng,
+  ): ReadSample {
+    const { ageMs } = this.#run.curves.backlogAt(observed.replica, atMs);
+    const changesWithin = (durationMs: number): Estimate =>
+      this.#changesIn(observed, { fromMs: atMs - durationMs, toMs: atMs });
+    const chanceAt = (end: keyof Estimate): number => -Math.expm1(-changesWithin(ageMs[end])[end]);
+    const probability = { value: chanceAt("value"), low: chanceAt("low"), high: chanceAt("high") };
+    const changes = changesWithin(ageMs.value).value;
+    // The expected changes before the first one are exponentially distributed. Bisection finds the time that has the rest after it.
+    const rest = changes + Math.log1p(-random.float() * probability.value);
+    let share = 0.5;
+    for (let step = 0.25; step > STALENESS_PRECISION; step /= 2) {
+      share += changesWithin(share * ageMs.value).value < rest ? step : -step;
+    }
+    return { ...times(ageMs, share), weight, probability, versions: Math.ceil(changes), isObserved: false };
   }
 
-  #writeShareOf({ covered: [covered = ""], region }: EventualRead, replica: number, atMs: number): Estimate {
+  /** The expected number of writes that changed what was read. */
+  #changesIn({ prefix, writers, isList }: Target, interval: Interval): Estimate {
+    const { load, committed } = this.#run;
+    const changes = sumOfEstimates(
+      writers.map(({ writer, share }) => times(committed.countIn(writer, interval), share)),
+    );
+    // Reads of the latest keys follow the writes, which no fixed probability describes.
+    return load.keys.isRandom(prefix)
+      ? widened(changes, isList ? PAGE_SPAN_ERROR * changes.value : 0)
+      : { value: changes.value, low: 0, high: Infinity };
+  }
+
+  #writeShareOf(target: Target, interval: Interval): Estimate {
+    const writes = sumOf(target.writers, ({ writer }) => this.#run.committed.countIn(writer, interval).value);
+    // A write that timed out can have been committed all the same.
+    return writes > 0
+      ? atMost(times(this.#changesIn(target, interval), 1 / writes), 1)
+      : around(Math.max(0, ...target.writers.map(({ share }) => share)));
+  }
+
+  #targetOf({ covered: [covered = ""], region }: EventualRead, replica: number, atMs: number): Target {
     const { load, curves } = this.#run;
-    const key = keyOf(typeof covered === "string" ? covered : covered[0]);
+    const isList = typeof covered !== "string";
+    const key = mustExist(keyOf(isList ? covered[0] : covered) ?? undefined, "a workload's key");
     const isCalculated = curves.isCalculatedIn(replica, { fromMs: atMs, toMs: atMs });
-    const ageMs = isCalculated ? curves.backlogAt(replica, atMs).ageMs.value : 0;
-    const missed: Interval = { fromMs: Math.max(0, atMs - Math.max(ageMs, 1_000)), toMs: atMs };
+    const { fromMs } = intervalBefore(atMs, isCalculated ? curves.backlogAt(replica, atMs).ageMs.value : 0);
     const lister = load.demand.activities.find(
-      (it) => it.stream === `${region} list` && it.workload.keys.prefix === key.prefix,
+      (it) => isList && it.stream === `${region} list` && it.workload.keys.prefix === key.prefix,
     );
     const span =
-      (lister?.workload.listLimit ?? 1) / Math.max(Number.EPSILON, load.keys.contentOf(key, missed.fromMs).presence);
-    const share = load.keys.writeShareOf(key, typeof covered === "string" ? 1 : Math.round(span), missed);
-    // Reads of the latest keys follow the writes, which no fixed probability describes.
-    return load.keys.isRandom(key.prefix)
-      ? around(share, typeof covered === "string" ? 0 : PAGE_SPAN_ERROR * share)
-      : { value: share, low: 0, high: 1 };
+      lister && lister.workload.listLimit / Math.max(Number.EPSILON, load.keys.contentOf(key, fromMs).presence);
+    return { prefix: key.prefix, writers: load.keys.writersOf(key, Math.round(span ?? 1), fromMs), isList };
   }
 }
 
-/** @param text as keyTextOf gives it, for the default database */
-function keyOf(text: string): WorkloadKey {
-  return mustExist(
-    workloadKeyOf(Buffer.from(text.slice(text.indexOf("\n") + 1), "latin1")) ?? undefined,
-    "a workload's key",
-  );
+function intervalBefore(toMs: number, durationMs: number): Interval {
+  return { fromMs: Math.max(0, toMs - Math.max(durationMs, RATE_INTERVAL_MS_MIN)), toMs };
+}
+
+/** Null for a probe's key. @param text as keyTextOf gives it, for the default database */
+function keyOf(text: string): WorkloadKey | null {
+  return workloadKeyOf(Buffer.from(text.slice(text.indexOf("\n") + 1), "latin1"));
 }

@@ -74,6 +74,11 @@ export function findUncertainty(
   if (expectation.metric === "visibleShare") {
     return visibleShareRange(row, expectation.after);
   }
+  if (expectation.metric === "operations.errors" && measured[1] === 0) {
+    // A failure outside the sample can have any code.
+    const failed = rowOf(expectation, report)?.operations.failed ?? 0;
+    return [0, uncertaintyOf(row, "operations.failed", failed)[1] - failed];
+  }
   // A share or a number of rows has its own range. Any other metric grows with the numbers that it is computed from.
   const isDerived = /percent$|\.count$/i.test(expectation.metric) && !isAbout(LINK_METRICS, expectation);
   const ends = ENDS_BY_REPORT.get(report) ?? [atEndOfRange(report, 0), atEndOfRange(report, 1)];

@@ -25,8 +25,8 @@ export function failuresLine({ regions }: Report): string {
   const [low = 0, high = 0] = ([0, 1] as const).map((end) =>
     regions.reduce((sum, row) => sum + uncertaintyOf(row, "operations.failed", row.operations.failed)[end], 0),
   );
-  if (failed > 0 && low < high) {
-    return `${percentText((100 * low) / all)} to ${percentText(Math.min(100, (100 * high) / all))} of the operations failed.`;
+  if (low < high) {
+    return `${percentText((100 * low) / (all || 1))} to ${percentText(Math.min(100, (100 * high) / all))} of the operations failed.`;
   }
   return failed === 0
     ? ""
@@ -139,7 +139,11 @@ export function troublesOf(row: RegionMetrics): readonly string[] {
   const codes = Object.entries(errors).map(
     ([code, count]) => `${code} ${withMargin(row, `operations.errors.${code}`, count, String)}`,
   );
+  const [, failedMax] = uncertaintyOf(row, "operations.failed", failed);
   return [
+    ...(failed === 0 && failedMax > 0
+      ? [`up to ${formatCount(failedMax, "operation")} outside the sample may have failed`]
+      : []),
     ...(failed > 0 ? [`${countText(row, "operations.failed", failed, "operation")} failed (${codes.join(", ")})`] : []),
     ...(row.probesUnseen > 0 ? [`${countText(row, "probesUnseen", row.probesUnseen, "probe")} not seen in time`] : []),
     ...(row.unmeasured === undefined ? [] : unmeasuredLines(row.unmeasured)),
@@ -302,7 +306,7 @@ export function durabilityLine({ durability, uncertainty }: Report): string {
 
 function countText(row: UncertainRow, name: string, count: number, noun?: string): string {
   const text = withMargin(row, name, count, (value) => value.toLocaleString("en-US"));
-  return noun === undefined ? text : `${text} ${noun}${count === 1 ? "" : "s"}`;
+  return noun === undefined ? text : `${text} ${noun}${text === "1" ? "" : "s"}`;
 }
 
 function rateText(bytesPerSecond: number): string {

@@ -2,7 +2,7 @@
 // guarantees, with its examples, and the diagrams of single writes.
 import { mustExist, type Region } from "@kvorum/base";
 import { estimateDistribution } from "../estimates/distributions.ts";
-import { around, largerOf, RowUncertainty, widened } from "../estimates/estimate.ts";
+import { around, countMaxOf, largerOf, RowUncertainty, widened } from "../estimates/estimate.ts";
 import { estimateDurability, estimateFailovers, estimateOutages } from "../estimates/fault-effects.ts";
 import { perEntry } from "../estimates/lags.ts";
 import { Population, type Scope } from "../estimates/population.ts";
@@ -157,7 +157,7 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
         widened(
           population.total(({ value }) => value),
           0,
-          unseen + population.unsampled,
+          unseen + countMaxOf(population.unsampled),
         ),
       ),
     ];

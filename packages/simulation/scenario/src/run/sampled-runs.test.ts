@@ -204,3 +204,60 @@ test("sampling: the end of a backlog is simulated before time is skipped again",
   // 127 MB drain at 0.59 MB/s.
   expectWithinATenth(east(recoveries).catchUpMs, 215_000);
 });
+
+const CUT_FOR_AN_HOUR = {
+  duration: "3h",
+  scale: 10_000,
+  timeline: [{ at: "1h", for: "1h", fault: { kind: "partition", a: "east" } }],
+};
+
+test("sampling: a writer that is too rare for the windows is not assumed to succeed in a partition", async () => {
+  const keys = { count: 9 };
+  const workloads = [
+    { ...READS, ratePerSecond: 200, keys },
+    { clientRegion: "east", ratePerSecond: 0.002, mix: { write: 100 }, keys },
+  ];
+  const expectations = [
+    { metric: "operations.failed", region: "east", atMost: 3 },
+    { metric: "operations.errors", code: "deadline_exceeded", region: "east", atMost: 0 },
+    { metric: "staleReads.stale", region: "east", atMost: 0 },
+    { metric: "rpoExposure.entries", region: "east", atMost: 0 },
+  ];
+  const { checks, regions } = await runText(textOf({ ...CUT_FOR_AN_HOUR, workloads, expectations }), FAST);
+  expect(checks.slice(0, 4).map(({ detail }) => detail)).toEqual(
+    Array(4).fill(expect.stringContaining("cannot decide")),
+  );
+  // About 7 of its 22 writes fall into the partition.
+  expect(east(regions).uncertainty?.["operations.failed"]).toEqual([0, 14]);
+});
+
+test("sampling: keys whose writer is cut off do not become stale, although other writes succeed", async () => {
+  const keys = { count: 1_000, prefix: "eastern" };
+  const workloads = [
+    { ...READS, ratePerSecond: 200, keys },
+    { clientRegion: "east", ratePerSecond: 5, mix: { write: 100 }, keys },
+    { clientRegion: "west", ratePerSecond: 5, mix: { write: 100 }, keys: { count: 9 } },
+  ];
+  const { stale, reads } = east((await runText(textOf({ ...CUT_FOR_AN_HOUR, workloads }), FAST)).regions).staleReads;
+  // A read misses the half write of the last 100 ms. If the failed writes counted, 31% would be stale.
+  expect(stale / reads).toBeGreaterThan(0.0002);
+  expect(stale / reads).toBeLessThan(0.002);
+});
+
+test("sampling: a short spike gets short windows, and its stale reads are not spread over the day", {
+  tags: ["full"],
+}, async () => {
+  const keys = { count: 100 };
+  const ramp = Object.entries({ "0s": 1, "720m": 1, "721m": 500, "725m": 500, "726m": 1 }).map(
+    ([at, ratePerSecond]) => ({ at, ratePerSecond }),
+  );
+  const workloads = [
+    { ...READS, ratePerSecond: 5, keys },
+    { clientRegion: "west", ramp, mix: { write: 100 }, keys },
+  ];
+  const { regions, checks } = await runText(textOf({ duration: "24h", workloads }), FAST);
+  // 39% of the reads of 240 s, 21% of those of the two slopes, and 0.1% of the rest.
+  expectWithinATenth(east(regions).staleReads.stale, 472 + 128 + 430);
+  // The spike alone has 150,000 writes.
+  expect(Number(/(\d+) acknowledged/.exec(checks[0]?.detail ?? "")?.[1])).toBeLessThan(50_000);
+});

@@ -5,16 +5,21 @@ import { isSequential, type KvWorkload, preloadedKeysOf } from "../workload/kind
 import { sizesFrom } from "../workload/value-sizes.ts";
 import type { Activity, Demand } from "./demand.ts";
 import { OVERHEAD_BYTES } from "./limits.ts";
-import { clamp, type Interval, sumOf } from "./sample.ts";
+import { clamp, sumOf } from "./sample.ts";
 
 export interface WorkloadKey {
   readonly prefix: string;
   readonly number: number;
 }
 
+export interface KeyWriter {
+  readonly writer: Activity;
+  readonly share: number;
+}
+
 interface Prefix {
   readonly workloads: readonly KvWorkload[];
-  readonly writers: readonly (Activity & { readonly shareBelow: KeyShares })[];
+  readonly writers: readonly { readonly writer: Activity; readonly shareBelow: KeyShares }[];
 }
 
 /** Keys are summed in ranges that grow by this factor. Within one, their frequencies differ little. */
@@ -27,18 +32,16 @@ export function workloadKeyOf(encoded: Uint8Array): WorkloadKey | null {
 }
 
 export class KeyModel {
-  readonly #demand: Demand;
   readonly #prefixes = new Map<string, Prefix>();
 
   constructor(demand: Demand) {
-    this.#demand = demand;
     for (const [prefix, workloads] of Map.groupBy(demand.workloads, ({ keys }) => keys.prefix)) {
       const writers = demand.writes
         .filter(({ workload }) => workloads.includes(workload))
         .map((writer) => {
           const { keys } = writer.workload;
           return {
-            ...writer,
+            writer,
             shareBelow: createKeyShares(inserts(writer) ? { ...keys, distribution: "uniform" } : keys),
           };
         });
@@ -48,26 +51,25 @@ export class KeyModel {
 
   /** Whether every write under the prefix draws its key independently of the others, so that probabilities describe them. */
   isRandom(prefix: string): boolean {
-    return this.#prefixes.get(prefix)?.writers.every(({ workload }) => !isSequential(workload)) ?? true;
+    return this.#prefixes.get(prefix)?.writers.every(({ writer }) => !isSequential(writer.workload)) ?? true;
   }
 
-  /** The share of the interval's writes that change one of `count` keys, from this one on. */
-  writeShareOf(key: WorkloadKey, count: number, interval: Interval): number {
-    const writes = sumOf(this.#prefixes.get(key.prefix)?.writers ?? [], ({ action, countIn, shareBelow }) => {
+  /** The writers of the key's prefix, each with the share of its writes that change one of `count` keys, from this one on. */
+  writersOf(key: WorkloadKey, count: number, atMs: number): readonly KeyWriter[] {
+    return (this.#prefixes.get(key.prefix)?.writers ?? []).map(({ writer, shareBelow }) => {
       // Deleting an absent key changes nothing.
-      const effective = action === "delete" ? this.contentOf(key, interval.fromMs).presence : 1;
-      return effective * countIn(interval) * (shareBelow(key.number + count) - shareBelow(key.number));
+      const effective = writer.action === "delete" ? this.contentOf(key, atMs).presence : 1;
+      return { writer, share: effective * (shareBelow(key.number + count) - shareBelow(key.number)) };
     });
-    return writes && writes / this.#demand.writesIn(interval);
   }
 
   /** The probability that the key exists at this time, and the mean size of its value if it does. */
   contentOf({ prefix, number }: WorkloadKey, atMs: number): { readonly presence: number; readonly valueBytes: number } {
     const { workloads = [], writers = [] } = this.#prefixes.get(prefix) ?? {};
     let [untouched, writes, sets, bytes] = [1, 0, 0, 0];
-    for (const writer of writers) {
+    for (const { writer, shareBelow } of writers) {
       const total = writer.countIn({ fromMs: 0, toMs: atMs });
-      const count = total * (writer.shareBelow(number + 1) - writer.shareBelow(number));
+      const count = total * (shareBelow(number + 1) - shareBelow(number));
       const isInserted = count > 0 && number < preloadedKeysOf(writer.workload) + total;
       untouched *= inserts(writer) ? Number(!isInserted) : Math.exp(-count);
       writes += count;
@@ -88,7 +90,10 @@ export class KeyModel {
       const end = Math.max(...workloads.map(({ keys }) => keys.count));
       const steps = [
         ...workloads.flatMap((it) => [it.keys.count, it.keys.hotKeys, preloadedKeysOf(it)]),
-        ...writers.filter(inserts).map((it) => preloadedKeysOf(it.workload) + it.countIn({ fromMs: 0, toMs: atMs })),
+        ...writers
+          .map(({ writer }) => writer)
+          .filter(inserts)
+          .map((it) => preloadedKeysOf(it.workload) + it.countIn({ fromMs: 0, toMs: atMs })),
       ];
       let bytes = 0;
       for (let from = 0, to = 1; from < end; from = to) {

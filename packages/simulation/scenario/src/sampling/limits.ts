@@ -15,6 +15,8 @@ export const WINDOW_BLOCKS_MIN = 4;
 export const WINDOWS_AT_CONSTANT_RATE = 12;
 /** Further windows for peaks and backlogs: available from the start, and over the run. A week of daily curves needs about 300. */
 export const EXTRA_WINDOWS = { initial: 80, overRun: 400 } as const;
+/** A rate above this multiple of the mean is a spike. A window takes at most this multiple of its share of the operations. */
+export const SPIKE_RATE_FACTOR = 2;
 /** Between two windows, a workload's rate changes by at most this share of its peak. */
 export const RATE_CHANGE_SHARE_MAX = 0.15;
 
@@ -49,6 +51,8 @@ export const OVERHEAD_BYTES = { row: 40, write: 120 } as const;
 
 /** The half-width of an uncertainty in standard errors: Student's t for 95%, since a variance may rest on few blocks. */
 export const STANDARD_ERRORS = 2.5;
+/** An event that is expected more often than this in the simulated time occurs there with a probability of over 99%. */
+export const MISSED_EVENTS_MAX = 5;
 /** How much the reaction to a fault varies between seeds, in ms: election timeouts and retries are randomized by a second. */
 export const REACTION_MS = 1_000;
 /** The same for a forced failover, which is a series of such waits: for promises, for a lease, for an election and for the clients. */

@@ -34,6 +34,26 @@ export interface Gap extends Interval {
   readonly period: number;
   /** The window before it, and the one after it unless the period ended first. */
   readonly windows: Window[];
+  /** A replica is behind or disconnected, or client operations are piling up. */
+  readonly isDegraded: boolean;
+  /** By the streams that write. */
+  readonly successes: ReadonlyMap<Stream, Success>;
+}
+
+/** The share of a stream's operations that succeed, and its uncertainty: 1 if nothing is known. */
+export interface Success {
+  readonly share: number;
+  readonly error: number;
+}
+
+/** The windows of all gaps with the same conditions. They stand for a kind of operation that a gap's own windows lack. */
+export function similarWindowOf(
+  gaps: readonly Gap[],
+  { period, isDegraded }: Pick<Gap, "period" | "isDegraded">,
+): Window {
+  return [
+    ...new Set(gaps.flatMap((it) => (it.period === period && it.isDegraded === isDegraded ? it.windows.flat() : []))),
+  ];
 }
 
 export type CounterName =

@@ -1,6 +1,6 @@
 // The load of a sampled run. It simulates block after block, and skips ahead whenever the last blocks show a steady state. It stops in
 // time to simulate every fault, every change of phase, the peaks of the ramps, and the beginning and the end of every backlog.
-import { createPrng, KvorumError, type Prng } from "@kvorum/base";
+import { createPrng, KvorumError, mustExist, type Prng } from "@kvorum/base";
 import {
   type Cluster,
   ClusterPoller,
@@ -31,11 +31,23 @@ import {
   LEASE_LEFT_SHARE_MIN,
   OVERHEAD_BYTES,
   RATE_CHANGE_SHARE_MAX,
+  SPIKE_RATE_FACTOR,
 } from "./limits.ts";
-import { type Block, clamp, countIn, type Gap, lengthMsOf, type Stream, sumOf, type Window } from "./sample.ts";
+import {
+  type Block,
+  clamp,
+  countIn,
+  type Gap,
+  lengthMsOf,
+  type Stream,
+  type Success,
+  similarWindowOf,
+  sumOf,
+  type Window,
+} from "./sample.ts";
 import type { ScenarioClock } from "./scenario-clock.ts";
 import { SimulatedLog } from "./simulated-log.ts";
-import { planWindows, type WindowPlan } from "./window-plan.ts";
+import { planWindows, simulatedRateIn, type WindowPlan, type WindowSize } from "./window-plan.ts";
 
 interface SampledLoadOptions {
   readonly scenario: Scenario;
@@ -63,8 +75,12 @@ export class SampledLoad {
   readonly #simulated: SimulatedLog;
   readonly #poller: ClusterPoller;
   readonly #random: Prng;
+  /** For the rate at the start of the current block. */
+  #size: WindowSize;
   #nowMs = 0;
   #simulatedMs = 0;
+  /** The simulated time, counted in windows with their lead-in. */
+  #usedWindows = 0;
   /** The conditions under which the windows of the current period were taken. */
   #period = { number: 0, phase: "", faults: 0, leader: "" };
   #faultAtMs = Number.NEGATIVE_INFINITY;
@@ -85,8 +101,9 @@ export class SampledLoad {
     this.demand = new Demand(scenario, plan);
     this.keys = new KeyModel(this.demand);
     this.#windows = planWindows(scenario, plan, this.demand);
+    this.#size = this.#windows.sizeAt(0);
     // The adversary needs its whole bound before it holds back as much as it may.
-    this.#settledAtMs = LEAD_IN_MS + this.#windows.blockMs + (scenario.adversaryMs ?? 0);
+    this.#settledAtMs = LEAD_IN_MS + this.#size.blockMs + (scenario.adversaryMs ?? 0);
     const { demand, keys } = this;
     const samplesReads = scenario.sampling !== "preload_only";
     this.runner = new BlockRunner({ ...options, demand, samplesReads, random: this.#random.stream("reads") });
@@ -136,13 +153,15 @@ export class SampledLoad {
   }
 
   async #runBlock(phase: PlacedPhase): Promise<void> {
-    const { blockMs, windowMs, steadyWaitMsMax } = this.#windows;
+    this.#size = this.#windows.sizeAt(this.#nowMs);
+    const { blockMs, windowMs, steadyWaitMsMax } = this.#size;
     const toMs = Math.min(this.#nowMs + blockMs, phase.fromMs + phase.durationMs);
     const block = await this.runner.run({ fromMs: this.#nowMs, toMs }, phase);
     await this.#options.journals.readAll();
     const polled = await this.#poller.poll();
     this.#nowMs = block.toMs;
     this.#simulatedMs += lengthMsOf(block);
+    this.#usedWindows += lengthMsOf(block) / (windowMs + LEAD_IN_MS);
     this.blocks.push(block);
     this.#markFullMachines(block, polled);
     this.backlogs.observe(block, polled);
@@ -151,8 +170,12 @@ export class SampledLoad {
     const hasWaited = block.fromMs >= this.#settledAtMs + steadyWaitMsMax;
     const isUsable = block.fromMs >= this.#settledAtMs && (hasWaited || this.backlogs.isRepresentative);
     block.isTooFresh = isUsable && this.backlogs.isAnyTooFreshIn([...this.#window, block]);
-    this.#window = isUsable ? [...this.#window, block].slice(-windowMs / blockMs) : [];
-    if (sumOf(this.#window, lengthMsOf) < windowMs || this.#options.signal.aborted) {
+    this.#window = isUsable ? [...this.#window, block].filter((it) => it.toMs > block.toMs - windowMs) : [];
+    if (
+      sumOf(this.#window, lengthMsOf) < windowMs ||
+      !this.#isTypical(this.#window, block) ||
+      this.#options.signal.aborted
+    ) {
       return;
     }
     const [window, lastGap] = [this.#window, this.gaps.at(-1)];
@@ -173,6 +196,12 @@ export class SampledLoad {
     ) {
       this.#skip(window, phase, isQueueGrowing);
     }
+  }
+
+  /** A window that reaches back into a spike does not stand for the time after it. */
+  #isTypical(window: Window, last: Block): boolean {
+    const limitPerMs = SPIKE_RATE_FACTOR * simulatedRateIn(this.demand, last);
+    return window.length > 1 && simulatedRateIn(this.demand, window[0] ?? last) <= limitPerMs;
   }
 
   #markFullMachines(block: Block, { statuses }: PolledStatus): void {
@@ -230,7 +259,17 @@ export class SampledLoad {
   }
 
   #skip(window: Window, phase: PlacedPhase, isQueueGrowing: boolean): void {
-    const gap = this.#planGap(window, phase, isQueueGrowing);
+    const conditions = {
+      period: this.#period.number,
+      isDegraded: isQueueGrowing || this.backlogs.isAnyBehindIn(window),
+    };
+    const successes = new Map(
+      this.demand.writes.map(({ stream }) => [
+        stream,
+        this.#successOf(stream, window, { ...conditions, isQueueGrowing }),
+      ]),
+    );
+    const gap = this.#planGap(window, phase, successes);
     if (gap === null) {
       return;
     }
@@ -242,7 +281,7 @@ export class SampledLoad {
       }
     }
     this.backlogs.skip(gap);
-    this.gaps.push({ fromMs: gap.fromMs, toMs: gap.toMs, period: this.#period.number, windows: [window] });
+    this.gaps.push({ fromMs: gap.fromMs, toMs: gap.toMs, ...conditions, successes, windows: [window] });
     this.#options.clock.skip(lengthMsOf(gap));
     this.#nowMs = gap.toMs;
     this.#settledAtMs = gap.toMs + this.#leadInMsAfter(window);
@@ -257,9 +296,10 @@ export class SampledLoad {
   }
 
   /** Null if the next window is due so soon that skipping would save little. */
-  #planGap(window: Window, phase: PlacedPhase, isQueueGrowing: boolean): PlannedGap | null {
+  #planGap(window: Window, phase: PlacedPhase, successes: Gap["successes"]): PlannedGap | null {
     const { timeline, plan } = this.#options;
-    const { blockMs, windowMs, gapMsMax } = this.#windows;
+    const { blockMs, windowMs } = this.#size;
+    const { gapMsMax } = this.#windows;
     const fromMs = this.#nowMs;
     const cycleMs = this.#leadInMsAfter(window) + blockMs + windowMs;
     // The operations and entries of the last window before a fault must be complete when it is injected.
@@ -273,7 +313,7 @@ export class SampledLoad {
       return null;
     }
     const equalMs = (endMs - fromMs + cycleMs) / Math.ceil((endMs - fromMs + cycleMs) / (gapMsMax + cycleMs)) - cycleMs;
-    const gap = { fromMs, toMs: fromMs + equalMs, window, growthIn: this.#growthAfter(window, isQueueGrowing) };
+    const gap = { fromMs, toMs: fromMs + equalMs, window, growthIn: this.#growthAfter(window, successes) };
     // Gaps of random length do not fall into step with a repeated ramp.
     const randomMs = ((0.5 + this.#random.float()) * plan.totalMs) / EXTRA_WINDOWS.overRun;
     const toMs = this.#hasSpareWindows ? this.#findNextWindowMs(gap, cycleMs) : Math.min(gap.toMs, fromMs + randomMs);
@@ -282,20 +322,25 @@ export class SampledLoad {
 
   /** Without spare windows, as under a ramp that repeats thousands of times, windows are placed at random. */
   get #hasSpareWindows(): boolean {
-    const windows = this.#simulatedMs / (this.#windows.windowMs + LEAD_IN_MS);
-    const forFaults = this.#period.number * (2 + FAULT_SETTLE_MS / this.#windows.windowMs);
+    const forFaults = this.#period.number * (2 + FAULT_SETTLE_MS / this.#size.windowMs);
     return (
-      windows < EXTRA_WINDOWS.initial + forFaults + (EXTRA_WINDOWS.overRun * this.#nowMs) / this.#options.plan.totalMs
+      this.#usedWindows <
+      EXTRA_WINDOWS.initial + forFaults + (EXTRA_WINDOWS.overRun * this.#nowMs) / this.#options.plan.totalMs
     );
   }
 
   #findNextWindowMs(gap: PlannedGap, cycleMs: number): number {
     const { fromMs } = gap;
-    const changesMs = this.demand.curves.map(
-      (curve) => curve.nextChangeMs(fromMs, RATE_CHANGE_SHARE_MAX) - cycleMs / 2,
-    );
+    const changesMs = this.demand.curves.map((curve) => {
+      const atMs = curve.nextChangeMs(fromMs, RATE_CHANGE_SHARE_MAX);
+      // A window is centred on the change, unless it would then reach into a spike.
+      const [before = 0, after = 0] = [atMs - cycleMs / 2, atMs].map((ms) =>
+        curve.countIn({ fromMs: ms, toMs: ms + cycleMs / 2 }),
+      );
+      return atMs - (after > SPIKE_RATE_FACTOR * before ? cycleMs : cycleMs / 2);
+    });
     let toMs = Math.min(gap.toMs, ...changesMs);
-    while (toMs - fromMs >= this.#windows.windowMs) {
+    while (toMs - fromMs >= this.#size.windowMs) {
       const change = this.backlogs.findChange({ ...gap, toMs });
       if (change === null) {
         break;
@@ -309,21 +354,38 @@ export class SampledLoad {
     return toMs;
   }
 
+  get #isCommitting(): boolean {
+    return this.backlogs.replicas.some(({ status }) => status?.role === "leader" && status.lease?.held !== false);
+  }
+
+  #successOf(
+    stream: Stream,
+    window: Window,
+    conditions: Pick<Gap, "period" | "isDegraded"> & { readonly isQueueGrowing: boolean },
+  ): Success {
+    const trialsIn = (blocks: Window): number =>
+      conditions.isQueueGrowing
+        ? countIn(blocks, `due ${stream}`)
+        : countIn(blocks, `succeeded ${stream}`) + countIn(blocks, `failed ${stream}`);
+    const sample = trialsIn(window) > 0 ? window : similarWindowOf(this.gaps, conditions);
+    const trials = trialsIn(sample);
+    if (trials === 0) {
+      return { share: Number(this.#isCommitting), error: Number(conditions.isDegraded) };
+    }
+    const share = Math.min(1, countIn(sample, `succeeded ${stream}`) / trials);
+    return { share, error: Math.sqrt((share * (1 - share)) / trials) };
+  }
+
   /** What is committed if writes continue to succeed and to take space as in the window. */
-  #growthAfter(window: Window, isQueueGrowing: boolean): PlannedGap["growthIn"] {
+  #growthAfter(window: Window, successes: Gap["successes"]): PlannedGap["growthIn"] {
     // The writes of the last moment are not acknowledged yet.
     const untilMs = this.#options.cluster.clock.nowMs() - LEAD_IN_MS;
     const cost = this.#simulated.writeCostIn(untilMs - sumOf(window, lengthMsOf), untilMs);
-    const isCommitting = this.backlogs.replicas.some(
-      ({ status }) => status?.role === "leader" && status.lease?.held !== false,
-    );
-    const successOf = (stream: Stream): { readonly share: number; readonly error: number } => {
-      const [succeeded, failed] = [countIn(window, `succeeded ${stream}`), countIn(window, `failed ${stream}`)];
-      const count = isQueueGrowing ? countIn(window, `due ${stream}`) : succeeded + failed;
-      const share = count === 0 ? Number(isCommitting) : Math.min(1, succeeded / count);
-      return { share, error: Math.sqrt((share * (1 - share)) / Math.max(1, count)) };
-    };
-    const writers = this.demand.writes.map((writer) => ({ ...writer, ...successOf(writer.stream) }));
+    const isCommitting = this.#isCommitting;
+    const writers = this.demand.writes.map((writer) => ({
+      ...writer,
+      ...mustExist(successes.get(writer.stream), "a writer's success"),
+    }));
     return (interval) => {
       const probes = isCommitting ? this.demand.probeWritesIn(interval) : 0;
       const growth = { writes: probes, bytes: probes * cost.overheadBytes, errorBytes: 0, variance: 0 };

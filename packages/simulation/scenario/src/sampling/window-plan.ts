@@ -12,18 +12,24 @@ import {
   READS_PER_SECOND_MAX,
   SAMPLE_BUDGET,
   SAMPLE_MIN,
+  SPIKE_RATE_FACTOR,
   STEADY_WAIT,
   WINDOW_BLOCKS_MIN,
   WINDOWS_AT_CONSTANT_RATE,
 } from "./limits.ts";
 import { clamp, type Interval, lengthMsOf, sumOf } from "./sample.ts";
 
-export interface WindowPlan {
+export interface WindowSize {
   readonly blockMs: number;
   readonly windowMs: number;
+  readonly steadyWaitMsMax: number;
+}
+
+export interface WindowPlan {
+  /** Windows are shorter in a spike, so that none takes most of the run's operations. */
+  readonly sizeAt: (atMs: number) => WindowSize;
   /** 0: no time is skipped. */
   readonly gapMsMax: number;
-  readonly steadyWaitMsMax: number;
   /** A forecast of the simulated time. */
   readonly simulatedMs: number;
   /** A forecast of the operations that are simulated around faults. */
@@ -37,7 +43,7 @@ export function simulatedShareOf(demand: Demand, { isWrite, kind, stream }: Acti
 }
 
 /** The mean rate of simulated operations in the interval, per ms. */
-function simulatedRateIn(demand: Demand, interval: Interval): number {
+export function simulatedRateIn(demand: Demand, interval: Interval): number {
   const operations = sumOf(demand.activities, (it) => it.countIn(interval) * simulatedShareOf(demand, it, interval));
   const probes = demand.probeWritesIn(interval) + VISIBILITY_PROBE_READS * demand.visibilityProbesIn(interval);
   return (operations + probes) / lengthMsOf(interval);
@@ -56,21 +62,22 @@ export function planWindows(scenario: Scenario, { totalMs, phases }: RunPlan, de
   const budgetMs = clamp(wantedMs[scenario.sampling], leastMs, totalMs);
   const rateChanges = Math.max(0, ...demand.curves.map(({ variation }) => variation / RATE_CHANGE_SHARE_MAX));
   const windows = WINDOWS_AT_CONSTANT_RATE + Math.min(rateChanges, EXTRA_WINDOWS.overRun) + phases.length;
-  const blockMs = Math.round(clamp(BLOCK.operations / perMs, BLOCK.durationMsMin, BLOCK.durationMsMax));
-  // A window in a short, busy phase may take twice its share of the operations, and no more.
-  const peakPerMs = Math.max(
-    ...phases.map(({ fromMs, durationMs }) => simulatedRateIn(demand, { fromMs, toMs: fromMs + durationMs })),
-  );
-  const shareMs = (budgetMs / windows) * Math.min(1, (2 * perMs) / peakPerMs || 1);
-  const windowMs = blockMs * Math.max(WINDOW_BLOCKS_MIN, Math.floor((shareMs - LEAD_IN_MS) / blockMs));
-  const cycleMs = windowMs + LEAD_IN_MS;
+  const sizeFor = (ratePerMs: number): WindowSize => {
+    const blockMs = Math.round(clamp(BLOCK.operations / ratePerMs, BLOCK.durationMsMin, BLOCK.durationMsMax));
+    const shareMs = (budgetMs / windows) * (perMs / ratePerMs || 1);
+    return {
+      blockMs,
+      windowMs: blockMs * Math.max(WINDOW_BLOCKS_MIN, Math.floor((shareMs - LEAD_IN_MS) / blockMs)),
+      steadyWaitMsMax: clamp(STEADY_WAIT.operations / ratePerMs, STEADY_WAIT.durationMsMin, STEADY_WAIT.durationMsMax),
+    };
+  };
+  const cycleMs = sizeFor(perMs).windowMs + LEAD_IN_MS;
   const cycles = Math.min(WINDOWS_AT_CONSTANT_RATE, budgetMs / cycleMs);
   const faultMs = Math.min(totalMs, faultEventsOf(scenario, totalMs) * (FAULT_SETTLE_MS + 2 * cycleMs));
   return {
-    blockMs,
-    windowMs,
+    sizeAt: (atMs) =>
+      sizeFor(Math.max(perMs, simulatedRateIn(demand, { fromMs: atMs, toMs: atMs + 1 }) / SPIKE_RATE_FACTOR)),
     gapMsMax: budgetMs >= totalMs ? 0 : Math.max(0, totalMs / cycles - cycleMs),
-    steadyWaitMsMax: clamp(STEADY_WAIT.operations / perMs, STEADY_WAIT.durationMsMin, STEADY_WAIT.durationMsMax),
     simulatedMs: Math.min(totalMs, (windows - WINDOWS_AT_CONSTANT_RATE + cycles) * cycleMs + faultMs),
     faultOperations: faultMs * perMs,
   };

@@ -1,0 +1,57 @@
+// How many of a writer's planned writes were committed in any interval. Its writes can fail while those of other regions succeed.
+import { mustExist } from "@kvorum/base";
+import { countBefore } from "../count-before.ts";
+import type { Activity } from "../sampling/demand.ts";
+import { type Block, type Gap, type Interval, type SampledOperation, sumOf } from "../sampling/sample.ts";
+import type { SampledLoad } from "../sampling/sampled-load.ts";
+import { around, atMost, type Estimate, sumOfEstimates, times } from "./estimate.ts";
+
+/** A block or a gap. */
+interface Part {
+  readonly fromMs: number;
+  readonly successShare: Estimate;
+  readonly committedBefore: Estimate;
+}
+
+export class CommittedWrites {
+  readonly #parts = new Map<Activity, readonly Part[]>();
+
+  /** @param dueIn the simulated operations that were due in a block */
+  constructor({ demand, blocks, gaps }: SampledLoad, dueIn: (block: Block) => readonly SampledOperation[]) {
+    const intervals = [...blocks, ...gaps].sort((a, b) => a.fromMs - b.fromMs);
+    const shareIn = (interval: Block | Gap, { stream, kind, workload }: Activity): Estimate | null => {
+      if ("successes" in interval) {
+        const { share, error } = mustExist(interval.successes.get(stream), "a writer's success");
+        return atMost(around(share, error), 1);
+      }
+      const own = dueIn(interval).filter((it) => it.kind === kind && it.region === workload.clientRegion);
+      return own.length === 0 ? null : around(sumOf(own, ({ code }) => Number(code === null)) / own.length);
+    };
+    for (const writer of demand.writes) {
+      const parts: Part[] = [];
+      for (const interval of intervals) {
+        const last = parts.at(-1);
+        parts.push({
+          fromMs: interval.fromMs,
+          successShare: shareIn(interval, writer) ?? last?.successShare ?? around(1),
+          committedBefore: committedUntil(writer, last, interval.fromMs),
+        });
+      }
+      this.#parts.set(writer, parts);
+    }
+  }
+
+  countIn(writer: Activity, { fromMs, toMs }: Interval): Estimate {
+    const parts = this.#parts.get(writer) ?? [];
+    const until = (atMs: number): Estimate =>
+      committedUntil(writer, parts[countBefore(parts, (part) => part.fromMs <= atMs) - 1], atMs);
+    const [from, to] = [until(fromMs), until(toMs)];
+    return { value: to.value - from.value, low: to.low - from.low, high: to.high - from.high };
+  }
+}
+
+function committedUntil(writer: Activity, part: Part | undefined, toMs: number): Estimate {
+  return part === undefined
+    ? around(0)
+    : sumOfEstimates([part.committedBefore, times(part.successShare, writer.countIn({ fromMs: part.fromMs, toMs }))]);
+}
