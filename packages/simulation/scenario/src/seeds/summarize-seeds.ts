@@ -1,5 +1,6 @@
 // Summarizes one scenario over many seeds: each metric's range, the failed seeds, and the worst one. Virtual time only:
 // there a seed determines the run, so the worst one can be replayed.
+import { medianOf } from "@kvorum/measurements";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { findRange } from "../expectation/find-metric.ts";
 import { REGION_METRICS } from "../report/metrics.ts";
@@ -126,8 +127,8 @@ function rangeOf(
   values: readonly { readonly seed: number; readonly value: number }[],
 ): SeedRange | null {
   const sorted = values.filter(({ value }) => Number.isFinite(value)).toSorted((a, b) => a.value - b.value);
-  const [least, middle, most] = [sorted[0], sorted[Math.floor((sorted.length - 1) / 2)], sorted.at(-1)];
-  return least === undefined || middle === undefined || most === undefined
+  const [least, median, most] = [sorted[0], medianOf(sorted.map(({ value }) => value)), sorted.at(-1)];
+  return least === undefined || median === null || most === undefined
     ? null
-    : { ...metric, min: least.value, median: middle.value, max: most.value, maxSeed: most.seed };
+    : { ...metric, min: least.value, median, max: most.value, maxSeed: most.seed };
 }

@@ -2,6 +2,7 @@
 //
 // They are taken from the whole run. A leader's traces are lost when it crashes, so the writes after the last crash
 // have complete traces whether or not they are typical.
+import { medianOf } from "@kvorum/measurements";
 import { SPACE_TIME_CANDIDATES, SPACE_TIME_RECENT_ENTRIES } from "../limits.ts";
 import { type AcknowledgedWrites, type Acknowledgement, indexOf } from "../recording/acknowledged-writes.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
@@ -19,8 +20,7 @@ export interface TypicalWritesOptions {
  */
 export function typicalWrites({ writes, plan, originAtMs }: TypicalWritesOptions): readonly Acknowledgement[] {
   const recorded = writes.all.filter(({ ackedAtMs }) => isRecorded(plan.phases, ackedAtMs - originAtMs));
-  const latencies = recorded.map(latencyMsOf).sort((a, b) => a - b);
-  const medianMs = latencies[Math.floor(latencies.length / 2)] ?? 0;
+  const medianMs = medianOf(recorded.map(latencyMsOf)) ?? 0;
   const distanceMs = (write: Acknowledgement): number => Math.abs(latencyMsOf(write) - medianMs);
   const byDistance = (a: Acknowledgement, b: Acknowledgement): number => distanceMs(a) - distanceMs(b);
   const recent = recorded.filter(

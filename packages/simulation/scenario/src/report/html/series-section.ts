@@ -12,6 +12,7 @@ import {
   type TimeChartOptions,
   type TimeSeries,
 } from "@kvorum/drawing";
+import { medianOf } from "@kvorum/measurements";
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../../limits.ts";
 import type { Report } from "../report.ts";
 import type { ClientPoint, ExposurePoint, ReplicaPoint } from "../series-schema.ts";
@@ -71,8 +72,9 @@ function curveRow({ label, points }: TimeSeries): Markup {
   const known = points
     .flatMap(([atMs, value]) => (value === null ? [] : [{ atMs, value }]))
     .sort((a, b) => a.value - b.value);
-  const [least, median, most] = [known[0], known[Math.floor(known.length / 2)], known.at(-1)];
-  const cells = [least, median, most].map((point) => markup`<td>${formatNumber(point?.value ?? 0)}</td>`);
+  const most = known.at(-1);
+  const values = [known[0]?.value, medianOf(known.map(({ value }) => value)), most?.value];
+  const cells = values.map((value) => markup`<td>${formatNumber(value ?? 0)}</td>`);
   return markup`<tr><th scope="row">${label}</th>${cells}<td>${formatMoment(most?.atMs ?? 0)}</td></tr>`;
 }
 
