@@ -1,4 +1,4 @@
-// The backend of a handle that follows a Router. Its listeners and watches move on to the next route when one ends.
+// The backend of a handle that follows a HandleRouter. Its listeners and watches move on to the next route when one ends.
 import {
   BadResource,
   type Kv,
@@ -9,18 +9,18 @@ import {
   type KvWatchOptions,
 } from "@kvorum/sdk";
 import type { KvBackend } from "./kv.ts";
-import type { Route, Router } from "./router.ts";
+import type { HandleRouter, Route } from "./router.ts";
 
 type Entries = readonly KvEntryMaybe<unknown>[];
 
 export class RoutedBackend implements KvBackend {
-  readonly #router: Router;
+  readonly #router: HandleRouter;
   readonly #database: string;
   readonly #targets = new Map<Route, Kv>();
   readonly #closed = Promise.withResolvers<void>();
   #isClosed = false;
 
-  constructor(router: Router, database: string) {
+  constructor(router: HandleRouter, database: string) {
     this.#router = router;
     this.#database = database;
   }

@@ -10,7 +10,7 @@ export interface Route {
   readonly ended: AbortSignal;
 }
 
-export class Router {
+export class HandleRouter {
   readonly #scoped = new AsyncLocalStorage<Route>();
   #default: Route | undefined;
   #changed = Promise.withResolvers<void>();

@@ -11,7 +11,7 @@ import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
 import type { Connect } from "./remote/discovery.ts";
 import { pinHistory } from "./remote/history-pin.ts";
 import { RemoteSubmitter } from "./remote/remote-submitter.ts";
-import { Router } from "./remote/router.ts";
+import { DatacenterRouter } from "./remote/router.ts";
 import type { Submitter } from "./submitter.ts";
 import { type ClusterTarget, parseAddresses } from "./target.ts";
 
@@ -67,7 +67,7 @@ export async function openCluster(
     return isConfined ? confined(connection, addresses) : connection;
   };
   const clientId = createClientId();
-  const router = await Router.open({
+  const router = await DatacenterRouter.open({
     seeds,
     addresses,
     clientId,

@@ -17,13 +17,13 @@ interface Identified {
   readonly id?: TokenId;
 }
 
-export type Verdict = ({ readonly ok: true } & Identified) | Refusal;
+export type Authorization = ({ readonly ok: true } & Identified) | Refusal;
 
 export interface Guard {
-  authorize(token: string | undefined, need: RequiredAccess): Verdict;
+  authorize(token: string | undefined, need: RequiredAccess): Authorization;
 }
 
-const ALLOWED_ALL: Verdict = { ok: true, grant: ROOT_GRANT };
+const ALLOWED_ALL: Authorization = { ok: true, grant: ROOT_GRANT };
 
 /** The guard of a cluster without a root token. */
 export const NO_GUARD: Guard = { authorize: () => ALLOWED_ALL };
@@ -52,7 +52,7 @@ export class TokenGuard implements Guard {
     this.#rootHash = hashOfToken(options.rootToken);
   }
 
-  authorize(token: string | undefined, need: RequiredAccess): Verdict {
+  authorize(token: string | undefined, need: RequiredAccess): Authorization {
     if (token === undefined) {
       return this.#refuse("unauthenticated", "this cluster requires a token, and none was presented");
     }

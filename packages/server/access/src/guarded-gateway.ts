@@ -2,7 +2,7 @@
 // expiring a token ends its open streams and watches.
 import type { Gateway, Outcome } from "@kvorum/kv";
 import { coversDatabase, needOf } from "./grant.ts";
-import type { Guard, Refusal, Verdict } from "./guard.ts";
+import type { Authorization, Guard, Refusal } from "./guard.ts";
 import { TOKEN_DATABASE } from "./token-table.ts";
 
 export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
@@ -27,7 +27,7 @@ export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
   };
 }
 
-function authorizedOutcome(outcome: Outcome, verdict: Verdict): Outcome {
+function authorizedOutcome(outcome: Outcome, verdict: Authorization): Outcome {
   if (!verdict.ok) {
     return outcomeOf(verdict);
   }

@@ -15,7 +15,7 @@ export {
   type Right,
   validateTokenName,
 } from "./grant.ts";
-export { type Guard, NO_GUARD, type Refusal, TokenGuard, type Verdict } from "./guard.ts";
+export { type Authorization, type Guard, NO_GUARD, type Refusal, TokenGuard } from "./guard.ts";
 export { guardedGateway } from "./guarded-gateway.ts";
 export { ROOT_TOKEN_LENGTH_MIN, TOKEN_CACHE_MS } from "./limits.ts";
 export { expiryOfChain } from "./mutual-handshake.ts";

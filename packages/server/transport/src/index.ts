@@ -28,6 +28,6 @@ export { dataBytes, operationBytes, outcomeBytes } from "./peer-codec/content-by
 export { isNote, messageOfNote, type TraceNote } from "./peer-codec/trace-note.ts";
 export { clockBehind, Gate, transportBehind } from "./virtual-time/gate.ts";
 export { VIRTUAL_WALL_START_AT_MS } from "./virtual-time/limits.ts";
-export { Timeline } from "./virtual-time/timeline.ts";
+export { VirtualTimeline } from "./virtual-time/timeline.ts";
 export { VirtualClock } from "./virtual-time/virtual-clock.ts";
 export { createWallClock } from "./wall-clock.ts";

@@ -11,7 +11,7 @@ import type { CheckRecord, KeyObservation } from "./history.ts";
 import { KEYS_REPORTED_MAX } from "./limits.ts";
 import type { LogicalCommit } from "./logical-commit.ts";
 import { sweepInRealTime } from "./real-time-sweep.ts";
-import type { Timeline } from "./timeline.ts";
+import type { StateTimeline } from "./timeline.ts";
 import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 type Subject = { readonly invokedOrder: number; readonly completedOrder: number } & (
@@ -58,7 +58,7 @@ interface Floor {
 
 class StrictSerializabilityChecker {
   readonly #history: CommittedHistory;
-  readonly #timeline: Timeline;
+  readonly #timeline: StateTimeline;
   readonly #versionstampOf = new Map<LogicalCommit, string>();
   readonly #positions = new Map<CompletedOperation, number>();
   readonly #builder = new VerdictBuilder("strict-serializability");

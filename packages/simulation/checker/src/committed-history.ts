@@ -4,7 +4,7 @@ import type { KeyObservation, MutationRecord } from "./history.ts";
 import { type InferredLog, inferLog } from "./inferred-log.ts";
 import { acknowledgedAtNs, type LogicalCommit, logCommitOf, logicalCommitsOf } from "./logical-commit.ts";
 import { commitIdToText, type LogCommit, type ReplicatedLog, sortCommits } from "./replicated-log.ts";
-import { Timeline } from "./timeline.ts";
+import { StateTimeline } from "./timeline.ts";
 
 export interface CommittedHistory {
   /** In the order of invocation. */
@@ -14,7 +14,7 @@ export interface CommittedHistory {
   readonly givenLog: ReplicatedLog | null;
   /** The given log, plus any other commits that the history shows. */
   readonly log: ReplicatedLog;
-  readonly timeline: Timeline;
+  readonly timeline: StateTimeline;
   /** The history's commits by versionstamp. */
   readonly commitByVersionstamp: ReadonlyMap<string, LogicalCommit>;
   /** Commits that may have been applied at an unknown position: empty when the log is given, since it shows them. */
@@ -48,11 +48,18 @@ export function createCommittedHistory(
     for (const [versionstamp, commit] of placed) {
       commitByVersionstamp.set(versionstamp, commit);
     }
-    return { ...base, log, timeline: new Timeline(log), unplaced, unplacedByKey: indexByKey(unplaced), unexplained };
+    return {
+      ...base,
+      log,
+      timeline: new StateTimeline(log),
+      unplaced,
+      unplacedByKey: indexByKey(unplaced),
+      unexplained,
+    };
   }
   placeById(givenLog, commits, commitByVersionstamp);
   const log = withAcknowledged(givenLog, commitByVersionstamp);
-  return { ...base, log, timeline: new Timeline(log), unplaced: [], unplacedByKey: new Map(), unexplained: [] };
+  return { ...base, log, timeline: new StateTimeline(log), unplaced: [], unplacedByKey: new Map(), unexplained: [] };
 }
 
 /** Whether an unplaced commit may have changed a key, optionally in a given way, before an operation completed. */

@@ -24,7 +24,7 @@ export interface KeyVersion {
 const INITIAL_VERSION: KeyVersion = { position: 0, value: null, versionstamp: null, committedAtNs: null };
 const UNTOUCHED_KEY: readonly KeyVersion[] = [INITIAL_VERSION];
 
-export class Timeline {
+export class StateTimeline {
   readonly #steps: readonly TimelineStep[];
   readonly #versionsByKey = new Map<string, KeyVersion[]>();
   readonly #positionByVersionstamp = new Map<string, number>();

@@ -4,4 +4,4 @@ export { pinHistory } from "./history-pin.ts";
 export { pause } from "./polling.ts";
 export type { Reach } from "./remote-datacenter.ts";
 export { RemoteSubmitter } from "./remote-submitter.ts";
-export { Router } from "./router.ts";
+export { DatacenterRouter } from "./router.ts";

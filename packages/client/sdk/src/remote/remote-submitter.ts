@@ -39,13 +39,13 @@ import { changesData, isPoll, nameOfOperation, PendingOperation } from "./pendin
 import { pause } from "./polling.ts";
 import type { RemoteDatacenter } from "./remote-datacenter.ts";
 import { ResponsiveClock } from "./responsive-clock.ts";
-import type { Router } from "./router.ts";
+import type { DatacenterRouter } from "./router.ts";
 import { Session, type SessionEnd } from "./session.ts";
 
 export interface RemoteSubmitterOptions {
   readonly clientId: ClientId;
   /** Owned by the submitter from here on. */
-  readonly router: Router;
+  readonly router: DatacenterRouter;
   readonly clock: ClientClock;
   /** Uniform in [0, 1), for retry jitter. */
   readonly random: () => number;
@@ -55,7 +55,7 @@ const NOWHERE_AVOIDED: ReadonlySet<DatacenterId> = new Set();
 
 export class RemoteSubmitter implements Submitter {
   readonly clientId: ClientId;
-  readonly #router: Router;
+  readonly #router: DatacenterRouter;
   readonly #timers: ClientClock;
   readonly #clock: ResponsiveClock;
   readonly #random: () => number;

@@ -47,7 +47,7 @@ export interface RouterOptions {
 
 const NOWHERE: ReadonlySet<DatacenterId> = new Set();
 
-export class Router {
+export class DatacenterRouter {
   readonly #options: RouterOptions;
   readonly #datacenters: RemoteDatacenter[];
   /** The region of the last known leader, where the next one is looked for first. */
@@ -75,10 +75,10 @@ export class Router {
   #waiting: (() => void)[] = [];
 
   /** @throws KvorumError unreachable — within the timeout no seed answers, or no datacenter is found able to serve */
-  static async open(options: RouterOptions): Promise<Router> {
+  static async open(options: RouterOptions): Promise<DatacenterRouter> {
     const deadlineAtMs = options.clock.nowMs() + options.timeoutMs;
     const discovery = await discoverCluster(options);
-    const router = new Router(options, discovery.view, discovery);
+    const router = new DatacenterRouter(options, discovery.view, discovery);
     await router.#measureFirst(deadlineAtMs);
     if (router.nearest === null) {
       const reasons = router.describeDown() || "no ping was answered";
@@ -89,8 +89,12 @@ export class Router {
   }
 
   /** Skips discovery and the first measurement, whose results the caller already has. */
-  static fromView(options: RouterOptions, view: ClusterView, reachOf: (datacenter: DatacenterId) => Reach): Router {
-    const router = new Router(options, view, null);
+  static fromView(
+    options: RouterOptions,
+    view: ClusterView,
+    reachOf: (datacenter: DatacenterId) => Reach,
+  ): DatacenterRouter {
+    const router = new DatacenterRouter(options, view, null);
     for (const remote of router.#datacenters) {
       remote.reach = reachOf(remote.datacenter);
     }

@@ -3,7 +3,7 @@ import { parseClientId, parseRegion } from "@kvorum/base";
 import { Kv } from "../kv.ts";
 import { createClientClock } from "../remote/client-clock.ts";
 import { RemoteSubmitter } from "../remote/remote-submitter.ts";
-import { Router } from "../remote/router.ts";
+import { DatacenterRouter } from "../remote/router.ts";
 import { parseAddresses } from "../target.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 
@@ -20,7 +20,7 @@ export async function openFakeKv(cluster: FakeCluster, options: FakeKvOptions = 
   const { timeoutMs = 5_000, region, clientDigits = "00" } = options;
   const clientId = parseClientId(clientDigits.repeat(16));
   const clock = createClientClock(globalThis);
-  const router = await Router.open({
+  const router = await DatacenterRouter.open({
     ...parseAddresses(options.seeds ?? cluster.datacenters.map(({ address }) => address)),
     clientId,
     clientRegion: region === undefined ? null : parseRegion(region),

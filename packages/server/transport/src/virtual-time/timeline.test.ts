@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { GENERATIONS_AT_STANDSTILL_MAX, STANDSTILL_MS } from "./limits.ts";
-import { Timeline } from "./timeline.ts";
+import { VirtualTimeline } from "./timeline.ts";
 
 test("timeline: time jumps from event to event, and stops at the given end", async () => {
-  const timeline = new Timeline();
+  const timeline = new VirtualTimeline();
   const seen: number[] = [];
   for (const atMs of [5, 1_000_000, 3]) {
     timeline.schedule(atMs, () => seen.push(timeline.nowMs));
@@ -15,7 +15,7 @@ test("timeline: time jumps from event to event, and stops at the given end", asy
 });
 
 test("timeline: an event scheduled in the past runs now, and a cancelled one never runs", async () => {
-  const timeline = new Timeline();
+  const timeline = new VirtualTimeline();
   const seen: string[] = [];
   timeline.schedule(7, () => {
     timeline.schedule(2, () => seen.push(`late at ${timeline.nowMs}`));
@@ -27,7 +27,7 @@ test("timeline: an event scheduled in the past runs now, and a cancelled one nev
 });
 
 test("timeline: reactions to a promise that an event settled run before the next event", async () => {
-  const timeline = new Timeline();
+  const timeline = new VirtualTimeline();
   const seen: string[] = [];
   const { promise, resolve } = Promise.withResolvers<void>();
   const chain = async (): Promise<void> => {
@@ -46,7 +46,7 @@ test("timeline: reactions to a promise that an event settled run before the next
 });
 
 test("timeline: stops on request, or when a callback throws", async () => {
-  const timeline = new Timeline();
+  const timeline = new VirtualTimeline();
   timeline.schedule(1, () => undefined);
   timeline.schedule(9, () => {
     throw new Error("broken");
@@ -56,7 +56,7 @@ test("timeline: stops on request, or when a callback throws", async () => {
 });
 
 test("timeline: a burst is not a livelock, whatever its size and the events that it causes", async () => {
-  const timeline = new Timeline();
+  const timeline = new VirtualTimeline();
   const messages = 30 * GENERATIONS_AT_STANDSTILL_MAX;
   let answered = 0;
   for (let message = 0; message < messages; message++) {
@@ -67,7 +67,7 @@ test("timeline: a burst is not a livelock, whatever its size and the events that
 });
 
 test("timeline: a chain of events without delay aborts the run, and a slow chain may continue", async () => {
-  const timeline = new Timeline();
+  const timeline = new VirtualTimeline();
   const ring = (pauseMs: number) => () => void timeline.scheduleIn(pauseMs, ring(pauseMs));
   ring(STANDSTILL_MS)();
   await timeline.runUntil(10 * GENERATIONS_AT_STANDSTILL_MAX * STANDSTILL_MS);

@@ -8,7 +8,7 @@ import { broken } from "@kvorum/base";
 import { EventHeap, type ScheduledEvent } from "./event-heap.ts";
 import { GENERATIONS_AT_STANDSTILL_MAX, MICROTASK_DEPTH_ALWAYS, MICROTASK_DEPTH_MAX, STANDSTILL_MS } from "./limits.ts";
 
-export class Timeline {
+export class VirtualTimeline {
   readonly #heap = new EventHeap();
   #nowMs = 0;
   #sequence = 0;

@@ -2,11 +2,11 @@
 import { assert, createInstantMs, createWallMs, type InstantMs } from "@kvorum/base";
 import type { CancelTimer, Clock } from "@kvorum/replica";
 import { VIRTUAL_WALL_START_AT_MS } from "./limits.ts";
-import { Timeline } from "./timeline.ts";
+import { VirtualTimeline } from "./timeline.ts";
 
 /** Callbacks due at the same instant run in scheduling order. */
 export class VirtualClock implements Clock {
-  readonly timeline = new Timeline();
+  readonly timeline = new VirtualTimeline();
   readonly #settles: "always" | "when_told";
 
   /** `when_told`: callbacks that settle a promise must call `timeline.promiseSettled`, which makes all others cheap. */

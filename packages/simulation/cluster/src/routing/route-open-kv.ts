@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { DenoKv, installOpenKv, type Route, RoutedBackend, Router } from "@kvorum/hook";
+import { DenoKv, HandleRouter, installOpenKv, type Route, RoutedBackend } from "@kvorum/hook";
 import { realTime } from "@kvorum/runtime";
 import type { EmulatedCluster } from "../simulated/emulated-cluster.ts";
 import { ApplicationTimers, type Timer } from "./application-timers.ts";
@@ -24,7 +24,7 @@ export interface OpenKvRouting extends Disposable {
 
 const NATIVE_METHODS = ["get", "getMany", "list", "set", "delete", "atomic", "enqueue", "watch", "listenQueue"];
 
-const router = new Router();
+const router = new HandleRouter();
 const NativeKv: { readonly prototype: object } | undefined = Reflect.get(globalThis, "Deno")?.Kv;
 let current: AbortController | undefined;
 let memoryDatabases = 0;

@@ -1,13 +1,13 @@
-import { Gate, Timeline, VirtualClock } from "@kvorum/transport";
+import { Gate, VirtualClock, VirtualTimeline } from "@kvorum/transport";
 import { expect, test } from "vitest";
 import { DatacenterClock } from "./datacenter-clock.ts";
 
-function gateOn(timeline: Timeline): Gate {
+function gateOn(timeline: VirtualTimeline): Gate {
   return new Gate((callback) => void timeline.schedule(timeline.nowMs, callback));
 }
 
 test("gate: callbacks due while it is shut run in order when it opens, and never once it is gone", async () => {
-  const timeline = new Timeline();
+  const timeline = new VirtualTimeline();
   const seen: string[] = [];
   const gate = gateOn(timeline);
   const enter = (atMs: number, name: string): void =>

@@ -15,7 +15,7 @@ import {
 import type { Operation, Outcome } from "@kvorum/kv";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { ClusterView } from "@kvorum/protocol";
-import { type ClientClock, pinHistory, type Reach, RemoteSubmitter, Router } from "@kvorum/sdk/remote";
+import { type ClientClock, DatacenterRouter, pinHistory, type Reach, RemoteSubmitter } from "@kvorum/sdk/remote";
 import { clockBehind, Gate } from "@kvorum/transport";
 import { settlingClock } from "./cluster-time.ts";
 import type { PollActivity } from "./poll-activity.ts";
@@ -72,7 +72,7 @@ export class SimClient extends RemoteSubmitter {
       bytesToHex(Uint8Array.from({ length: CLIENT_ID_BYTES }, () => random.integer(0, 0xff))),
     );
     const target = { seeds, addresses: new Map(), timeoutMs: TIMEOUT_MS_DEFAULT };
-    const router = Router.fromView(
+    const router = DatacenterRouter.fromView(
       { ...target, clientId, clientRegion: region, connect: pinHistory(connect, view.history), clock },
       view,
       reachOf,

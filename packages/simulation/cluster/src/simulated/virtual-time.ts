@@ -215,7 +215,7 @@ export class VirtualTime implements ClusterTime {
 
   /**
    * Driven time may stop between any two events, and then all reactions run before the next. So they must also run
-   * where it does not stop: a replica's are no deeper than Timeline drains, but those of awaited work may be of any
+   * where it does not stop: a replica's are no deeper than VirtualTimeline drains, but those of awaited work may be of any
    * depth.
    */
   #mustYieldToDriver(untilMs: number, hasEventRun: boolean): boolean {

@@ -15,7 +15,7 @@ export interface ActionResult {
   readonly value: unknown;
 }
 
-export interface Outcome {
+export interface RunOutcome {
   readonly results: readonly ActionResult[];
   /** Records that differ from those after setup, enqueued messages, and outbound requests. */
   readonly changes: readonly Change[];
@@ -51,7 +51,7 @@ export function outcomeOf(
   log: Log,
   sent: readonly SentRequest[],
   { prefixIndex, setupIndex }: { readonly prefixIndex: number; readonly setupIndex: number },
-): Outcome {
+): RunOutcome {
   const [before, after] = [log.at(setupIndex), log.newest];
   const later = log.snapshots.slice(setupIndex + 1);
   const written = new Map(later.flatMap((snapshot) => snapshot.written).map((key) => [key.id, key]));
@@ -109,7 +109,7 @@ function bodyValue(text: string, type: string | null): unknown {
   }
 }
 
-export function formatOutcome({ results, changes }: Outcome, mapLeaf: MapLeaf = (text) => text): OutcomeText {
+export function formatOutcome({ results, changes }: RunOutcome, mapLeaf: MapLeaf = (text) => text): OutcomeText {
   const leaf: MapLeaf = (text) => mapLeaf(text.replace(VERSIONSTAMP, "<versionstamp>"));
   return {
     results: results.map(({ verb, value }) => `${verb} ${formatValue(value, leaf)}`),
@@ -118,7 +118,7 @@ export function formatOutcome({ results, changes }: Outcome, mapLeaf: MapLeaf = 
 }
 
 /** Masked ids are numbered, so that one id used twice still differs from two ids. */
-export function maskOutcome(outcome: Outcome, perturbed: Outcome, isOrdered: boolean): OutcomeText {
+export function maskOutcome(outcome: RunOutcome, perturbed: RunOutcome, isOrdered: boolean): OutcomeText {
   const stable = new Set<string>();
   formatOutcome(perturbed, collectInto(stable));
   const initial = new Set<string>();

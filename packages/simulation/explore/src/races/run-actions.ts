@@ -7,7 +7,7 @@ import type { Run, RunOptions } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
 import type { Mode } from "../run/scheduler.ts";
 import type { Chooser, Trace } from "../run/trace.ts";
-import { type ActionResult, type Outcome, outcomeOf, responseValue } from "./outcome.ts";
+import { type ActionResult, outcomeOf, type RunOutcome, responseValue } from "./outcome.ts";
 
 export interface RaceAction {
   readonly name: string;
@@ -16,7 +16,7 @@ export interface RaceAction {
 
 export interface ActionsRun extends Trace {
   /** Undefined if the run failed. */
-  readonly outcome: Outcome | undefined;
+  readonly outcome: RunOutcome | undefined;
   /** The actor of each action. */
   readonly actors: readonly string[];
   /** Earlier steps belong to setup. */
@@ -45,7 +45,7 @@ export interface ActionsOptions extends Pick<RunOptions, "prefix" | "waits" | "i
 export function createRunActions(execute: Execute, { setup, onRun, ...shared }: ActionsOptions): RunActions {
   return async (actions, { mode, ...options }) => {
     onRun();
-    let outcome: Outcome | undefined;
+    let outcome: RunOutcome | undefined;
     let actors: readonly string[] | undefined;
     let snapshots: readonly Snapshot[] = [];
     const body = async (run: Run): Promise<void> => {

@@ -10,7 +10,7 @@ import type { Snapshot } from "../model/log.ts";
 import { excerpt, withCounts, without } from "../races/check-pair.ts";
 import { OUT_OF_TIME } from "../races/check-pairs.ts";
 import { anonymous } from "../races/classify-run.ts";
-import { maskOutcome, type Outcome, type OutcomeText } from "../races/outcome.ts";
+import { maskOutcome, type OutcomeText, type RunOutcome } from "../races/outcome.ts";
 import { largestSavings, mergeReads, type ReadEvidence, type ReadResult } from "../races/read-results.ts";
 import type { ActionsRun } from "../races/run-actions.ts";
 import { exactText, keyOf } from "../races/serial-outcomes.ts";
@@ -273,8 +273,8 @@ async function effectOf(
     [run.outcome, (await repeat(undefined, true)).outcome ?? run.outcome],
     [stale.outcome, (await repeat(staleLine, true)).outcome ?? stale.outcome],
   ] as const;
-  const differsIn = (part: (outcome: Outcome) => Partial<Outcome>): boolean => {
-    const only = (outcome: Outcome): Outcome => ({ ...outcome, results: [], changes: [], ...part(outcome) });
+  const differsIn = (part: (outcome: RunOutcome) => Partial<RunOutcome>): boolean => {
+    const only = (outcome: RunOutcome): RunOutcome => ({ ...outcome, results: [], changes: [], ...part(outcome) });
     return (
       new Set(sides.map(([own, perturbed]) => anonymous(keyOf(maskOutcome(only(own), only(perturbed), true))))).size > 1
     );

@@ -9,7 +9,7 @@ interface RequiredVersions {
   readonly seen: string | null;
 }
 
-export interface Verdict {
+export interface SessionVerdict {
   readonly readYourWrites: boolean;
   readonly monotonicReads: boolean;
 }
@@ -28,7 +28,7 @@ export class SeenVersions {
   }
 
   /** @returns which guarantees the read met */
-  read(key: number, versionstamp: string | null, requiredVersions: RequiredVersions): Verdict {
+  read(key: number, versionstamp: string | null, requiredVersions: RequiredVersions): SessionVerdict {
     if (versionstamp !== null) {
       raise(this.#seen, key, versionstamp);
     }

@@ -6,7 +6,7 @@ import type { Operation } from "@kvorum/kv";
 import type { Replica } from "@kvorum/replica";
 import { CATCH_UP } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
-import type { World } from "../world/world.ts";
+import type { SimulatedWorld } from "../world/world.ts";
 
 const WRITE: Operation = {
   kind: "commit",
@@ -25,7 +25,12 @@ const WRITE: Operation = {
 };
 
 /** Precondition: the replicas agree, and the log has space for the backlog. Its writes are in no history. */
-export async function checkCatchUpRate({ cluster, time, timeline, probes }: World): Promise<readonly Violation[]> {
+export async function checkCatchUpRate({
+  cluster,
+  time,
+  timeline,
+  probes,
+}: SimulatedWorld): Promise<readonly Violation[]> {
   const leader = mustExist(
     cluster.replicas.find(({ status }) => status.role === "leader"),
     "a leader",

@@ -21,7 +21,7 @@ import {
 } from "@kvorum/cluster";
 import { findLeader, nextConfigurationMove } from "@kvorum/replica";
 import { DISK_FAULT_WAIT_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
-import type { World } from "../world/world.ts";
+import type { SimulatedWorld } from "../world/world.ts";
 import { kindOfProbe, probeNameOf, type TimedFault } from "./timed-fault.ts";
 
 /** What the checkers are asked and told. */
@@ -40,12 +40,12 @@ export class FaultSchedule {
   readonly primaryLosses: PrimaryLoss[] = [];
   /** Faults that were not skipped. */
   injected = 0;
-  readonly #world: World;
+  readonly #world: SimulatedWorld;
   readonly #observer: FaultObserver;
   readonly #runner: FaultRunner;
   #isOver = false;
 
-  constructor(world: World, observer: FaultObserver) {
+  constructor(world: SimulatedWorld, observer: FaultObserver) {
     const { topology, clock } = world.cluster;
     this.#world = world;
     this.#observer = observer;

@@ -6,7 +6,7 @@ import type { ReplicaSettings } from "@kvorum/replica";
 import type { FaultSchedule } from "../faults/fault-schedule.ts";
 import { RECOVERY } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
-import type { World } from "../world/world.ts";
+import type { SimulatedWorld } from "../world/world.ts";
 import { removeDatacenter, replaceVoter } from "./member-procedures.ts";
 import { RecoveryRun, ViolationError } from "./recovery-run.ts";
 import { restoreDrill, restoreInPlace } from "./restore-procedures.ts";
@@ -44,7 +44,7 @@ export interface RecoveryPhaseOptions {
 
 /** Precondition: the replicas agree, and no fault is active. The caller advances the time. */
 export async function runRecoveryPhase(
-  world: World,
+  world: SimulatedWorld,
   { seed, settings, faults, onFork }: RecoveryPhaseOptions,
 ): Promise<readonly Violation[]> {
   const run = new RecoveryRun(world, createPrng(seed, "recovery"), settings);

@@ -13,7 +13,7 @@ import { isAbandoned } from "@kvorum/scenario/workloads";
 import type { SimCluster, SimDatacenter } from "@kvorum/sim-cluster";
 import { INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RECOVERY, RESTART_PAUSE_MS } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
-import type { World } from "../world/world.ts";
+import type { SimulatedWorld } from "../world/world.ts";
 import { type AcknowledgedWrite, holds, WriteLoad } from "./write-load.ts";
 
 /** Ends a procedure at its first violation. */
@@ -30,7 +30,7 @@ export const PROGRESS_CHECKER = "recovery-progress";
 
 /** Precondition: the replicas agree. Its clients write from now on. */
 export class RecoveryRun {
-  readonly world: World;
+  readonly world: SimulatedWorld;
   readonly cluster: SimCluster;
   readonly random: Prng;
   readonly settings: ReplicaSettings;
@@ -42,7 +42,7 @@ export class RecoveryRun {
   readonly #quietly = { signal: new AbortController().signal, onProgress: (): void => undefined };
   #leader: ReplicaStatus;
 
-  constructor(world: World, random: Prng, settings: ReplicaSettings) {
+  constructor(world: SimulatedWorld, random: Prng, settings: ReplicaSettings) {
     this.world = world;
     this.cluster = world.cluster;
     this.random = random;

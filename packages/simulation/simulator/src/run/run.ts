@@ -31,7 +31,7 @@ import { PROGRESS_CHECKER } from "../recovery/recovery-run.ts";
 import type { TraceEvent } from "../trace/trace.ts";
 import type { Violation } from "../trace/violation.ts";
 import { WorkloadRunner } from "../workloads/workload-runner.ts";
-import { World } from "../world/world.ts";
+import { SimulatedWorld } from "../world/world.ts";
 import type { RunPlan } from "./run-plan.ts";
 
 const FIRST_KEY = new Uint8Array(0);
@@ -71,7 +71,7 @@ export async function run(plan: RunPlan): Promise<RunResult> {
 
 class Run {
   readonly #plan: RunPlan;
-  readonly #world: World;
+  readonly #world: SimulatedWorld;
   readonly #workloads: WorkloadRunner;
   readonly #faults: FaultSchedule;
   readonly #violations: Violation[] = [];
@@ -89,7 +89,7 @@ class Run {
 
   constructor(plan: RunPlan) {
     this.#plan = plan;
-    this.#world = new World(plan, {
+    this.#world = new SimulatedWorld(plan, {
       sent: (from, _to, message) => {
         if (this.#hasOneHistory) {
           this.#leaders.sent(from, message);

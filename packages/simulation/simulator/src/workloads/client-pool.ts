@@ -8,7 +8,7 @@ import { ClientHistory, type ClientRequest, pick } from "@kvorum/scenario/worklo
 import { Kv, type KvObserver } from "@kvorum/sdk";
 import type { SimClient } from "@kvorum/sim-cluster";
 import { CLIENT_CLOCK_ERROR_MS_MAX, CLIENT_CLOCK_WRONG_SHARE } from "../limits.ts";
-import type { World } from "../world/world.ts";
+import type { SimulatedWorld } from "../world/world.ts";
 
 /** Of the clients opened during faults, this share reaches one datacenter only, which exercises forwarding and distant replicas. */
 const CONFINED_SHARE = 0.15;
@@ -16,12 +16,12 @@ const CONFINED_SHARE = 0.15;
 export class ClientPool {
   readonly events: HistoryEvent[] = [];
   readonly history: ClientHistory;
-  readonly #world: World;
+  readonly #world: SimulatedWorld;
   readonly #open = new Map<ClusterKv, { readonly submitter: SimClient; readonly database: string | undefined }>();
   #operations = 0;
   #isHealed = false;
 
-  constructor(world: World) {
+  constructor(world: SimulatedWorld) {
     this.#world = world;
     this.history = new ClientHistory({
       sink: (event) => this.events.push(event),

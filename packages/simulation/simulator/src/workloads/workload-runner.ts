@@ -14,7 +14,7 @@ import {
 } from "@kvorum/scenario/workloads";
 import { BadResource } from "@kvorum/sdk";
 import type { Violation } from "../trace/violation.ts";
-import type { World } from "../world/world.ts";
+import type { SimulatedWorld } from "../world/world.ts";
 import { ClientPool } from "./client-pool.ts";
 import type { WorkloadPlan } from "./workload-plan.ts";
 
@@ -32,12 +32,12 @@ const IN_FLIGHT_MAX = 3;
 export class WorkloadRunner {
   readonly clients: ClientPool;
   readonly #plan: LoadPlan;
-  readonly #world: World;
+  readonly #world: SimulatedWorld;
   readonly #timing: Pick<WorkloadContext, "clock" | "signal">;
   readonly #drivers: readonly WorkloadDriver[];
   readonly #preparations: Promise<void>[] = [];
 
-  constructor(plan: LoadPlan, world: World) {
+  constructor(plan: LoadPlan, world: SimulatedWorld) {
     this.#plan = plan;
     this.#world = world;
     this.clients = new ClientPool(world);

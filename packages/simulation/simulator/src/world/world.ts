@@ -18,7 +18,7 @@ export interface WorldOptions {
   readonly settings: ReplicaSettings;
 }
 
-export class World {
+export class SimulatedWorld {
   readonly time = new VirtualTime({ isManual: true });
   readonly timeline = this.time.clock.timeline;
   readonly trace = new Trace();

@@ -118,10 +118,7 @@ async function measureRestarts(directory: string, options: BenchOptions): Promis
   return { name: "embedded restart", against: "writes in the log", unit: "ms", points };
 }
 
-/**
- * Scaling with datacenters: writes by number of voters, and a region's lag by number of learners. Each size gets its
- * own cluster.
- */
+/** Measures the write rate by the number of voters. Each size gets its own cluster. */
 async function measureVoters(options: BenchOptions): Promise<GrowthCurve> {
   const points: GrowthPoint[] = [];
   for (const voters of VOTERS) {

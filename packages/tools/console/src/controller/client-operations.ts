@@ -3,7 +3,7 @@ import { assert, parseRegion } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import type { Acknowledgement } from "@kvorum/scenario";
 import type { KvCommitResult, KvEntryMaybe } from "@kvorum/sdk";
-import type { Event, Leg, Missed, Outcome } from "../protocol/update.ts";
+import type { ActionOutcome, Event, Leg, Missed } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
 import type { Clients } from "./clients.ts";
 import type { Latencies } from "./latencies.ts";
@@ -30,7 +30,7 @@ export interface ClientOperationsOptions {
 /** An outcome, and when the client received it. */
 export interface EndedAction {
   readonly atMs: number;
-  readonly outcome: Outcome;
+  readonly outcome: ActionOutcome;
 }
 
 export class ClientOperations {

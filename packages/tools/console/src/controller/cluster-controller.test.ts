@@ -3,7 +3,7 @@ import { createSimCluster } from "@kvorum/sim-cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, onTestFinished, test } from "vitest";
 import type { Scene } from "../protocol/scene.ts";
-import type { Event, Outcome, Sample, Update } from "../protocol/update.ts";
+import type { ActionOutcome, Event, Sample, Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
 import { ClusterController } from "./cluster-controller.ts";
 
@@ -50,12 +50,12 @@ async function onStage() {
   const events = (): readonly Event[] => updates.flatMap((one) => (one.kind === "event" ? [one.event] : []));
   const scene = (): Scene | undefined => updates.flatMap((one) => (one.kind === "scene" ? [one.scene] : [])).at(-1);
   const samples = (): readonly Sample[] => updates.flatMap((one) => (one.kind === "sample" ? [one.sample] : []));
-  const outcomeOf = async (act: UserAction): Promise<Outcome> => {
+  const outcomeOf = async (act: UserAction): Promise<ActionOutcome> => {
     const { id } = controller.act(act);
     const ended = await until(() => events().find((event) => event.kind === "ended" && event.id === id));
     return ended.kind === "ended" ? ended.outcome : { kind: "done" };
   };
-  const inflict = (action: FaultAction): Promise<Outcome> => outcomeOf({ kind: "fault", action });
+  const inflict = (action: FaultAction): Promise<ActionOutcome> => outcomeOf({ kind: "fault", action });
   return { controller, cluster, until, events, scene, samples, outcomeOf, inflict };
 }
 

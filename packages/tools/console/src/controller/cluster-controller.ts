@@ -3,7 +3,7 @@
 import { KvorumError } from "@kvorum/base";
 import type { Cluster, FaultEffect } from "@kvorum/cluster";
 import type { Scene } from "../protocol/scene.ts";
-import type { Event, Outcome, Update } from "../protocol/update.ts";
+import type { ActionOutcome, Event, Update } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
 import { ClientOperations, type EndedAction } from "./client-operations.ts";
 import { Clients } from "./clients.ts";
@@ -154,7 +154,7 @@ export class ClusterController {
     }
   }
 
-  #endNow(outcome: Outcome): EndedAction {
+  #endNow(outcome: ActionOutcome): EndedAction {
     return { atMs: this.nowMs, outcome };
   }
 
@@ -196,7 +196,7 @@ export class ClusterController {
   }
 }
 
-function outcomeOf(effect: FaultEffect): Outcome {
+function outcomeOf(effect: FaultEffect): ActionOutcome {
   if (effect.kind === "done") {
     return effect;
   }

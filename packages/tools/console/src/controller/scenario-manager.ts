@@ -3,7 +3,7 @@ import { KvorumError } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { loadScenario, type Progress, type Report, runScenario } from "@kvorum/scenario";
 import type { SceneRun } from "../protocol/scene.ts";
-import type { Outcome } from "../protocol/update.ts";
+import type { ActionOutcome } from "../protocol/update.ts";
 import type { Latencies } from "./latencies.ts";
 
 export class ScenarioManager {
@@ -25,7 +25,7 @@ export class ScenarioManager {
    * @throws KvorumError invalid_config — invalid scenario, or the cluster lacks its regions; expectation_failed — one
    * is already running
    */
-  async perform(text: string): Promise<Outcome> {
+  async perform(text: string): Promise<ActionOutcome> {
     if (this.#running !== null) {
       throw new KvorumError("expectation_failed", "a scenario is running: stop it first");
     }

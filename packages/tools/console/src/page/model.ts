@@ -2,17 +2,17 @@
 import { batch, computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Channel, Command } from "../protocol/channel.ts";
 import type { Scene } from "../protocol/scene.ts";
-import type { Event, Flow, Outcome, Sample, TimeState, Update, World } from "../protocol/update.ts";
+import type { ActionOutcome, ClusterInstance, Event, Flow, Sample, TimeState, Update } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
 
 /** An action and its outcome. */
 export interface ActionRecord extends TimedAction {
   /** Null: it is in flight. */
-  readonly ended: { readonly atMs: number; readonly outcome: Outcome } | null;
+  readonly ended: { readonly atMs: number; readonly outcome: ActionOutcome } | null;
 }
 
 export class Model {
-  readonly world: ReadonlySignal<World | null>;
+  readonly world: ReadonlySignal<ClusterInstance | null>;
   readonly time: ReadonlySignal<TimeState | null>;
   readonly scene: ReadonlySignal<Scene | null>;
   readonly samples: ReadonlySignal<readonly Sample[]>;
@@ -21,7 +21,7 @@ export class Model {
   readonly notice: Signal<string | null> = signal(null);
   /** In execution order. */
   readonly records: ReadonlySignal<readonly ActionRecord[]> = computed(() => recordsFrom(this.#events.value));
-  readonly #world: Signal<World | null> = signal(null);
+  readonly #world: Signal<ClusterInstance | null> = signal(null);
   readonly #time: Signal<TimeState | null> = signal(null);
   readonly #scene: Signal<Scene | null> = signal(null);
   readonly #samples: Signal<readonly Sample[]> = signal([]);

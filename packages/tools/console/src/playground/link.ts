@@ -1,7 +1,7 @@
 // Encodes a moment in a URL fragment: JSON, deflated, base64url. Decoded input is untrusted: see parse-moment.ts.
 import { KvorumError } from "@kvorum/base";
 import type { Moment } from "../protocol/channel.ts";
-import type { TimeState, World } from "../protocol/update.ts";
+import type { ClusterInstance, TimeState } from "../protocol/update.ts";
 import type { TimedAction } from "../protocol/user-action.ts";
 import { FRAGMENT_CHARACTERS_MAX, MOMENT_BYTES_MAX } from "./limits.ts";
 
@@ -9,7 +9,7 @@ const PREFIX = "moment=";
 
 /** The page's current state. @param acts all actions so far */
 export function momentOf(
-  { preset, topology, seed, settings }: World,
+  { preset, topology, seed, settings }: ClusterInstance,
   { atMs }: TimeState,
   acts: readonly TimedAction[],
 ): Moment {

@@ -1,6 +1,6 @@
 // One run of a recording: it replays the recorded actions at their times. A new action discards the rest of the recording.
 
-import type { Update, World } from "../protocol/update.ts";
+import type { ClusterInstance, Update } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
 import { RECORDING_MS_MAX, STEP_MS_MAX } from "./limits.ts";
 import { SimWorld } from "./sim-world.ts";
@@ -36,7 +36,7 @@ class UpdateBatch {
 
 /** All actions so far, including those after the current time when rewound. */
 export interface Recording {
-  readonly world: World & { readonly seed: number };
+  readonly world: ClusterInstance & { readonly seed: number };
   /** In their order. */
   readonly acts: readonly TimedAction[];
   readonly endMs: number;

@@ -14,7 +14,7 @@ export interface ClusterSettings {
 }
 
 /** A cluster and the origin of its clock. */
-export interface World {
+export interface ClusterInstance {
   readonly mode: "live" | "sim";
   readonly topology: Topology;
   /** The preset name used in links; if absent, a link embeds the topology. */
@@ -57,7 +57,7 @@ export interface Missed {
 }
 
 /** The result of an action. */
-export type Outcome =
+export type ActionOutcome =
   | {
       readonly kind: "written";
       readonly versionstamp: string;
@@ -88,7 +88,7 @@ export type Outcome =
 /** An entry in the ordered history of a world. */
 export type Event =
   | ({ readonly kind: "acted" } & TimedAction)
-  | { readonly kind: "ended"; readonly id: number; readonly atMs: number; readonly outcome: Outcome }
+  | { readonly kind: "ended"; readonly id: number; readonly atMs: number; readonly outcome: ActionOutcome }
   /** A write's trace. `id` is that of the write action. */
   | { readonly kind: "trace"; readonly id: number; readonly atMs: number; readonly spaceTime: SpaceTime }
   /** A listening client received a message. */
@@ -146,7 +146,7 @@ export interface TimeState {
 
 export type Update =
   /** Invalidates all earlier updates. */
-  | { readonly kind: "world"; readonly world: World }
+  | { readonly kind: "world"; readonly world: ClusterInstance }
   | { readonly kind: "time"; readonly time: TimeState }
   | { readonly kind: "scene"; readonly scene: Scene }
   | { readonly kind: "sample"; readonly sample: Sample }

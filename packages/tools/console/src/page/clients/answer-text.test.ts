@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { Outcome } from "../../protocol/update.ts";
+import type { ActionOutcome } from "../../protocol/update.ts";
 import { answerText } from "./answer-text.ts";
 
 const GET = { kind: "get", client: "b", region: "asia-southeast1", key: "greeting", consistency: "eventual" } as const;
 
-const READ: Outcome = {
+const READ: ActionOutcome = {
   kind: "read",
   value: "v1",
   versionstamp: "00000000000000010000",
@@ -16,7 +16,7 @@ const READ: Outcome = {
   legs: [],
 };
 
-function wordsOf(outcome: Outcome) {
+function wordsOf(outcome: ActionOutcome) {
   return answerText({ id: 1, atMs: 100, act: GET, ended: { atMs: 101.2, outcome } });
 }
 

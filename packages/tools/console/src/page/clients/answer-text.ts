@@ -1,7 +1,7 @@
 // Describes the outcome of a client operation.
 import { formatCount, formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
-import type { Outcome } from "../../protocol/update.ts";
+import type { ActionOutcome } from "../../protocol/update.ts";
 import type { ActionRecord } from "../model.ts";
 
 export interface AnswerText {
@@ -50,7 +50,7 @@ function waitingFor(kind: ActionRecord["act"]["kind"]): string {
   return kind === "get" ? "Reading…" : kind === "delete" ? "Deleting…" : "Saving…";
 }
 
-function readWords(read: Extract<Outcome, { kind: "read" }>, tookMs: number): AnswerText {
+function readWords(read: Extract<ActionOutcome, { kind: "read" }>, tookMs: number): AnswerText {
   const { value, datacenter, region, missed } = read;
   return {
     severity: missed === null ? "good" : "old",
@@ -65,7 +65,7 @@ function readWords(read: Extract<Outcome, { kind: "read" }>, tookMs: number): An
 }
 
 /** The age of the state that served the read, as its datacenter reported it. */
-function formatAge({ ageMs, isStrong }: Extract<Outcome, { kind: "read" }>): string {
+function formatAge({ ageMs, isStrong }: Extract<ActionOutcome, { kind: "read" }>): string {
   if (isStrong) {
     return "This was the latest committed value.";
   }

@@ -1,6 +1,6 @@
 // The notice about the latest fault injected from the page: its progress, its error, or the writes that a failover lost.
 import { placeOf } from "@kvorum/wan";
-import type { Event, Outcome } from "../../protocol/update.ts";
+import type { ActionOutcome, Event } from "../../protocol/update.ts";
 import type { ActionRecord } from "../model.ts";
 
 export interface LostWrite {
@@ -62,7 +62,7 @@ function noticeOf(
   }
 }
 
-type Lost = Extract<Outcome, { kind: "failed_over" }>["lost"];
+type Lost = Extract<ActionOutcome, { kind: "failed_over" }>["lost"];
 
 function failoverNotice(
   { id, region }: { readonly id: number; readonly region: string },

@@ -1,12 +1,12 @@
 // What a lesson has observed on the cluster since it began. All its measurements come from here.
 
 import type { SceneDatacenter } from "../../protocol/scene.ts";
-import type { Event, Outcome } from "../../protocol/update.ts";
+import type { ActionOutcome, Event } from "../../protocol/update.ts";
 import type { ActionRecord, Model } from "../model.ts";
 import type { LessonRegions } from "./lesson-regions.ts";
 
 type EndedRecord = ActionRecord & { readonly ended: NonNullable<ActionRecord["ended"]> };
-type OutcomeOf<K extends Outcome["kind"]> = Extract<Outcome, { kind: K }>;
+type OutcomeOf<K extends ActionOutcome["kind"]> = Extract<ActionOutcome, { kind: K }>;
 
 /** The lesson cannot continue; the message tells the user why. */
 export class StuckError extends Error {
@@ -101,12 +101,12 @@ export class Observations {
   }
 
   /** Null if the outcome is of another kind. */
-  outcome<K extends Outcome["kind"]>(name: string, kind: K): OutcomeOf<K> | null {
+  outcome<K extends ActionOutcome["kind"]>(name: string, kind: K): OutcomeOf<K> | null {
     const { outcome } = this.record(name).ended;
     return isOfKind(outcome, kind) ? outcome : null;
   }
 }
 
-function isOfKind<K extends Outcome["kind"]>(outcome: Outcome, kind: K): outcome is OutcomeOf<K> {
+function isOfKind<K extends ActionOutcome["kind"]>(outcome: ActionOutcome, kind: K): outcome is OutcomeOf<K> {
   return outcome.kind === kind;
 }

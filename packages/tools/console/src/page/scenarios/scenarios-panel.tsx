@@ -2,7 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import type { World } from "../../protocol/update.ts";
+import type { ClusterInstance } from "../../protocol/update.ts";
 import type { Model } from "../model.ts";
 import { aboutScenario, type ScenarioAbout } from "./about-scenario.ts";
 import { RunView } from "./run-view.tsx";
@@ -82,7 +82,7 @@ export function ScenariosPanel({ model }: { readonly model: Model }) {
 
 interface AboutProps {
   readonly scenario: LibraryScenario;
-  readonly world: World | null;
+  readonly world: ClusterInstance | null;
   readonly onEdit: () => void;
 }
 

@@ -1,10 +1,10 @@
 // Action records for tests.
 import type { FaultAction } from "@kvorum/cluster";
-import type { Outcome } from "../../protocol/update.ts";
+import type { ActionOutcome } from "../../protocol/update.ts";
 import type { ActionRecord } from "../model.ts";
 
 /** @param outcome null: it is in flight */
-export function faultRecord(action: FaultAction, outcome: Outcome | null): ActionRecord {
+export function faultRecord(action: FaultAction, outcome: ActionOutcome | null): ActionRecord {
   return {
     id: 1,
     atMs: 1_000,

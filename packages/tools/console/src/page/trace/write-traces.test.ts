@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import type { Event, Outcome } from "../../protocol/update.ts";
+import type { ActionOutcome, Event } from "../../protocol/update.ts";
 import type { ActionRecord } from "../model.ts";
 import { tracesOf } from "./write-traces.ts";
 
 const VERSIONSTAMP = "00000000000000020000";
 const SET = { kind: "set", client: "a", region: "us-east4", key: "order", value: "2" } as const;
-const WRITTEN: Outcome = { kind: "written", versionstamp: VERSIONSTAMP, datacentersDurable: 2, legs: [] };
+const WRITTEN: ActionOutcome = { kind: "written", versionstamp: VERSIONSTAMP, datacentersDurable: 2, legs: [] };
 const WRITE: ActionRecord = { id: 1, atMs: 10, act: SET, ended: { atMs: 12, outcome: WRITTEN } };
 
 function published(atMs: number, title: string): Event {
