@@ -19,6 +19,7 @@ import {
   DURABLE_REPORT_REPEAT_MS,
   IDLE_PROVEN_AGE_MS_MAX,
   PROGRESS_TIMEOUT_MS_MAX,
+  SHIP_BACKLOG_TRIAL_MS_MAX,
   SHIP_CREDIT_BYTES,
   SHIP_CREDIT_INTERVAL_MS,
   SHIP_FIRST_ANSWER_MS_MAX,
@@ -360,7 +361,7 @@ export class SourceFollower {
   }
 
   #leaveSilentSources({ now, asOfMs }: SourceView, voters: readonly DatacenterId[]): void {
-    if (this.#trial !== null && isSilent(this.#trial, now, SHIP_SILENCE_MS_MAX)) {
+    if (this.#trial !== null && this.#hasTimedOut(this.#trial, now)) {
       this.#failed(this.#trial, now);
       this.#trial = null;
     }
@@ -386,6 +387,13 @@ export class SourceFollower {
       this.#stop(this.#active);
       this.#active = null;
     }
+  }
+
+  #hasTimedOut(trial: Subscription, now: InstantMs): boolean {
+    const hasBacklog = (this.#active?.announcedIndex ?? 0) > this.#options.position().receivedIndex;
+    return hasBacklog && !this.#siblings.includes(trial.source)
+      ? now - trial.heardAtMs > SHIP_BACKLOG_TRIAL_MS_MAX
+      : isSilent(trial, now, SHIP_SILENCE_MS_MAX);
   }
 
   #brought(subscription: Subscription, now: InstantMs): void {
