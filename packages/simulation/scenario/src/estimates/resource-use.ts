@@ -148,9 +148,8 @@ function findRise(
   const ends = { from: limitedBy ?? "", to: run.record.replicas[replica]?.datacenter ?? "" };
   const { bytes: _bytes, ...link } = estimateLink(run, { ...run.scopeOf([]), intervals: [interval] }, ends);
   const uncertainty = new RowUncertainty();
-  // After a fault, a sibling may share the link for a while.
-  const hasSiblings = run.replicasIn(run.record.replicas[replica]?.region ?? "").length > 1;
-  const mayMoveBytes = hasSiblings && run.faults.some(({ atMs }) => atMs < interval.toMs) ? rise.bytes / 2 : 0;
+  // After a fault, a sibling may share the link for a while, or a change of source may resend entries.
+  const mayMoveBytes = run.faults.some(({ atMs }) => atMs < interval.toMs) ? rise.bytes / 2 : 0;
   const lagGrowthMsPerSecond = uncertainty.number(
     "lagGrowthMsPerSecond",
     atMost(times(widened(bytes, mayMoveBytes), 1e3 / writtenBytes), 1e3),

@@ -40,8 +40,10 @@ export function verifyExpectation(expectation: Expectation, metrics: CheckedMetr
   const [low, found] = range;
   const caveat = findCaveat(expectation, metrics.report);
   const uncertainty = findUncertainty(expectation, metrics.report);
-  if (uncertainty !== null && uncertainty[0] < uncertainty[1] && caveat?.kind !== "failed") {
-    return { name, ...verifyEstimate(uncertainty, bounds, unit) };
+  // In a sampled run, a percentile among the failures may lie below them at full size.
+  if (uncertainty !== null && uncertainty[0] < uncertainty[1] && (caveat?.kind !== "failed" || uncertainty[0] < low)) {
+    const { ok, detail } = verifyEstimate(uncertainty, bounds, unit);
+    return { name, ok, detail: caveat?.kind === "failed" ? `${detail} (${caveat.text})` : detail };
   }
   if (low < found) {
     const ok = bounds.every(({ holds }) => holds(low) && holds(found));
