@@ -202,6 +202,9 @@ export class RoleMessages {
     if (purpose === null && message.kind === "ship_entries") {
       // A probe has ended, or the first stop was lost, as in a partition. The source would keep filling the link.
       this.#options.transport.send(from, { kind: "ship_stop", subscription: message.subscription });
+      if (role.kind === "learner") {
+        role.hearAbandoned(from, message, now);
+      }
     }
     if (purpose === null || roles.isChangeRequested) {
       return;

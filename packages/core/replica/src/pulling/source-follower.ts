@@ -163,16 +163,14 @@ export class SourceFollower {
       this.#verifyTrial(this.#trial, message, now);
     }
     if (message.subscription !== this.#active?.id) {
-      if (source === this.#active?.source && message.entries.length > 0) {
-        // The active subscription's response is queued behind these. Restarting it would only add to that queue.
-        this.#active.announcedIndex = message.commitIndex;
-        this.hear(source, now);
-      }
+      this.hearAbandoned(source, message, now);
       return false;
     }
-    const hasNewEntries = (message.entries.at(-1)?.index ?? 0) > this.#options.position().receivedIndex;
-    if (hasNewEntries) {
+    // A successful trial first delivers entries that the former source has sent meanwhile. They show progress too.
+    if (message.entries.length > 0) {
       this.#brought(this.#active, now);
+    }
+    if ((message.entries.at(-1)?.index ?? 0) > this.#options.position().receivedIndex) {
       this.#awaitsRelayUntilMs = null;
     }
     this.#active.heardAtMs = now;
@@ -216,6 +214,14 @@ export class SourceFollower {
       this.#wakeAtMs = this.#active.isIdle ? now : this.#wakeAtMs;
       this.#failed(this.#active, now);
       this.#active = null;
+    }
+  }
+
+  /** Records entries of an ended subscription. The current one's response is queued behind them, and a restart would add to that queue. */
+  hearAbandoned(source: DatacenterId, { entries, commitIndex }: ShippedEntries, now: InstantMs): void {
+    if (source === this.#active?.source && entries.length > 0) {
+      this.#active.announcedIndex = commitIndex;
+      this.hear(source, now);
     }
   }
 

@@ -180,6 +180,10 @@ export class LearnerRole implements CommittedLog {
     return this.#follower.wantsSnapshotFrom(source, now);
   }
 
+  hearAbandoned(source: DatacenterId, message: ShippedEntries, now: InstantMs): void {
+    this.#follower.hearAbandoned(source, message, now);
+  }
+
   /** Records a partial message from this source. */
   hear(source: DatacenterId, now: InstantMs): void {
     this.#follower.hear(source, now);
