@@ -23,7 +23,7 @@ export function kill({ name, killedBy }: Mutant): string | null {
     }
     return stdout.trim() || null;
   }
-  const options = ["--config=vitest.mutant.config.ts", "--configLoader=native", "--reporter=tap-flat"];
+  const options = ["--config=vitest.mutant.config.ts", "--configLoader=native", "--reporter=tap-flat", "--bail=1"];
   const { status, stdout, stderr } = runMutated(name, ["node_modules/vitest/vitest.mjs", "run", ...options]);
   const failedTest = /^not ok \d+ - (\S+ > .*?)(?: # time.*)?$/m.exec(stdout)?.[1] ?? null;
   if (failedTest === null && status !== 0) {
