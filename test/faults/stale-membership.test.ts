@@ -20,6 +20,16 @@ test("membership: a former primary region that is wiped does not start a new clu
     cluster.wipe(id);
     cluster.start(id);
   }
+  // The partition keeps them from learning the configuration, which would also stop them.
+  const hasFoundCluster = (id: string) => cluster.eventsOf(id).includes('blank_start {"cluster":"existing"}');
+  await cluster.clock.runUntil(() => america.every(hasFoundCluster), {
+    withinMs: 10_000,
+    what: "they found the cluster",
+  });
+  cluster.cutOff(cluster.topology.primaryRegion);
+  await cluster.clock.advance(10_000);
+  expect(america.map((id) => cluster.statusOf(id).role)).toEqual(["learner", "learner", "learner"]);
+  cluster.heal();
   await expectConverged(cluster, america);
 });
 
