@@ -7,6 +7,7 @@ import type { Machine } from "../../packages/core/wan/src/index.ts";
 import type { Sweep } from "../../packages/simulation/scenario/src/sweep/index.ts";
 import { Workplace } from "../support/kvorum.ts";
 
+// A busy machine has a high latency. One client would then reach its limit of operations in flight before the CPU is full.
 const scenarioWith = (machine: string): string => `
 name: writes
 topology:
@@ -17,7 +18,7 @@ topology:
 scale: 50
 duration: 10s
 workloads:
-  - { clientRegion: west, ratePerSecond: 100, mix: { write: 100 }, keys: { count: 1000 }, valueSizeBytes: 100 }
+  - { clientRegion: west, clients: 16, ratePerSecond: 100, mix: { write: 100 }, keys: { count: 1000 }, valueSizeBytes: 100 }
 `;
 
 test("fidelity --calibrate: a topology with its profile saturates at the measured write rate", async () => {
