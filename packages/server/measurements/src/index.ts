@@ -5,7 +5,6 @@ export { type FlowKind, flowKindOf } from "./flow-kind.ts";
 export { journalKeyOf, readFingerprintOf } from "./journal.ts";
 export { SCHEDULING_SAMPLE_INTERVAL_MS } from "./limits.ts";
 export { Measurements, type Totals } from "./measurements.ts";
-export { medianOf } from "./median.ts";
 export {
   type AuditedReads,
   type AuditFindings,
@@ -13,6 +12,7 @@ export {
   mergeAudits,
 } from "./merge-audits.ts";
 export { PeerTraffic } from "./peer-traffic.ts";
+export { medianOf, quantileOf } from "./quantile.ts";
 export { ReadAudit } from "./read-audit.ts";
 export type { MissedVersion, ReadVerdict, VerdictObserver } from "./read-verdict.ts";
 export { rpoExposureOf } from "./rpo-exposure.ts";

@@ -1,5 +1,6 @@
 // P(visible after t) of a client region, as measured by probes and as predicted from the links, at the same times.
 
+import { quantileOf } from "@kvorum/measurements";
 import { VISIBILITY_MEASURED_STEPS, VISIBILITY_POINTS } from "../limits.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
@@ -24,7 +25,7 @@ export function visibilityOf(
 
 /** @param curve null without probes */
 export function visibilityOfCurve(curve: Cdf | null, p999Ms: number, predicted: ReturnType<Prediction>): Visibility {
-  const endMs = Math.max(1, p999Ms, predicted[Math.floor(predicted.length * 0.999)] ?? 0);
+  const endMs = Math.max(1, p999Ms, quantileOf(predicted, 0.999) ?? 0);
   const stepMs = endMs / (VISIBILITY_POINTS - 1);
   return Array.from({ length: VISIBILITY_POINTS }, (_, i) => {
     const afterMs = Math.round(i * stepMs * 1_000) / 1_000;

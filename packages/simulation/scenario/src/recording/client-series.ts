@@ -1,4 +1,5 @@
 // What the clients of a region saw over time, bucket by bucket.
+import { quantileOf } from "@kvorum/measurements";
 import type { ClientPoint } from "../report/series-schema.ts";
 import type { OperationKind } from "./operation-kind.ts";
 
@@ -53,12 +54,12 @@ export class ClientSeries {
       atMs: number * this.#bucketMs,
       succeeded,
       failed,
-      writeMsP50: quantileOf(write, 0.5),
-      writeMsP99: quantileOf(write, 0.99),
-      strongReadMsP50: quantileOf(strongRead, 0.5),
-      strongReadMsP99: quantileOf(strongRead, 0.99),
-      eventualReadMsP50: quantileOf(eventualRead, 0.5),
-      eventualReadMsP99: quantileOf(eventualRead, 0.99),
+      writeMsP50: roundedQuantileOf(write, 0.5),
+      writeMsP99: roundedQuantileOf(write, 0.99),
+      strongReadMsP50: roundedQuantileOf(strongRead, 0.5),
+      strongReadMsP99: roundedQuantileOf(strongRead, 0.99),
+      eventualReadMsP50: roundedQuantileOf(eventualRead, 0.5),
+      eventualReadMsP99: roundedQuantileOf(eventualRead, 0.99),
     };
   }
 
@@ -76,7 +77,7 @@ function createBucket(): Bucket {
 }
 
 /** The quantile of the sorted values, rounded to a microsecond; null if there are none. */
-function quantileOf(sorted: readonly number[], fraction: number): number | null {
-  const found = sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))];
-  return found === undefined ? null : Math.round(found * 1_000) / 1_000;
+function roundedQuantileOf(sorted: readonly number[], fraction: number): number | null {
+  const found = quantileOf(sorted, fraction);
+  return found === null ? null : Math.round(found * 1_000) / 1_000;
 }
