@@ -1,18 +1,15 @@
 // The effect of latency on real processes and connections, and that the emulated WAN matches it.
 import type { Kv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Distance, DistantCluster } from "./distant-cluster.ts";
+import { DistantCluster } from "./distant-cluster.ts";
 import { FAR, LINKS, MIDDLE, NEAR } from "./links.ts";
-import { differencesOf, Measurements } from "./measurements.ts";
+import { expectAlike, type Measurements } from "./measurements.ts";
 
 const VALUE = new Uint8Array(60_000);
 const MEGABYTE = 1_000_000;
 /** Sequential writes per round and region. */
 const SINGLE_WRITES = 10;
-const ROUNDS_MIN = 3;
-/** A busy machine needs more rounds to get one undisturbed sample of each metric. */
-const ROUNDS_MAX = 12;
-const DIFFERENCE_MAX = 0.2;
+const CONNECTIONS_PER_ROUND = 3;
 
 let cluster: DistantCluster;
 
@@ -24,21 +21,15 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-test("distance: emulated links match real ones in throughput, latency, lag and reconnection time", async () => {
+test("distance: emulated links match real ones in throughput, latency, lag and connection time", async () => {
   const clients = new Map<string, Kv>();
   for (const region of [NEAR, MIDDLE, FAR]) {
     clients.set(region, await cluster.openKv(region));
   }
-  const measured = { relayed: new Measurements(), emulated: new Measurements() };
-  const isAlike = (): boolean => differencesOf(measured).every(({ difference }) => difference <= DIFFERENCE_MAX);
-  for (let round = 1; round <= ROUNDS_MIN || (round <= ROUNDS_MAX && !isAlike()); round++) {
-    for (const distance of ["relayed", "emulated"] satisfies Distance[]) {
-      await cluster.setDistance(distance);
-      await measure(clients, measured[distance]);
-    }
-  }
-  console.table(differencesOf(measured));
-  expect(differencesOf(measured).filter(({ difference }) => difference > DIFFERENCE_MAX)).toEqual([]);
+  await expectAlike({ roundsMin: 3, differenceMax: 0.2 }, async (distance, measurements) => {
+    await cluster.setDistance(distance);
+    await measure(clients, measurements);
+  });
   for (const kv of clients.values()) {
     kv.close();
   }
@@ -69,25 +60,20 @@ for (const [size, tags] of [
   });
 }
 
-async function measure(clients: ReadonlyMap<string, Kv>, figures: Measurements): Promise<void> {
+async function measure(clients: ReadonlyMap<string, Kv>, measurements: Measurements): Promise<void> {
   const indexBefore = await cluster.untilEqual();
   for (const [region, kv] of clients) {
     for (let i = 0; i < SINGLE_WRITES; i++) {
-      await figures.time(`latency from ${region}`, () => kv.set(["single"], i));
+      await measurements.time(`latency from ${region}`, () => kv.set(["single"], i));
     }
   }
   const indexes = Array.from({ length: (await cluster.untilEqual()) - indexBefore }, (_, i) => indexBefore + 1 + i);
-  figures.addLags(await cluster.traceEntries(indexes));
+  measurements.addLags(await cluster.traceEntries(indexes));
   const far = clients.get(FAR);
   const burst = Array.from({ length: Math.ceil((4 * MEGABYTE) / VALUE.length) }, (_, i) => i);
-  await figures.time("4 MB from far", () => Promise.all(burst.map((i) => far?.set(["burst", i], VALUE))));
-  // After every second loss the client falls back to a node whose own connection is broken, and waits for a timeout there.
-  for (let loss = 0; loss < 2; loss++) {
-    for (let i = 0; i < SINGLE_WRITES / 2; i++) {
-      await far?.set(["single"], i);
-    }
-    await cluster.untilEqual();
-    cluster.breakConnections();
-    await figures.time("first write from far after a loss", () => far?.set(["single"], "again"));
+  await measurements.time("4 MB from far", () => Promise.all(burst.map((i) => far?.set(["burst", i], VALUE))));
+  // The SDK's first write after a reset cannot be compared: it takes 0.4 to 2 s, depending on the node that the client falls back to.
+  for (let i = 0; i < CONNECTIONS_PER_ROUND; i++) {
+    measurements.add("first call on a connection from far", await cluster.timeFirstCall(FAR, "near-a"));
   }
 }

@@ -2,7 +2,7 @@
 // delay bytes or the emulated WAN delays messages; one cluster alternates between both, so that nothing else differs.
 import { type DatacenterId, mustExist, type Region } from "@kvorum/base";
 import { type DatacenterRecord, withAdmin } from "@kvorum/cluster";
-import type { NodeStatus, NodeTraces } from "@kvorum/protocol";
+import { connectKv, type NodeStatus, type NodeTraces } from "@kvorum/protocol";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { createLatencyMatrix, datacentersOf, regionOf, type Topology } from "@kvorum/wan";
 import { createSystemTimers } from "../../packages/server/transport/src/emulated-wan/alarm.ts";
@@ -50,6 +50,18 @@ export class DistantCluster implements AsyncDisposable {
       this.#places.map(async (place) => `${place.datacenter}=${await this.#addressFrom(region, place)}`),
     );
     return await openKv(addresses, { region, timeoutMs: TIMEOUT_MS });
+  }
+
+  /** Pings a datacenter from a client's region on a new connection. @returns the time with the handshake, in ms */
+  async timeFirstCall(clientRegion: Region, datacenter: string): Promise<number> {
+    const place = this.#places.find((it) => it.datacenter === datacenter);
+    const address = await this.#addressFrom(clientRegion, mustExist(place, datacenter));
+    const connection = connectKv({ address, clientRegion });
+    try {
+      return (await connection.ping(TIMEOUT_MS)).rttMs;
+    } finally {
+      connection.close();
+    }
   }
 
   /** The traces of these entries at every datacenter. */

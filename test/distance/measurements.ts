@@ -1,6 +1,11 @@
 // Measurements of which the minimum counts: the links are constant, and machine load only adds time.
 import type { NodeTraces } from "@kvorum/protocol";
+import { expect } from "vitest";
+import type { Distance } from "./distant-cluster.ts";
 import { FAR, MIDDLE } from "./links.ts";
+
+/** A busy machine needs more rounds to get one undisturbed sample of each metric. */
+const ROUNDS_MAX = 12;
 
 export class Measurements {
   readonly #smallestMs = new Map<string, number>();
@@ -9,10 +14,10 @@ export class Measurements {
     return this.#smallestMs;
   }
 
-  async time(figure: string, work: () => unknown): Promise<void> {
+  async time(metric: string, work: () => unknown): Promise<void> {
     const startMs = performance.now();
     await work();
-    this.add(figure, performance.now() - startMs);
+    this.add(metric, performance.now() - startMs);
   }
 
   /** Records the time from commit until entries are visible in learner regions. */
@@ -32,26 +37,43 @@ export class Measurements {
     }
   }
 
-  add(figure: string, tookMs: number): void {
-    this.#smallestMs.set(figure, Math.min(tookMs, this.#smallestMs.get(figure) ?? Number.POSITIVE_INFINITY));
+  add(metric: string, tookMs: number): void {
+    this.#smallestMs.set(metric, Math.min(tookMs, this.#smallestMs.get(metric) ?? Number.POSITIVE_INFINITY));
   }
 }
 
-export interface Difference {
-  readonly figure: string;
+/** Measures both kinds of links in interleaved rounds, and requires each metric to agree within a share of the smaller value. */
+export async function expectAlike(
+  { roundsMin, differenceMax }: { readonly roundsMin: number; readonly differenceMax: number },
+  measure: (distance: Distance, measurements: Measurements) => Promise<void>,
+): Promise<void> {
+  const measured = { relayed: new Measurements(), emulated: new Measurements() };
+  // A metric that one kind lacks has the difference NaN, which must not pass.
+  const unlike = (): readonly Difference[] =>
+    differencesOf(measured).filter(({ difference }) => !(difference <= differenceMax));
+  for (let round = 1; round <= roundsMin || (round <= ROUNDS_MAX && unlike().length > 0); round++) {
+    await measure("emulated", measured.emulated);
+    await measure("relayed", measured.relayed);
+  }
+  console.table(differencesOf(measured));
+  expect(unlike()).toEqual([]);
+}
+
+interface Difference {
+  readonly metric: string;
   readonly relayedMs: number;
   readonly emulatedMs: number;
   /** The difference between the larger and the smaller value, relative to the smaller. */
   readonly difference: number;
 }
 
-export function differencesOf(measured: {
+function differencesOf(measured: {
   readonly relayed: Measurements;
   readonly emulated: Measurements;
 }): readonly Difference[] {
-  return [...measured.relayed.smallestMs].map(([figure, relayedMs]) => {
-    const emulatedMs = measured.emulated.smallestMs.get(figure) ?? Number.NaN;
+  return [...measured.relayed.smallestMs].map(([metric, relayedMs]) => {
+    const emulatedMs = measured.emulated.smallestMs.get(metric) ?? Number.NaN;
     const difference = Math.max(relayedMs, emulatedMs) / Math.min(relayedMs, emulatedMs) - 1;
-    return { figure, relayedMs: Math.round(relayedMs), emulatedMs: Math.round(emulatedMs), difference };
+    return { metric, relayedMs: Math.round(relayedMs), emulatedMs: Math.round(emulatedMs), difference };
   });
 }

@@ -7,8 +7,7 @@ import { connectAdmin, type NodeStatus, type OperatorConnection } from "@kvorum/
 import { type Kv, openKv } from "@kvorum/sdk";
 import { datacentersOf, findPreset } from "@kvorum/wan";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Distance } from "../distance/distant-cluster.ts";
-import { type Difference, differencesOf, Measurements } from "../distance/measurements.ts";
+import { expectAlike, type Measurements } from "../distance/measurements.ts";
 import { askHttps } from "../security/https.ts";
 import { ProtectedCluster } from "../support/protected-cluster.ts";
 import { waitUntil } from "../support/wait-until.ts";
@@ -20,10 +19,6 @@ const [VIRGINIA, FRANKFURT, SINGAPORE] = ["us-east4", "europe-west3", "asia-sout
 const TIMEOUT_MS = 60_000;
 /** Operations of which a round takes the median. */
 const SAMPLES = 7;
-const ROUNDS_MIN = 2;
-/** A busy machine needs more rounds to get one undisturbed sample of each metric. */
-const ROUNDS_MAX = 12;
-const DIFFERENCE_MAX = 0.1;
 
 const opened = new AsyncDisposableStack();
 const clients = new Map<string, Kv>();
@@ -57,18 +52,11 @@ afterAll(() => opened.disposeAsync());
 test("hosts: lag and latency over real links are those of the same links emulated, within a tenth", {
   tags: ["full"],
 }, async () => {
-  const measured = { relayed: new Measurements(), emulated: new Measurements() };
-  const unlike = (): readonly Difference[] =>
-    differencesOf(measured).filter(({ difference }) => !(difference <= DIFFERENCE_MAX));
-  for (let round = 1; round <= ROUNDS_MIN || (round <= ROUNDS_MAX && unlike().length > 0); round++) {
-    for (const distance of ["emulated", "relayed"] satisfies Distance[]) {
-      network.setDistance(distance);
-      await Promise.all(admins.map((admin) => admin.configureWan({ enabled: distance === "emulated" })));
-      await measure(measured[distance]);
-    }
-  }
-  console.table(differencesOf(measured));
-  expect(unlike()).toEqual([]);
+  await expectAlike({ roundsMin: 2, differenceMax: 0.1 }, async (distance, measurements) => {
+    network.setDistance(distance);
+    await Promise.all(admins.map((admin) => admin.configureWan({ enabled: distance === "emulated" })));
+    await measure(measurements);
+  });
 });
 
 test("hosts: the demo's scenario measures the real links", { tags: ["full"] }, async () => {
@@ -198,19 +186,19 @@ function untilEqual(): Promise<readonly NodeStatus[]> {
 }
 
 /** Lag as the datacenters themselves measure it, each by its own clock. */
-async function measure(figures: Measurements): Promise<void> {
+async function measure(measurements: Measurements): Promise<void> {
   await Promise.all(admins.map((admin) => admin.takeFigures({ reset: true })));
   await Promise.all(
     [FRANKFURT, SINGAPORE].map(async (region) => {
-      figures.add(`write from ${region}`, await medianMsOf(() => clientIn(region).set(["single"], region)));
-      figures.add(`strong read from ${region}`, await medianMsOf(() => clientIn(region).get(["single"])));
+      measurements.add(`write from ${region}`, await medianMsOf(() => clientIn(region).set(["single"], region)));
+      measurements.add(`strong read from ${region}`, await medianMsOf(() => clientIn(region).get(["single"])));
     }),
   );
   const taken = await Promise.all(admins.map((admin) => admin.takeFigures({ reset: true })));
   for (const { datacenter, replicationLag } of taken.filter(({ region }) => region !== VIRGINIA)) {
     const lag = new DurationHistogram();
     lag.addEncoded(replicationLag);
-    figures.add(`lag at ${datacenter}`, lag.percentileMs(50));
+    measurements.add(`lag at ${datacenter}`, lag.percentileMs(50));
   }
 }
 
