@@ -6,6 +6,8 @@ import type { Reporter, TestCase, TestModule, TestRunEndReason } from "vitest/no
 /** Absent when vitest is started by hand. */
 const { KVORUM_TEST_SUMMARY_FILE } = process.env;
 
+const FOUND_LENGTH_MAX = 600;
+
 interface Named {
   readonly name: string;
   readonly reason: string;
@@ -28,12 +30,12 @@ export class SummaryReporter implements Reporter {
     );
     const failed = [
       ...tests.flatMap(({ name, result }) =>
-        result.state === "failed" ? [{ name, reason: firstLineOf(result.errors[0]) }] : [],
+        result.state === "failed" ? [{ name, reason: reasonOf(result.errors[0]) }] : [],
       ),
       ...modules.flatMap((module) =>
-        module.errors().map((error) => ({ name: module.relativeModuleId, reason: firstLineOf(error) })),
+        module.errors().map((error) => ({ name: module.relativeModuleId, reason: reasonOf(error) })),
       ),
-      ...unhandledErrors.map((error) => ({ name: "outside of any test", reason: firstLineOf(error) })),
+      ...unhandledErrors.map((error) => ({ name: "outside of any test", reason: reasonOf(error) })),
     ];
     const summary: TestSummary = {
       passed: tests.filter(({ result }) => result.state === "passed").length,
@@ -55,7 +57,11 @@ function wasSelected(test: TestCase): boolean {
   return !(test.tags.includes("full") && result.state === "skipped" && result.note === undefined);
 }
 
-function firstLineOf(error: unknown): string {
-  const message = (error as { readonly message?: unknown } | undefined)?.message;
-  return String(message ?? error).split("\n", 1)[0] ?? "";
+function reasonOf(error: unknown): string {
+  const { message = error, actual } = (error ?? {}) as { readonly message?: unknown; readonly actual?: unknown };
+  const [line = ""] = String(message).split("\n", 1);
+  // Vitest abbreviates the values in a message, and the summary may be all that is kept of a CI run.
+  return line.includes("…") && typeof actual === "string"
+    ? `${line}; found ${actual.replace(/\s+/g, " ").slice(0, FOUND_LENGTH_MAX)}`
+    : line;
 }
