@@ -13,6 +13,7 @@
 // - `npm run test:kubernetes`: `kubernetes` checks the manifests.
 import { join } from "node:path";
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { SummaryReporter } from "./test/reporter.ts";
 
 /** For CPU-bound tests, allowing for two workers and other load on a shared machine. */
@@ -66,6 +67,16 @@ const sharedModules = { isolate: false, setupFiles: ["test/support/restore-globa
 /** Clusters mostly wait for their elections and leases, so there are more workers than cores. */
 const processWorkers = { sequence: { groupOrder: 1 }, maxWorkers: 3 };
 
+/** Vitest starts the largest files first. These are small, but take so long that one worker would run them after all others. */
+const LONGEST_FILES = /\/test\/(simulation\/generated-runs|long\/docs)\.test\.ts$/;
+
+class LongestFirstSequencer extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rankOf = ({ moduleId }: TestSpecification): number => (LONGEST_FILES.test(moduleId) ? 0 : 1);
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
+  }
+}
+
 /** A project of the files in test/NAME that starts the built package. */
 function onBuiltPackage(
   name: string,
@@ -89,6 +100,7 @@ function onBuiltPackage(
 export default defineConfig({
   test: {
     maxWorkers: 2,
+    sequence: { sequencer: LongestFirstSequencer },
     // Import CommonJS libraries as Node does.
     deps: { interopDefault: false },
     reporters: ["default", new SummaryReporter()],
