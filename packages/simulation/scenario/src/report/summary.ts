@@ -104,7 +104,10 @@ export function busiestLinkLine({ links }: Report): string {
 }
 
 /** The busiest of the links, CPUs and disks, and of each other kind; empty without a machine profile. */
-function bottleneckLine({ links, machines = [] }: Report): string {
+function bottleneckLine({ links, machines = [], regions, saturation = [] }: Report): string {
+  if (machines.length === 0) {
+    return "";
+  }
   const all = [
     ...machines.map((row) => ({ ...row, name: `the ${RESOURCES[row.resource]} of ${row.datacenter}` })),
     ...busiestFirst(links).map(({ from, to, utilizationPercent = 0, uncertainty }) => ({
@@ -117,7 +120,12 @@ function bottleneckLine({ links, machines = [] }: Report): string {
   const [first, ...others] = all
     .filter(({ resource }, i) => all.findIndex((other) => other.resource === resource) === i)
     .map((row) => `${row.name}, ${utilizationText(row)}`);
-  return machines.length === 0 ? "" : `The bottleneck is ${first} utilized. Next: ${others.join("; ")}.`;
+  const ranking = `${first} utilized. Next: ${others.join("; ")}.`;
+  const hasRefusals = regions.some(({ operations }) => (operations.errors.resource_exhausted ?? 0) > 0);
+  return hasRefusals && saturation.length === 0
+    ? "Operations failed with resource_exhausted although nothing was saturated: too many were in flight. " +
+        `Unless a fault delayed them, give the workload more clients. The busiest resource is ${ranking}`
+    : `The bottleneck is ${ranking}`;
 }
 
 /** Precede the results, after the warning about saturation. */

@@ -81,3 +81,24 @@ test("machine: a restarted process is unavailable while it starts", async () => 
     (await runText(text, { ...ONE, machine: { ...MACHINE, startMs } })).outages[0]?.rtoMs;
   expect(Math.abs(Number(await outageMs(4_000)) - Number(await outageMs(2_000)) - 2_000)).toBeLessThan(600);
 });
+
+test("machine: an idle CPU is not called the bottleneck when one client's limit causes the failures", async () => {
+  const machine = { ...MACHINE, writeCpuMs: 0.01, readCpuMs: 0.01, diskBytesPerSecond: 1e9 };
+  const regions = [...ONE.regions, { region: "far", datacenters: ["far-a"] }];
+  const topology = { ...ONE, regions, links: [{ a: "here", b: "far", rttMs: 500 }], machine };
+  const runWith = async (clients: number) => {
+    const workload = {
+      clientRegion: "far",
+      clients,
+      ratePerSecond: 8_000,
+      mix: { strongRead: 100 },
+      keys: { count: 9 },
+    };
+    const report = await runText(JSON.stringify({ name: "load", duration: "2s", workloads: [workload] }), topology);
+    return formatReportTable(report, { color: false, width: 300, details: false });
+  };
+  const limited = await runWith(1);
+  expect(limited).toContain("give the workload more clients");
+  expect(limited).not.toContain("bottleneck");
+  expect(await runWith(8)).not.toContain("resource_exhausted");
+});
