@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SchedulingDelays } from "../measurements/scheduling-delays.ts";
 import { outcomeOf } from "../report/report.ts";
-import { SAMPLE_REPORT } from "../testing/sample-report.ts";
+import { SAMPLE_REPORT, SINGAPORE } from "../testing/sample-report.ts";
 import { type Expectation, expectationSchema } from "./expectation-schema.ts";
 import { verifyExpectation } from "./verify-expectation.ts";
 
@@ -242,4 +242,21 @@ test.for([
   expect(outcomeOf(verifyExpectation(expectation, { ...MEASURED, busy: BUSY, scheduling: delays.summarize() }))).toBe(
     outcome,
   );
+});
+
+test("verifyExpectation: a sampled percentile among the failures passes only if its whole range does", () => {
+  const row = {
+    ...SINGAPORE,
+    operations: { ...SINGAPORE.operations, failedByMetric: { writeMs: 9 } },
+    writeMs: { ...SINGAPORE.writeMs, p99: 5_000 },
+    caveats: { "writeMs.p99": ["failed"] },
+    uncertainty: { "writeMs.p99": [230, null] },
+  } as const;
+  const verifyAbove = (above: number) =>
+    verifyExpectation(expectationSchema.parse({ ...ASIA, metric: "writeMs", percentile: "p99", above }), {
+      ...MEASURED,
+      report: { ...SAMPLE_REPORT, regions: [row], uncertainty: {} },
+    });
+  expect(verifyAbove(200).ok).toBe(true);
+  expect(verifyAbove(1_000)).toMatchObject({ ok: false, detail: expect.stringContaining("the sample cannot decide") });
 });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { SAMPLE_REPORT, SINGAPORE, VIRGINIA } from "../testing/sample-report.ts";
 import { leaveUnchecked, type Report } from "./report.ts";
 import { formatReportTable } from "./report-table.ts";
-import { busiestLinkLine, durabilityLine, regionSentence, verdictOf } from "./summary.ts";
+import { busiestLinkLine, durabilityLine, regionSentence, troublesOf, verdictOf } from "./summary.ts";
 
 const NOTHING = { count: 0, min: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
 
@@ -52,4 +52,12 @@ test("busiestLinkLine: of the pairs that share a link, names the one that carrie
     { ...shared, from: "here-c", bytes: 50_000, bytesPerSecond: 500 },
   ];
   expect(busiestLinkLine({ ...SAMPLE_REPORT, links } as unknown as Report)).toContain("busiest here-c → far-a");
+});
+
+test("troublesOf: a sample without failures does not hide those that it may have missed", () => {
+  const row = { ...VIRGINIA, operations: { ...VIRGINIA.operations, failed: 0, errors: {} } };
+  expect(troublesOf(row)).toEqual([]);
+  expect(troublesOf({ ...row, uncertainty: { "operations.failed": [0, 95] } })).toEqual([
+    "up to 95 operations outside the sample may have failed",
+  ]);
 });
