@@ -3,7 +3,10 @@ import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { syncDirectory } from "@kvorum/runtime/platform";
 
-/** Atomically creates or replaces a small file: a crash leaves either the old or the new contents. */
+/**
+ * Atomically creates or replaces a small file: a crash leaves either the old or the new contents. Unlike writeFileAtomic, it fails
+ * if the directory cannot be flushed, and never overwrites in place, because a node relies on the file being durable.
+ */
 export async function replaceFile(path: string, contents: string | Uint8Array): Promise<void> {
   const unfinished = `${path}.new`;
   const file = await open(unfinished, "w");
