@@ -14,7 +14,7 @@ permissions:
 jobs:
   suites:
     runs-on: ubuntu-latest
-    # The nightly run with --full has taken 88 minutes on two shared cores.
+    # The nightly run with --full gets twice its usual time (CONTRIBUTING.md).
     timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 90 }}
     steps:
       - uses: actions/checkout@v4
