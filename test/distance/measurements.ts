@@ -71,7 +71,9 @@ function differencesOf(measured: {
   readonly relayed: Measurements;
   readonly emulated: Measurements;
 }): readonly Difference[] {
-  return [...measured.relayed.smallestMs].map(([metric, relayedMs]) => {
+  const metrics = new Set([...measured.relayed.smallestMs.keys(), ...measured.emulated.smallestMs.keys()]);
+  return [...metrics].map((metric) => {
+    const relayedMs = measured.relayed.smallestMs.get(metric) ?? Number.NaN;
     const emulatedMs = measured.emulated.smallestMs.get(metric) ?? Number.NaN;
     const difference = Math.max(relayedMs, emulatedMs) / Math.min(relayedMs, emulatedMs) - 1;
     return { metric, relayedMs: Math.round(relayedMs), emulatedMs: Math.round(emulatedMs), difference };
