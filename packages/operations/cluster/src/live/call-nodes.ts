@@ -20,20 +20,27 @@ export async function withAdmin<T>(
 
 /**
  * Like withAdmin, but returns null for a node that is starting or has exited; it gets the setting once it serves again.
- * A remote node restarts without its settings.
+ * A remote node restarts without its settings. The exchange must be idempotent: it may be retried.
  */
 export async function callNode<T>(
   record: ClusterRecord,
   node: DatacenterRecord,
   exchange: (admin: OperatorConnection) => Promise<T>,
 ): Promise<T | null> {
-  try {
-    return await withAdmin(node, exchange);
-  } catch (error) {
-    if (record.site.kind === "hosts" ? !isGone(error) : await isServing(node)) {
-      throw findRefusal(error, node) ?? nodeCallError(KvorumError.from(error), node);
+  const isRemote = record.site.kind === "hosts";
+  for (let mayRetry = !isRemote; ; mayRetry = false) {
+    try {
+      return await withAdmin(node, exchange);
+    } catch (thrown) {
+      if (isRemote ? isGone(thrown) : !(await isServing(node))) {
+        return null;
+      }
+      // The node may have started or resumed between the call and the health check.
+      const error = KvorumError.from(thrown);
+      if (!(mayRetry && isUnanswered(error))) {
+        throw findRefusal(error, node) ?? nodeCallError(error, node);
+      }
     }
-    return null;
   }
 }
 
@@ -43,8 +50,12 @@ export async function runningNodes(record: ClusterRecord): Promise<readonly Data
   return located.filter(({ state }) => state === "running").map(({ node }) => node);
 }
 
+function isUnanswered({ code }: KvorumError): boolean {
+  return code === "unreachable" || code === "deadline_exceeded";
+}
+
 function nodeCallError(error: KvorumError, { datacenter }: DatacenterRecord): KvorumError {
-  return error.code === "unreachable" || error.code === "deadline_exceeded"
+  return isUnanswered(error)
     ? new KvorumError(error.code, `${datacenter} was not updated: ${error.message}`, {
         remedy: "the reachable nodes were updated; run the command again when it is reachable",
         cause: error,
