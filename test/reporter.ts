@@ -61,7 +61,7 @@ function reasonOf(error: unknown): string {
   const { message = error, actual } = (error ?? {}) as { readonly message?: unknown; readonly actual?: unknown };
   const [line = ""] = String(message).split("\n", 1);
   // Vitest abbreviates the values in a message, and the summary may be all that is kept of a CI run.
-  return line.includes("…") && typeof actual === "string"
+  return typeof actual === "string" && !line.includes(actual)
     ? `${line}; found ${actual.replace(/\s+/g, " ").slice(0, FOUND_LENGTH_MAX)}`
     : line;
 }
