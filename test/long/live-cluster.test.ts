@@ -1,7 +1,6 @@
 // Scenario faults on real processes: they show in the nodes' status, and healing removes them completely.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import {
   type ClusterRecord,
@@ -12,6 +11,7 @@ import {
   withAdmin,
 } from "@kvorum/cluster";
 import { openKv } from "@kvorum/sdk";
+import type { WanChange } from "@kvorum/wan";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Workplace } from "../support/kvorum.ts";
 import { isWhole, statusWhen } from "../support/live-status.ts";
@@ -49,6 +49,13 @@ function kept(file: string): unknown {
 async function changesAt(datacenter: DatacenterId): Promise<readonly unknown[]> {
   const { active } = await withAdmin(mustFindDatacenter(record, datacenter), (admin) => admin.configureWan({}));
   return active;
+}
+
+/** Does not update the saved settings. */
+async function configureDirectly(datacenters: readonly DatacenterId[], change: WanChange): Promise<void> {
+  for (const datacenter of datacenters) {
+    await withAdmin(mustFindDatacenter(record, datacenter), (admin) => admin.configureWan(change));
+  }
 }
 
 async function inflict(...actions: readonly FaultAction[]): Promise<void> {
@@ -101,14 +108,55 @@ test("live cluster: a leadership transfer changes the leader, and graceful resta
   expect(configuration.voters.toSorted()).toEqual([A, B, C]);
 });
 
-test("live cluster: a change made while a datacenter starts succeeds, and reaches it", async () => {
-  await inflict({ kind: "kill", datacenters: [C] });
-  const starting = inflict({ kind: "restart", datacenters: [C], stopFirst: false });
-  while ((await stateOf(C)) === "gone") {
-    await delay(1);
-  }
-  await inflict({ kind: "loss", a: A, b: B, percent: 1 });
-  await starting;
-  expect(await changesAt(C)).toEqual(await changesAt(A));
+test.each([[[A]], [[C]], [[A, B]]])(
+  "live cluster: changes at any moment of a restart of %s succeed, and keep the latency and earlier faults",
+  async (datacenters) => {
+    await inflict({ kind: "heal", a: null, b: null }, { kind: "slow-link", a: B, b: C, rttMs: 5 });
+    let isRestarting = true;
+    const restarted = inflict({ kind: "restart", datacenters, stopFirst: true }).finally(() => {
+      isRestarting = false;
+    });
+    let rttMs = 1;
+    while (isRestarting) {
+      rttMs += 1 / 64;
+      await inflict({ kind: "slow-link", a: A, b: B, rttMs });
+    }
+    await restarted;
+    const expected = { enabled: true, active: [{ rttMs: 5 }, { rttMs }] };
+    expect(await cluster.links()).toMatchObject(expected);
+    for (const node of record.datacenters) {
+      expect(await withAdmin(node, (admin) => admin.configureWan({}))).toMatchObject(expected);
+    }
+    await statusWhen(record, isWhole);
+  },
+);
+
+test("live cluster: a change keeps the saved settings when every node answers as if it had just started", async () => {
+  await inflict({ kind: "heal", a: null, b: null }, { kind: "slow-link", a: B, b: C, rttMs: 5 });
+  await configureDirectly([A, B, C], { enabled: false, healAll: true });
+  await inflict({ kind: "slow-link", a: A, b: B, rttMs: 7 });
+  expect(await cluster.links()).toMatchObject({ enabled: true, active: [{ rttMs: 5 }, { rttMs: 7 }] });
+  await configureDirectly([A, B, C], { enabled: true });
+});
+
+test.each([
+  ["one node missed its end is not saved", [A], [{ rttMs: 7 }]],
+  ["another program sent it to all is saved", [A, B, C], [{ rttMs: 5 }, { rttMs: 7 }]],
+])("live cluster: a fault that is reported because %s", async (_, datacenters, active) => {
   await inflict({ kind: "heal", a: null, b: null });
+  await configureDirectly(datacenters, { changes: [{ from: B, to: C, bothWays: true, rttMs: 5 }] });
+  await inflict({ kind: "slow-link", a: A, b: B, rttMs: 7 });
+  expect(await cluster.links()).toMatchObject({ active });
+});
+
+test("live cluster: the link faults of a removed datacenter end with it, so the others can restart", async () => {
+  await inflict(
+    { kind: "heal", a: null, b: null },
+    { kind: "slow-link", a: C, b: null, rttMs: 5 },
+    { kind: "slow-link", a: A, b: B, rttMs: 7 },
+  );
+  await workplace.json("datacenter", "remove", C, "--force");
+  await workplace.json("fault", "restart", A);
+  expect(await changesAt(A)).toMatchObject([{ rttMs: 7 }]);
+  expect(await cluster.links()).toMatchObject({ active: [{ rttMs: 7 }] });
 });

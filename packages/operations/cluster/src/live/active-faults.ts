@@ -2,9 +2,12 @@
 // operator may have changed or restarted them.
 import type { ClusterStatus, LinksInForce, SlowDisks } from "../cluster.ts";
 
-/** Uses the node that reports the most changes: a restarted one reports none. */
 export function linksFromStatus({ datacenters }: ClusterStatus): LinksInForce {
-  const reported = datacenters.flatMap(({ node }) => node?.runtime?.links ?? []);
+  return mergeReportedLinks(datacenters.flatMap(({ node }) => node?.runtime?.links ?? []));
+}
+
+/** Uses the node that reports the most changes: a restarted one has lost the earlier ones. */
+export function mergeReportedLinks(reported: readonly LinksInForce[]): LinksInForce {
   const [most] = reported.toSorted((a, b) => b.active.length - a.active.length);
   return { enabled: reported.some(({ enabled }) => enabled), active: most?.active ?? [] };
 }

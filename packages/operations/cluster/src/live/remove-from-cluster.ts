@@ -5,6 +5,7 @@ import { callNode } from "./call-nodes.ts";
 import { awaitMembersAgreed, type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { mustFindDatacenter } from "./cluster-record.ts";
 import { withoutMember } from "./membership.ts";
+import { pruneWanSettings } from "./wan-settings.ts";
 
 /** Fewer voters cannot tolerate the loss of one. */
 const VOTERS_SAFE_MIN = 3;
@@ -26,6 +27,7 @@ export async function removeFromCluster(
   });
   await stop?.();
   const shrunk = withoutMember(changed, datacenter);
+  await pruneWanSettings(changed, shrunk.topology);
   await shrunk.site.saveMembership(shrunk);
   // A node that is down learns of the removal from the log, and only keeps an unused address.
   const agreed = await awaitMembersAgreed({ ...run, record: shrunk });
