@@ -11,7 +11,7 @@ export async function screenshotDev(browser, path) {
   const { urls, console: consoleUrl } = await dev.ready();
   const page = await browser.newPage({ viewport: { width: 1_366, height: 768 } });
   await page.goto(consoleUrl);
-  await page.getByText("GET /notes").or(page.getByText("queue db.ts")).first().waitFor({ timeout: 120_000 });
+  await page.getByText("background main.ts").first().waitFor({ timeout: 120_000 });
   const visit = async (route, init) => {
     for (const url of urls) {
       await (await fetch(`${url}${route}`, init)).text();

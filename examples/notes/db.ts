@@ -56,13 +56,14 @@ export function countWordsInBackground(): Promise<void> {
   });
 }
 
+/** Every copy of the application tries this at its start. The check lets only the first one succeed. */
 export async function seedNotes(): Promise<void> {
-  const { ok } = await kv
-    .atomic()
-    .check({ key: ["seeded"], versionstamp: null })
-    .set(["seeded"], true)
-    .commit();
-  if (ok) {
-    await Promise.all(Array.from({ length: 10 }, (_, i) => createNote(`Sample note ${i + 1}`, `${i + 1}`)));
+  const seed = kv.atomic();
+  seed.check({ key: ["seeded"], versionstamp: null }).set(["seeded"], true);
+  for (let n = 1; n <= 10; n++) {
+    const id = `${n}`;
+    seed.set(["note", id], { id, text: `Sample note ${n}`, likes: 0 });
+    seed.set(["note_by_time", n, id], id).set(["word_count", id], 3);
   }
+  await seed.commit();
 }

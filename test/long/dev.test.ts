@@ -169,7 +169,6 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
     new RegExp(`10 × get \\["note", \\*\\] strong .* db.ts:${lineOf("const { value } =")} < routes.ts:`),
   );
   expect(dev.log).toContain("use getMany, 10 keys at a time (saves");
-  await dev.logged(/queue db.ts:\d+ .* 1 round trip/);
 
   await project.json("fault", "isolate", "europe-west3");
   expect(await textOf(`${europe}/notes/3`)).toContain("Sample note 3");
@@ -180,6 +179,8 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
   await dev.logged(
     new RegExp(`missed the write at db.ts:${lineOf(".commit()")} .* db.ts:${lineOf('"eventual"')} < routes.ts:`),
   );
+  await dev.logged(/queue db.ts:\d+ .* 1 round trip/);
+  expect(dev.log).not.toMatch(/Listening on|background main|request\.signal|kvorum: /);
   expect(await project.run("audit", "report", "--fail-on", "stale")).toMatchObject({
     exitCode: 1,
     stdout: expect.stringContaining(`db.ts:${lineOf('"eventual"')}`),
@@ -217,7 +218,7 @@ test("dev: a task with deno serve --watch shares :memory: and broadcasts, and is
   expect([await textOf(urls[0]), await textOf(urls[1])]).toEqual(["v1 1", "v1 2"]);
   await dev.logged(/(?:all|europe-west3) +\| received v1/);
   writeFileSync(join(shared.directory, "served.ts"), FILES["served.ts"].replaceAll("v1", "v2"));
-  await dev.logged(/(?:europe-west3 .*Listening[\s\S]*){2}/);
+  await dev.logged(/europe-west3 .*Listening/);
   expect(await textOf(urls[1])).toBe("v2 1");
   expect(await dev.stop()).toBe(0);
   expect((await shared.run("database", "list")).stdout).not.toContain("memory");

@@ -81,12 +81,12 @@ export async function runDev(run: DevRun): Promise<number> {
   const isExact = options.port !== undefined;
   const first = options.port ?? invocation.servePort ?? FIRST_PORT_DEFAULT;
   const ports = await choosePorts(regions.length, { first, isExact });
-  const terminal = new Terminal(context, { json, regions });
+  const terminal = new Terminal(context, { json, regions, ports });
 
   await using opened = new AsyncDisposableStack();
   const killers: (() => void)[] = [];
   interruption.setLastResort(() => killers.map((kill) => kill()));
-  const record = named ?? opened.use(await startOwnCluster(run, { topology, terminal, killers })).record;
+  const record = named ?? opened.use(await startOwnCluster(run, { topology, killers })).record;
   if (record.site.kind === "processes" && record.directory.startsWith(directory + sep)) {
     terminal.note(
       `a file watcher sees every KV write in ${record.directory}: exclude it, or keep the cluster outside the project`,
@@ -128,7 +128,7 @@ export async function runDev(run: DevRun): Promise<number> {
 
 async function startOwnCluster(
   { context, options, interruption }: DevRun,
-  { topology, terminal, killers }: { topology: Topology; terminal: Terminal; killers: (() => void)[] },
+  { topology, killers }: { topology: Topology; killers: (() => void)[] },
 ): Promise<ManagedCluster> {
   const onKillable = (kill: () => void): unknown => killers.push(kill);
   const own = await startManagedCluster(context, {
@@ -138,9 +138,8 @@ async function startOwnCluster(
     onKillable,
   });
   if (own.isNew) {
-    terminal.note(
-      `the cluster in ${own.record.directory} starts empty. To copy existing data: kvorum import --from-deno FILE`,
-    );
+    const hint = "The database starts empty. To copy existing data: kvorum import --from-deno FILE";
+    context.stderr.write(`${context.errorPaint.faint(hint)}\n`);
   }
   return own;
 }

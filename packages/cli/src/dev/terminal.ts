@@ -11,6 +11,14 @@ import { type OutputLine, SharedLines } from "./shared-lines.ts";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences begin with one
 const ESCAPE_SEQUENCE = /\x1b(?:\[[0-9;?]*[A-Za-z]|c)/g;
+const LISTENING_LINE = /^(?:deno serve: )?Listening on https?:\/\/\S+:(\d+)\/(?: \(\S+\))?$/;
+
+export interface TerminalOptions {
+  readonly json: boolean;
+  readonly regions: readonly string[];
+  /** Of the copies, in the order of `regions`. */
+  readonly ports: readonly number[];
+}
 
 export class Terminal {
   readonly out: TextSink;
@@ -18,13 +26,16 @@ export class Terminal {
   readonly #context: CliContext;
   readonly #labelWidth: number;
   readonly #lines: SharedLines;
+  /** By region, the port of each copy that has not yet printed Deno's "Listening on" line. */
+  readonly #startingPorts: Map<string, number | undefined>;
   #requestsThisSecond = 0;
 
-  constructor(context: CliContext, { json, regions }: { readonly json: boolean; readonly regions: readonly string[] }) {
+  constructor(context: CliContext, { json, regions, ports }: TerminalOptions) {
     this.#context = context;
     this.out = json ? context.stderr : context.stdout;
     this.paint = json ? context.errorPaint : context.paint;
     this.#labelWidth = Math.max("console".length, ...regions.map(({ length }) => length));
+    this.#startingPorts = new Map(regions.map((region, i) => [region, ports[i]]));
     this.#lines = new SharedLines(regions.length, (label, line) => this.#printLine(label, line));
   }
 
@@ -38,7 +49,13 @@ export class Terminal {
   }
 
   applicationLine(region: string, stream: OutputLine["stream"], text: string): void {
-    this.#lines.add(region, { stream, text });
+    const port = LISTENING_LINE.exec(text.replace(ESCAPE_SEQUENCE, ""))?.[1];
+    if (port !== undefined && Number(port) === this.#startingPorts.get(region)) {
+      // The list of addresses says the same. After a restart by a file watcher, the line is printed.
+      this.#startingPorts.delete(region);
+    } else {
+      this.#lines.add(region, { stream, text });
+    }
   }
 
   /** Prints the lines of the application that still wait for other copies. */

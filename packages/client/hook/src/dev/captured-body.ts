@@ -26,7 +26,7 @@ export class CapturedBody {
       return;
     }
     try {
-      const reader = message.clone().body?.getReader();
+      const reader = cloneOf(message).body?.getReader();
       for (let next = await reader?.read(); next?.done === false; next = await reader?.read()) {
         this.add(next.value);
         if (this.#chunks === null) {
@@ -36,5 +36,24 @@ export class CapturedBody {
     } catch {
       // The application gets the same error from its own copy.
     }
+  }
+}
+
+/**
+ * Deno's clone() reads the request's signal through an internal accessor, and Deno 2.9 then warns that the application
+ * relies on `request.signal`. The clone needs no signal, so it is given one that never aborts.
+ */
+function cloneOf(message: Request | Response): Request | Response {
+  const accessor = Object.getOwnPropertySymbols(Object.getPrototypeOf(message)).find(
+    ({ description }) => description === "signal",
+  );
+  if (accessor === undefined) {
+    return message.clone();
+  }
+  Object.defineProperty(message, accessor, { value: new AbortController().signal, configurable: true });
+  try {
+    return message.clone();
+  } finally {
+    Reflect.deleteProperty(message, accessor);
   }
 }
