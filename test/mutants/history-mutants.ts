@@ -70,8 +70,8 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/client/sdk/src/remote/history-pin.ts",
-        find: "connection.openSession(events, pinned)",
-        replace: "connection.openSession(events)",
+        find: "if (this.#isFinal || !history) {",
+        replace: 'if (history !== "none") {',
       },
     ],
     killedBy: { checker: "one-history" },

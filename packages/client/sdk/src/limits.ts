@@ -77,6 +77,13 @@ export const POLL_SWEEP_MS = 200;
 /** The most that the gap between two checks counts, in ms. In a longer gap the event loop was blocked. */
 export const TIME_UNHEARD_MS_MAX = 250;
 
+/** How long discovery waits for the other seeds in the region of the first response: their round trips are equal, up to scheduling. */
+export const DISCOVERY_NEARBY_MS = 200;
+/** How long it waits for all seeds if there may be several histories: a TLS connection and a call across the longest link. */
+export const DISCOVERY_DOUBT_MS = 1_000;
+/** Either wait takes at most this share of the timeout of opening. */
+export const DISCOVERY_WAIT_SHARE = 0.25;
+
 /** Pings per latency measurement. The minimum counts, because the first includes connection setup. */
 export const MEASURE_PINGS = 3;
 /** Ping timeout: three times the longest round-trip time on earth, plus a margin for a busy machine. */

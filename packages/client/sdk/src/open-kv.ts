@@ -47,6 +47,7 @@ export type OpenStore = (store: StoreTarget) => Promise<Submitter>;
  * @throws KvorumError unreachable — no address responded in time, or no datacenter can serve; the message lists each
  * reason
  * @throws KvorumError unauthenticated — the cluster requires a different token or certificate
+ * @throws KvorumError history_mismatch, no_leader — the addresses lead to several histories, and not exactly one has a leader
  * @example
  * await using kv = await openKv("127.0.0.1:4100", { region: "europe-west3" });
  * await kv.set(["user", 1], { name: "Ada" });

@@ -9,7 +9,6 @@ import { environment } from "@kvorum/runtime";
 import { assertTimeout, clientRegionFrom } from "./options.ts";
 import { SYSTEM_CLOCK } from "./remote/client-clock.ts";
 import type { Connect } from "./remote/discovery.ts";
-import { pinHistory } from "./remote/history-pin.ts";
 import { RemoteSubmitter } from "./remote/remote-submitter.ts";
 import { DatacenterRouter } from "./remote/router.ts";
 import type { Submitter } from "./submitter.ts";
@@ -73,7 +72,7 @@ export async function openCluster(
     clientId,
     clientRegion,
     timeoutMs,
-    connect: pinHistory(connect),
+    connect,
     clock: SYSTEM_CLOCK,
   });
   return new RemoteSubmitter({ clientId, router, clock: SYSTEM_CLOCK, random: Math.random });

@@ -107,6 +107,12 @@ export const ERROR_CODES = {
     when: "this replica's state differs from the others', or has another history than the client has used: it does not serve the request",
     remedy: "use another datacenter, and keep this one's data; kvorum status says whether another copy is healthy",
   },
+  history_mismatch: {
+    retryable: false,
+    exitCode: 2,
+    when: "the cluster was restored or created again after this client had used it, or the client's addresses lead to several histories that serve",
+    remedy: "open a new client; if kvorum status shows several histories, first stop the nodes that you do not mean",
+  },
   sequence_reused: {
     retryable: false,
     exitCode: 4,

@@ -15,7 +15,7 @@ export {
 } from "./defaults.ts";
 export { createHistory, decodeHistory, encodeHistory, type History, type HistorySummary } from "./history/history.ts";
 export { HistoryGate, type HistoryStatus } from "./history/history-gate.ts";
-export { historyNumberOf, historyOf, isSameHistory, legacyHistoryId } from "./history/history-id.ts";
+export { historyOf, legacyHistoryId } from "./history/history-id.ts";
 export {
   ADVERSARY_BOUND_MS_MAX,
   CLOCK_TOLERANCE_MS,

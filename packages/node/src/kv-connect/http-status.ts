@@ -21,6 +21,7 @@ export const HTTP_STATUS = {
   bookmark_lost: 503,
   epoch_refused: 503,
   replica_diverged: 503,
+  history_mismatch: 500,
   sequence_reused: 500,
   shutting_down: 503,
   closed: 503,

@@ -166,5 +166,6 @@ export function clusterViewToMessage(view: ClusterView): DiscoverResponse {
     })),
     answeredBy: view.answeredBy,
     history: view.history ?? "",
+    hearsOtherHistory: view.hearsOtherHistory ?? false,
   };
 }

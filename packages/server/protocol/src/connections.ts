@@ -26,6 +26,8 @@ export interface ClusterView {
   readonly answeredBy: DatacenterId;
   /** The id of that node's history; absent or empty if it has none to offer. */
   readonly history?: string;
+  /** That node has recently heard from a node of another history. */
+  readonly hearsOtherHistory?: boolean;
 }
 
 /** One packed stream. Operations passed to one `send` call are sent in one message; the caller controls batching. */

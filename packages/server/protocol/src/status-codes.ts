@@ -31,6 +31,7 @@ const STATUS_OF_CODE = {
   bookmark_lost: status.FAILED_PRECONDITION,
   epoch_refused: status.FAILED_PRECONDITION,
   replica_diverged: status.UNAVAILABLE,
+  history_mismatch: status.FAILED_PRECONDITION,
   sequence_reused: status.FAILED_PRECONDITION,
   shutting_down: status.UNAVAILABLE,
   closed: status.FAILED_PRECONDITION,

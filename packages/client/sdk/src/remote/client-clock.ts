@@ -34,3 +34,11 @@ export function createClientClock({ setTimeout, clearTimeout, setImmediate, perf
     callSoon: (callback) => void setImmediate(callback),
   };
 }
+
+/** Resolves with `work`, or after `durationMs` if that is earlier. */
+export async function within(clock: ClientClock, durationMs: number, work: Promise<unknown>): Promise<void> {
+  const { promise: timeout, resolve } = Promise.withResolvers<void>();
+  const cancel = clock.callAfter(Math.max(0, durationMs), resolve);
+  await Promise.race([work, timeout]);
+  cancel();
+}

@@ -1,5 +1,6 @@
 import { KvorumError } from "@kvorum/base";
 import { expect, test } from "vitest";
+import { SYSTEM_CLOCK } from "./client-clock.ts";
 import { type Connect, discoverCluster } from "./discovery.ts";
 
 /** Seeds that answer with these failures, one each, by their address. */
@@ -15,7 +16,8 @@ function failing(failures: Readonly<Record<string, KvorumError>>): Connect {
 
 function discover(failures: Readonly<Record<string, KvorumError>>): Promise<unknown> {
   const seeds = Object.keys(failures);
-  return discoverCluster({ seeds, clientRegion: null, timeoutMs: 1_000, connect: failing(failures) });
+  const target = { seeds, addresses: new Map(), clientRegion: null, timeoutMs: 1_000 };
+  return discoverCluster({ ...target, connect: failing(failures), clock: SYSTEM_CLOCK });
 }
 
 test("discoverCluster: a cluster that rejects the client is not reported as unreachable", async () => {

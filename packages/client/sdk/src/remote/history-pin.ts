@@ -1,25 +1,52 @@
 // Keeps a client with one history. A restored or rebuilt cluster may answer at the same addresses, and a restore drill may list
-// production's nodes; a client that moved between them would see its writes disappear.
-import type { Connect } from "./discovery.ts";
+// production's nodes; a client that moved between them would see its writes disappear. So the client names its history in every
+// session, and nodes of another history refuse those.
+//
+// The choice is final once the history has had a leader or has served the client. Until then it may be that of a single node that was
+// restored by mistake, and a history with a leader replaces it.
+import { isSameHistory } from "@kvorum/kv";
+import type { Pong } from "@kvorum/protocol";
 
-/**
- * The connections remember the first history that any node reports, and name it in their sessions. Nodes of another history refuse those.
- * @param known the history, if the caller has already discovered the cluster
- */
-export function pinHistory(connect: Connect, known?: string): Connect {
-  let pinned = known || undefined;
-  const remember = <Response extends { readonly history?: string }>(response: Response): Response => {
-    pinned ??= response.history || undefined;
-    return response;
-  };
-  return (options) => {
-    const connection = connect(options);
-    return {
-      address: connection.address,
-      discover: (timeoutMs) => connection.discover(timeoutMs).then(remember),
-      ping: (timeoutMs) => connection.ping(timeoutMs).then(remember),
-      openSession: (events) => connection.openSession(events, pinned),
-      close: () => connection.close(),
-    };
-  };
+type Report = Pick<Pong, "history" | "leader">;
+
+export class HistoryPin {
+  #id: string | undefined;
+  #isFinal = false;
+  /** Called when another history has replaced the choice. Open sessions still name the old one. */
+  onMoved: () => void = () => undefined;
+
+  /** Undefined until a node has reported a history. */
+  get id(): string | undefined {
+    return this.#id;
+  }
+
+  get isFinal(): boolean {
+    return this.#isFinal;
+  }
+
+  /** Whether a node that reports `history` certainly has another one than the client. */
+  isOther(history: string | undefined): boolean {
+    return this.#id !== undefined && history !== undefined && history !== "" && !isSameHistory(this.#id, history);
+  }
+
+  /** @param mayReplace false for a learner that the application did not name: in a restore drill, that may be a node of production */
+  observe({ history, leader }: Report, { mayReplace }: { readonly mayReplace: boolean }): void {
+    if (this.#isFinal || !history) {
+      return;
+    }
+    const isOther = this.isOther(history);
+    if (isOther && (leader === null || !mayReplace)) {
+      return;
+    }
+    this.#id = history;
+    this.#isFinal = leader !== null;
+    if (isOther) {
+      this.onMoved();
+    }
+  }
+
+  /** Records that an operation has succeeded. */
+  confirm(): void {
+    this.#isFinal = this.#id !== undefined;
+  }
 }

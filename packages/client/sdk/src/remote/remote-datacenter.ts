@@ -1,7 +1,8 @@
-// The client's view of one datacenter: its address, latency and health.
+// The client's view of one datacenter: its address, latency, health and history.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
-import type { KvConnection } from "@kvorum/protocol";
+import type { KvConnection, Pong, SessionEvents, SessionStream } from "@kvorum/protocol";
 import { PING_TIMEOUT_MS } from "../limits.ts";
+import type { HistoryPin } from "./history-pin.ts";
 
 export type Reach =
   | { readonly status: "unmeasured" }
@@ -14,7 +15,10 @@ export class RemoteDatacenter {
   readonly region: Region;
   /** The datacenter's address is one of those that the client was opened with. */
   readonly named: boolean;
+  /** As of the latest view. */
+  voter: boolean;
   readonly connection: KvConnection;
+  readonly #pin: HistoryPin;
   reach: Reach = { status: "unmeasured" };
   #measuring = false;
   /** Until then it is not expected to reach the leader. */
@@ -24,12 +28,32 @@ export class RemoteDatacenter {
     readonly datacenter: DatacenterId;
     readonly region: Region;
     readonly named: boolean;
+    readonly voter: boolean;
     readonly connection: KvConnection;
+    readonly pin: HistoryPin;
   }) {
     this.datacenter = fields.datacenter;
     this.region = fields.region;
     this.named = fields.named;
+    this.voter = fields.voter;
     this.connection = fields.connection;
+    this.#pin = fields.pin;
+  }
+
+  /** The node refuses the session's operations unless it has the client's history. */
+  openSession(events: SessionEvents): SessionStream {
+    return this.connection.openSession(events, this.#pin.id);
+  }
+
+  /** @throws KvorumError unreachable, deadline_exceeded; replica_diverged — the node has another history */
+  async ping(timeoutMs: number): Promise<Pong> {
+    const pong = await this.connection.ping(timeoutMs);
+    this.#pin.observe(pong, { mayReplace: this.named || this.voter });
+    if (this.#pin.isOther(pong.history)) {
+      const text = `this client has used history ${this.#pin.id}, and the node has history ${pong.history}`;
+      throw new KvorumError("replica_diverged", text);
+    }
+    return pong;
   }
 
   markDown(error: KvorumError): void {
@@ -62,7 +86,7 @@ export class RemoteDatacenter {
   }
 
   async #rttMs(): Promise<number> {
-    const { ready, rttMs } = await this.connection.ping(PING_TIMEOUT_MS);
+    const { ready, rttMs } = await this.ping(PING_TIMEOUT_MS);
     if (!ready) {
       throw new KvorumError("unreachable", "the node responds but is not ready");
     }

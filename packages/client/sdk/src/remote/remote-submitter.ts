@@ -81,6 +81,12 @@ export class RemoteSubmitter implements Submitter {
     this.#timers = options.clock;
     this.#clock = new ResponsiveClock(() => options.clock.nowMs());
     this.#random = options.random;
+    this.#router.pin.onMoved = () => {
+      const error = new KvorumError("no_leader", "its history has no leader, and another history has one");
+      for (const session of [...this.#sessions.values()]) {
+        session.end(error, { reachable: true });
+      }
+    };
   }
 
   get connectedDatacenter(): DatacenterId | null {
@@ -202,14 +208,13 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #sessionTo(target: RemoteDatacenter): Session {
-    const { datacenter, connection } = target;
+    const { datacenter } = target;
     const open = this.#sessions.get(datacenter);
     if (open !== undefined) {
       return open;
     }
     const session: Session = new Session({
-      datacenter,
-      connection,
+      target,
       clock: { nowMs: () => this.#clock.now(), callSoon: (callback) => this.#timers.callSoon(callback) },
       handlers: {
         onOutcome: (pending, outcome) => this.#onOutcome(pending, outcome, target),
@@ -237,6 +242,7 @@ export class RemoteSubmitter implements Submitter {
 
   #onOutcome(pending: PendingOperation, outcome: Outcome, target: RemoteDatacenter): void {
     if (outcome.kind !== "failed") {
+      this.#router.pin.confirm();
       if (outcome.kind === "read" && outcome.provenance.strong) {
         this.#router.confirmLeader(outcome.provenance.datacenter);
       } else if (pending.attempts !== null && isForLeader(pending.operation)) {

@@ -27,27 +27,20 @@ import {
   RECHECK_SOON_MS,
   REMEASURE_MS,
 } from "../limits.ts";
-import type { CancelTimer, ClientClock } from "./client-clock.ts";
-import { type Connect, type Discovery, discoverCluster } from "./discovery.ts";
+import { type CancelTimer, within } from "./client-clock.ts";
+import { type Discovery, type DiscoveryOptions, discoverCluster } from "./discovery.ts";
+import { HistoryPin } from "./history-pin.ts";
 import { rankDatacenters } from "./ranking.ts";
 import { type Reach, RemoteDatacenter } from "./remote-datacenter.ts";
 
-export interface RouterOptions {
-  /** host:port each. */
-  readonly seeds: readonly string[];
-  /** host:port overrides for datacenters whose advertised address is not the one to use from here. */
-  readonly addresses: ReadonlyMap<DatacenterId, string>;
+export interface RouterOptions extends DiscoveryOptions {
   readonly clientId: ClientId;
-  readonly clientRegion: Region | null;
-  /** Timeout of discovery and the first response from a datacenter. */
-  readonly timeoutMs: number;
-  readonly connect: Connect;
-  readonly clock: ClientClock;
 }
 
 const NOWHERE: ReadonlySet<DatacenterId> = new Set();
 
 export class DatacenterRouter {
+  readonly pin = new HistoryPin();
   readonly #options: RouterOptions;
   readonly #datacenters: RemoteDatacenter[];
   /** The region of the last known leader, where the next one is looked for first. */
@@ -74,7 +67,7 @@ export class DatacenterRouter {
   /** Callers waiting for a reachable datacenter. Invariant: empty while #ranked is not. */
   #waiting: (() => void)[] = [];
 
-  /** @throws KvorumError unreachable — within the timeout no seed answers, or no datacenter is found able to serve */
+  /** @throws KvorumError unreachable — no datacenter is found able to serve within the timeout; and as discoverCluster */
   static async open(options: RouterOptions): Promise<DatacenterRouter> {
     const deadlineAtMs = options.clock.nowMs() + options.timeoutMs;
     const discovery = await discoverCluster(options);
@@ -105,6 +98,7 @@ export class DatacenterRouter {
 
   private constructor(options: RouterOptions, view: ClusterView, discovery: Discovery | null) {
     this.#options = options;
+    this.pin.observe(view, { mayReplace: true });
     this.#datacenters = view.datacenters.map((address) => this.#datacenterFrom(address, discovery));
     this.#primaryRegion = view.primaryRegion;
     this.#leader = view.leader;
@@ -208,13 +202,18 @@ export class DatacenterRouter {
   /**
    * The responding seed keeps the address that was dialed: behind a port mapping its advertised address may not work.
    */
-  #datacenterFrom({ datacenter, region, grpc }: DatacenterAddress, discovery: Discovery | null): RemoteDatacenter {
+  #datacenterFrom(
+    { datacenter, region, grpc, voter }: DatacenterAddress,
+    discovery: Discovery | null,
+  ): RemoteDatacenter {
     const { seeds, addresses, connect, clientRegion } = this.#options;
     const answered = discovery !== null && datacenter === discovery.view.answeredBy;
     const address = addresses.get(datacenter) ?? grpc;
     return new RemoteDatacenter({
       datacenter,
       region,
+      voter,
+      pin: this.pin,
       named: answered || seeds.includes(address),
       connection: answered ? discovery.connection : connect({ address, clientRegion }),
     });
@@ -330,7 +329,7 @@ export class DatacenterRouter {
       return;
     }
     this.#queryingLeader = true;
-    const pong = await asked.connection.ping(PING_TIMEOUT_MS).catch(() => null);
+    const pong = await asked.ping(PING_TIMEOUT_MS).catch(() => null);
     this.#queryingLeader = false;
     if (this.#closed || pong === null) {
       return; // its session detects whether it is down
@@ -352,8 +351,11 @@ export class DatacenterRouter {
     this.#isViewSuspect = false;
     const view = await viewOf(asked);
     this.#refreshing = false;
-    if (this.#closed || view === null) {
+    if (this.#closed || view === null || this.pin.isOther(view.history)) {
       return;
+    }
+    for (const remote of this.#datacenters) {
+      remote.voter = view.datacenters.some(({ datacenter, voter }) => datacenter === remote.datacenter && voter);
     }
     const known = new Set(this.#datacenters.map(({ datacenter }) => datacenter));
     const added = view.datacenters.filter(({ datacenter }) => !known.has(datacenter));
@@ -381,12 +383,4 @@ function firstNotIn(
   ranked: readonly RemoteDatacenter[],
 ): RemoteDatacenter | undefined {
   return ranked.find(({ datacenter }) => !avoided.has(datacenter));
-}
-
-/** Resolves with `work`, or after `durationMs` if that is earlier. */
-async function within(clock: ClientClock, durationMs: number, work: Promise<unknown>): Promise<void> {
-  const { promise: timeout, resolve } = Promise.withResolvers<void>();
-  const cancel = clock.callAfter(Math.max(0, durationMs), resolve);
-  await Promise.race([work, timeout]);
-  cancel();
 }

@@ -5,10 +5,11 @@
 // and larger frames.
 import { type DatacenterId, KvorumError, recreated } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
-import type { KvConnection, SessionStream } from "@kvorum/protocol";
+import type { SessionStream } from "@kvorum/protocol";
 import { LIVENESS_TIMEOUT_MS, SESSION_SILENT_MS, SESSION_STUCK_MS } from "../limits.ts";
 import type { ClientClock } from "./client-clock.ts";
 import type { PendingOperation } from "./pending-operation.ts";
+import type { RemoteDatacenter } from "./remote-datacenter.ts";
 
 export interface SessionEnd {
   /** Sent, or about to be, and without an answer. */
@@ -32,7 +33,7 @@ type Liveness =
 
 export class Session {
   readonly datacenter: DatacenterId;
-  readonly #connection: KvConnection;
+  readonly #target: RemoteDatacenter;
   readonly #handlers: SessionHandlers;
   readonly #clock: Pick<ClientClock, "nowMs" | "callSoon">;
   readonly #stream: SessionStream;
@@ -49,18 +50,17 @@ export class Session {
   #liveness: Liveness = { status: "unknown" };
 
   constructor(options: {
-    readonly datacenter: DatacenterId;
-    readonly connection: KvConnection;
+    readonly target: RemoteDatacenter;
     readonly handlers: SessionHandlers;
     readonly clock: Pick<ClientClock, "nowMs" | "callSoon">;
   }) {
-    this.datacenter = options.datacenter;
-    this.#connection = options.connection;
+    this.datacenter = options.target.datacenter;
+    this.#target = options.target;
     this.#handlers = options.handlers;
     this.#clock = options.clock;
-    this.#stream = this.#connection.openSession({
+    this.#stream = this.#target.openSession({
       onOutcomes: (outcomes) => this.#receive(outcomes),
-      onEnd: (error) => this.#end(streamError(this.#connection.address, error), { reachable: false }),
+      onEnd: (error) => this.end(streamError(this.#target.connection.address, error), { reachable: false }),
     });
   }
 
@@ -102,13 +102,26 @@ export class Session {
     const isAwaitingResponse = this.#hasOverdueResponses || this.#unansweredSoon > 0;
     if (isAwaitingResponse && this.#liveness.status === "answered" && silentMs >= SESSION_STUCK_MS) {
       const text = `the stream was silent for ${Math.round(silentMs)} ms although the node answers pings`;
-      this.#end(new KvorumError("unreachable", text), { reachable: true });
+      this.end(new KvorumError("unreachable", text), { reachable: true });
       return;
     }
     const quietMs = this.#liveness.status === "answered" ? nowMs - this.#liveness.atMs : silentMs;
     if (quietMs >= SESSION_SILENT_MS) {
       void this.#sendPing();
     }
+  }
+
+  /** Closes the stream, and hands the unanswered operations to `onEnd`. */
+  end(error: KvorumError, { reachable }: { readonly reachable: boolean }): void {
+    if (this.#ended) {
+      return;
+    }
+    this.close();
+    const lost = [...this.#unanswered.values()];
+    for (const pending of lost) {
+      this.#drop(pending);
+    }
+    this.#handlers.onEnd({ lost, error, reachable });
   }
 
   /** Closes the stream without calling the handlers. */
@@ -121,14 +134,14 @@ export class Session {
   async #sendPing(): Promise<void> {
     const asked: Liveness = { status: "asked" };
     this.#liveness = asked;
-    const error = await this.#connection.ping(LIVENESS_TIMEOUT_MS).then(() => null, KvorumError.from);
+    const error = await this.#target.ping(LIVENESS_TIMEOUT_MS).then(() => null, KvorumError.from);
     if (this.#liveness !== asked) {
       return;
     }
     if (error === null) {
       this.#liveness = { status: "answered", atMs: this.#clock.nowMs() };
     } else {
-      this.#end(error, { reachable: false });
+      this.end(error, { reachable: false });
     }
   }
 
@@ -157,18 +170,6 @@ export class Session {
     this.#unanswered.delete(pending.requestId);
     this.#unansweredSoon -= pending.poll ? 0 : 1;
     pending.session = null;
-  }
-
-  #end(error: KvorumError, { reachable }: { readonly reachable: boolean }): void {
-    if (this.#ended) {
-      return;
-    }
-    this.close();
-    const lost = [...this.#unanswered.values()];
-    for (const pending of lost) {
-      this.#drop(pending);
-    }
-    this.#handlers.onEnd({ lost, error, reachable });
   }
 }
 

@@ -28,6 +28,10 @@ export interface FakeDatacenter {
   refuses: ErrorCode | null;
   /** The leader that it reports; null: the cluster's. */
   leaderBelieved: DatacenterId | null;
+  /** Sessions that name another history are refused. */
+  history: string;
+  /** It reports no leader. */
+  isLeaderless: boolean;
   /** Operations on streams are swallowed, pings are answered. */
   streamsStuck: boolean;
   /** The next this many operations are executed, but the stream breaks before the response. */
@@ -43,10 +47,16 @@ interface SessionOutcome {
   readonly outcome: Outcome;
 }
 
+interface SessionCaller extends SessionEvents {
+  readonly history: string | undefined;
+}
+
 interface FakePlace {
   readonly datacenter: string;
   readonly rttMs: number;
 }
+
+export const FAKE_HISTORY = "00000000000a";
 
 export class FakeCluster {
   readonly store = new MemoryReplica();
@@ -96,7 +106,7 @@ export class FakeCluster {
     const target = this.datacenters.find((candidate) => candidate.address === address);
     return {
       address,
-      openSession: (events) => this.#openSession(target, events),
+      openSession: (events, history) => this.#openSession(target, { ...events, history }),
       discover: (timeoutMs) => call(target, timeoutMs, (answering) => this.#viewOf(answering)),
       ping: async (timeoutMs) => {
         const startMs = performance.now();
@@ -106,6 +116,7 @@ export class FakeCluster {
             datacenter: answering.datacenter,
             ready: answering.health === "up",
             leader: this.#leaderOf(answering),
+            history: answering.history,
           };
         });
         return { ...answer, rttMs: performance.now() - startMs };
@@ -137,7 +148,7 @@ export class FakeCluster {
     });
   }
 
-  #openSession(target: FakeDatacenter | undefined, events: SessionEvents): SessionStream {
+  #openSession(target: FakeDatacenter | undefined, events: SessionCaller): SessionStream {
     const session = new FakeSession(mustExist(target, "the datacenter"), this, events, () =>
       this.#sessions.delete(session),
     );
@@ -146,8 +157,8 @@ export class FakeCluster {
     return session;
   }
 
-  #leaderOf({ leaderBelieved }: FakeDatacenter): DatacenterId | null {
-    return leaderBelieved ?? this.leader;
+  #leaderOf({ leaderBelieved, isLeaderless }: FakeDatacenter): DatacenterId | null {
+    return isLeaderless ? null : (leaderBelieved ?? this.leader);
   }
 
   #viewOf(answering: FakeDatacenter): ClusterView {
@@ -163,6 +174,10 @@ export class FakeCluster {
         voter: place.region === this.#primaryRegion,
       })),
       answeredBy: answering.datacenter,
+      history: answering.history,
+      hearsOtherHistory: this.datacenters.some(
+        ({ history, health }) => history !== answering.history && health === "up",
+      ),
     };
   }
 }
@@ -177,6 +192,8 @@ function createDatacenter({ datacenter, rttMs }: FakePlace): FakeDatacenter {
     health: "up",
     refuses: null,
     leaderBelieved: null,
+    history: FAKE_HISTORY,
+    isLeaderless: false,
     streamsStuck: false,
     answersToLose: 0,
     frameSizes: [],
@@ -188,11 +205,11 @@ function createDatacenter({ datacenter, rttMs }: FakePlace): FakeDatacenter {
 class FakeSession implements SessionStream {
   readonly target: FakeDatacenter;
   readonly #cluster: FakeCluster;
-  readonly #events: SessionEvents;
+  readonly #events: SessionCaller;
   readonly #onClosed: () => void;
   #open = true;
 
-  constructor(target: FakeDatacenter, cluster: FakeCluster, events: SessionEvents, onClosed: () => void) {
+  constructor(target: FakeDatacenter, cluster: FakeCluster, events: SessionCaller, onClosed: () => void) {
     this.target = target;
     this.#cluster = cluster;
     this.#events = events;
@@ -244,7 +261,9 @@ class FakeSession implements SessionStream {
   }
 
   #executeSteps(operation: Operation, onOutcome: (outcome: Outcome) => void): void {
-    const { refuses, datacenter } = this.target;
+    const { history = this.target.history } = this.#events;
+    const { datacenter } = this.target;
+    const refuses = history === this.target.history ? this.target.refuses : "replica_diverged";
     if (refuses !== null) {
       onOutcome({ kind: "failed", code: refuses, message: `${datacenter} refuses`, leader: null });
     } else {

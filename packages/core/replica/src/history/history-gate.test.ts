@@ -1,12 +1,12 @@
 import { createEpoch, createInstantMs, createLogIndex, parseDatacenterId } from "@kvorum/base";
 import type { StateReader } from "@kvorum/kv";
+import { isSameHistory } from "@kvorum/kv";
 import { expect, test } from "vitest";
 import { OTHER_HISTORY_SHOWN_MS } from "../limits.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { PeerMessage } from "../ports/peer-transport.ts";
 import { createHistory, type History } from "./history.ts";
 import { HistoryGate } from "./history-gate.ts";
-import { isSameHistory } from "./history-id.ts";
 
 const SELF = parseDatacenterId("self");
 const NEAR = parseDatacenterId("near");

@@ -7,7 +7,14 @@
 // - A cluster that was bootstrapped without hearing from every member is provisional towards those members. It stops if one of them has
 //   an existing history (loop/history-conflict.ts). Nodes share which members they have heard from since; that set only shrinks.
 import { createLogIndex, type DatacenterId, type InstantMs } from "@kvorum/base";
-import { type ClusterState, encodeOrigin, findOriginIn, readAppliedState, readClusterState } from "@kvorum/kv";
+import {
+  type ClusterState,
+  encodeOrigin,
+  findOriginIn,
+  isSameHistory,
+  readAppliedState,
+  readClusterState,
+} from "@kvorum/kv";
 import { HISTORY_SUMMARY_INTERVAL_MS, OTHER_HISTORY_SHOWN_MS } from "../limits.ts";
 import { isBlank } from "../log/hard-state.ts";
 import type { Clock } from "../ports/clock.ts";
@@ -24,7 +31,7 @@ import {
   type OtherHistory,
   summaryOf,
 } from "./history.ts";
-import { formatHistoryId, historyOf, isSameHistory, legacyHistoryId } from "./history-id.ts";
+import { formatHistoryId, historyOf, legacyHistoryId } from "./history-id.ts";
 
 export interface HistoryGateOptions {
   readonly self: DatacenterId;

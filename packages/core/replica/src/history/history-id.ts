@@ -7,7 +7,6 @@ import type { ClusterState, HistoryOrigin } from "@kvorum/kv";
 import { restoreIndexOf } from "../log/lineage.ts";
 
 const ID_DIGITS = 12;
-const UNKNOWN_START = legacyHistoryId(null, 0);
 
 /** @param number 1 to LOG_INDEX_MAX */
 export function formatHistoryId(number: number): string {
@@ -25,19 +24,4 @@ export function historyOf({ origin, startedAtMs, lineage }: ClusterState): Histo
   // A restore by an earlier release keeps the origin of its backup, which is then not its own.
   const isOwn = origin !== null && (restoreIndex === 0 || origin.id === formatHistoryId(restoreIndex));
   return isOwn ? origin : { id: legacyHistoryId(startedAtMs, restoreIndex), ancestors: [] };
-}
-
-/** Nodes of one cluster may differ in whether they know its start, since releases before 0.3.0 did not record it. */
-export function isSameHistory(one: string, other: string): boolean {
-  if (one === other) {
-    return true;
-  }
-  const number = historyNumberOf(one);
-  return number === historyNumberOf(other) && (number !== 0 || one === UNKNOWN_START || other === UNKNOWN_START);
-}
-
-/** The random part of an id, which is all that earlier releases compare; 0 if it has none. */
-export function historyNumberOf(id: string): number {
-  const [first = "", restoreIndex] = id.split("-");
-  return restoreIndex === undefined ? Number.parseInt(first, 16) : Number(restoreIndex);
 }

@@ -2,11 +2,11 @@
 // and has met an existing one, it joins that history unless it has writes; with writes it stops permanently, and keeps them for a backup.
 
 import { createLogIndex, type DatacenterId, type InstantMs } from "@kvorum/base";
+import { isSameHistory } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
 import type { HistoryGate } from "../history/history-gate.ts";
-import { isSameHistory } from "../history/history-id.ts";
 import { highestEpochOf } from "../log/lineage.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";

@@ -1,7 +1,8 @@
 // Groups the nodes of a cluster file by history. Several histories can answer at its addresses: a restore drill beside production, old
 // hosts beside their replacement, or a region that bootstrapped a new cluster on empty disks.
 import { KvorumError } from "@kvorum/base";
-import { isSameHistory, legacyHistoryId } from "@kvorum/replica";
+import { isSameHistory } from "@kvorum/kv";
+import { legacyHistoryId } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 
 export interface HistoryGroup {

@@ -46,6 +46,7 @@ function decodeDiscoverResponse(fields: MessageFields): ClusterView {
     datacenters: fields.messages(4).map(decodeDatacenterInfo),
     answeredBy: parseDatacenterId(fields.string(5)),
     history: fields.string(6),
+    hearsOtherHistory: fields.bool(7),
   };
 }
 

@@ -5,14 +5,8 @@
 // 0.2.0 sends and compares only the number, in the metadata.
 import type { Metadata } from "@grpc/grpc-js";
 import { ByteReader, ByteWriter } from "@kvorum/base";
-import {
-  createHistory,
-  decodeHistory,
-  encodeHistory,
-  type History,
-  historyNumberOf,
-  legacyHistoryId,
-} from "@kvorum/replica";
+import { historyNumberOf } from "@kvorum/kv";
+import { createHistory, decodeHistory, encodeHistory, type History, legacyHistoryId } from "@kvorum/replica";
 
 const NUMBER_KEY = "kvorum-history";
 const RECORD_KEY = "kvorum-history-record";

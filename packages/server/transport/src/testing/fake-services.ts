@@ -197,6 +197,7 @@ export function createFakeServices(given: Partial<NodeServices> = {}): NodeServi
       ],
       answeredBy: DATACENTER,
       history: "00000000000a",
+      hearsOtherHistory: true,
     }),
     isReady: () => true,
     admin: createFakeAdmin(),

@@ -15,7 +15,7 @@ import {
 import type { Operation, Outcome } from "@kvorum/kv";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { ClusterView } from "@kvorum/protocol";
-import { type ClientClock, DatacenterRouter, pinHistory, type Reach, RemoteSubmitter } from "@kvorum/sdk/remote";
+import { type ClientClock, DatacenterRouter, type Reach, RemoteSubmitter } from "@kvorum/sdk/remote";
 import { clockBehind, Gate } from "@kvorum/transport";
 import { settlingClock } from "./cluster-time.ts";
 import type { PollActivity } from "./poll-activity.ts";
@@ -73,7 +73,7 @@ export class SimClient extends RemoteSubmitter {
     );
     const target = { seeds, addresses: new Map(), timeoutMs: TIMEOUT_MS_DEFAULT };
     const router = DatacenterRouter.fromView(
-      { ...target, clientId, clientRegion: region, connect: pinHistory(connect, view.history), clock },
+      { ...target, clientId, clientRegion: region, connect, clock },
       view,
       reachOf,
     );

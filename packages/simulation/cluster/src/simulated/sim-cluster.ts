@@ -223,9 +223,9 @@ export class SimCluster implements Cluster {
     const ordinal = (this.#clientsByName.get(options.name) ?? 0) + 1;
     this.#clientsByName.set(options.name, ordinal);
     const { statuses, datacenters, topology } = this;
-    // A client learns its history from a node that it can reach.
+    // A client learns its history from a node that it can reach, and prefers one with a leader.
     const reached = statuses.filter(({ datacenter }) => options.datacenters?.includes(datacenter) !== false);
-    const discovered = findNewest(reached);
+    const discovered = findLeader(reached) ?? findNewest(reached);
     const status = findLeader(statuses) ??
       findNewest(statuses) ?? {
         datacenter: mustExist(datacenters[0], "a datacenter").id,

@@ -2,8 +2,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
+import { isSameHistory } from "@kvorum/kv";
 import type { Fork } from "@kvorum/protocol";
-import { decodeHistory, isSameHistory, type VoterLog } from "@kvorum/replica";
+import { decodeHistory, type VoterLog } from "@kvorum/replica";
 import type { OfflineLog } from "@kvorum/storage";
 import { voterLogFromTail } from "../../operator/certificate.ts";
 import type { VoterLogs } from "../../operator/operator.ts";

@@ -9,6 +9,7 @@ export interface DiscoverResponse {
   'datacenters'?: (_kvorum_v1_DatacenterInfo)[];
   'answeredBy'?: (string);
   'history'?: (string);
+  'hearsOtherHistory'?: (boolean);
 }
 
 export interface DiscoverResponse__Output {
@@ -18,4 +19,5 @@ export interface DiscoverResponse__Output {
   'datacenters': (_kvorum_v1_DatacenterInfo__Output)[];
   'answeredBy': (string);
   'history': (string);
+  'hearsOtherHistory': (boolean);
 }
