@@ -26,4 +26,4 @@ socket.on("close", () => {
   process.exitCode = /^HTTP\/1\.\d 200 /.test(head) ? 0 : 1;
 });
 // Not end(): the server would treat that as a disconnect. A Host header is required, with any value.
-socket.write("GET /healthz HTTP/1.0\r\nHost: localhost\r\n\r\n");
+socket.write("GET /readyz HTTP/1.0\r\nHost: localhost\r\n\r\n");
