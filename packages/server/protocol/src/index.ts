@@ -53,6 +53,7 @@ export type {
 } from "./connections.ts";
 export { databasesToMessage, operationFromDropDatabase, operationFromListDatabases } from "./database-messages.ts";
 export { type DialOptions, dial } from "./dial.ts";
+export { encodeFileDescriptor } from "./file-descriptor.ts";
 export type { KvHandlers as KvServiceHandlers } from "./gen/kvorum/v1/Kv.ts";
 export type { PeerFrame as PeerFrameInput, PeerFrame__Output as PeerFrame } from "./gen/kvorum/v1/PeerFrame.ts";
 export type { ReplicationHandlers as ReplicationServiceHandlers } from "./gen/kvorum/v1/Replication.ts";
@@ -93,6 +94,7 @@ export {
   CLUSTER_KEY,
   DATACENTER_KEY,
   FRAME_PARTS_KEY,
+  SESSION_PINGS_KEY,
 } from "./metadata-keys.ts";
 export { nodeStatusToMessage } from "./node-status-message.ts";
 export type { Observation, ObserveRequest } from "./observation.ts";
@@ -142,7 +144,7 @@ export {
   snapshotReadToMessage,
   watchToMessage,
 } from "./read-messages.ts";
-export { loadSchema, loadServices, type ProtocolServices } from "./services.ts";
+export { loadServices, PROTO_FILES, type ProtocolServices } from "./services.ts";
 export { isStateTable, stateChunkToMessage } from "./state-messages.ts";
 export { errorFromStatus, errorToStatus } from "./status-codes.ts";
 export { connectTokens, grantFromMessage, grantToMessage, type TokenConnection } from "./token-connection.ts";

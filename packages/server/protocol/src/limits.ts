@@ -12,7 +12,7 @@ const MEBIBYTE = 1024 * KIBIBYTE;
 export const SESSION_FRAME_BYTES = 256 * KIBIBYTE;
 
 /** An entry's wire overhead beyond key and value: versionstamp, lengths and, in protobuf, the key's parts. */
-const ENTRY_OVERHEAD_BYTES = 256;
+export const ENTRY_OVERHEAD_BYTES = 256;
 
 /** The largest response: a full read of the largest entries. A unary response contains each key twice. */
 const OUTCOME_BYTES_MAX = READ_ENTRIES_MAX * (2 * KEY_STORED_BYTES_MAX + VALUE_BYTES_MAX + ENTRY_OVERHEAD_BYTES);
@@ -22,6 +22,11 @@ export const MESSAGE_BYTES_MAX = OUTCOME_BYTES_MAX + SESSION_FRAME_BYTES + MEBIB
 
 /** The default limit of a range (kv.proto). */
 export const RANGE_LIMIT_DEFAULT = 100;
+/**
+ * The entries of a read's ranges without a limit have this many bytes at most. gRPC libraries reject a message above 4 MiB by default;
+ * the rest is for the read's keys, and for the one entry that each range returns in any case.
+ */
+export const RANGES_DEFAULT_BYTES_MAX = 3 * MEBIBYTE;
 
 /** Maximum key parts by which an audit groups reads. Longer prefixes would identify single records. */
 export const AUDIT_PREFIX_PARTS_MAX = 8;

@@ -6,6 +6,9 @@ export const CLIENT_REGION_KEY = "kvorum-client-region";
 /** The history that the client has used (kv.proto). Absent: any. */
 export const CLIENT_HISTORY_KEY = "kvorum-client-history";
 
+/** If present, the client answers pings on its Session stream (kv.proto). Earlier releases would reject their frames. */
+export const SESSION_PINGS_KEY = "kvorum-session-pings";
+
 /** The datacenter and cluster that open a Replication lane (replication.proto). */
 export const DATACENTER_KEY = "kvorum-datacenter";
 export const CLUSTER_KEY = "kvorum-cluster";

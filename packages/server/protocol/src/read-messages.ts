@@ -12,7 +12,7 @@ import type { SnapshotReadResponse } from "./gen/kvorum/v1/SnapshotReadResponse.
 import type { WatchRequest__Output as WatchRequest } from "./gen/kvorum/v1/WatchRequest.ts";
 import type { WatchResponse } from "./gen/kvorum/v1/WatchResponse.ts";
 import { keyBoundFromMessage, keyFromMessage, keyPartsToMessage } from "./key-message.ts";
-import { RANGE_LIMIT_DEFAULT } from "./limits.ts";
+import { ENTRY_OVERHEAD_BYTES, RANGE_LIMIT_DEFAULT, RANGES_DEFAULT_BYTES_MAX } from "./limits.ts";
 import { databaseFromMessage, timeoutMsFromMessage } from "./request-fields.ts";
 import { encodingToMessage } from "./value-message.ts";
 import { bookmarkFromMessage } from "./versionstamp-message.ts";
@@ -40,10 +40,20 @@ export function operationFromSnapshotRead(request: SnapshotReadRequest): ReadOpe
   };
 }
 
-/** The response to a request for `keyCount` keys. */
-export function snapshotReadToMessage(outcome: ReadOutcome, keyCount: number): SnapshotReadResponse {
-  const keys = outcome.ranges.slice(0, keyCount).map(keyResultToMessage);
-  const ranges = outcome.ranges.slice(keyCount).map((entries) => ({ entries: entries.map(entryToMessage) }));
+/** Ranges without a limit are truncated, so that a client with gRPC's default message limit can receive the response. */
+export function snapshotReadToMessage(outcome: ReadOutcome, request: SnapshotReadRequest): SnapshotReadResponse {
+  const keys = outcome.ranges.slice(0, request.keys.length).map(keyResultToMessage);
+  let freeBytes = RANGES_DEFAULT_BYTES_MAX;
+  const fits = (entry: KvEntry, position: number): boolean => {
+    freeBytes -= entryBytesMax(entry);
+    return freeBytes >= 0 || position === 0;
+  };
+  const ranges = request.ranges.map(({ limit }, i) => {
+    const found = outcome.ranges[request.keys.length + i] ?? [];
+    const entries = limit === 0 ? found.filter(fits) : found;
+    const more = entries.length < found.length || found.length === (limit || RANGE_LIMIT_DEFAULT);
+    return { entries: entries.map(entryToMessage), more };
+  });
   return { keys, ranges, provenance: provenanceToMessage(outcome.provenance) };
 }
 
@@ -103,6 +113,11 @@ function rangeFromMessage(message: ReadRangeMessage, index: number): ReadRange {
 
 function keyResultToMessage([entry]: readonly KvEntry[]): KeyResult {
   return entry === undefined ? {} : { entry: entryToMessage(entry) };
+}
+
+/** The key is sent encoded and as parts, and a part of one encoded byte takes up to five. */
+function entryBytesMax({ key, value }: KvEntry): number {
+  return 6 * key.length + value.data.length + ENTRY_OVERHEAD_BYTES;
 }
 
 function entryToMessage(entry: KvEntry): EntryMessage {

@@ -1,9 +1,7 @@
 // The gRPC services of proto/, loaded at run time. tools/generate-proto.mjs generates their types from the same files.
-// The only importer of proto-loader.
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type MethodDefinition, makeClientConstructor } from "@grpc/grpc-js";
-import { loadSync, type Options, type PackageDefinition } from "@grpc/proto-loader";
 import { mustExist } from "@kvorum/base";
 import protobuf from "protobufjs";
 import { type FrameCodec, peerFrameCodec, sessionFrameCodec } from "./frame-codec.ts";
@@ -20,19 +18,21 @@ export interface ProtocolServices {
   readonly Tokens: TokensProto["kvorum"]["v1"]["Tokens"];
 }
 
-const PROTO_FILES = ["kv", "replication", "admin", "tokens"].map((name) => `kvorum/v1/${name}.proto`);
 const PROTO_DIRECTORY = fileURLToPath(new URL("../../../../proto/", import.meta.url));
+/** Each file's name within proto/, and its path. */
+export const PROTO_FILES = ["kv", "replication", "admin", "tokens"]
+  .map((stem) => `kvorum/v1/${stem}.proto`)
+  .map((name) => ({ name, path: join(PROTO_DIRECTORY, name) }));
 
 /**
  * The run-time representation of messages; must match tools/generate-proto.mjs. uint64 fields are numbers: indexes stay
  * below 2^48 and sequences below 2^53, and external input is validated when converted to domain types.
  */
-const LOADER_OPTIONS: Options = {
+const LOADER_OPTIONS: protobuf.IConversionOptions = {
   longs: Number,
   enums: String,
   defaults: true,
   oneofs: true,
-  includeDirs: [PROTO_DIRECTORY],
 };
 
 const FRAME_CODECS: Readonly<Record<string, FrameCodec<never, unknown>>> = {
@@ -50,15 +50,9 @@ export function loadServices(): ProtocolServices {
   return loaded;
 }
 
-/** The schema with its descriptors, for reflection. Building them takes a tenth of a node's start, so `load` does without. */
-export function loadSchema(): PackageDefinition {
-  return loadSync(PROTO_FILES, LOADER_OPTIONS);
-}
-
 function load(): ProtocolServices {
   const root = new protobuf.Root();
-  root.resolvePath = (_importer, file) => join(PROTO_DIRECTORY, file);
-  root.loadSync(PROTO_FILES).resolveAll();
+  root.loadSync(PROTO_FILES.map(({ path }) => path)).resolveAll();
   const clientOf = (name: keyof ProtocolServices): unknown => {
     const { methodsArray } = root.lookupService(`kvorum.v1.${name}`);
     return makeClientConstructor(

@@ -12,8 +12,8 @@ const LAST_ERROR =
 const MESSAGE_CHARACTERS_MAX = 1_000;
 
 /**
- * UNAVAILABLE only if the call had no effect and can be retried immediately, since gRPC libraries retry it
- * automatically. An unknown commit outcome is ABORTED: the application must retry from its reads.
+ * A node sends UNAVAILABLE only if the call had no effect, and ABORTED if a commit's outcome is unknown. gRPC libraries and proxies
+ * report UNAVAILABLE themselves when a connection breaks; a client tells the two apart by `kvorum-code`.
  */
 const STATUS_OF_CODE = {
   invalid_argument: status.INVALID_ARGUMENT,

@@ -18,7 +18,6 @@ function connect() {
   const clock = new VirtualClock();
   const link = { computes: false, isCut: false };
   const words: { readonly atMs: number; readonly deliveries: number }[] = [];
-  const contexts: ClientContext[] = [];
   const leader = { leads: true };
   const held = new HeldMessages({
     clock,
@@ -27,10 +26,7 @@ function connect() {
       pingHost: (onAnswer) => void (link.isCut || onAnswer()),
     },
     gateway: {
-      submit: (operation, context, onOutcome) => {
-        contexts.push(context);
-        onOutcome(answer(operation));
-      },
+      submit: (operation, _context, onOutcome) => onOutcome(answer(operation)),
     },
   });
   const answer = (operation: Operation): Outcome => {
@@ -45,7 +41,7 @@ function connect() {
   };
   const step = (queueStep: Extract<Operation, { kind: "queue" }>["step"]): void =>
     held.submit({ kind: "queue", step: queueStep, timeoutMs: 1_000 }, CONTEXT, () => undefined);
-  return { clock, link, leader, words, contexts, held, step };
+  return { clock, link, leader, words, held, step };
 }
 
 /** The longest gap without a keep-alive since the message was delivered. */
@@ -110,14 +106,6 @@ test("held messages: a keep-alive that finds no leader is retried well within a 
   connection.leader.leads = true;
   await connection.clock.advance(QUEUE_LEASE_MS / 2);
   expect(connection.words.length).toBeGreaterThan(0);
-});
-
-test("held messages: a pending take delivers nothing to a disconnected listener", () => {
-  const { held, step, contexts } = connect();
-  step({ kind: "take", messagesMax: 1 });
-  expect(contexts[0]?.isConnected?.()).toBe(true);
-  held.end();
-  expect(contexts[0]?.isConnected?.()).toBe(false);
 });
 
 test("held messages: after a lost ping, messages that the listener never received are released", async () => {

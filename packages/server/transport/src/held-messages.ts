@@ -63,10 +63,12 @@ export class HeldMessages implements Gateway {
     this.#options = options;
   }
 
+  get isConnected(): boolean {
+    return !this.#isOver;
+  }
+
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
-    const isConnected = (): boolean => !this.#isOver;
-    const isTake = operation.kind === "queue" && operation.step.kind === "take";
-    this.#options.gateway.submit(operation, isTake ? { ...context, isConnected } : context, (outcome) => {
+    this.#options.gateway.submit(operation, context, (outcome) => {
       if (operation.kind === "queue" && outcome.kind === "queue" && !this.#isOver) {
         this.#note(operation, context, outcome.deliveries);
       }

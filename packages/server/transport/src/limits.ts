@@ -82,6 +82,9 @@ export const TCP_KEEPALIVE_IDLE_MS = 5_000;
  */
 export const RETRANSMISSIONS_MAX = 5;
 
+/** How often a node checks its readiness for the watchers of its gRPC health, in ms. Other health calls check it themselves. */
+export const READINESS_POLL_INTERVAL_MS = 1_000;
+
 /** How often a node checks the messages that its listeners hold, in ms. */
 export const HELD_POLL_INTERVAL_MS = 500;
 /** Listeners send a keep-alive every 2 s. After this many ms without one, a listener is late and is pinged. */

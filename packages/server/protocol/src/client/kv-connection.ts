@@ -90,6 +90,8 @@ function openSessionStream(channel: KvChannel, events: SessionEvents, history: s
         if (decoded instanceof KvorumError) {
           end(decoded);
           call.cancel();
+        } else if (decoded === "ping") {
+          call.write(message);
         } else {
           events.onOutcomes(decoded);
         }
@@ -111,9 +113,10 @@ function openSessionStream(channel: KvChannel, events: SessionEvents, history: s
   };
 }
 
-function decode(message: Buffer): readonly OutcomeItem[] | KvorumError {
+function decode(message: Buffer): readonly OutcomeItem[] | "ping" | KvorumError {
   try {
-    return decodeOutcomes(sessionFrameCodec.decode(message).packed);
+    const { packed } = sessionFrameCodec.decode(message);
+    return packed.length === 0 ? "ping" : decodeOutcomes(packed);
   } catch (error) {
     return KvorumError.from(error);
   }

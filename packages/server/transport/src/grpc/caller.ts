@@ -1,8 +1,8 @@
 // The caller and its emulated link, read from a call's metadata.
-import type { Metadata } from "@grpc/grpc-js";
+import type { Metadata, ServerUnaryCall } from "@grpc/grpc-js";
 import { findBearer } from "@kvorum/access";
 import { parseRegion, type Region } from "@kvorum/base";
-import { findTraceContext, type TraceContext } from "@kvorum/kv";
+import { type ClientContext, type ClientSource, findTraceContext, type TraceContext } from "@kvorum/kv";
 import {
   AUTHORIZATION_KEY,
   CLIENT_HISTORY_KEY,
@@ -12,15 +12,18 @@ import {
 } from "@kvorum/protocol";
 import type { ClientLink, ClientMessage, EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 
+/** The same for unary calls, watches and sessions. */
 export interface Caller {
-  readonly region: Region;
+  /** Accompanies each of the call's operations. */
+  readonly context: ClientContext;
   readonly link: ClientLink;
-  readonly token: string | undefined;
-  /** The history that the client has used. */
-  readonly history?: string | undefined;
+  /** The gRPC deadline, in ms since 1970; infinite if the call has none. */
+  readonly deadlineAtMs: number;
   /** The call's trace. Each operation of a session has its own. */
   readonly trace?: TraceContext | undefined;
 }
+
+export type Call = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "cancelled" | "getDeadline">;
 
 /** The link of a client that names no region, which is treated as local. */
 const BESIDE: ClientLink = {
@@ -30,18 +33,21 @@ const BESIDE: ClientLink = {
 
 /** @throws KvorumError invalid_argument — the client region is invalid, or has no link settings in the topology */
 export function callerFrom(
-  metadata: Metadata,
+  call: Call,
+  source: ClientSource,
   here: { readonly region: Region; readonly emulatedWan: Pick<EmulatedWan, "openClientLink"> },
 ): Caller {
-  const token = tokenFrom(metadata);
-  const trace = findTraceContext(metadata.get("traceparent")[0]?.toString());
+  const { metadata } = call;
+  const [regionText] = metadata.get(CLIENT_REGION_KEY);
+  const clientRegion = regionText === undefined ? here.region : parseRegion(regionText.toString());
   const history = metadata.get(CLIENT_HISTORY_KEY)[0]?.toString();
-  const [text] = metadata.get(CLIENT_REGION_KEY);
-  if (text === undefined) {
-    return { region: here.region, link: BESIDE, token, history, trace };
-  }
-  const region = parseRegion(text.toString());
-  return { region, link: here.emulatedWan.openClientLink(region), token, history, trace };
+  return {
+    // grpc-js sets `cancelled` when the stream closes for any reason, including its deadline.
+    context: { clientRegion, source, token: tokenFrom(metadata), history, isConnected: () => !call.cancelled },
+    link: regionText === undefined ? BESIDE : here.emulatedWan.openClientLink(clientRegion),
+    deadlineAtMs: Number(call.getDeadline()),
+    trace: findTraceContext(metadata.get("traceparent")[0]?.toString()),
+  };
 }
 
 export function tokenFrom(metadata: Metadata): string | undefined {

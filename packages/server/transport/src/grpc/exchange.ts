@@ -28,9 +28,9 @@ export async function receive<Received extends Operation>(caller: Caller, parse:
   return request.value;
 }
 
-export function submit(intake: OperationIntake, { region, token, trace }: Caller, asked: Operation): Promise<Outcome> {
+export function submit(intake: OperationIntake, { context, trace }: Caller, asked: Operation): Promise<Outcome> {
   const operation = trace === undefined ? asked : { ...asked, trace };
-  return new Promise((resolve) => intake.submit(operation, { clientRegion: region, source: "grpc", token }, resolve));
+  return new Promise((resolve) => intake.submit(operation, context, resolve));
 }
 
 /** An outcome's size on the link. It is not encoded for this, since a copy of every large response raises the peak memory. */
@@ -57,11 +57,17 @@ async function outcomeOf(intake: OperationIntake, caller: Caller, parse: () => O
   try {
     const operation = await receive(caller, parse);
     arrivedAtMs = monotonicNowMs();
-    return { outcome: await submit(intake, caller, operation), arrivedAtMs };
+    return { outcome: await submit(intake, caller, withinDeadline(operation, caller)), arrivedAtMs };
   } catch (error) {
     const { code, message } = KvorumError.from(error);
     return { outcome: { kind: "failed", code, message, leader: null }, arrivedAtMs };
   }
+}
+
+/** A take then returns empty before its caller gives up, and a write is not first proposed after that. */
+function withinDeadline(operation: Operation, { deadlineAtMs }: Caller): Operation {
+  const remainingMs = Math.max(0, deadlineAtMs - Date.now());
+  return remainingMs < operation.timeoutMs ? { ...operation, timeoutMs: remainingMs } : operation;
 }
 
 function attempt<Parsed>(

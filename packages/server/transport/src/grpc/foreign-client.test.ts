@@ -1,10 +1,10 @@
 // A gRPC client that knows only proto/: plain grpc-js and proto-loader, nothing of kvorum.
-import { on } from "node:events";
+import { EventEmitter, on, once } from "node:events";
 import { fileURLToPath } from "node:url";
-import { type Client, credentials, loadPackageDefinition, type ServiceError } from "@grpc/grpc-js";
+import { type Client, credentials, loadPackageDefinition, Metadata, type ServiceError } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { createFakeServices, NO_WAN } from "../testing/fake-services.ts";
 import { type GrpcServer, startGrpcServer } from "./grpc-server.ts";
 
@@ -17,14 +17,22 @@ const REFLECTION_DIRECTORY = fileURLToPath(
 );
 
 let server: GrpcServer;
+let isReady = true;
+/** Emits `submit` with the operation and its context. */
+const gatewayEvents = new EventEmitter();
 
 beforeAll(async () => {
   const identity = { cluster: "test", datacenter: parseDatacenterId("dc-a"), region: parseRegion("here") };
+  const { gateway } = createFakeServices();
+  const submit: typeof gateway.submit = (operation, context, onOutcome) => {
+    gatewayEvents.emit("submit", operation, context);
+    gateway.submit(operation, context, onOutcome);
+  };
   server = await startGrpcServer({
     host: "127.0.0.1",
     port: 0,
     identity,
-    services: createFakeServices(),
+    services: createFakeServices({ gateway: { submit }, isReady: () => isReady }),
     emulatedWan: NO_WAN,
   });
 });
@@ -139,6 +147,48 @@ test("foreign client: a message is taken, kept alive, failed, redelivered under 
   kv.close();
 });
 
+test("foreign client: a unary call has a session's context, waits no longer than its deadline, and can be cancelled", async () => {
+  const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
+  const metadata = new Metadata();
+  metadata.set("kvorum-client-history", "00000000000a");
+  const submitted = once(gatewayEvents, "submit");
+  const request = { database: "cancelled", timeoutMs: 3_600_000 };
+  const take = kv.TakeMessages(request, metadata, { deadline: Date.now() + 60_000 }, () => undefined);
+  const [operation, context] = await submitted;
+  expect(operation.timeoutMs).toBeLessThanOrEqual(60_000);
+  expect([context.history, context.isConnected()]).toEqual(["00000000000a", true]);
+  take.cancel();
+  await vi.waitUntil(() => !context.isConnected(), { timeout: 20_000 });
+  kv.close();
+});
+
+test("foreign client: ranges without a limit fit gRPC's default message limit, and say whether to continue", async () => {
+  const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
+  const database = "large";
+  const value = { encoding: "VALUE_ENCODING_BYTES", data: Buffer.alloc(65_536) };
+  const keys = Array.from({ length: 110 }, (_, i) => ({ encoded: Buffer.from([1, i + 1, 0]) }));
+  for (let from = 0; from < keys.length; from += 10) {
+    const mutations = keys.slice(from, from + 10).map((key) => ({ set: { key, value } }));
+    await call(kv, "AtomicWrite", { database, mutations });
+  }
+  type Page = { readonly entries: readonly { readonly key: Buffer }[]; readonly more?: boolean };
+  const read = async (starts: readonly Buffer[], limit = 0): Promise<readonly Page[]> => {
+    const ranges = starts.map((encoded) => ({ start: { encoded }, end: { encoded: Buffer.of(0xff) }, limit }));
+    return ((await call(kv, "SnapshotRead", { database, ranges })) as { readonly ranges: readonly Page[] }).ranges;
+  };
+  const listed: Buffer[] = [];
+  for (let more = true; more; ) {
+    const [page] = await read([Buffer.concat([...listed.slice(-1), Buffer.of(0)])]);
+    listed.push(...(page?.entries ?? []).map(({ key }) => key));
+    more = page?.more === true;
+  }
+  expect(listed).toEqual(keys.map(({ encoded }) => encoded));
+  const pages = await read(new Array(10).fill(Buffer.of(0)));
+  expect(pages.map(({ entries, more }) => entries.length > 0 && more)).toEqual(new Array(10).fill(true));
+  expect((await read([Buffer.of(0)], 60))[0]?.entries).toHaveLength(60);
+  kv.close();
+});
+
 test("foreign client: watch sends the current state, then each change of a watched key, until it is cancelled", async () => {
   const kv = dial("kvorum/v1/kv.proto", PROTO_DIRECTORY, "kvorum.v1.Kv");
   const [watched, other] = [keyOf("watched"), keyOf("other")];
@@ -200,12 +250,19 @@ test("foreign client: malformed input is rejected as a whole, with status, code 
   kv.close();
 });
 
-test("foreign client: the health service reports SERVING, or NOT_SERVING once the node sets it", async () => {
+test("foreign client: the health of the server and of Kv follows the node's readiness, in checks and watches", async () => {
   const health = dial("health/v1/health.proto", HEALTH_DIRECTORY, "grpc.health.v1.Health");
-  expect(await call(health, "check", { service: "kvorum.v1.Kv" })).toEqual({ status: "SERVING" });
-  server.setServing(false);
-  expect(await call(health, "check", { service: "" })).toEqual({ status: "NOT_SERVING" });
-  server.setServing(true);
+  const check = (): Promise<unknown> =>
+    Promise.all(["", "kvorum.v1.Kv", "kvorum.v1.Admin"].map((service) => call(health, "check", { service })));
+  const [serving, notServing] = [{ status: "SERVING" }, { status: "NOT_SERVING" }];
+  expect(await check()).toEqual([serving, serving, serving]);
+  isReady = false;
+  expect(await check()).toEqual([notServing, notServing, serving]);
+  const watch = health.watch({ service: "kvorum.v1.Kv" }).on("error", () => undefined);
+  expect(await once(watch, "data")).toEqual([notServing]);
+  isReady = true;
+  expect(await once(watch, "data")).toEqual([serving]);
+  watch.cancel();
   health.close();
 });
 

@@ -12,9 +12,9 @@ import {
 import { ReflectionService } from "@grpc/reflection";
 import { NO_GUARD, type ServerTls } from "@kvorum/access";
 import { KvorumError, mustExist } from "@kvorum/base";
-import { errorToStatus, loadSchema, loadServices, MESSAGE_BYTES_MAX } from "@kvorum/protocol";
+import { encodeFileDescriptor, errorToStatus, loadServices, MESSAGE_BYTES_MAX, PROTO_FILES } from "@kvorum/protocol";
 import type { PeerLane } from "@kvorum/replica";
-import { HealthImplementation, service as healthService } from "grpc-health-check";
+import { protoPath as healthProtoPath } from "grpc-health-check";
 import type { ConnectionLimit } from "../connection-limit.ts";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { CLOSE_MS_MAX } from "../limits.ts";
@@ -24,6 +24,7 @@ import { peerFrom } from "./caller.ts";
 import { ClientConnections } from "./client-connections.ts";
 import { createGate, type GateOptions } from "./gate.ts";
 import { Handshakes } from "./handshakes.ts";
+import { addHealthService } from "./health-service.ts";
 import { createKvService, type KvServiceOptions } from "./kv-service.ts";
 import type { NodeIdentity, NodeServices } from "./node-services.ts";
 import type { AcceptedLane, PeerInbox } from "./peer-transport.ts";
@@ -76,8 +77,6 @@ export interface GrpcServerOptions {
 export interface GrpcServer {
   /** The port that was bound. */
   readonly port: number;
-  /** Sets the health check status, which is initially SERVING. */
-  setServing(serving: boolean): void;
   /**
    * Rejects new operations, completes accepted ones, then ends sessions and peer streams and closes the port. The
    * replica must keep running until this resolves.
@@ -92,7 +91,6 @@ const SERVER_OPTIONS = {
   "grpc.so_reuseport": 0,
   "grpc.enable_channelz": 0,
 };
-const SERVICE_NAMES = ["", "kvorum.v1.Kv", "kvorum.v1.Replication", "kvorum.v1.Admin"];
 
 /** @throws KvorumError port_busy — another process listens on the port */
 export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer> {
@@ -105,8 +103,9 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   const sessions = new Set<Session>();
   const adminStreams = new Set<{ end(): void }>();
   const connections = new ClientConnections();
-  const health = addServices(server, options, { intake, sessions, connections }, adminStreams);
+  addServices(server, options, { intake, sessions, connections }, adminStreams);
   const port = await bind(server, options);
+  const stopHealth = addHealthService(server, options.services.isReady);
   onConnection(
     server,
     (session) => {
@@ -121,13 +120,8 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
       connections.endAll();
     }
   });
-  const setServing = (serving: boolean): void => {
-    for (const name of SERVICE_NAMES) {
-      health.setStatus(name, serving ? "SERVING" : "NOT_SERVING");
-    }
-  };
   const stop = async (timeoutMs: number): Promise<void> => {
-    setServing(false);
+    stopHealth();
     await within(timeoutMs, intake.drain());
     for (const stream of [...sessions, ...adminStreams]) {
       stream.end();
@@ -140,7 +134,6 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   let stopping: Promise<void> | undefined;
   return {
     port,
-    setServing,
     stop: (timeoutMs) => {
       stopping ??= stop(timeoutMs);
       return stopping;
@@ -153,7 +146,7 @@ function addServices(
   { identity, services, emulatedWan, protection }: GrpcServerOptions,
   kept: Pick<KvServiceOptions, "intake" | "sessions" | "connections">,
   adminStreams: Set<{ end(): void }>,
-): HealthImplementation {
+): void {
   const { Kv, Replication, Admin, Tokens } = loadServices();
   const { peerInbox } = services;
   server.addService(Kv.service, createKvService({ identity, services, emulatedWan, ...kept }));
@@ -166,11 +159,7 @@ function addServices(
     Ship: (call: AcceptedLane) => acceptPeer(peerInbox, "ship", call),
     Forward: (call: AcceptedLane) => acceptPeer(peerInbox, "forward", call),
   });
-  const health = new HealthImplementation(Object.fromEntries(SERVICE_NAMES.map((name) => [name, "SERVING"])));
-  health.addToServer(server);
-  const healthCheck = mustExist(healthService.Check?.requestType, "the request of grpc.health.v1.Health/Check");
-  addReflection(server, () => ({ ...loadSchema(), "grpc.health.v1.HealthCheckRequest": healthCheck }));
-  return health;
+  addReflection(server);
 }
 
 function acceptPeer(peerInbox: PeerInbox, lane: PeerLane, call: AcceptedLane): void {
@@ -217,11 +206,11 @@ async function within(timeoutMs: number, work: Promise<void>): Promise<void> {
 }
 
 /** gRPC server reflection, set up at its first call: indexing the schema would take a tenth of a node's start-up. */
-function addReflection(server: Server, loadSchema: () => Schema): void {
+function addReflection(server: Server): void {
   let methods: readonly Method[] | undefined;
   for (const path of PATHS) {
     const load = (): Method => {
-      methods ??= createMethods(loadSchema());
+      methods ??= createMethods();
       return mustExist(
         methods.find((method) => method.path === path),
         `the method ${path}`,
@@ -238,7 +227,10 @@ function addReflection(server: Server, loadSchema: () => Schema): void {
   }
 }
 
-function createMethods(schema: Schema): readonly Method[] {
+function createMethods(): readonly Method[] {
+  const files = [...PROTO_FILES, { name: "grpc/health/v1/health.proto", path: healthProtoPath }];
+  // The library reads only the descriptors of a package definition.
+  const schema = { files: { fileDescriptorProtos: files.map(encodeFileDescriptor) } } as unknown as Schema;
   const methods: Method[] = [];
   new ReflectionService(schema).addToServer({
     addService: (service, handlers) => {

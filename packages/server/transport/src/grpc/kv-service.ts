@@ -1,7 +1,7 @@
 // The Kv service: unary calls for any gRPC client, and the packed sessions of the SDK.
-import type { Metadata, StatusObject } from "@grpc/grpc-js";
+import type { StatusObject } from "@grpc/grpc-js";
 import { createWallMs, KvorumError } from "@kvorum/base";
-import type { Operation, Outcome } from "@kvorum/kv";
+import type { ClientSource, Operation, Outcome } from "@kvorum/kv";
 import {
   atomicWriteToMessage,
   clusterViewToMessage,
@@ -15,6 +15,7 @@ import {
   operationFromListDatabases,
   operationFromSnapshotRead,
   operationFromTakeMessages,
+  SESSION_PINGS_KEY,
   snapshotReadToMessage,
   takeMessagesToMessage,
 } from "@kvorum/protocol";
@@ -23,7 +24,7 @@ import { HeldMessages } from "../held-messages.ts";
 import { SMALL_MESSAGE_BYTES } from "../limits.ts";
 import type { OperationIntake } from "../operation-intake.ts";
 import { createWallClock } from "../wall-clock.ts";
-import { arrival, type Caller, callerFrom, departure } from "./caller.ts";
+import { arrival, type Call, type Caller, callerFrom, departure } from "./caller.ts";
 import type { ClientConnections } from "./client-connections.ts";
 import { errorFromOutcome, exchange } from "./exchange.ts";
 import type { NodeIdentity, NodeServices } from "./node-services.ts";
@@ -34,7 +35,7 @@ import { WatchStream } from "./watch-stream.ts";
 
 export interface KvServiceOptions {
   readonly identity: NodeIdentity;
-  readonly services: Pick<NodeServices, "discover" | "isReady">;
+  readonly services: Pick<NodeServices, "discover" | "acceptsOperations">;
   readonly intake: OperationIntake;
   readonly emulatedWan: Pick<EmulatedWan, "openClientLink">;
   /** The open sessions. The service adds and removes its own. */
@@ -44,15 +45,14 @@ export interface KvServiceOptions {
 
 export function createKvService(options: KvServiceOptions): KvServiceHandlers {
   const { services, intake, identity } = options;
-  const callerOf = (metadata: Metadata): Caller =>
-    callerFrom(metadata, { region: identity.region, emulatedWan: options.emulatedWan });
-  const ask = ({ metadata }: { readonly metadata: Metadata }, parse: () => Operation): Promise<Outcome> =>
-    exchange(intake, callerOf(metadata), parse);
+  const callerOf = (call: Call, source: ClientSource = "grpc"): Caller =>
+    callerFrom(call, source, { region: identity.region, emulatedWan: options.emulatedWan });
+  const ask = (call: Call, parse: () => Operation): Promise<Outcome> => exchange(intake, callerOf(call), parse);
   const untaken = new UnreadResponses();
   return {
     SnapshotRead: unary(async (request, call) => {
       const outcome = await ask(call, () => operationFromSnapshotRead(request));
-      return snapshotReadToMessage(mustBe(untaken.admit(call, outcome), "read"), request.keys.length);
+      return snapshotReadToMessage(mustBe(untaken.admit(call, outcome), "read"), request);
     }),
     AtomicWrite: unary(async (request, call) => {
       const outcome = await ask(call, () => operationFromAtomicWrite(request, createWallMs(Date.now())));
@@ -67,22 +67,22 @@ export function createKvService(options: KvServiceOptions): KvServiceHandlers {
       mustBe(await ask(call, () => operationFromDropDatabase(request)), "database_dropped");
       return {};
     }),
-    Session: (call) => openStream(call, callerOf, (caller) => openSession(options, call, caller)),
-    Watch: (call) => openStream(call, callerOf, (caller) => void new WatchStream(call, caller, intake).run()),
+    Session: (call) => openStream(call, () => openSession(options, call, callerOf(call, "sdk"))),
+    Watch: (call) => openStream(call, () => void new WatchStream(call, callerOf(call), intake).run()),
     Discover: unary(async (_request, call) => {
-      await roundTripTo(callerOf(call.metadata));
+      await roundTripTo(callerOf(call));
       return clusterViewToMessage(services.discover());
     }),
     Ping: unary(async (_request, call) => {
-      await roundTripTo(callerOf(call.metadata));
+      await roundTripTo(callerOf(call));
       const { leader, history = "" } = services.discover();
-      return { datacenter: identity.datacenter, ready: services.isReady(), leader: leader ?? "", history };
+      return { datacenter: identity.datacenter, ready: services.acceptsOperations(), leader: leader ?? "", history };
     }),
   };
 }
 
 function queueHandlers(
-  ask: (call: { readonly metadata: Metadata }, parse: () => Operation) => Promise<Outcome>,
+  ask: (call: Call, parse: () => Operation) => Promise<Outcome>,
 ): Pick<KvServiceHandlers, "TakeMessages" | "KeepMessages" | "FinishMessages"> {
   return {
     TakeMessages: unary(async (request, call) => {
@@ -123,32 +123,27 @@ function isOfKind<Kind extends Outcome["kind"]>(
 }
 
 /** Ends the stream with an error if the caller's region is invalid. */
-function openStream(
-  call: { readonly metadata: Metadata; emit(event: "error", status: StatusObject): boolean },
-  callerOf: (metadata: Metadata) => Caller,
-  open: (caller: Caller) => void,
-): void {
-  let caller: Caller;
+function openStream(call: { emit(event: "error", status: StatusObject): boolean }, open: () => void): void {
   try {
-    caller = callerOf(call.metadata);
+    open();
   } catch (error) {
     call.emit("error", errorToStatus(KvorumError.from(error)));
-    return;
   }
-  open(caller);
 }
 
 function openSession({ intake, sessions, connections }: KvServiceOptions, call: SessionCall, caller: Caller): void {
+  const answersPings = call.metadata.get(SESSION_PINGS_KEY).length > 0;
   const held = new HeldMessages({
     gateway: intake,
     connection: {
-      pingProcess: (onAnswer) => connections.ping(call.getPeer(), onAnswer),
+      // A proxy answers an HTTP/2 ping itself, so that is only for clients that do not answer pings on the stream.
+      pingProcess: (onAnswer) => (answersPings ? session.ping(onAnswer) : connections.ping(call.getPeer(), onAnswer)),
       // On a real network, a cut link closes the connection.
       pingHost: (onAnswer) => void roundTripTo(caller).then(onAnswer),
     },
     clock: createWallClock({ keepsAlive: false }),
   });
-  const session = new Session(call, caller, held, intake.onRejected);
+  const session: Session = new Session(call, caller, held, intake.onRejected);
   sessions.add(session);
   session.start(() => {
     sessions.delete(session);

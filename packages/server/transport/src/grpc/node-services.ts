@@ -14,7 +14,9 @@ export interface NodeServices {
   readonly gateway: Gateway;
   /** This node's current view of the cluster. */
   readonly discover: () => ClusterView;
-  /** Whether the node is accepting operations. */
+  /** For Ping. A node that is catching up accepts operations too, and forwards them. */
+  readonly acceptsOperations: () => boolean;
+  /** Whether a load balancer should route clients to this node, for the health service. */
   readonly isReady: () => boolean;
   readonly admin: AdminHandlers;
   readonly peerInbox: PeerInbox;

@@ -40,6 +40,7 @@ export class Session {
   #operationsInFlight = 0;
   /** Bytes written but not yet accepted by the socket. They accumulate if the client does not read. */
   #outgoingBytes = 0;
+  #onPingAnswered: (() => void) | null = null;
   #status: "open" | "ending" | "gone" = "open";
 
   constructor(call: SessionCall, caller: Caller, gateway: Gateway, onRejected?: OnRejected) {
@@ -77,8 +78,20 @@ export class Session {
     }
   }
 
+  /** Sends an empty frame, and calls back when the client's process has answered with one. */
+  ping(onAnswer: () => void): void {
+    if (this.#status === "open") {
+      this.#onPingAnswered = onAnswer;
+      this.#caller.link.send({ sizeBytes: FRAME_OVERHEAD_BYTES, deliver: () => this.#write(new Uint8Array(0)) });
+    }
+  }
+
   #take(frame: SessionFrame): void {
     if (this.#status === "gone") {
+      return;
+    }
+    if (frame.packed.length === 0) {
+      this.#onPingAnswered?.();
       return;
     }
     const items = decode(frame);
@@ -101,8 +114,7 @@ export class Session {
       return;
     }
     this.#operationsInFlight += 1;
-    const { region, token, history } = this.#caller;
-    this.#gateway.submit(operation, { clientRegion: region, source: "sdk", token, history }, (outcome: Outcome) => {
+    this.#gateway.submit(operation, this.#caller.context, (outcome: Outcome) => {
       this.#operationsInFlight -= 1;
       const isOverUnreadLimit = operation.kind === "read" && this.#outgoingBytes > UNREAD_BYTES_MAX;
       this.#complete({ requestId, outcome: isOverUnreadLimit ? UNREAD_LIMIT_EXCEEDED : outcome }, arrivedAtMs);

@@ -199,6 +199,7 @@ export function createFakeServices(given: Partial<NodeServices> = {}): NodeServi
       history: "00000000000a",
       hearsOtherHistory: true,
     }),
+    acceptsOperations: () => true,
     isReady: () => true,
     admin: createFakeAdmin(),
     peerInbox: {

@@ -192,7 +192,8 @@ export class SimConnection implements KvConnection {
         stream.events.onOutcomes([{ requestId, outcome }]);
       });
     };
-    const context = { clientRegion: this.#client.region, source: "sdk", history: stream.history } as const;
+    const isConnected = (): boolean => gateway.isConnected;
+    const context = { clientRegion: this.#client.region, source: "sdk", history: stream.history, isConnected } as const;
     // The inner gate drops what a replica responds while it is being killed.
     const submit = (): void =>
       process.gate.enter(() =>
