@@ -89,6 +89,7 @@ export class TestCluster {
         readState({
           cluster: "sim",
           datacenter: node.id,
+          archives: ["elsewhere"],
           replica: node.replica ?? refuse(),
           state: (node.process ?? refuse()).stores.state,
         }),
@@ -189,7 +190,8 @@ export class ArchiveWorld {
 
   archive(
     nodes: readonly ArchiveNode[],
-    { retentionMs = RETENTION_MS, aheadMs = (): number => 0 } = {},
+    /** A retention of null omits the option. */
+    { retentionMs = RETENTION_MS as number | null, aheadMs = (): number => 0 } = {},
   ): RunningArchiver {
     const stop = new AbortController();
     let isKilled = false;
@@ -210,7 +212,7 @@ export class ArchiveWorld {
         wallMs: () => this.nowMs + aheadMs(),
         sleepUntil: (atMs, signal) => this.#time.sleepUntil(atMs, signal),
       },
-      retentionMs,
+      retentionMs: retentionMs ?? undefined,
       signal: stop.signal,
       onEvent: (event) => state.events.push(event),
     }).run();

@@ -4,7 +4,7 @@ import { type ArchiveNode, listArchive, verifyArchive } from "@kvorum/backup";
 import { createEpoch, mustExist } from "@kvorum/base";
 import type { NodeLogPage } from "@kvorum/protocol";
 import { expect, onTestFinished, test } from "vitest";
-import { ArchiveWorld, NEVER, refuse } from "./archive-world.ts";
+import { ArchiveWorld, NEVER, RETENTION_MS, type RunningArchiver, refuse } from "./archive-world.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -53,8 +53,8 @@ test.for([
 test("restore: refuses an unknown history, a later format and an empty destination", async () => {
   const { world, values, problems, damage } = await start();
   await expect(values(undefined, "typo")).rejects.toThrow("has no history");
-  damage("v3/x@y/new");
-  await expect(values()).rejects.toThrow("version 3");
+  damage("v4/x@y/new");
+  await expect(values()).rejects.toThrow("version 4");
   world.objects.clear();
   await expect(values()).rejects.toThrow("no archive with a restorable point");
   expect(await problems()).toContain("no complete base");
@@ -134,17 +134,65 @@ test("histories: an unrelated cluster is refused, whatever its name or past, and
   expect(world.names("")).toEqual(before);
 });
 
-test("histories: a cluster with the same id and another log adds nothing", async () => {
-  const { world, cluster, archiver, write } = await start();
+test("histories: a cluster with the same id and another log adds only the record of that", async () => {
+  const { world, cluster, archiver, write, values } = await start();
   await archiver.stop();
   const [before, copy] = [world.names(""), await world.createCluster()];
   const nodes = altered(copy.nodes, { history: cluster.history.slice("sim@".length) });
-  expect(await world.archive(nodes).stop()).toContain("has not reached");
+  expect(await world.archive(nodes).stop()).toMatch(/has not reached|does not continue/);
   for (const value of "vwxyz") {
     await write(value, 100, copy);
   }
-  expect(await world.archive(nodes).stop()).toContain("differs from the archive's");
-  expect(world.names("")).toEqual(before);
+  expect(await world.archive(nodes).stop()).toContain("does not continue the archive's");
+  expect(world.names("").filter((name) => !before.includes(name))).toEqual([expect.stringContaining("/diverged/")]);
+  await expect(values()).rejects.toThrow("served another log");
+  await world.archive(cluster.nodes).stop();
+  expect(await values()).toBe("a b c");
+});
+
+test.for(["running", "started later"])(
+  "divergence: if the old primary serves again, an archiver that is %s makes a restore say so",
+  async (when) => {
+    const { world, cluster, archiver, write, values, problems } = await start();
+    await cluster.failOver();
+    const abandoned = await cluster.write("x");
+    await world.wait(1_500);
+    await (when === "running" || archiver.stop());
+    await cluster.primary.kill();
+    await cluster.primary.wipe();
+    [cluster.primary, cluster.secondary] = [cluster.secondary, cluster.primary];
+    await Promise.all([cluster.primary.start(), cluster.secondary.start()]);
+    await write("d", 5_000);
+    if (when === "running") {
+      expect(cluster.reports.at(-1)).toMatchObject({
+        restorableAtMs: 0,
+        problem: expect.stringContaining("to a new destination"),
+      });
+    } else {
+      await expect(world.archive(cluster.nodes).result).rejects.toThrow("to a new destination");
+    }
+    const finding = expect.stringContaining("served another log, in epoch 0");
+    await expect(values()).rejects.toMatchObject({ code: "data_mismatch", message: finding });
+    expect([await problems(), ...((await listArchive(world.store)).histories[0]?.warnings ?? [])]).toEqual([
+      finding,
+      finding,
+    ]);
+    expect(await values(abandoned)).toBe("a b c x");
+  },
+);
+
+test("divergence: a node that is only behind is not recorded, even before the first base", async () => {
+  const { world, cluster, archiver, write } = await start();
+  await archiver.stop();
+  world.objects.clear();
+  world.intercept = (_, name) => name.includes("/bases/") && refuse();
+  const running = world.archive(cluster.nodes);
+  await world.wait(10_000);
+  cluster.partition(true);
+  await write("d");
+  await cluster.primary.kill();
+  await world.wait(5_000);
+  expect(running.events.at(-1)).toMatchObject({ message: expect.stringContaining("has not reached") });
 });
 
 test("archiver: refuses a node of an earlier epoch, and keeps the branch for the retention period", async () => {
@@ -158,8 +206,12 @@ test("archiver: refuses a node of an earlier epoch, and keeps the branch for the
   await cluster.primary.kill();
   await cluster.secondary.start();
   await world.wait(5_000);
-  expect(await archiver.stop()).toContain("no datacenter of epoch");
-  await expect(world.archive(cluster.nodes).stop()).rejects.toThrow("no datacenter of epoch");
+  expect(await archiver.stop()).toContain("start a datacenter of epoch");
+  await expect(world.archive(cluster.nodes).stop()).rejects.toThrow("start a datacenter of epoch");
+  await cluster.primary.start();
+  await world.wait(5_000);
+  expect(await world.archive(cluster.nodes).stop()).toBeNull();
+  expect(await values()).toBe("a b c d");
 });
 
 test("archiver: a base that is not on the log stays unfinished", async () => {
@@ -207,6 +259,70 @@ test.for(["cluster", "archiver"])("retention: a clock of the %s that is ahead ex
   cluster.primary.clock.setWall(DAY_MS - aheadMs);
   await write("d", 30_000);
   expect(await values(afterB)).toBe("a b");
+});
+
+const retentionsOf = ({ events }: RunningArchiver) => events.filter((event) => event.kind === "retention");
+
+test("retention: it is kept when the option is omitted, and a restored cluster inherits it", async () => {
+  const { world, cluster, archiver, restoreCluster } = await start({ retentionMs: 30 * DAY_MS });
+  await archiver.stop();
+  for (const { nodes } of [cluster, await restoreCluster()]) {
+    const next = world.archive(nodes, { retentionMs: null });
+    await next.stop();
+    expect(retentionsOf(next)).toEqual([{ kind: "retention", retentionMs: 30 * DAY_MS, warning: "" }]);
+  }
+});
+
+test("retention: a shorter one warns, and neither deletes nor adds bases until its grace period ends", async () => {
+  const { world, cluster, archiver, write, values, afterB } = await start({ retentionMs: 420_000 });
+  await archiver.stop();
+  await world.archive(cluster.nodes, { retentionMs: 80_000 }).stop();
+  // A second mistake and a restart do not end the grace period.
+  await world.archive(cluster.nodes, { retentionMs: 60_000 }).stop();
+  const next = world.archive(cluster.nodes, { retentionMs: null });
+  await write("d", 400_000);
+  const warning = expect.stringMatching(/shortened from 7 minutes.*older than 1 minute will be deleted/);
+  expect([retentionsOf(next), cluster.reports.at(-1)?.problem]).toMatchObject([[{ warning }], warning]);
+  expect([await values(afterB), world.names("header").length <= 8]).toEqual(["a b", true]);
+  await write("e", 150_000);
+  await expect(values(world.nowMs - 200_000)).rejects.toThrow("cannot be restored");
+  expect(cluster.reports.at(-1)?.problem).toBe("");
+});
+
+test("retention: a running archiver adopts another's longer one, and replaces the record if it is lost", async () => {
+  const { world, cluster, archiver, write, values, afterB } = await start();
+  const other = world.archive(cluster.nodes, { retentionMs: DAY_MS });
+  await other.stop();
+  await write("d", 40_000);
+  world.lose(world.names("/retention/").slice(-1));
+  await write("e", 200_000);
+  expect(retentionsOf(archiver)).toMatchObject([{ retentionMs: RETENTION_MS }, { retentionMs: DAY_MS, warning: "" }]);
+  expect([await values(afterB), (await listArchive(world.store)).histories[0]?.retentionMs]).toEqual(["a b", DAY_MS]);
+});
+
+test.for([
+  [60_000, "did not record"],
+  [null, "^$"],
+] as const)("format 2: the first recorded retention, %s, has a grace period", async ([retentionMs, problem]) => {
+  const { world, cluster, archiver, write, values, afterB } = await start({ retentionMs: 210_000 });
+  await write("d", 150_000);
+  await archiver.stop();
+  world.lose(world.names("/retention/"));
+  for (const [name, bytes] of [...world.objects]) {
+    world.objects.set(name.replace("v3/", "v2/"), bytes).delete(name);
+  }
+  const bases = world.names("header");
+  const next = world.archive(cluster.nodes, { retentionMs });
+  await write("e", 100_000);
+  expect(retentionsOf(next)).toMatchObject([{ warning: expect.stringContaining("did not record") }]);
+  expect([await values(afterB), await values(), world.names("header")]).toEqual(["a b", "a b c d e", bases]);
+  expect(cluster.reports.at(-1)?.problem).toMatch(new RegExp(problem));
+});
+
+test("restore: names the destinations to which the cluster was archived", async () => {
+  const { world } = await start();
+  const copy = { ...world.store, destination: "copy" };
+  expect((await world.restore(undefined, undefined, copy)).archives).toEqual(["memory", "elsewhere"]);
 });
 
 test("retention: denied deletes are reported, and retried less and less often", async () => {
@@ -257,9 +373,9 @@ test("merge: segments stay if the merged one is damaged", async () => {
 test("format 1: an archiver continues its log and its base", async () => {
   const { world, cluster, archiver, write, values, problems, afterB } = await start({ retentionMs: DAY_MS });
   await archiver.stop();
-  world.lose(world.names("/origin/"));
+  world.lose([...world.names("/origin/"), ...world.names("/retention/")]);
   for (const [name, bytes] of [...world.objects]) {
-    world.objects.set(name.replace("v2/", "v1/"), bytes).delete(name);
+    world.objects.set(name.replace("v3/", "v1/"), bytes).delete(name);
   }
   await write("d");
   await world.archive(cluster.nodes, { retentionMs: DAY_MS }).stop();

@@ -125,6 +125,10 @@ test("archive: keys that were deleted by mistake return to the running cluster, 
 
   archiver.kill("SIGTERM");
   expect(await once(archiver, "exit")).toEqual([0, null]);
+  await place.json("backup", "file.backup");
+  expect((await place.run("restore", "file.backup", "--data", "copy", "--topology", "local")).stdout).toMatch(
+    /the original was archived to .*archive on /,
+  );
   expect(await place.run("archive", "retire", "typo")).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining("name one of"),
@@ -149,4 +153,9 @@ test("archive: keys that were deleted by mistake return to the running cluster, 
   using paused = await openKv(whole.datacenters.map(({ grpc }) => grpc).join());
   await paused.set(["new"], 2);
   expect(await Array.fromAsync(paused.list({ prefix: [] }), ({ value }) => value)).toEqual([1, 2, "Ada", "Grace"]);
+  expect(await place.run("doctor", "--cluster", whole.cluster)).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("before it was restored, and no archiver has reported since"),
+  });
+  expect(await place.json("archive", "retire", "archive", "--cluster", whole.cluster)).toMatchObject({ ok: true });
 });

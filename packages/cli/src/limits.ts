@@ -121,6 +121,5 @@ export const REPLICA_REGIONS_MAX = 12;
 export const ARCHIVE_AGE_MS_MAX = 75_000;
 /** It also fails if an archiver has not reported for this long, in ms: enough for a restart. */
 export const ARCHIVE_SILENCE_MS_MAX = 60_000;
-/** How far back a restore can go, in ms. The minimum keeps bases several seconds apart. */
-export const ARCHIVE_RETENTION_MS_DEFAULT: number = 7 * 24 * 3_600_000;
+/** The shortest `--retention`, in ms. It keeps bases several seconds apart. */
 export const ARCHIVE_RETENTION_MS_MIN = 60_000;

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { saveArchiveReports } from "@kvorum/storage";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ArchiveProgress } from "./archive-progress.ts";
 import { ARCHIVE_DESTINATIONS_MAX } from "./limits.ts";
@@ -40,6 +41,13 @@ test("ArchiveProgress: the report that release 0.3 stored counts until an upgrad
   expect(keepLogAfter).toHaveBeenLastCalledWith(7);
   progress.record(report("named", 9));
   expect(progress.statuses).toMatchObject([{ destination: "named" }]);
+});
+
+test("ArchiveProgress: a destination from before a restore is monitored, and keeps no log", async () => {
+  const { open, directory, keepLogAfter } = createNode();
+  await saveArchiveReports(directory, [{ ...report("old", 0), restorableAtMs: 0, reportedAtMs: 0 }]);
+  expect(open().statuses).toMatchObject([{ ageMs: Number.POSITIVE_INFINITY, silenceMs: Number.POSITIVE_INFINITY }]);
+  expect(keepLogAfter).toHaveBeenLastCalledWith(null);
 });
 
 test("ArchiveProgress: the number of destinations is limited", () => {

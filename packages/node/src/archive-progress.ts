@@ -1,12 +1,11 @@
 // What the archiver of each destination last reported. It is kept in a file, so that a restart neither releases the log nor hides a
-// stopped archiver. Only an operator's command removes a destination.
+// stopped archiver. Only an operator's command removes a destination, and a restore passes them on.
 
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import type { ArchivePosition, ArchiveStatus } from "@kvorum/protocol";
 import type { Replica } from "@kvorum/replica";
-import { replaceFile } from "@kvorum/storage";
+import { type ArchiveReport, archiveReportsPath, saveArchiveReports } from "@kvorum/storage";
 import { z } from "zod";
 import { ARCHIVE_DESTINATIONS_MAX, ARCHIVE_SAVE_INTERVAL_MS } from "./limits.ts";
 
@@ -20,20 +19,25 @@ const reportSchema = z.object({
   reportedAtMs: z.number(),
   problem: z.string().default(""),
 });
-type Report = z.output<typeof reportSchema>;
 
 export class ArchiveProgress {
-  readonly #file: string;
+  readonly #directory: string;
   readonly #replica: Pick<Replica, "keepLogAfter">;
-  readonly #reports: Map<string, Report>;
+  readonly #reports: Map<string, ArchiveReport>;
   #savedAtMs = 0;
   #saving: Promise<void> = Promise.resolve();
 
   constructor(dataDirectory: string, replica: Pick<Replica, "keepLogAfter">) {
-    this.#file = join(dataDirectory, "archive.json");
+    this.#directory = dataDirectory;
     this.#replica = replica;
-    this.#reports = new Map(readReports(this.#file).map((report) => [report.destination, report]));
+    this.#reports = new Map(
+      readReports(archiveReportsPath(dataDirectory)).map((report) => [report.destination, report]),
+    );
     this.#keepLog();
+  }
+
+  get destinations(): readonly string[] {
+    return [...this.#reports.keys()];
   }
 
   get statuses(): readonly ArchiveStatus[] {
@@ -43,7 +47,7 @@ export class ArchiveProgress {
         restorableAtMs === 0
           ? Number.POSITIVE_INFINITY
           : Math.max(1, Date.now() - Math.min(restorableAtMs, reportedAtMs)),
-      silenceMs: Math.abs(Date.now() - reportedAtMs),
+      silenceMs: reportedAtMs === 0 ? Number.POSITIVE_INFINITY : Math.abs(Date.now() - reportedAtMs),
       problem,
     }));
   }
@@ -79,21 +83,22 @@ export class ArchiveProgress {
   }
 
   #keepLog(): void {
-    const indexes = [...this.#reports.values()].map(({ index }) => index);
+    // The first archiver of a restored cluster begins with a base, and needs no earlier log.
+    const indexes = [...this.#reports.values()].flatMap(({ index, reportedAtMs }) => (reportedAtMs === 0 ? [] : index));
     this.#replica.keepLogAfter(indexes.length === 0 ? null : Math.min(...indexes));
   }
 
   #save(): void {
     this.#savedAtMs = Date.now();
     this.#saving = this.#saving
-      .then(() => replaceFile(this.#file, JSON.stringify([...this.#reports.values()])))
+      .then(() => saveArchiveReports(this.#directory, [...this.#reports.values()]))
       // A full disk must not fail the archiver. The file is then only older.
       .catch(() => undefined);
   }
 }
 
 /** Release 0.3 stored a single report, and did not flush it. */
-function readReports(file: string): readonly Report[] {
+function readReports(file: string): readonly ArchiveReport[] {
   try {
     return reportSchema.array().parse([JSON.parse(readFileSync(file, "utf8"))].flat());
   } catch {

@@ -23,6 +23,8 @@ export interface StateReadingOptions {
   readonly datacenter: DatacenterId;
   readonly state: Pick<StateStore, "openSnapshot" | "rowsEstimated">;
   readonly replica: Pick<Replica, "status">;
+  /** The destinations to which the cluster is archived. */
+  readonly archives?: readonly string[];
   /** How long the reader may take for one chunk. */
   readonly idleMsMax?: number;
 }
@@ -37,6 +39,7 @@ export async function* readState({
   datacenter,
   state,
   replica,
+  archives = [],
   idleMsMax = SNAPSHOT_IDLE_MS_MAX,
 }: StateReadingOptions): AsyncGenerator<StateChunk> {
   assertStateReadable(datacenter, replica.status);
@@ -50,7 +53,7 @@ export async function* readState({
   const snapshot = state.openSnapshot();
   running.add(snapshot);
   try {
-    const position = { cluster, datacenter, ...positionOf(snapshot), rows: state.rowsEstimated };
+    const position = { cluster, datacenter, ...positionOf(snapshot), rows: state.rowsEstimated, archives };
     for (const chunk of chunksOf(snapshot, position)) {
       // While the snapshot is open, the file grows with every write.
       let isOverdue = false;

@@ -11,14 +11,14 @@ import {
   retireArchive,
   verifyArchive,
 } from "@kvorum/backup";
-import { counted, findDurationMs } from "@kvorum/base";
+import { counted, findDurationMs, formatDurationInWords } from "@kvorum/base";
 import { type ClusterClock, mustFindCluster } from "@kvorum/cluster";
 import { InvalidArgumentError, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand, writeReport } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
-import { ARCHIVE_RETENTION_MS_DEFAULT, ARCHIVE_RETENTION_MS_MIN } from "../limits.ts";
+import { ARCHIVE_RETENTION_MS_MIN } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 
 interface ClusterOptions extends OutputOptions {
@@ -26,7 +26,7 @@ interface ClusterOptions extends OutputOptions {
 }
 
 interface RunOptions extends ClusterOptions {
-  readonly retention: number;
+  readonly retention?: number;
 }
 
 type Work<Options> = (
@@ -64,9 +64,10 @@ export function createArchiveCommand(context: CliContext): CliCommand {
     .addCommand(
       subcommand("run", "archive every commit until stopped; resumes where the archive ends", run)
         .addOption(
-          new Option("--retention <duration>", "how far back a restore can go")
-            .argParser(retentionMs)
-            .default(ARCHIVE_RETENTION_MS_DEFAULT, "7d"),
+          new Option(
+            "--retention <duration>",
+            "how far back a restore can go, such as 12h or 30d (default: as recorded in the archive, or 7d)",
+          ).argParser(retentionMs),
         )
         .sharedOptions("cluster"),
     )
@@ -87,7 +88,8 @@ function retentionMs(text: string): number {
   if (durationMs === undefined || durationMs < ARCHIVE_RETENTION_MS_MIN) {
     throw new InvalidArgumentError("expected a minute or more, with its unit, such as 12h or 30d.");
   }
-  return durationMs;
+  // The archive records it as an integer.
+  return Math.min(Math.round(durationMs), Number.MAX_SAFE_INTEGER);
 }
 
 const run: Work<RunOptions> = async (context, location, { signal, ...options }) => {
@@ -119,6 +121,8 @@ function describeEvent(event: ArchiverEvent): string {
   switch (event.kind) {
     case "following":
       return `archiving ${event.history} in epoch ${event.epoch}, after index ${event.index}`;
+    case "retention":
+      return `the retention is ${formatDurationInWords(event.retentionMs)}${event.warning && `; warning: ${event.warning}`}`;
     case "gap":
       return `gap: the cluster no longer has the entries ${event.firstIndex} to ${event.lastIndex}; taking a new base`;
     case "base":
@@ -143,10 +147,13 @@ const list: Work<OutputOptions> = async ({ paint, directory }, location, { signa
     history,
     isBranch ? "discarded branch" : "",
   ]);
-  const origins = histories.map(({ history, description }) => `${history}: ${description}\n`).join("");
+  const notes = histories.flatMap(({ history, description, retentionMs, warnings }) => [
+    `${history}: ${description}; retention ${retentionMs === null ? "not recorded" : formatDurationInWords(retentionMs)}`,
+    ...warnings.map((warning) => `warning: ${warning}`),
+  ]);
   return {
     document: { ranges, histories },
-    text: formatTable(columns, rows, paint) + (histories.length > 1 ? `\n${origins}` : ""),
+    text: `${formatTable(columns, rows, paint)}\n${notes.join("\n")}\n`,
   };
 };
 

@@ -170,13 +170,19 @@ function report({ record, backup }: PreparedCluster, { topology, data }: Restore
     record.site.kind === "hosts"
       ? `stop all datacenters, put ${data}/DATACENTER/data in place of each one's data directory, and only then start them`
       : `start it with: kvorum up --data ${shellWord(data)}${named}`;
+  const { archives } = backup.header;
+  const reminders = archives.map(
+    (destination) =>
+      `the original was archived to ${destination}, and doctor fails until this cluster is too: start kvorum archive run for it, or run kvorum archive retire ${shellWord(destination)}\n`,
+  );
   return {
     document: {
       ok: true,
       cluster: record.directory,
+      archives,
       ...documentOf(backup),
     },
-    text: `${describe(backup, `${record.datacenters.length} datacenters`)}${next}\n`,
+    text: `${describe(backup, `${record.datacenters.length} datacenters`)}${next}\n${reminders.join("")}`,
   };
 }
 
@@ -195,6 +201,7 @@ function describe({ header: { rows, datacenter, versionstamp }, point }: Restore
       `its last commit is of ${point.time}; ${digest}`,
       ...point.skippedBases.map((reason) => `an earlier base was used, because ${reason}`),
       ...(point.isBranch ? ["it is on a branch that a forced failover discarded"] : []),
+      ...(point.divergence === null ? [] : [`warning: ${point.divergence}`]),
       ...(point.isAmbiguous
         ? ["the cluster's clock went back and passed that time again: this is the first time"]
         : []),

@@ -25,6 +25,14 @@ test("archiveFindings: the latest report counts, even if an earlier one was bett
   expect(findingsFor([{ silenceMs: 900_000 }], [{}])).toMatchObject([{ verdict: "good" }]);
 });
 
+test("archiveFindings: a destination from before a restore fails until its archiver reports to any node", () => {
+  const inherited = { ageMs: Number.POSITIVE_INFINITY, silenceMs: Number.POSITIVE_INFINITY };
+  expect(findingsFor([inherited], [inherited])).toMatchObject([
+    { verdict: "bad", detail: expect.stringContaining("before it was restored") },
+  ]);
+  expect(findingsFor([inherited], [{}], [inherited])).toMatchObject([{ verdict: "good" }]);
+});
+
 test("archiveFindings: a problem is a warning while the newest point is recent", () => {
   expect(findingsFor([{ problem: "denied" }])).toMatchObject([
     { verdict: "warning", detail: expect.stringContaining("denied") },

@@ -28,7 +28,9 @@ function findingOf({ destination, ageMs, silenceMs, problem }: ArchiveStatus, cl
     return {
       name,
       verdict: "bad",
-      detail: `the archiver of ${destination} has not reported for ${Math.round(silenceMs / 1000)} s`,
+      detail: Number.isFinite(silenceMs)
+        ? `the archiver of ${destination} has not reported for ${Math.round(silenceMs / 1000)} s${problem && `; its last report: ${problem}`}`
+        : `the cluster was archived to ${destination} before it was restored, and no archiver has reported since`,
       remedy: `start kvorum archive run again; if it was stopped for good: kvorum archive retire ${shellWord(destination)}${clusterFlag}`,
     };
   }

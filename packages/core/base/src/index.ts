@@ -30,7 +30,7 @@ export {
 } from "./bytes.ts";
 export { crc32Of } from "./checksum.ts";
 export { decodeText, detectEncoding, type ForeignLine, findForeignLine, type TextEncoding } from "./decode-text.ts";
-export { DURATION_PATTERN, findDurationMs, formatDuration } from "./duration.ts";
+export { DURATION_PATTERN, findDurationMs, formatDuration, formatDurationInWords } from "./duration.ts";
 export {
   ERROR_CODES,
   type ErrorCode,

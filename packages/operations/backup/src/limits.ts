@@ -44,6 +44,12 @@ export const ARCHIVE_VERIFY_PASSES_MAX = 5;
 export const ARCHIVE_CALL_MS_MAX = 5_000;
 /** Bytes of a base or of merged segments in one object. It bounds the archiver's memory, and no object needs a multipart upload. */
 export const ARCHIVE_PART_BYTES: number = 8 * 1024 * 1024;
+/** How far back a restore can go, in ms, unless the archive or the operator says otherwise. */
+export const ARCHIVE_RETENTION_MS_DEFAULT: number = 7 * 24 * 3_600_000;
+/** A shorter retention takes effect after the previous one has passed, or after this time, in ms: a mistake is noticed within a week. */
+export const ARCHIVE_GRACE_MS_MAX: number = 7 * 24 * 3_600_000;
+/** A node that lacks the archive's end has diverged if it is current this long after it, in ms. That allows for commits in flight and clock offsets. */
+export const ARCHIVE_DIVERGENCE_MS_MIN = 2_000;
 /** Bases per retention period. A restore replays at most this share of the period's log. */
 export const ARCHIVE_BASES_KEPT = 7;
 /** The parts of an unfinished base are removed after this time, in ms. Until then another archiver may be writing it. */

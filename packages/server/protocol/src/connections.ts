@@ -152,7 +152,7 @@ export interface ArchiveStatus {
   readonly destination: string;
   /** Since its newest restorable point. Infinite: it has none. */
   readonly ageMs: number;
-  /** Since the report. */
+  /** Since the report. Infinite: there has been none since the cluster was restored. */
   readonly silenceMs: number;
   /** Empty: none. */
   readonly problem: string;

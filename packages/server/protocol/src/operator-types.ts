@@ -88,6 +88,8 @@ export interface StatePosition {
   readonly leaderTimeMs: WallMs;
   /** The approximate total over all tables. */
   readonly rows: number;
+  /** The destinations to which the cluster is archived. */
+  readonly archives: readonly string[];
 }
 
 /** One row of one table of a replica's state. */

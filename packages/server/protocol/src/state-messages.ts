@@ -8,7 +8,11 @@ import { plainBytes } from "./key-message.ts";
 import type { StateChunk, StatePosition, StateRow } from "./operator-types.ts";
 
 export function stateChunkToMessage({ rows, position, ...same }: StateChunk): StateChunkInput {
-  return { ...same, rows: [...rows], ...(position === null ? {} : { position: { ...position } }) };
+  return {
+    ...same,
+    rows: [...rows],
+    ...(position === null ? {} : { position: { ...position, archives: [...position.archives] } }),
+  };
 }
 
 export function stateChunkFromMessage(message: StateChunk__Output): StateChunk {
@@ -30,6 +34,7 @@ function positionFromMessage(message: StatePosition__Output): StatePosition {
     term: createTerm(message.term),
     leaderTimeMs: createWallMs(message.leaderTimeMs),
     rows: message.rows,
+    archives: message.archives,
   };
 }
 

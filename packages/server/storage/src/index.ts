@@ -1,3 +1,4 @@
+export { type ArchiveReport, archiveReportsPath, saveArchiveReports } from "./directory/archive-reports.ts";
 export type { DataIdentity } from "./directory/data-identity.ts";
 export { HistoryFile } from "./directory/history-file.ts";
 export { findLockHolder } from "./directory/kernel-lock.ts";
@@ -7,7 +8,6 @@ export {
   saveProtectionExemption,
 } from "./directory/protection-exemption.ts";
 export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfinished-restore.ts";
-export { replaceFile } from "./disk/synced-file.ts";
 export { FLUSH_DELAY_MS_MAX, MEMORY_MARGIN_BYTES } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";
 export {

@@ -13,8 +13,11 @@
 //   idle/EPOCH-INDEX-MS                  nothing was committed after the index until that time
 //   gaps/EPOCH-INDEX-LAST                the entries after the index, up to the last, were compacted before they were read
 //   replaced/EPOCH-INDEX-MS              at that time, another history had taken over all its hosts
+//   diverged/EPOCH-INDEX-MS-SERVED       while the archive ended there, the cluster served another log, of that epoch
+//   retention/N-MS-PREVIOUSMS-UNTILMS    the Nth retention period. Until that time the previous one applies (0: unknown)
 //
-// Version 1 lacks merged, origin, replaced and a gap's LAST. One history may have objects of both versions.
+// Version 2 lacks diverged and retention. Version 1 also lacks merged, origin, replaced and a gap's LAST. One history may have objects
+// of several versions.
 //
 // A segment is gzip of a batch: u8 protocol version · the state's digest after its last entry, or "" · entry frames with their lengths.
 // A merged segment is gzip of batches with their lengths.
@@ -26,14 +29,24 @@ import { PROTOCOL_VERSION } from "@kvorum/replica";
 import { ARCHIVE_REQUESTS_IN_FLIGHT } from "../limits.ts";
 import type { ObjectStore } from "../stores/object-store.ts";
 
-export const ARCHIVE_VERSION = 2;
+export const ARCHIVE_VERSION = 3;
 const NAME =
-  /^v\d+\/([^/]+@[0-9a-z-]+)\/(bases|log|merged|origin|epochs|idle|gaps|replaced)\/(\d+(?:-\d+)+)(?:\/(part|header)-(\d+)|\.([0-9a-z-]+))?$/;
+  /^v\d+\/([^/]+@[0-9a-z-]+)\/(bases|log|merged|origin|epochs|idle|gaps|replaced|diverged|retention)\/(\d+(?:-\d+)+)(?:\/(part|header)-(\d+)|\.([0-9a-z-]+))?$/;
 /** Names sort in log order. */
 const INDEX_DIGITS = 15;
 const EPOCH_DIGITS = 5;
 
-type Directory = "bases" | "log" | "merged" | "origin" | "epochs" | "idle" | "gaps" | "replaced";
+type Directory =
+  | "bases"
+  | "log"
+  | "merged"
+  | "origin"
+  | "epochs"
+  | "idle"
+  | "gaps"
+  | "replaced"
+  | "diverged"
+  | "retention";
 
 export interface Segment {
   readonly name: string;

@@ -8,7 +8,6 @@ import type { ClusterClock } from "@kvorum/cluster";
 import type { ArchivePosition, NodeLogPage, StatePosition } from "@kvorum/protocol";
 import { decodeEntry } from "@kvorum/raft";
 import {
-  ARCHIVE_BASES_KEPT,
   ARCHIVE_CHECK_INTERVAL_MS,
   ARCHIVE_CHECK_OBJECTS,
   ARCHIVE_CLEANUP_RETRY_MS_MAX,
@@ -23,15 +22,27 @@ import {
 import type { ObjectStore } from "../stores/object-store.ts";
 import { objectName, writeSegment } from "./archive-format.ts";
 import { headerNameOf, writeBase } from "./base.ts";
-import { countObjects, excluding, type History, historyNamed, readHistories } from "./catalog.ts";
+import {
+  countObjects,
+  excluding,
+  type History,
+  historyNamed,
+  laterRetention,
+  type Retention,
+  readHistories,
+} from "./catalog.ts";
 import { cleanUp } from "./cleanup.ts";
 import { assertEpoch, type Cursor, placeCursor } from "./cursor.ts";
+import { DIVERGENCE_ADVICE, isServingAfter, recordDivergence } from "./divergence.ts";
 import { type ArchiveNode, epochOf, historyNameOf, LogSources } from "./log-sources.ts";
 import { findHoles, isOn, mainRangesOf } from "./ranges.ts";
+import { appliedPeriodMs, baseIntervalMs, describeGrace, isShortened, retentionNameOf } from "./retention.ts";
 import { Task } from "./task.ts";
 
 export type ArchiverEvent =
   | { readonly kind: "following"; readonly history: string; readonly epoch: number; readonly index: number }
+  /** `warning` is empty outside a grace period. */
+  | { readonly kind: "retention"; readonly retentionMs: number; readonly warning: string }
   | { readonly kind: "gap"; readonly firstIndex: number; readonly lastIndex: number }
   | { readonly kind: "base"; readonly epoch: number; readonly index: number; readonly atMs: number }
   | { readonly kind: "removed"; readonly objects: number }
@@ -42,7 +53,8 @@ export interface ArchiverOptions {
   readonly nodes: readonly ArchiveNode[];
   readonly store: ObjectStore;
   readonly clock: ClusterClock;
-  readonly retentionMs: number;
+  /** Absent: the one that the archive has recorded. */
+  readonly retentionMs?: number | undefined;
   /** Requests a graceful shutdown, so it must not close the nodes or the store. */
   readonly signal: AbortSignal;
   readonly onEvent: (event: ArchiverEvent) => void;
@@ -59,7 +71,11 @@ export class Archiver {
   #cursor: Cursor | null = null;
   /** The nodes' log is known to continue the archive's. */
   #isContinuous = false;
+  /** Set once the archive records that the cluster serves another log, until the cluster continues the archive's again. */
+  #divergence: KvorumError | null = null;
   #hasMore = false;
+  /** The last listing showed a grace period that the nodes should report. */
+  #isShortened = false;
   /** What the last listing showed to be missing or damaged. */
   #loss = "";
   /** On the monotonic clock. */
@@ -141,18 +157,41 @@ export class Archiver {
     const wasContinuous = this.#isContinuous;
     this.#isContinuous = false;
     const page = await this.#sources.read(cursor.history, cursor.index + (wasContinuous ? 1 : 0));
-    assertEpoch(page, cursor.epoch);
     if (epochOf(page) > cursor.epoch) {
       cursor.isStale = true;
       this.#hasMore = true;
-    } else if (!wasContinuous) {
-      assertContinues(page, cursor);
+    } else if (!wasContinuous || epochOf(page) < cursor.epoch) {
+      await this.#verifyContinuity(page, cursor);
       this.#isContinuous = true;
       this.#hasMore = true;
     } else if (page.appliedIndex >= cursor.index) {
       this.#isContinuous = true;
+      cursor.continuedAtMs = Math.max(cursor.continuedAtMs, page.completeAtMs);
       await (cursor.index + 1 < page.firstIndex ? this.#skipGap(cursor, page) : this.#append(cursor, page));
     }
+  }
+
+  /** A copy of a cluster's disks, or a rollback to their snapshot, has the same history id and writes another log. */
+  async #verifyContinuity(page: NodeLogPage, cursor: Cursor): Promise<void> {
+    const { store } = this.#options;
+    const [frame] = page.frames;
+    const isBehind = epochOf(page) < cursor.epoch || page.appliedIndex < cursor.index;
+    if (isBehind ? isServingAfter(page, cursor.continuedAtMs) : frame && !cursor.isLastEntry(decodeEntry(frame))) {
+      // If the archived log returns, an idle mark must show that at once.
+      this.#markAtMs = 0;
+      this.#divergence ??= await recordDivergence(
+        store,
+        historyNamed(await readHistories(store), cursor.history),
+        page,
+      );
+      throw this.#divergence;
+    }
+    assertEpoch(page, cursor.epoch);
+    if (isBehind) {
+      const found = `the cluster has not reached the archive's index ${cursor.index}`;
+      throw new KvorumError("unreachable", `${found}; if its disks were copied or rolled back, ${DIVERGENCE_ADVICE}`);
+    }
+    this.#divergence = null;
   }
 
   async #placeIfDue(): Promise<void> {
@@ -182,8 +221,14 @@ export class Archiver {
       previous !== null && this.#sources.has(previous.history) ? previous.history : this.#chooseHistory(histories);
     const page = await this.#sources.read(history, 0);
     const nowMs = Math.floor(clock.wallMs());
-    const cursor = await placeCursor(page, { store, histories, damaged: this.#damaged, nowMs });
-    if (previous !== null && previous.history !== history) {
+    const isNew = previous?.history !== history;
+    if (!isNew) {
+      await this.#followRetention(previous, historyNamed(histories, history));
+    }
+    // The option changes a history's record once. After that, a change by another archiver counts.
+    const requestedRetentionMs = isNew ? this.#options.retentionMs : previous.retention.periodMs;
+    const cursor = await placeCursor(page, { store, histories, damaged: this.#damaged, nowMs, requestedRetentionMs });
+    if (previous !== null && isNew) {
       await store.create(objectName(previous.history, "replaced", [previous.epoch, previous.index, nowMs]), EMPTY);
     }
     this.#cursor = cursor;
@@ -191,6 +236,26 @@ export class Archiver {
     this.#seenAtMs = nowMs;
     this.#markAtMs = 0;
     this.#emit({ kind: "following", history, epoch: cursor.epoch, index: cursor.index });
+    if (isNew) {
+      this.#announceRetention(cursor);
+    }
+  }
+
+  /** Adopts a later record of another archiver, and replaces one that the store has lost. */
+  async #followRetention(cursor: Cursor, history: History): Promise<void> {
+    const known = cursor.retention;
+    cursor.retention = laterRetention(history.retention, known);
+    if (cursor.retention !== history.retention) {
+      await this.#options.store.create(retentionNameOf(history.name, known), EMPTY);
+      history.retention = known;
+    } else if (cursor.retention.periodMs !== known.periodMs) {
+      this.#announceRetention(cursor);
+    }
+  }
+
+  #announceRetention({ retention }: Cursor): void {
+    const warning = describeGrace(retention, this.#options.clock.wallMs());
+    this.#emit({ kind: "retention", retentionMs: retention.periodMs, warning });
   }
 
   /** The only one that the nodes have, or else the only one of theirs that the archive has. */
@@ -228,6 +293,7 @@ export class Archiver {
       const digest = last.index === page.appliedIndex ? page.stateDigest : "";
       const { toMs } = await writeSegment(this.#options.store, cursor.history, { entries, digest });
       cursor.index = last.index;
+      cursor.continuedAtMs = Math.max(cursor.continuedAtMs, toMs);
       cursor.isLastEntry = ({ frame }) => equalBytes(frame, last.frame);
       if (cursor.base !== null && entries.some(({ kind }) => kind === "commands")) {
         cursor.completeAtMs = toMs;
@@ -260,10 +326,10 @@ export class Archiver {
   }
 
   async #takeBase(cursor: Cursor): Promise<void> {
-    const { store, clock, retentionMs, signal } = this.#options;
+    const { store, clock, signal } = this.#options;
     const { history, base: previous } = cursor;
     const takenAtMs = Math.floor(clock.wallMs());
-    const isRecent = Math.abs(takenAtMs - (previous?.takenAtMs ?? 0)) < retentionMs / ARCHIVE_BASES_KEPT;
+    const isRecent = Math.abs(takenAtMs - (previous?.takenAtMs ?? 0)) < baseIntervalMs(cursor.retention, takenAtMs);
     if (previous !== null && (isRecent || previous.index === cursor.index || signal.aborted)) {
       return;
     }
@@ -315,8 +381,11 @@ export class Archiver {
         return;
       }
       this.#noteLoss(history);
+      await this.#followRetention(cursor, history);
+      const { retention } = cursor;
+      this.#isShortened = isShortened(retention, history);
       if (mayClean) {
-        void this.#tasks.cleanup.runIfDue(() => this.#cleanUp(history, completeAtMs));
+        void this.#tasks.cleanup.runIfDue(() => this.#cleanUp(history, retention, completeAtMs));
       }
     }
     this.#seenAtMs = clock.wallMs();
@@ -334,32 +403,36 @@ export class Archiver {
     this.#loss = loss;
   }
 
-  #cleanUp(history: History, completeAtMs: number): Promise<void> {
-    const { store, clock, retentionMs } = this.#options;
+  #cleanUp(history: History, retention: Retention, completeAtMs: number): Promise<void> {
+    const { store, clock } = this.#options;
+    // The earlier of two clocks, so that one that is ahead cannot expire the archive.
+    const nowMs = Math.min(clock.wallMs(), completeAtMs);
     return cleanUp(history, {
       store,
-      // The earlier of two clocks, so that one that is ahead cannot expire the archive.
-      nowMs: Math.min(clock.wallMs(), completeAtMs),
-      retentionMs,
+      nowMs,
+      retentionMs: appliedPeriodMs(retention, nowMs),
       damaged: this.#damaged,
       signal: this.#ended.signal,
       onExpired: (objects) => this.#emit({ kind: "removed", objects }),
     });
   }
 
-  /** A node of another history is told that nothing of it is restorable, so that its `doctor` fails. */
+  /** A node of another history or log is told that nothing of it is restorable, so that its `doctor` fails. */
   #positionFor(page: NodeLogPage): ArchivePosition {
     const { store, clock } = this.#options;
     const cursor = this.#cursor;
     const common = { history: page.history, destination: store.destination, isRetired: false };
-    if (cursor?.history !== historyNameOf(page)) {
+    if (cursor?.history !== historyNameOf(page) || this.#divergence !== null) {
       const problem =
-        this.#problem() || (cursor === null ? "" : `the archiver follows another history, ${cursor.history}`);
+        this.#divergence?.message ||
+        this.#problem() ||
+        (cursor === null ? "" : `the archiver follows another history, ${cursor.history}`);
       return { ...common, index: page.appliedIndex, restorableAtMs: 0, problem };
     }
     const isSeen = clock.wallMs() - this.#seenAtMs <= 2 * ARCHIVE_CHECK_INTERVAL_MS;
     const restorableAtMs = isSeen ? cursor.completeAtMs : Math.min(cursor.completeAtMs, this.#seenAtMs);
-    return { ...common, index: cursor.index, restorableAtMs, problem: this.#problem() || this.#loss };
+    const grace = this.#isShortened ? describeGrace(cursor.retention, clock.wallMs()) : "";
+    return { ...common, index: cursor.index, restorableAtMs, problem: this.#problem() || this.#loss || grace };
   }
 
   #problem(): string {
@@ -370,16 +443,5 @@ export class Archiver {
     if (!this.#ended.signal.aborted) {
       this.#options.onEvent(event);
     }
-  }
-}
-
-/** A copy of a cluster's disks, or a rollback to their snapshot, has the same history id and writes another log. */
-function assertContinues({ appliedIndex, frames: [frame] }: NodeLogPage, { index, isLastEntry }: Cursor): void {
-  const advice = "if its disks were copied or rolled back, archive it to a new destination";
-  if (appliedIndex < index) {
-    throw new KvorumError("unreachable", `the cluster has not reached the archive's index ${index}; ${advice}`);
-  }
-  if (frame !== undefined && !isLastEntry(decodeEntry(frame))) {
-    throw new KvorumError("data_mismatch", `the cluster's entry ${index} differs from the archive's; ${advice}`);
   }
 }

@@ -67,7 +67,20 @@ export async function writeBase(
       await confirm(position);
       const versionstamp = versionstampToHex(createVersionstamp({ epoch, index, position: POSITION_MAX }));
       const takenAt = new Date(takenAtMs).toISOString();
-      const header = { cluster, datacenter, takenAt, versionstamp, epoch, index, term, leaderTimeMs, ...totals };
+      // The node may not have had this archiver's first report yet.
+      const archives = [...new Set([store.destination, ...position.archives])];
+      const header = {
+        cluster,
+        datacenter,
+        takenAt,
+        versionstamp,
+        epoch,
+        index,
+        term,
+        leaderTimeMs,
+        archives,
+        ...totals,
+      };
       await store.create(`${name}/header-${parts}`, encodeHeader(header));
       return { name, epoch, index, atMs: timeOf(position), takenAtMs, parts };
     }

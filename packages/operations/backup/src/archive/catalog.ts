@@ -7,6 +7,16 @@ import type { Base } from "./base.ts";
 
 export type Mark = Point & { readonly name: string };
 
+export interface Retention {
+  /** The record with the highest one counts. */
+  readonly sequence: number;
+  readonly periodMs: number;
+  /** It applies until the grace period ends. Infinite: the archive's format did not record it. */
+  readonly previousMs: number;
+  /** 0: there is no grace period. */
+  readonly graceEndsAtMs: number;
+}
+
 /** The objects of one cluster, from its creation or a restore on. */
 export interface History {
   /** CLUSTER@ID */
@@ -15,6 +25,10 @@ export interface History {
   /** The fork point in its parent, and the time of its start (0: unknown). Null in format 1. */
   origin: (Point & { readonly parent: string | null }) | null;
   replacedAtMs: number | null;
+  /** Null in formats 1 and 2. */
+  retention: Retention | null;
+  /** Ends of the archive at which the cluster served another log. */
+  readonly divergences: (Mark & { readonly servedEpoch: number })[];
   readonly epochs: Map<number, { readonly name: string; readonly startIndex: number; readonly parent: number }>;
   readonly segments: Segment[];
   readonly bases: Base[];
@@ -68,6 +82,11 @@ export function excluding(history: History, names: Pick<ReadonlySet<string>, "ha
   };
 }
 
+/** Of two that archivers recorded at the same time, the longer period counts. */
+export function laterRetention(one: Retention | null, other: Retention): Retention {
+  return one !== null && (one.sequence - other.sequence || one.periodMs - other.periodMs) >= 0 ? one : other;
+}
+
 function emptyHistory(name: string): History {
   const id = name.slice(name.lastIndexOf("@") + 1);
   return {
@@ -75,6 +94,8 @@ function emptyHistory(name: string): History {
     id,
     origin: null,
     replacedAtMs: null,
+    retention: null,
+    divergences: [],
     epochs: new Map(),
     segments: [],
     bases: [],
@@ -92,6 +113,17 @@ export function addObject(history: History, name: string, { kind, numbers, count
       return;
     case "replaced":
       history.replacedAtMs = Math.max(history.replacedAtMs ?? 0, third);
+      return;
+    case "retention":
+      history.retention = laterRetention(history.retention, {
+        sequence: epoch,
+        periodMs: index,
+        previousMs: third || Number.POSITIVE_INFINITY,
+        graceEndsAtMs: fourth,
+      });
+      return;
+    case "diverged":
+      history.divergences.push({ name, epoch, index, atMs: third, servedEpoch: fourth });
       return;
     case "epochs":
       history.epochs.set(epoch, { name, startIndex: index, parent: third });

@@ -43,7 +43,13 @@ function createArchive() {
         entries: [createEntry({ ...at(index, atMs, epoch), kind: "commands", payload: new Uint8Array(bytes) })],
       }),
     base(index: number, atMs: number, { epoch = 0, takenAtMs = atMs } = {}) {
-      const position = { ...at(index, atMs, epoch), cluster: "c", datacenter: parseDatacenterId("a"), rows: 0 };
+      const position = {
+        ...at(index, atMs, epoch),
+        cluster: "c",
+        datacenter: parseDatacenterId("a"),
+        rows: 0,
+        archives: [],
+      };
       const checksum = checksumOfRows([]);
       async function* chunks() {
         yield { position, rows: [], checksum, chainedChecksum: chainChecksum(CHAIN_START, checksum), isLast: true };

@@ -81,7 +81,7 @@ async function expire(history: History, ranges: readonly Range[], options: Clean
   const bases = history.bases.filter(({ index }) => index < keptIndex);
   const rest = [
     ...history.segments.filter(({ last }) => last <= keptIndex),
-    ...[...history.idleMarks, ...history.gaps].filter(({ index }) => index < keptIndex),
+    ...[...history.idleMarks, ...history.gaps, ...history.divergences].filter(({ index }) => index < keptIndex),
   ].map(({ name }) => name);
   for (const base of bases.length > 0 ? new Set(kept) : []) {
     if ((await readIntact(base.name, () => verifyBase(store, base, signal), damaged)) === null) {

@@ -6,10 +6,12 @@ import { epochsOf } from "@kvorum/replica";
 import type { ObjectStore } from "../stores/object-store.ts";
 import { objectName, parseName, readSegment, timeOf } from "./archive-format.ts";
 import type { Base } from "./base.ts";
-import { addObject, excluding, type History, historyNamed } from "./catalog.ts";
+import { addObject, excluding, type History, historyNamed, type Retention } from "./catalog.ts";
 import { readIntact } from "./cleanup.ts";
+import { isServingAfter, recordDivergence } from "./divergence.ts";
 import { epochOf, historyNameOf } from "./log-sources.ts";
 import { knownEpochs, mainRangesOf, piecesOn, type Range, type Span, spansOf } from "./ranges.ts";
+import { chooseRetention, retentionNameOf } from "./retention.ts";
 
 /** The archive's end on the log of one epoch. */
 export interface Cursor {
@@ -29,6 +31,9 @@ export interface Cursor {
   base: Base | null;
   /** The archive has every commit before this time; 0: it has no restorable point. */
   completeAtMs: number;
+  /** The latest time at which the cluster is known to have been on this log, with or without a base. */
+  continuedAtMs: number;
+  retention: Retention;
   /** It must be placed again: the cluster has failed over, or the archive has lost objects. */
   isStale: boolean;
 }
@@ -38,6 +43,8 @@ interface Placement {
   readonly histories: readonly History[];
   readonly damaged: Set<string>;
   readonly nowMs: number;
+  /** Absent: the recorded retention stays. */
+  readonly requestedRetentionMs: number | undefined;
 }
 
 /** All clusters from before release 0.3 have this id, so it proves no relation. */
@@ -45,7 +52,8 @@ const SHARED_ID = "0-0";
 
 /**
  * Entries past a fork stay in the archive, as a branch.
- * @throws KvorumError invalid_argument — the archive is an unrelated cluster's; unreachable — the node is of an earlier epoch
+ * @throws KvorumError invalid_argument — the archive is an unrelated cluster's; unreachable — the node is of an earlier epoch;
+ *   data_mismatch — it also serves
  */
 export async function placeCursor(page: NodeLogPage, placement: Placement): Promise<Cursor> {
   const { store, histories, damaged } = placement;
@@ -57,7 +65,13 @@ export async function placeCursor(page: NodeLogPage, placement: Placement): Prom
     });
   }
   const listed = historyNamed(histories, historyNameOf(page));
-  assertEpoch(page, knownEpochs(listed)[0] ?? 0);
+  const [latest = 0] = knownEpochs(listed);
+  if (epochOf(page) < latest && isServingAfter(page, mainRangesOf(listed).at(-1)?.to.atMs ?? 0)) {
+    throw await recordDivergence(store, listed, page);
+  }
+  assertEpoch(page, latest);
+  // First, so that no archiver finds a history of this format without it.
+  const retention = await recordRetention(page, listed, placement);
   await recordLineage(page, listed, placement);
   const epoch = epochOf(page);
   const spans = spansOf(listed, epoch);
@@ -80,6 +94,8 @@ export async function placeCursor(page: NodeLogPage, placement: Placement): Prom
     // An object cannot be written again, so only a new base gets past a damaged one.
     base: damaged.size > 0 ? null : base,
     completeAtMs: range?.to.atMs ?? 0,
+    continuedAtMs: range?.to.atMs ?? page.completeAtMs,
+    retention,
     isStale: false,
   };
 }
@@ -97,6 +113,20 @@ function isRelated(page: NodeLogPage, { name, id, origin }: History): boolean {
   return family.some((history) =>
     history === SHARED_ID ? historyNameOf({ ...page, history }) === name : history === id || history === origin?.parent,
   );
+}
+
+async function recordRetention(page: NodeLogPage, history: History, placement: Placement): Promise<Retention> {
+  const { store, histories, requestedRetentionMs } = placement;
+  const [inherited = null] = page.ancestors.flatMap(
+    (ancestor) => histories.find(({ id }) => id === ancestor.history)?.retention ?? [],
+  );
+  // The later of two clocks, so that one that is behind cannot shorten the grace period.
+  const nowMs = Math.max(placement.nowMs, page.completeAtMs);
+  const retention = chooseRetention(history, { requestedMs: requestedRetentionMs, inherited, nowMs });
+  if (retention !== history.retention) {
+    await store.create(retentionNameOf(history.name, retention), new Uint8Array(0));
+  }
+  return retention;
 }
 
 /** Writes the origin and the epochs that the history lacks, and adds them to it. */

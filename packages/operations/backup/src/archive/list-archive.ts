@@ -2,7 +2,9 @@
 import type { ObjectStore } from "../stores/object-store.ts";
 import type { Point } from "./archive-format.ts";
 import { readHistories } from "./catalog.ts";
+import { findDivergence } from "./divergence.ts";
 import type { Range } from "./ranges.ts";
+import { describeGrace } from "./retention.ts";
 import { describeOrigin, mustHaveRanges, versionstampOf } from "./target.ts";
 
 type Bound = { readonly time: string; readonly versionstamp: string };
@@ -14,6 +16,9 @@ export interface ArchiveListing {
     /** The id of the history that it was restored from. */
     readonly parent: string | null;
     readonly description: string;
+    /** Null: the release that wrote the history did not record it. */
+    readonly retentionMs: number | null;
+    readonly warnings: readonly string[];
   }[];
   readonly ranges: readonly {
     readonly history: string;
@@ -24,7 +29,7 @@ export interface ArchiveListing {
 }
 
 /** @throws KvorumError invalid_argument — the archive has no restorable point */
-export async function listArchive(store: ObjectStore): Promise<ArchiveListing> {
+export async function listArchive(store: ObjectStore, nowMs: number = Date.now()): Promise<ArchiveListing> {
   const histories = await readHistories(store);
   return {
     histories: histories.map((one) => ({
@@ -32,6 +37,10 @@ export async function listArchive(store: ObjectStore): Promise<ArchiveListing> {
       id: one.id,
       parent: one.origin?.parent ?? null,
       description: describeOrigin(one),
+      retentionMs: one.retention?.periodMs ?? null,
+      warnings: [findDivergence(one), one.retention && describeGrace(one.retention, nowMs)].flatMap(
+        (text) => text || [],
+      ),
     })),
     ranges: mustHaveRanges(store, histories).map((range) => ({
       history: range.history.name,

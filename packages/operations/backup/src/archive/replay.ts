@@ -4,10 +4,11 @@ import { POSITION_MAX } from "@kvorum/keyspace";
 import { clusterVersionOf, createStateMachine, decodePayload, encodePayload, type StateMachine } from "@kvorum/kv";
 import { createEntry, type Entry } from "@kvorum/raft";
 import type { StateStore } from "@kvorum/replica";
+import { decodeHeader } from "../file/backup-format.ts";
 import { ARCHIVE_LOOKAHEAD_BYTES_MAX } from "../limits.ts";
 import type { ObjectStore } from "../stores/object-store.ts";
-import { isDamage, type Point, timeOf } from "./archive-format.ts";
-import { type Base, readBase } from "./base.ts";
+import { isDamage, type Point, readObject, timeOf } from "./archive-format.ts";
+import { type Base, headerNameOf, readBase } from "./base.ts";
 import { type NamedBatch, readLog } from "./read-log.ts";
 import { type Found, versionstampOf } from "./target.ts";
 
@@ -17,6 +18,8 @@ export interface Replayed extends Point {
   readonly isDigestVerified: boolean;
   /** Why later bases were not used. */
   readonly skippedBases: readonly string[];
+  /** The destinations to which the cluster was archived, this one included. */
+  readonly archives: readonly string[];
 }
 
 export interface ReplayOptions {
@@ -38,7 +41,7 @@ export async function replay(
 ): Promise<Replayed> {
   const wholeIndex = position === POSITION_MAX ? index : index - 1;
   const { state, signal, onProgress } = options;
-  const { base, skippedBases } = await installNewest(
+  const { base, skippedBases, archives } = await installNewest(
     store,
     range.bases.filter((one) => one.index <= wholeIndex),
     options,
@@ -72,7 +75,7 @@ export async function replay(
     apply([firstCommandsOf(mustExist(ahead[0], "the target's entry"), position + 1)]);
   }
   const point = { ...machine.applied, atMs: timeOf(machine.lastEntry) };
-  return { ...point, versionstamp: versionstampOf(point, position), isDigestVerified, skippedBases };
+  return { ...point, versionstamp: versionstampOf(point, position), isDigestVerified, skippedBases, archives };
 }
 
 /** Falls back to the base before a damaged one: the log in between leads to the same state. */
@@ -80,19 +83,25 @@ async function installNewest(
   store: ObjectStore,
   bases: readonly Base[],
   { state, signal, onProgress }: ReplayOptions,
-): Promise<{ base: Base; skippedBases: readonly string[] }> {
+): Promise<{ base: Base } & Pick<Replayed, "skippedBases" | "archives">> {
   const failures: KvorumError[] = [];
   for (const base of bases.toReversed()) {
     const install = await state.beginInstall();
     try {
       onProgress("base", 0);
+      const { archives } = await readObject(store, headerNameOf(base), decodeHeader);
       for await (const { rows, fraction } of readBase(store, base)) {
         signal.throwIfAborted();
         install.put(rows);
         onProgress("base", fraction);
       }
       await install.finish();
-      return { base, skippedBases: failures.map(({ message }) => message) };
+      return {
+        base,
+        skippedBases: failures.map(({ message }) => message),
+        // The archiver's own name for the store is better, since this may be a copy or another host's mount of it.
+        archives: archives.length > 0 ? archives : [store.destination],
+      };
     } catch (error) {
       if (!isDamage(error)) {
         throw error;

@@ -4,6 +4,7 @@ import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/key
 import type { ObjectStore } from "../stores/object-store.ts";
 import { type Point, timeOf } from "./archive-format.ts";
 import { type History, readHistories } from "./catalog.ts";
+import { DIVERGENCE_ADVICE, findDivergence } from "./divergence.ts";
 import type { Target } from "./parse-target.ts";
 import { findMissingAfter, mainRangesOf, type Piece, type Range, rangesOf } from "./ranges.ts";
 import { readLog } from "./read-log.ts";
@@ -34,7 +35,7 @@ export function mustHaveRanges(store: ObjectStore, histories: readonly History[]
 
 /**
  * @throws KvorumError invalid_argument — names the nearest points, or the histories to choose from
- * @throws KvorumError data_corrupt — the end of the log is missing
+ * @throws KvorumError data_corrupt — the end of the log is missing; data_mismatch — the cluster did not continue from it
  */
 export async function findTarget(store: ObjectStore, target: Target): Promise<Found> {
   const all = await readHistories(store);
@@ -59,6 +60,16 @@ export async function findTarget(store: ObjectStore, target: Target): Promise<Fo
     throw new KvorumError("data_corrupt", `the newest point of ${store.location} cannot be restored: ${hole}`, {
       remedy: `put the objects back, or restore with --to ${versionstampOf(range.to)}`,
     });
+  }
+  const divergence = target.kind === "newest" ? findDivergence(range.history) : null;
+  if (divergence !== null) {
+    throw new KvorumError(
+      "data_mismatch",
+      `the newest point of ${store.location} is not the cluster's: ${divergence}`,
+      {
+        remedy: `if it keeps serving that log, ${DIVERGENCE_ADVICE}; to restore the archived log all the same, pass --to ${versionstampOf(range.to)}`,
+      },
+    );
   }
   if (target.kind === "time") {
     return await findTime(store, range, target.atMs);

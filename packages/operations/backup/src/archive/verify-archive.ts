@@ -6,6 +6,7 @@ import type { ObjectStore } from "../stores/object-store.ts";
 import { fetchSegments, isDamage, readObject } from "./archive-format.ts";
 import { type Base, decodePart, headerNameOf, partNamesOf, verifyBase } from "./base.ts";
 import { type History, readHistories } from "./catalog.ts";
+import { findDivergence } from "./divergence.ts";
 import { findHoles, mainRangesOf } from "./ranges.ts";
 
 export interface Verification {
@@ -37,6 +38,7 @@ export async function verifyArchive(store: ObjectStore, signal: AbortSignal): Pr
     }
     const problems = [
       ...histories.flatMap(findHoles),
+      ...histories.flatMap((history) => findDivergence(history) ?? []),
       ...new Set([...bases, ...segments].flatMap(({ name }) => damage.get(name) ?? []).map(({ message }) => message)),
       ...findUnrestorable(store, histories),
     ];

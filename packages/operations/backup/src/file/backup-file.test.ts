@@ -7,6 +7,7 @@ import type { StateChunk, StateRow } from "@kvorum/protocol";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { decodeHeader, encodeHeader } from "./backup-format.ts";
 import { Backup } from "./read-backup.ts";
 import { type WrittenBackup, writeBackup } from "./write-backup.ts";
 
@@ -26,6 +27,7 @@ const POSITION = {
   term: createTerm(3),
   leaderTimeMs: createWallMs(1_700_000_000_000),
   rows: 8,
+  archives: ["s3://bucket/prefix"],
 };
 
 /** As a node sends them: three rows at a time. */
@@ -131,4 +133,11 @@ test("writeBackup: only the owner can read a backup", async ({ skip }) => {
   skip(process.platform === "win32", "Windows has no POSIX file modes");
   const { file } = await write("private.gz");
   expect([file, whole.file].map((path) => statSync(path).mode & 0o077)).toEqual([0, 0]);
+});
+
+test("header: keeps as many archive destinations as fit", async () => {
+  const { facts } = await write("with-archives.backup");
+  const archives = Array.from({ length: 64 }, (_, i) => `s3://bucket/${i}/`.padEnd(1_000, "x"));
+  expect(facts.archives).toEqual(POSITION.archives);
+  expect(decodeHeader(encodeHeader({ ...facts, archives })).archives).toEqual(archives.slice(0, 3));
 });

@@ -41,6 +41,8 @@ const headerSchema = z.object({
   index: count.transform(createLogIndex),
   term: count.transform(createTerm),
   leaderTimeMs: z.number().transform(createWallMs),
+  /** The destinations to which the cluster was archived. Release 0.4 and earlier neither write nor read it. */
+  archives: z.string().array().readonly().default([]),
   rows: count,
   chunks: count,
   /** Size of the whole file. */
@@ -65,6 +67,10 @@ export function encodeHeader(facts: BackupMetadata): Uint8Array {
   const block = Buffer.alloc(BACKUP_HEADER_BYTES, " ");
   const text = Buffer.from(`${JSON.stringify({ kvorum: "backup", version: BACKUP_VERSION, ...facts })}\n`);
   if (text.length > BACKUP_HEADER_BYTES - CHECKSUM_BYTES) {
+    // A backup must not fail because of them, and one is enough to show that the cluster was archived.
+    if (facts.archives.length > 0) {
+      return encodeHeader({ ...facts, archives: facts.archives.slice(0, -1) });
+    }
     throw new KvorumError("internal", `a backup's header has ${text.length} bytes, more than its reserved size`);
   }
   block.set(text);

@@ -129,7 +129,7 @@ class Draft {
   }
 
   #facts(): BackupMetadata {
-    const { cluster, datacenter, epoch, index, term, leaderTimeMs } = this.#position;
+    const { cluster, datacenter, epoch, index, term, leaderTimeMs, archives } = this.#position;
     return {
       cluster,
       datacenter,
@@ -140,6 +140,7 @@ class Draft {
       index,
       term,
       leaderTimeMs,
+      archives,
       rows: this.rows,
       chunks: this.#chunks,
       bytes: this.#bytes,

@@ -6,6 +6,7 @@ import { parseDatacenterId } from "@kvorum/base";
 import { STORE_IDENTITY } from "@kvorum/embedded";
 import { SNAPSHOT_CHUNK_BYTES, type StateRow, type StateStore } from "@kvorum/replica";
 import { openLmdbStores, RESTORING_DIRECTORY } from "@kvorum/storage";
+import { findDivergence } from "../archive/divergence.ts";
 import type { Target } from "../archive/parse-target.ts";
 import { type ReplayOptions, replay } from "../archive/replay.ts";
 import { type Found, findTarget } from "../archive/target.ts";
@@ -25,7 +26,7 @@ export async function openArchivePoint(
   await rm(scratch, { recursive: true, force: true });
   opened.defer(() => rm(scratch, { recursive: true, force: true }));
   const { state } = opened.use(await openLmdbStores({ directory: scratch, identity: STORE_IDENTITY, isAlone: true }));
-  const { versionstamp, epoch, index, atMs, isDigestVerified, skippedBases } = await replay(store, found, {
+  const { versionstamp, epoch, index, atMs, isDigestVerified, skippedBases, archives } = await replay(store, found, {
     state,
     signal,
     onProgress,
@@ -34,7 +35,15 @@ export async function openArchivePoint(
   const rows = state.read(() => TABLES.reduce((sum, table) => sum + state.countRows(table), 0));
   const owned = opened.move();
   return {
-    header: { cluster: clusterOf(found), datacenter: parseDatacenterId("archive"), versionstamp, epoch, index, rows },
+    header: {
+      cluster: clusterOf(found),
+      datacenter: parseDatacenterId("archive"),
+      versionstamp,
+      epoch,
+      index,
+      rows,
+      archives,
+    },
     point: {
       history: history.name,
       time: new Date(atMs).toISOString(),
@@ -42,6 +51,7 @@ export async function openArchivePoint(
       isAmbiguous: found.isAmbiguous,
       isDigestVerified,
       skippedBases,
+      divergence: findDivergence(history),
     },
     chunks: () => chunksOf(state),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),

@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import { createLogIndex, type DatacenterId, LOG_INDEX_MAX } from "@kvorum/base";
 import { type ClusterRecord, pathsOf } from "@kvorum/cluster";
 import { type Restore, restoreStores, type StateRow } from "@kvorum/replica";
-import { type LmdbStoresOptions, openLmdbStores } from "@kvorum/storage";
+import { type LmdbStoresOptions, openLmdbStores, saveArchiveReports } from "@kvorum/storage";
 import { votersOf } from "@kvorum/wan";
 import { RESTORE_SKIP_SHARE } from "../limits.ts";
 
@@ -16,6 +16,8 @@ export interface RestoreSource extends AsyncDisposable {
     readonly epoch: number;
     readonly index: number;
     readonly rows: number;
+    /** The destinations to which the cluster was archived. */
+    readonly archives: readonly string[];
   };
   /** Only of an archive. */
   readonly point?: {
@@ -26,6 +28,8 @@ export interface RestoreSource extends AsyncDisposable {
     readonly isDigestVerified: boolean;
     /** Why later bases were not used. */
     readonly skippedBases: readonly string[];
+    /** Set if the cluster did not continue from the archive's end. */
+    readonly divergence: string | null;
   };
   chunks(): AsyncIterable<{ readonly rows: readonly StateRow[] }>;
 }
@@ -44,10 +48,21 @@ export interface RestoreOptions {
 export async function restoreCluster({ backup, record, signal, onProgress }: RestoreOptions): Promise<void> {
   const voters = votersOf(record.topology);
   const restore = drawRestore(backup);
+  // The nodes monitor them from their start, so that an archiver that is not started again is noticed.
+  const reports = backup.header.archives.map((destination) => ({
+    destination,
+    index: 0,
+    restorableAtMs: 0,
+    reportedAtMs: 0,
+    problem: "",
+  }));
   for (const { datacenter } of record.datacenters) {
     onProgress(datacenter);
     const target = { directory: pathsOf(record, datacenter).data, identity: { cluster: record.id, datacenter } };
     await restoreDatacenter(target, { backup, restore, isVoter: voters.includes(datacenter), signal });
+    if (reports.length > 0) {
+      await saveArchiveReports(target.directory, reports);
+    }
   }
 }
 

@@ -176,6 +176,7 @@ export const FAKE_BRANCH: BranchInfo = {
 };
 
 export const FAKE_POSITION: StatePosition = {
+  archives: ["s3://bucket/prefix"],
   cluster: "test",
   datacenter: DATACENTER,
   epoch: createEpoch(1),

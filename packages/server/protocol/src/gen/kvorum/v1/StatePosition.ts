@@ -10,6 +10,7 @@ export interface StatePosition {
   'term'?: (number | string | Long);
   'leaderTimeMs'?: (number | string);
   'rows'?: (number | string | Long);
+  'archives'?: (string)[];
 }
 
 export interface StatePosition__Output {
@@ -20,4 +21,5 @@ export interface StatePosition__Output {
   'term': (number);
   'leaderTimeMs': (number);
   'rows': (number);
+  'archives': (string)[];
 }
