@@ -79,7 +79,7 @@ function errorsPage(): string {
       Object.entries(ERROR_CODES).map(([name, { when, remedy, retryable, exitCode }]) => [
         code(name),
         sentence(when),
-        sentence(remedy),
+        remedy === "" ? "" : sentence(remedy),
         retryable ? "yes" : "no",
         String(exitCode),
       ]),

@@ -1,4 +1,4 @@
-import { KvorumError } from "@kvorum/base";
+import { ERROR_CODES, KvorumError } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { createPaint } from "../output/paint.ts";
 import type { CliContext, ExitCode } from "./cli-context.ts";
@@ -75,7 +75,7 @@ test("runCommand: the SDK's TypeError is reported as its underlying usage error"
     throw new TypeError("key cannot be empty", { cause: new KvorumError("invalid_argument", "key cannot be empty") });
   });
   expect(exitCode).toBe(2);
-  expect(stderr).toContain("invalid_argument");
+  expect(stderr).toBe("kvorum: key cannot be empty\n");
 });
 
 test("runCommand: an unknown error is internal and shows where it came from", async () => {
@@ -97,12 +97,16 @@ test("runCommand: causes are printed unless they repeat the message", async () =
 });
 
 test.each([
-  ["ENOSPC", "disk_full", 4],
-  ["EACCES", "invalid_argument", 2],
-])("runCommand: %s of the operating system is %s, without a stack", async (code, name, exitCode) => {
+  ["ENOSPC", 4, "  disk_full: free disk space and retry; nothing acknowledged is lost\n"],
+  ["EACCES", 2, ""],
+])("runCommand: %s of the operating system has exit code %i, and no stack", async (code, exitCode, advice) => {
   const refused = await run({}, async () => {
     throw Object.assign(new Error(`${code}: refused, open '/x'`), { code });
   });
   expect(refused.exitCode).toBe(exitCode);
-  expect(refused.stderr).toMatch(new RegExp(`^kvorum: ${code}: refused, open '/x'\n {2}${name}: [^\n]*\n$`));
+  expect(refused.stderr).toBe(`kvorum: ${code}: refused, open '/x'\n${advice}`);
+});
+
+test("ERROR_CODES: no remedy sends the reader back to the message", () => {
+  expect(Object.values(ERROR_CODES).filter(({ remedy }) => /in the message|message names/.test(remedy))).toEqual([]);
 });

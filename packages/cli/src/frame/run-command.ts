@@ -77,9 +77,8 @@ export function reportError(context: CliContext, { json, error, openDocument }: 
     context.stdout.write(missing === null ? `${document}\n` : `${missing},${document.slice(1)}\n`);
   }
   const { bad, faint } = context.errorPaint;
-  context.stderr.write(
-    `${bad(`kvorum: ${escapeControls(message)}`)}\n${faint(`  ${remedyText(error)}`)}\n${causesOf(error)}`,
-  );
+  const advice = remedy === "" ? "" : `${faint(`  ${remedyText(error)}`)}\n`;
+  context.stderr.write(`${bad(`kvorum: ${escapeControls(message)}`)}\n${advice}${causesOf(error)}`);
   context.setExitCode(exitCode);
 }
 

@@ -11,6 +11,7 @@ export interface ErrorCodeInfo {
   /** Exit code of the command line: 1 a check failed, 2 usage, 3 unreachable, 4 internal. */
   readonly exitCode: 1 | 2 | 3 | 4;
   readonly when: string;
+  /** Empty if no advice fits every error of the code. */
   readonly remedy: string;
 }
 
@@ -20,13 +21,13 @@ export const ERROR_CODES = {
     retryable: false,
     exitCode: 2,
     when: "the caller's input is malformed or outside a limit",
-    remedy: "correct the argument named in the message",
+    remedy: "",
   },
   invalid_config: {
     retryable: false,
     exitCode: 2,
     when: "a topology, scenario or configuration file cannot be read or does not match its schema",
-    remedy: "correct the file, at the line and column in the message",
+    remedy: "",
   },
   unauthenticated: {
     retryable: false,
@@ -98,8 +99,7 @@ export const ERROR_CODES = {
     retryable: true,
     exitCode: 1,
     when: "a forced failover could not claim the next epoch: required datacenters did not respond, or promised it to another claimant",
-    remedy:
-      "the message names the missing datacenters; pass --primary-down only if the old primary region is certainly down",
+    remedy: "pass --primary-down only if the old primary region is certainly down",
   },
   replica_diverged: {
     retryable: true,
@@ -135,7 +135,7 @@ export const ERROR_CODES = {
     retryable: false,
     exitCode: 1,
     when: "a check or an expectation of a scenario failed",
-    remedy: "see the metric named in the message",
+    remedy: "",
   },
   cluster_not_found: {
     retryable: false,
@@ -159,7 +159,7 @@ export const ERROR_CODES = {
     retryable: false,
     exitCode: 3,
     when: "a data directory is in use by another running process",
-    remedy: "stop the process named in the message",
+    remedy: "",
   },
   data_corrupt: {
     retryable: false,
@@ -221,7 +221,7 @@ export class KvorumError extends Error {
     this.#remedy = options.remedy;
   }
 
-  /** The suggested fix. */
+  /** The suggested fix; empty if the message says all. */
   get remedy(): string {
     return this.#remedy ?? ERROR_CODES[this.code].remedy;
   }

@@ -134,6 +134,9 @@ function lockedBy(path: string, mark: ProcessIdentity | undefined): KvorumError 
   return mark !== undefined && isRunning(mark)
     ? new KvorumError("data_locked", `${path} is held by the running process ${mark.pid}`, {
         details: { pid: mark.pid },
+        remedy: "stop that process, or use another directory",
       })
-    : new KvorumError("data_locked", `${path} is held by a process of another container`);
+    : new KvorumError("data_locked", `${path} is held by a process of another container`, {
+        remedy: "stop that container, or use another directory",
+      });
 }

@@ -79,6 +79,7 @@ export function planCluster({ startDirectory, topology, dataDirectory }: Cluster
       throw new KvorumError(
         "data_locked",
         `the cluster of ${directory} is already running under another path: process ${pid} is ${datacenter}`,
+        { remedy: "stop it with kvorum down in the directory where it was started" },
       );
     }
   }

@@ -32,7 +32,7 @@ export async function linkDataDirectory(directory: string, name: string): Promis
   const source = link?.directory ?? directory;
   const hasCluster = isClusterDirectory(source);
   if (hasCluster && isClusterAlive(readClusterRecord(source))) {
-    throw new KvorumError("data_locked", `the cluster of ${directory} is already running`);
+    throw new KvorumError("data_locked", `the cluster of ${directory} is already running; stop it with: kvorum down`);
   }
   const { XDG_STATE_HOME, LOCALAPPDATA } = process.env;
   const root = join(XDG_STATE_HOME || LOCALAPPDATA || join(homedir(), ".local", "state"), "kvorum", "dev");
