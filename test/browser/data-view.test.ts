@@ -90,7 +90,7 @@ test("data view: pages through a prefix without gaps, and explains a malformed o
   await setPrefix('["order", 77]');
   await awaitRow("Entries", '["order", 77]');
   await setPrefix('["order"');
-  await awaitText("a key is written in JSON");
+  await awaitText("cannot read the key");
   await setPrefix("");
 });
 
@@ -133,7 +133,7 @@ test("data view: deletes an undecodable entry, and creates only keys that do not
   await ui.click("New entry");
   for (const [key, value, message] of [
     ["count", "1", "this key already exists"],
-    ["broken", "{", "a value is written in JSON"],
+    ["broken", "{", "cannot read the value"],
     ["broken", '[{"$u64":"1"}]', "cannot store"],
     ["broken", "5n", "Saving keeps any expiry"],
   ] as const) {

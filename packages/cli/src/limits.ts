@@ -31,8 +31,6 @@ export const PORT_MAX = 65_535;
 /** Entries that `list` prints when no --limit is given: a terminal, not an export. */
 export const LIST_LIMIT_DEFAULT = 100;
 export const LIST_LIMIT_MAX = 1_000_000;
-/** Nesting depth shown in text output: ample for reading, and far below the stack limit. */
-export const SHOWN_DEPTH_MAX = 100;
 /** A shorter lease expires between two of its renewals on a busy machine. */
 export const REGION_LEASE_MS_MIN = 500;
 /** The smallest staleness bound of the adversary, in ms: a shorter one reveals nothing. */

@@ -81,6 +81,10 @@ test("usage: a command that is right and finds no cluster has exit code 3", asyn
 
 test.each([
   ["rnu", "kvorum: unknown command 'rnu'; did you mean run? (see kvorum --help)"],
+  ["start --detach", "kvorum: unknown command 'start'; did you mean up? (see kvorum --help)"],
+  ["del [1]", "kvorum: unknown command 'del'; did you mean delete? (see kvorum --help)"],
+  ["help stop", "kvorum: unknown command 'stop'; did you mean down? (see kvorum --help)"],
+  ["get [user]", "kvorum: cannot read the key [user]: user has no quotes"],
   ["fault partion", "kvorum: unknown command 'partion'; did you mean partition? (see kvorum fault --help)"],
   ["help scenari", "kvorum: unknown command 'scenari'; did you mean scenario? (see kvorum --help)"],
   ["help nothing-like-it", "kvorum: unknown command 'nothing-like-it' (see kvorum --help)"],

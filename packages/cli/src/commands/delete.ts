@@ -1,19 +1,19 @@
 // kvorum delete: removes one key.
 
 import { formatLatency } from "@kvorum/base";
-import { parseKeyText } from "@kvorum/sdk/typed-json";
+import { parseKeyText } from "@kvorum/sdk/value-text";
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, timed, withClient } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { CLIENT_OPTIONS, CliCommand } from "../input/options.ts";
+import { CLIENT_OPTIONS, CliCommand, KEY_HELP } from "../input/options.ts";
 
 type DeleteOptions = ClientOptions & OutputOptions;
 
 export function createDeleteCommand(context: CliContext): Command {
   return new CliCommand("delete")
     .description("delete a key; succeeds if it does not exist")
-    .argument("<key>", 'a JSON array; bigints as 1n, bytes as {"$bytes":"base64"}')
+    .argument("<key>", KEY_HELP)
     .sharedOptions(...CLIENT_OPTIONS)
     .examples(`kvorum delete '["user",1]'`)
     .action((keyText: string, options: DeleteOptions) =>

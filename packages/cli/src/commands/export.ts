@@ -19,7 +19,7 @@ import {
   STDOUT_PATH,
   writeChunk,
 } from "@kvorum/runtime/files";
-import { parseKeyText } from "@kvorum/sdk/typed-json";
+import { parseKeyText } from "@kvorum/sdk/value-text";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";

@@ -1,20 +1,20 @@
 // kvorum get: one key.
 
-import { encodeJsonValue, parseKeyText } from "@kvorum/sdk/typed-json";
+import { encodeJsonValue } from "@kvorum/sdk/typed-json";
+import { formatValue, parseKeyText } from "@kvorum/sdk/value-text";
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, formatProvenance, timed, withClient } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { addConsistencyOptions, type ConsistencyOptions, levelFrom, sessionOf } from "../input/consistency-options.ts";
-import { CliCommand } from "../input/options.ts";
-import { formatValue } from "../output/format-value.ts";
+import { CliCommand, KEY_HELP } from "../input/options.ts";
 
 type GetOptions = ClientOptions & OutputOptions & ConsistencyOptions;
 
 export function createGetCommand(context: CliContext): Command {
   const command = new CliCommand("get")
     .description("read a key; a missing key has value null and versionstamp null")
-    .argument("<key>", 'a JSON array; bigints as 1n, bytes as {"$bytes":"base64"}')
+    .argument("<key>", KEY_HELP)
     .sharedOptions("database", "region");
   return addConsistencyOptions(command)
     .sharedOptions("timeout", "cluster", "json")

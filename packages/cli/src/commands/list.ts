@@ -1,7 +1,7 @@
 // kvorum list: the keys of a range in order.
 import { KvorumError } from "@kvorum/base";
 import type { KvListSelector, KvProvenance } from "@kvorum/sdk";
-import { parseKeyText } from "@kvorum/sdk/typed-json";
+import { parseKeyText } from "@kvorum/sdk/value-text";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
@@ -24,7 +24,7 @@ type ListOptions = ClientOptions &
 export function createListCommand(context: CliContext): Command {
   const command = new CliCommand("list")
     .description("read the keys under a prefix, or from --start (inclusive) to --end (exclusive)")
-    .argument("[prefix]", "a JSON array (default: every key)")
+    .argument("[prefix]", "the first parts of a key, as an array (default: every key)")
     .option("--start <key>", "first key")
     .option("--end <key>", "end key (exclusive)")
     .addOption(

@@ -1,12 +1,12 @@
 // kvorum sum | min | max: atomic numeric mutations, without a read.
 
-import { parseKeyText } from "@kvorum/sdk/typed-json";
+import { parseKeyText } from "@kvorum/sdk/value-text";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { CLIENT_OPTIONS, CliCommand } from "../input/options.ts";
+import { CLIENT_OPTIONS, CliCommand, KEY_HELP } from "../input/options.ts";
 import { gatherSum, parseOperandText, parseU64Text } from "../input/write-argument.ts";
 
 type WriteOptions = ClientOptions & OutputOptions;
@@ -21,7 +21,7 @@ interface SumOptions extends WriteOptions {
 export function createSumCommand(context: CliContext): CliCommand {
   const command = new CliCommand("sum")
     .description("add to a number; a missing key is set to the operand")
-    .argument("<key>", "a JSON array")
+    .argument("<key>", KEY_HELP)
     .argument("<n>", "7 for a KvU64, which wraps around at 2^64, or 7n for a bigint; with --number for a number")
     .option("--number", "the operand is a JavaScript number, such as 0.5")
     .addOption(new Option("--min <n>", "bound of the result; not supported for a KvU64"))
@@ -42,7 +42,7 @@ export function createExtremumCommand(context: CliContext, name: "min" | "max"):
   const which = name === "min" ? "smaller" : "larger";
   const command = new CliCommand(name)
     .description(`set a KvU64 to the ${which} of its value and the operand; a missing key is set to the operand`)
-    .argument("<key>", "a JSON array")
+    .argument("<key>", KEY_HELP)
     .argument("<n>", "7, a KvU64");
   return addWriteOptions(command)
     .examples(`kvorum ${name} '["score","${name === "min" ? "lowest" : "highest"}"]' 120`)

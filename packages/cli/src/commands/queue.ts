@@ -4,7 +4,8 @@ import { isTransient, KvorumError } from "@kvorum/base";
 import { decodeValue } from "@kvorum/keyspace";
 import type { Delivery, Operation, Outcome, QueueStep } from "@kvorum/kv";
 import { type Submitter, v8Serializer } from "@kvorum/sdk";
-import { encodeJsonValue, parseKeyText, parseValueText } from "@kvorum/sdk/typed-json";
+import { encodeJsonValue } from "@kvorum/sdk/typed-json";
+import { formatValueInLine, parseKeyText, parseValueText } from "@kvorum/sdk/value-text";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
@@ -14,7 +15,6 @@ import { type CommandReport, type OutputOptions, runCommand } from "../frame/run
 import { wholeMsBetween } from "../input/duration-argument.ts";
 import { CLIENT_OPTIONS, CliCommand, collect, integerBetween } from "../input/options.ts";
 import { LISTEN_PAUSE_MS, LISTEN_POLL_MS } from "../limits.ts";
-import { formatValueInLine } from "../output/format-value.ts";
 
 interface EnqueueOptions extends ClientOptions, OutputOptions {
   readonly delay?: number;
@@ -25,7 +25,7 @@ interface EnqueueOptions extends ClientOptions, OutputOptions {
 export function createEnqueueCommand(context: CliContext): Command {
   return new CliCommand("enqueue")
     .description("add a message to a database's queue, for at-least-once delivery")
-    .argument("<value>", "JSON, typed as for set")
+    .argument("<value>", "a value, as for set")
     .addOption(
       new Option("--delay <duration>", "delay before the first delivery").argParser(
         wholeMsBetween(0, Number.MAX_SAFE_INTEGER),

@@ -1,6 +1,7 @@
 // kvorum watch: prints the values of keys, initially and on every change.
 import type { KvEntryMaybe } from "@kvorum/sdk";
-import { encodeJsonValue, parseKeyText } from "@kvorum/sdk/typed-json";
+import { encodeJsonValue } from "@kvorum/sdk/typed-json";
+import { formatKey, formatValueInLine, parseKeyText } from "@kvorum/sdk/value-text";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, formatProvenance, withClient } from "../frame/client.ts";
@@ -8,7 +9,6 @@ import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { sessionOf } from "../input/consistency-options.ts";
 import { CLIENT_OPTIONS, CliCommand, integerBetween } from "../input/options.ts";
-import { formatValueInLine } from "../output/format-value.ts";
 
 interface WatchOptions extends ClientOptions, OutputOptions {
   readonly consistency: "strong" | "session" | "eventual";
@@ -21,7 +21,7 @@ type Entries = readonly KvEntryMaybe<unknown>[];
 export function createWatchCommand(context: CliContext): Command {
   return new CliCommand("watch")
     .description("print the values of keys now and after every change, until Ctrl-C; rapid changes are coalesced")
-    .argument("<keys...>", "up to ten keys, each a JSON array; values printed together come from one snapshot")
+    .argument("<keys...>", "up to ten keys; values printed together come from one snapshot")
     .addOption(
       new Option("--consistency <level>", "consistency level of the watch")
         .choices(["strong", "session", "eventual"])
@@ -81,7 +81,7 @@ function format({ paint }: CliContext, { json }: WatchOptions, entries: Entries)
   }
   const lines = entries.map(({ key, value, versionstamp }) => {
     const shown = versionstamp === null ? paint.faint("no such key") : formatValueInLine(value);
-    return `${formatValueInLine(key)}  ${shown}  ${paint.faint(versionstamp ?? "")}`.trimEnd();
+    return `${formatKey(key)}  ${shown}  ${paint.faint(versionstamp ?? "")}`.trimEnd();
   });
   const [first] = entries;
   const from = first === undefined ? "" : `${paint.faint(formatProvenance(first.provenance))}\n`;

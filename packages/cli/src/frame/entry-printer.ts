@@ -3,7 +3,7 @@
 import { counted } from "@kvorum/base";
 import type { KvEntry, KvProvenance } from "@kvorum/sdk";
 import { encodeJsonValue } from "@kvorum/sdk/typed-json";
-import { formatValue, formatValueInLine } from "../output/format-value.ts";
+import { formatKey, formatValueInLine } from "@kvorum/sdk/value-text";
 import type { Paint } from "../output/paint.ts";
 import { formatProvenance } from "./client.ts";
 import type { OpenDocument } from "./run-command.ts";
@@ -32,7 +32,7 @@ export class EntryLines implements EntryPrinter {
   }
 
   entry({ key, value, versionstamp }: KvEntry<unknown>): string {
-    return `${formatValue(key)}  ${formatValueInLine(value)}  ${this.#paint.faint(versionstamp)}\n`;
+    return `${formatKey(key)}  ${formatValueInLine(value)}  ${this.#paint.faint(versionstamp)}\n`;
   }
 
   end({ count, provenance }: ListEnd): string {

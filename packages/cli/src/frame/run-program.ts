@@ -5,16 +5,30 @@ import { type Command, CommanderError } from "commander";
 import type { CliContext } from "./cli-context.ts";
 import { reportError } from "./run-command.ts";
 
+/** What other tools call these commands. Spelling alone would suggest another one: `status` for `start`, `dev` for `del`. */
+const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
+  up: ["start", "serve"],
+  down: ["stop", "exit", "quit"],
+  delete: ["del", "rm", "remove"],
+  set: ["put"],
+  list: ["ls", "scan", "keys"],
+};
+
+/** Values that begin like an option. Commander recognizes only negative numbers. */
+const NEGATIVE_VALUE = /^-(?:\d+n|Infinity|\d{6}-\S+Z)$/;
+
 /** Never throws: the exit code reports the outcome. */
 export async function runProgram(context: CliContext, program: Command, argv: readonly string[]): Promise<void> {
   prepare(program, context);
-  const unknown = unknownTopicOf(program, argv);
+  const unknown = unknownCommandOf(program, argv);
   if (unknown !== null) {
-    reportError(context, { json: false, error: unknown });
+    reportError(context, { json: argv.includes("--json"), error: unknown });
     return;
   }
+  const optionsEnd = argv.includes("--") ? argv.indexOf("--") : argv.length;
+  const words = argv.map((word, i) => (i < optionsEnd && NEGATIVE_VALUE.test(word) ? ` ${word}` : word));
   try {
-    await program.parseAsync([...argv], { from: "user" });
+    await program.parseAsync(words, { from: "user" });
   } catch (error) {
     reportUsageError(context, { program, argv, error });
   }
@@ -32,15 +46,26 @@ function prepare(command: Command, context: CliContext): void {
   }
 }
 
-/** `kvorum help TOPIC`: Commander would print the full help for an unknown command. */
-function unknownTopicOf(program: Command, [first, topic]: readonly string[]): KvorumError | null {
-  const names = program.commands.map((command) => command.name());
-  if (first !== "help" || topic === undefined || topic.startsWith("-") || [...names, "help"].includes(topic)) {
-    return null;
-  }
-  const nearest = nearestName(topic, names);
-  const meant = nearest === undefined ? "" : `; did you mean ${nearest}?`;
-  return new KvorumError("invalid_argument", `unknown command '${topic}'${meant} (see kvorum --help)`);
+/**
+ * The cases that Commander answers badly: it knows no synonyms, and prints the full help for `kvorum help UNKNOWN`.
+ */
+function unknownCommandOf(program: Command, [first = "", topic]: readonly string[]): KvorumError | null {
+  const names = [...program.commands.map((command) => command.name()), "help"];
+  const name = first === "help" ? topic : commandForSynonym(first) && first;
+  return name === undefined || name.startsWith("-") || names.includes(name)
+    ? null
+    : new KvorumError("invalid_argument", `${describeUnknownCommand(name, names)} (see kvorum --help)`);
+}
+
+/** Suggests the one of `names` that was probably meant. A synonym of another command of kvorum gets its full name. */
+export function describeUnknownCommand(name: string, names: readonly string[]): string {
+  const meant = commandForSynonym(name) ?? nearestName(name, names);
+  const suggestion = meant === undefined ? "" : `; did you mean ${names.includes(meant) ? meant : `kvorum ${meant}`}?`;
+  return `unknown command '${name}'${suggestion}`;
+}
+
+function commandForSynonym(name: string): string | undefined {
+  return Object.keys(SYNONYMS).find((command) => SYNONYMS[command]?.includes(name));
 }
 
 interface UsageError {

@@ -24,6 +24,8 @@ const SHARED_OPTIONS = {
 /** The options of a command that makes one call as a client. */
 export const CLIENT_OPTIONS = ["database", "region", "timeout", "cluster", "json"] as const;
 
+export const KEY_HELP = `an array, in JSON or as list prints it: ["user",1] or [ 'user', 1n ]`;
+
 /** A command that can add the shared options by name, and examples. */
 export class CliCommand extends Command {
   sharedOptions(...names: readonly (keyof typeof SHARED_OPTIONS)[]): this {

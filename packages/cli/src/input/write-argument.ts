@@ -2,7 +2,7 @@
 import { KvorumError } from "@kvorum/base";
 import type { Key } from "@kvorum/keyspace";
 import { type AtomicOperation, KvU64 } from "@kvorum/sdk";
-import { parseKeyText, parseValueText } from "@kvorum/sdk/typed-json";
+import { parseKeyText, parseValueText } from "@kvorum/sdk/value-text";
 
 /** What a sum, min or max is given. */
 export type Operand = KvU64 | number | bigint;

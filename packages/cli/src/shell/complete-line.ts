@@ -1,6 +1,7 @@
 // Tab completion of command names and their arguments.
 import type { Key, KeyPart } from "@kvorum/keyspace";
-import { encodeJsonValue, parseKeyText } from "@kvorum/sdk/typed-json";
+import { encodeJsonValue } from "@kvorum/sdk/typed-json";
+import { formatKey, parseKeyText } from "@kvorum/sdk/value-text";
 import { CONSISTENCY_LEVELS } from "./shell-defaults.ts";
 
 export interface CompletionSources {
@@ -48,7 +49,10 @@ async function completeKey(rest: string, { keys }: CompletionSources): Promise<C
   const candidates = (await keys(prefix)).map((key) => {
     const part = key[prefix.length];
     const end = key.length === prefix.length + 1 ? "]" : ",";
-    return `${head}${part === undefined ? "" : formatPart(part)}${end}`;
+    const text = part === undefined ? "" : formatPart(part);
+    // Continue in the style that the user began: with a blank after the comma, or in single quotes.
+    const [, blanks = "", quote] = /^(\s*)(')?/.exec(typed.slice(head.length)) ?? [];
+    return `${head}${blanks}${quote === undefined ? text : formatKey([part]).slice(2, -2)}${end}`;
   });
   return startingWith([...new Set(candidates)], typed);
 }

@@ -20,7 +20,7 @@ export async function runPiped(shell: Shell): Promise<boolean> {
     }
     isOk &&= end === "ok";
   }
-  return isOk;
+  return (await shell.end()) === "ok" && isOk;
 }
 
 /** Resolves at Ctrl-D or .exit. */
@@ -56,6 +56,8 @@ async function readLines(shell: Shell, lines: Interface): Promise<void> {
       // Whatever was typed is dropped.
       lines.write(null, { ctrl: true, name: "e" });
       lines.write(null, { ctrl: true, name: "u" });
+      shell.takeUnfinished();
+      lines.setPrompt(shell.prompt);
       lines.prompt();
     } else {
       running.abort();

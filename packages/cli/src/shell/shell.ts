@@ -5,21 +5,22 @@ import { Kv } from "@kvorum/sdk";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { reportError } from "../frame/run-command.ts";
-import { runProgram } from "../frame/run-program.ts";
+import { describeUnknownCommand, runProgram } from "../frame/run-program.ts";
 import { COMPLETION_KEYS_MAX, COMPLETION_TIMEOUT_MS } from "../limits.ts";
 import { type Completion, completeLine } from "./complete-line.ts";
 import type { ShellClient } from "./shell-client.ts";
 import { argumentsAt, formatPlace, INITIAL_DEFAULTS, type ShellDefaults, withConsistency } from "./shell-defaults.ts";
-import { splitWords } from "./split-words.ts";
+import { isUnfinished, splitWords } from "./split-words.ts";
 
 const HELP = `  .region [NAME]                 set the client's region (default: the primary region)
   .consistency LEVEL [MS]        set the read consistency: strong, session, eventual, or bounded with a bound
   .database [NAME]               select a database (default: the unnamed database)
   .help                          show this help; COMMAND --help describes a command
-  .exit                          exit (also Ctrl-D)
+  .exit                          exit (also exit, quit and Ctrl-D)
 `;
 const HELP_COLUMN = 30;
 const DOT_COMMANDS = [".region", ".consistency", ".database", ".help", ".exit"];
+const EXIT_COMMANDS = [".exit", ".quit", "exit", "quit"];
 
 export interface ShellOptions {
   readonly context: CliContext;
@@ -35,6 +36,8 @@ export type LineEnd = "ok" | "failed" | "exit";
 export class Shell {
   readonly #options: ShellOptions;
   #place: ShellDefaults;
+  /** The lines so far of a command whose value is spread over lines, each with its line break. */
+  #unfinished = "";
 
   constructor(options: ShellOptions, place: ShellDefaults = INITIAL_DEFAULTS) {
     this.#options = options;
@@ -43,27 +46,55 @@ export class Shell {
 
   get prompt(): string {
     const { paint } = this.#options.context;
-    return `${paint.faint(formatPlace(this.#place))}${paint.strong(">")} `;
+    return `${paint.faint(this.#unfinished === "" ? formatPlace(this.#place) : "...")}${paint.strong(">")} `;
   }
 
   /**
-   * Runs one line. Reports errors and never throws.
+   * Runs one line, or keeps it until the value that it begins is complete. Reports errors and never throws.
    * @param signal aborting it suppresses further output
    */
   async run(line: string, signal: AbortSignal): Promise<LineEnd> {
     if (/^\s*(#.*)?$/.test(line)) {
       return "ok";
     }
+    const text = this.takeUnfinished() + line;
+    if (isUnfinished(text)) {
+      this.#unfinished = `${text}\n`;
+      return "ok";
+    }
+    return await this.#runText(text, signal);
+  }
+
+  /** At the end of the input, reports a command that is still unfinished. */
+  async end(): Promise<LineEnd> {
+    return this.#unfinished === ""
+      ? "ok"
+      : await this.#runText(this.takeUnfinished().trim(), new AbortController().signal);
+  }
+
+  /** Removes the lines of an unfinished command, and returns them. */
+  takeUnfinished(): string {
+    const text = this.#unfinished;
+    this.#unfinished = "";
+    return text;
+  }
+
+  async #runText(text: string, signal: AbortSignal): Promise<LineEnd> {
     let isFailed = false;
     const context = this.#contextFor(signal, (code) => {
       isFailed = code !== 0;
     });
     try {
-      const words = splitWords(line);
-      if (words[0] === ".exit") {
+      const words = splitWords(text);
+      const [name = ""] = words;
+      if (EXIT_COMMANDS.includes(name)) {
         return "exit";
       }
-      await (words[0]?.startsWith(".") ? this.#runDot(context, words) : this.#runCommand(context, words));
+      const names = [...this.#commandNames(), "help"];
+      if (!names.includes(name) && !name.startsWith("-")) {
+        throw new KvorumError("invalid_argument", `${describeUnknownCommand(name, names)} (see .help)`);
+      }
+      await (name.startsWith(".") ? this.#runDot(context, words) : this.#runCommand(context, words));
     } catch (error) {
       reportError(context, { json: this.#options.json, error: KvorumError.from(error) });
     }
@@ -72,13 +103,9 @@ export class Shell {
 
   /** Tab completion; finds nothing while the cluster does not respond. */
   async complete(line: string): Promise<Completion> {
-    const commands = [
-      ...this.#createProgram(this.#options.context).commands.map((command) => command.name()),
-      ...DOT_COMMANDS,
-    ];
     try {
       return await completeLine(line, {
-        commands,
+        commands: this.#commandNames(),
         regions: this.#options.client.regions,
         databases: () => this.#databases(),
         keys: (prefix) => this.#keys(prefix),
@@ -108,8 +135,6 @@ export class Shell {
       case ".help":
         context.stdout.write(`${formatCommands(this.#createProgram(context))}${HELP}`);
         break;
-      default:
-        throw new KvorumError("invalid_argument", `unknown command ${name}; .help lists the commands`);
     }
   }
 
@@ -117,6 +142,10 @@ export class Shell {
   async #moveTo(region: string | undefined): Promise<void> {
     await this.#options.client.submitterIn(region);
     this.#place = { ...this.#place, region };
+  }
+
+  #commandNames(): readonly string[] {
+    return [...this.#createProgram(this.#options.context).commands.map((command) => command.name()), ...DOT_COMMANDS];
   }
 
   #createProgram(context: CliContext): Command {

@@ -10,7 +10,7 @@ import type { Json } from "./json-form.ts";
 export function decodeJsonKey(document: Json): Key {
   if (!Array.isArray(document)) {
     const found = excerpt(JSON.stringify(document));
-    throw new KvorumError("invalid_argument", `a key is a JSON array such as '["user",1]', found ${found}`);
+    throw new KvorumError("invalid_argument", `a key is an array such as '["user",1]', found ${found}`);
   }
   return document.map((part, position) => keyPartFrom(decodeJsonValue(part), position));
 }

@@ -4,5 +4,4 @@ export { encodeJsonValue } from "./encode-json-value.ts";
 export { excerpt } from "./excerpt.ts";
 export { findForm, isJsonObject, type Json, type JsonObject } from "./json-form.ts";
 export { parseJson } from "./parse-json.ts";
-export { parseKeyText, parseValueText } from "./parse-text.ts";
 export { readableValueToJson, storedKeyToJson, storedValueFromJson, storedValueToJson } from "./stored-json.ts";

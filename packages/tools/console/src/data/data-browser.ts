@@ -21,7 +21,7 @@ import {
   validateOperation,
 } from "@kvorum/kv";
 import { openSubmitter, type Submitter, v8Serializer } from "@kvorum/sdk";
-import { parseKeyText, parseValueText } from "@kvorum/sdk/typed-json";
+import { parseKeyText, parseValueText } from "@kvorum/sdk/value-text";
 import {
   type ApiInput,
   type DataApi,
@@ -162,7 +162,7 @@ export class DataBrowser implements DataApi, AsyncDisposable {
   }
 }
 
-/** A JSON array, or a bare word for a key with one string part. */
+/** An array, or a bare word for a key with one string part. */
 function parseKey(text: string): Uint8Array {
   const trimmed = text.trim();
   return trimmed === "" ? new Uint8Array(0) : encodeKey(trimmed.startsWith("[") ? parseKeyText(trimmed) : [trimmed]);

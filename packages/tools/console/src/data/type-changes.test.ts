@@ -1,6 +1,6 @@
 import { encodeValue, KvU64 } from "@kvorum/keyspace";
 import { v8Serializer } from "@kvorum/sdk";
-import { parseValueText } from "@kvorum/sdk/typed-json";
+import { parseValueText } from "@kvorum/sdk/value-text";
 import { expect, test } from "vitest";
 import { valueText } from "./entry-text.ts";
 import { findTypeChanges } from "./type-changes.ts";

@@ -204,7 +204,7 @@ function ValueInput({ text, isReadOnly, onInput }: ValueInputProps) {
         onInput={(event) => onInput(event.currentTarget.value)}
       />
       <p class="muted">
-        JSON, plus{" "}
+        JSON or a JavaScript literal, plus{" "}
         <code>{'7n, {"$u64":"7"}, {"$date":"2026-01-31"}, {"$bytes":"AQID"}, {"$set":[1]}, {"$map":[["a",1]]}'}</code>
       </p>
     </>
