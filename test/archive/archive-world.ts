@@ -13,6 +13,7 @@ import type { ArchivePosition } from "@kvorum/protocol";
 import { type ReplicaSettings, restoreStores, type StateRow } from "@kvorum/replica";
 import { SimCluster, type SimDatacenter, topologyFrom, VirtualTime } from "@kvorum/sim-cluster";
 import { createMemoryDisk, openMemoryStores } from "@kvorum/storage";
+import { learnersOf, votersOf } from "@kvorum/wan";
 import { readState } from "../../packages/node/src/state-reading.ts";
 
 export const NEVER = new AbortController().signal;
@@ -177,10 +178,16 @@ export class ArchiveWorld {
   async createCluster(rows?: readonly StateRow[], settings: Partial<ReplicaSettings> = {}): Promise<TestCluster> {
     const seed = 1 + Math.floor(this.random.float() * 2 ** 30);
     const sim = new SimCluster({ topology: TOPOLOGY, seed, time: this.#time, settings });
-    const restore = { startIndex: createLogIndex(Math.ceil(this.#time.clock.now()) * 1e7), atMs: this.nowMs };
+    const members = sim.datacenters.map(({ id, region }) => ({ datacenter: id, region }));
+    const configuration = { voters: votersOf(TOPOLOGY), outgoing: [], learners: learnersOf(TOPOLOGY), members };
+    const restore = {
+      startIndex: createLogIndex(Math.ceil(this.#time.clock.now()) * 1e7),
+      atMs: this.nowMs,
+      configuration,
+    };
     for (const node of rows === undefined ? [] : sim.datacenters) {
       await this.#time.passing(
-        node.withStores((stores) => restoreStores(stores, { restore, isVoter: node.id === "a", chunks: [rows ?? []] })),
+        node.withStores((stores) => restoreStores(stores, { restore, datacenter: node.id, chunks: [rows ?? []] })),
       );
     }
     await sim.start();

@@ -147,6 +147,48 @@ test("runbook: a lost region is failed over, although the files still list remov
   expect(await cluster.json("status")).toMatchObject({ configuration: { voters: ["a"], learners: ["eu", "asia"] } });
 });
 
+const THREE_REGIONS = { "us-east4": ["a"], "europe-west3": ["eu"], "asia-southeast1": ["asia"] };
+
+test("runbook: the primary region survives two lost regions, and writes once they are removed", {
+  tags: ["full"],
+}, async () => {
+  await using cluster = await start(THREE_REGIONS);
+  await Promise.all([cluster.stopNode("eu"), cluster.stopNode("asia")]);
+  await untilStatus(cluster, /kvorum datacenter remove NAME --force --cluster ours.json for each of eu, asia/);
+  for (const datacenter of ["eu", "asia"]) {
+    await cluster.json("datacenter", "remove", datacenter, "--force");
+  }
+  await write(cluster, "a", "next", "written");
+  expect(await read(cluster, "a", "order")).toBe("paid");
+});
+
+test("runbook: a learner region survives two lost regions; the old primary returns, serves nothing, and is added again", async () => {
+  await using cluster = await start(THREE_REGIONS);
+  await Promise.all([cluster.stopNode("a"), cluster.stopNode("asia")]);
+  const advice = /KVORUM_REGION_LEASE_MS=0, run kvorum failover --to europe-west3 --force --primary-down/;
+  await untilStatus(cluster, advice);
+  await cluster.stopNode("eu");
+  await cluster.startNode("eu", { KVORUM_REGION_LEASE_MS: "0" });
+  await cluster.json("failover", "--to", "europe-west3", "--force", "--primary-down");
+  for (const datacenter of ["a", "asia"]) {
+    await cluster.json("datacenter", "remove", datacenter, "--force");
+  }
+  await write(cluster, "eu", "order", "shipped");
+
+  await Promise.all([cluster.untilLogged("a", /"epoch":\d+,.*"msg":"not_a_member"/), cluster.startNode("a")]);
+  expect((await request(cluster, "a", "/readyz")).status).toBe(503);
+  await untilStatus(cluster, /a: has stopped serving: eu reports that the cluster continues without it/);
+  await cluster.json("datacenter", "add", "a");
+  await expect.poll(async () => (await request(cluster, "a", "/readyz")).status, WAIT).toBe(200);
+  expect(await read(cluster, "a", "order")).toBe("shipped");
+
+  await cluster.stopNode("eu");
+  const warning = /the primary region, but the log says europe-west3.*kvorum failover --to us-east4/;
+  await Promise.all([cluster.untilLogged("eu", warning), cluster.startNode("eu")]);
+  expect((await run(cluster, "doctor")).stdout).toMatch(/eu: its settings make us-east4 the primary region/);
+  await write(cluster, "eu", "next", "written");
+});
+
 test("runbook: a rebuilt region that bootstraps by mistake stops, keeps its write, and joins once it is empty", async () => {
   await using cluster = await start({ "us-east4": US, "europe-west3": ["eu"] });
   await loseDisks(cluster, US);

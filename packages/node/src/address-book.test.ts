@@ -20,13 +20,21 @@ test("address book: a member's new address replaces its old one", () => {
   expect(addressBook.members).toEqual([memberAt(A, 10)]);
 });
 
-test("address book: the voters reported to clients come from the configuration, not the region", () => {
+test("address book: the voters and regions reported to clients come from the log", () => {
   const addressBook = new AddressBook([memberAt(A, 10), memberAt(B, 20)]);
   const configuration = { voters: [B], outgoing: [], learners: [A] };
-  const view = addressBook.view({ cluster: "c", datacenter: A, primaryRegion: HERE, leader: B, configuration });
+  const members = [{ datacenter: B, region: parseRegion("elsewhere") }];
+  const view = addressBook.view({
+    cluster: "c",
+    datacenter: A,
+    primaryRegion: HERE,
+    leader: B,
+    configuration,
+    members,
+  });
   expect(view).toMatchObject({ cluster: "c", leader: "dc-b", answeredBy: "dc-a" });
-  expect(view.datacenters.map(({ datacenter, voter }) => [datacenter, voter])).toEqual([
-    ["dc-a", false],
-    ["dc-b", true],
+  expect(view.datacenters.map(({ datacenter, voter, region }) => [datacenter, voter, region])).toEqual([
+    ["dc-a", false, HERE],
+    ["dc-b", true, "elsewhere"],
   ]);
 });

@@ -1,8 +1,8 @@
 // The known datacenters and their addresses, initialized from the settings and updated by operators. The log, not this
-// address book, determines the voters.
+// address book, determines the voters and the regions.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { ClusterView, MemberAddress } from "@kvorum/protocol";
-import type { Configuration } from "@kvorum/raft";
+import type { Configuration, Member } from "@kvorum/raft";
 
 /** A node's information about its cluster, apart from addresses. */
 export interface ClusterKnowledge {
@@ -11,6 +11,7 @@ export interface ClusterKnowledge {
   readonly primaryRegion: Region;
   readonly leader: DatacenterId | null;
   readonly configuration: Configuration;
+  readonly members: readonly Member[];
 }
 
 /** Mutable; owned by the composition root. */
@@ -39,14 +40,14 @@ export class AddressBook {
   }
 
   /** The cluster view reported to clients. */
-  view({ cluster, datacenter, primaryRegion, leader, configuration }: ClusterKnowledge): ClusterView {
+  view({ cluster, datacenter, primaryRegion, leader, configuration, members }: ClusterKnowledge): ClusterView {
     return {
       cluster,
       primaryRegion,
       leader,
       datacenters: this.#members.map(({ datacenter: id, region, grpc, http }) => ({
         datacenter: id,
-        region,
+        region: members.find((member) => member.datacenter === id)?.region ?? region,
         grpc,
         http,
         voter: configuration.voters.includes(id),

@@ -18,7 +18,7 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settings
   adversaryBoundMs: "Start with the adversary on: eventual reads miss writes that are more recent than this.",
   wanEnabled: "Emulate the topology's latency on all links (default: false).",
   configuration:
-    "Initial voters and learners, used only while the log is empty. By default the primary region's datacenters vote.",
+    "The voters and learners of a new cluster; an existing one has them in its log. By default the primary region's datacenters vote.",
   reads: "How the leader confirms strong reads: by a quorum round, or by a lease, which assumes bounded clock drift.",
   regionLeaseMs:
     "How long the primary region may serve without contact to a majority of regions; 0 disables the lease.",

@@ -94,3 +94,6 @@ export const ARCHIVE_DESTINATIONS_MAX = 64;
 export const UNREAD_SCHEDULING_SAMPLES_MAX = 100;
 /** An observation takes no further batch of commits beyond this many: about 1 MB, and more than a leader commits between two. */
 export const OBSERVED_COMMITS_MAX = 20_000;
+
+/** A node compares its settings with the log this long after its start, by when it has heard of the changes that it missed. */
+export const SETTINGS_CHECK_DELAY_MS = 2_000;

@@ -8,6 +8,7 @@ const RESTARTED = {
   lagEntries: 0,
   catchUp: null,
   diverged: null,
+  removal: null,
   isRecovering: false,
   freshnessAgeMs: null,
 } as const;

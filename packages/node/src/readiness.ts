@@ -4,7 +4,7 @@ import { CAUGHT_UP_LAG_ENTRIES_MAX } from "./limits.ts";
 
 type Progress = Pick<
   ReplicaStatus,
-  "role" | "appliedIndex" | "lagEntries" | "isRecovering" | "freshnessAgeMs" | "catchUp" | "diverged"
+  "role" | "appliedIndex" | "lagEntries" | "isRecovering" | "freshnessAgeMs" | "catchUp" | "diverged" | "removal"
 >;
 
 export function isCatchingUp({ appliedIndex, lagEntries, catchUp }: Progress): boolean {
@@ -28,6 +28,6 @@ export function createReadiness(): (progress: Progress) => boolean {
     } else {
       hasCaughtUp ||= !isRecovering && (role === "learner" || freshnessAgeMs !== null);
     }
-    return progress.diverged === null && hasCaughtUp && !isCatchingUp(progress);
+    return progress.diverged === null && progress.removal === null && hasCaughtUp && !isCatchingUp(progress);
   };
 }

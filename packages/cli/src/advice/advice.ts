@@ -3,6 +3,7 @@
 import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import { type DatacenterStatus, groupByHistory } from "@kvorum/cluster";
 import { historyProblems } from "./history-problems.ts";
+import { lostMajorityAdvice } from "./lost-regions.ts";
 import { isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
 import { Reachability } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
@@ -98,6 +99,12 @@ function copyAdvice(region: Region, situation: Situation): readonly string[] {
 
 function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] {
   const heal = `to heal the links: ${commandFor(situation, "fault heal")}`;
+  const nodes = situation.status.datacenters.flatMap(({ node }) => node ?? []);
+  const lostMajority = lostMajorityAdvice(nodes, situation.clusterFlag);
+  const isRegionLost = obstacle.kind === "leader_alone" || (obstacle.kind === "voters_away" && obstacle.isWholeRegion);
+  if (lostMajority !== null && isRegionLost && situation.isOnHosts) {
+    return [lostMajority];
+  }
   switch (obstacle.kind) {
     case "unfinished_failover":
       return [finishFailoverAdvice(obstacle, situation)];
@@ -106,7 +113,8 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
       if (startCommand !== null && status.datacenters.every(({ process }) => process === "gone")) {
         return [`to start the cluster: ${startCommand}`];
       }
-      const failover = obstacle.isWholeRegion ? failoverAdvice(situation, { isCertainlyDown: true }) : [];
+      const failover =
+        obstacle.isWholeRegion && lostMajority === null ? failoverAdvice(situation, { isCertainlyDown: true }) : [];
       return failover.length > 0 ? failover : [restartAdvice(obstacle, situation)];
     }
     case "cut_off":

@@ -36,7 +36,7 @@ function isKnownAtOnce({ record }: AdviceRequest): boolean {
 export async function withAdvice<T>(request: AdviceRequest, work: () => Promise<T>): Promise<T> {
   // A longer timeout than the default means that the user wants to wait for recovery.
   if (request.isForLeader && isKnownAtOnce(request) && request.timeoutMs <= TIMEOUT_MS_DEFAULT) {
-    await precheck(request);
+    await precheck(request, { needsLease: true });
   }
   try {
     return await work();
@@ -45,12 +45,18 @@ export async function withAdvice<T>(request: AdviceRequest, work: () => Promise<
   }
 }
 
-/** For admin requests. @throws KvorumError no_leader, region_fenced — there is no leader, and none will be elected */
+/**
+ * For admin requests. A leader without the region lease can serve them, so that lost regions can be removed.
+ * @throws KvorumError no_leader — there is no leader, and none will be elected
+ */
 export async function requireLeader(record: ClusterRecord, named: string | undefined): Promise<void> {
-  await precheck({ record, named, region: record.topology.primaryRegion, wants: "write" });
+  await precheck({ record, named, region: record.topology.primaryRegion, wants: "write" }, { needsLease: false });
 }
 
-async function precheck(request: Omit<AdviceRequest, "isForLeader" | "timeoutMs">): Promise<void> {
+async function precheck(
+  request: Omit<AdviceRequest, "isForLeader" | "timeoutMs">,
+  { needsLease }: { readonly needsLease: boolean },
+): Promise<void> {
   const { record, named, region } = request;
   const found = await record.site.find(record);
   const isQuiet = found.every(({ state }) => state === "running") && readWanSettings(record).active.length === 0;
@@ -59,7 +65,7 @@ async function precheck(request: Omit<AdviceRequest, "isForLeader" | "timeoutMs"
   }
   const situation = await readSituation(record, named);
   const obstacle = obstacleTo({ region, isForecast: true }, situation);
-  if (obstacle !== null) {
+  if (obstacle !== null && (needsLease || obstacle.kind !== "leader_alone")) {
     throw obstacleError(obstacle, request, situation);
   }
 }

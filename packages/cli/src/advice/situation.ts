@@ -8,6 +8,7 @@ import {
   readWanSettings,
 } from "@kvorum/cluster";
 import type { LinkChange, Topology } from "@kvorum/wan";
+import { needsPrimaryDown } from "./lost-regions.ts";
 
 export interface Situation {
   readonly topology: Topology;
@@ -24,22 +25,19 @@ export interface Situation {
   readonly clusterFlag: string;
 }
 
-export const REGIONS_FOR_PROMISES = 3;
-
 /** @param named the value of --cluster */
 export async function readSituation(known: ClusterRecord, named: string | undefined): Promise<Situation> {
   const record = known.site.reread(known); // membership may have changed
   const { topology, settings } = record;
   const status = await readClusterStatus(record);
   const isOnHosts = record.site.kind === "hosts";
-  const isLeaseOff =
-    settings.regionLeaseMs === 0 || status.datacenters.some(({ node }) => node?.runtime?.regionLeaseMs === 0);
+  const nodes = status.datacenters.flatMap(({ node }) => node ?? []);
   return {
     topology,
     status,
     isOnHosts,
     changes: (isOnHosts ? linksFromStatus(status) : readWanSettings(record)).active,
-    needsPrimaryDown: topology.regions.length < REGIONS_FOR_PROMISES || isLeaseOff,
+    needsPrimaryDown: settings.regionLeaseMs === 0 || needsPrimaryDown(nodes, topology.regions.length),
     startCommand: record.site.kind === "containers" ? "docker compose up -d --wait" : null,
     clusterFlag: clusterFlagOf(named),
   };

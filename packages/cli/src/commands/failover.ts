@@ -4,6 +4,7 @@ import { KvorumError } from "@kvorum/base";
 import { type ClusterNodeStatus, type Failover, LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { findLeader } from "@kvorum/replica";
 import type { Command } from "commander";
+import { lostMajorityAdvice } from "../advice/lost-regions.ts";
 import { findMissingVoters } from "../advice/missing-voters.ts";
 import { clusterFlagOf } from "../advice/situation.ts";
 import { findUnfinishedFailover } from "../advice/unfinished-failover.ts";
@@ -51,20 +52,20 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
   );
   await using cluster = new LiveCluster(record);
   const { primaryRegion, datacenters } = await cluster.status();
-  if (
-    primaryRegion === to &&
-    !needsRepair(
-      datacenters.flatMap(({ node }) => node ?? []),
-      options,
-    )
-  ) {
-    throw new KvorumError("invalid_argument", `${to} is already the primary region`);
+  const nodes = datacenters.flatMap(({ node }) => node ?? []);
+  if (primaryRegion === to && !needsRepair(nodes, options)) {
+    const remedy = lostMajorityAdvice(nodes, clusterFlagOf(options.cluster)) ?? "kvorum status shows the other regions";
+    throw new KvorumError("invalid_argument", `${to} is already the primary region`, { remedy });
   }
   const progress = createProgressLine(context.stderr, context.errorPaint);
   const run = { signal, onProgress: (message: string) => progress.show(message, null) };
   try {
     const { force, primaryDown: isPrimaryDown } = options;
     return report(context, await cluster.failOver({ to, force, isPrimaryDown }, run), options);
+  } catch (error) {
+    const { code, message } = KvorumError.from(error);
+    const remedy = code === "epoch_refused" ? lostMajorityAdvice(nodes, clusterFlagOf(options.cluster)) : null;
+    throw remedy === null ? error : new KvorumError(code, message, { remedy, cause: error });
   } finally {
     progress.clear();
   }

@@ -7,6 +7,10 @@ import { clusterFindings } from "./cluster-findings.ts";
 import type { Examined } from "./examine-cluster.ts";
 
 const { datacenter } = nodeStatus({});
+const members = ["us", "eu", "asia"].map((name, i) => ({
+  datacenter: i === 0 ? datacenter : parseDatacenterId(name),
+  region: parseRegion(name),
+}));
 const TRUSTED = {
   kind: "trusted",
   address: "host:1",
@@ -16,7 +20,14 @@ const TRUSTED = {
 
 function errorOutput(printed: Partial<NodeStatus>, found: Partial<Examined> = {}): string {
   const configuration = { voters: [datacenter], outgoing: [], learners: [] };
-  const status = nodeStatus({ role: "leader", version: VERSION, freshnessAgeMs: 0, configuration, ...printed });
+  const status = nodeStatus({
+    role: "leader",
+    version: VERSION,
+    freshnessAgeMs: 0,
+    configuration,
+    members,
+    ...printed,
+  });
   return clusterFindings(
     { id: "ours", regions: 3, atMs: 0, datacenters: [{ datacenter, probes: [TRUSTED], status, ...found }] },
     "",
@@ -36,6 +47,12 @@ test("clusterFindings: checks the status that each datacenter reports", () => {
   expect(errorOutput({ lease: { held: false, expiresInMs: 0 } })).toMatch(/^bad leader: .*no region lease/);
   expect(errorOutput({ isRecovering: true })).toMatch(/^bad lag: .*catching up$/m);
   expect(errorOutput({ freshnessAgeMs: 60_000 })).toMatch(/^warning lag: .*60 s old$/);
+});
+
+test("clusterFindings: settings that the log overrules, and members that the log lacks, are warnings", () => {
+  const settingsDifferences = [{ found: "its settings list d", command: "kvorum datacenter add d" }];
+  expect(errorOutput({ settingsDifferences })).toBe(`warning settings: ${datacenter}: its settings list d`);
+  expect(errorOutput({ members: [] })).toMatch(/^warning settings: .*has not recorded the members/);
 });
 
 test("clusterFindings: checks the names and expiry of certificates", () => {

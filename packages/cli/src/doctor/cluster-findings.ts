@@ -3,11 +3,11 @@
 import { formatSeconds } from "@kvorum/base";
 import { findOtherMemberLists, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
-import { CLOCK_TOLERANCE_MS, findLeader } from "@kvorum/replica";
+import { CLOCK_TOLERANCE_MS, describeRemoval, findLeader } from "@kvorum/replica";
 import { historyProblems, seenHistories } from "../advice/history-problems.ts";
+import { lostMajorityAdvice, needsPrimaryDown } from "../advice/lost-regions.ts";
 import { findMissingVoters } from "../advice/missing-voters.ts";
 import { replaceDiskAdvice } from "../advice/replace-disk.ts";
-import { REGIONS_FOR_PROMISES } from "../advice/situation.ts";
 import {
   describeUnfinishedFailover,
   findUnfinishedFailover,
@@ -30,6 +30,7 @@ interface Answers extends Examination {
 
 const CHECKS = [
   members,
+  settings,
   versions,
   history,
   failover,
@@ -50,7 +51,10 @@ const CHECKS_ACROSS_HISTORIES = [versions, history, clocks, disks, faults];
 
 /** In display order. If the cluster is inaccessible, only the reason. */
 export function clusterFindings(examination: Examination, clusterFlag: string): readonly Finding[] {
-  const statuses = examination.datacenters.flatMap(({ status }) => status ?? []);
+  const responses = examination.datacenters.flatMap(({ status }) => status ?? []);
+  // A removed node says nothing about the cluster's health, and is reported under "members".
+  const serving = responses.filter(({ removal }) => removal === null);
+  const statuses = serving.length > 0 ? serving : responses;
   const checks = statuses.length === 0 ? [] : groupByHistory(statuses).length > 1 ? CHECKS_ACROSS_HISTORIES : CHECKS;
   return [
     ...accessFindings(examination),
@@ -78,6 +82,9 @@ function members({ id, datacenters, statuses, clusterFlag }: Answers): readonly 
         what: `of cluster ${cluster}, not ${id}`,
         remedy: 'make "id" and KVORUM_CLUSTER the same',
       });
+    } else if (status?.removal) {
+      const remedy = `stop it and keep its data, or restart it with the whole topology and run: kvorum datacenter add NAME${clusterFlag}`;
+      problems.push({ verdict: "warning", where, what: describeRemoval(status.removal), remedy });
     } else if (taking?.includes(where) === false) {
       const remedy = `remove it from the cluster file, or: kvorum datacenter add NAME${clusterFlag}`;
       problems.push({ verdict: "warning", where, what: "neither a voter nor a learner", remedy });
@@ -91,19 +98,19 @@ function members({ id, datacenters, statuses, clusterFlag }: Answers): readonly 
       remedy: "add it to the cluster file",
     });
   }
-  problems.push(...(taking === undefined ? [] : memberListProblems(statuses, clusterFlag)));
+  problems.push(...memberListProblems(statuses, clusterFlag));
   return findingsOf("members", problems, taking === undefined ? null : "the members match the cluster file");
 }
 
 /** Leases and forced failovers count on each node knowing every member. */
 function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string): readonly Problem[] {
   return [
-    ...findOtherMemberLists(statuses).map(
+    ...(findLeader(statuses) === undefined ? [] : findOtherMemberLists(statuses)).map(
       (where): Problem => ({
         verdict: "bad",
         where,
         what: "has other members than the leader",
-        remedy: "let it catch up; if it has, restart it with the same topology as the other nodes",
+        remedy: "let it catch up; if it does not, check its links to the leader",
       }),
     ),
     ...statuses
@@ -117,6 +124,30 @@ function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string
         }),
       ),
   ];
+}
+
+/** A node takes only addresses from its settings, so an edit that was meant to change the cluster has had no effect. */
+function settings({ statuses, clusterFlag }: Answers): readonly Finding[] {
+  const problems = statuses.flatMap(({ datacenter: where, settingsDifferences = [] }) =>
+    settingsDifferences.map(
+      ({ found: what, command }): Problem => ({
+        verdict: "warning",
+        where,
+        what,
+        remedy: `correct the topology on that host or, to make the change, run: ${command}${clusterFlag}`,
+      }),
+    ),
+  );
+  const leading = findLeader(statuses);
+  if (leading?.members.length === 0) {
+    problems.push({
+      verdict: "warning",
+      where: leading.datacenter,
+      what: "has not recorded the members and their regions in the log, so each node still trusts its own topology",
+      remedy: "leave the topologies unchanged until every member runs this release and has been started",
+    });
+  }
+  return findingsOf("settings", problems, null);
 }
 
 function versions({ statuses }: Answers): readonly Finding[] {
@@ -133,26 +164,23 @@ function versions({ statuses }: Answers): readonly Finding[] {
   return findingsOf("versions", problems, VERSION);
 }
 
-function history(answers: Answers): readonly Finding[] {
-  const { statuses, clusterFlag } = answers;
-  const problems = historyProblems(statuses, { clusterFlag, needsPrimaryDown: needsPrimaryDown(answers) });
+function history({ statuses, regions, clusterFlag }: Answers): readonly Finding[] {
+  const problems = historyProblems(statuses, { clusterFlag, needsPrimaryDown: needsPrimaryDown(statuses, regions) });
   const [only] = seenHistories(statuses);
   return problems.length > 0
     ? problems.map((problem) => ({ name: "history", ...problem }))
     : findingsOf("history", [], only === undefined ? null : `every node that responds has history ${only.id}`);
 }
 
-function needsPrimaryDown({ statuses, regions }: Answers): boolean {
-  return regions < REGIONS_FOR_PROMISES || statuses.some(({ runtime }) => runtime?.regionLeaseMs === 0);
-}
-
-function failover(answers: Answers): readonly Finding[] {
-  const { statuses, clusterFlag } = answers;
+function failover({ statuses, regions, clusterFlag }: Answers): readonly Finding[] {
   const unfinished = findUnfinishedFailover(statuses);
   if (unfinished === null) {
     return [];
   }
-  const remedy = finishFailoverAdvice(unfinished, { needsPrimaryDown: needsPrimaryDown(answers), clusterFlag });
+  const remedy = finishFailoverAdvice(unfinished, {
+    needsPrimaryDown: needsPrimaryDown(statuses, regions),
+    clusterFlag,
+  });
   return [{ name: "failover", verdict: "bad", detail: describeUnfinishedFailover(unfinished), remedy }];
 }
 
@@ -181,8 +209,11 @@ function voters({ statuses, clusterFlag }: Answers): readonly Finding[] {
 function leader({ statuses, clusterFlag }: Answers): readonly Finding[] {
   const name = "leader";
   const leading = findLeader(statuses);
+  const lostMajority = lostMajorityAdvice(statuses, clusterFlag);
   if (leading === undefined) {
-    const remedy = `bring back a majority of the voters; if their region is lost: kvorum failover --to REGION --force${clusterFlag}`;
+    const remedy =
+      lostMajority ??
+      `bring back a majority of the voters; if their region is lost: kvorum failover --to REGION --force${clusterFlag}`;
     return [{ name, verdict: "bad", detail: "no reachable node is the leader", remedy }];
   }
   const { datacenter, lease, term, epoch } = leading;
@@ -192,7 +223,7 @@ function leader({ statuses, clusterFlag }: Answers): readonly Finding[] {
           name,
           verdict: "bad",
           detail: `${datacenter} has no region lease, and acknowledges nothing`,
-          remedy: "restore its links to a majority of the regions",
+          remedy: lostMajority ?? "restore its links to a majority of the regions",
         },
       ]
     : findingsOf(name, [], `${datacenter}, term ${term}, epoch ${epoch}`);

@@ -52,6 +52,7 @@ function datacenterDocument({
     lease: node?.lease ?? null,
     catchUp: node?.catchUp ?? null,
     diverged: node?.diverged ?? null,
+    removal: node?.removal ?? null,
     isRecovering: node?.isRecovering ?? null,
     isDiskFull: node?.isDiskFull ?? null,
     refusal: refusal ?? null,

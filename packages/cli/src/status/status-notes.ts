@@ -1,6 +1,7 @@
 // Anomalies in the cluster status, one sentence each.
 
 import { type ClusterNodeStatus, type ClusterStatus, groupByHistory } from "@kvorum/cluster";
+import { describeRemoval } from "@kvorum/replica";
 import { replaceDiskAdvice } from "../advice/replace-disk.ts";
 
 /** In datacenter order; empty for a healthy cluster. */
@@ -34,7 +35,10 @@ function formatAdversary(boundMs: number): string {
 }
 
 function notesOf(node: ClusterNodeStatus, nodes: readonly ClusterNodeStatus[], epoch: number): readonly string[] {
-  const { catchUp, diverged, isRecovering } = node;
+  const { catchUp, diverged, isRecovering, removal } = node;
+  if (removal !== null) {
+    return [describeRemoval(removal)];
+  }
   return [
     ...(diverged === null ? [] : [formatDivergence(diverged, replaceDiskAdvice([node.datacenter], nodes))]),
     ...(node.isDiskFull ? ["its disk is full; it rejects writes, and resumes automatically once space is freed"] : []),

@@ -88,7 +88,7 @@ function formatRow(
     const state = process === "paused" ? paint.warning("paused") : paint.bad(process === "gone" ? "down" : silence);
     return [datacenter, `${learner ? "learner" : "voter"} ${state}`, "", "", "", "", "", ""];
   }
-  if (node.diverged !== null) {
+  if (node.diverged !== null || node.removal !== null) {
     // It follows no leader, so it has neither a lag nor an age.
     return [
       datacenter,

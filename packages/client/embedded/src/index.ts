@@ -16,4 +16,5 @@ export {
 } from "@kvorum/sim-cluster/routing";
 export { openDenoPath, storeFolderOf } from "./open-deno-path.ts";
 export { openKv } from "./open-kv.ts";
+export { STORE_CONFIGURATION } from "./store/local-replica.ts";
 export { openFolderReplica, openFolderStore, openMemoryStore, STORE_IDENTITY } from "./store/local-store.ts";

@@ -99,7 +99,8 @@ export const ERROR_CODES = {
     retryable: true,
     exitCode: 1,
     when: "a forced failover could not claim the next epoch: required datacenters did not respond, or promised it to another claimant",
-    remedy: "pass --primary-down only if the old primary region is certainly down",
+    remedy:
+      "restore the missing datacenters, or their links; the recovery runbook has the steps for regions that stay down",
   },
   replica_diverged: {
     retryable: true,
@@ -122,7 +123,7 @@ export const ERROR_CODES = {
   shutting_down: {
     retryable: true,
     exitCode: 3,
-    when: "the node is shutting down and accepts no new operations",
+    when: "the node is shutting down, or was removed from the cluster, and accepts no new operations",
     remedy: "retry at another datacenter",
   },
   closed: {

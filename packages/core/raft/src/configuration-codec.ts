@@ -1,33 +1,75 @@
-// Encoding of a configuration entry's payload: u8 version (1) · voters · outgoing · learners, each a count and names.
-import { ByteReader, ByteWriter, type DatacenterId, KvorumError, parseDatacenterId } from "@kvorum/base";
+// Encoding of a configuration entry's payload. Version 1: u8 version · voters · outgoing · learners, each a count and names.
+// Version 2 appends the members, a count and pairs of name and region, and then the origin, with its length. A configuration without
+// regions is written as version 1, which earlier releases can read.
+import {
+  ByteReader,
+  ByteWriter,
+  type DatacenterId,
+  KvorumError,
+  parseDatacenterId,
+  parseRegion,
+  times,
+} from "@kvorum/base";
 import { type Configuration, findConfigurationProblem } from "./configuration.ts";
 
-const CONFIGURATION_VERSION = 1;
+const VERSION_WITHOUT_REGIONS = 1;
+const CONFIGURATION_VERSION = 2;
 /** A name is its length and at least one character. */
 const NAME_BYTES_MIN = 2;
+const NO_ORIGIN = new Uint8Array(0);
 
-export function encodeConfiguration(configuration: Configuration): Uint8Array {
+/** @param origin the identity of the cluster, in its first entry. Opaque to Raft. Precondition: the configuration has regions. */
+export function encodeConfiguration(configuration: Configuration, origin: Uint8Array = NO_ORIGIN): Uint8Array {
+  const { voters, outgoing, learners, members } = configuration;
   const writer = new ByteWriter();
-  writer.uint8(CONFIGURATION_VERSION);
-  writeNames(writer, configuration.voters);
-  writeNames(writer, configuration.outgoing);
-  writeNames(writer, configuration.learners);
+  writer.uint8(members === undefined ? VERSION_WITHOUT_REGIONS : CONFIGURATION_VERSION);
+  writeNames(writer, voters);
+  writeNames(writer, outgoing);
+  writeNames(writer, learners);
+  if (members !== undefined) {
+    writer.varint(members.length);
+    for (const { datacenter, region } of members) {
+      writer.string(datacenter);
+      writer.string(region);
+    }
+    writer.bytes(origin);
+  }
   return writer.take();
 }
 
 /** @throws KvorumError data_corrupt — malformed, an unknown version, or an invalid configuration */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
+  return decodePayload(bytes).configuration;
+}
+
+/** The origin that was encoded with a configuration; empty if there is none. @throws KvorumError as decodeConfiguration */
+export function originOfConfiguration(bytes: Uint8Array): Uint8Array {
+  return decodePayload(bytes).origin;
+}
+
+function decodePayload(bytes: Uint8Array): { readonly configuration: Configuration; readonly origin: Uint8Array } {
   const reader = new ByteReader(bytes, { what: "configuration", code: "data_corrupt" });
   const version = reader.uint8();
-  if (version !== CONFIGURATION_VERSION) {
-    reader.fail(`version ${version}, expected ${CONFIGURATION_VERSION}`);
+  if (version !== VERSION_WITHOUT_REGIONS && version !== CONFIGURATION_VERSION) {
+    reader.fail(`version ${version}, expected at most ${CONFIGURATION_VERSION}`);
   }
-  const voters = readNames(reader);
-  const outgoing = readNames(reader);
-  const configuration = { voters, outgoing, learners: readNames(reader) };
+  let configuration: Configuration = {
+    voters: readNames(reader),
+    outgoing: readNames(reader),
+    learners: readNames(reader),
+  };
+  let origin: Uint8Array = NO_ORIGIN;
+  if (version === CONFIGURATION_VERSION) {
+    const members = times(reader.count(2 * NAME_BYTES_MIN), () => ({
+      datacenter: readName(reader, parseDatacenterId),
+      region: readName(reader, parseRegion),
+    }));
+    configuration = { ...configuration, members };
+    origin = reader.bytes();
+  }
   reader.end();
   const problem = findConfigurationProblem(configuration);
-  return problem === undefined ? configuration : reader.fail(`it ${problem}`);
+  return problem === undefined ? { configuration, origin } : reader.fail(`it ${problem}`);
 }
 
 function writeNames(writer: ByteWriter, names: readonly DatacenterId[]): void {
@@ -38,13 +80,13 @@ function writeNames(writer: ByteWriter, names: readonly DatacenterId[]): void {
 }
 
 function readNames(reader: ByteReader): readonly DatacenterId[] {
-  return Array.from({ length: reader.count(NAME_BYTES_MIN) }, () => readName(reader));
+  return times(reader.count(NAME_BYTES_MIN), () => readName(reader, parseDatacenterId));
 }
 
-function readName(reader: ByteReader): DatacenterId {
+function readName<Name>(reader: ByteReader, parse: (name: string) => Name): Name {
   const name = reader.string();
   try {
-    return parseDatacenterId(name);
+    return parse(name);
   } catch (cause) {
     throw new KvorumError("data_corrupt", `a configuration names ${JSON.stringify(name)}`, { cause });
   }

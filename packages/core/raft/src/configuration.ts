@@ -3,7 +3,12 @@
 //
 // A change goes through a joint configuration, in which both voter sets must agree, so that two majorities can never
 // decide independently. Single-server changes are unsafe as first published.
-import { assert, type DatacenterId, VOTERS_MAX } from "@kvorum/base";
+import { assert, type DatacenterId, type Region, VOTERS_MAX } from "@kvorum/base";
+
+export interface Member {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+}
 
 /**
  * Immutable. Invariants: voters, outgoing and learners each have no duplicates; none of `voters` is a learner. A node
@@ -16,10 +21,15 @@ export interface Configuration {
   readonly outgoing: readonly DatacenterId[];
   /** Non-voting members once the change is done. Raft only carries them; leases, claims and the operator use them. */
   readonly learners: readonly DatacenterId[];
+  /**
+   * Every voter and learner with its region, which Raft also only carries. Absent before the first entry, and in a cluster of
+   * release 0.4.0 or earlier until all its members are upgraded.
+   */
+  readonly members?: readonly Member[] | undefined;
 }
 
 /** The target of a membership change. */
-export type Membership = Pick<Configuration, "voters" | "learners">;
+export type Membership = Pick<Configuration, "voters" | "learners" | "members">;
 
 /** @throws KvorumError invariant_broken — no voters, too many, a duplicate, or a voter that is also a learner */
 export function createConfiguration(configuration: Configuration): Configuration {
@@ -29,7 +39,8 @@ export function createConfiguration(configuration: Configuration): Configuration
 }
 
 /** Why the configuration is invalid, as the end of a sentence; undefined if it is valid. */
-export function findConfigurationProblem({ voters, outgoing, learners }: Configuration): string | undefined {
+export function findConfigurationProblem(configuration: Configuration): string | undefined {
+  const { voters, outgoing, learners, members } = configuration;
   if (voters.length === 0) {
     return "needs a voter";
   }
@@ -40,6 +51,10 @@ export function findConfigurationProblem({ voters, outgoing, learners }: Configu
     if (new Set(names).size !== names.length) {
       return `has distinct datacenters, found ${names.join(", ")}`;
     }
+  }
+  const placed = members?.map(({ datacenter }) => datacenter).toSorted();
+  if (placed !== undefined && placed.join() !== membersOf(configuration).toSorted().join()) {
+    return `has one region for each member, found regions for ${placed.join(", ")}`;
   }
   const both = voters.find((voter) => learners.includes(voter));
   return both === undefined ? undefined : `has no voter that is a learner, found ${both}`;
@@ -64,7 +79,10 @@ export function votersOf({ voters, outgoing }: Configuration): readonly Datacent
   return [...voters, ...outgoing.filter((voter) => !voters.includes(voter))];
 }
 
-/** The next step from `current` to `next`: a joint configuration, unless the voters are unchanged. */
+/**
+ * The next step from `current` to `next`: a joint configuration, unless the voters are unchanged.
+ * Precondition: `next.members`, if present, also has the current voters.
+ */
 export function configurationTowards(current: Configuration, next: Membership): Configuration {
   assert(!isJoint(current), "a change starts from a configuration that is not joint");
   const isSame = next.voters.length === current.voters.length && next.voters.every((each) => isVoter(current, each));
@@ -72,8 +90,9 @@ export function configurationTowards(current: Configuration, next: Membership): 
 }
 
 /** The configuration that follows a joint one. */
-export function finalConfiguration({ voters, learners }: Configuration): Configuration {
-  return { voters, outgoing: [], learners };
+export function finalConfiguration({ voters, learners, members }: Configuration): Configuration {
+  const stays = ({ datacenter }: Member): boolean => voters.includes(datacenter) || learners.includes(datacenter);
+  return { voters, outgoing: [], learners, members: members?.filter(stays) };
 }
 
 /** Every voter and learner, each once. */

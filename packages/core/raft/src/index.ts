@@ -3,11 +3,12 @@ export {
   findConfigurationProblem,
   isJoint,
   isVoter,
+  type Member,
   type Membership,
   membersOf,
   votersOf,
 } from "./configuration.ts";
-export { decodeConfiguration, encodeConfiguration } from "./configuration-codec.ts";
+export { decodeConfiguration, encodeConfiguration, originOfConfiguration } from "./configuration-codec.ts";
 export { createEntry, decodeEntry, ENTRY_HEADER_BYTES, type Entry, type EntryKind, peekEntry } from "./entry.ts";
 export { EntryTail } from "./entry-tail.ts";
 export type {

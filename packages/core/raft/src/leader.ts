@@ -18,6 +18,7 @@ const EMPTY_PAYLOAD = new Uint8Array(0);
 
 /**
  * Called when a majority has voted for this candidate. The no-op commits entries of earlier terms (Raft §5.4.2, §8).
+ * The first leader appends the initial configuration in its place, so that no log has an entry without having the voters.
  */
 export function becomeLeader(state: RaftState): void {
   const nextIndex = createLogIndex(state.log.lastIndex + 1);
@@ -38,9 +39,12 @@ export function becomeLeader(state: RaftState): void {
   };
   state.role = role;
   followVoters(state, role, nextIndex);
-  const payload = nextIndex === 1 ? (state.firstPayload ?? EMPTY_PAYLOAD) : EMPTY_PAYLOAD;
+  const content =
+    nextIndex === 1 && state.firstPayload !== undefined
+      ? ({ kind: "configuration", payload: state.firstPayload } as const)
+      : ({ kind: "noop", payload: EMPTY_PAYLOAD } as const);
   // Raft has no clock: the no-op repeats the last entry's time, which keeps leader time from decreasing.
-  appendEntry(state, role, { kind: "noop", payload, leaderTimeMs: state.log.lastLeaderTimeMs });
+  appendEntry(state, role, { ...content, leaderTimeMs: state.log.lastLeaderTimeMs });
 }
 
 /** Sends due heartbeats and runs check-quorum (thesis §6.2). */

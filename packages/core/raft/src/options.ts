@@ -46,7 +46,7 @@ export interface RaftOptions {
   readonly log: LogReader;
   /** Highest index that the state machine is known to have applied (so: committed) at start. Not before the log's base. */
   readonly appliedIndex: LogIndex;
-  /** The payload of the no-op at index 1, if this voter becomes the first leader. Default: empty. */
+  /** `configuration`, encoded for the entry at index 1, in case this voter becomes the first leader. Default: that entry is a no-op. */
   readonly firstPayload?: Uint8Array | undefined;
   readonly random: Prng;
   readonly now: InstantMs;

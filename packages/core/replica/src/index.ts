@@ -2,7 +2,7 @@ export type { ApplyEntries } from "./apply/applier.ts";
 export { type CommitRecord, commitRecordsOf } from "./apply/commit-records.ts";
 export { nextCompaction } from "./apply/compaction.ts";
 export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
-export type { Member, Placement } from "./cluster/placement.ts";
+export type { Placement } from "./cluster/placement.ts";
 export type { RegionExposure } from "./cluster/rpo-ledger.ts";
 export {
   DEFAULT_SETTINGS,
@@ -13,7 +13,14 @@ export {
   REGION_LEASE_MS_DEFAULT,
   REGION_LEASE_MS_MAX,
 } from "./defaults.ts";
-export { createHistory, decodeHistory, encodeHistory, type History, type HistorySummary } from "./history/history.ts";
+export {
+  createHistory,
+  decodeHistory,
+  describeRemoval,
+  encodeHistory,
+  type History,
+  type HistorySummary,
+} from "./history/history.ts";
 export { HistoryGate, type HistoryStatus } from "./history/history-gate.ts";
 export { historyOf, legacyHistoryId } from "./history/history-id.ts";
 export {

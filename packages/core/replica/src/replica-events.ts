@@ -22,6 +22,8 @@ export const REPLICA_EVENTS = {
   snapshot_fetch: "This replica cannot catch up from the log, and fetches a snapshot from `source`.",
   snapshot_failed: "A snapshot could not be installed.",
   branch_quarantined: "This replica has quarantined entries that a forced failover abandoned.",
+  not_a_member:
+    "`reportedBy` has reported that the cluster continues without this replica, at `index` of `epoch`. It serves nothing until it is added.",
   cluster_version: "The lowest protocol version among the members has changed.",
   blank_start: "This replica started with an empty disk, and has learned whether the cluster exists.",
   disk_full_begun: "This replica's disk is full: it rejects writes that add data, and continues to serve reads.",

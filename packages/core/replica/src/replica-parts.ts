@@ -167,7 +167,7 @@ function createDataParts(wiring: Wiring): DataParts {
     router,
     fullDisk,
     serialLog: new SerialLog(log),
-    rpo: new RpoLedger({ membership, commitTimes, region }),
+    rpo: new RpoLedger({ membership, commitTimes }),
     compactor: new Compactor({ ...limits, log, state, capacity, observer, now, onDone: requestTick, onFatal }),
     alarm: new DivergenceAlarm({ self, membership, observer, applied: applier.digest }),
     activity: new Activity(),
@@ -190,12 +190,12 @@ function createDataParts(wiring: Wiring): DataParts {
 }
 
 function createEpochParts(wiring: Wiring, { serialLog }: DataParts): EpochParts {
-  const { self, membership, placement, settings, log, transport, observer, now, want, requestTick, onFatal } = wiring;
+  const { self, membership, settings, log, transport, observer, now, want, requestTick, onFatal } = wiring;
   const pendingRequests = new PendingRequests(now);
   const ranking = new SourceRanking();
   const announcements = new Announcements({ self, membership, log, transport, ranking, want });
   const epochs = new EpochCoordinator({
-    self: placement,
+    self,
     membership,
     announcements,
     log,
@@ -349,6 +349,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
   const housekeeping = new Housekeeping({
     histories: wiring.histories,
     membership,
+    clusterVersion,
     applier,
     roles,
     participation,
@@ -363,7 +364,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     shipping,
     router,
   });
-  const conflict = new HistoryConflict({ ...wiring, applier, roles, alarm });
+  const conflict = new HistoryConflict({ ...wiring, applier, roles, alarm, router });
   return { heartbeats, messages, housekeeping, conflict, probe: new LinkProbe(clock, transport) };
 }
 

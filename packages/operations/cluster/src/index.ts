@@ -109,6 +109,7 @@ export {
   pollingGroups,
   summarizeStatus,
 } from "./operator/cluster-poller.ts";
+export { findNewest } from "./operator/find-newest.ts";
 export { forceFailover } from "./operator/forced-failover.ts";
 export { groupByHistory, isStoppedByHistory, ofOneHistory } from "./operator/histories.ts";
 export { memberStatusFrom, moveRegion } from "./operator/move-region.ts";

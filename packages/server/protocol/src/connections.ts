@@ -3,7 +3,7 @@
 import type { ClientId, DatacenterId, Region } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
-import type { Configuration } from "@kvorum/raft";
+import type { Configuration, Member } from "@kvorum/raft";
 import type { LinkChange, LinkCounters, WanChange } from "@kvorum/wan";
 import type { AuditCalls, EncodedHistogram } from "./audit-types.ts";
 import type { JournalCursor, JournalPage } from "./journal-messages.ts";
@@ -114,8 +114,14 @@ export interface NodeStatus {
   readonly diverged: { readonly index: number; readonly own: string; readonly others: string } | null;
   /** Null until the node has joined a history, and from release 0.3.0 or earlier. */
   readonly history: NodeHistory | null;
-  /** The members that are missing from the node's settings. */
+  /** The members of `configuration` with their regions, according to the log; empty until the log has them. */
+  readonly members: readonly Member[];
+  /** Set while the node serves nothing: `datacenter` has reported that the cluster continues without it at this position. */
+  readonly removal: { readonly datacenter: string; readonly epoch: number; readonly index: number } | null;
+  /** The members whose addresses are missing from the node's settings. */
   readonly unknownMembers: readonly string[];
+  /** What the node ignores in its settings, because the log says otherwise. Absent in a simulated cluster. */
+  readonly settingsDifferences?: readonly SettingsDifference[];
   /** Catch-up progress, while catching up. */
   readonly catchUp: CatchUp | null;
   /** A voter that lost its disk and cannot vote yet. */
@@ -140,6 +146,12 @@ export interface HistorySummary {
   readonly lastIndex: number;
   readonly lastCommitAtMs: number;
   readonly sizeBytes: number;
+}
+
+export interface SettingsDifference {
+  readonly found: string;
+  /** The command that makes the change which the settings describe. */
+  readonly command: string;
 }
 
 export interface NodeHistory extends HistorySummary {

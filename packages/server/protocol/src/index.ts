@@ -49,6 +49,7 @@ export type {
   SentMessages,
   SessionEvents,
   SessionStream,
+  SettingsDifference,
   StaleReadCounts,
 } from "./connections.ts";
 export { databasesToMessage, operationFromDropDatabase, operationFromListDatabases } from "./database-messages.ts";

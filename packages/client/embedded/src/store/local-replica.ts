@@ -8,6 +8,8 @@ import { LOCAL_RAFT_TIMING } from "../limits.ts";
 /** The datacenter that a local store reports in provenance. */
 export const LOCAL_DATACENTER = parseDatacenterId("local");
 export const LOCAL_REGION = parseRegion("local");
+const LOCAL_MEMBER = { datacenter: LOCAL_DATACENTER, region: LOCAL_REGION };
+export const STORE_CONFIGURATION = { voters: [LOCAL_DATACENTER], outgoing: [], learners: [], members: [LOCAL_MEMBER] };
 
 export interface LocalReplicaOptions {
   readonly stores: Stores;
@@ -22,13 +24,8 @@ export interface LocalReplicaOptions {
  * @throws KvorumError data_corrupt — log and state are inconsistent; disk_full, disk_failed
  */
 export function openLocalReplica({ stores, clock, settings, onFatal }: LocalReplicaOptions): Promise<Replica> {
-  const member = { datacenter: LOCAL_DATACENTER, region: LOCAL_REGION };
   return Replica.open({
-    placement: {
-      ...member,
-      members: [member],
-      configuration: { voters: [LOCAL_DATACENTER], outgoing: [], learners: [] },
-    },
+    placement: { ...LOCAL_MEMBER, members: [LOCAL_MEMBER], configuration: STORE_CONFIGURATION },
     timing: LOCAL_RAFT_TIMING,
     settings,
     ports: {

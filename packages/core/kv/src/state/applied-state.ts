@@ -14,6 +14,7 @@ import {
   times,
   type WallMs,
 } from "@kvorum/base";
+import { originOfConfiguration } from "@kvorum/raft";
 import { appendUint48, readUint48 } from "../codec/uint48.ts";
 import type { AppliedPosition } from "../operations/command.ts";
 import type { CommittedEntry } from "../operations/entry.ts";
@@ -134,7 +135,7 @@ export function writeClusterState(writer: StateWriter, state: ClusterState): voi
   }
 }
 
-/** The result is a row of the state, and the payload of the no-op that is a new cluster's first entry. */
+/** The result is a row of the state, and a part of a new cluster's first entry. */
 export function encodeOrigin({ id, ancestors }: HistoryOrigin): Uint8Array {
   const bytes = new ByteWriter();
   bytes.uint8(ORIGIN_VERSION);
@@ -148,9 +149,13 @@ export function encodeOrigin({ id, ancestors }: HistoryOrigin): Uint8Array {
   return bytes.take();
 }
 
-/** The identity that a cluster's first entry gives it; null for other entries. @throws KvorumError data_corrupt */
+/**
+ * The identity that a cluster's first entry gives it, in a configuration or as the payload of a no-op; null for other entries.
+ * @throws KvorumError data_corrupt
+ */
 export function findOriginIn({ kind, payload }: Pick<CommittedEntry, "kind" | "payload">): HistoryOrigin | null {
-  return kind === "noop" && payload.length > 0 ? decodeOrigin(payload) : null;
+  const origin = kind === "configuration" ? originOfConfiguration(payload) : payload;
+  return kind !== "commands" && origin.length > 0 ? decodeOrigin(origin) : null;
 }
 
 function decodeOrigin(bytes: Uint8Array): HistoryOrigin {

@@ -5,9 +5,11 @@ import type { Configuration } from "@kvorum/raft";
 import type { ReplicaObserver } from "../observer.ts";
 
 /** Raise it with every change to peer messages or to the result of applying a command. */
-export const PROTOCOL_VERSION = 3;
+export const PROTOCOL_VERSION = 4;
 /** The version of releases that do not negotiate. */
 export const PROTOCOL_VERSION_MIN = 1;
+/** The version from which a configuration may have the members' regions. */
+export const REGIONS_VERSION = 4;
 
 /** The version last negotiated with a datacenter; undefined if it has not been reached since this process started. */
 export type FindPeerVersion = (datacenter: DatacenterId) => number | undefined;
@@ -30,10 +32,11 @@ export class ClusterVersion {
    * For voters, whose heartbeats connect them to every member.
    * @param loggedVersion that of the log's last commands, which every member had reached; it stands for those not reached since
    */
-  update({ voters, outgoing, learners }: Configuration, loggedVersion: number): void {
+  update({ voters, outgoing, learners, members }: Configuration, loggedVersion: number): void {
+    const assumed = Math.max(loggedVersion, members === undefined ? PROTOCOL_VERSION_MIN : REGIONS_VERSION);
     let version = PROTOCOL_VERSION;
     for (const member of voters.concat(outgoing, learners)) {
-      version = Math.min(version, this.#findVersion(member) ?? loggedVersion);
+      version = Math.min(version, this.#findVersion(member) ?? assumed);
     }
     if (version !== this.#current) {
       this.#current = version;

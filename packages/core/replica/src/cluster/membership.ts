@@ -1,18 +1,19 @@
 // A replica's current view of the cluster: its members, the epoch, and where each epoch began.
 //
-// The configuration in the log says who the members are, so that all replicas count the same datacenters for leases, promises and
-// epochs. A node's settings only add their regions.
+// The configuration in the log names the members, their regions and the voters, so that all replicas count the same datacenters for
+// elections, leases, promises and epochs. A node's settings stand in for it only while the log has none: before the first entry, and
+// in a cluster of release 0.4.0 or earlier, until its leader has recorded the members (loop/housekeeping.ts).
 //
 // The view has two sources. The applied state has the configuration and lineage as of the applied index; the log's own record
 // has the epoch that this replica has joined, which may be ahead of what it has applied.
 import { createLogIndex, type DatacenterId, KvorumError, type LogIndex, type Region } from "@kvorum/base";
 import type { ClusterState } from "@kvorum/kv";
-import { type Configuration, decodeConfiguration, membersOf } from "@kvorum/raft";
+import { type Configuration, decodeConfiguration, type Member, membersOf } from "@kvorum/raft";
 import { APPLY_BATCH_BYTES_MAX } from "../limits.ts";
 import { currentEpoch, extendLineage } from "../log/lineage.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
-import { type Member, type Placement, UNKNOWN_REGION } from "./placement.ts";
+import { type Placement, UNKNOWN_REGION } from "./placement.ts";
 
 export class Membership {
   readonly #placement: Placement;
@@ -28,7 +29,7 @@ export class Membership {
     this.#log = log;
     this.#peers = placement.members;
     this.#cluster = cluster;
-    this.#configuration = configurationOf(cluster, placement);
+    this.#configuration = this.#configurationOf(cluster);
     this.#updateMembers();
   }
 
@@ -36,7 +37,7 @@ export class Membership {
   learn(cluster: ClusterState): void {
     if (cluster !== this.#cluster) {
       this.#cluster = cluster;
-      this.#configuration = configurationOf(cluster, this.#placement);
+      this.#configuration = this.#configurationOf(cluster);
       this.#updateMembers();
     }
   }
@@ -51,7 +52,7 @@ export class Membership {
     return this.#cluster.version;
   }
 
-  /** The voters and learners of the configuration. Those that are missing from the settings are in UNKNOWN_REGION. */
+  /** The voters and learners of the configuration, those of one region in relay order. */
   get members(): readonly Member[] {
     return this.#members;
   }
@@ -88,41 +89,75 @@ export class Membership {
     return currentEpoch(this.lineage) === this.#log.lineage.epoch;
   }
 
-  /** Records the region of a datacenter that joins after this replica started. Idempotent. */
+  /** Records a datacenter whose address has become known since this replica started. Idempotent. */
   addPeer(peer: Member): void {
     // The name of a removed datacenter may be used again, in another region.
-    if (this.findRegion(peer.datacenter) === undefined || !this.isMember(peer.datacenter)) {
+    if (!this.hasAddress(peer.datacenter) || !this.isMember(peer.datacenter)) {
       this.#peers = [...this.#peers.filter(({ datacenter }) => datacenter !== peer.datacenter), peer];
       this.#updateMembers();
     }
   }
 
-  findRegion(datacenter: DatacenterId): Region | undefined {
-    return this.#peers.find((peer) => peer.datacenter === datacenter)?.region;
+  hasAddress(datacenter: DatacenterId): boolean {
+    return this.#peers.some((peer) => peer.datacenter === datacenter);
   }
 
-  /** The learners of this replica's region in relay order, itself included. */
+  /** A member's region is in the log; that of a datacenter that is about to join, in the settings. */
+  findRegion(datacenter: DatacenterId): Region | undefined {
+    const isNamed = (member: Member): boolean => member.datacenter === datacenter;
+    return (this.#configuration.members?.find(isNamed) ?? this.#peers.find(isNamed))?.region;
+  }
+
+  /** This replica's region. */
+  get region(): Region {
+    return this.findRegion(this.#placement.datacenter) ?? this.#placement.region;
+  }
+
+  /**
+   * The regions to record for these datacenters; undefined if one is unknown.
+   * @param latest the newest configuration in the log, applied or not. Its members keep their regions and their order.
+   */
+  place(datacenters: readonly DatacenterId[], latest: Configuration): readonly Member[] | undefined {
+    const recorded = latest.members ?? [];
+    const added = this.#peers.filter((peer) => !recorded.some(({ datacenter }) => datacenter === peer.datacenter));
+    const placed = [...recorded, ...added].filter(({ datacenter }) => datacenters.includes(datacenter));
+    return placed.length === new Set(datacenters).size ? placed : undefined;
+  }
+
+  /** The learners of this replica's region that it can reach, in relay order, itself included. */
   get siblings(): readonly DatacenterId[] {
-    const { datacenter: self, region } = this.#placement;
-    return this.#peers
-      .filter((member) => member.region === region)
+    const { datacenter: self } = this.#placement;
+    const { region } = this;
+    const siblings = this.#members
+      .filter((member) => member.region === region && this.hasAddress(member.datacenter))
       .map((member) => member.datacenter)
-      .filter(
-        (datacenter) =>
-          datacenter === self || (this.isMember(datacenter) && !this.#configuration.voters.includes(datacenter)),
-      );
+      .filter((datacenter) => datacenter === self || !this.#configuration.voters.includes(datacenter));
+    return siblings.includes(self) ? siblings : [...siblings, self];
+  }
+
+  /** A power failure may have left the state empty. The log's first entry then names the members before it is applied again. */
+  #configurationOf({ configuration }: ClusterState): Configuration {
+    if (configuration !== null) {
+      return decodeConfiguration(configuration);
+    }
+    const first = this.#log.base.index === 0 ? this.#log.entryAt(createLogIndex(1)) : undefined;
+    return first?.kind === "configuration" ? decodeConfiguration(first.payload) : this.#placement.configuration;
   }
 
   #updateMembers(): void {
-    const names = membersOf(this.#configuration);
-    const unknown = names.filter((name) => this.findRegion(name) === undefined).toSorted();
-    const members = [
-      ...this.#peers.filter(({ datacenter }) => names.includes(datacenter)),
-      ...unknown.map((datacenter) => ({ datacenter, region: UNKNOWN_REGION })),
-    ];
+    const members = this.#configuration.members ?? this.#membersBySettings();
     if (JSON.stringify(members) !== JSON.stringify(this.#members)) {
       this.#members = members;
     }
+  }
+
+  #membersBySettings(): readonly Member[] {
+    const names = membersOf(this.#configuration);
+    const unknown = names.filter((name) => !this.hasAddress(name)).toSorted();
+    return [
+      ...this.#peers.filter(({ datacenter }) => names.includes(datacenter)),
+      ...unknown.map((datacenter) => ({ datacenter, region: UNKNOWN_REGION })),
+    ];
   }
 
   /** Unapplied entries may begin epochs. This is rare: only right after a forced failover. */
@@ -144,14 +179,10 @@ export class Membership {
   /** The voters' region; during a move, the target region. */
   get primaryRegion(): Region {
     const [voter] = this.#configuration.voters;
-    return (voter === undefined ? undefined : this.findRegion(voter)) ?? this.#placement.region;
+    return (voter === undefined ? undefined : this.findRegion(voter)) ?? this.region;
   }
 }
 
 function currentStart(lineage: Lineage): LogIndex {
   return lineage.at(-1)?.startIndex ?? createLogIndex(1);
-}
-
-function configurationOf(cluster: ClusterState, placement: Placement): Configuration {
-  return cluster.configuration === null ? placement.configuration : decodeConfiguration(cluster.configuration);
 }

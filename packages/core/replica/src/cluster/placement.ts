@@ -1,18 +1,16 @@
-// A replica's place in the cluster, and its peers.
-import { type DatacenterId, parseRegion, type Region } from "@kvorum/base";
-import type { Configuration } from "@kvorum/raft";
+// What a node's settings say about its cluster. They decide the members, regions and voters only until the log does (membership.ts).
+import { parseRegion } from "@kvorum/base";
+import type { Configuration, Member } from "@kvorum/raft";
 
-/** The region of a member that a node's settings do not list. It counts as a region, since it may be one that can promise an epoch. */
+/**
+ * The region of a member that neither the log nor a node's settings place. It counts as a region, since it may be one that can promise
+ * an epoch.
+ */
 export const UNKNOWN_REGION = parseRegion("unknown-region");
 
-export interface Member {
-  readonly datacenter: DatacenterId;
-  readonly region: Region;
-}
-
 export interface Placement extends Member {
-  /** Every datacenter of the cluster, this one included; those of one region in relay order. */
+  /** The datacenters that the node has addresses of, itself included; those of one region in relay order. */
   readonly members: readonly Member[];
-  /** The initial configuration, used while the logs are empty. After that, it is read from the log. */
+  /** The voters and learners of a new cluster. */
   readonly configuration: Configuration;
 }

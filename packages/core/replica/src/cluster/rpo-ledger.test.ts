@@ -17,8 +17,7 @@ class Voter {
   readonly #commitTimes = new CommitTimes();
   readonly ledger = new RpoLedger({
     commitTimes: this.#commitTimes,
-    region: HERE,
-    membership: { findRegion: (datacenter) => parseRegion(datacenter.slice(0, -2)) },
+    membership: { region: HERE, findRegion: (datacenter) => parseRegion(datacenter.slice(0, -2)) },
   });
   #lastIndex = 0;
 

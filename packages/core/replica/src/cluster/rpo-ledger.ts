@@ -23,9 +23,8 @@ export interface RegionExposure {
 }
 
 export interface RpoLedgerOptions {
-  readonly membership: Pick<Membership, "findRegion">;
+  readonly membership: Pick<Membership, "findRegion" | "region">;
   readonly commitTimes: CommitTimes;
-  readonly region: Region;
 }
 
 /** The durable log position of one datacenter in another region. */
@@ -72,9 +71,9 @@ export class RpoLedger {
 
   /** Records a datacenter's durable index. */
   durable(datacenter: DatacenterId, durableIndex: LogIndex): void {
-    const { membership, region } = this.#options;
+    const { membership } = this.#options;
     const known = this.#shipped.get(datacenter);
-    if (known?.durableIndex === durableIndex || membership.findRegion(datacenter) === region) {
+    if (known?.durableIndex === durableIndex || membership.findRegion(datacenter) === membership.region) {
       return;
     }
     const bytesUpTo = this.#totals?.find(durableIndex);

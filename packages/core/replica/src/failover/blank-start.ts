@@ -9,7 +9,7 @@
 // It bootstraps a new cluster once every member has reported an empty disk. After a grace period, a majority of the members or of the
 // voters is enough, and the new cluster is provisional towards the others (history-gate.ts).
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
-import type { Member } from "../cluster/placement.ts";
+import type { Member } from "@kvorum/raft";
 import { BLANK_START_GRACE_MS } from "../limits.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
 import type { ControlMessage } from "../ports/peer-transport.ts";

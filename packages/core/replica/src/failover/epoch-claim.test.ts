@@ -6,8 +6,8 @@ import {
   parseDatacenterId,
   parseRegion,
 } from "@kvorum/base";
+import type { Member } from "@kvorum/raft";
 import { expect, test } from "vitest";
-import type { Member } from "../cluster/placement.ts";
 import { EpochClaim, type EpochClaimOptions } from "./epoch-claim.ts";
 
 const CLAIM_ID = 5;

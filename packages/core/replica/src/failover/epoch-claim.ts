@@ -45,7 +45,8 @@ import {
   mustExist,
   type Region,
 } from "@kvorum/base";
-import { type Member, UNKNOWN_REGION } from "../cluster/placement.ts";
+import type { Member } from "@kvorum/raft";
+import { UNKNOWN_REGION } from "../cluster/placement.ts";
 import { EPOCH_ANSWER_WAIT_MS, EPOCH_CLAIM_RETRY_MS } from "../limits.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
 import type { ControlMessage } from "../ports/peer-transport.ts";

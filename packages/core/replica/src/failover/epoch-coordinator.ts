@@ -12,10 +12,9 @@ import {
   KvorumError,
   type LogIndex,
 } from "@kvorum/base";
-import { isJoint, votersOf } from "@kvorum/raft";
+import { isJoint, type Member, votersOf } from "@kvorum/raft";
 import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
-import type { Member } from "../cluster/placement.ts";
 import type { HistoryGate } from "../history/history-gate.ts";
 import {
   CLOCK_DRIFT_SHARE_MAX,
@@ -38,14 +37,14 @@ import { LeasePromises } from "./lease-promises.ts";
 import { isLeaseNeeded, RegionLease } from "./region-lease.ts";
 
 export interface EpochCoordinatorOptions {
-  readonly self: Member;
+  readonly self: DatacenterId;
   readonly membership: Membership;
   readonly announcements: Announcements;
   readonly log: LogStore;
   readonly serialLog: SerialLog;
   readonly transport: PeerTransport;
   readonly observer: ReplicaObserver;
-  readonly histories: Pick<HistoryGate, "id" | "blankStartEnded"> | undefined;
+  readonly histories: Pick<HistoryGate, "id" | "blankStartEnded" | "removal"> | undefined;
   readonly mayBootstrap: boolean;
   /** 0: no region lease. */
   readonly regionLeaseMs: number;
@@ -146,7 +145,7 @@ export class EpochCoordinator {
       return null;
     }
     // After its own claim has failed it has no source; another claim may follow.
-    return { source: promised.claimant === this.#options.self.datacenter ? null : promised.claimant };
+    return { source: promised.claimant === this.#options.self ? null : promised.claimant };
   }
 
   mayTakeFrom(source: DatacenterId, epoch: Epoch): boolean {
@@ -172,7 +171,7 @@ export class EpochCoordinator {
   /** Whether the region lease allows this region to serve linearizable operations. */
   mayServe(isLeader: boolean, now: InstantMs): boolean {
     // With --primary-down a later epoch can begin while this lease is still valid.
-    if (this.isFrozen || this.#options.announcements.laterAt !== null) {
+    if (this.isFrozen || this.#options.announcements.laterAt !== null || this.#options.histories?.removal) {
       return false;
     }
     return !this.isLeaseNeeded || (isLeader && this.#lease?.isHeld(now) === true);
@@ -253,14 +252,11 @@ export class EpochCoordinator {
     const { self, membership } = this.#options;
     if (this.#claim !== null) {
       return Promise.reject(
-        new KvorumError(
-          "change_in_flight",
-          `${self.datacenter} is already claiming an epoch; retry when it has finished`,
-        ),
+        new KvorumError("change_in_flight", `${self} is already claiming an epoch; retry when it has finished`),
       );
     }
     const claim = new EpochClaim({
-      self,
+      self: { datacenter: self, region: membership.region },
       members: membership.members,
       claimId: Math.floor(now * 1000) % 2 ** 31,
       ends: this.#options.log.lineage.epoch,
@@ -301,7 +297,7 @@ export class EpochCoordinator {
     const { self, log, membership, histories, mayBootstrap } = this.#options;
     if (isBlank(log) && (membership.peers.length > 1 || !mayBootstrap)) {
       this.#blankStart = new BlankStart({
-        self: self.datacenter,
+        self,
         members: membership.peers,
         voters: membership.configuration.voters,
         isLeaseNeeded: this.isLeaseNeeded,
@@ -381,7 +377,7 @@ export class EpochCoordinator {
     const { self, transport, log, membership } = this.#options;
     running.claim.checkMembers(membership.members);
     for (const { to, message } of running.claim.tick(view.now)) {
-      if (to === self.datacenter) {
+      if (to === self) {
         this.#answerClaim(to, message, view);
       } else {
         transport.send(to, message);
@@ -440,7 +436,7 @@ export class EpochCoordinator {
    */
   #answerClaim(from: DatacenterId, claim: Extract<ControlMessage, { kind: "epoch_claim" }>, view: EpochView): void {
     const { self, membership, log, transport } = this.#options;
-    const isLeaderRemote = view.leader !== null && membership.findRegion(view.leader) !== self.region;
+    const isLeaderRemote = view.leader !== null && membership.findRegion(view.leader) !== membership.region;
     const isProbe = claim.epoch === PROBE_EPOCH;
     const mayPromise = view.isLearner || view.isLeaderless || isLeaderRemote || this.isFrozen;
     if (!view.isSound || this.#isPromising || !(isProbe || (mayPromise && !this.isStartingBlank))) {
@@ -459,7 +455,7 @@ export class EpochCoordinator {
     const answer = answerClaim(state, claim, from);
     if (answer.kind === "promise") {
       this.#promise(claim.epoch, from);
-    } else if (from === self.datacenter) {
+    } else if (from === self) {
       this.receive(from, answer.message, view);
     } else {
       transport.send(from, answer.message);

@@ -6,7 +6,7 @@
 // at least the lost promise. Meanwhile it grants, promises and writes nothing, so a crash restarts recovery. In a new
 // cluster all replicas ask and respond. Assumes that no other disk was lost at the same time.
 import { addMs, createEpoch, createInstantMs, type DatacenterId, type Epoch, type InstantMs } from "@kvorum/base";
-import type { Member } from "../cluster/placement.ts";
+import type { Member } from "@kvorum/raft";
 import { EPOCH_CLAIM_RETRY_MS } from "../limits.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
 import type { ControlMessage } from "../ports/peer-transport.ts";

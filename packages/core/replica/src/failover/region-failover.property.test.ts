@@ -15,9 +15,9 @@ import {
   parseDatacenterId,
   parseRegion,
 } from "@kvorum/base";
+import type { Member } from "@kvorum/raft";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Member } from "../cluster/placement.ts";
 import { highestEpochOf, isFrozen } from "../log/lineage.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
 import type { ControlMessage } from "../ports/peer-transport.ts";
@@ -227,7 +227,7 @@ class Datacenter {
   #createLease(): RegionLease {
     const { members } = this.#world;
     const options = { durationMs: LEASE_MS, clockDriftShareMax: DRIFT };
-    return new RegionLease({ epoch: this.record.epoch, self: this.member, members, ...options });
+    return new RegionLease({ epoch: this.record.epoch, self: this.member.datacenter, members, ...options });
   }
 }
 

@@ -1,6 +1,6 @@
 import { addMs, createEpoch, createInstantMs, type InstantMs, parseDatacenterId, parseRegion } from "@kvorum/base";
+import type { Member } from "@kvorum/raft";
 import { expect, test } from "vitest";
-import type { Member } from "../cluster/placement.ts";
 import { RegionLease, type RegionLeaseOptions } from "./region-lease.ts";
 
 const START = createInstantMs(1000);
@@ -19,7 +19,7 @@ const FIVE = members("us-a", "eu-a", "asia-a", "africa-a", "south-a");
 const lease = (options: Partial<RegionLeaseOptions> = {}): RegionLease =>
   new RegionLease({
     epoch: EPOCH,
-    self: member("us-a"),
+    self: member("us-a").datacenter,
     members: THREE,
     durationMs: DURATION_MS,
     clockDriftShareMax: 0.01,

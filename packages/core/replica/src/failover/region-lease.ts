@@ -19,8 +19,7 @@ import {
   type InstantMs,
   type Region,
 } from "@kvorum/base";
-import { majorityOf } from "@kvorum/raft";
-import type { Member } from "../cluster/placement.ts";
+import { type Member, majorityOf } from "@kvorum/raft";
 import {
   REGION_LEASE_REGIONS_MIN,
   REGION_LEASE_RENEWAL_SHARE,
@@ -33,7 +32,7 @@ const NEVER = createInstantMs(Number.NEGATIVE_INFINITY);
 
 export interface RegionLeaseOptions {
   readonly epoch: Epoch;
-  readonly self: Member;
+  readonly self: DatacenterId;
   /** Every datacenter of the cluster. */
   readonly members: readonly Member[];
   /** How long a grant lasts, in ms; 0 disables the lease. */
@@ -149,9 +148,10 @@ export class RegionLease {
     }
     this.#members = members;
     const { durationMs, self } = this.#options;
-    const others = members.filter((member) => member.region !== self.region);
+    const ownRegion = members.find(({ datacenter }) => datacenter === self)?.region;
+    const others = members.filter(({ region }) => region !== ownRegion);
     this.#isNeeded = isLeaseNeeded(members, durationMs);
-    this.#grantsNeeded = majorityOfRegions(members) - 1;
+    this.#grantsNeeded = majorityOfRegions(members) - (ownRegion === undefined ? 0 : 1);
     this.#regionOf = new Map(others.map((member) => [member.datacenter, member.region]));
     this.#expiresAtMs = this.#expiry();
   }

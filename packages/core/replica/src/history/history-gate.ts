@@ -6,6 +6,8 @@
 // - An empty node joins the first history that answers its own query, so a caller that merely uses a peer's name cannot recruit it.
 // - A cluster that was bootstrapped without hearing from every member is provisional towards those members. It stops if one of them has
 //   an existing history (loop/history-conflict.ts). Nodes share which members they have heard from since; that set only shrinks.
+// - A node also tells the members that it has applied, even to a caller that it refuses. So a removed member, to which nothing is sent
+//   any more, learns of its removal when it connects. It serves again once its own log has passed that position and names it.
 import { createLogIndex, type DatacenterId, type InstantMs } from "@kvorum/base";
 import {
   type ClusterState,
@@ -15,8 +17,10 @@ import {
   readAppliedState,
   readClusterState,
 } from "@kvorum/kv";
+import { decodeConfiguration, membersOf } from "@kvorum/raft";
 import { HISTORY_SUMMARY_INTERVAL_MS, OTHER_HISTORY_SHOWN_MS } from "../limits.ts";
 import { isBlank } from "../log/hard-state.ts";
+import { currentEpoch } from "../log/lineage.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { HistoryStore } from "../ports/history-store.ts";
 import type { LogStore } from "../ports/log-store.ts";
@@ -29,6 +33,7 @@ import {
   type History,
   type HistorySummary,
   type OtherHistory,
+  type Removal,
   summaryOf,
 } from "./history.ts";
 import { formatHistoryId, historyOf, legacyHistoryId } from "./history-id.ts";
@@ -60,6 +65,8 @@ interface Applied {
   readonly base: { readonly leaderTimeMs: number };
 }
 
+type AppliedAt = Pick<Removal, "epoch" | "index">;
+
 export class HistoryGate {
   readonly #options: HistoryGateOptions;
   /** The history that this node has joined or applied. */
@@ -72,6 +79,8 @@ export class HistoryGate {
   #unheard: readonly DatacenterId[];
   readonly #others = new Map<DatacenterId, { readonly history: History; readonly heardAtMs: InstantMs }>();
   #summaryDueAtMs = Number.NEGATIVE_INFINITY;
+  /** As of the last summary. */
+  #cluster: ClusterState | null = null;
   #hasSaveFailed = false;
   #onStopped: () => void = () => undefined;
 
@@ -101,6 +110,11 @@ export class HistoryGate {
     return this.#history?.stoppedBy ?? null;
   }
 
+  /** Set while this node must serve nothing, because the cluster continues without it. */
+  get removal(): Removal | null {
+    return this.#history?.removal ?? null;
+  }
+
   get status(): HistoryStatus | null {
     if (this.#history === null) {
       return null;
@@ -118,13 +132,13 @@ export class HistoryGate {
     return { id, lastIndex, lastCommitAtMs, sizeBytes, unconfirmed, others };
   }
 
-  /** The payload of the first entry, if this node becomes the first leader. */
-  get firstPayload(): Uint8Array {
+  /** The origin for the first entry, if this node becomes the first leader. */
+  get newOrigin(): Uint8Array {
     return encodeOrigin({ id: formatHistoryId(this.#options.randomId), ancestors: [] });
   }
 
-  /** The payload of the first entry, if this node begins an epoch before it has received any. */
-  get joinedPayload(): Uint8Array | undefined {
+  /** The origin for the first entry, if this node begins an epoch before it has received any. */
+  get joinedOrigin(): Uint8Array | undefined {
     return this.#history === null ? undefined : encodeOrigin({ id: this.#history.id, ancestors: [] });
   }
 
@@ -145,7 +159,7 @@ export class HistoryGate {
       this.#proposed = history?.stage === "committed" ? null : this.#findProposed();
     } else if (applied.appliedIndex !== history?.lastIndex) {
       const isRoutine = history !== null && history.lastCommitAtMs > 0 && history.stoppedBy === null;
-      if (!isRoutine || now >= this.#summaryDueAtMs) {
+      if (!isRoutine || history.removal !== null || applied.cluster !== this.#cluster || now >= this.#summaryDueAtMs) {
         this.#summaryDueAtMs = now + HISTORY_SUMMARY_INTERVAL_MS;
         this.#summarize(applied);
       }
@@ -183,6 +197,17 @@ export class HistoryGate {
     // A restore of this history did not exist before it. Of two that are provisional towards each other, either may be the first.
     if (theirs.rootId !== this.id && !theirs.unconfirmed.includes(self) && theirs.stoppedBy === null) {
       this.#stopIfUnconfirmed({ datacenter: from, ...summaryOf(theirs) });
+    }
+  }
+
+  /**
+   * Records a node with which no messages are exchanged, because one of the two has no address of the other. If that node is in a later
+   * epoch, no announcement will tell this one, so this one stops serving as if it had been removed.
+   */
+  meetUnconnected(from: DatacenterId, theirs: History): void {
+    const own = this.#history;
+    if (own !== null && isSameHistory(own.id, theirs.id) && (theirs.epoch > own.epoch || this.#omitsSelf(theirs))) {
+      this.#stopIfNotOlder(from, theirs);
     }
   }
 
@@ -228,6 +253,25 @@ export class HistoryGate {
     if (theirs.stoppedBy !== null) {
       this.#stopIfUnconfirmed(theirs.stoppedBy);
     }
+    if (this.#omitsSelf(theirs)) {
+      this.#stopIfNotOlder(from, theirs);
+    }
+  }
+
+  #omitsSelf({ members }: Pick<History, "members">): boolean {
+    return members.length > 0 && !members.includes(this.#options.self);
+  }
+
+  /** A peer that is behind this node may not know yet that this node was added. */
+  #stopIfNotOlder(datacenter: DatacenterId, { epoch, lastIndex: index }: History): void {
+    const own = this.#history;
+    if (own?.stage !== "committed" || isBefore({ epoch, index }, { epoch: own.epoch, index: own.lastIndex })) {
+      return;
+    }
+    if (own.removal === null || own.removal.epoch < epoch) {
+      this.#save({ ...own, removal: { datacenter, epoch, index } });
+      this.#onStopped();
+    }
   }
 
   #stopIfUnconfirmed(existing: OtherHistory): void {
@@ -253,6 +297,12 @@ export class HistoryGate {
     const known = this.#history !== null && isSameHistory(this.#history.id, id) ? this.#history : null;
     // A restore is the operator's decision, and a cluster of an earlier release counts as established.
     const isBootstrapped = cluster.origin?.id === id && ancestors.length === 0;
+    const epoch = currentEpoch(cluster.lineage);
+    const members = cluster.configuration === null ? [] : membersOf(decodeConfiguration(cluster.configuration));
+    const removal = known?.removal ?? null;
+    const isMemberAgain =
+      removal !== null && !isBefore({ epoch, index: appliedIndex }, removal) && !this.#omitsSelf({ members });
+    this.#cluster = cluster;
     this.#proposed = null;
     this.#history = {
       id,
@@ -264,8 +314,11 @@ export class HistoryGate {
       startedAtMs: cluster.startedAtMs ?? 0,
       unconfirmed: known?.unconfirmed ?? (isBootstrapped ? this.#unheard : []),
       stoppedBy: known?.stoppedBy ?? null,
+      epoch,
+      members,
+      removal: isMemberAgain ? null : removal,
     };
-    if (known?.stage !== "committed" || known.id !== id || this.#hasSaveFailed) {
+    if (known?.stage !== "committed" || known.id !== id || isMemberAgain || this.#hasSaveFailed) {
       this.#save(this.#history);
     }
   }
@@ -278,6 +331,10 @@ export class HistoryGate {
       this.#hasSaveFailed = true;
     });
   }
+}
+
+function isBefore(one: AppliedAt, other: AppliedAt): boolean {
+  return one.epoch < other.epoch || (one.epoch === other.epoch && one.index < other.index);
 }
 
 const LEADER_MESSAGES: ReadonlySet<string> = new Set(["append", "heartbeat", "snapshot_notice", "timeout_now"]);

@@ -1,6 +1,7 @@
 // What a node knows about the history of its data. It tells its peers the same record that it keeps on disk.
 //
 // Bytes: u8 version · u8 stage · summary · root id · f64 start · unconfirmed members · u8 is stopped, then a datacenter and a summary.
+// Since release 0.5.0 these follow: u16 epoch · members · u8 is removed, then a datacenter, u16 epoch and f64 index.
 import { ByteReader, ByteWriter, type DatacenterId, parseDatacenterId, times } from "@kvorum/base";
 
 /** What an operator needs to tell two histories apart, as of one node's state. */
@@ -16,6 +17,15 @@ export interface HistorySummary {
 /** A history other than this node's, and the name under which its node called or answered. */
 export interface OtherHistory extends HistorySummary {
   readonly datacenter: DatacenterId;
+}
+
+/** What a node of the same history has reported: the cluster continues without this node. */
+export interface Removal {
+  /** The node that reported it. */
+  readonly datacenter: DatacenterId;
+  /** The position that the reporter had applied. */
+  readonly epoch: number;
+  readonly index: number;
 }
 
 const STAGES = ["proposed", "joined", "committed"] as const;
@@ -34,36 +44,59 @@ export interface History extends HistorySummary {
   readonly unconfirmed: readonly DatacenterId[];
   /** The existing history that one of those members turned out to have. */
   readonly stoppedBy: OtherHistory | null;
+  /** The epoch of the entry at `lastIndex`; 0 if unknown. */
+  readonly epoch: number;
+  /** The voters and learners as of `lastIndex`; empty if unknown. */
+  readonly members: readonly DatacenterId[];
+  readonly removal: Removal | null;
 }
 
 const HISTORY_VERSION = 1;
+/** Also stands for the fields that the record of release 0.4.0 lacks. */
+const UNKNOWN_MEMBERSHIP = { epoch: 0, members: [], removal: null };
 
 /** A history of which only the id is known. */
 export function createHistory(id: string, stage: History["stage"]): History {
   const summary = { id, lastIndex: 0, lastCommitAtMs: 0, sizeBytes: 0 };
-  return { ...summary, stage, rootId: id, startedAtMs: 0, unconfirmed: [], stoppedBy: null };
+  return { ...summary, ...UNKNOWN_MEMBERSHIP, stage, rootId: id, startedAtMs: 0, unconfirmed: [], stoppedBy: null };
 }
 
 export function summaryOf({ id, lastIndex, lastCommitAtMs, sizeBytes }: HistorySummary): HistorySummary {
   return { id, lastIndex, lastCommitAtMs, sizeBytes };
 }
 
+/** Completes a sentence that starts with the removed node's name. */
+export function describeRemoval({
+  datacenter,
+  epoch,
+}: {
+  readonly datacenter: string;
+  readonly epoch: number;
+}): string {
+  return `has stopped serving: ${datacenter} reports that the cluster continues without it, in epoch ${epoch}`;
+}
+
 export function encodeHistory(history: History): Uint8Array {
-  const { stage, rootId, startedAtMs, unconfirmed, stoppedBy } = history;
+  const { stage, rootId, startedAtMs, unconfirmed, stoppedBy, epoch, members, removal } = history;
   const writer = new ByteWriter();
   writer.uint8(HISTORY_VERSION);
   writer.uint8(STAGES.indexOf(stage));
   writeSummary(writer, history);
   writer.string(rootId);
   writer.float64(startedAtMs);
-  writer.varint(unconfirmed.length);
-  for (const member of unconfirmed) {
-    writer.string(member);
-  }
+  writeNames(writer, unconfirmed);
   writer.uint8(stoppedBy === null ? 0 : 1);
   if (stoppedBy !== null) {
     writer.string(stoppedBy.datacenter);
     writeSummary(writer, stoppedBy);
+  }
+  writer.uint16(epoch);
+  writeNames(writer, members);
+  writer.uint8(removal === null ? 0 : 1);
+  if (removal !== null) {
+    writer.string(removal.datacenter);
+    writer.uint16(removal.epoch);
+    writer.float64(removal.index);
   }
   return writer.take();
 }
@@ -80,9 +113,32 @@ export function decodeHistory(bytes: Uint8Array): History {
     ...readSummary(reader),
     rootId: reader.string(),
     startedAtMs: reader.float64(),
-    unconfirmed: times(reader.count(1), () => parseDatacenterId(reader.string())),
+    unconfirmed: readNames(reader),
     stoppedBy: reader.uint8() === 0 ? null : { datacenter: parseDatacenterId(reader.string()), ...readSummary(reader) },
+    ...(reader.remaining === 0 ? UNKNOWN_MEMBERSHIP : readMembership(reader)),
   };
+}
+
+function readMembership(reader: ByteReader): Pick<History, "epoch" | "members" | "removal"> {
+  return {
+    epoch: reader.uint16(),
+    members: readNames(reader),
+    removal:
+      reader.uint8() === 0
+        ? null
+        : { datacenter: parseDatacenterId(reader.string()), epoch: reader.uint16(), index: reader.float64() },
+  };
+}
+
+function writeNames(writer: ByteWriter, names: readonly DatacenterId[]): void {
+  writer.varint(names.length);
+  for (const name of names) {
+    writer.string(name);
+  }
+}
+
+function readNames(reader: ByteReader): readonly DatacenterId[] {
+  return times(reader.count(1), () => parseDatacenterId(reader.string()));
 }
 
 function writeSummary(writer: ByteWriter, { id, lastIndex, lastCommitAtMs, sizeBytes }: HistorySummary): void {

@@ -1,16 +1,20 @@
 // What a replica does about another history (history-gate.ts). It refuses the clients of that history. If its own cluster is provisional
 // and has met an existing one, it joins that history unless it has writes; with writes it stops permanently, and keeps them for a backup.
+// It also refuses all operations while its own history continues without it.
 
 import { createLogIndex, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { isSameHistory } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
+import { describeRemoval, type Removal } from "../history/history.ts";
 import type { HistoryGate } from "../history/history-gate.ts";
 import { highestEpochOf } from "../log/lineage.ts";
+import type { ReplicaObserver } from "../observer.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
 import type { Request } from "../requests/request.ts";
+import type { Router } from "../requests/router.ts";
 import type { Roles } from "../roles/roles.ts";
 
 export interface HistoryConflictOptions {
@@ -22,10 +26,13 @@ export interface HistoryConflictOptions {
   readonly roles: Pick<Roles, "role" | "want">;
   readonly alarm: Pick<DivergenceAlarm, "raise">;
   readonly transport: Pick<PeerTransport, "send">;
+  readonly router: Pick<Router, "failParked">;
+  readonly observer: Pick<ReplicaObserver, "event">;
 }
 
 export class HistoryConflict {
   readonly #options: HistoryConflictOptions;
+  #reportedRemoval: Removal | null = null;
 
   constructor(options: HistoryConflictOptions) {
     this.#options = options;
@@ -34,6 +41,7 @@ export class HistoryConflict {
   /** Precondition: no role change holds the log and the state. @returns whether the replica must stop serving now */
   resolve(now: InstantMs): boolean {
     const { histories, roles, alarm, applier } = this.#options;
+    this.#reportRemoval();
     const existing = histories?.stoppedBy ?? null;
     if (histories === undefined || existing === null) {
       return false;
@@ -56,9 +64,14 @@ export class HistoryConflict {
     return true;
   }
 
-  /** Fails the request unless this replica has the history that its client has used. @returns whether it did */
+  /** Fails the request unless this replica is a member of the history that its client has used. @returns whether it did */
   refuse(request: Request, usedHistory: string | undefined): boolean {
     const { self, histories } = this.#options;
+    if (histories?.removal) {
+      const code = request.fromPeer ? "not_leader" : "shutting_down";
+      request.fail(code, `operation refused: ${self} ${describeRemoval(histories.removal)}`);
+      return true;
+    }
     const own = histories?.id ?? null;
     if (usedHistory === undefined || (own !== null && isSameHistory(own, usedHistory))) {
       return false;
@@ -81,6 +94,17 @@ export class HistoryConflict {
     if (peer !== self && histories?.stoppedBy) {
       transport.send(peer, { kind: "ping", pingId: 0 });
     }
+  }
+
+  /** Also ends the long polls, so that their clients retry at a member. */
+  #reportRemoval(): void {
+    const { self, histories, router, observer } = this.#options;
+    const removal = histories?.removal ?? null;
+    if (removal !== null && removal !== this.#reportedRemoval) {
+      observer.event("not_a_member", { reportedBy: removal.datacenter, epoch: removal.epoch, index: removal.index });
+      router.failParked("shutting_down", `${self} ${describeRemoval(removal)}`);
+    }
+    this.#reportedRemoval = removal;
   }
 
   #notifyAll(): void {

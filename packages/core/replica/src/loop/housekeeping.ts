@@ -4,9 +4,11 @@
 // It is off the data path. It runs when a timer or a control message requests it, when leadership changes, while a
 // multi-step operation is in flight, and otherwise once per HOUSEKEEPING_INTERVAL_MS of activity.
 import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
+import { membersOf } from "@kvorum/raft";
 import type { Applier } from "../apply/applier.ts";
 import type { Compactor } from "../apply/compactor.ts";
 import type { Activity } from "../cluster/activity.ts";
+import { type ClusterVersion, REGIONS_VERSION } from "../cluster/cluster-version.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
@@ -23,7 +25,8 @@ import type { Shipping } from "../shipping/shipping.ts";
 import type { PeerHeartbeats } from "./peer-heartbeats.ts";
 
 interface HousekeepingOptions {
-  readonly membership: Pick<Membership, "lineage" | "isMember">;
+  readonly membership: Pick<Membership, "lineage" | "isMember" | "place">;
+  readonly clusterVersion: Pick<ClusterVersion, "current">;
   readonly applier: Pick<Applier, "appliedIndex">;
   readonly histories: Pick<HistoryGate, "retainUnconfirmed"> | undefined;
   readonly roles: Pick<Roles, "role" | "isChangeRequested">;
@@ -107,6 +110,7 @@ export class Housekeeping {
       this.stopServing();
     }
     if (!roles.isChangeRequested) {
+      this.#recordMembers(now);
       const { compactor, shipping } = this.#options;
       const acknowledged = (): readonly LogIndex[] => [
         ...shipping.acknowledged,
@@ -114,6 +118,23 @@ export class Housekeeping {
         ...(role.kind === "voter" ? role.followerIndexes : []),
       ];
       compactor.tick({ appliedIndex: applier.appliedIndex, acknowledged, now });
+    }
+  }
+
+  /**
+   * The leader of a cluster that an earlier release created writes its members and their regions to the log, once every member can
+   * read them. If Raft refuses the change, the next tick retries. A replica without peers has no history, and nothing to record.
+   */
+  #recordMembers(now: InstantMs): void {
+    const { roles, membership, clusterVersion, histories } = this.#options;
+    const { role } = roles;
+    if (role.kind === "learner" || !role.isLeader || role.configuration.members !== undefined || !histories) {
+      return;
+    }
+    const { configuration } = role;
+    const members = membership.place(membersOf(configuration), configuration);
+    if (members !== undefined && clusterVersion.current >= REGIONS_VERSION) {
+      role.changeConfiguration({ voters: configuration.voters, learners: configuration.learners, members }, now);
     }
   }
 

@@ -7,7 +7,7 @@ import { votersOf } from "@kvorum/raft";
 import type { VisibleEntries } from "../apply/visible-entries.ts";
 import type { Activity } from "../cluster/activity.ts";
 import type { Announcements } from "../cluster/announcements.ts";
-import { type ClusterVersion, PROTOCOL_VERSION } from "../cluster/cluster-version.ts";
+import type { ClusterVersion } from "../cluster/cluster-version.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { QuorumClock } from "../cluster/quorum-clock.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
@@ -85,8 +85,7 @@ export class PeerHeartbeats {
     const isIdle = activity.isIdle(now) && shipping.isIdle;
     role.setIdle(isIdle);
     if (role.kind === "voter") {
-      // A cluster without any commands is new, and its members are expected to run this release.
-      clusterVersion.update(role.configuration, role.leaderTimeMs === 0 ? PROTOCOL_VERSION : membership.version);
+      clusterVersion.update(role.configuration, membership.version);
       quorumClock.update(role.configuration.voters, now);
       this.#sendDue(role, isIdle, now);
     }

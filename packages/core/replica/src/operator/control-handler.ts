@@ -9,7 +9,7 @@ import {
   type Region,
   VOTERS_MAX,
 } from "@kvorum/base";
-import { findConfigurationProblem, isJoint, isVoter } from "@kvorum/raft";
+import { findConfigurationProblem, isJoint, isVoter, votersOf } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import { CONTROL_MS_MAX, LEADER_MISSED_MS_MAX } from "../limits.ts";
@@ -124,7 +124,7 @@ export class ControlHandler {
     const { membership } = this.#options;
     // A learner that is missing from this node's settings may stay, so that several of them can be removed one by one.
     const needed = [...voters, ...learners.filter((id) => !membership.isMember(id))];
-    const unknown = needed.filter((id) => membership.findRegion(id) === undefined);
+    const unknown = needed.filter((id) => !membership.hasAddress(id));
     if (unknown.length > 0) {
       return new KvorumError("invalid_argument", `unknown datacenter ${unknown.join(", ")}`);
     }
@@ -137,7 +137,9 @@ export class ControlHandler {
     if (role.kind === "learner") {
       return this.#notLeader(role.leader);
     }
-    const proposal = role.changeConfiguration({ voters, learners }, now);
+    const latest = role.configuration;
+    const members = latest.members && membership.place([...votersOf(latest), ...voters, ...learners], latest);
+    const proposal = role.changeConfiguration({ voters, learners, members }, now);
     if (!proposal.ok) {
       return proposal.reason === "not_leader"
         ? this.#notLeader(proposal.leader)

@@ -5,8 +5,7 @@
 // The sequence keeps the pause short and a majority of voters caught up at all times: new voters join the old ones once
 // nearly caught up; a remaining voter takes leadership, which is the only pause; then the old voters become learners.
 import { type DatacenterId, type Epoch, type LogIndex, type Region, type Term, VOTERS_MAX } from "@kvorum/base";
-import { type Configuration, membersOf } from "@kvorum/raft";
-import type { Member } from "../cluster/placement.ts";
+import { type Configuration, type Member, membersOf } from "@kvorum/raft";
 import { VOTER_LAG_ENTRIES_MAX } from "../limits.ts";
 import type { ControlRequest } from "./control.ts";
 import type { ReplicaStatus } from "./status.ts";

@@ -5,23 +5,32 @@
 // backup may use that epoch too, but not those indexes: their versionstamps, bookmarks and nodes are rejected (lineage.ts,
 // history-gate.ts).
 
-import { createEpoch, createLogIndex, createTerm, createWallMs, KvorumError, type LogIndex } from "@kvorum/base";
+import {
+  createEpoch,
+  createLogIndex,
+  createTerm,
+  createWallMs,
+  type DatacenterId,
+  KvorumError,
+  type LogIndex,
+} from "@kvorum/base";
 import { readAppliedState, readClusterState, type StateWriter, writeAppliedState, writeClusterState } from "@kvorum/kv";
-import type { LogBase } from "@kvorum/raft";
+import { type Configuration, encodeConfiguration, isVoter, type LogBase, type Member } from "@kvorum/raft";
 import { PROTOCOL_VERSION } from "../cluster/cluster-version.ts";
 import { formatHistoryId, historyOf } from "../history/history-id.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateRow, StateStore } from "../ports/state-store.ts";
 
-/** The identity of a restored history, chosen once for all its datacenters. */
+/** The identity and the members of a restored history, chosen once for all its datacenters. */
 export interface Restore {
   readonly startIndex: LogIndex;
   readonly atMs: number;
+  readonly configuration: Configuration & { readonly members: readonly Member[] };
 }
 
 interface RestoredNode {
   readonly restore: Restore;
-  readonly isVoter: boolean;
+  readonly datacenter: DatacenterId;
   /** The rows of the backup. */
   readonly chunks: AsyncIterable<readonly StateRow[]> | Iterable<readonly StateRow[]>;
 }
@@ -29,7 +38,7 @@ interface RestoredNode {
 /** @throws KvorumError data_corrupt — the rows are inconsistent; disk_full, disk_failed */
 export async function restoreStores(
   { log, state }: { readonly log: LogStore; readonly state: StateStore },
-  { restore, isVoter, chunks }: RestoredNode,
+  { restore, datacenter, chunks }: RestoredNode,
 ): Promise<void> {
   const install = await state.beginInstall();
   for await (const rows of chunks) {
@@ -38,15 +47,15 @@ export async function restoreStores(
   await install.finish();
   const base = state.transact((writer) => beginHistory(writer, restore));
   await state.checkpoint();
+  // A voter with a log has a term; a learner has none, and treats its log as committed.
+  const term = isVoter(restore.configuration, datacenter) ? base.term : createTerm(0);
   await log.reset(base, {
-    // A voter with a log has a term; a learner has none, and treats its log as committed.
-    hardState: { term: isVoter ? base.term : createTerm(0), vote: null, commitIndex: base.index },
+    hardState: { term, vote: null, commitIndex: base.index },
     lineage: { epoch: base.epoch, promised: null, resetting: false },
   });
 }
 
-/** Membership comes from the new cluster's topology, not from the backup. */
-function beginHistory(writer: StateWriter, { startIndex, atMs }: Restore): LogBase {
+function beginHistory(writer: StateWriter, { startIndex, atMs, configuration }: Restore): LogBase {
   const applied = readAppliedState(writer);
   const cluster = readClusterState(writer);
   const { lineage } = cluster;
@@ -61,7 +70,7 @@ function beginHistory(writer: StateWriter, { startIndex, atMs }: Restore): LogBa
   const epoch = createEpoch(saved.epoch + 1);
   writeClusterState(writer, {
     lineage: [...lineage, { epoch, startIndex: createLogIndex(saved.index + 1) }, { epoch, startIndex }],
-    configuration: null,
+    configuration: encodeConfiguration(configuration),
     version: PROTOCOL_VERSION,
     startedAtMs: createWallMs(atMs),
     origin: { id: formatHistoryId(startIndex), ancestors: [{ history: parent.id, ...saved }, ...parent.ancestors] },

@@ -11,10 +11,10 @@ import {
   type WallMs,
 } from "@kvorum/base";
 import type { AppliedPosition } from "@kvorum/kv";
-import { type Configuration, isVoter } from "@kvorum/raft";
+import { type Configuration, isVoter, type Member } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
-import { UNKNOWN_REGION } from "../cluster/placement.ts";
 import type { RegionExposure, RpoLedger } from "../cluster/rpo-ledger.ts";
+import type { Removal } from "../history/history.ts";
 import type { HistoryStatus } from "../history/history-gate.ts";
 import { APPLY_BATCH_BYTES_MAX, CATCH_UP_SHOWN_ENTRIES_MIN } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
@@ -81,7 +81,11 @@ export interface ReplicaStatus {
   readonly diverged: Divergence | null;
   /** Null until the replica has joined a history or applied an entry, and in an embedded store. */
   readonly history: HistoryStatus | null;
-  /** The members that are missing from this node's settings, so that it knows neither their addresses nor their regions. */
+  /** The members of `configuration` with their regions, according to the log; empty until the log has them. */
+  readonly members: readonly Member[];
+  /** Set while the replica serves nothing, because the cluster continues without it. */
+  readonly removal: Removal | null;
+  /** The members whose addresses are missing from this node's settings. */
   readonly unknownMembers: readonly DatacenterId[];
   /** Null when it is caught up, or nearly so. */
   readonly catchUp: CatchUpStatus | null;
@@ -133,15 +137,17 @@ export function describeReplica(
   const { role } = parts.roles;
   const raft = role.kind === "voter" ? role.status : null;
   const applied = parts.applier.position;
-  // The loop of a diverged replica has stopped, and with it any change of leader.
-  const isStoppedLeader = parts.alarm.divergence !== null && role.isLeader;
+  const { members = [], ...configuration } = raft?.configuration ?? membership.configuration;
+  const removal = ports.histories?.removal ?? null;
+  // Such a replica may remain the leader of its own log, but clients and operators must not be sent to it.
+  const isStoppedLeader = (parts.alarm.divergence !== null || removal !== null) && role.isLeader;
   return {
     datacenter: placement.datacenter,
-    region: placement.region,
+    region: membership.region,
     role: isStoppedLeader ? "follower" : (raft?.role ?? "learner"),
     term: role.term,
     epoch: role.epoch,
-    leader: isStoppedLeader ? null : role.leader,
+    leader: isStoppedLeader || removal !== null ? null : role.leader,
     lastIndex: role.lastIndex,
     commitIndex: role.commitIndex,
     appliedIndex: applied.index,
@@ -150,12 +156,14 @@ export function describeReplica(
     lagEntries: role.commitIndex - applied.index,
     lagBytes: bytesToApply(role, applied.index),
     shipSource: role.kind === "learner" ? role.source : null,
-    configuration: raft?.configuration ?? membership.configuration,
+    configuration,
     configurationIndex: raft?.configurationIndex ?? applied.index,
     lineage: membership.readableLineage,
-    unknownMembers: membership.members
-      .filter(({ region }) => region === UNKNOWN_REGION)
-      .map(({ datacenter }) => datacenter),
+    members,
+    removal,
+    unknownMembers: membership.members.flatMap(({ datacenter }) =>
+      membership.hasAddress(datacenter) ? [] : [datacenter],
+    ),
     primaryRegion: membership.primaryRegion,
     firstIndex: log.firstIndex,
     logBytes: log.sizeBytes,
@@ -209,8 +217,8 @@ function bytesToApply(role: VoterRole | LearnerRole, appliedIndex: LogIndex): nu
  * The readiness that a node reports to a client's ping. A replica with state serves eventual reads even without a
  * leader.
  */
-export function isReadyForClients({ leader, appliedIndex, diverged }: ReplicaStatus): boolean {
-  return diverged === null && (leader !== null || appliedIndex > 0);
+export function isReadyForClients({ leader, appliedIndex, diverged, removal }: ReplicaStatus): boolean {
+  return diverged === null && removal === null && (leader !== null || appliedIndex > 0);
 }
 
 /** The history that a client should stay with; empty if this node has stopped, or may still give up an empty provisional cluster. */

@@ -1,7 +1,14 @@
 // The durable steps of a role change, ordered so that a crash between any two is safe. The caller ensures that no other
 // write is in flight or starts meanwhile.
-import { createLogIndex, createTerm, type DatacenterId, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";
-import { createEntry, type Entry, encodeConfiguration, type HardState, type LogBase } from "@kvorum/raft";
+import { createLogIndex, createTerm, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";
+import {
+  type Configuration,
+  createEntry,
+  type Entry,
+  encodeConfiguration,
+  type HardState,
+  type LogBase,
+} from "@kvorum/raft";
 import { BRANCH_SLICE_BYTES } from "../limits.ts";
 import { hardStateAt, isMarkedLost, markedLost } from "../log/hard-state.ts";
 import { currentEpoch, forkIndexOf, isFrozen } from "../log/lineage.ts";
@@ -92,8 +99,7 @@ function promisedAfter({ lineage: { promised } }: LogStore, epoch: Epoch): LogSt
 
 export interface EpochBeginning {
   readonly epoch: Epoch;
-  readonly voters: readonly DatacenterId[];
-  readonly learners: readonly DatacenterId[];
+  readonly configuration: Configuration;
   /** The identity of the cluster, for an empty log: a no-op at index 1 must record it. */
   readonly origin: Uint8Array | undefined;
 }
@@ -104,13 +110,13 @@ export interface EpochBeginning {
  */
 export async function beginEpoch(
   { log, serialLog }: RoleChangeStores,
-  { epoch, voters, learners, origin }: EpochBeginning,
+  { epoch, configuration, origin }: EpochBeginning,
 ): Promise<{ readonly hardState: HardState }> {
   const last = log.entryAt(log.lastIndex) ?? log.base;
   const term = createTerm(last.term + 1);
   const contents = [
     ...(log.lastIndex === 0 && origin !== undefined ? [{ kind: "noop", payload: origin } as const] : []),
-    { kind: "configuration", payload: encodeConfiguration({ voters, outgoing: [], learners }) } as const,
+    { kind: "configuration", payload: encodeConfiguration(configuration) } as const,
   ];
   const entries = contents.map((content, i) =>
     createEntry({

@@ -6,6 +6,7 @@
 import { createLogIndex, type DatacenterId, type Epoch, type InstantMs, type Prng } from "@kvorum/base";
 import {
   type Configuration,
+  encodeConfiguration,
   type HardState,
   isVoter,
   type LogBase,
@@ -55,7 +56,7 @@ export interface RolesOptions {
   readonly membership: Membership;
   readonly timing: RaftTiming;
   readonly reads: RaftOptions["reads"];
-  readonly histories: Pick<HistoryGate, "firstPayload" | "joinedPayload"> | undefined;
+  readonly histories: Pick<HistoryGate, "newOrigin" | "joinedOrigin"> | undefined;
   readonly clock: Clock;
   readonly random: Prng;
   readonly log: LogStore;
@@ -214,12 +215,12 @@ export class Roles {
     const { self, membership, log, clock, appliedIndex, onEpochEnding } = this.#options;
     onEpochEnding();
     const latest = configurationsIn(log, appliedIndex()).at(-1) ?? membership.configuration;
-    const others = membersOf(latest).filter((member) => !voters.includes(member));
+    const learners = membersOf(latest).filter((member) => !voters.includes(member));
+    const members = latest.members && membership.place([...voters, ...learners], latest);
     const { hardState } = await beginEpoch(this.#options, {
       epoch,
-      voters,
-      learners: others,
-      origin: this.#options.histories?.joinedPayload,
+      configuration: { voters, outgoing: [], learners, members },
+      origin: this.#options.histories?.joinedOrigin,
     });
     const role = this.#createVoter(hardState);
     // This epoch has no leader yet, so skip the election timeout.
@@ -256,12 +257,13 @@ export class Roles {
   }
 
   #createVoter(hardState: HardState): VoterRole {
-    const { self, membership, log, random, clock, appliedIndex } = this.#options;
+    const { self, membership, log, random, clock, appliedIndex, histories } = this.#options;
+    const { configuration, members } = membership;
     return new VoterRole({
       ...this.#options,
       id: self,
-      firstPayload: this.#options.histories?.firstPayload,
-      configuration: membership.knowsItsEpoch ? membership.configuration : this.#voteless(),
+      firstPayload: histories && encodeConfiguration({ ...configuration, members }, histories.newOrigin),
+      configuration: membership.knowsItsEpoch ? configuration : this.#voteless(),
       epoch: log.lineage.epoch,
       hardState,
       random: random.stream("raft"),
@@ -278,7 +280,8 @@ export class Roles {
    */
   #voteless(): Configuration {
     const { self, membership } = this.#options;
-    const others = membership.peers.map((member) => member.datacenter).filter((member) => member !== self);
+    const known = [...membership.peers, ...membership.members].map((member) => member.datacenter);
+    const others = [...new Set(known)].filter((member) => member !== self);
     return { voters: others.slice(0, 1), outgoing: [], learners: [self, ...others.slice(1)] };
   }
 

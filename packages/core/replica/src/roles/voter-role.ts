@@ -20,6 +20,7 @@ import {
   isJoint,
   isVoter,
   type LogBase,
+  type Membership,
   majorityOf,
   type PersistRequest,
   type Proposal,
@@ -276,7 +277,7 @@ export class VoterRole implements CommittedLog {
   }
 
   /** For an operator's request; Raft rejects it where necessary (raft.ts). Only commands advance leader time. */
-  changeConfiguration(change: Pick<Configuration, "voters" | "learners">, now: InstantMs): Proposal {
+  changeConfiguration(change: Membership, now: InstantMs): Proposal {
     return this.#raft.changeConfiguration(change, this.leaderTimeMs, now);
   }
 

@@ -4,7 +4,7 @@ import { mkdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { type ClusterRecord, createRecord, listForeignFiles, planCluster, writeClusterRecord } from "@kvorum/cluster";
-import { STORE_IDENTITY } from "@kvorum/embedded";
+import { STORE_CONFIGURATION, STORE_IDENTITY } from "@kvorum/embedded";
 import { writeFailure } from "@kvorum/runtime/files";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import { RESTORING_DIRECTORY } from "@kvorum/storage";
@@ -56,7 +56,7 @@ export function prepareRestoredStore(options: SourceAndTarget): Promise<Restored
   return restoreInto(options, async (backup, directory) => {
     await restoreDatacenter(
       { directory, identity: STORE_IDENTITY },
-      { backup, restore: drawRestore(backup), isVoter: true, signal: options.signal },
+      { backup, restore: drawRestore(backup, STORE_CONFIGURATION), signal: options.signal },
     );
     return backup;
   });

@@ -4,7 +4,7 @@ import { createLogIndex, type DatacenterId, LOG_INDEX_MAX } from "@kvorum/base";
 import { type ClusterRecord, pathsOf } from "@kvorum/cluster";
 import { type Restore, restoreStores, type StateRow } from "@kvorum/replica";
 import { type LmdbStoresOptions, openLmdbStores, saveArchiveReports } from "@kvorum/storage";
-import { votersOf } from "@kvorum/wan";
+import { datacentersOf, learnersOf, regionOf, votersOf } from "@kvorum/wan";
 import { RESTORE_SKIP_SHARE } from "../limits.ts";
 
 /** A verified state: a backup, or a point of an archive. */
@@ -46,8 +46,14 @@ export interface RestoreOptions {
  * @throws KvorumError data_corrupt — the backup fails verification; data_mismatch, data_locked, disk_full, disk_failed
  */
 export async function restoreCluster({ backup, record, signal, onProgress }: RestoreOptions): Promise<void> {
-  const voters = votersOf(record.topology);
-  const restore = drawRestore(backup);
+  const { topology } = record;
+  const members = datacentersOf(topology).map((datacenter) => ({ datacenter, region: regionOf(topology, datacenter) }));
+  const restore = drawRestore(backup, {
+    voters: votersOf(topology),
+    outgoing: [],
+    learners: learnersOf(topology),
+    members,
+  });
   // The nodes monitor them from their start, so that an archiver that is not started again is noticed.
   const reports = backup.header.archives.map((destination) => ({
     destination,
@@ -59,7 +65,7 @@ export async function restoreCluster({ backup, record, signal, onProgress }: Res
   for (const { datacenter } of record.datacenters) {
     onProgress(datacenter);
     const target = { directory: pathsOf(record, datacenter).data, identity: { cluster: record.id, datacenter } };
-    await restoreDatacenter(target, { backup, restore, isVoter: voters.includes(datacenter), signal });
+    await restoreDatacenter(target, { backup, restore, signal });
     if (reports.length > 0) {
       await saveArchiveReports(target.directory, reports);
     }
@@ -67,25 +73,24 @@ export async function restoreCluster({ backup, record, signal, onProgress }: Res
 }
 
 /** Chosen once for all nodes. */
-export function drawRestore({ header: { index } }: RestoreSource): Restore {
+export function drawRestore({ header: { index } }: RestoreSource, configuration: Restore["configuration"]): Restore {
   const range = Math.floor((LOG_INDEX_MAX - index) * RESTORE_SKIP_SHARE);
-  return { startIndex: createLogIndex(index + 2 + randomInt(Math.max(1, range))), atMs: Date.now() };
+  return { startIndex: createLogIndex(index + 2 + randomInt(Math.max(1, range))), atMs: Date.now(), configuration };
 }
 
 interface NodeRestore {
   readonly backup: RestoreSource;
   readonly restore: Restore;
-  readonly isVoter: boolean;
   readonly signal: AbortSignal;
 }
 
 /** Fills one new data directory, of a node or an embedded store. @throws as restoreCluster */
 export async function restoreDatacenter(
   target: LmdbStoresOptions,
-  { backup, restore, isVoter, signal }: NodeRestore,
+  { backup, restore, signal }: NodeRestore,
 ): Promise<void> {
   await using stores = await openLmdbStores(target);
-  await restoreStores(stores, { restore, isVoter, chunks: rowsOf(backup, signal) });
+  await restoreStores(stores, { restore, datacenter: target.identity.datacenter, chunks: rowsOf(backup, signal) });
 }
 
 async function* rowsOf(backup: RestoreSource, signal: AbortSignal): AsyncGenerator<readonly StateRow[]> {

@@ -33,7 +33,8 @@ export function nextUntilApplied(
   targetIndex: number,
 ): NextStep {
   const status = statuses.find((candidate) => candidate.datacenter === datacenter);
-  if (status !== undefined && status.appliedIndex >= targetIndex) {
+  // A removed member that returns may have applied more entries than the cluster, on an abandoned branch.
+  if (status?.removal === null && status.appliedIndex >= targetIndex) {
     return { kind: "done" };
   }
   const reached = status === undefined ? "it does not answer yet" : `entry ${status.appliedIndex} of ${targetIndex}`;

@@ -38,7 +38,9 @@ export async function forceFailover(
   // A removed datacenter may still run, and still be in the operator's file.
   const newest = findNewest(statuses);
   const members = newest === undefined ? [] : membersOf(newest.configuration);
-  const candidates = claimCandidates(statuses, toRegion).filter(({ datacenter }) => members.includes(datacenter));
+  const candidates = claimCandidates(statuses, toRegion).filter(
+    ({ datacenter, removal }) => members.includes(datacenter) && removal === null,
+  );
   const [claimant] = candidates;
   if (claimant === undefined) {
     throw new KvorumError(
@@ -50,7 +52,7 @@ export async function forceFailover(
   if (isPrimaryDown) {
     await fenceVoters(operator, { claimant, statuses }, run);
   }
-  const voters = votersFor(operator, candidates, members);
+  const voters = votersFor(newest?.members.length ? newest : operator, candidates, members);
   const begun = await beginEpoch(operator, { claimant, voters, isPrimaryDown }, run);
   // An epoch that has had no leader for that long has lost a voter meanwhile. The operator should learn it now.
   const isOverdue = begun.ended === undefined && operator.clock.nowMs() - claimedAtMs >= PROBE_TIMEOUT_MS;
@@ -147,7 +149,7 @@ export function claimCandidates<Status extends Candidate>(
  * majority: one without data may be a voter that lost its disk, and waits for all others.
  */
 function votersFor(
-  { members }: FailoverOperator,
+  { members }: Pick<FailoverOperator, "members">,
   candidates: readonly ClusterNodeStatus[],
   known: readonly DatacenterId[],
 ): readonly DatacenterId[] {

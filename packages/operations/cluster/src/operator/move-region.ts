@@ -3,18 +3,23 @@
 import { createEpoch, createLogIndex, createTerm, type DatacenterId, type Region } from "@kvorum/base";
 import { type MemberStatus, nextRegionMove } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
+import { findNewest } from "./find-newest.ts";
 import type { Operator } from "./operator.ts";
-import { reconcile } from "./reconcile.ts";
+import { type NextStep, reconcile } from "./reconcile.ts";
 
 export interface RegionMove {
   readonly region: Region;
-  /** Every datacenter of the cluster. */
+  /** According to the operator's file. They count until the log has the regions. */
   readonly members: readonly { readonly datacenter: DatacenterId; readonly region: Region }[];
 }
 
 /** Returns when a datacenter of the region leads and the old voters are learners. @throws KvorumError as reconcile does */
 export function moveRegion(operator: Operator, { region, members }: RegionMove, run: Run): Promise<void> {
-  return reconcile(operator, (statuses) => nextRegionMove(region, members, statuses.map(memberStatusFrom)), run);
+  const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {
+    const logged = findNewest(statuses)?.members ?? [];
+    return nextRegionMove(region, logged.length > 0 ? logged : members, statuses.map(memberStatusFrom));
+  };
+  return reconcile(operator, next, run);
 }
 
 /** Converts a node's wire status for the membership rules of @kvorum/replica. */

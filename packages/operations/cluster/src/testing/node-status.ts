@@ -34,6 +34,8 @@ export function nodeStatus(given: Partial<NodeStatus> = {}): NodeStatus {
     lease: null,
     diverged: null,
     history: null,
+    members: [],
+    removal: null,
     unknownMembers: [],
     catchUp: null,
     isRecovering: false,

@@ -56,6 +56,7 @@ import type { ListBranchesResponse as _kvorum_v1_ListBranchesResponse, ListBranc
 import type { LogPage as _kvorum_v1_LogPage, LogPage__Output as _kvorum_v1_LogPage__Output } from './kvorum/v1/LogPage.ts';
 import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from './kvorum/v1/MeasureLinksRequest.ts';
 import type { MeasureLinksResponse as _kvorum_v1_MeasureLinksResponse, MeasureLinksResponse__Output as _kvorum_v1_MeasureLinksResponse__Output } from './kvorum/v1/MeasureLinksResponse.ts';
+import type { MemberRegion as _kvorum_v1_MemberRegion, MemberRegion__Output as _kvorum_v1_MemberRegion__Output } from './kvorum/v1/MemberRegion.ts';
 import type { NodeEvent as _kvorum_v1_NodeEvent, NodeEvent__Output as _kvorum_v1_NodeEvent__Output } from './kvorum/v1/NodeEvent.ts';
 import type { NodeHistory as _kvorum_v1_NodeHistory, NodeHistory__Output as _kvorum_v1_NodeHistory__Output } from './kvorum/v1/NodeHistory.ts';
 import type { NodeRuntime as _kvorum_v1_NodeRuntime, NodeRuntime__Output as _kvorum_v1_NodeRuntime__Output } from './kvorum/v1/NodeRuntime.ts';
@@ -73,10 +74,12 @@ import type { ReadJournalRequest as _kvorum_v1_ReadJournalRequest, ReadJournalRe
 import type { ReadLogRequest as _kvorum_v1_ReadLogRequest, ReadLogRequest__Output as _kvorum_v1_ReadLogRequest__Output } from './kvorum/v1/ReadLogRequest.ts';
 import type { ReadStateRequest as _kvorum_v1_ReadStateRequest, ReadStateRequest__Output as _kvorum_v1_ReadStateRequest__Output } from './kvorum/v1/ReadStateRequest.ts';
 import type { RegionLease as _kvorum_v1_RegionLease, RegionLease__Output as _kvorum_v1_RegionLease__Output } from './kvorum/v1/RegionLease.ts';
+import type { Removal as _kvorum_v1_Removal, Removal__Output as _kvorum_v1_Removal__Output } from './kvorum/v1/Removal.ts';
 import type { RemoveMemberRequest as _kvorum_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _kvorum_v1_RemoveMemberRequest__Output } from './kvorum/v1/RemoveMemberRequest.ts';
 import type { RemoveMemberResponse as _kvorum_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _kvorum_v1_RemoveMemberResponse__Output } from './kvorum/v1/RemoveMemberResponse.ts';
 import type { RpoExposure as _kvorum_v1_RpoExposure, RpoExposure__Output as _kvorum_v1_RpoExposure__Output } from './kvorum/v1/RpoExposure.ts';
 import type { SentMessages as _kvorum_v1_SentMessages, SentMessages__Output as _kvorum_v1_SentMessages__Output } from './kvorum/v1/SentMessages.ts';
+import type { SettingsDifference as _kvorum_v1_SettingsDifference, SettingsDifference__Output as _kvorum_v1_SettingsDifference__Output } from './kvorum/v1/SettingsDifference.ts';
 import type { SnapshotProgress as _kvorum_v1_SnapshotProgress, SnapshotProgress__Output as _kvorum_v1_SnapshotProgress__Output } from './kvorum/v1/SnapshotProgress.ts';
 import type { StaleReadFigures as _kvorum_v1_StaleReadFigures, StaleReadFigures__Output as _kvorum_v1_StaleReadFigures__Output } from './kvorum/v1/StaleReadFigures.ts';
 import type { StartAuditRequest as _kvorum_v1_StartAuditRequest, StartAuditRequest__Output as _kvorum_v1_StartAuditRequest__Output } from './kvorum/v1/StartAuditRequest.ts';
@@ -154,6 +157,7 @@ export interface ProtoGrpcType {
       LogPage: MessageTypeDefinition<_kvorum_v1_LogPage, _kvorum_v1_LogPage__Output>
       MeasureLinksRequest: MessageTypeDefinition<_kvorum_v1_MeasureLinksRequest, _kvorum_v1_MeasureLinksRequest__Output>
       MeasureLinksResponse: MessageTypeDefinition<_kvorum_v1_MeasureLinksResponse, _kvorum_v1_MeasureLinksResponse__Output>
+      MemberRegion: MessageTypeDefinition<_kvorum_v1_MemberRegion, _kvorum_v1_MemberRegion__Output>
       NodeEvent: MessageTypeDefinition<_kvorum_v1_NodeEvent, _kvorum_v1_NodeEvent__Output>
       NodeHistory: MessageTypeDefinition<_kvorum_v1_NodeHistory, _kvorum_v1_NodeHistory__Output>
       NodeRuntime: MessageTypeDefinition<_kvorum_v1_NodeRuntime, _kvorum_v1_NodeRuntime__Output>
@@ -171,10 +175,12 @@ export interface ProtoGrpcType {
       ReadLogRequest: MessageTypeDefinition<_kvorum_v1_ReadLogRequest, _kvorum_v1_ReadLogRequest__Output>
       ReadStateRequest: MessageTypeDefinition<_kvorum_v1_ReadStateRequest, _kvorum_v1_ReadStateRequest__Output>
       RegionLease: MessageTypeDefinition<_kvorum_v1_RegionLease, _kvorum_v1_RegionLease__Output>
+      Removal: MessageTypeDefinition<_kvorum_v1_Removal, _kvorum_v1_Removal__Output>
       RemoveMemberRequest: MessageTypeDefinition<_kvorum_v1_RemoveMemberRequest, _kvorum_v1_RemoveMemberRequest__Output>
       RemoveMemberResponse: MessageTypeDefinition<_kvorum_v1_RemoveMemberResponse, _kvorum_v1_RemoveMemberResponse__Output>
       RpoExposure: MessageTypeDefinition<_kvorum_v1_RpoExposure, _kvorum_v1_RpoExposure__Output>
       SentMessages: MessageTypeDefinition<_kvorum_v1_SentMessages, _kvorum_v1_SentMessages__Output>
+      SettingsDifference: MessageTypeDefinition<_kvorum_v1_SettingsDifference, _kvorum_v1_SettingsDifference__Output>
       SnapshotProgress: MessageTypeDefinition<_kvorum_v1_SnapshotProgress, _kvorum_v1_SnapshotProgress__Output>
       StaleReadFigures: MessageTypeDefinition<_kvorum_v1_StaleReadFigures, _kvorum_v1_StaleReadFigures__Output>
       StartAuditRequest: MessageTypeDefinition<_kvorum_v1_StartAuditRequest, _kvorum_v1_StartAuditRequest__Output>

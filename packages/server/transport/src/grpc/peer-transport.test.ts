@@ -136,7 +136,7 @@ test("gRPC peer transport: a caller that is from another cluster or is not a pee
     { cluster: "other", datacenter: "dc-b" },
     { cluster: CLUSTER, datacenter: parseDatacenterId("dc-z") },
   ]) {
-    expect(() => transport.accept(caller, "raft", {} as never)).toThrow(
+    expect(() => transport.accept(caller, "raft", { metadata: new Metadata() } as never)).toThrow(
       expect.objectContaining({ code: "data_mismatch" }),
     );
   }
@@ -152,7 +152,9 @@ test("gRPC peer transport: an added peer can exchange messages, and a removed on
     }
   });
   a.removePeer(B);
-  expect(() => a.accept({ cluster: CLUSTER, datacenter: B }, "forward", {} as never)).toThrow(/whose peers are dc-c/);
+  expect(() => a.accept({ cluster: CLUSTER, datacenter: B }, "forward", { metadata: new Metadata() } as never)).toThrow(
+    /whose peers are dc-c/,
+  );
   a.send(B, { kind: "ping", pingId: 1 });
   const address = await world.addressOf(B);
   a.addPeer({ datacenter: B, address });

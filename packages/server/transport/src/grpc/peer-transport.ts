@@ -3,7 +3,7 @@
 // messages until the link model's arrival time.
 import { Metadata, type ServerDuplexStream } from "@grpc/grpc-js";
 import { peerName, type ServerTls } from "@kvorum/access";
-import { assert, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
+import { assert, type DatacenterId, type InstantMs, KvorumError, parseDatacenterId } from "@kvorum/base";
 import { FRAME_PARTS_KEY, type PeerFrame, type PeerFrameInput } from "@kvorum/protocol";
 import {
   type History,
@@ -54,7 +54,7 @@ export interface GrpcPeerTransportOptions {
   /** Absent: plaintext. */
   readonly certificates?: ServerTls["certificates"] | undefined;
   /** Absent: every message is delivered. */
-  readonly histories?: Pick<HistoryGate, "own" | "admits" | "isOther" | "meetOther">;
+  readonly histories?: Pick<HistoryGate, "own" | "admits" | "isOther" | "meetOther" | "meetUnconnected">;
   readonly onUnreached?: (peer: DatacenterId, reason: string) => void;
 }
 
@@ -106,7 +106,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       return;
     }
     this.#assertEnds(to, current);
-    const message = (peer.version ?? PROTOCOL_VERSION) < PROTOCOL_VERSION ? toVersion2(current) : current;
+    const message = peer.version !== undefined && peer.version <= 2 ? toVersion2(current) : current;
     // Without a connection the version is not certain: the peer may be restarting with another release.
     // A token's id is omitted only for a peer known to be older, or a revoked token would pass at every reconnect.
     const needsTokenId =
@@ -128,8 +128,8 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   }
 
   accept(caller: { readonly cluster: string; readonly datacenter: string }, lane: PeerLane, call: AcceptedLane): void {
-    const peer = this.#mustBePeer(caller);
     const advertised = advertisedHistoryOf(call.metadata);
+    const peer = this.#mustBePeer(caller, advertised);
     // A restore drill calls under the name of a production node, whose stream it must not replace.
     if (this.#meetIfOther(peer, advertised)) {
       throw this.#refusal(
@@ -231,7 +231,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
         onUnreached: (reason) => onUnreached?.(datacenter, reason),
         onRefused: ({ details: { history } }) => {
           if (typeof history === "string") {
-            this.#unlessMalformed(() => this.#meetIfOther(peer, historyFromText(history)));
+            this.#unlessMalformed(() => this.#meetRefuser(peer, historyFromText(history)));
           }
         },
       }),
@@ -295,6 +295,12 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }
   }
 
+  #meetRefuser(peer: Peer, history: History): void {
+    if (!this.#meetIfOther(peer, history) && !this.#options.emulatedWan.isCut(peer.id)) {
+      this.#options.histories?.meetUnconnected(peer.id, history);
+    }
+  }
+
   /** @returns whether the peer has another history */
   #meetIfOther(peer: Peer, history: History | null): boolean {
     const { histories, emulatedWan, onUnreached } = this.#options;
@@ -313,7 +319,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     return true;
   }
 
-  /** The error tells this node's history, which a provisional cluster must learn even if none of its nodes is a peer here. */
+  /** The error tells this node's history, which a provisional cluster and a removed member must learn although they are no peers here. */
   #refusal(message: string): KvorumError {
     const own = this.#history();
     return new KvorumError("data_mismatch", message, { details: own === null ? {} : { history: historyToText(own) } });
@@ -347,17 +353,22 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }
   }
 
-  #mustBePeer(caller: { readonly cluster: string; readonly datacenter: string }): Peer {
+  #mustBePeer(caller: { readonly cluster: string; readonly datacenter: string }, history: History | null): Peer {
+    const { cluster, local, histories } = this.#options;
     const peer = [...this.#peers.values()].find(({ id }) => id === caller.datacenter);
-    if (caller.cluster !== this.#options.cluster || peer === undefined || this.#closed) {
-      const message =
-        `a peer calls as ${caller.datacenter} of cluster ${caller.cluster}; this is ${this.#options.local} of ` +
-        `${this.#options.cluster}, whose peers are ${[...this.#peers.keys()].join(", ")}`;
-      throw caller.cluster === this.#options.cluster
-        ? this.#refusal(message)
-        : new KvorumError("data_mismatch", message);
+    if (caller.cluster === cluster && peer !== undefined && !this.#closed) {
+      return peer;
     }
-    return peer;
+    const message =
+      `a peer calls as ${caller.datacenter} of cluster ${caller.cluster}; this is ${local} of ` +
+      `${cluster}, whose peers are ${[...this.#peers.keys()].join(", ")}`;
+    if (caller.cluster !== cluster) {
+      throw new KvorumError("data_mismatch", message);
+    }
+    if (history !== null && !this.#closed) {
+      histories?.meetUnconnected(parseDatacenterId(caller.datacenter), history);
+    }
+    throw this.#refusal(message);
   }
 }
 

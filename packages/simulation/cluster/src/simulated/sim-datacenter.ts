@@ -64,6 +64,8 @@ export class SimDatacenter {
   #options: SimDatacenterOptions;
   readonly #disk: SimDisk;
   #process: SimProcess | null = null;
+  /** The datacenters whose addresses the process has. */
+  #addresses = new Set<DatacenterId>();
   #starts = 0;
   #startedAtMs = 0;
   #flushDelayMs = 0;
@@ -196,7 +198,15 @@ export class SimDatacenter {
 
   /** @throws KvorumError unreachable — this node is not serving; or the replica's error */
   control(request: ControlRequest): Promise<ControlResult> {
+    if (request.kind === "add_member") {
+      this.#addresses.add(request.datacenter);
+    }
     return this.#ask((replica) => replica.control(request));
+  }
+
+  /** What `kvorum datacenter remove` asks of the remaining nodes. It lasts until the next start. */
+  forgetAddress(datacenter: DatacenterId): void {
+    this.#addresses.delete(datacenter);
   }
 
   /** @throws KvorumError unreachable — this node is not serving */
@@ -375,7 +385,8 @@ export class SimDatacenter {
       clock,
       randomId: random.stream(`history/${this.#starts}`).integer(1, LOG_INDEX_MAX),
     });
-    const transport = network.attach(this.id, histories);
+    this.#addresses = new Set(placement.members.map(({ datacenter }) => datacenter));
+    const transport = network.attach(this.id, histories, (peer) => this.#addresses.has(peer));
     this.#process = new SimProcess({
       histories,
       placement,

@@ -101,8 +101,8 @@ export class SimNetwork {
     });
   }
 
-  /** A process of this datacenter starts. */
-  attach(datacenter: DatacenterId, histories: HistoryGate): PeerTransport {
+  /** A process of this datacenter starts. @param hasAddress as in production, it exchanges messages only with those datacenters */
+  attach(datacenter: DatacenterId, histories: HistoryGate, hasAddress: (peer: DatacenterId) => boolean): PeerTransport {
     this.#gates.set(datacenter, histories);
     const { clock, traffic, listener } = this.#options;
     const transport = this.#peers.attach(datacenter);
@@ -110,14 +110,16 @@ export class SimNetwork {
       send: (to, message) => {
         listener.sent?.(datacenter, to, message);
         // The production transport has no connection to its own node either.
-        if (to !== datacenter && !this.#isHeldBack(datacenter, to, message)) {
+        if (to !== datacenter && hasAddress(to) && !this.#isHeldBack(datacenter, to, message)) {
           this.#sentIn.set(message, histories.own);
           transport.send(to, message);
         }
       },
       onMessage: (handler) => {
         const receive: Receiver = (from, history, message) => {
-          if (histories.admits(from, history, message)) {
+          if (!hasAddress(from)) {
+            this.#refuse({ from, to: datacenter }, history);
+          } else if (histories.admits(from, history, message)) {
             handler(from, message);
           }
         };
@@ -238,6 +240,20 @@ export class SimNetwork {
 
   resumeShipping(region: Region): void {
     this.#shippingPaused.delete(region);
+  }
+
+  /** Each end of a refused stream learns the other's history. The refusal takes no time here. */
+  #refuse({ from, to }: Record<"from" | "to", DatacenterId>, callerHistory: History | null): void {
+    const refuser = this.#gates.get(to);
+    if (callerHistory !== null) {
+      refuser?.meetUnconnected(from, callerHistory);
+    }
+    const caller = this.#receivers.has(from) && !this.isPartitioned(from, to) ? this.#gates.get(from) : undefined;
+    if (refuser?.own && caller?.isOther(refuser.own)) {
+      caller.meetOther(to, refuser.own);
+    } else if (refuser?.own) {
+      caller?.meetUnconnected(to, refuser.own);
+    }
   }
 
   #send(path: Path, message: LinkMessage, onSent: (arrivesAtMs: InstantMs | null) => void): void {

@@ -98,9 +98,10 @@ function backUp({ cluster, leader }: RecoveryRun): (node: SimDatacenter) => Prom
   ).stores.state.openSnapshot();
   const chunks = [snapshot.rows(null, Number.POSITIVE_INFINITY)];
   snapshot.close();
-  const restore = { startIndex: createLogIndex(RECOVERY.restoreIndex), atMs: Math.round(cluster.clock.wallMs()) };
-  return (node) =>
-    node.withStores((stores) =>
-      restoreStores(stores, { restore, isVoter: leader.configuration.voters.includes(node.id), chunks }),
-    );
+  const restore = {
+    startIndex: createLogIndex(RECOVERY.restoreIndex),
+    atMs: Math.round(cluster.clock.wallMs()),
+    configuration: { ...leader.configuration, members: leader.members },
+  };
+  return (node) => node.withStores((stores) => restoreStores(stores, { restore, datacenter: node.id, chunks }));
 }

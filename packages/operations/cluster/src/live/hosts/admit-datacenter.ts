@@ -1,8 +1,7 @@
 // Adds a datacenter that was started on another host: all nodes get its address, and it catches up as a learner. An
 // existing member keeps its role, so this also changes a datacenter's address.
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
-import { connectKv, type MemberAddress, type NodeStatus } from "@kvorum/protocol";
-import type { Configuration } from "@kvorum/raft";
+import { connectKv, type MemberAddress } from "@kvorum/protocol";
 import { HOST_DIAL_TIMEOUT_MS } from "../../limits.ts";
 import { callNode } from "../call-nodes.ts";
 import { awaitMembersAgreed, type ChangeRun, changeConfiguration, configurationFrom } from "../change-run.ts";
@@ -12,7 +11,7 @@ import { awaitCaughtUp } from "../promote-datacenter.ts";
 
 /**
  * Returns once it has caught up.
- * @throws KvorumError invalid_config — another datacenter responds at its address, or it considers itself a voter
+ * @throws KvorumError invalid_config — another datacenter responds at its address
  * @throws KvorumError unreachable, deadline_exceeded — it does not run; or as reconcile does
  */
 export async function admitDatacenter(
@@ -26,9 +25,6 @@ export async function admitDatacenter(
   const present = configurationFrom(statuses.filter((status) => status.datacenter !== datacenter));
   const isVoter = present.voters.includes(datacenter);
   const isNew = !isVoter && !present.learners.includes(datacenter);
-  if (isNew) {
-    requireLearner(await connections.of(datacenter).getStatus(), present);
-  }
   run.onProgress(`announcing to the other nodes that ${datacenter} is at ${member.grpc}`);
   await Promise.all(record.datacenters.map((node) => callNode(record, node, (admin) => admin.addMember(member))));
   if (isNew) {
@@ -56,15 +52,5 @@ async function askAddress(node: DatacenterRecord): Promise<MemberAddress> {
     );
   } finally {
     connection.close();
-  }
-}
-
-/** Until its log has a configuration it follows its topology, in which all nodes of the primary region vote. */
-function requireLearner({ datacenter, configuration }: NodeStatus, { voters, learners }: Configuration): void {
-  if (configuration.voters.includes(datacenter)) {
-    const wanted = JSON.stringify({ voters, learners: [...learners, datacenter] });
-    throw new KvorumError("invalid_config", `${datacenter} was started as a voter, and must join as a learner`, {
-      remedy: `restart it with this in the file of KVORUM_CONFIG: "configuration": ${wanted}`,
-    });
   }
 }

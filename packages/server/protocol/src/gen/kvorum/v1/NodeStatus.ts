@@ -9,6 +9,9 @@ import type { RpoExposure as _kvorum_v1_RpoExposure, RpoExposure__Output as _kvo
 import type { SentMessages as _kvorum_v1_SentMessages, SentMessages__Output as _kvorum_v1_SentMessages__Output } from '../../kvorum/v1/SentMessages.ts';
 import type { NodeRuntime as _kvorum_v1_NodeRuntime, NodeRuntime__Output as _kvorum_v1_NodeRuntime__Output } from '../../kvorum/v1/NodeRuntime.ts';
 import type { NodeHistory as _kvorum_v1_NodeHistory, NodeHistory__Output as _kvorum_v1_NodeHistory__Output } from '../../kvorum/v1/NodeHistory.ts';
+import type { MemberRegion as _kvorum_v1_MemberRegion, MemberRegion__Output as _kvorum_v1_MemberRegion__Output } from '../../kvorum/v1/MemberRegion.ts';
+import type { Removal as _kvorum_v1_Removal, Removal__Output as _kvorum_v1_Removal__Output } from '../../kvorum/v1/Removal.ts';
+import type { SettingsDifference as _kvorum_v1_SettingsDifference, SettingsDifference__Output as _kvorum_v1_SettingsDifference__Output } from '../../kvorum/v1/SettingsDifference.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface NodeStatus {
@@ -49,6 +52,9 @@ export interface NodeStatus {
   'runtime'?: (_kvorum_v1_NodeRuntime | null);
   'history'?: (_kvorum_v1_NodeHistory | null);
   'unknownMembers'?: (string)[];
+  'members'?: (_kvorum_v1_MemberRegion)[];
+  'removal'?: (_kvorum_v1_Removal | null);
+  'settingsDifferences'?: (_kvorum_v1_SettingsDifference)[];
   '_freshnessAgeMs'?: "freshnessAgeMs";
   '_adversaryBoundMs'?: "adversaryBoundMs";
   '_silenceMs'?: "silenceMs";
@@ -92,6 +98,9 @@ export interface NodeStatus__Output {
   'runtime': (_kvorum_v1_NodeRuntime__Output | null);
   'history': (_kvorum_v1_NodeHistory__Output | null);
   'unknownMembers': (string)[];
+  'members': (_kvorum_v1_MemberRegion__Output)[];
+  'removal': (_kvorum_v1_Removal__Output | null);
+  'settingsDifferences': (_kvorum_v1_SettingsDifference__Output)[];
   '_freshnessAgeMs'?: "freshnessAgeMs";
   '_adversaryBoundMs'?: "adversaryBoundMs";
   '_silenceMs'?: "silenceMs";
