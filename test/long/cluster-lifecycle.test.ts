@@ -176,3 +176,16 @@ interface LinksDocument {
   readonly ok: boolean;
   readonly links: readonly { readonly measuredRttMs: number; readonly deviationMs: number | null }[];
 }
+
+test("up: a project gets the same address and token at every start, and is told when it cannot", async () => {
+  await using workplace = new Workplace();
+  const words = ["up", "--topology", "local", "--detach", "--json"];
+  const addressOf = ({ stdout }: { readonly stdout: string }): unknown => {
+    const { accessToken, datacenters } = JSON.parse(stdout) as UpDocument;
+    return { accessToken, urls: datacenters.flatMap(({ grpc, http }) => [grpc, http]) };
+  };
+  const first = await workplace.run(...words);
+  expect((await workplace.run(...words)).stderr).toContain("the usual ports are in use, so this cluster has others");
+  await workplace.json("down", "--all");
+  expect(addressOf(await workplace.run(...words))).toEqual(addressOf(first));
+});

@@ -1,9 +1,13 @@
 // Builds the published package for the suites that start it: it starts four times faster than the sources.
 import { spawnSync } from "node:child_process";
+import { createServer } from "node:net";
+import { SAMPLE_GRPC_PORT } from "../../packages/operations/cluster/src/limits.ts";
+import { claimPortOf } from "../../packages/operations/cluster/src/live/processes/free-ports.ts";
 import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 
 /** Called by vitest for each project, before the first test file. `.ci/run` builds once for all its suites. */
 export function setup(): void {
+  claimSamplePorts();
   if (process.env.KVORUM_IS_BUILT !== undefined) {
     return;
   }
@@ -16,4 +20,13 @@ export function setup(): void {
     throw new Error(`kvorum cannot be built:\n${stdout}${stderr}`);
   }
   process.env.KVORUM_IS_BUILT = "1";
+}
+
+/** Every test's `kvorum up` would prefer the same ports, and take them while another test restarts its cluster. */
+function claimSamplePorts(): void {
+  // An error means that another project of this run, or another run, has claimed them.
+  createServer()
+    .on("error", () => undefined)
+    .listen(claimPortOf(SAMPLE_GRPC_PORT), "127.0.0.1")
+    .unref();
 }

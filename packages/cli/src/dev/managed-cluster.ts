@@ -1,8 +1,7 @@
 // The cluster that `kvorum dev` starts when none is named. Its data stays for the next run.
 
 import { existsSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,
@@ -50,9 +49,6 @@ export async function startManagedCluster(
       onProgress: (message) => progress.show(message, null),
       onRecord: (started) => onKillable(() => killNow(started)),
     });
-    if (basename(dirname(named)) === ".kvorum") {
-      await writeFile(join(dirname(named), ".gitignore"), "*\n", { flag: "wx" }).catch(() => {}); // one exists
-    }
     const stop = async (): Promise<void> => {
       await removeCluster(record, { keep: true });
       await removePointers(context.directory, record.id);

@@ -91,6 +91,7 @@ export { type LaunchedCluster, launchCluster } from "./live/processes/launch-clu
 export { findLeftovers } from "./live/processes/leftovers.ts";
 export { NODE_PROGRAM } from "./live/processes/node-process.ts";
 export { PROCESS_SITE } from "./live/processes/process-site.ts";
+export { ProjectAddress } from "./live/processes/project-address.ts";
 export { writeClusterRecord } from "./live/processes/record-file.ts";
 export { removePointers } from "./live/processes/started-clusters.ts";
 export { killNow, removeCluster, runningDatacenters, type StoppedCluster } from "./live/processes/stop-cluster.ts";

@@ -32,6 +32,11 @@ export const PORT_MAX = 32_767;
 export const PORT_BLOCK = 32;
 /** How long a block stays claimed for nodes that have yet to start, in ms: far longer than a start on a busy machine. */
 export const PORT_CLAIM_MS = 120_000;
+/** The first ports of `kvorum up` where they are free: those of the image, and of the manual's samples. */
+export const SAMPLE_GRPC_PORT = 7_400;
+export const SAMPLE_HTTP_PORT = 8_400;
+/** 128 bits. */
+export const ACCESS_TOKEN_BYTES = 16;
 /** Deadline of one Admin call, in ms. */
 export const ADMIN_TIMEOUT_MS = 5_000;
 /** A status call to a live node on this machine; a paused one must not hold up the table. */
@@ -65,6 +70,7 @@ export const CUT_OFF_MS = 2_000;
 export const FREEZE_ATTEMPTS_MAX = 3;
 
 assert(POLL_INTERVAL_MS * 10 <= NODE_START_TIMEOUT_MS, "a starting node is polled several times before it is given up");
+assert(PORT_MIN % PORT_BLOCK === 0, "blocks of ports start at multiples of their size");
 assert(HEALTH_TIMEOUT_MS < NODE_START_TIMEOUT_MS, "one health request fits into the time a node has to start");
 
 /** Bounds on a fault from outside, such as a playground link: far above any topology's names and size. */

@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import { findLockHolder } from "@kvorum/storage";
 import type { Topology } from "@kvorum/wan";
+import { ACCESS_TOKEN_BYTES } from "../../limits.ts";
 import type { ClusterRecord, Membership } from "../cluster-record.ts";
 import type { NodeSettings } from "../node-settings.ts";
 import { isClusterAlive } from "./cluster-processes.ts";
@@ -13,14 +14,13 @@ import { pathsOf } from "./datacenter-paths.ts";
 import { listForeignFiles } from "./foreign-files.ts";
 import { findFreePorts } from "./free-ports.ts";
 import { PROCESS_SITE, readClusterRecord } from "./process-site.ts";
+import type { ProjectAddress } from "./project-address.ts";
 import { isClusterDirectory } from "./record-file.ts";
 import { clustersDirectoryOf } from "./started-clusters.ts";
 
 const LOOPBACK = "127.0.0.1";
 /** Whether processes can share a port, with connections going only to live ones. Node 20 lacks reusePort. */
 const CAN_SHARE_PORTS = process.platform === "linux" && Number.parseInt(process.versions.node, 10) >= 22;
-/** 128 bits. */
-const ACCESS_TOKEN_BYTES = 16;
 
 const NAMES_SHOWN_MAX = 5;
 
@@ -35,6 +35,8 @@ export interface ClusterSettings {
   readonly settings: NodeSettings;
   /** The cluster outlives this command. */
   readonly detached: boolean;
+  /** For a new cluster; a resumed one keeps its own. Absent: any ports, and a new token. */
+  readonly address?: ProjectAddress;
 }
 
 /** What stays the same when the ports have to be chosen again. */
@@ -56,9 +58,9 @@ export interface ClusterPlan {
  * @throws KvorumError data_locked — the data directory's cluster is already running
  * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology, or unrelated files
  */
-export function planCluster({ startDirectory, topology, dataDirectory }: ClusterSettings): ClusterPlan {
+export function planCluster({ startDirectory, topology, dataDirectory, address }: ClusterSettings): ClusterPlan {
   const id = `${topology.name}-${randomBytes(4).toString("hex")}`;
-  const accessToken = randomBytes(ACCESS_TOKEN_BYTES).toString("base64url");
+  const accessToken = address?.accessToken ?? randomBytes(ACCESS_TOKEN_BYTES).toString("base64url");
   const fresh = { id, topology, configuration: null, accessToken, earlier: null };
   if (dataDirectory === undefined) {
     return { ...fresh, directory: join(clustersDirectoryOf(startDirectory), id), keepsData: false };
@@ -103,36 +105,35 @@ export async function createRecord(
   { earlier, ...plan }: ClusterPlan,
   settings: ClusterSettings,
 ): Promise<ClusterRecord> {
-  const { seed, detached } = settings;
+  const { seed, detached, address } = settings;
   const placements = placementsOf(plan.topology);
   const regions = CAN_SHARE_PORTS ? plan.topology.regions.map(({ region }) => region) : [];
+  const nodes = placements.map(({ datacenter }) => earlier?.datacenters.find((it) => it.datacenter === datacenter));
+  // The regions' ports come first, so the first HTTP port is the one in the first region's URL on every platform.
   const wanted = [
-    ...placements.flatMap(({ datacenter }) => portsAt(earlier, datacenter)),
+    ...nodes.map((node) => node?.grpcPort ?? 0),
     ...regions.map((region) => earlier?.regionPorts[region] ?? 0),
+    ...nodes.map((node) => node?.httpPort ?? 0),
   ];
-  const ports = await findFreePorts(wanted, LOOPBACK);
-  const shared = ports.slice(placements.length * 2);
+  const ports = await (earlier === null && address !== undefined
+    ? address.claimPorts({ grpc: nodes.length, http: regions.length + nodes.length }, LOOPBACK)
+    : findFreePorts(wanted, LOOPBACK));
+  const httpPorts = ports.slice(nodes.length);
   return {
     ...plan,
     startedAtMs: Date.now(),
     launcherPid: detached ? null : process.pid,
     seed,
     settings: settings.settings,
-    regionPorts: Object.fromEntries(regions.map((region, position) => [region, shared[position] ?? 0])),
+    regionPorts: Object.fromEntries(regions.map((region, position) => [region, httpPorts[position] ?? 0])),
     site: PROCESS_SITE,
     datacenters: placements.map((placement, position) => ({
       ...placement,
       host: LOOPBACK,
-      grpcPort: ports[2 * position] ?? 0,
-      httpPort: ports[2 * position + 1] ?? 0,
+      grpcPort: ports[position] ?? 0,
+      httpPort: httpPorts[regions.length + position] ?? 0,
     })),
   };
-}
-
-/** 0: any. */
-function portsAt(earlier: ClusterRecord | null, datacenter: DatacenterId): readonly [grpc: number, http: number] {
-  const record = earlier?.datacenters.find((candidate) => candidate.datacenter === datacenter);
-  return [record?.grpcPort ?? 0, record?.httpPort ?? 0];
 }
 
 function requireEmpty(directory: string): void {

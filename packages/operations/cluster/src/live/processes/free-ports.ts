@@ -14,18 +14,54 @@ const BLOCKS = (PORT_MAX + 1 - PORT_MIN) / PORT_BLOCK;
  * returned twice.
  * @param wanted 0: any
  * @param drawBlock picks the next block to try
+ * @param signal releases the blocks' claims early
  */
 export async function findFreePorts(
   wanted: readonly number[],
   host: string,
   drawBlock: (blocks: number) => number = (blocks) => randomInt(blocks),
+  signal?: AbortSignal,
 ): Promise<readonly number[]> {
   const asWanted = await Promise.all(wanted.map((port) => (port === 0 ? null : tryListen(host, port))));
-  const others = await listenTogether(host, asWanted.filter((server) => server === null).length, drawBlock);
+  const others = await listenTogether(host, asWanted.filter((server) => server === null).length, drawBlock, signal);
   const spare = others.map(portOf);
   const ports = asWanted.map((server) => (server === null ? (spare.shift() ?? 0) : portOf(server)));
   await Promise.all([...asWanted.filter((server) => server !== null), ...others].map(close));
   return ports;
+}
+
+/**
+ * The preferred ports if all of them are free, else others. Taking only some could take the port of another cluster's stopped node.
+ * @param preferred 0: any, except for the first
+ */
+export async function claimPorts(
+  preferred: readonly number[],
+  host: string,
+  { drawBlock, signal }: { readonly drawBlock: (blocks: number) => number; readonly signal: AbortSignal },
+): Promise<readonly number[]> {
+  const claim = await tryListen(host, claimPortOf(preferred[0] ?? 0));
+  const servers =
+    claim &&
+    (await listenOnAll(
+      host,
+      preferred.filter((port) => port !== 0),
+    ));
+  if (claim !== null && servers !== null) {
+    hold(claim, signal);
+  }
+  await Promise.all((servers ?? (claim === null ? [] : [claim])).map(close));
+  return findFreePorts(servers === null ? preferred.map(() => 0) : preferred, host, drawBlock, signal);
+}
+
+/** The last port of the block that contains `port`. */
+export function claimPortOf(port: number): number {
+  return port - (port % PORT_BLOCK) + PORT_BLOCK - 1;
+}
+
+function hold(claim: Server, signal: AbortSignal | undefined): void {
+  claim.on("connection", (socket) => socket.destroy()).unref();
+  setTimeout(() => claim.close(), PORT_CLAIM_MS).unref();
+  signal?.addEventListener("abort", () => claim.close());
 }
 
 /** At `count` ports or more: whole blocks, or whatever the system gives where the range is crowded. */
@@ -33,12 +69,13 @@ async function listenTogether(
   host: string,
   count: number,
   drawBlock: (blocks: number) => number,
+  signal: AbortSignal | undefined,
 ): Promise<readonly Server[]> {
   const blocks = Math.ceil(count / (PORT_BLOCK - 1));
   for (let attempt = 0; attempt < PORT_ATTEMPTS_MAX && blocks <= BLOCKS; attempt++) {
     const first = PORT_MIN + PORT_BLOCK * drawBlock(BLOCKS - blocks + 1);
     const ports = Array.from({ length: blocks * PORT_BLOCK }, (_, position) => first + position);
-    const isClaim = (port: number): boolean => (port - first) % PORT_BLOCK === PORT_BLOCK - 1;
+    const isClaim = (port: number): boolean => port === claimPortOf(port);
     // First, so that the ports of a claimed block are not even probed: its nodes may be starting.
     const claims = await listenOnAll(host, ports.filter(isClaim));
     const servers =
@@ -49,8 +86,7 @@ async function listenTogether(
       ));
     if (claims !== null && servers !== null) {
       for (const claim of claims) {
-        claim.on("connection", (socket) => socket.destroy()).unref();
-        setTimeout(() => claim.close(), PORT_CLAIM_MS).unref();
+        hold(claim, signal);
       }
       return servers;
     }

@@ -21,7 +21,7 @@ import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
 import { NODE_PROGRAM, startNode } from "./node-process.ts";
 import { writeClusterRecord } from "./record-file.ts";
-import { removePointers, writePointer } from "./started-clusters.ts";
+import { excludeFromGit, removePointers, writePointer } from "./started-clusters.ts";
 import { removeCluster } from "./stop-cluster.ts";
 
 const CA_FILE = "ca.crt";
@@ -43,6 +43,8 @@ export interface LaunchOptions extends ClusterSettings {
 export interface LaunchedCluster {
   readonly record: ClusterRecord;
   readonly status: ClusterStatus;
+  /** A gRPC port that the project or the data directory had, and that this cluster could not get. */
+  readonly lostPort: number | undefined;
 }
 
 /**
@@ -79,6 +81,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     await writeClusterRecord({ ...record, launcherPid: process.pid });
     await clearStopping(record);
     await writePointerIfNeeded(record, options.startDirectory);
+    await excludeFromGit(join(options.startDirectory, ".kvorum"));
     options.onProgress(`starting ${record.datacenters.length} datacenters`);
     await startAllNodes(record, certificates, options.signal);
     options.onProgress("waiting for a leader");
@@ -92,7 +95,9 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     }
     options.signal.throwIfAborted();
     await writeClusterRecord(record);
-    return { record, status };
+    const usualPorts = plan.earlier?.datacenters.map(({ grpcPort }) => grpcPort) ?? [options.address?.usualPort];
+    const lostPort = usualPorts.find((port) => !record.datacenters.some(({ grpcPort }) => grpcPort === port));
+    return { record, status, lostPort };
   } catch (error) {
     // A failed start keeps its logs for the user; `kvorum down --all` removes them.
     const keep = !options.signal.aborted && KvorumError.from(error).code !== "port_busy";

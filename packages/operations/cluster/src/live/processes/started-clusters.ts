@@ -2,7 +2,7 @@
 //
 // They are listed in DIRECTORY/.kvorum/clusters: as the cluster's own directory or, with --data DIR, as a pointer file.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
@@ -16,6 +16,12 @@ const pointerSchema = z.object({ folder: z.string() });
 /** The directory that lists the clusters started in `startDirectory`. */
 export function clustersDirectoryOf(startDirectory: string): string {
   return join(startDirectory, ".kvorum", "clusters");
+}
+
+/** A `.kvorum` directory holds data and access tokens. An existing .gitignore is kept. */
+export async function excludeFromGit(directory: string): Promise<void> {
+  await mkdir(directory, { recursive: true });
+  await writeFile(join(directory, ".gitignore"), "*\n", { flag: "wx" }).catch(() => {}); // one exists
 }
 
 /** Lets commands in `startDirectory` find a cluster whose directory is elsewhere. */
@@ -67,7 +73,7 @@ function pointerFile(startDirectory: string, id: string): string {
   return join(clustersDirectoryOf(startDirectory), `${id}${POINTER_SUFFIX}`);
 }
 
-function directoriesUpwards(start: string): readonly string[] {
+export function directoriesUpwards(start: string): readonly string[] {
   const parent = dirname(start);
   return parent === start ? [start] : [start, ...directoriesUpwards(parent)];
 }
