@@ -88,6 +88,18 @@ test("queue: a take forwarded from Singapore waits at the leader and gets the me
   expect(outcome.kind === "queue" ? textsOf(outcome.deliveries) : outcome).toEqual(["hello"]);
 });
 
+test("queue: a take whose client has disconnected leases nothing, at the leader or forwarded to it", async () => {
+  const { cluster, leader } = await openCluster(21);
+  let isConnected = true;
+  const cancelled = [leader, SINGAPORE].map((at) => cluster.submit(at, takeOf(30_000), () => isConnected));
+  await cluster.clock.advance(1_000);
+  isConnected = false;
+  await cluster.clock.advance(500);
+  await committed(cluster, leader, enqueueOf("hello", wallNow(cluster)));
+  expect(await taken(cluster, SINGAPORE)).toMatchObject([{ delivery: 1 }]);
+  expect(cancelled).toMatchObject([{ outcome: { code: "closed" } }, { outcome: { code: "closed" } }]);
+});
+
 test("queue: a delayed message is delivered when due and not before, without a new request", async () => {
   const { cluster, leader } = await openCluster(22);
   const take = cluster.submit(leader, takeOf(30_000));

@@ -171,13 +171,13 @@ export class ReplicaCluster {
   }
 
   /** The outcome is filled in when the replica responds. */
-  submit(id: string, operation: Operation): { outcome: Outcome | undefined } {
+  submit(id: string, operation: Operation, isConnected = () => true): { outcome: Outcome | undefined } {
     const { replica, region } = this.sim.datacenter(id);
     if (replica === null) {
       return { outcome: { kind: "failed", code: "unreachable", message: `${id} is down`, leader: null } };
     }
     const pending: { outcome: Outcome | undefined } = { outcome: undefined };
-    replica.submit(operation, { clientRegion: region }, (outcome) => {
+    replica.submit(operation, { clientRegion: region, isConnected }, (outcome) => {
       pending.outcome = outcome;
     });
     return pending;

@@ -374,7 +374,7 @@ export class Replica implements Gateway {
         this.#parts.router.forwardReturned(message.requestId, message.outcome, this.#leaderView(now), now);
         break;
       case "forward_inquiry":
-        this.#parts.forwarded.inquired(from, message.requestId);
+        this.#parts.forwarded.inquired(from, message);
         break;
       case "forward_missing":
         this.#parts.router.forwardMissing(message.requestId, this.#leaderView(now), now);

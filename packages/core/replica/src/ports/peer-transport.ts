@@ -196,8 +196,11 @@ export type ForwardLaneMessage =
       readonly clientRegion: Region;
     }
   | { readonly kind: "forward_response"; readonly requestId: number; readonly outcome: Outcome }
-  /** Asks whether a forwarded operation is still in flight. The only response is `forward_missing`. */
-  | { readonly kind: "forward_inquiry"; readonly requestId: number }
+  /**
+   * Asks whether a forwarded operation is still in flight. The only response is `forward_missing`. With `isCancelled`, it
+   * reports instead that the operation's client has disconnected.
+   */
+  | { readonly kind: "forward_inquiry"; readonly requestId: number; readonly isCancelled?: true }
   | { readonly kind: "forward_missing"; readonly requestId: number }
   /** Measures the link through the real data path. */
   | { readonly kind: "ping"; readonly pingId: number }

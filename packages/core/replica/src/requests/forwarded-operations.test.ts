@@ -16,11 +16,11 @@ test("forwarded operations: an inquiry is answered only for an unknown or alread
   });
   const clientRegion = parseRegion("europe-west3");
   const { onOutcome } = forwarded.take(gateway, { kind: "forward_request", requestId: 7, operation, clientRegion });
-  forwarded.inquired(gateway, 7);
-  forwarded.inquired(gateway, 8);
+  forwarded.inquired(gateway, { requestId: 7 });
+  forwarded.inquired(gateway, { requestId: 8 });
   expect(sent).toEqual([{ kind: "forward_missing", requestId: 8 }]);
   onOutcome(busy);
-  forwarded.inquired(gateway, 7);
+  forwarded.inquired(gateway, { requestId: 7 });
   expect(sent.slice(1)).toEqual([
     { kind: "forward_response", requestId: 7, outcome: busy },
     { kind: "forward_missing", requestId: 7 },

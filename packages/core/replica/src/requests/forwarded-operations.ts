@@ -6,9 +6,10 @@ import type { PeerMessage, PeerTransport } from "../ports/peer-transport.ts";
 import type { Request } from "./request.ts";
 
 type ForwardRequest = Extract<PeerMessage, { readonly kind: "forward_request" }>;
+type ForwardInquiry = Extract<PeerMessage, { readonly kind: "forward_inquiry" }>;
 type ForwardedFields = Pick<
   ConstructorParameters<typeof Request>[0],
-  "operation" | "clientRegion" | "source" | "fromPeer" | "onOutcome"
+  "operation" | "clientRegion" | "source" | "isConnected" | "fromPeer" | "onOutcome"
 >;
 
 export class ForwardedOperations {
@@ -28,12 +29,21 @@ export class ForwardedOperations {
       underWay.delete(requestId);
       this.#transport.send(from, { kind: "forward_response", requestId, outcome });
     };
-    return { operation, clientRegion, source: "peer", fromPeer: true, onOutcome };
+    return {
+      operation,
+      clientRegion,
+      source: "peer",
+      isConnected: () => underWay.has(requestId),
+      fromPeer: true,
+      onOutcome,
+    };
   }
 
   /** Handles an inquiry. No response means that the operation is in flight. */
-  inquired(from: DatacenterId, requestId: number): void {
-    if (this.#underWay.get(from)?.has(requestId) !== true) {
+  inquired(from: DatacenterId, { requestId, isCancelled }: Omit<ForwardInquiry, "kind">): void {
+    if (isCancelled === true) {
+      this.#underWay.get(from)?.delete(requestId);
+    } else if (this.#underWay.get(from)?.has(requestId) !== true) {
       this.#transport.send(from, { kind: "forward_missing", requestId });
     }
   }

@@ -4,7 +4,8 @@
 // retried once it is known not to be at the receiver: another datacenter leads, or the receiver reports that it does
 // not lead or lacks the operation. To find out, the leader gets an inquiry after a timeout. Silence alone proves
 // nothing: retrying slow operations would only make them slower. A guessed leader gets no inquiry; the next guess is
-// tried. A long poll is forwarded in slices.
+// tried. A long poll is forwarded in slices. A take is cancelled at the leader when its client disconnects, or it would
+// lease messages that no listener receives.
 //
 // The inquiry uses the operation's stream, so it cannot overtake it. It is answered only if the operation is unknown or
 // finished; in the latter case the response arrives first. A node of an earlier version answers every inquiry, so
@@ -13,7 +14,7 @@ import type { DatacenterId, InstantMs } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { FORWARD_QUIET_MS_MAX, LONG_POLL_FORWARD_MS } from "../limits.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
-import { isChange, isLongPoll, nameOf, type Request } from "./request.ts";
+import { failIfAbandoned, isChange, isLongPoll, nameOf, type Request } from "./request.ts";
 import { hasChanges } from "./watches.ts";
 
 export class Forwarder {
@@ -28,6 +29,9 @@ export class Forwarder {
   }
 
   send(request: Request, to: DatacenterId, now: InstantMs): void {
+    if (failIfAbandoned(request)) {
+      return;
+    }
     const requestId = this.#nextId++;
     request.stage = { kind: "forwarded", to, askedAtMs: now };
     request.wasDispatched = request.wasDispatched || isChange(request.operation);
@@ -81,6 +85,11 @@ export class Forwarder {
       const { stage } = request;
       if (request.answered || stage.kind !== "forwarded") {
         this.#pending.delete(requestId);
+        continue;
+      }
+      if (failIfAbandoned(request)) {
+        this.#pending.delete(requestId);
+        this.#transport.send(stage.to, { kind: "forward_inquiry", requestId, isCancelled: true });
         continue;
       }
       const leaderMoved = leader !== null && leader !== stage.to;

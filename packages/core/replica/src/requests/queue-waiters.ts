@@ -7,7 +7,7 @@
 import { addMs, type InstantMs, type WallMs } from "@kvorum/base";
 import type { Operation } from "@kvorum/kv";
 import { TAKES_PROPOSED_MAX } from "../limits.ts";
-import type { Request } from "./request.ts";
+import { failIfAbandoned, type Request } from "./request.ts";
 
 export type TakeOperation = Extract<Operation, { readonly kind: "queue" }>;
 
@@ -102,9 +102,8 @@ export class QueueWaiters {
 }
 
 function takeFirst({ waiting, proposed }: Queue): readonly Request[] {
-  for (const request of [...waiting].filter(({ isConnected }) => !isConnected())) {
+  for (const request of [...waiting].filter(failIfAbandoned)) {
     waiting.delete(request);
-    request.fail("closed", "the listener has disconnected");
   }
   const taken = [...waiting].slice(0, Math.max(0, TAKES_PROPOSED_MAX - proposed.size));
   for (const request of taken) {

@@ -98,6 +98,15 @@ function doubtful(refusal: Extract<Outcome, { readonly kind: "failed" }>): Outco
   return refusal.code === "outcome_unknown" ? refusal : { ...refusal, code: "outcome_unknown", message };
 }
 
+/** Fails a take whose client has disconnected, and returns whether it did. */
+export function failIfAbandoned(request: Request): boolean {
+  const isAbandoned = request.operation.kind === "queue" && isLongPoll(request.operation) && !request.isConnected();
+  if (isAbandoned) {
+    request.fail("closed", "the listener has disconnected");
+  }
+  return isAbandoned;
+}
+
 /** Whether an operation waits for an event, and returns the current result on timeout. */
 export function isLongPoll(operation: Operation): boolean {
   return operation.kind === "watch" || (operation.kind === "queue" && operation.step.kind === "take");

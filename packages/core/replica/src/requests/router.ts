@@ -446,7 +446,8 @@ function quietUntilMs({ operation, stage, pollEndsAtMs, deadlineAtMs }: Request)
   if (stage.kind === "parked") {
     return pollEndsAtMs;
   }
-  if (stage.kind === "forwarded" && isLongPoll(operation)) {
+  // A forwarded take is checked at every sweep, since its client may have disconnected.
+  if (stage.kind === "forwarded" && operation.kind === "watch") {
     return Math.min(deadlineAtMs, stage.askedAtMs + quietMsMax(operation));
   }
   return undefined;

@@ -18,7 +18,7 @@ import {
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { decodeSharedUse } from "../emulated-wan/shared-use.ts";
 import { CLOCK_POLL_INTERVAL_MS, SAME_CLOCK_MS_MAX } from "../limits.ts";
-import { fromVersion1, toVersion1, toVersion2 } from "../peer-codec/older-versions.ts";
+import { fromVersion1, toVersion, toVersion1 } from "../peer-codec/older-versions.ts";
 import { decodePeerFrame } from "../peer-codec/peer-frame.ts";
 import { rowOf } from "../peer-codec/peer-messages.ts";
 import { LaneReceiver } from "./lane-receiver.ts";
@@ -106,7 +106,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       return;
     }
     this.#assertEnds(to, current);
-    const message = peer.version !== undefined && peer.version <= 2 ? toVersion2(current) : current;
+    const message = toVersion(peer.version ?? PROTOCOL_VERSION, current);
     // Without a connection the version is not certain: the peer may be restarting with another release.
     // A token's id is omitted only for a peer known to be older, or a revoked token would pass at every reconnect.
     const needsTokenId =

@@ -25,6 +25,8 @@ const MISSING = 17;
 const REQUEST_WITH_TOKEN = 18;
 // Since protocol version 3: precedes a request.
 const OPTIONS = 19;
+// Since protocol version 4.
+const CANCEL = 20;
 
 export const forwardWriters: Writers<ForwardLaneMessage> = {
   forward_request(writer, { requestId, clientRegion, operation }) {
@@ -47,8 +49,8 @@ export const forwardWriters: Writers<ForwardLaneMessage> = {
     writeHead(writer, RESPONSE, requestId);
     writeOutcome(writer, outcome, memory);
   },
-  forward_inquiry(writer, { requestId }) {
-    writeHead(writer, INQUIRY, requestId);
+  forward_inquiry(writer, { requestId, isCancelled }) {
+    writeHead(writer, isCancelled === true ? CANCEL : INQUIRY, requestId);
   },
   forward_missing(writer, { requestId }) {
     writeHead(writer, MISSING, requestId);
@@ -94,6 +96,8 @@ export function readForwardMessage(reader: ByteReader, memory: PlaceMemory): For
       return { kind: "forward_response", requestId: id, outcome: readOutcome(reader, memory) };
     case INQUIRY:
       return { kind: "forward_inquiry", requestId: id };
+    case CANCEL:
+      return { kind: "forward_inquiry", requestId: id, isCancelled: true };
     case MISSING:
       return { kind: "forward_missing", requestId: id };
     case PING:

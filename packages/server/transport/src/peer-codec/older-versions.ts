@@ -1,4 +1,4 @@
-// Translation to and from peer protocol versions 1 and 2. Replicas use only the current messages; the codecs read all versions.
+// Translation to and from peer protocol versions 1 to 3. Replicas use only the current messages; the codecs read all versions.
 
 import type { Operation } from "@kvorum/kv";
 import type { PeerHeartbeat, PeerMessage } from "@kvorum/replica";
@@ -59,8 +59,17 @@ function splitHeartbeat({ digest, announcement, isDiskFull }: PeerHeartbeat): re
   return messages;
 }
 
+/** Messages that a peer of this version can decode, except that version 1 needs `toVersion1` too. */
+export function toVersion(version: number, message: PeerMessage): PeerMessage {
+  if (version <= 3 && message.kind === "forward_inquiry") {
+    // Such a leader cannot cancel a take: a message that it leases is redelivered.
+    return { kind: "forward_inquiry", requestId: message.requestId };
+  }
+  return version <= 2 ? toVersion2(message) : message;
+}
+
 /** A forwarded write keeps the times of its client's clock, and a read returns no expiries. */
-export function toVersion2(message: PeerMessage): PeerMessage {
+function toVersion2(message: PeerMessage): PeerMessage {
   if (message.kind === "heartbeat") {
     return { ...message, acceptsBatches: false };
   }

@@ -248,6 +248,7 @@ const forwardLane: fc.Arbitrary<ForwardLaneMessage> = fc.oneof(
   }),
   fc.record({ kind: fc.constantFrom("ping" as const, "pong" as const), pingId: fc.maxSafeNat() }),
   fc.record({ kind: fc.constantFrom("forward_inquiry" as const, "forward_missing" as const), requestId: fc.nat() }),
+  fc.nat().map((requestId) => ({ kind: "forward_inquiry", requestId, isCancelled: true }) as const),
 );
 
 const LANES: Readonly<Record<PeerLane, fc.Arbitrary<PeerMessage>>> = {
