@@ -436,6 +436,7 @@ export class Replica implements Gateway {
       ageMs: freshnessAgeMs(this.#role, position.index, this.#parts.commitTimes, now),
       provenAgeMs: Number.isNaN(provenAsOfMs) ? null : now - provenAsOfMs,
       mayServe: this.#parts.epochs.mayServe(this.#role.isLeader, now),
+      excludesLaterEpochs: () => this.#parts.epochs.excludesLaterEpochs,
       isStateReadable: this.#parts.alarm.divergence === null && this.#parts.visible.canServeReads,
       checkBookmark: (bookmark) => {
         const place = checkBookmark(this.#parts.membership.lineage, bookmark, this.#role.lastIndex);

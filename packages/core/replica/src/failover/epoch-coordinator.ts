@@ -177,6 +177,11 @@ export class EpochCoordinator {
     return !this.isLeaseNeeded || (isLeader && this.#lease?.isHeld(now) === true);
   }
 
+  /** Whether no other region can have begun a later epoch while this leader may serve. */
+  get excludesLaterEpochs(): boolean {
+    return this.isLeaseNeeded || new Set(this.#options.membership.members.map(({ region }) => region)).size === 1;
+  }
+
   /** Whether this leader has just started acquiring the lease, so that operations may wait for it. */
   isAcquiring(now: InstantMs): boolean {
     const lease = this.#lease;

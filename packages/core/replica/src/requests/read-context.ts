@@ -33,6 +33,8 @@ export interface ReadContext {
   readonly provenAgeMs: number | null;
   /** The region lease is held, or none is needed. While false, a leader serves no linearizable operation. */
   readonly mayServe: boolean;
+  /** Whether `mayServe` proves that no later epoch has begun. It does not if there are several regions and no region lease. */
+  excludesLaterEpochs(): boolean;
   /** False if the state has diverged or is being replaced: nothing is read from it. */
   readonly isStateReadable: boolean;
   checkBookmark(bookmark: Bookmark): BookmarkCheck;
@@ -70,8 +72,9 @@ export function verifyLocalRead(operation: ReadOperation, context: ReadContext):
 }
 
 /**
- * Whether a confirmed read whose index is applied may be answered. A session's bookmark may be of a later epoch than
- * this leader knows of; the read is never served behind the bookmark.
+ * Whether a confirmed read whose index is applied may be answered. The state then has every commit that preceded the read, so a
+ * bookmark ahead of it was never issued by this cluster, unless it is of a later epoch than this leader knows of. The read is never served
+ * behind the bookmark.
  */
 export function verifyConfirmedRead(operation: ReadOperation, context: ReadContext): ReadDecision {
   if (!context.isStateReadable) {
@@ -81,7 +84,18 @@ export function verifyConfirmedRead(operation: ReadOperation, context: ReadConte
     return { kind: "wait" };
   }
   const consistency = consistencyOf(operation);
-  return consistency.level === "session" ? verifyBookmark(consistency.bookmark, context) : { kind: "serve" };
+  if (consistency.level !== "session") {
+    return { kind: "serve" };
+  }
+  const { bookmark } = consistency;
+  const decision = verifyBookmark(bookmark, context);
+  if (decision.kind !== "wait" || (bookmark.epoch > context.epoch && !context.excludesLaterEpochs())) {
+    return decision;
+  }
+  const { epoch, index } = context.position;
+  const found = `it is at index ${bookmark.index} of epoch ${bookmark.epoch}, and the log ends at index ${index} of epoch ${epoch}`;
+  const message = `this cluster never issued the bookmark: ${found}; the cluster may have been created again`;
+  return { kind: "refuse", code: "bookmark_lost", message };
 }
 
 function verifyBookmark(bookmark: Bookmark, context: ReadContext): ReadDecision {

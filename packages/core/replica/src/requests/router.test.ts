@@ -122,6 +122,23 @@ test("session: a leader that is behind a bookmark of a later epoch does not serv
   expect(answer[0]).toMatchObject({ message: expect.stringContaining("epoch 1 index 8") });
 });
 
+test.each([
+  ["of its own epoch", session(11), false],
+  ["of a later epoch, if it holds the region lease", session(8, 1), true],
+])("session: a confirmed leader refuses a bookmark that it never issued, %s", (_, consistency, isLeased) => {
+  const harness = leadingHarness();
+  harness.context = { ...harness.context, excludesLaterEpochs: () => isLeased };
+  const answer = harness.read(consistency);
+  harness.iterate();
+  harness.passMs(SESSION_WAIT_MS_MAX + 50);
+  harness.iterate();
+  harness.iterate();
+  expect(answer).toEqual([]);
+  harness.confirm(10);
+  harness.iterate();
+  expect(answer).toMatchObject([{ code: "bookmark_lost", message: expect.stringContaining("never issued") }]);
+});
+
 test("bounded: served where the age is proven, else by the leader", () => {
   const harness = new RouterHarness();
   const young = harness.read(bounded(50));

@@ -80,6 +80,7 @@ export class RouterHarness {
       ageMs: 0,
       provenAgeMs: 50,
       mayServe: true,
+      excludesLaterEpochs: () => false,
       isStateReadable: true,
       checkBookmark: () => ({ ok: true }),
     };
