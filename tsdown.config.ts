@@ -88,6 +88,18 @@ const structuralClasses: Rolldown.Plugin = {
   },
 };
 
+/** The replacements of NODE20_TRANSFORM are for run time. With the DOM library, Node's ReadableStream is not the type that `Response` takes. */
+const globalStreamType: Rolldown.Plugin = {
+  name: "global-stream-type",
+  renderChunk: {
+    order: "post",
+    handler: (code, { fileName }) =>
+      fileName.endsWith(".d.ts")
+        ? code.replace(/^import (?:\{ ReadableStream \} from )?"node:stream\/web";\n/m, "")
+        : null,
+  },
+};
+
 /** The types of scenarios are inferred by zod. Its manifest points to CommonJS declarations, which cannot be bundled. */
 const zodDeclarations: Rolldown.Plugin = {
   name: "zod-declarations",
@@ -132,7 +144,7 @@ const published = defineConfig({
     // Named after their source package, for readable stack traces.
     chunkFileNames: ({ name, moduleIds }) => `${name === "src" ? packageOf(moduleIds.at(-1)) : name}-[hash].js`,
   },
-  plugins: [filesNamedByPlace, structuralClasses, bundledLicenses],
+  plugins: [filesNamedByPlace, structuralClasses, globalStreamType, bundledLicenses],
 });
 
 /** The workspace's manifest cannot be published: it exports sources and depends on private packages. */
@@ -158,7 +170,7 @@ const sdk = defineConfig({
   // The declarations use Node's types, which TypeScript 6 and newer load only on request.
   banner: { dts: '/// <reference types="node" />' },
   copy: ["LICENSE", "packages/client/sdk/README.md"],
-  plugins: [publishedSdkManifest, structuralClasses, bundledLicenses],
+  plugins: [publishedSdkManifest, structuralClasses, globalStreamType, bundledLicenses],
 });
 
 const NODE_TRACING = "kvorum-node-tracing";
