@@ -44,9 +44,9 @@ export interface KvSessionOptions {
  * A key-value store with the Deno.Kv API, and provenance on every read result. Created by openKv().
  *
  * Invalid arguments throw the same TypeErrors as in Deno. After close(), every call throws BadResource. Any call may
- * also throw KvorumError deadline_exceeded, unreachable or resource_exhausted (it had no effect). A write may throw
- * outcome_unknown (it may have been applied), and a session read bookmark_lost (a forced failover lost writes that the
- * session had seen).
+ * also throw KvorumError deadline_exceeded, unreachable, region_fenced or resource_exhausted (it had no effect), or
+ * history_mismatch (the cluster was restored or created again: open a new client). A write may throw outcome_unknown
+ * (it may have been applied), and a session read bookmark_lost (the cluster lacks writes that the session had seen).
  */
 export class Kv {
   readonly #session: KvSession;
@@ -164,6 +164,7 @@ export class Kv {
    * A message is acknowledged when the handler returns or resolves. If the handler throws or the process dies, the
    * message is redelivered, so handlers must be idempotent. Messages are distributed among all listeners.
    * @throws Error — "Queue already closed": this Kv is closed
+   * @throws KvorumError history_mismatch — the cluster was restored or created again
    */
   // biome-ignore lint/suspicious/noExplicitAny: as in Deno, the handler says what messages it expects
   async listenQueue(handler: (message: any) => Promise<void> | void): Promise<void> {
@@ -176,13 +177,15 @@ export class Kv {
   /**
    * Watches up to ten keys. Emits their entries from one snapshot immediately, and again whenever one changes. Changes
    * that arrive faster than they are read are coalesced into the latest. The stream ends when this Kv is closed, and
-   * fails over to another datacenter if its current one is lost.
+   * fails over to another datacenter if its current one is lost. It errors with history_mismatch if the cluster is replaced.
    * @throws TypeError — too many keys, an invalid key, or an invalid consistency level
    */
   watch<T extends readonly unknown[] = readonly unknown[]>(
     keys: readonly [...{ [Index in keyof T]: KvKey }],
     options?: KvWatchOptions,
-  ): ReadableStream<{ [Index in keyof T]: KvEntryMaybe<T[Index]> }>;
+    // Before TypeScript 6, the ReadableStream of the DOM library is not iterable.
+  ): ReadableStream<{ [Index in keyof T]: KvEntryMaybe<T[Index]> }> &
+    AsyncIterable<{ [Index in keyof T]: KvEntryMaybe<T[Index]> }>;
   watch(keys: readonly KvKey[], options: KvWatchOptions = {}): ReadableStream<readonly KvEntryMaybe<unknown>[]> {
     const session = this.#session;
     session.assertOpen();

@@ -103,6 +103,11 @@ export const INTERVAL_JITTER_SHARE = 0.2;
 
 /** Idle timeout of a session, so that a program that never calls close() can exit. A new session costs about 1 ms. */
 export const SESSION_IDLE_MS = 500;
+/**
+ * After this long without a session, a client stops its pings and releases its connections. Shorter pauses cost no new handshake, and it is
+ * below the 60 s after which proxies commonly close an unused connection.
+ */
+export const CLIENT_IDLE_MS = 30_000;
 /** After this long without a response to operations in flight, the session pings its node. */
 export const SESSION_SILENT_MS = 1_000;
 /**

@@ -20,8 +20,10 @@ export interface Submitter {
    * deadline_exceeded — timed out; a commit was definitely not applied
    * outcome_unknown — a commit was sent, but no response arrived
    * unreachable — no datacenter responded
+   * region_fenced — timed out, and the primary region had no lease
+   * history_mismatch — the cluster was restored or created again
    * resource_exhausted — too many operations are queued
-   * bookmark_lost — the session's bookmark is on a branch that a forced failover abandoned
+   * bookmark_lost — the session's bookmark is not in the cluster's log
    * closed — close() was called, or the signal was aborted
    *
    * A watch or take waits up to `timeoutMs` for an event, and then returns normally.

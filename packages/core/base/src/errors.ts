@@ -92,8 +92,8 @@ export const ERROR_CODES = {
   bookmark_lost: {
     retryable: false,
     exitCode: 1,
-    when: "a session's bookmark, or a versionstamp, is on a branch that a forced failover discarded",
-    remedy: "start a new session; kvorum branch list shows what was discarded",
+    when: "a session's bookmark, or a versionstamp, is on a branch that a forced failover discarded, or was never issued by this cluster",
+    remedy: "start a new session; after a forced failover, kvorum branch list shows what was discarded",
   },
   epoch_refused: {
     retryable: true,

@@ -50,6 +50,8 @@ export interface KvConnection {
   discover(timeoutMs: number): Promise<ClusterView>;
   /** @throws KvorumError unreachable, deadline_exceeded */
   ping(timeoutMs: number): Promise<Pong>;
+  /** Releases the socket once the calls in flight have ended. The next call connects again. */
+  disconnect(): void;
   /** Cancels in-flight calls (unary calls fail with KvorumError closed), so none keeps the process alive. */
   close(): void;
 }

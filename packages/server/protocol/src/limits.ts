@@ -1,6 +1,6 @@
 // Wire protocol limits, each with its unit and rationale. Shared by the server (packages/server/transport) and clients.
 import { assert } from "@kvorum/base";
-import { KEY_STORED_BYTES_MAX, READ_ENTRIES_MAX, VALUE_BYTES_MAX } from "@kvorum/keyspace";
+import { ATOMIC_WRITE_BYTES_MAX, KEY_STORED_BYTES_MAX, READ_ENTRIES_MAX, VALUE_BYTES_MAX } from "@kvorum/keyspace";
 
 const KIBIBYTE = 1024;
 const MEBIBYTE = 1024 * KIBIBYTE;
@@ -10,6 +10,16 @@ const MEBIBYTE = 1024 * KIBIBYTE;
  * per-frame cost (about 20 us).
  */
 export const SESSION_FRAME_BYTES = 256 * KIBIBYTE;
+
+/**
+ * The bytes that a client sends on one Session call through a proxy. nginx ends a call after 1 MiB by default (client_max_body_size); the
+ * rest is left for responses to the node's pings.
+ */
+export const PROXIED_CALL_BYTES_MAX = 1_000_000;
+/** The frame size through a proxy. A frame that ends with the largest commit must fit in one call. */
+export const PROXIED_FRAME_BYTES = 64 * KIBIBYTE;
+/** A call through a proxy that was unused for this long is replaced: half of nginx's default timeouts for reading either side. */
+export const PROXIED_CALL_UNUSED_MS_MAX = 30_000;
 
 /** An entry's wire overhead beyond key and value: versionstamp, lengths and, in protobuf, the key's parts. */
 export const ENTRY_OVERHEAD_BYTES = 256;
@@ -96,6 +106,7 @@ export const KEEPALIVE_INTERVAL_MS = 10_000;
 export const KEEPALIVE_TIMEOUT_MS = 5_000;
 
 assert(SESSION_FRAME_BYTES < OUTCOME_BYTES_MAX, "a frame is cut long before the largest outcome");
+assert(2 * PROXIED_FRAME_BYTES + ATOMIC_WRITE_BYTES_MAX < PROXIED_CALL_BYTES_MAX, "the largest frame fits in a call");
 assert(RECONNECT_MS_MIN <= RECONNECT_MS_MAX, "the first pause is the shortest");
 assert(LOOKUP_INTERVAL_MS < RECONNECT_MS_MAX, "every attempt to connect may go to a new address");
 

@@ -42,6 +42,8 @@ export interface OperationItem {
   readonly operation: Operation;
 }
 
+type CountedFrame = PackedFrame & { readonly operationCount: number };
+
 const FRAME_VERSION = 2;
 const FRAME_KIND_OPERATIONS = 1;
 const COMMIT = 1;
@@ -67,18 +69,20 @@ export function packOperations(items: readonly OperationItem[], frameBytes: numb
 }
 
 /** Packs operations into frames, each with the traces of its operations. */
-export function packSessionFrames(items: readonly OperationItem[], frameBytes: number): readonly PackedFrame[] {
-  const frames: PackedFrame[] = [];
+export function packSessionFrames(items: readonly OperationItem[], frameBytes: number): readonly CountedFrame[] {
+  const frames: CountedFrame[] = [];
+  let operationCount = 0;
   const writer = new ByteWriter();
   let traces: ByteWriter | undefined;
   let options: ByteWriter | undefined;
   const takeFrame = (): void => {
     frames.push({
       packed: writer.take(),
+      operationCount,
       ...(traces && { traces: traces.take() }),
       ...(options && { options: options.take() }),
     });
-    [traces, options] = [undefined, undefined];
+    [traces, options, operationCount] = [undefined, undefined, 0];
   };
   writeFrameHeader(writer);
   for (const { requestId, operation } of items) {
@@ -86,6 +90,7 @@ export function packSessionFrames(items: readonly OperationItem[], frameBytes: n
       takeFrame();
       writeFrameHeader(writer);
     }
+    operationCount++;
     writer.varint(requestId);
     writeOperation(writer, operation);
     if (operation.trace !== undefined) {

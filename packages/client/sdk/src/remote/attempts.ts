@@ -10,6 +10,7 @@ export class Attempts {
   /** The last message and the count, by datacenter and code. */
   readonly #failures = new Map<string, { readonly text: string; readonly count: number }>();
   #count = 0;
+  #wasFenced = false;
   #lastCode: ErrorCode | null = null;
 
   /** Failed attempts so far. */
@@ -22,6 +23,11 @@ export class Attempts {
     return this.#lastCode;
   }
 
+  /** Whether any was rejected by a leader without the region lease. Other datacenters then fail it in other ways. */
+  get wasFenced(): boolean {
+    return this.#wasFenced;
+  }
+
   /** Datacenters that failed the operation; others are tried first. */
   get avoided(): ReadonlySet<DatacenterId> {
     return this.#avoided;
@@ -30,6 +36,7 @@ export class Attempts {
   add(datacenter: DatacenterId, error: KvorumError, avoid: boolean): void {
     this.#count++;
     this.#lastCode = error.code;
+    this.#wasFenced ||= error.code === "region_fenced";
     if (avoid) {
       this.#avoided.add(datacenter);
     }

@@ -10,6 +10,7 @@ function failing(failures: Readonly<Record<string, KvorumError>>): Connect {
     openSession: () => expect.unreachable(),
     discover: () => Promise.reject(failures[address]),
     ping: () => expect.unreachable(),
+    disconnect: () => {},
     close: () => {},
   });
 }

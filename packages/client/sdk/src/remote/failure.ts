@@ -34,24 +34,33 @@ export function failedOutcome(code: ErrorCode, message: string): Outcome {
 
 /**
  * The outcome of an operation that is abandoned because of `why`. A write that may have been applied is always
- * `outcome_unknown`. An operation that no datacenter accepted is `unreachable` rather than timed out, and one that was
- * rejected for overload until the end is `resource_exhausted`.
+ * `outcome_unknown`. A timeout is reported by its cause if the client knows it: `unreachable` while no datacenter
+ * responds, `resource_exhausted` after rejections for overload until the end, and `region_fenced` after a fenced leader's.
  */
 export function abandonedOutcome(
   pending: PendingOperation,
-  why: { readonly code: "deadline_exceeded" | "closed"; readonly text: string; readonly down: string },
+  why: {
+    readonly code: "deadline_exceeded" | "closed";
+    readonly text: string;
+    readonly down: string;
+    readonly isAnyLive: boolean;
+  },
 ): Outcome {
   const tried = triedBy(pending, why.down);
   const message = `${nameOfOperation(pending.operation)} ${why.text}${tried === "" ? "" : `; tried ${tried}`}`;
   if (changesData(pending.operation) && (pending.outcomeUnknown || pending.session !== null)) {
     return failedOutcome("outcome_unknown", message);
   }
-  const isOverdue = why.code === "deadline_exceeded";
-  if (isOverdue && pending.session === null && pending.attempts?.lastCode === "resource_exhausted") {
+  if (why.code === "closed") {
+    return failedOutcome("closed", message);
+  }
+  if (pending.session === null && pending.attempts?.lastCode === "resource_exhausted") {
     return failedOutcome("resource_exhausted", message);
   }
-  const untaken = pending.status === "in_flight" && pending.session === null && why.down !== "";
-  return failedOutcome(untaken && isOverdue ? "unreachable" : why.code, message);
+  if (pending.session === null && !why.isAnyLive) {
+    return failedOutcome("unreachable", message);
+  }
+  return failedOutcome(pending.attempts?.wasFenced ? "region_fenced" : "deadline_exceeded", message);
 }
 
 function triedBy(pending: PendingOperation, down: string): string {

@@ -1,5 +1,7 @@
 // The remote client when its addresses lead to several histories, against a fake cluster, on virtual time.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { Kv } from "../kv.ts";
+import { CLIENT_IDLE_MS } from "../limits.ts";
 import { FAKE_HISTORY, FakeCluster } from "../testing/fake-cluster.ts";
 import { openFakeKv } from "../testing/open-fake-kv.ts";
 import { errorOf, open, passing } from "../testing/virtual-client.ts";
@@ -129,4 +131,89 @@ test("open: a healthy cluster is opened without waiting for seeds in other regio
   const { result, tookMs } = await passing(openFakeKv(createCluster()));
   expect(result).toMatchObject({ connectedDatacenter: A });
   expect(tookMs).toBeLessThan(200);
+});
+
+/** The errors with which a watch and a listener have ended so far. */
+async function startPolls(kv: Kv): Promise<unknown[]> {
+  const errors: unknown[] = [];
+  const reader = kv.watch([["a"]]).getReader();
+  await passing(reader.read());
+  for (const poll of [reader.read(), kv.listenQueue(() => undefined)]) {
+    poll.catch((error) => errors.push(error));
+  }
+  await vi.advanceTimersByTimeAsync(2_000);
+  return errors;
+}
+
+function restart(cluster: FakeCluster, names: readonly string[]): void {
+  for (const name of names) {
+    cluster.kill(name);
+    cluster.at(name).health = "up";
+  }
+}
+
+const REPLACED = { code: "history_mismatch", retryable: false, message: expect.stringContaining("open a new client") };
+
+test.each([
+  ["all nodes", [A, B, C, LEARNER], []],
+  ["the voters, while an old learner keeps running", [A, B, C], []],
+  ["the learner, while the voters stay down", [LEARNER], [A, B, C]],
+])("failed: watches, listeners and calls end when another history has taken over %s", async (_, replaced, dead) => {
+  const cluster = createCluster();
+  const kv = await open(cluster);
+  const errors = await startPolls(kv);
+  restart(cluster, replaced);
+  restore(cluster, replaced, replaced[0] ?? null);
+  for (const name of dead) {
+    cluster.kill(name);
+  }
+  await vi.advanceTimersByTimeAsync(6_000);
+  expect(errors).toMatchObject([REPLACED, REPLACED]);
+  expect(await passing(kv.set(["a"], 1))).toMatchObject({ result: REPLACED, tookMs: expect.closeTo(0, -1) });
+  expect(cluster.sessionsOpen).toBe(0);
+  kv.close();
+});
+
+test.each([
+  ["is down", []],
+  ["is down except for one restored node", [A]],
+])("failed: watches and listeners keep waiting while the cluster %s", async (_, restored) => {
+  const cluster = createCluster();
+  const kv = await open(cluster);
+  const errors = await startPolls(kv);
+  for (const name of [A, B, C, LEARNER]) {
+    cluster.kill(name);
+  }
+  restart(cluster, restored);
+  restore(cluster, restored, null);
+  await vi.advanceTimersByTimeAsync(2 * CLIENT_IDLE_MS);
+  expect(errors).toEqual([]);
+  kv.close();
+});
+
+test("failed: a second history with a leader does not disturb a client whose own history serves", async () => {
+  const cluster = createCluster();
+  const kv = await open(cluster);
+  const errors = await startPolls(kv);
+  restart(cluster, [A]);
+  restore(cluster, [A], A);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(errors).toEqual([]);
+  expect((await passing(kv.set(["a"], 1))).result).toMatchObject({ ok: true });
+  kv.close();
+});
+
+test("failed: an idle client's first write is refused without effect, and the client works when its history returns", async () => {
+  const cluster = createCluster();
+  const kv = await open(cluster);
+  await vi.advanceTimersByTimeAsync(CLIENT_IDLE_MS);
+  restore(cluster, [A, B, C, LEARNER], B);
+  expect(await errorOf(kv.set(["a"], 1))).toMatchObject(REPLACED);
+  for (const place of cluster.datacenters) {
+    place.history = FAKE_HISTORY;
+  }
+  await vi.advanceTimersByTimeAsync(3_000);
+  expect((await passing(kv.set(["a"], 1))).result).toMatchObject({ ok: true });
+  expect(cluster.versionstamps.size).toBe(1);
+  kv.close();
 });

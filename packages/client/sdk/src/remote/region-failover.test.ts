@@ -83,8 +83,22 @@ test("region lease: an operation that a fenced region rejects is retried until i
   }
   expect((await passing(writing)).result).toMatchObject({ ok: true });
   const error = await reading;
-  expect(error.code).toBe("deadline_exceeded");
+  expect(error.code).toBe("region_fenced");
   expect(error.message).toContain("region_fenced");
+  kv.close();
+});
+
+test("region lease: a client inside the fenced region is told so, although the other regions are unreachable", async () => {
+  const cluster = createLedFromAmerica();
+  const kv = await openMeasured(cluster);
+  cluster.kill("europe-west3-a");
+  cluster.kill("asia-southeast1-a");
+  for (const place of cluster.datacenters) {
+    Object.assign(place, { refuses: "region_fenced", rttMs: 0 });
+  }
+  await errorOf(kv.get(["a"]));
+  const errors = [await errorOf(kv.get(["a"])), await errorOf(kv.set(["a"], 1))];
+  expect(errors).toMatchObject([{ code: "region_fenced" }, { code: "region_fenced" }]);
   kv.close();
 });
 

@@ -3,11 +3,13 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { BadResource } from "../index.ts";
 import {
   ATTEMPT_MS_MIN,
+  CLIENT_IDLE_MS,
   COMMITS_IN_FLIGHT_BYTES_MAX,
   COMMITS_QUEUED_BYTES_MAX,
   DEADLINE_SWEEP_MS,
   OPERATIONS_IN_FLIGHT_MAX,
   OPERATIONS_QUEUED_MAX,
+  PING_TIMEOUT_MS,
   SESSION_IDLE_MS,
 } from "../limits.ts";
 import { createThreeRegions, errorOf, open, passing } from "../testing/virtual-client.ts";
@@ -206,6 +208,52 @@ test("streams: an idle one closes so that the process can exit, and the next ope
   await vi.advanceTimersByTimeAsync(SESSION_IDLE_MS + 2 * DEADLINE_SWEEP_MS);
   expect(cluster.sessionsOpen).toBe(0);
   expect((await passing(kv.get(["a"]))).result).toMatchObject({ value: 1 });
+  kv.close();
+});
+
+test("idle: a client releases its connections and stops its pings, and its next commit continues its sequence", async () => {
+  const cluster = createThreeRegions();
+  cluster.at("us-east4-b").health = "paused";
+  const [kv] = [await open(cluster), await open(cluster)];
+  await passing(kv.set(["a"], 1));
+  expect(cluster.connected.size).toBeGreaterThan(0);
+  await vi.advanceTimersByTimeAsync(CLIENT_IDLE_MS + 3_000);
+  const { pingsReceived } = cluster.at("us-east4-a");
+  await vi.advanceTimersByTimeAsync(CLIENT_IDLE_MS);
+  expect([cluster.connected.size, cluster.at("us-east4-a").pingsReceived]).toEqual([0, pingsReceived]);
+  cluster.kill("asia-southeast1-a");
+  expect((await passing(kv.set(["a"], 2))).result).toMatchObject({ ok: true });
+  expect(cluster.at("europe-west3-a").operationsReceived).toMatchObject([{ write: { commitId: { sequence: 2 } } }]);
+});
+
+test("idle: the first write after the cluster has gone is unreachable, not of unknown outcome", async () => {
+  const cluster = createThreeRegions();
+  const kv = await open(cluster);
+  await vi.advanceTimersByTimeAsync(CLIENT_IDLE_MS);
+  for (const { datacenter } of cluster.datacenters) {
+    cluster.kill(datacenter);
+  }
+  expect((await errorOf(kv.set(["a"], 1))).code).toBe("unreachable");
+  kv.close();
+});
+
+test("idle: pings to silent datacenters leave gaps, in which a finished program exits", async () => {
+  const cluster = createThreeRegions();
+  const kv = await open(cluster);
+  // Each falls silent under a read, so that their pings are out of step.
+  for (const name of ["asia-southeast1-a", "europe-west3-a"]) {
+    cluster.at(name).health = "paused";
+    await passing(kv.get(["a"], { consistency: "eventual" }));
+    await vi.advanceTimersByTimeAsync(300);
+  }
+  for (let round = 0; round < 4; round++) {
+    await vi.advanceTimersByTimeAsync(1_000);
+    const startedAtMs = performance.now();
+    while (cluster.pingsInFlight > 0 && performance.now() - startedAtMs <= PING_TIMEOUT_MS) {
+      await vi.advanceTimersByTimeAsync(10);
+    }
+    expect(cluster.pingsInFlight).toBe(0);
+  }
   kv.close();
 });
 

@@ -9,6 +9,14 @@ export type Reach =
   | { readonly status: "live"; readonly rttMs: number }
   | { readonly status: "down"; readonly error: KvorumError };
 
+/** The history that the latest ping found, relative to the client's. */
+export type HistoryFinding =
+  /** No ping has ended since something happened that may have changed it. */
+  | { readonly kind: "unknown" }
+  /** The node did not respond, or has no history. */
+  | { readonly kind: "none" }
+  | { readonly kind: "own" | "other"; readonly history: string; readonly leader: DatacenterId | null };
+
 /** Owns its connection. */
 export class RemoteDatacenter {
   readonly datacenter: DatacenterId;
@@ -20,6 +28,7 @@ export class RemoteDatacenter {
   readonly connection: KvConnection;
   readonly #pin: HistoryPin;
   reach: Reach = { status: "unmeasured" };
+  finding: HistoryFinding = { kind: "unknown" };
   #measuring = false;
   /** Until then it is not expected to reach the leader. */
   leaderlessUntilMs = 0;
@@ -40,6 +49,10 @@ export class RemoteDatacenter {
     this.#pin = fields.pin;
   }
 
+  get isMeasuring(): boolean {
+    return this.#measuring;
+  }
+
   /** The node refuses the session's operations unless it has the client's history. */
   openSession(events: SessionEvents): SessionStream {
     return this.connection.openSession(events, this.#pin.id);
@@ -47,10 +60,15 @@ export class RemoteDatacenter {
 
   /** @throws KvorumError unreachable, deadline_exceeded; replica_diverged — the node has another history */
   async ping(timeoutMs: number): Promise<Pong> {
-    const pong = await this.connection.ping(timeoutMs);
+    const pong = await this.connection.ping(timeoutMs).catch((error: unknown) => {
+      this.finding = { kind: "none" };
+      throw error;
+    });
     this.#pin.observe(pong, { mayReplace: this.named || this.voter });
-    if (this.#pin.isOther(pong.history)) {
-      const text = `this client has used history ${this.#pin.id}, and the node has history ${pong.history}`;
+    const { history, leader } = pong;
+    this.finding = history ? { kind: this.#pin.isOther(history) ? "other" : "own", history, leader } : { kind: "none" };
+    if (this.finding.kind === "other") {
+      const text = `this client has used history ${this.#pin.id}, and the node has history ${history}`;
       throw new KvorumError("replica_diverged", text);
     }
     return pong;

@@ -25,6 +25,7 @@ import {
 import type { Submitter } from "../submitter.ts";
 import { Attempts } from "./attempts.ts";
 import type { CancelTimer, ClientClock } from "./client-clock.ts";
+import type { ClientLifecycle } from "./client-lifecycle.ts";
 import { CommitSequence } from "./commit-sequence.ts";
 import { CommitWindow } from "./commit-window.ts";
 import {
@@ -56,6 +57,7 @@ const NOWHERE_AVOIDED: ReadonlySet<DatacenterId> = new Set();
 export class RemoteSubmitter implements Submitter {
   readonly clientId: ClientId;
   readonly #router: DatacenterRouter;
+  readonly #lifecycle: ClientLifecycle;
   readonly #timers: ClientClock;
   readonly #clock: ResponsiveClock;
   readonly #random: () => number;
@@ -73,11 +75,11 @@ export class RemoteSubmitter implements Submitter {
   #nextSweep: { readonly intervalMs: number; readonly cancel: CancelTimer } | null = null;
   /** Runs while nothing is pending. */
   #cancelIdleTimer: CancelTimer | null = null;
-  #closed = false;
 
   constructor(options: RemoteSubmitterOptions) {
     this.clientId = options.clientId;
     this.#router = options.router;
+    this.#lifecycle = options.router.lifecycle;
     this.#timers = options.clock;
     this.#clock = new ResponsiveClock(() => options.clock.nowMs());
     this.#random = options.random;
@@ -87,10 +89,18 @@ export class RemoteSubmitter implements Submitter {
         session.end(error, { reachable: true });
       }
     };
+    this.#lifecycle.onChange((state) => {
+      if (state.status === "failed") {
+        this.#failPending(state.error);
+      } else if (state.status === "closed") {
+        this.#abandonPending();
+      }
+    });
+    this.#lifecycle.sessionsClosed();
   }
 
   get connectedDatacenter(): DatacenterId | null {
-    return this.#closed ? null : (this.#router.nearest?.datacenter ?? null);
+    return this.#lifecycle.isClosed ? null : (this.#router.nearest?.datacenter ?? null);
   }
 
   get acknowledged(): readonly SequenceRange[] {
@@ -98,8 +108,15 @@ export class RemoteSubmitter implements Submitter {
   }
 
   submit(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
-    if (this.#closed || signal?.aborted) {
+    const { state } = this.#lifecycle;
+    if (state.status === "closed" || signal?.aborted) {
       return Promise.resolve(failedOutcome("closed", "the client was closed before the operation was submitted"));
+    }
+    if (state.status === "failed") {
+      return Promise.resolve(failedOutcome(state.error.code, state.error.message));
+    }
+    if (state.status !== "active") {
+      this.#lifecycle.operationStarted();
     }
     const refusal = isPoll(operation) ? this.#refusalOfPoll() : this.#refusal();
     if (refusal !== null) {
@@ -128,16 +145,25 @@ export class RemoteSubmitter implements Submitter {
   }
 
   close(): void {
-    if (this.#closed) {
-      return;
-    }
-    this.#closed = true;
+    this.#lifecycle.close();
+  }
+
+  #abandonPending(): void {
     this.#stopSweeping();
     for (const pending of this.#pending) {
       this.#giveUp(pending, "closed", "was in flight when the client was closed");
     }
     this.#closeSessions();
-    this.#router.close();
+  }
+
+  /** A write that was sent waits for its response: the refusal by another history proves that this attempt had no effect. */
+  #failPending(error: KvorumError): void {
+    for (const pending of this.#pending) {
+      if (pending.session === null || !changesData(pending.operation)) {
+        pending.session?.forget(pending, { overdue: false });
+        this.#refuse(pending, error);
+      }
+    }
   }
 
   #refusal(): string | null {
@@ -177,7 +203,7 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #admit(): void {
-    while (this.#inFlight < OPERATIONS_IN_FLIGHT_MAX && !this.#closed) {
+    while (this.#inFlight < OPERATIONS_IN_FLIGHT_MAX && this.#lifecycle.state.status === "active") {
       const hasCapacityForCommits = this.#sequence.span < COMMIT_WINDOW_MAX && this.#window.hasSpace;
       const pending = this.#queue.take(hasCapacityForCommits);
       if (pending === undefined) {
@@ -196,6 +222,11 @@ export class RemoteSubmitter implements Submitter {
 
   #dispatch(pending: PendingOperation): void {
     if (pending.status === "settled") {
+      return;
+    }
+    const { state } = this.#lifecycle;
+    if (state.status === "failed") {
+      this.#refuse(pending, state.error);
       return;
     }
     const route = isForLeader(pending.operation) ? "leader" : "any";
@@ -265,18 +296,21 @@ export class RemoteSubmitter implements Submitter {
       this.#retry(pending, { datacenter: target.datacenter, error });
       return;
     }
-    const final = pending.outcomeUnknown
-      ? failedOutcome(
-          "outcome_unknown",
-          `a ${nameOfOperation(pending.operation)} was refused when it was retried: ${outcome.message}`,
-        )
-      : outcome;
-    this.#settle(pending, final);
+    this.#refuse(pending, outcome);
+  }
+
+  /** Ends an operation with an error that is not retryable, unless an earlier attempt may have been applied. */
+  #refuse(pending: PendingOperation, { code, message }: Pick<KvorumError, "code" | "message">): void {
+    const retried = `a ${nameOfOperation(pending.operation)} was refused when it was retried: ${message}`;
+    this.#settle(
+      pending,
+      pending.outcomeUnknown ? failedOutcome("outcome_unknown", retried) : failedOutcome(code, message),
+    );
   }
 
   #onSessionEnd(target: RemoteDatacenter, { lost, error, reachable }: SessionEnd): void {
     this.#sessions.delete(target.datacenter);
-    if (this.#closed) {
+    if (this.#lifecycle.isClosed) {
       return;
     }
     if (error.code === "unauthenticated") {
@@ -334,6 +368,7 @@ export class RemoteSubmitter implements Submitter {
       session.close();
     }
     this.#sessions.clear();
+    this.#lifecycle.sessionsClosed();
   }
 
   #stopSweeping(): void {
@@ -342,7 +377,8 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #giveUp(pending: PendingOperation, code: "deadline_exceeded" | "closed", text: string): void {
-    const outcome = abandonedOutcome(pending, { code, text, down: this.#router.describeDown() });
+    const reach = { down: this.#router.describeDown(), isAnyLive: this.#router.nearest !== null };
+    const outcome = abandonedOutcome(pending, { code, text, ...reach });
     pending.session?.forget(pending, { overdue: code === "deadline_exceeded" });
     this.#settle(pending, outcome);
   }

@@ -28,10 +28,12 @@ import {
   REMEASURE_MS,
 } from "../limits.ts";
 import { type CancelTimer, within } from "./client-clock.ts";
+import { ClientLifecycle, type ClientState } from "./client-lifecycle.ts";
 import { type Discovery, type DiscoveryOptions, discoverCluster } from "./discovery.ts";
 import { HistoryPin } from "./history-pin.ts";
 import { rankDatacenters } from "./ranking.ts";
 import { type Reach, RemoteDatacenter } from "./remote-datacenter.ts";
+import { findReplacement } from "./replaced-history.ts";
 
 export interface RouterOptions extends DiscoveryOptions {
   readonly clientId: ClientId;
@@ -40,6 +42,7 @@ export interface RouterOptions extends DiscoveryOptions {
 const NOWHERE: ReadonlySet<DatacenterId> = new Set();
 
 export class DatacenterRouter {
+  readonly lifecycle: ClientLifecycle;
   readonly pin = new HistoryPin();
   readonly #options: RouterOptions;
   readonly #datacenters: RemoteDatacenter[];
@@ -63,7 +66,6 @@ export class DatacenterRouter {
   readonly #dueAtMs = new Map<RemoteDatacenter | "view", number>();
   #cancelRecheck: CancelTimer | null = null;
   #recheckAtMs = Number.POSITIVE_INFINITY;
-  #closed = false;
   /** Callers waiting for a reachable datacenter. Invariant: empty while #ranked is not. */
   #waiting: (() => void)[] = [];
 
@@ -75,7 +77,7 @@ export class DatacenterRouter {
     await router.#measureFirst(deadlineAtMs);
     if (router.nearest === null) {
       const reasons = router.describeDown() || "no ping was answered";
-      router.close();
+      router.lifecycle.close();
       throw new KvorumError("unreachable", `no datacenter was ready within ${options.timeoutMs} ms: ${reasons}`);
     }
     return router;
@@ -98,6 +100,8 @@ export class DatacenterRouter {
 
   private constructor(options: RouterOptions, view: ClusterView, discovery: Discovery | null) {
     this.#options = options;
+    this.lifecycle = new ClientLifecycle(options.clock);
+    this.lifecycle.onChange((state, previous) => this.#onStateChange(state, previous));
     this.pin.observe(view, { mayReplace: true });
     this.#datacenters = view.datacenters.map((address) => this.#datacenterFrom(address, discovery));
     this.#primaryRegion = view.primaryRegion;
@@ -169,6 +173,7 @@ export class DatacenterRouter {
   /** Marks a datacenter down until it responds to pings again. */
   reportDown(datacenter: RemoteDatacenter, error: KvorumError): void {
     datacenter.markDown(error);
+    datacenter.finding = { kind: "unknown" };
     // Its whole region may be gone: check the siblings in parallel, rather than wait for a timeout at each in turn.
     for (const sibling of this.#datacenters) {
       if (sibling.region === datacenter.region && sibling.reach.status === "live") {
@@ -191,11 +196,32 @@ export class DatacenterRouter {
       .join(", ");
   }
 
-  close(): void {
-    this.#closed = true;
-    this.#cancelRecheck?.();
-    for (const { connection } of this.#datacenters) {
-      connection.close();
+  /** Whether the client may ping the nodes. */
+  get #isConnected(): boolean {
+    const { status } = this.lifecycle.state;
+    return status !== "idle" && status !== "closed";
+  }
+
+  #onStateChange({ status }: ClientState, previous: ClientState): void {
+    if (!this.#isConnected) {
+      this.#cancelRecheck?.();
+      this.#recheckAtMs = Number.POSITIVE_INFINITY;
+      for (const { connection } of this.#datacenters) {
+        if (status === "closed") {
+          connection.close();
+        } else {
+          connection.disconnect();
+        }
+      }
+    } else if (previous.status === "idle") {
+      // The operation waits for the first response. A write to a node that has gone meanwhile would have an unknown outcome.
+      for (const datacenter of this.#datacenters) {
+        datacenter.reach = { status: "unmeasured" };
+        datacenter.finding = { kind: "unknown" };
+        void this.#measure(datacenter, 1);
+      }
+      this.#rank();
+      this.#scheduleRecheck();
     }
   }
 
@@ -242,10 +268,29 @@ export class DatacenterRouter {
     this.#rank();
   }
 
-  async #measure(datacenter: RemoteDatacenter): Promise<void> {
-    await datacenter.measure(MEASURE_PINGS);
-    if (!this.#closed) {
-      this.#rank();
+  async #measure(datacenter: RemoteDatacenter, pings = MEASURE_PINGS): Promise<void> {
+    const before = datacenter.finding;
+    await datacenter.measure(pings);
+    if (!this.#isConnected) {
+      datacenter.connection.disconnect();
+      return;
+    }
+    this.#rank();
+    if (datacenter.finding.kind === "other" && before.kind !== "other") {
+      for (const live of this.#ranked) {
+        void this.#measure(live);
+      }
+    }
+    this.#checkHistory();
+  }
+
+  #checkHistory(): void {
+    const { id, isFinal } = this.pin;
+    const error = isFinal && id !== undefined ? findReplacement(this.#datacenters, id) : undefined;
+    if (error === null) {
+      this.lifecycle.historyFound();
+    } else if (error !== undefined) {
+      this.lifecycle.historyReplaced(error);
     }
   }
 
@@ -279,7 +324,7 @@ export class DatacenterRouter {
   #scheduleRecheck(delayMs = this.nearest === null ? RECHECK_SOON_MS : this.#jittered(RECHECK_MS)): void {
     const { clock } = this.#options;
     const atMs = clock.nowMs() + delayMs;
-    if (!this.#closed && atMs < this.#recheckAtMs) {
+    if (this.#isConnected && atMs < this.#recheckAtMs) {
       this.#cancelRecheck?.();
       this.#recheckAtMs = atMs;
       this.#cancelRecheck = clock.callAfter(delayMs, () => this.#recheck(), { unref: true });
@@ -288,6 +333,12 @@ export class DatacenterRouter {
 
   #recheck(): void {
     this.#recheckAtMs = Number.POSITIVE_INFINITY;
+    // A ping keeps the process alive, and its connection attempt cannot be unreferenced. If pings to silent nodes overlapped, a program
+    // that has finished would never exit.
+    if (this.lifecycle.state.status !== "active" && this.#datacenters.some(({ isMeasuring }) => isMeasuring)) {
+      this.#scheduleRecheck();
+      return;
+    }
     for (const datacenter of this.#datacenters) {
       if (this.#takeIfDue(datacenter) || datacenter.reach.status === "down") {
         void this.#measure(datacenter);
@@ -331,7 +382,7 @@ export class DatacenterRouter {
     this.#queryingLeader = true;
     const pong = await asked.ping(PING_TIMEOUT_MS).catch(() => null);
     this.#queryingLeader = false;
-    if (this.#closed || pong === null) {
+    if (!this.#isConnected || pong === null) {
       return; // its session detects whether it is down
     }
     if (!pong.ready) {
@@ -351,7 +402,7 @@ export class DatacenterRouter {
     this.#isViewSuspect = false;
     const view = await viewOf(asked);
     this.#refreshing = false;
-    if (this.#closed || view === null || this.pin.isOther(view.history)) {
+    if (!this.#isConnected || view === null || this.pin.isOther(view.history)) {
       return;
     }
     for (const remote of this.#datacenters) {

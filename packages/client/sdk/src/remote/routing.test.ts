@@ -228,6 +228,10 @@ test("remeasuring: clients that start together spread their pings over the perio
   const pingsBySecond: number[] = [];
   for (let second = 0; second < 33; second++) {
     cluster.at("europe-west3-a").pingsReceived = 0;
+    if (second === 20) {
+      // A call keeps the clients from becoming idle.
+      void Promise.all(clients.map((kv) => kv.get(["a"], { consistency: "eventual" })));
+    }
     await vi.advanceTimersByTimeAsync(1_000);
     pingsBySecond.push(cluster.at("europe-west3-a").pingsReceived);
   }

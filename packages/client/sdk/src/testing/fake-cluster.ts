@@ -67,6 +67,9 @@ export class FakeCluster {
   leader: DatacenterId | null = null;
   /** Streams that were ever opened. */
   sessionsOpened = 0;
+  /** The connections that have carried a ping since they were last released. */
+  readonly connected = new Set<KvConnection>();
+  pingsInFlight = 0;
   readonly #sessions = new Set<FakeSession>();
   readonly #primaryRegion: Region;
 
@@ -104,12 +107,14 @@ export class FakeCluster {
 
   readonly connect = ({ address }: KvConnectionOptions): KvConnection => {
     const target = this.datacenters.find((candidate) => candidate.address === address);
-    return {
+    const connection: KvConnection = {
       address,
       openSession: (events, history) => this.#openSession(target, { ...events, history }),
       discover: (timeoutMs) => call(target, timeoutMs, (answering) => this.#viewOf(answering)),
       ping: async (timeoutMs) => {
         const startMs = performance.now();
+        this.connected.add(connection);
+        this.pingsInFlight++;
         const answer = await call(target, timeoutMs, (answering) => {
           answering.pingsReceived++;
           return {
@@ -118,11 +123,13 @@ export class FakeCluster {
             leader: this.#leaderOf(answering),
             history: answering.history,
           };
-        });
+        }).finally(() => this.pingsInFlight--);
         return { ...answer, rttMs: performance.now() - startMs };
       },
-      close: () => {},
+      disconnect: () => void this.connected.delete(connection),
+      close: () => void this.connected.delete(connection),
     };
+    return connection;
   };
 
   /** Executes an operation at `target`, or forwards it to the leader; calls back once. */

@@ -29,8 +29,8 @@ export interface CallEvents {
 
 export interface Call {
   write(message: Uint8Array): void;
-  /** Sends the last message. */
-  end(message: Uint8Array): void;
+  /** Half-closes the call, after a last message if one is given. */
+  end(message?: Uint8Array): void;
   cancel(failure?: CallFailure): void;
 }
 
@@ -69,6 +69,11 @@ export class Http2Connection {
     return !this.#isDraining && !this.#session.closed && !this.#session.destroyed;
   }
 
+  /** Whether the other end is a proxy, by a setting that is distinctive of a node. Valid once a response has arrived. */
+  get isProxied(): boolean {
+    return this.#session.remoteSettings?.initialWindowSize !== STREAM_WINDOW_BYTES;
+  }
+
   /** Precondition: `acceptsCalls`. */
   call(headers: OutgoingHttpHeaders, { onMessage, onEnd }: CallEvents): Call {
     const stream = this.#session.request({ ...GRPC_HEADERS, ...headers });
@@ -84,7 +89,7 @@ export class Http2Connection {
     };
     const call: Call = {
       write: (message) => void stream.write(frameMessage(message)),
-      end: (message) => void stream.end(frameMessage(message)),
+      end: (message) => void stream.end(message && frameMessage(message)),
       cancel: (failure = CANCELLED) => finish(failure),
     };
     this.#calls.add(call);

@@ -19,6 +19,7 @@ export class KvChannel {
   readonly #metadata: Readonly<Record<string, string>>;
   readonly #calls = new OpenCalls();
   #connection: Http2Connection | null = null;
+  #isProxied = false;
 
   /** @throws KvorumError invalid_argument — a certificate or key that cannot be used */
   constructor({ address, clientRegion }: KvConnectionOptions, { accessToken, tls }: ClientAccess) {
@@ -28,6 +29,11 @@ export class KvChannel {
       ...(clientRegion === null ? {} : { [CLIENT_REGION_KEY]: clientRegion }),
       ...(accessToken === undefined ? {} : { [AUTHORIZATION_KEY]: `Bearer ${accessToken}` }),
     };
+  }
+
+  /** Whether the latest unary response came through a proxy that speaks HTTP/2 itself. The SDK pings a node before it opens a session. */
+  get isProxied(): boolean {
+    return this.#isProxied;
   }
 
   /** @throws KvorumError closed */
@@ -67,6 +73,7 @@ export class KvChannel {
       const call = this.call(method, {
         onMessage: (message) => {
           response = message;
+          this.#isProxied = connection?.isProxied ?? false;
         },
         onEnd: (failure) => {
           cancelTimeout();
@@ -88,10 +95,16 @@ export class KvChannel {
     });
   }
 
+  /** The calls in flight complete. */
+  disconnect(): void {
+    this.#connection?.drain();
+    this.#connection = null;
+  }
+
   /** Cancels the calls in flight. */
   close(): void {
     this.#calls.close();
-    this.#connection?.drain();
+    this.disconnect();
   }
 }
 

@@ -1,30 +1,18 @@
 // A client's connection to the Kv service of one node.
-import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
-import type {
-  ClusterView,
-  DatacenterAddress,
-  KvConnection,
-  KvConnectionOptions,
-  Pong,
-  SessionEvents,
-  SessionStream,
-} from "../connections.ts";
-import { sessionFrameCodec } from "../frame-codec.ts";
-import { SESSION_FRAME_BYTES } from "../limits.ts";
-import { packSessionFrames } from "../operation-codec.ts";
-import { decodeOutcomes, type OutcomeItem } from "../outcome-codec.ts";
+import type { ClusterView, DatacenterAddress, KvConnection, KvConnectionOptions, Pong } from "../connections.ts";
 import { MessageFields } from "../protobuf-reader.ts";
-import { callError } from "./call-error.ts";
 import type { ClientAccess } from "./client-access.ts";
 import { KvChannel } from "./kv-channel.ts";
+import { SessionCalls } from "./session-calls.ts";
 
 /** Connects lazily. @throws KvorumError invalid_argument — a certificate or key that cannot be used */
 export function connectKv(options: KvConnectionOptions, access: ClientAccess = {}): KvConnection {
   const channel = new KvChannel(options, access);
   return {
     address: options.address,
-    openSession: (events, history) => openSessionStream(channel, events, history),
+    openSession: (events, history) => new SessionCalls(channel, events, history),
     discover: async (timeoutMs) =>
       decodeDiscoverResponse(new MessageFields(await channel.request("Discover", timeoutMs))),
     ping: async (timeoutMs) => {
@@ -32,6 +20,7 @@ export function connectKv(options: KvConnectionOptions, access: ClientAccess = {
       const fields = new MessageFields(await channel.request("Ping", timeoutMs));
       return { ...decodePingResponse(fields), rttMs: realTime.nowMs() - startedAtMs };
     },
+    disconnect: () => channel.disconnect(),
     close: () => channel.close(),
   };
 }
@@ -71,53 +60,4 @@ function decodePingResponse(fields: MessageFields): Omit<Pong, "rttMs"> {
 
 function parseLeader(name: string): Pong["leader"] {
   return name === "" ? null : parseDatacenterId(name);
-}
-
-/** The client end of one Session stream: packs operations into frames and dispatches outcomes. */
-function openSessionStream(channel: KvChannel, events: SessionEvents, history: string | undefined): SessionStream {
-  let ended = false;
-  const end = (error: Error | null): void => {
-    if (!ended) {
-      ended = true;
-      events.onEnd(error);
-    }
-  };
-  const call = channel.call(
-    "Session",
-    {
-      onMessage: (message) => {
-        const decoded = decode(message);
-        if (decoded instanceof KvorumError) {
-          end(decoded);
-          call.cancel();
-        } else if (decoded === "ping") {
-          call.write(message);
-        } else {
-          events.onOutcomes(decoded);
-        }
-      },
-      onEnd: (failure) => end(failure === null ? null : callError(failure, `session at ${channel.address}`)),
-    },
-    history,
-  );
-  return {
-    send: (operations) => {
-      for (const frame of ended ? [] : packSessionFrames(operations, SESSION_FRAME_BYTES)) {
-        call.write(sessionFrameCodec.encode(frame));
-      }
-    },
-    close: () => {
-      end(null);
-      call.cancel();
-    },
-  };
-}
-
-function decode(message: Buffer): readonly OutcomeItem[] | "ping" | KvorumError {
-  try {
-    const { packed } = sessionFrameCodec.decode(message);
-    return packed.length === 0 ? "ping" : decodeOutcomes(packed);
-  } catch (error) {
-    return KvorumError.from(error);
-  }
 }

@@ -2,7 +2,7 @@
 import { KvorumError } from "@kvorum/base";
 import { MESSAGE_BYTES_MAX } from "../limits.ts";
 
-const PREFIX_BYTES = 5;
+export const PREFIX_BYTES = 5;
 
 export function frameMessage(message: Uint8Array): Buffer {
   const framed = Buffer.allocUnsafe(PREFIX_BYTES + message.length);

@@ -127,6 +127,10 @@ export class SimConnection implements KvConnection {
     };
   }
 
+  disconnect(): void {
+    this.#socket = this.#openSocket();
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const fail of this.#calls) {

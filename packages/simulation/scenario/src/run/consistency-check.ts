@@ -21,7 +21,7 @@ export interface CheckedRun {
 
 const NS_PER_MS = 1e6;
 /** The SDK guarantees that a commit which fails with one of these has not reached the log. */
-const NOT_APPLIED_CODES: readonly unknown[] = ["deadline_exceeded", "unreachable"];
+const NOT_APPLIED_CODES: readonly unknown[] = ["deadline_exceeded", "unreachable", "region_fenced"];
 
 export class ConsistencyCheck {
   readonly history: ClientHistory;

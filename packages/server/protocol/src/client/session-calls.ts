@@ -1,0 +1,161 @@
+// The client end of a session: packs operations into frames, and dispatches outcomes.
+//
+// Directly at a node, a session is one Session call, which keeps its operations in order. A proxy treats a call as one request, and cuts
+// it when it is too large or unused for too long. So through a proxy, a call is replaced before it reaches those limits. The old one is
+// half-closed, and the node ends it after its last outcome.
+//
+// Watches and queue steps then have a call of their own. A long poll would otherwise hold each replaced call open, until the proxy's limit
+// of concurrent streams is reached. And the node renews a blocked listener's leases only while the call that delivered them is open.
+import { KvorumError } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
+import type { SessionEvents, SessionStream } from "../connections.ts";
+import { sessionFrameCodec } from "../frame-codec.ts";
+import {
+  PROXIED_CALL_BYTES_MAX,
+  PROXIED_CALL_UNUSED_MS_MAX,
+  PROXIED_FRAME_BYTES,
+  SESSION_FRAME_BYTES,
+} from "../limits.ts";
+import { type OperationItem, packSessionFrames } from "../operation-codec.ts";
+import { decodeOutcomes, type OutcomeItem } from "../outcome-codec.ts";
+import { type CallFailure, callError } from "./call-error.ts";
+import type { Call } from "./http2-connection.ts";
+import type { KvChannel } from "./kv-channel.ts";
+import { PREFIX_BYTES } from "./message-framing.ts";
+
+interface SessionCall {
+  readonly call: Call;
+  isHalfClosed: boolean;
+  /** These three are tracked only through a proxy. */
+  sentBytes: number;
+  sentAtMs: number;
+  unanswered: number;
+}
+
+export class SessionCalls implements SessionStream {
+  readonly #channel: KvChannel;
+  readonly #events: SessionEvents;
+  readonly #history: string | undefined;
+  readonly #open = new Set<SessionCall>();
+  /** The only call, unless there is a proxy. */
+  readonly #direct: SessionCall | null;
+  /** The calls that take new operations through a proxy. */
+  readonly #current: { requests?: SessionCall; polls?: SessionCall } = {};
+  /** The call for polls before the current one. It stays open for the messages that it has delivered. */
+  #previousPolls: SessionCall | undefined;
+  #hasEnded = false;
+
+  constructor(channel: KvChannel, events: SessionEvents, history: string | undefined) {
+    this.#channel = channel;
+    this.#events = events;
+    this.#history = history;
+    this.#direct = channel.isProxied ? null : this.#openCall();
+  }
+
+  send(items: readonly OperationItem[]): void {
+    if (this.#hasEnded) {
+      return;
+    }
+    if (this.#direct !== null) {
+      for (const frame of packSessionFrames(items, SESSION_FRAME_BYTES)) {
+        this.#direct.call.write(sessionFrameCodec.encode(frame));
+      }
+      return;
+    }
+    for (const [use, alike] of Map.groupBy(items, useOf)) {
+      for (const frame of packSessionFrames(alike, PROXIED_FRAME_BYTES)) {
+        const message = sessionFrameCodec.encode(frame);
+        const target = this.#callWithSpace(use, PREFIX_BYTES + message.length);
+        target.sentBytes += PREFIX_BYTES + message.length;
+        target.sentAtMs = realTime.nowMs();
+        target.unanswered += frame.operationCount;
+        target.call.write(message);
+      }
+    }
+  }
+
+  close(): void {
+    this.#end(null);
+  }
+
+  #callWithSpace(use: "requests" | "polls", sizeBytes: number): SessionCall {
+    const current = this.#current[use];
+    if (
+      current !== undefined &&
+      this.#open.has(current) &&
+      current.sentBytes + sizeBytes <= PROXIED_CALL_BYTES_MAX &&
+      realTime.nowMs() - current.sentAtMs < PROXIED_CALL_UNUSED_MS_MAX
+    ) {
+      return current;
+    }
+    const retired = use === "polls" ? this.#previousPolls : current;
+    if (retired !== undefined && this.#open.has(retired)) {
+      retired.isHalfClosed = true;
+      retired.call.end();
+    }
+    if (use === "polls") {
+      this.#previousPolls = current;
+    }
+    this.#current[use] = this.#openCall();
+    return this.#current[use];
+  }
+
+  #openCall(): SessionCall {
+    const events = {
+      onMessage: (message: Buffer) => this.#receive(opened, message),
+      onEnd: (failure: CallFailure | null) => this.#onCallEnd(opened, failure),
+    };
+    const call = this.#channel.call("Session", events, this.#history);
+    const opened: SessionCall = { call, isHalfClosed: false, sentBytes: 0, sentAtMs: 0, unanswered: 0 };
+    this.#open.add(opened);
+    return opened;
+  }
+
+  #receive(from: SessionCall, message: Buffer): void {
+    const decoded = decode(message);
+    if (decoded instanceof KvorumError) {
+      this.#end(decoded);
+    } else if (decoded !== "ping") {
+      from.unanswered -= decoded.length;
+      this.#events.onOutcomes(decoded);
+    } else if (!from.isHalfClosed) {
+      from.call.write(message);
+    }
+  }
+
+  /** Through a proxy, the end of a call that owes no outcome is routine, and says nothing about the node. */
+  #onCallEnd(ended: SessionCall, failure: CallFailure | null): void {
+    this.#open.delete(ended);
+    if (ended !== this.#direct && ended.unanswered === 0) {
+      return;
+    }
+    const error = failure === null ? null : callError(failure, `session at ${this.#channel.address}`);
+    // A node's refusal of this call, such as `unauthenticated`, says nothing about the operations on the others.
+    const isOnlyCall = [...this.#open].every(({ unanswered }) => unanswered === 0);
+    this.#end(error === null || isOnlyCall ? error : new KvorumError("unreachable", error.message, { cause: error }));
+  }
+
+  #end(error: Error | null): void {
+    if (this.#hasEnded) {
+      return;
+    }
+    this.#hasEnded = true;
+    for (const { call } of this.#open) {
+      call.cancel();
+    }
+    this.#events.onEnd(error);
+  }
+}
+
+function useOf({ operation }: OperationItem): "requests" | "polls" {
+  return operation.kind === "watch" || operation.kind === "queue" ? "polls" : "requests";
+}
+
+function decode(message: Buffer): readonly OutcomeItem[] | "ping" | KvorumError {
+  try {
+    const { packed } = sessionFrameCodec.decode(message);
+    return packed.length === 0 ? "ping" : decodeOutcomes(packed);
+  } catch (error) {
+    return KvorumError.from(error);
+  }
+}
