@@ -2,7 +2,7 @@
 
 import { addMs, mustExist } from "@kvorum/base";
 import { outOfSpace } from "@kvorum/replica";
-import { createSimCluster } from "@kvorum/sim-cluster";
+import { createSimCluster, createSimFileDisk } from "@kvorum/sim-cluster";
 import { createTopology, datacentersOf } from "@kvorum/wan";
 import { expect, test, vi } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
@@ -62,7 +62,11 @@ test("log repair: a sole voter with a corrupt old entry sends a snapshot instead
     { region: "europe-west3", datacenters: ["learner"] },
   ];
   const topology = createTopology({ name: "pair", primaryRegion: "us-east4", regions }, { source: "test" });
-  await using cluster = await createSimCluster({ topology, seed: 1 });
+  await using cluster = await createSimCluster({
+    topology,
+    seed: 1,
+    createDisk: (disk) => createSimFileDisk({ ...disk, fileBytes: 2 ** 20 }),
+  });
   const [voter, learner] = [cluster.datacenter("voter"), cluster.datacenter("learner")];
   // More than the entries that a voter keeps in memory.
   for (let i = 0; i < 300; i++) {

@@ -10,16 +10,11 @@ export {
 export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfinished-restore.ts";
 export { FLUSH_DELAY_MS_MAX, MEMORY_MARGIN_BYTES } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";
-export {
-  createMemoryDisk,
-  type DiskCounters,
-  type MemoryDisk,
-  type MemoryDiskOptions,
-  type WriteFailure,
-} from "./memory/disk.ts";
+export { checkFlushDelay, FlushDelay } from "./log-file/flush-delay.ts";
+export { createMemoryDisk, type MemoryDisk, type MemoryDiskOptions } from "./memory/disk.ts";
+export { type DiskContents, openFileLogStores, readFileLogStores, rotFileLog } from "./memory/file-log.ts";
 export { openMemoryStores } from "./memory/open-stores.ts";
 export { MemoryStateStore } from "./memory/state-store.ts";
 export { type OfflineLog, openLogOffline } from "./offline-log.ts";
 export { type LmdbStores, type LmdbStoresOptions, openLmdbStores } from "./open-stores.ts";
-export { checkFlushDelay, SlowLogStore } from "./slow-log-store.ts";
 export type { Stores } from "./stores.ts";

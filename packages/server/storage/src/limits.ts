@@ -17,6 +17,8 @@ export const TAIL_VERIFIED_ENTRIES = 1024;
  * memory; large enough that rollover, with two extra flushes, is rare.
  */
 export const LOG_FILE_BYTES: number = 16 * 1024 * 1024;
+/** What a power failure can destroy at once: the largest physical sector of common disks, and the page size of their file systems. */
+export const BLOCK_BYTES = 4096;
 /** Batch size for migrating an LMDB log to files, in bytes: fits in memory and amortizes flushes. */
 export const MOVED_BYTES: number = 4 * 1024 * 1024;
 /** Bytes preallocated in a log file: enough for a thousand small groups, so that few flushes grow the file. */

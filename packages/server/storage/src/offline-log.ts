@@ -7,8 +7,7 @@ import { diskErrorFrom } from "./disk/disk-error.ts";
 import { openOldLog } from "./lmdb/old-log.ts";
 import { openLogDirectoryReadOnly } from "./log-file/log-directory.ts";
 import { logFilesIn } from "./log-file/open-log.ts";
-import { sliceEntries } from "./log-file/read-entries.ts";
-import { closeFiles, recoverLog } from "./log-file/recover-log.ts";
+import { readLogFiles } from "./log-file/read-log-files.ts";
 import type { StoredLog } from "./stored-log.ts";
 
 export type { StoredLog as OfflineLog };
@@ -32,28 +31,8 @@ export async function openLogOffline(directory: string): Promise<StoredLog> {
 }
 
 function readLog(directory: string): StoredLog {
-  if (!existsSync(logFilesIn(directory))) {
-    return openOldLog(directory);
-  }
-  const { contents } = recoverLog(openLogDirectoryReadOnly(logFilesIn(directory)));
-  const { hardState, lineage, base, terms } = contents;
-  let isClosed = false;
-  const close = async (): Promise<void> => {
-    if (!isClosed) {
-      isClosed = true;
-      closeFiles(contents);
-    }
-  };
-  return {
-    hardState,
-    lineage,
-    base,
-    lastIndex: terms.lastIndex,
-    termAt: (index) => terms.termAt(index),
-    slice: (from, to, bytesMax) => sliceEntries(contents, { from, to, bytesMax }),
-    close,
-    [Symbol.asyncDispose]: close,
-  };
+  const files = logFilesIn(directory);
+  return existsSync(files) ? readLogFiles(openLogDirectoryReadOnly(files)) : openOldLog(directory);
 }
 
 function assertHasLog(directory: string): void {

@@ -14,6 +14,7 @@ import { LmdbBranchStore } from "./lmdb/branch-store.ts";
 import type { StateOrigin } from "./lmdb/state-directories.ts";
 import { LmdbStateStore } from "./lmdb/state-store.ts";
 import { createQuickFlush, type Flush } from "./log-file/flush.ts";
+import { FlushDelay } from "./log-file/flush-delay.ts";
 import { openLog } from "./log-file/open-log.ts";
 import type { Stores } from "./stores.ts";
 
@@ -23,6 +24,8 @@ export interface LmdbStoresOptions {
   readonly identity: DataIdentity;
   /** The replica has no peers, so a flush need not wait for outgoing messages (log-file/flush.ts). Default: false. */
   readonly isAlone?: boolean;
+  /** Makes the log's flushes slow on request. Closing the stores removes its delay. */
+  readonly flushDelay?: FlushDelay;
 }
 
 export interface LmdbStores extends Stores {
@@ -46,8 +49,10 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
   const opened = new AsyncDisposableStack();
   try {
     let chosenFlush = createQuickFlush({ hasPeers: options.isAlone !== true });
-    const flush: Flush = (descriptor) => chosenFlush(descriptor);
+    const { flushDelay = new FlushDelay() } = options;
+    const flush: Flush = (descriptor) => flushDelay.before(() => chosenFlush(descriptor));
     const onClosing = (): void => {
+      flushDelay.remove();
       chosenFlush = async (descriptor) => fdatasyncSync(descriptor);
     };
     const capacity = new DirectoryCapacity(volumeOf(options.directory));

@@ -28,6 +28,9 @@ export const SHRINK_RUNS_MAX = 600;
 /** Flushes take half to one and a half times their usual time, so that they complete in varying order. */
 export const FLUSH_JITTER_SHARE = 0.5;
 
+/** Each disk draws one size of log files, in bytes: from a few groups, so that it often rolls over, to many blocks with tail copies. */
+export const LOG_FILE_BYTES_CHOICES: readonly number[] = [1_000, 6_000, 20_000, 100_000];
+
 /** The check of the catch-up rate. It takes 16 s of virtual time, so only one seed in `seeds` has it. */
 export const CATCH_UP = {
   seeds: 2,

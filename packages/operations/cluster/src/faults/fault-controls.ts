@@ -64,7 +64,7 @@ interface SimDatacenterControls {
   setLost(isLost: boolean): void;
   rotLog(share: number): void;
   rotState(): void;
-  /** Every write fails. */
+  /** Flushes of the log fail. */
   setDiskFull(isFull: boolean): void;
 }
 

@@ -1,7 +1,8 @@
 // The file-based write-ahead log. An append is one sequential write and one flush; entries that arrive meanwhile form
 // the next group (docs/internals/adr/0002-log-group-commit.md). Entry locations are kept in memory, and frames are read
 // on demand from the page cache.
-import { assert, type LogIndex, mustExist, type Term } from "@kvorum/base";
+import { randomBytes } from "node:crypto";
+import { assert, KvorumError, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { checkAppend, checkCompaction, checkPromises, replacedFrom } from "../check-append.ts";
@@ -10,13 +11,13 @@ import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
 import { LOG_FILE_BYTES, LOG_PREALLOCATED_BYTES, SMALL_GROUP_BYTES, TAIL_VERIFIED_ENTRIES } from "../limits.ts";
 import { logBaseFromEntry } from "../log-base.ts";
 import { StoreStatus } from "../store-status.ts";
-import { GROUP_HEADER_BYTES, groupHeader } from "./group.ts";
+import { GROUP_HEADER_BYTES, groupHeader, MARK_BYTES } from "./group.ts";
 import { encodeLogChange, type LogChange } from "./log-change.ts";
 import type { LogContents } from "./log-contents.ts";
 import type { LogDirectory, LogFile } from "./log-directory.ts";
 import { readEntries, sliceEntries } from "./read-entries.ts";
 import { closeFiles, type RecoveredLog, recoverLog } from "./recover-log.ts";
-import { firstGroupOf, newSegmentHeader, segmentName } from "./segment.ts";
+import { encodeSegmentHeader, firstGroupOf, segmentName } from "./segment.ts";
 import { SLOTS_END_OFFSET, TailCopies } from "./tail-copies.ts";
 
 type RecordChange = Parameters<LogStore["reset"]>[1];
@@ -29,7 +30,9 @@ export interface FileLogOptions {
   /** Without it, a write that finds the disk full fails the store. */
   readonly capacity?: DirectoryCapacity | undefined;
   /** Keeps the number of the newest file (open-log.ts). */
-  readonly newest?: { check(groupNumber: number): void; record(groupNumber: number): Promise<void> } | undefined;
+  readonly newest?: { readonly recorded: number; record(groupNumber: number): Promise<void> } | undefined;
+  /** Returns MARK_BYTES that no user can predict (group.ts). The simulator draws them from its seed. */
+  readonly createMark?: () => Uint8Array;
 }
 
 export class FileLogStore implements LogStore {
@@ -38,6 +41,7 @@ export class FileLogStore implements LogStore {
   readonly #fileBytes: number;
   readonly #capacity: DirectoryCapacity | undefined;
   readonly #newest: FileLogOptions["newest"];
+  readonly #createMark: () => Uint8Array;
   readonly #status: StoreStatus;
   readonly #contents: LogContents;
   #nextNumber: number;
@@ -55,7 +59,8 @@ export class FileLogStore implements LogStore {
   #closing: Promise<void> | undefined;
 
   private constructor(files: LogDirectory, options: Required<FileLogOptions>, { contents, next }: RecoveredLog) {
-    const { directory, fileBytes, capacity, newest } = options;
+    const { directory, fileBytes, capacity, newest, createMark } = options;
+    this.#createMark = createMark;
     this.#newest = newest;
     this.#capacity = capacity;
     this.#files = files;
@@ -74,11 +79,17 @@ export class FileLogStore implements LogStore {
    */
   static async open(
     files: LogDirectory,
-    { directory, fileBytes = LOG_FILE_BYTES, capacity, newest }: FileLogOptions,
+    {
+      directory,
+      fileBytes = LOG_FILE_BYTES,
+      capacity,
+      newest,
+      createMark = () => randomBytes(MARK_BYTES),
+    }: FileLogOptions,
   ): Promise<FileLogStore> {
     try {
       const recovered = recoverLog(files);
-      const log = new FileLogStore(files, { directory, fileBytes, capacity, newest }, recovered);
+      const log = new FileLogStore(files, { directory, fileBytes, capacity, newest, createMark }, recovered);
       try {
         await log.#begin(recovered);
       } catch (error) {
@@ -178,7 +189,7 @@ export class FileLogStore implements LogStore {
    * tail.
    */
   async #begin({ next, leftovers }: RecoveredLog): Promise<void> {
-    this.#newest?.check(this.#newestNumber);
+    this.#checkNewest();
     for (const name of leftovers) {
       await this.#files.remove(name);
     }
@@ -296,7 +307,8 @@ export class FileLogStore implements LogStore {
   async #beginFile(): Promise<TailCopies> {
     const { hardState, lineage, base, lastIndex } = this;
     const name = segmentName(this.#nextNumber);
-    const { bytes, mark } = newSegmentHeader();
+    const mark = this.#createMark();
+    const bytes = encodeSegmentHeader(mark);
     await this.#withSpace(bytes.length, () => {
       const file = this.#files.create(name);
       this.#contents.segments.push({ name, file, mark, hasSlots: true, firstIndex: lastIndex + 1, copies: [] });
@@ -320,6 +332,20 @@ export class FileLogStore implements LogStore {
 
   get #newestNumber(): number {
     return firstGroupOf(this.#contents.segments.at(-1)?.name ?? "") ?? 0;
+  }
+
+  #checkNewest(): void {
+    const recorded = this.#newest?.recorded ?? 0;
+    if (this.#newestNumber < recorded) {
+      throw new KvorumError(
+        "data_corrupt",
+        `the newest log file of ${this.#directory}, number ${recorded}, is missing or empty; the directory was left unchanged`,
+        {
+          remedy:
+            "put the file back; otherwise keep the directory, and run kvorum doctor to learn whether another copy is healthy; if none is, restore a backup",
+        },
+      );
+    }
   }
 
   async #recordNewest(): Promise<void> {

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { KvorumError, type LogIndex } from "@kvorum/base";
+import type { LogIndex } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import type { DirectoryCapacity } from "../disk/directory-capacity.ts";
@@ -49,7 +49,7 @@ export async function openLog(
   return await FileLogStore.open(openLogDirectory(files, flush), {
     directory,
     capacity,
-    newest: { check: (number) => checkNewestFile(files, number), record: (number) => recordNewestFile(files, number) },
+    newest: { recorded: findRecorded(directory) ?? 0, record: (number) => recordNewestFile(files, number) },
   });
 }
 
@@ -85,21 +85,6 @@ async function recordNewestFile(filesDirectory: string, groupNumber: number): Pr
     const path = join(directory, PREFIX + groupNumber);
     await (recorded === undefined ? writeFile(path, "") : rename(join(directory, PREFIX + recorded), path));
     await syncDirectory(directory);
-  }
-}
-
-/** @param groupNumber of the first group in the newest readable file @throws KvorumError data_corrupt */
-function checkNewestFile(filesDirectory: string, groupNumber: number): void {
-  const recorded = findRecorded(dirname(filesDirectory)) ?? 0;
-  if (groupNumber < recorded) {
-    throw new KvorumError(
-      "data_corrupt",
-      `the newest log file of ${filesDirectory}, number ${recorded}, is missing or empty; the directory was left unchanged`,
-      {
-        remedy:
-          "put the file back; otherwise keep the directory, and run kvorum doctor to learn whether another copy is healthy; if none is, restore a backup",
-      },
-    );
   }
 }
 

@@ -1,15 +1,16 @@
-// A thousand power failures, at any flush: append, compaction, reset or segment rollover.
+// A thousand power failures, at any flush: append, compaction, reset, segment rollover, or the recovery from the last one.
 import { createLogIndex, createPrng, createTerm, type Prng } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 import { expect, test } from "vitest";
 import { INITIAL_LOG_BASE } from "../log-base.ts";
+import { MemoryLogDirectory } from "../memory/log-directory.ts";
 import { createTestEntry, createTestHardState } from "../testing/entries.ts";
-import { PowerCutDirectory } from "../testing/power-cut-directory.ts";
+import type { LogDirectory } from "./log-directory.ts";
 import { FileLogStore } from "./log-store.ts";
 
 const CUTS = 1_000;
 const SEED = Number(process.env.KVORUM_SEED ?? 20261222);
-const FLUSHES_MAX = 12;
+const FLUSHES_MAX = 15;
 /** Small enough to roll over every few appends. */
 const OPTIONS = { directory: "a disk without power", fileBytes: 4_000 };
 const ENTRY_BYTES_MAX = 1_500;
@@ -61,14 +62,26 @@ function contentsOf(log: FileLogStore): Expected {
   return { term: log.hardState.term, baseIndex: log.base.index, entries };
 }
 
+/** The power fails during the flush of this number, which never completes. */
+function openUntilCut(directory: MemoryLogDirectory, flushes: number): { files: LogDirectory; isCut: Promise<"cut"> } {
+  const { promise: isCut, resolve } = Promise.withResolvers<"cut">();
+  let left = flushes;
+  const flush = (): Promise<void> => (--left > 0 ? Promise.resolve() : new Promise(() => resolve("cut")));
+  return { files: directory.open({ flush, freeBytes: () => Infinity, assertAlive: () => undefined }), isCut };
+}
+
 test("power cuts: no acknowledged write is lost, and unacknowledged ones are atomic", async () => {
   const random = createPrng(SEED).stream("power cuts");
-  const directory = new PowerCutDirectory(random);
-  let known = EMPTY;
+  const directory = new MemoryLogDirectory();
+  let [known, possible] = [EMPTY, EMPTY];
   for (let cut = 1; cut <= CUTS; cut++) {
-    const isCut = directory.cutAtFlush(random.integer(1, FLUSHES_MAX)).then(() => "cut" as const);
-    let log = await Promise.race([FileLogStore.open(directory, OPTIONS), isCut]);
-    let possible = known;
+    const { files, isCut } = openUntilCut(directory, random.integer(1, FLUSHES_MAX));
+    let log = await Promise.race([FileLogStore.open(files, OPTIONS), isCut]);
+    if (log !== "cut") {
+      const found = contentsOf(log);
+      expect([known, possible], `before cut ${cut}; again: KVORUM_SEED=${SEED}`).toContainEqual(found);
+      known = found;
+    }
     while (log !== "cut") {
       const step = drawStep(random, known);
       possible = step.after;
@@ -76,8 +89,6 @@ test("power cuts: no acknowledged write is lost, and unacknowledged ones are ato
       known = end === "cut" ? known : step.after;
       log = end === "cut" ? end : log;
     }
-    const found = contentsOf(await FileLogStore.open(directory, OPTIONS));
-    expect([known, possible], `cut ${cut}; again: KVORUM_SEED=${SEED}`).toContainEqual(found);
-    known = found;
+    directory.crash(random);
   }
 });

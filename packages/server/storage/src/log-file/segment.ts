@@ -1,8 +1,8 @@
 // One log segment, named after its first group. The header is "kvorumlog", a version and the group mark. The first
 // group follows the slots of tail-copies.ts (in version 1, the header) and restates the current records, so
 // earlier segments can be deleted once their entries are not needed.
-import { randomBytes } from "node:crypto";
 import { concatBytes } from "@kvorum/base";
+import { BLOCK_BYTES } from "../limits.ts";
 import { MARK_BYTES } from "./group.ts";
 import type { LogFile } from "./log-directory.ts";
 import { SLOTS_END_OFFSET, type TailCopy } from "./tail-copies.ts";
@@ -41,9 +41,9 @@ export interface SegmentHeader {
   readonly firstGroupOffset: number;
 }
 
-export function newSegmentHeader(): { readonly mark: Uint8Array; readonly bytes: Uint8Array } {
-  const mark = randomBytes(MARK_BYTES);
-  return { mark, bytes: concatBytes([MAGIC, Uint8Array.of(VERSION), mark]) };
+/** The header fills its block. A later write to that block could destroy it in a power failure. */
+export function encodeSegmentHeader(mark: Uint8Array): Uint8Array {
+  return concatBytes([MAGIC, Uint8Array.of(VERSION), mark, new Uint8Array(BLOCK_BYTES - SEGMENT_HEADER_BYTES)]);
 }
 
 /** Null: the bytes do not begin with the header of a known version. */

@@ -8,10 +8,9 @@
 //
 //   slot: u32 crc32 of the rest · u32 offset at which the log ends · the bytes of the last block up to there
 import { concatBytes, crc32Of, equalBytes } from "@kvorum/base";
+import { BLOCK_BYTES } from "../limits.ts";
 import type { LogFile } from "./log-directory.ts";
 
-/** The largest physical sector of common disks, and the page size of their file systems. */
-const BLOCK_BYTES = 4096;
 const SLOT_HEADER_BYTES = 8;
 /** No block is shared between a slot and the file's header, the other slot or a group. */
 const SLOT_BYTES = 2 * BLOCK_BYTES;

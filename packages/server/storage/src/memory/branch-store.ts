@@ -8,10 +8,10 @@ import type { DiskSession } from "./disk.ts";
 
 export class MemoryBranchStore implements BranchStore {
   readonly #file: BranchFile;
-  readonly #session: DiskSession;
+  readonly #session: Pick<DiskSession, "assertAlive" | "flush">;
   #saveInFlight: Promise<void> | undefined;
 
-  constructor(file: BranchFile, session: DiskSession) {
+  constructor(file: BranchFile, session: Pick<DiskSession, "assertAlive" | "flush">) {
     this.#file = file;
     this.#session = session;
   }

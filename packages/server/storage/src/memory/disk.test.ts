@@ -153,61 +153,6 @@ test("memory disk: a wipe removes the log with its base", async () => {
   expect([wiped.log.lastIndex, wiped.log.base.index]).toEqual([0, 0]);
 });
 
-test.each(["disk_full", "disk_failed"] as const)(
-  "memory disk: a write that fails with %s stops the log store",
-  async (code) => {
-    let failure: typeof code | null = null;
-    const disk = createMemoryDisk({ random: createPrng(1), failWrites: () => failure });
-    const stores = openMemoryStores(disk);
-    await stores.log.append({ hardState: undefined, entries: createTestEntries(1, 5, 1) });
-    failure = code;
-    const refused = { code };
-    const append = { hardState: undefined, entries: createTestEntries(6, 1, 1) };
-    await expect(stores.log.append(append)).rejects.toMatchObject(refused);
-    failure = null;
-    await expect(stores.log.append(append)).rejects.toMatchObject(refused);
-    expect(() => stores.log.entryAt(createLogIndex(1))).toThrow(expect.objectContaining(refused));
-    await stores.close();
-    expect(openMemoryStores(disk).log.lastIndex).toBe(5);
-  },
-);
-
-test("memory disk: a corrupt entry is never returned, and fails the open if it is near the end", async () => {
-  const disk = createMemoryDisk({ random: createPrng(1) });
-  const stores = openMemoryStores(disk);
-  await stores.log.append({ hardState: undefined, entries: createTestEntries(1, 2000, 1) });
-  disk.rot(createLogIndex(7));
-  const refused = expect.objectContaining({ code: "data_corrupt" });
-  expect(() => stores.log.entryAt(createLogIndex(7))).toThrow(refused);
-  expect(() => stores.log.slice(createLogIndex(1), createLogIndex(9), 1e6)).toThrow(refused);
-  expect(stores.log.slice(createLogIndex(1), createLogIndex(6), 1e6)).toHaveLength(6);
-  await stores.close();
-  const reopened = openMemoryStores(disk);
-  await reopened.log.compact(createLogIndex(9));
-  disk.rot(createLogIndex(1999));
-  await reopened.close();
-  expect(() => openMemoryStores(disk)).toThrow(refused);
-});
-
-test("memory disk: counts its operations", async () => {
-  const disk = createMemoryDisk({ random: createPrng(1) });
-  const stores = openMemoryStores(disk);
-  await stores.log.append({ hardState: undefined, entries: createTestEntries(1, 5, 1) });
-  stores.state.transact(() => undefined);
-  await stores.state.checkpoint();
-  await stores.log.compact(createLogIndex(2));
-  expect(disk.counters).toEqual({
-    appends: 1,
-    appendedEntries: 5,
-    flushes: 3,
-    transactions: 1,
-    checkpoints: 1,
-    compactions: 1,
-    resets: 0,
-    installs: 0,
-  });
-});
-
 test("memory disk: stores of a crashed process are unusable, and a disk has one process at a time", async () => {
   const { disk } = createSlowDisk(1);
   const dead = openMemoryStores(disk);

@@ -1,10 +1,11 @@
 // An in-memory disk for the simulator and tests. It outlives its stores, flushes asynchronously, and loses unflushed
-// data in a crash, which models a power failure. It can inject a full disk, write failures and bit rot. A completed
-// flush is always durable.
-import { assert, KvorumError, type LogIndex, type Prng } from "@kvorum/base";
+// data in a crash, which models a power failure. It has a capacity. A completed flush is always durable.
+// Its log is either a list of entries (log-file.ts) or the files of the production log (log-directory.ts).
+import { assert, KvorumError, type Prng } from "@kvorum/base";
 import type { DiskSpace, Volume } from "../disk/volume.ts";
 import { MEMORY_BALLAST_BYTES, MEMORY_MARGIN_BYTES } from "../limits.ts";
 import { BranchFile } from "./branch-file.ts";
+import { type LogDirectoryEvent, MemoryLogDirectory } from "./log-directory.ts";
 import { LogFile } from "./log-file.ts";
 import { StateFile, sizeBytesOf } from "./state-file.ts";
 
@@ -51,53 +52,27 @@ export interface MemoryDiskOptions {
   readonly random: Prng;
   /** Calls `done` once a flush that begins now is complete: later, or never. By default in a microtask. */
   readonly completeFlush?: (done: () => void, logBytes: number) => void;
-  /** Called before every log append to inject a failure, which stops that log store. By default no append fails. */
-  readonly failWrites?: () => WriteFailure | null;
-}
-
-export type WriteFailure = "disk_full" | "disk_failed";
-
-/** Operation counts since the disk was created, across all sessions. */
-export interface DiskCounters {
-  appends: number;
-  appendedEntries: number;
-  flushes: number;
-  transactions: number;
-  checkpoints: number;
-  compactions: number;
-  resets: number;
-  installs: number;
+  readonly onLogEvent?: ((event: LogDirectoryEvent) => void) | undefined;
 }
 
 /** One process's use of the disk, from opening its stores to closing them or crashing. */
 export interface DiskSession {
   readonly volume: MemoryVolume;
-  /** Incremented by the stores. */
-  readonly counters: DiskCounters;
   /** @throws KvorumError closed — the disk crashed under this process */
   assertAlive(): void;
   /** Calls back when a flush that begins now is complete; never after a crash. */
   flush(done: () => void, logBytes?: number): void;
-  /** Whether the write that follows fails. */
-  nextWriteFailure(): WriteFailure | null;
   end(): void;
 }
 
 export class MemoryDisk {
-  readonly volume: MemoryVolume = new MemoryVolume(() => this.#log.sizeBytes + sizeBytesOf(this.#state.current));
+  readonly volume: MemoryVolume = new MemoryVolume(
+    () => this.#log.sizeBytes + this.#logDirectory.sizeBytes + sizeBytesOf(this.#state.current),
+  );
   readonly #random: Prng;
   readonly #completeFlush: (done: () => void, logBytes: number) => void;
-  readonly #failWrites: () => WriteFailure | null;
-  readonly #counters: DiskCounters = {
-    appends: 0,
-    appendedEntries: 0,
-    flushes: 0,
-    transactions: 0,
-    checkpoints: 0,
-    compactions: 0,
-    resets: 0,
-    installs: 0,
-  };
+  readonly #onLogEvent: MemoryDiskOptions["onLogEvent"];
+  #logDirectory: MemoryLogDirectory;
   #log = new LogFile();
   #state = new StateFile();
   #branches = new BranchFile();
@@ -108,11 +83,16 @@ export class MemoryDisk {
   constructor(options: MemoryDiskOptions) {
     this.#random = options.random;
     this.#completeFlush = options.completeFlush ?? ((complete) => void Promise.resolve().then(complete));
-    this.#failWrites = options.failWrites ?? (() => null);
+    this.#onLogEvent = options.onLogEvent;
+    this.#logDirectory = new MemoryLogDirectory(this.#onLogEvent);
   }
 
   get log(): LogFile {
     return this.#log;
+  }
+
+  get logDirectory(): MemoryLogDirectory {
+    return this.#logDirectory;
   }
 
   get state(): StateFile {
@@ -123,14 +103,11 @@ export class MemoryDisk {
     return this.#branches;
   }
 
-  get counters(): Readonly<DiskCounters> {
-    return this.#counters;
-  }
-
   /** Simulates a power failure. Promises of stores opened earlier never settle, and using them throws `closed`. */
   crash(): void {
     this.#session = undefined;
     this.#log.crash(this.#random);
+    this.#logDirectory.crash(this.#random);
     this.#state.crash(() => this.#random.integer(0, 1) === 1);
     this.#branches.crash(this.#random);
   }
@@ -139,40 +116,29 @@ export class MemoryDisk {
   wipe(): void {
     this.#session = undefined;
     this.#log = new LogFile();
+    this.#logDirectory = new MemoryLogDirectory(this.#onLogEvent);
     this.#state = new StateFile();
     this.#branches = new BranchFile();
     this.history = null;
   }
 
-  /** Flips a bit of this log entry on disk: reading it throws `data_corrupt` until it is replaced or dropped. */
-  rot(index: LogIndex): void {
-    this.#log.rot(index);
-  }
-
-  /**
-   * Begins a process's use of the disk; only one at a time.
-   * @throws KvorumError data_corrupt — an entry near the end of the log is corrupt
-   */
+  /** Begins a process's use of the disk; only one at a time. */
   beginSession(): DiskSession {
     assert(this.#session === undefined, "a disk has one process at a time: close its stores or crash it first");
-    this.#log.recover();
     const session: DiskSession = {
       volume: this.volume,
-      counters: this.#counters,
       assertAlive: () => {
         if (this.#session !== session) {
           throw new KvorumError("closed", "the disk crashed, or its stores were closed: what was opened on it is dead");
         }
       },
       flush: (done, logBytes = 0) => {
-        this.#counters.flushes += 1;
         this.#completeFlush(() => {
           if (this.#session === session) {
             done();
           }
         }, logBytes);
       },
-      nextWriteFailure: this.#failWrites,
       end: () => {
         session.assertAlive();
         this.#session = undefined;

@@ -1,19 +1,11 @@
-// The log file of the memory disk: the flushed entries and records, and the append in flight. A crash leaves none, all
-// or a torn part of that append. Recovery uses the same code as for real files.
-import { assert, concatBytes, type LogIndex, type Prng } from "@kvorum/base";
-import { decodeEntry, type Entry, type HardState, type LogBase } from "@kvorum/raft";
+// The contents of the fast log: the flushed entries and records, and the changes in flight. A crash leaves none or all of each.
+import { assert, type LogIndex, type Prng } from "@kvorum/base";
+import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { replacedFrom } from "../check-append.ts";
 import { INITIAL_HARD_STATE } from "../hard-state-codec.ts";
-import { TAIL_VERIFIED_ENTRIES } from "../limits.ts";
 import { INITIAL_LINEAGE } from "../lineage-codec.ts";
 import { INITIAL_LOG_BASE, logBaseFromEntry } from "../log-base.ts";
-import { findGroups, groupHeader, MARK_BYTES } from "../log-file/group.ts";
-import { decodeLogChange, encodeLogChange, type LogChange } from "../log-file/log-change.ts";
-
-const BYTE_MAX = 0xff;
-/** The group mark, shared by all files here, since only one exists at a time. */
-const MARK = new Uint8Array(MARK_BYTES).fill(BYTE_MAX);
 
 /** The atomic change of a compaction or a reset. */
 export type LogDrop =
@@ -31,11 +23,8 @@ export class LogFile {
   /** Invariant: entries[i] has index base.index + 1 + i. */
   #entries: Entry[] = [];
   #sizeBytes = 0;
-  /** Entries corrupted by bit rot. */
-  readonly #rotten = new Set<number>();
   #unflushed: LogAppend | undefined;
   #dropping: LogDrop | undefined;
-  #tail: Uint8Array | undefined;
 
   get hardState(): HardState {
     return this.#hardState;
@@ -57,23 +46,9 @@ export class LogFile {
     return this.#sizeBytes;
   }
 
-  /** Returns a flushed entry without reading its bytes, for example to get its term. Undefined outside the log. */
+  /** Returns a flushed entry. Undefined outside the log. */
   entryAt(index: number): Entry | undefined {
     return this.#entries[index - this.#base.index - 1];
-  }
-
-  /**
-   * Reads a flushed entry from its current bytes on disk.
-   * @throws KvorumError data_corrupt — the bytes are corrupt
-   */
-  readEntry(index: number): Entry | undefined {
-    const entry = this.entryAt(index);
-    return entry !== undefined && this.#rotten.has(index) ? decodeEntry(withFlippedBit(entry.frame)) : entry;
-  }
-
-  /** From now on this entry reads back with a flipped bit, until it is replaced or dropped. */
-  rot(index: LogIndex): void {
-    this.#rotten.add(index);
   }
 
   /** Writes an append without making it durable. */
@@ -100,7 +75,7 @@ export class LogFile {
     this.#dropping = undefined;
   }
 
-  /** Keeps none, all or part of an unflushed append, and none or all of a drop. */
+  /** Keeps none or all of an unflushed append, and of a drop. */
   crash(random: Prng): void {
     if (this.#dropping !== undefined) {
       if (random.integer(0, 1) === 1) {
@@ -109,40 +84,14 @@ export class LogFile {
       this.#dropping = undefined;
     }
     if (this.#unflushed !== undefined) {
-      const remains = random.integer(0, 2);
-      const bytes = groupBytesOf(this.#unflushed);
-      this.#tail = remains === 0 ? undefined : remains === 1 ? bytes : tear(bytes, random);
+      if (random.integer(0, 2) === 1) {
+        this.#take(this.#unflushed);
+      }
       this.#unflushed = undefined;
     }
   }
 
-  /**
-   * Recovery on open: keeps a complete tail, discards a torn one, and verifies the last entries.
-   * @throws KvorumError data_corrupt — one of them is corrupt
-   */
-  recover(): void {
-    this.#recoverTail();
-    for (const index of this.#rotten) {
-      if (index > this.lastIndex - TAIL_VERIFIED_ENTRIES) {
-        this.readEntry(index);
-      }
-    }
-  }
-
-  #recoverTail(): void {
-    const tail = this.#tail;
-    this.#tail = undefined;
-    if (tail === undefined) {
-      return;
-    }
-    for (const { body } of findGroups(tail, MARK, { offset: 0, number: 0 }).groups) {
-      const { frames, ...change } = decodeLogChange(body);
-      const entries = frames.map(({ offset, lengthBytes }) => decodeEntry(body.subarray(offset, offset + lengthBytes)));
-      this.#take({ ...change, entries });
-    }
-  }
-
-  #take(append: LogChange & Pick<LogAppend, "entries">): void {
+  #take(append: LogAppend): void {
     const start = replacedFrom(append);
     if (start !== undefined && start <= this.lastIndex) {
       this.#forget(start, this.lastIndex);
@@ -165,7 +114,6 @@ export class LogFile {
       this.#base = logBaseFromEntry(entry);
     } else {
       this.#entries = [];
-      this.#rotten.clear();
       this.#sizeBytes = 0;
       this.#base = drop.base;
       this.#hardState = drop.change.hardState ?? this.#hardState;
@@ -177,30 +125,6 @@ export class LogFile {
   #forget(from: number, to: number): void {
     for (let index = from; index <= to; index++) {
       this.#sizeBytes -= this.entryAt(index)?.frame.length ?? 0;
-      this.#rotten.delete(index);
     }
   }
-}
-
-function withFlippedBit(frame: Uint8Array): Uint8Array {
-  const flipped = frame.slice();
-  const position = flipped.length - 1;
-  flipped[position] = (flipped[position] ?? 0) ^ 1;
-  return flipped;
-}
-
-/** Encodes an append as a group, as on a real disk. */
-function groupBytesOf({ entries, ...change }: LogAppend): Uint8Array {
-  const { body } = encodeLogChange(change, entries);
-  return concatBytes([groupHeader(MARK, 0, body), body]);
-}
-
-/** Simulates a torn write: a prefix of `bytes`, optionally followed by garbage. */
-function tear(bytes: Uint8Array, random: Prng): Uint8Array {
-  const kept = random.integer(0, bytes.length - 1);
-  const torn = bytes.slice(0, random.integer(kept, bytes.length));
-  for (let i = kept; i < torn.length; i++) {
-    torn[i] = random.integer(0, BYTE_MAX);
-  }
-  return torn;
 }

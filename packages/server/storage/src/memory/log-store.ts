@@ -1,6 +1,7 @@
-// The log on a memory disk. Mirrors log-file/log-store.ts: an append resolves when its flush completes, and until then
-// reads see neither the new entries nor those that they replace.
-import { assert, createLogIndex, createTerm, KvorumError, type LogIndex, type Term } from "@kvorum/base";
+// The fast log of a memory disk, for scenarios and `:memory:`. It shares the entries instead of encoding them
+// (docs/internals/simulate.md#speed). As in log-file/log-store.ts, an append resolves when its flush completes, and until
+// then reads see neither the new entries nor those that they replace.
+import { assert, createLogIndex, createTerm, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { checkAppend, checkCompaction, checkPromises, replacedFrom } from "../check-append.ts";
@@ -62,7 +63,7 @@ export class MemoryLogStore implements LogStore {
 
   entryAt(index: LogIndex): Entry | undefined {
     this.#assertUsable();
-    return this.#find(index);
+    return index <= this.#lastIndex ? this.#file.entryAt(index) : undefined;
   }
 
   slice(from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[] {
@@ -71,9 +72,9 @@ export class MemoryLogStore implements LogStore {
     const entries: Entry[] = [];
     let bytes = 0;
     for (let index: number = from; index <= end; index++) {
-      bytes += this.#file.entryAt(index)?.frame.length ?? 0;
-      const entry = entries.length > 0 && bytes > bytesMax ? undefined : this.#file.readEntry(index);
-      if (entry === undefined) {
+      const entry = this.#file.entryAt(index);
+      bytes += entry?.frame.length ?? 0;
+      if (entry === undefined || (entries.length > 0 && bytes > bytesMax)) {
         break;
       }
       entries.push(entry);
@@ -98,8 +99,6 @@ export class MemoryLogStore implements LogStore {
     this.#assertUsable();
     checkCompaction(this, through);
     if (through > this.base.index) {
-      this.#find(through); // the base is read from it
-      this.#session.counters.compactions += 1;
       await this.#drop({ kind: "compact", through });
     }
   }
@@ -108,7 +107,6 @@ export class MemoryLogStore implements LogStore {
     this.#assertUsable();
     assert(this.#appendInFlight === undefined, "a log is not reset while an append is outstanding");
     checkPromises(this, change);
-    this.#session.counters.resets += 1;
     await this.#drop({ kind: "reset", base, change });
     this.#lastIndex = this.#file.lastIndex;
   }
@@ -119,12 +117,6 @@ export class MemoryLogStore implements LogStore {
   }
 
   async #persist(append: LogAppend): Promise<void> {
-    this.#session.counters.appends += 1;
-    this.#session.counters.appendedEntries += append.entries.length;
-    const failure = this.#session.nextWriteFailure();
-    if (failure !== null) {
-      throw this.#status.fail(new KvorumError(failure, "append to the log on a memory disk: its fault plan says so"));
-    }
     this.#lastIndex = Math.min(this.#lastIndex, (replacedFrom(append) ?? Number.MAX_SAFE_INTEGER) - 1);
     const bytes = append.entries.reduce((sum, { frame }) => sum + frame.length, MEMORY_RECORD_BYTES);
     const fits = (): boolean => bytes <= this.#session.volume.space().freeBytes;
@@ -158,10 +150,6 @@ export class MemoryLogStore implements LogStore {
   #assertUsable(): void {
     this.#session.assertAlive();
     this.#status.assertUsable();
-  }
-
-  #find(index: number): Entry | undefined {
-    return index <= this.#lastIndex ? this.#file.readEntry(index) : undefined;
   }
 
   async #closeOnce(): Promise<void> {

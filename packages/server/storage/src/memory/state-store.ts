@@ -148,7 +148,6 @@ export class MemoryStateStore implements StateStore {
   replaceImage(image: StateImage): void {
     this.#assertUsable();
     this.#file.write(image);
-    this.#session.counters.transactions += 1;
     this.#tables = { ...image };
   }
 
@@ -181,7 +180,6 @@ export class MemoryStateStore implements StateStore {
       try {
         const result = assertSynchronous(work(this.#writer));
         this.#file.write({ ...this.#tables });
-        this.#session.counters.transactions += 1;
         return result;
       } finally {
         this.#tables = { ...this.#file.current };
@@ -195,7 +193,6 @@ export class MemoryStateStore implements StateStore {
     if (this.capacity?.fits(sizeBytesOf(this.#file.current)) === false) {
       throw outOfSpace("checkpoint the state on a memory disk: not enough free space");
     }
-    this.#session.counters.checkpoints += 1;
     const complete = this.#file.beginCheckpoint();
     this.#checkpointInFlight = this.#flush(complete);
     await this.#checkpointInFlight;
@@ -230,7 +227,6 @@ export class MemoryStateStore implements StateStore {
       this.capacity.demand(sizeBytesOf(image));
       throw outOfSpace("install a snapshot on a memory disk: not enough free space");
     }
-    this.#session.counters.installs += 1;
     await this.#flush(this.#file.beginInstall(image));
     this.#tables = { ...this.#file.current };
   }

@@ -175,8 +175,16 @@ test("cluster: a custom topology on LMDB, with time suspended during disk I/O", 
     await using cluster = await createCluster(topology, { storage: { directory } });
     await cluster.client("us-east4").set(["a"], 1);
     await cluster.caughtUp();
+    cluster.slowDisk("here", 200);
+    const startMs = cluster.nowMs;
+    await cluster.client("us-east4").set(["b"], 1);
+    expect(cluster.nowMs - startMs).toBeGreaterThanOrEqual(200);
+    // The kill comes during the delay of this write's flush.
+    const interrupted = cluster.client("us-east4").set(["b"], 2);
+    await cluster.sleepUntil(cluster.nowMs + 100);
     await cluster.kill("here");
     await cluster.restart("here");
+    await interrupted;
     expect((await cluster.client("us-east4").get(["a"])).value).toBe(1);
   }
   await using again = await createCluster(topology, { storage: { directory } });

@@ -79,7 +79,7 @@ export interface SimClusterOptions {
   readonly time?: "virtual" | "real" | ClusterTime | undefined;
   /** The clock of each datacenter. Default: exact. */
   readonly clocks?: Readonly<Record<string, ClockSettings>>;
-  /** Default: in memory. */
+  /** Default: in memory, with the fast log. */
   readonly createDisk?: ((options: DiskOptions) => SimDisk) | undefined;
   /** Flush times vary by this share. Default: 0. */
   readonly flushJitterShare?: number;
@@ -155,7 +155,7 @@ export class SimCluster implements Cluster {
         settings: settingsOf(options),
         clock: new DatacenterClock(time.clock, options.clocks?.[datacenter]),
         observer: options.observerOf?.(datacenter) ?? this.#metricsOf(datacenter).observer,
-        createDisk: (failWrites) => createDisk({ ...disk, random: random.stream("disk"), failWrites }),
+        createDisk: (failsFlush) => createDisk({ ...disk, random: random.stream("disk"), failsFlush }),
         ...{ time, network, machine, random, listener },
       });
     });

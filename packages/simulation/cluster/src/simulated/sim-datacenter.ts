@@ -25,7 +25,7 @@ import type {
   ReplicaStatus,
 } from "@kvorum/replica";
 import { DRAIN_MS_MAX, HistoryGate } from "@kvorum/replica";
-import { checkFlushDelay, type MemoryDisk, openMemoryStores, type Stores } from "@kvorum/storage";
+import { checkFlushDelay, type DiskContents, type MemoryDisk, type Stores } from "@kvorum/storage";
 import { clockBehind, Gate } from "@kvorum/transport";
 import type { ClusterListener } from "./cluster-listener.ts";
 import { type ClusterTime, settlingClock } from "./cluster-time.ts";
@@ -44,7 +44,7 @@ export interface SimDatacenterOptions {
   readonly clock: DatacenterClock;
   readonly machine: SimMachine | undefined;
   readonly listener: ClusterListener;
-  readonly createDisk: (failWrites: DiskOptions["failWrites"]) => SimDisk;
+  readonly createDisk: (failsFlush: DiskOptions["failsFlush"]) => SimDisk;
   readonly random: Prng;
   readonly observer: VerdictObserver;
 }
@@ -78,7 +78,8 @@ export class SimDatacenter {
   #failsWrites = false;
   /** Since the last start. */
   #hasWriteFailed = false;
-  #offlineStores: Stores | null = null;
+  /** Set while a process recovers its log, before `#process` is. */
+  #opening: { readonly gate: Gate; readonly cancel: () => void } | null = null;
 
   constructor(options: SimDatacenterOptions) {
     this.id = options.placement.datacenter;
@@ -88,7 +89,7 @@ export class SimDatacenter {
     this.#options = options;
     this.#disk = options.createDisk(() => {
       this.#hasWriteFailed ||= this.#failsWrites;
-      return this.#failsWrites ? "disk_full" : null;
+      return this.#failsWrites;
     });
   }
 
@@ -127,7 +128,7 @@ export class SimDatacenter {
     return this.#isRotten || this.#isStateLost;
   }
 
-  /** Whether an injected disk fault justifies an exit of the process. Lack of space does not. */
+  /** Whether an injected disk fault justifies an exit of the process. Lack of space does not, once the log is open. */
   get isDiskBroken(): boolean {
     return this.#failsWrites || this.isRotten || this.#hasWriteFailed;
   }
@@ -218,7 +219,7 @@ export class SimDatacenter {
 
   /** Starts a process, unless one runs or the datacenter is lost. Resolves when it listens, or has exited: see `failure`. */
   async start(): Promise<void> {
-    if (this.#process !== null || this.#isLost) {
+    if (this.#process !== null || this.#opening !== null || this.#isLost) {
       return;
     }
     const start = ++this.#starts;
@@ -256,13 +257,13 @@ export class SimDatacenter {
   kill(): Promise<void> {
     const process = this.#process;
     if (process === null) {
-      return Promise.resolve();
+      return this.#abortOpening();
     }
     this.#options.listener.dying?.(this.id);
     this.#process = null;
     this.#options.network.detach(this.id);
     process.kill();
-    return this.#disk.crash(process.stores);
+    return this.#disk.crash();
   }
 
   /** Kills the process and replaces the disk with an empty one. */
@@ -311,17 +312,15 @@ export class SimDatacenter {
     this.#memory.volume.setFreeBytes(freeBytes);
   }
 
-  /** Log flushes fail with ENOSPC without warning, as on a thin-provisioned volume. The process exits at the first. */
+  /** Flushes of the production log fail with ENOSPC without warning, as on a thin-provisioned volume. The process exits at the first failure. */
   setDiskFull(isFull: boolean): void {
     this.#failsWrites = isFull;
   }
 
-  /** Flips a bit in the entry at this share of the log, 0..1. Does nothing without a process or entries. */
+  /** Flips a bit at this share of the production log, 0..1. Does nothing without a process, or if the log is nearly empty. */
   rotLog(share: number): void {
-    const log = this.#process?.stores.log;
-    if (log !== undefined && log.lastIndex >= log.firstIndex) {
+    if (this.#process !== null && mustExist(this.#disk.rotLog, `the production log at ${this.id}`)(share)) {
       this.#isRotten = true;
-      this.#memory.rot(createLogIndex(log.firstIndex + Math.floor(share * (log.lastIndex - log.firstIndex))));
     }
   }
 
@@ -344,25 +343,23 @@ export class SimDatacenter {
     this.#adversaryBoundMs = boundMs;
   }
 
-  /** The stores of a datacenter that will never start again. */
-  readDisk(): Stores {
-    this.#offlineStores ??= openMemoryStores(this.#memory);
-    return this.#offlineStores;
+  /** What the disk holds, whether or not a process runs. Undefined if only `withStores` can tell. @throws KvorumError data_corrupt */
+  readDisk(): DiskContents | undefined {
+    return this.#process?.stores ?? this.#disk.read?.();
   }
 
   /** Uses the disk's stores, whether or not a process runs. None may start before asynchronous work has ended. */
   async withStores<T>(work: (stores: Stores) => T | Promise<T>): Promise<T> {
-    const open = this.#process?.stores ?? this.#offlineStores;
-    if (open !== null) {
-      return await work(open);
+    if (this.#process !== null) {
+      return await work(this.#process.stores);
     }
-    const opening = this.#disk.open(this.clock);
+    const opening = this.#disk.open(settlingClock(this.#options.time));
     const stores = opening instanceof Promise ? await opening : opening;
     try {
       const result = work(stores);
       return result instanceof Promise ? await result : result;
     } finally {
-      await this.#disk.crash(stores);
+      await this.#disk.crash();
     }
   }
 
@@ -376,8 +373,14 @@ export class SimDatacenter {
   async #open(): Promise<void> {
     const { placement, settings, time, network, random, observer, clock } = this.#options;
     const gate = new Gate(settlingClock(time).callSoon);
+    const { promise: killed, resolve } = Promise.withResolvers<null>();
+    this.#opening = { gate, cancel: () => resolve(null) };
     const opening = this.#disk.open(clockBehind(gate, settlingClock(time)));
-    const stores = opening instanceof Promise ? await opening : opening;
+    const stores = opening instanceof Promise ? await Promise.race([opening, killed]) : opening;
+    if (stores === null || this.#opening?.gate !== gate) {
+      return;
+    }
+    this.#opening = null;
     const histories = new HistoryGate({
       self: this.id,
       members: placement.members.map(({ datacenter }) => datacenter),
@@ -405,12 +408,23 @@ export class SimDatacenter {
     });
   }
 
+  #abortOpening(): Promise<void> {
+    const opening = this.#opening;
+    this.#opening = null;
+    opening?.gate.close();
+    opening?.cancel();
+    return opening === null ? Promise.resolve() : this.#disk.crash();
+  }
+
   #fail(error: unknown): void {
     const process = this.#process;
     this.#failure = KvorumError.from(error);
+    // A log that is being opened cannot wait for space.
+    this.#hasWriteFailed ||= this.#opening !== null && this.#failure.code === "disk_full";
+    void this.#abortOpening();
     this.#options.listener.failed?.(this.id, error);
     // The replica may still be using its stores further up the stack.
-    this.clock.callSoon(() => void (this.#process === process && this.kill()));
+    this.clock.callSoon(() => void (process !== null && this.#process === process && this.kill()));
   }
 
   get #memory(): MemoryDisk {

@@ -1,14 +1,16 @@
 // A simulated datacenter's disk in a local directory: real LMDB, with real latency.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { openLmdbStores, SlowLogStore } from "@kvorum/storage";
-import type { ClusterTime } from "./cluster-time.ts";
+import { addMs } from "@kvorum/base";
+import { FlushDelay, openLmdbStores, type Stores } from "@kvorum/storage";
 import type { DiskOptions, SimDisk } from "./sim-disk.ts";
 
 /** A killed process leaves its files intact in the page cache, so closing them is equivalent. */
 export function createSimLmdbDisk(parent: string, { cluster, datacenter, time }: DiskOptions): SimDisk {
   const directory = join(parent, datacenter);
-  let log: SlowLogStore | undefined;
+  /** Undefined if it failed. */
+  let opening: Promise<Stores | undefined> = Promise.resolve(undefined);
+  let flushDelay: FlushDelay | undefined;
   let flushDelayMs = 0;
   let closed = Promise.resolve();
   const untimed = <T>(work: Promise<T>): Promise<T> => {
@@ -17,33 +19,50 @@ export function createSimLmdbDisk(parent: string, { cluster, datacenter, time }:
   };
   return {
     open: async (clock) => {
-      const stores = await untimed(closed.then(() => openLmdbStores({ directory, identity: { cluster, datacenter } })));
-      const { state, branches, history } = stores;
-      log = new SlowLogStore(suspendingTime(stores.log, time), clock);
-      log.setFlushDelayMs(flushDelayMs);
+      const logWrites = new Set<Promise<unknown>>();
+      // Time must pass during an injected delay, although a write is in flight. Resolved for as long as that lasts.
+      let delayed = Promise.withResolvers<void>();
+      const suspendForLog = (): void =>
+        time.suspendDuring(Promise.race([Promise.allSettled(logWrites), delayed.promise]));
+      const delay = new FlushDelay((delayMs, flush) => {
+        delayed.resolve();
+        return clock.callAt(addMs(clock.now(), delayMs), () => {
+          delayed = Promise.withResolvers();
+          suspendForLog();
+          flush();
+        });
+      });
+      const identity = { cluster, datacenter };
+      const stores = untimed(closed.then(() => openLmdbStores({ directory, identity, flushDelay: delay })));
+      opening = stores.catch(() => undefined); // thrown below
+      const opened = await stores;
+      flushDelay = delay;
+      delay.set(flushDelayMs);
       return {
-        log,
-        state: suspendingTime(state, time),
-        branches: suspendingTime(branches, time),
-        history,
-        close: () => stores.close(),
-        [Symbol.asyncDispose]: () => stores.close(),
+        ...opened,
+        log: reportingWrites(opened.log, (write) => {
+          logWrites.add(write);
+          void Promise.allSettled([write]).then(() => logWrites.delete(write)); // its caller gets the error
+          suspendForLog();
+        }),
+        state: reportingWrites(opened.state, untimed),
+        branches: reportingWrites(opened.branches, untimed),
       };
     },
     setFlushDelayMs: (delayMs) => {
       flushDelayMs = delayMs;
-      log?.setFlushDelayMs(delayMs);
+      flushDelay?.set(delayMs);
     },
-    crash: (stores) => {
-      closed = stores.close();
+    crash: () => {
+      closed = opening.then((stores) => stores?.close());
       return untimed(closed);
     },
     wipe: () => untimed(closed.then(() => rm(directory, { recursive: true, force: true }))),
   };
 }
 
-/** Wraps a store so that virtual time is suspended while it writes. */
-function suspendingTime<T extends object>(store: T, time: ClusterTime): T {
+/** Wraps a store so that `onWrite` gets the promise of each asynchronous call. */
+function reportingWrites<T extends object>(store: T, onWrite: (write: Promise<unknown>) => unknown): T {
   return new Proxy(store, {
     get: (target, name) => {
       const member: unknown = Reflect.get(target, name, target);
@@ -53,7 +72,7 @@ function suspendingTime<T extends object>(store: T, time: ClusterTime): T {
       return (...args: readonly unknown[]): unknown => {
         const result: unknown = Reflect.apply(member, target, args);
         if (result instanceof Promise) {
-          time.suspendDuring(result);
+          onWrite(result);
         }
         return result;
       };

@@ -4,6 +4,7 @@ import type { ClusterClock, FailoverOperator } from "@kvorum/cluster/portable";
 import { voterLogFromTail } from "@kvorum/cluster/portable";
 import type { EpochTailBatch, Fork } from "@kvorum/protocol";
 import { readEpochTail, type VoterLog } from "@kvorum/replica";
+import type { DiskContents } from "@kvorum/storage";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 
 export function createOperator(
@@ -50,15 +51,14 @@ export function createOperator(
 
 /** Empty if it cannot be read: the certificate is less exact then, and says so. */
 async function readTail(datacenter: SimDatacenter, fork: Fork): Promise<readonly EpochTailBatch[]> {
+  const read = ({ log, branches }: DiskContents): readonly EpochTailBatch[] => {
+    const { commitIndex } = log.hardState;
+    const status = datacenter.process?.replica?.status ?? { commitIndex, isRecovering: commitIndex === LOG_INDEX_MAX };
+    return readEpochTail({ log, branches, status }, fork);
+  };
   try {
-    return await datacenter.withStores(({ log, branches }) => {
-      const { commitIndex } = log.hardState;
-      const status = datacenter.process?.replica?.status ?? {
-        commitIndex,
-        isRecovering: commitIndex === LOG_INDEX_MAX,
-      };
-      return readEpochTail({ log, branches, status }, fork);
-    });
+    const contents = datacenter.readDisk();
+    return contents === undefined ? await datacenter.withStores(read) : read(contents);
   } catch (error) {
     if (KvorumError.from(error).code === "data_corrupt") {
       return [];

@@ -10,10 +10,10 @@ import {
   branchEntries,
   commitRecordsOf,
   type KeyAtFork,
-  type LogStore,
   lostWrites,
   type VoterLog,
 } from "@kvorum/replica";
+import type { DiskContents } from "@kvorum/storage";
 import type { ForcedFailover } from "../faults/forced-failovers.ts";
 import type { OnViolation } from "../trace/violation.ts";
 import { findRecord, type Replay, replay } from "./replay.ts";
@@ -26,7 +26,7 @@ export interface LostBranch {
 
 /** An old voter's stored data of the previous epoch. */
 export interface VoterStores {
-  readonly log: LogStore;
+  readonly log: DiskContents["log"];
   readonly branches: Pick<BranchStore, "list" | "entries">;
   /** If so, the lack of a branch does not show that it lacked an entry. */
   readonly wasWiped?: boolean;

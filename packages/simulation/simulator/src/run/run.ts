@@ -7,6 +7,7 @@ import {
   EPOCH_MAX,
   KvorumError,
   LOG_INDEX_MAX,
+  mustExist,
   successorOf,
 } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
@@ -167,7 +168,7 @@ class Run {
     if (isLive && this.#rivals.isBeyondGuarantees(lineage, this.#log.epochs)) {
       probes.hit("beyond_guarantees");
       const disks = cluster.datacenters.map((datacenter) => {
-        const { log, branches } = datacenter.process?.stores ?? datacenter.readDisk();
+        const { log, branches } = mustExist(datacenter.readDisk(), `the disk of ${datacenter.id}`);
         const lostLog = datacenter.isLost ? { epoch: log.lineage.epoch, index: log.lastIndex } : null;
         return { branches: this.#branches.withExported(datacenter.id, branches), lostLog };
       });

@@ -1,12 +1,19 @@
 // The simulated cluster of one run, with the trace and the probes of everything that happens in it.
 import type { DatacenterId } from "@kvorum/base";
+import { drawOne } from "@kvorum/cluster";
 import type { Operation } from "@kvorum/kv";
 import type { VerdictObserver } from "@kvorum/measurements";
 import type { MessagePart, PeerMessage, ReplicaSettings } from "@kvorum/replica";
 import { SILENT_OBSERVER } from "@kvorum/replica";
-import { type ClockSettings, type ClusterListener, SimCluster, VirtualTime } from "@kvorum/sim-cluster";
+import {
+  type ClockSettings,
+  type ClusterListener,
+  createSimFileDisk,
+  SimCluster,
+  VirtualTime,
+} from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
-import { FLUSH_JITTER_SHARE } from "../limits.ts";
+import { FLUSH_JITTER_SHARE, LOG_FILE_BYTES_CHOICES } from "../limits.ts";
 import { Probes } from "../trace/probes.ts";
 import { Trace } from "../trace/trace.ts";
 
@@ -38,6 +45,12 @@ export class SimulatedWorld {
       settings,
       time: this.time,
       flushJitterShare: FLUSH_JITTER_SHARE,
+      createDisk: (disk) =>
+        createSimFileDisk({
+          ...disk,
+          fileBytes: drawOne(disk.random.stream("file size"), LOG_FILE_BYTES_CHOICES),
+          onLogEvent: (event) => this.probes.hit(event),
+        }),
       observerOf: (id) => this.#observerOf(id),
       listener: {
         ...checks,

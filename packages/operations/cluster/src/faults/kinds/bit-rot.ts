@@ -1,4 +1,4 @@
-// Flips a bit in the log entry at `share` of the log. The process exits if it reads the entry. Healing replaces the disk.
+// Flips a bit at `share` of the log's files. The process exits if it reads the damage. Healing replaces the disk.
 import { z } from "zod";
 import { defineFault } from "../fault-kind.ts";
 import { replaceIfRotten } from "../outage.ts";

@@ -1,4 +1,4 @@
-// Every disk write fails without warning, so the process exits at the first one.
+// Flushes of the log fail without warning. The process exits at the first failure, and leaves a torn write.
 import { z } from "zod";
 import { defineFault } from "../fault-kind.ts";
 import { datacenters } from "../targets.ts";
