@@ -2,6 +2,7 @@
 // affects acknowledged data and is an error.
 import { KvorumError } from "@kvorum/base";
 import { ENTRY_HEADER_BYTES, peekEntry } from "@kvorum/raft";
+import { BLOCK_BYTES } from "../limits.ts";
 import { findGroups, type Group, type GroupStart } from "./group.ts";
 import { decodeLogChange, type FramePlace } from "./log-change.ts";
 import { LogContents, type PlacedEntry } from "./log-contents.ts";
@@ -10,7 +11,7 @@ import { firstGroupOf, segmentHeaderOf } from "./segment.ts";
 import { applyTailCopies, flushedEndOffsetOf } from "./tail-copies.ts";
 
 /** The maximum size of a file whose header was not yet flushed, in bytes. A longer file was in use, so it must be readable. */
-const BEGINNING_BYTES_MAX = 1_024;
+const BEGINNING_BYTES_MAX = BLOCK_BYTES;
 
 export interface RecoveredLog {
   readonly contents: LogContents;
