@@ -1,3 +1,4 @@
+import { parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { openLmdbStores } from "../open-stores.ts";
 import { createTestEntries } from "../testing/entries.ts";
@@ -11,7 +12,11 @@ async function startSlowAppend(directory: string) {
     timer.resolve({ delayMs, fire });
     return () => undefined;
   });
-  const stores = await openLmdbStores({ directory, identity: { cluster: "c", datacenter: "a" }, flushDelay });
+  const stores = await openLmdbStores({
+    directory,
+    identity: { cluster: "c", datacenter: parseDatacenterId("a") },
+    flushDelay,
+  });
   await stores.log.append({ hardState: undefined, entries: createTestEntries(1, 4, 1) });
   flushDelay.set(200);
   const appended = stores.log.append({ hardState: undefined, entries: createTestEntries(3, 3, 2) });
