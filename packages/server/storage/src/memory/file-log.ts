@@ -2,6 +2,7 @@
 import { broken, createLogIndex, mustExist, type Prng } from "@kvorum/base";
 import type { BranchStore, Clock, LogStore } from "@kvorum/replica";
 import { findGroups, GROUP_HEADER_BYTES, MARK_BYTES } from "../log-file/group.ts";
+import { decodeLogChange, type FramePlace } from "../log-file/log-change.ts";
 import type { LogDirectory } from "../log-file/log-directory.ts";
 import { FileLogStore } from "../log-file/log-store.ts";
 import { readLogFiles } from "../log-file/read-log-files.ts";
@@ -44,7 +45,7 @@ export async function openFileLogStores(
   };
   const files = logDirectory.open(device);
   const lastName = files.names().at(-1);
-  if (lastName !== undefined && readWhole(files, lastName).repairs.length > 0) {
+  if (lastName !== undefined && applyTailCopies(readWhole(files, lastName)).repairs.length > 0) {
     logDirectory.onEvent("log_tail_copy_applied");
   }
   const log = await FileLogStore.open(files, {
@@ -85,26 +86,47 @@ export function readFileLogStores(disk: MemoryDisk): DiskContents {
 /** Damage to the last flushed group looks like a torn write (ADR 2), and one more group may be in flight. */
 const LAST_GROUPS_SPARED = 2;
 
-/** Flips a random bit of the group at this share of the files, 0..1. @returns whether there was a group to damage */
+/**
+ * Flips a random bit of the entry at this share of the files, 0..1. Half of the time it flips a second one anywhere in the groups, which
+ * only recovery may read. @returns whether there was an entry to damage
+ */
 export function rotFileLog({ logDirectory }: MemoryDisk, share: number, random: Prng): boolean {
   const files = logDirectory.open(READ_ONLY);
   const groups = files.names().flatMap((name) => {
-    const { bytes } = readWhole(files, name);
+    // Without the tail copies, since a group that is only in a slot is soon written again from memory.
+    const bytes = readWhole(files, name);
     const header = segmentHeaderOf(bytes);
     const number = mustExist(firstGroupOf(name), `the number of ${name}`);
     const found = header && findGroups(bytes, header.mark, { number, offset: header.firstGroupOffset });
     return (found?.groups ?? []).map((group) => ({ name, ...group }));
   });
-  const group = groups[Math.floor(share * (groups.length - 1 - LAST_GROUPS_SPARED))];
-  if (groups.length <= LAST_GROUPS_SPARED || group === undefined) {
+  const damageable = groups.slice(0, -LAST_GROUPS_SPARED);
+  const entries = damageable.flatMap(({ name, body, bodyOffset }) =>
+    framesIn(body).map(({ offset, lengthBytes }) => ({ name, from: bodyOffset + offset, lengthBytes })),
+  );
+  const entry = entries[Math.floor(share * (entries.length - 1))];
+  if (entry === undefined) {
     return false;
   }
-  const offset = random.integer(group.bodyOffset - GROUP_HEADER_BYTES, group.endOffset - 1);
-  logDirectory.flipBit(group.name, offset, random.integer(0, 7));
+  logDirectory.flipBit(entry.name, entry.from + random.integer(0, entry.lengthBytes - 1), random.integer(0, 7));
+  const other = random.float() < 0.5 ? damageable[random.integer(0, damageable.length - 1)] : undefined;
+  if (other !== undefined) {
+    const offset = random.integer(other.bodyOffset - GROUP_HEADER_BYTES, other.endOffset - 1);
+    logDirectory.flipBit(other.name, offset, random.integer(0, 7));
+  }
   return true;
 }
 
-function readWhole(files: LogDirectory, name: string): ReturnType<typeof applyTailCopies> {
+/** None, if earlier rot has made the group unreadable. */
+function framesIn(body: Uint8Array): readonly FramePlace[] {
+  try {
+    return decodeLogChange(body).frames;
+  } catch {
+    return [];
+  }
+}
+
+function readWhole(files: LogDirectory, name: string): Uint8Array {
   const file = files.open(name);
-  return applyTailCopies(file.read(0, file.sizeBytes));
+  return file.read(0, file.sizeBytes);
 }
