@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import type { RaceSearch, RaceSource } from "@kvorum/console/server";
-import { formatRaceReport } from "@kvorum/explore/reports";
+import { formatRaceReportWith } from "@kvorum/explore/reports";
 import type { Recording } from "@kvorum/hook/recording";
 import type { SessionRecorder } from "@kvorum/supervisor";
 import { searchRecording } from "@kvorum/supervisor/races";
@@ -71,7 +71,7 @@ export async function reportFinalRaces(
   const { report } = await searchRecording({ ...job, onProgress: (progress) => showProgress(line, progress) }).finally(
     line.clear,
   );
-  terminal.out.write(`\n${formatRaceReport(report)}`);
+  terminal.out.write(`\n${formatRaceReportWith(report, [])}`);
   if (out !== undefined) {
     await writeRacePage(resolve(directory, out), report);
   }

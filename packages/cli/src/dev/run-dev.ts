@@ -103,7 +103,7 @@ export async function runDev(run: DevRun): Promise<number> {
     const times = findRoundTripTimes(region, primaryRegion);
     return times === undefined ? [] : { region, ...times };
   });
-  const recorder = options.record ? new SessionRecorder({ ...session, roundTripTimes }) : undefined;
+  const recorder = options.record ? new SessionRecorder({ ...session, roundTripTimes }, directory) : undefined;
   const application = { profile: profiler, races: recorder && opened.use(new ConsoleRaces(directory, recorder)) };
   const hasConsole = options.console && (open || isPageWanted());
   const consoleUrl = hasConsole ? opened.use(await showCluster(context, record, null, application)).url : null;

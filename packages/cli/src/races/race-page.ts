@@ -2,7 +2,14 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type RaceView, renderRacePage } from "@kvorum/drawing/race-page";
-import { detailsOfRead, headingOf, type RaceReport, READ_LABELS, summaryOfRaceReport } from "@kvorum/explore/reports";
+import {
+  detailsOfRead,
+  gapsOf,
+  headingOf,
+  type RaceReport,
+  READ_LABELS,
+  summaryOfRaceReport,
+} from "@kvorum/explore/reports";
 import { writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 
 export function raceViewOf(report: RaceReport): RaceView {
@@ -19,7 +26,7 @@ export function raceViewOf(report: RaceReport): RaceView {
       isUnsafe: read.result === "keep-strong",
       details: detailsOfRead(read),
     })),
-    notChecked: [...new Set(report.notChecked.map(({ names, reason }) => `${names.join(" + ")}: ${reason}`))],
+    notChecked: gapsOf(report),
     warnings: report.warnings,
   };
 }

@@ -3,7 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { formatRaceReport, mergeRaceReports, type RaceProgress, type SearchResult } from "@kvorum/explore/reports";
+import { formatRaceReportWith, mergeRaceReports, type RaceProgress, type SearchResult } from "@kvorum/explore/reports";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import type { Runtime } from "@kvorum/supervisor/races";
 import {
@@ -71,7 +71,7 @@ export async function reportRaces(
 }
 
 export function showProgress(line: ProgressLine, { names, pairsDone, pairs }: RaceProgress): void {
-  const alone = pairsDone === 0 ? "running each alone" : "checking strong reads";
+  const alone = `running ${names[0]} alone`;
   const step = names.length === 1 ? alone : `pair ${Math.min(pairsDone + 1, pairs)} of ${pairs}: ${names.join(" + ")}`;
   line.show(step, pairs === 0 ? null : pairsDone / pairs);
 }
@@ -127,7 +127,7 @@ async function writeResult(
   const written: string[] = [];
   if (out !== undefined) {
     await writeRacePage(resolve(directory, out), report);
-    written.push(`wrote ${join(out, "races.json")} and ${join(out, "races.html")}\n`);
+    written.push(`wrote ${join(out, "races.json")} and ${join(out, "races.html")}`);
   }
   const testPath = resolve(directory, emitTest ?? "");
   const tests = emitTest === undefined ? undefined : regressionTestsOf(result, testPath, directory);
@@ -135,12 +135,12 @@ async function writeResult(
     await mkdir(dirname(testPath), { recursive: true });
     await writeOutputFile(testPath, tests, { isPrivate: true });
     written.push(
-      `wrote ${emitTest}. It holds the requests' cookies and passwords: commit it only if they are a test account's\n`,
+      `wrote ${emitTest}. It holds the requests' cookies and passwords: commit it only if they are a test account's`,
     );
   }
   return {
     document: { ...report, runtime },
-    text: formatRaceReport(report) + written.join(""),
+    text: formatRaceReportWith(report, [written.join("\n")]),
     exitCode: report.ok ? 0 : 1,
   };
 }

@@ -1,14 +1,24 @@
 // For the process that starts a search and shows its result.
 export type { RaceProgress } from "./races/find-races.ts";
 export {
-  formatRaceReport,
+  formatRaceReportWith,
+  gapsOf,
   headingOf,
   mergeRaceReports,
+  mergeWriteLines,
   type RaceReport,
   summaryOfRaceReport,
+  type WriteLine,
 } from "./races/race-report.ts";
 export { detailsOfRead, mergeReads, READ_LABELS, type ReadResult } from "./races/read-results.ts";
-export type { RaceCase, SearchMessage, SearchRequest, SearchResult } from "./races/search-messages.ts";
+export type {
+  Checkpoint,
+  RaceCase,
+  RequestChecks,
+  SearchMessage,
+  SearchRequest,
+  SearchResult,
+} from "./races/search-messages.ts";
 export { pairsOf } from "./replay/choose-pairs.ts";
 export type { ReplayHookConfig } from "./replay/install-replay.ts";
 export { Secrets } from "./replay/secrets.ts";

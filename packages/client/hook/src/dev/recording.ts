@@ -1,6 +1,6 @@
 // What `kvorum dev` records and `kvorum races` replays. Bytes are base64. Versionstamps and keys are hex, which sorts as they do.
 
-export const RECORDING_VERSION = 2;
+export const RECORDING_VERSION = 3;
 
 /** A run of a cron job is saved as a request with this method, the job's name as its path, and the status 200, or 500 if it threw. */
 export const CRON_METHOD = "(cron)";
@@ -42,6 +42,16 @@ export interface SavedRequest extends SavedHttp {
   readonly reads: readonly (readonly [start: string, end: string])[];
   readonly writes: readonly string[];
   readonly hasEnqueued: boolean;
+  /** The lines of its KV calls with their callers, sorted. They tell apart the operations of one route, as in GraphQL. */
+  readonly lines: readonly string[];
+}
+
+export interface SavedWriteLine {
+  /** `file:line` at the time of the recording. */
+  readonly site: string;
+  /** Its statement, by which it is found after the file has changed. Null: the file could not be read. */
+  readonly code: string | null;
+  readonly route: string;
 }
 
 export interface SavedChange {
@@ -65,6 +75,8 @@ export interface Recording {
   readonly fetches: readonly SavedFetch[];
   /** Every line that made a strong read, once per route, including routes that cannot be replayed. */
   readonly strongReads: readonly { readonly site: string; readonly route: string }[];
+  /** The same for every line that wrote, except while the application started. */
+  readonly writeLines: readonly SavedWriteLine[];
   /** A client's round-trip times to the primary region and to its nearest replica. Empty without the emulated WAN. */
   readonly roundTripTimes: readonly {
     readonly region: string;

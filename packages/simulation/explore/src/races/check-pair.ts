@@ -27,7 +27,7 @@ export type Anomaly = Omit<Finding, "pairs" | "routes" | "ids" | "isAccepted"> &
 };
 
 export interface PairListener {
-  readonly onAnomaly: (anomaly: Anomaly) => void;
+  readonly onAnomaly: (anomaly: Anomaly) => Promise<void>;
   /** Asked after each schedule, with their number. */
   readonly shouldStop: (runs: number) => boolean;
 }
@@ -77,7 +77,7 @@ export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: Pai
         if (diagnosis.mayBeCacheFill && diagnosis.key !== undefined && found.diagnoses.length > 1) {
           doubtful.set(keyId("", diagnosis.key), anomaly);
         } else {
-          onAnomaly(anomaly);
+          await onAnomaly(anomaly);
         }
       }
     }
@@ -85,7 +85,7 @@ export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: Pai
     return run.failure !== null || shouldStop(++runs);
   });
   for (const [, anomaly] of [...doubtful].filter(([key]) => !cacheFills.has(key))) {
-    onAnomaly(anomaly);
+    await onAnomaly(anomaly);
   }
   return coverage;
 }

@@ -4,8 +4,17 @@ import { mustExist } from "@kvorum/base";
 import { PAIR_RUNS_DEFAULT, PAIR_RUNS_MIN } from "../limits.ts";
 import type { CommonOptions } from "../options.ts";
 import { isOverwrite } from "../report/diagnose.ts";
+import { writeSitesOf } from "../run/trace.ts";
 import { type Anomaly, checkPair } from "./check-pair.ts";
-import { type Finding, isPassing, type NotChecked, type RaceReport, unusedIdWarnings } from "./race-report.ts";
+import {
+  type Finding,
+  isPassing,
+  mergeWriteLines,
+  type NotChecked,
+  type RaceReport,
+  unusedIdWarnings,
+} from "./race-report.ts";
+import type { RunActions } from "./run-actions.ts";
 import type { Subject } from "./serial-outcomes.ts";
 import type { TimeBudget } from "./time-budget.ts";
 
@@ -18,6 +27,8 @@ export interface Pair extends Pick<Subject, "actions" | "hide"> {
 
 export interface PairStart extends Pick<Subject, "runActions"> {
   readonly onAnomaly?: (anomaly: Anomaly) => void;
+  /** Rejects if the application no longer behaves as it did at first, so that the runs so far mean nothing. */
+  readonly verify?: () => Promise<void>;
 }
 
 export interface PairsOptions extends CommonOptions {
@@ -26,6 +37,8 @@ export interface PairsOptions extends CommonOptions {
   readonly onPairDone: () => void;
   /** Why the pair was not checked. Absent: the error ends the search. */
   readonly reasonOf?: (error: unknown) => string;
+  /** Returns the result that `work` had before the application was restarted, if there is one. */
+  readonly once?: <T>(key: string, work: () => Promise<T>) => Promise<T>;
 }
 
 export const OUT_OF_TIME = "the time was used up: raise --time";
@@ -36,50 +49,66 @@ interface Occurrence {
 }
 
 /** The search of one pair from one start. */
-interface Job {
+interface Job extends JobResult {
   readonly pair: Pair;
   readonly start: PairStart;
-  readonly found: Occurrence[];
-  runs: number;
-  durationMs: number;
-  end:
+}
+
+interface JobResult {
+  readonly found: readonly Occurrence[];
+  /** The lines that wrote in some schedule, each with its action. */
+  readonly writes: readonly (readonly [site: string, name: string])[];
+  readonly runs: number;
+  readonly durationMs: number;
+  readonly end:
     | { readonly kind: "exhaustive" | "finished" | "out-of-time" }
     | { readonly kind: "failed"; readonly reason: string };
 }
 
+const NOT_STARTED: JobResult = { found: [], writes: [], runs: 0, durationMs: 0, end: { kind: "out-of-time" } };
+
 export async function checkPairs(pairs: readonly Pair[], options: PairsOptions): Promise<RaceReport> {
-  const jobs = pairs.flatMap((pair) =>
-    pair.starts.map((start): Job => ({ pair, start, found: [], runs: 0, durationMs: 0, end: { kind: "out-of-time" } })),
-  );
+  const { budget, once = (_, work) => work() } = options;
+  const jobs = pairs.flatMap((pair) => pair.starts.map((start): Job => ({ pair, start, ...NOT_STARTED })));
   const fractionOf = (job: Job, rest: readonly Job[]): number =>
     job.pair.cost / rest.reduce((sum, { pair }) => sum + pair.cost, 0);
   for (const [i, job] of jobs.entries()) {
-    await runJob(job, fractionOf(job, jobs.slice(i)), options);
+    jobs[i] = { ...job, ...(await once(`pair ${i}`, () => runJob(job, fractionOf(job, jobs.slice(i)), options))) };
     if (job.pair !== jobs[i + 1]?.pair) {
       options.onPairDone();
     }
   }
   // Later pairs may have left time. A search starts again from its first schedule, so it needs more than it had.
-  for (const job of jobs.filter(({ end }) => end.kind === "out-of-time")) {
-    if (options.budget.remainingMs > job.durationMs) {
-      await runJob(job, 1, options);
-    }
+  for (const [i, job] of [...jobs.entries()].filter(([, { end }]) => end.kind === "out-of-time")) {
+    const resume = async () => (budget.remainingMs > job.durationMs ? await runJob(job, 1, options) : null);
+    jobs[i] = { ...job, ...(await once(`pair ${i} again`, resume)) };
   }
   return reportOf(jobs, options.accept);
 }
 
-/** @param fraction of the remaining time */
-async function runJob(job: Job, fraction: number, options: PairsOptions): Promise<void> {
+/** Null if no time is left. @param fraction of the remaining time */
+async function runJob(job: Job, fraction: number, options: PairsOptions): Promise<JobResult | null> {
   const { accept, budget, reasonOf, runs: runsMax = PAIR_RUNS_DEFAULT, seed = 1 } = options;
   if (budget.isSpent) {
-    return;
+    return null;
   }
   const { pair, start } = job;
   const { remainingMs } = budget;
   const isBudgetSpent = budget.share(fraction);
-  const onAnomaly = (given: Anomaly): void => {
+  const found = [...job.found];
+  const writes = new Map(job.writes.map((write) => [write.join(), write]));
+  const runActions: RunActions = async (actions, runOptions) => {
+    const run = await start.runActions(actions, runOptions);
+    for (const [site, actor] of writeSitesOf(run.steps.slice(run.firstActionStep))) {
+      const write = [site, actions[run.actors.indexOf(actor)]?.name ?? "queue"] as const;
+      writes.set(write.join(), write);
+    }
+    return run;
+  };
+  const onAnomaly = async (given: Anomaly): Promise<void> => {
+    await start.verify?.();
     const anomaly = { ...given, id: given.releasedIds.find((id) => accept.includes(id)) ?? given.id };
-    job.found.push({ anomaly, pair: pair.actions.map(({ name }) => name) });
+    found.push({ anomaly, pair: pair.actions.map(({ name }) => name) });
     start.onAnomaly?.(anomaly);
   };
   let isCutShort = false;
@@ -88,16 +117,18 @@ async function runJob(job: Job, fraction: number, options: PairsOptions): Promis
     return isCutShort;
   };
   try {
-    const subject = { ...pair, runActions: start.runActions, options: { runs: runsMax, seed, isBudgetSpent } };
-    const { runs, isExhaustive } = await checkPair(subject, { onAnomaly, shouldStop });
-    job.runs = Math.max(job.runs, runs);
-    job.durationMs = isCutShort ? remainingMs - budget.remainingMs : 0;
-    job.end = { kind: isExhaustive ? "exhaustive" : isCutShort ? "out-of-time" : "finished" };
+    const subject = { ...pair, runActions, options: { runs: runsMax, seed, isBudgetSpent } };
+    const { runs, isExhaustive } = await checkPair(subject, { onAnomaly, shouldStop }).finally(start.verify);
+    return {
+      ...{ found, writes: [...writes.values()], runs: Math.max(job.runs, runs) },
+      durationMs: isCutShort ? remainingMs - budget.remainingMs : 0,
+      end: { kind: isExhaustive ? "exhaustive" : isCutShort ? "out-of-time" : "finished" },
+    };
   } catch (error) {
     if (reasonOf === undefined) {
       throw error;
     }
-    job.end = { kind: "failed", reason: reasonOf(error) };
+    return { ...NOT_STARTED, found, writes: [...writes.values()], end: { kind: "failed", reason: reasonOf(error) } };
   }
 }
 
@@ -124,7 +155,10 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
     accept,
   );
   const warnings = unusedIdWarnings(accept, findings);
-  return { ok: isPassing(findings, totals.pairs), findings, ...totals, notChecked, warnings };
+  const writeLines = mergeWriteLines(
+    jobs.flatMap((job) => job.writes.map(([site, name]) => ({ site, routes: [name], isSearched: isChecked(job) }))),
+  );
+  return { ok: isPassing(findings, totals.pairs, notChecked), findings, ...totals, notChecked, warnings, writeLines };
 }
 
 /**

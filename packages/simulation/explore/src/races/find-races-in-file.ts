@@ -7,7 +7,7 @@ import { LOAD_TIMEOUT_MS } from "../limits.ts";
 import type { Snapshot } from "../model/log.ts";
 import { createWaits, describeFailure } from "../options.ts";
 import { context } from "../run/run.ts";
-import { followingParts, withRunner } from "../run/runner.ts";
+import { catchUnhandled, followingParts, withRunner } from "../run/runner.ts";
 import { follow } from "../run/trace.ts";
 import { type FindRacesOptions, findRacesWith, type RaceSpec } from "./find-races.ts";
 import type { RaceReport } from "./race-report.ts";
@@ -20,6 +20,7 @@ export async function findRacesInFile(
   file: string,
   { accept, ...options }: FindRacesOptions & { readonly accept: readonly string[] },
 ): Promise<RaceReport> {
+  catchUnhandled("unhandledRejection");
   redirectStores(async (_, database) => ({ ...followingParts(), database }));
   return await withRunner(async (execute) => {
     pinOpenKv();

@@ -17,7 +17,7 @@ export interface ActionResult {
 
 export interface RunOutcome {
   readonly results: readonly ActionResult[];
-  /** Records that differ from those after setup, enqueued messages, and outbound requests. */
+  /** Records that differ from those after setup, enqueued messages, outbound requests, and unhandled errors. */
   readonly changes: readonly Change[];
   /** The values that setup wrote. */
   readonly initialValues: () => readonly unknown[];
@@ -26,7 +26,7 @@ export interface RunOutcome {
 type Change =
   | { readonly kind: "set"; readonly key: unknown; readonly value: unknown }
   | { readonly kind: "deleted"; readonly key: unknown }
-  | { readonly kind: "enqueued" | "sent"; readonly value: unknown };
+  | { readonly kind: "enqueued" | "sent" | "unhandled"; readonly value: unknown };
 
 export interface OutcomeText {
   readonly results: readonly string[];
@@ -49,7 +49,7 @@ const NOT_AN_ID = /^(?:`.*|-?[\d.e+-]+n?|"\d{4}-\d\d-\d\dT[\d:.]+Z"|"\d{10}(?:\d
 export function outcomeOf(
   results: readonly ActionResult[],
   log: Log,
-  sent: readonly SentRequest[],
+  { sent, unhandled }: { readonly sent: readonly SentRequest[]; readonly unhandled: readonly unknown[] },
   { prefixIndex, setupIndex }: { readonly prefixIndex: number; readonly setupIndex: number },
 ): RunOutcome {
   const [before, after] = [log.at(setupIndex), log.newest];
@@ -78,7 +78,9 @@ export function outcomeOf(
         const value = valueAt(before, key);
         return [partsOfKey(key.key), value && decodeStored(value)];
       });
-  return { results, changes: [...records, ...messages, ...changesOfSent(sent)], initialValues };
+  // The first one ends the process.
+  const errors = unhandled.slice(0, 1).map((value): Change => ({ kind: "unhandled", value }));
+  return { results, changes: [...records, ...messages, ...changesOfSent(sent), ...errors], initialValues };
 }
 
 /** A server applies requests with the same Idempotency-Key once. */
@@ -168,6 +170,8 @@ function formatChange(change: Change, leaf: MapLeaf): string {
     case "enqueued":
     case "sent":
       return `${change.kind} ${formatValue(change.value, leaf)}`;
+    case "unhandled":
+      return `unhandled ${formatValue(change.value, leaf)} ends the process`;
   }
 }
 

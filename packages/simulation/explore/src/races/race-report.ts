@@ -36,10 +36,20 @@ export interface NotChecked {
   /** Of a pair, or of one request. */
   readonly names: readonly string[];
   readonly reason: string;
+  /** The request wrote in the recording, and the application no longer has its route. */
+  readonly isOutdated?: boolean;
+}
+
+export interface WriteLine {
+  /** `file:line` of a call that wrote, in the recording or in the search. */
+  readonly site: string;
+  readonly routes: readonly string[];
+  /** It ran in a pair that was checked. */
+  readonly isSearched: boolean;
 }
 
 export interface RaceReport {
-  /** Some pair was checked, and no race was found apart from accepted ones. */
+  /** Some pair was checked, the recording is not outdated, and no race was found apart from accepted ones. */
   readonly ok: boolean;
   readonly findings: readonly Finding[];
   /** Those that were checked. */
@@ -51,6 +61,7 @@ export interface RaceReport {
   readonly runs: number;
   readonly notChecked: readonly NotChecked[];
   readonly warnings: readonly string[];
+  readonly writeLines?: readonly WriteLine[];
   /** How many recorded requests were replayed. Absent in a report about a file's actions alone. */
   readonly requests?: number;
   /** For each line of a recording that makes a strong read, whether it could be eventual. It does not affect `ok`. */
@@ -64,8 +75,20 @@ const HEADINGS: Readonly<Record<FindingKind, string>> = {
 };
 const PAIRS_SHOWN_MAX = 6;
 
-export function isPassing(findings: readonly Finding[], pairs: number): boolean {
-  return pairs > 0 && findings.every(({ kind, isAccepted }) => kind !== "race" || isAccepted);
+export function isPassing(findings: readonly Finding[], pairs: number, notChecked: readonly NotChecked[]): boolean {
+  const isRaceFree = findings.every(({ kind, isAccepted }) => kind !== "race" || isAccepted);
+  return pairs > 0 && isRaceFree && !notChecked.some(({ isOutdated }) => isOutdated);
+}
+
+/** One per line, in the order of the source. */
+export function mergeWriteLines(lines: readonly WriteLine[]): readonly WriteLine[] {
+  return [...Map.groupBy(lines, ({ site }) => site)]
+    .map(([site, group]) => {
+      const searched = group.filter(({ isSearched }) => isSearched);
+      const routes = (searched.length > 0 ? searched : group).flatMap((line) => line.routes);
+      return { site, routes: [...new Set(routes)].sort(), isSearched: searched.length > 0 };
+    })
+    .sort((a, b) => a.site.localeCompare(b.site, "en", { numeric: true }));
 }
 
 export function unusedIdWarnings(accept: readonly string[], findings: readonly Finding[]): string[] {
@@ -97,12 +120,14 @@ export function mergeRaceReports(reports: readonly RaceReport[], accept: readonl
     reports.reduce((total, report) => total + (report[field] ?? 0), 0);
   const outdated = unusedIdWarnings(accept, []);
   const warnings = new Set(reports.flatMap((report) => report.warnings).filter((text) => !outdated.includes(text)));
+  const notChecked = reports.flatMap((report) => report.notChecked);
   return {
-    ok: isPassing(findings, sum("pairs")),
+    ok: isPassing(findings, sum("pairs"), notChecked),
     findings,
     ...{ pairs: sum("pairs"), exhaustivePairs: sum("exhaustivePairs"), runs: sum("runs") },
     outOfTimePairs: sum("outOfTimePairs"),
-    notChecked: reports.flatMap(({ notChecked }) => notChecked),
+    notChecked,
+    writeLines: mergeWriteLines(reports.flatMap(({ writeLines = [] }) => writeLines)),
     warnings: [...warnings, ...unusedIdWarnings(accept, findings)],
     ...(reports.some(({ requests }) => requests !== undefined) && {
       requests: sum("requests"),
@@ -111,34 +136,49 @@ export function mergeRaceReports(reports: readonly RaceReport[], accept: readonl
   };
 }
 
+/** The summary is the last line, so that it stays on the screen. */
 export function formatRaceReport(report: RaceReport): string {
-  const { findings, notChecked, warnings } = report;
+  return formatRaceReportWith(report, []);
+}
+
+/** @param notes paragraphs that precede the summary */
+export function formatRaceReportWith(report: RaceReport, notes: readonly string[]): string {
+  const open = report.findings.filter(({ isAccepted }) => !isAccepted);
+  const sites = [...new Set(open.flatMap(({ kind, site }) => (kind === "race" && site !== "" ? site : [])))];
   const paragraphs = [
-    ...findings.filter(({ isAccepted }) => !isAccepted).map((it) => formatFinding(it, report)),
+    ...open.map((it) => formatFinding(it, report)),
     formatReads(report.reads ?? []),
-    [...new Set(notChecked.map(({ names, reason }) => `Not checked: ${names.join(" + ")}: ${reason}`))].join("\n"),
-    ...warnings.map((warning) => `Warning: ${warning}`),
-    summaryOfRaceReport(report),
+    gapsOf(report)
+      .map((gap) => `Not checked: ${gap}`)
+      .join("\n"),
+    ...report.warnings.map((warning) => `Warning: ${warning}`),
+    ...notes,
+    summaryOfRaceReport(report) + (sites.length === 0 ? "" : ` To fix: ${sites.join(", ")}.`),
   ];
   return `${paragraphs.filter(Boolean).join("\n\n")}\n`;
 }
 
-export function summaryOfRaceReport({
-  findings,
-  pairs,
-  exhaustivePairs,
-  outOfTimePairs,
-  runs,
-  notChecked,
-  requests,
-}: RaceReport): string {
+/** The requests, pairs and lines that the search left out. */
+export function gapsOf({ notChecked, writeLines = [] }: RaceReport): readonly string[] {
+  return [
+    ...new Set(notChecked.map(({ names, reason }) => `${names.join(" + ")}: ${reason}`)),
+    ...writeLines
+      .filter(({ isSearched }) => !isSearched)
+      .map(({ site, routes }) => `${site}, which writes in ${routes.join(", ")}: no checked pair ran this line`),
+  ];
+}
+
+export function summaryOfRaceReport(report: RaceReport): string {
+  const { findings, pairs, exhaustivePairs, outOfTimePairs, runs, notChecked, requests, writeLines = [] } = report;
   const further =
     outOfTimePairs === 0
       ? ""
       : ` The time ran out with ${counted(outOfTimePairs, "pair")} unfinished. To search further, raise --time.`;
-  const noRace = outOfTimePairs === 0 ? "No races" : "Incomplete search: 0 races so far";
+  const outdated = notChecked.some(({ isOutdated }) => isOutdated) ? " The recording is outdated: record again." : "";
+  const isComplete = outOfTimePairs === 0 && gapsOf(report).length === 0;
+  const noRace = isComplete ? "No races" : "Incomplete search: 0 races so far";
   if (pairs === 0 && findings.length === 0) {
-    return `Nothing was checked.${further}`;
+    return `Nothing was checked.${further}${outdated}`;
   }
   const open = findings.filter(({ isAccepted }) => !isAccepted);
   const count = (kind: FindingKind): number => open.filter((finding) => finding.kind === kind).length;
@@ -152,7 +192,11 @@ export function summaryOfRaceReport({
   const reach = exhaustivePairs === pairs ? "exhaustive" : `exhaustive for ${counted(exhaustivePairs, "pair")}`;
   const subject = `${counted(pairs, "pair")} of ${requests === undefined ? "actions" : "requests"}`;
   const rest = notChecked.length === 0 ? "" : `; ${notChecked.length} not checked`;
-  return `${totals.join(", ")} in ${subject} (${counted(runs, "schedule")}, ${reach})${rest}.${further}`;
+  const searched = writeLines.filter(({ isSearched }) => isSearched).length;
+  const total = counted(writeLines.length, "line that writes", "lines that write");
+  const lines = requests === undefined ? "" : ` Searched ${searched} of ${total}.`;
+  const schedules = `${counted(runs, "schedule")}, ${reach}`;
+  return `${totals.join(", ")} in ${subject} (${schedules})${rest}.${lines}${further}${outdated}`;
 }
 
 function formatFinding(finding: Finding, report: RaceReport): string {

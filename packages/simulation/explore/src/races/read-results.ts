@@ -6,8 +6,8 @@ export interface ReadResult {
   readonly site: string;
   readonly routes: readonly string[];
   /**
-   * - keep-strong: a stale value changes the status, or what is written or sent.
-   * - older-data: a stale value changed only the body of a response.
+   * - keep-strong: a stale value changes the status, or what is written, sent or answered.
+   * - older-data: a stale value changed the body of a response, and only by the values that were read.
    */
   readonly result: "keep-strong" | "older-data" | "not-checked";
   readonly reason: string;

@@ -68,7 +68,7 @@ export function createRunActions(execute: Execute, { setup, onRun, ...shared }: 
       );
       actors = run.actorIds;
       await finished;
-      outcome = outcomeOf(results, log, run.sent, { prefixIndex, setupIndex });
+      outcome = outcomeOf(results, log, run, { prefixIndex, setupIndex });
     };
     const trace = await execute(body, { ...shared, ...options, faults: [] });
     if (actors === undefined) {

@@ -24,9 +24,23 @@ export interface SearchResult {
   readonly cases: readonly RaceCase[];
 }
 
+/** The checks of single requests, which follow the search of a recording's pairs. */
+export interface RequestChecks {
+  readonly reads: readonly ReadResult[];
+}
+
+/** What a search has done so far. It continues from here after the application has been restarted. */
+export interface Checkpoint {
+  /** Of the finished steps, by their keys. */
+  readonly results: Record<string, unknown>;
+  readonly cases: RaceCase[];
+}
+
 export type SearchMessage =
   | { readonly kind: "progress"; readonly progress: RaceProgress }
   | ({ readonly kind: "result" } & SearchResult)
   /** Follows the result of a recording. */
-  | { readonly kind: "reads"; readonly reads: readonly ReadResult[] }
+  | { readonly kind: "checks"; readonly checks: RequestChecks }
+  /** The application's memory has changed how it responds. Nothing follows from this process. */
+  | { readonly kind: "restart"; readonly checkpoint: Checkpoint }
   | { readonly kind: "error"; readonly code: ErrorCode; readonly message: string; readonly remedy: string };

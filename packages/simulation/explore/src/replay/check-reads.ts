@@ -14,27 +14,29 @@ import { maskOutcome, type OutcomeText, type RunOutcome } from "../races/outcome
 import { largestSavings, mergeReads, type ReadEvidence, type ReadResult } from "../races/read-results.ts";
 import type { ActionsRun } from "../races/run-actions.ts";
 import { exactText, keyOf } from "../races/serial-outcomes.ts";
-import type { TimeBudget } from "../races/time-budget.ts";
 import { formatKey, rowsOf } from "../report/format-trace.ts";
 import { subcollectionOf, withHiddenValues } from "../report/format-value.ts";
 import type { StaleLine } from "../run/gateway.ts";
 import { follow, type Step, siteOf } from "../run/trace.ts";
+import { statusOf } from "./behavior.ts";
+import { differsByValuesRead } from "./older-data.ts";
 import { savedKeyOf } from "./recorded-states.ts";
 import type { RequestReplayer } from "./request-replayer.ts";
+import type { ResumableSearch } from "./resumable-search.ts";
 
 export interface ReadsSearch {
   readonly recording: Recording;
   readonly replayer: RequestReplayer;
-  readonly budget: TimeBudget;
+  readonly resumable: ResumableSearch;
 }
 
-/** What is known about one line so far. */
+/** What one request shows about one line. */
 interface Line {
   readonly site: string;
-  readonly routes: Set<string>;
+  readonly routes: string[];
   readonly evidence: Omit<ReadEvidence, "site" | "routes">[];
   /** By route and collection, why that use of the line is not checked; null once it has missed a write. */
-  readonly uses: Map<string, string | null>;
+  readonly uses: Record<string, string | null>;
   savedMs: ReadResult["savedMs"];
 }
 
@@ -50,98 +52,120 @@ interface Baseline {
 const CREDENTIAL_HEADER = /cookie|auth|token|api-?key|session|user(?!-agent)/i;
 const BODY_ONLY = "changes only the body";
 
+/** Precondition: the requests have been replayed alone. */
 export async function checkReads(
   search: ReadsSearch,
   requests: readonly SavedRequest[],
 ): Promise<readonly ReadResult[]> {
-  const checker = new ReadChecker(search);
-  for (const request of requests) {
-    await checker.check(request);
+  const { recording, replayer, resumable } = search;
+  const lines: Line[] = [];
+  /** By route, why one of its requests was not checked. */
+  const failures = new Map<string, string>();
+  for (const [i, request] of requests.entries()) {
+    if (request.reads.length > 0 || request.hasEnqueued) {
+      const checked = await resumable.once(`reads ${i}`, () => new ReadChecker(search, lines).check(request));
+      lines.push(...checked.lines);
+      if (checked.failure !== null) {
+        failures.set(replayer.nameOf(request), checked.failure);
+      }
+    }
   }
-  return checker.results();
+  for (const { site, route } of recording.strongReads) {
+    if (failures.has(replayer.secrets.hideIn(route))) {
+      lines.push({ site, routes: [replayer.secrets.hideIn(route)], evidence: [], uses: {}, savedMs: {} });
+    }
+  }
+  return mergeReads([...Map.groupBy(lines, ({ site }) => site).values()].flatMap((own) => evidenceOf(own, failures)));
 }
 
+/** @param own what the requests showed about one line */
+function evidenceOf(own: readonly Line[], failures: ReadonlyMap<string, string>): readonly ReadEvidence[] {
+  const routes = [...new Set(own.flatMap((line) => line.routes))];
+  const evidence = own.flatMap((line) => line.evidence);
+  const uses = own.flatMap((line) => Object.entries(line.uses));
+  const isChecked = (use: string): boolean => own.some((line) => line.uses[use] === null);
+  const reasons = [
+    ...[...failures].flatMap(([route, reason]) => (routes.includes(route) ? `${route}: ${reason}` : [])),
+    ...uses.flatMap(([use, reason]) => (isChecked(use) ? [] : (reason ?? []))),
+    ...(evidence.length === 0 ? ["no recorded write changed what the request uses of this value"] : []),
+  ];
+  const gaps = reasons.map((reason) => ({ result: "not-checked", reason }) as const);
+  const savedMs = largestSavings(own.map((line) => line.savedMs));
+  return [...evidence, ...gaps].map((it) => ({ ...it, site: own[0]?.site ?? "", routes, savedMs }));
+}
+
+/** Checks the lines of one request. */
 class ReadChecker {
   readonly #search: ReadsSearch;
+  readonly #earlier: readonly Line[];
   readonly #lines = new Map<string, Line>();
-  /** By route, why one of its requests was not checked. */
-  readonly #failures = new Map<string, string>();
-  /** Every replica is assumed to have what was written before the first request, such as seed data. */
-  readonly #replicatedIndex: number;
 
-  constructor(search: ReadsSearch) {
+  /** @param earlier what other requests have shown */
+  constructor(search: ReadsSearch, earlier: readonly Line[]) {
     this.#search = search;
-    this.#replicatedIndex = Math.min(...search.recording.requests.map((it) => search.replayer.states.indexOf(it)));
+    this.#earlier = earlier;
   }
 
-  async check(request: SavedRequest): Promise<void> {
-    const { replayer, budget } = this.#search;
-    if (request.reads.length === 0 && !request.hasEnqueued) {
-      return;
+  /** `failure` says why the check is incomplete. */
+  async check(request: SavedRequest): Promise<{ readonly lines: readonly Line[]; readonly failure: string | null }> {
+    const { replayer, resumable } = this.#search;
+    const first = replayer.firstReplayOf(request);
+    if (first.kind === "failed" || resumable.budget.isSpent) {
+      return { lines: [], failure: first.kind === "failed" ? first.reason : OUT_OF_TIME };
     }
-    const route = replayer.nameOf(request);
-    const alone = budget.isSpent ? { reason: OUT_OF_TIME } : await replayer.replayAlone(request, request);
-    if ("reason" in alone) {
-      this.#failures.set(route, alone.reason);
-      return;
+    const failure = await this.#checkStates(request, first.durationMs);
+    try {
+      await replayer.verify([request]);
+      return { lines: [...this.#lines.values()], failure };
+    } catch (error) {
+      return { lines: [], failure: replayer.reasonOf(error) };
     }
-    const ownIndex = replayer.states.indexOf(request);
+  }
+
+  async #checkStates(request: SavedRequest, aloneMs: number): Promise<string | null> {
+    const { recording, replayer, resumable } = this.#search;
+    const { states } = replayer;
+    // Every replica is assumed to have what was written before the first request, such as seed data.
+    const replicatedIndex = Math.min(...recording.requests.map((it) => states.indexOf(it)));
+    const ownIndex = states.indexOf(request);
     const indexes = new Set([ownIndex]);
+    let failure: string | null = null;
     for (const index of indexes) {
       try {
-        const baseline = await this.#runBaseline(request, index, alone.durationMs);
+        const baseline = await this.#runBaseline(request, index, aloneMs);
         for (const [site, reads] of Map.groupBy(baseline.run.steps.filter(strongKeyOf), siteOf)) {
-          const line = this.#lineAt(site);
-          await this.#checkLine(line, baseline, reads, index === ownIndex ? this.#replicatedIndex : index - 1);
+          const line = this.#lines.get(site) ?? { site, routes: [], evidence: [], uses: {}, savedMs: {} };
+          this.#lines.set(site, line);
+          await this.#checkLine(line, baseline, reads, index === ownIndex ? replicatedIndex : index - 1);
           if (index === ownIndex) {
             this.#addUses(line, baseline, reads);
-            const later = isDecided(line) ? [] : writesTo(reads, replayer.states.snapshots.slice(ownIndex + 1));
+            const later = this.#isDecided(line) ? [] : writesTo(reads, states.snapshots.slice(ownIndex + 1));
             for (const write of sample(later)) {
               indexes.add(write.index);
             }
           }
         }
       } catch (error) {
-        this.#failures.set(route, replayer.reasonOf(error));
+        failure = replayer.reasonOf(error);
       }
-      if (budget.isSpent) {
-        this.#failures.set(route, OUT_OF_TIME);
-        return;
+      if (resumable.budget.isSpent) {
+        return OUT_OF_TIME;
       }
     }
+    return failure;
   }
 
-  results(): readonly ReadResult[] {
-    const { recording, replayer } = this.#search;
-    for (const { site, route } of recording.strongReads) {
-      if (this.#failures.has(replayer.secrets.hideIn(route))) {
-        this.#lineAt(site).routes.add(replayer.secrets.hideIn(route));
-      }
-    }
-    return mergeReads(
-      [...this.#lines.values()].flatMap(({ site, routes, evidence, uses, savedMs }) => {
-        const reasons = [
-          ...[...this.#failures].flatMap(([route, reason]) => (routes.has(route) ? `${route}: ${reason}` : [])),
-          ...[...uses.values()].flatMap((reason) => reason ?? []),
-          ...(evidence.length === 0 ? ["no recorded write changed what the request uses of this value"] : []),
-        ];
-        const gaps = reasons.map((reason) => ({ result: "not-checked", reason }) as const);
-        return [...evidence, ...gaps].map((it) => ({ ...it, site, routes: [...routes], savedMs }));
-      }),
+  #isDecided(line: Line): boolean {
+    return [line, ...this.#earlier].some(
+      ({ site, evidence }) => site === line.site && evidence.some(({ result }) => result === "keep-strong"),
     );
-  }
-
-  #lineAt(site: string): Line {
-    const line = this.#lines.get(site) ?? { site, routes: new Set(), evidence: [], uses: new Map(), savedMs: {} };
-    this.#lines.set(site, line);
-    return line;
   }
 
   async #runBaseline(request: SavedRequest, index: number, aloneMs: number): Promise<Baseline> {
     const { replayer } = this.#search;
     const action = replayer.actionOf(request, 0);
     const prefix = replayer.states.upTo(index, request.atMs);
-    const runActions = replayer.runnerOn(prefix, [action.name], aloneMs);
+    const runActions = replayer.runnerOn(prefix, [request], aloneMs);
     const repeat: Baseline["repeat"] = (staleLine, isPerturbed) =>
       runActions([action], {
         mode: "serial",
@@ -160,15 +184,13 @@ class ReadChecker {
     for (const read of reads) {
       const [route, use] = [routeOf(read, run), useOf(read, run)];
       const key = withHiddenValues(replayer.secrets.hide, () => formatKey(strongKeyOf(read) ?? new Uint8Array()));
-      if (!line.uses.has(use)) {
-        line.uses.set(use, `no recorded write to ${key}, which ${route} reads`);
+      if (!(use in line.uses)) {
+        line.uses[use] = `no recorded write to ${key}, which ${route} reads`;
       }
       const earlier = run.steps.slice(0, run.steps.indexOf(read)).flatMap(({ task }) => task.footprint.writes);
       if (written.slice(earlier.length).some((id) => covers(read.task.footprint.reads, id))) {
-        line.uses.set(
-          `${use} update`,
-          `${route} writes ${key} after reading it, so other values than the recorded ones may be lost`,
-        );
+        line.uses[`${use} update`] =
+          `${route} writes ${key} after reading it, so other values than the recorded ones may be lost`;
       }
     }
     for (const [actor, own] of Map.groupBy(reads, ({ task }) => task.actor)) {
@@ -183,13 +205,11 @@ class ReadChecker {
   /** Makes the line miss each write after `replicatedIndex`, the newest first. */
   async #checkLine(line: Line, baseline: Baseline, reads: readonly Step[], replicatedIndex: number): Promise<void> {
     const { run } = baseline;
-    for (const read of reads) {
-      line.routes.add(routeOf(read, run));
-    }
+    line.routes.push(...new Set(reads.map((read) => routeOf(read, run))));
     for (const [use, own] of Map.groupBy(reads, (read) => useOf(read, run))) {
       const seen = run.snapshots.slice(replicatedIndex + 1, Math.max(...own.map(indexReadBy)) + 1);
       for (const missed of sample(writesTo(own, seen)).toReversed()) {
-        if (isDecided(line) || this.#search.budget.isSpent) {
+        if (this.#isDecided(line) || this.#search.resumable.budget.isSpent) {
           return;
         }
         try {
@@ -200,7 +220,7 @@ class ReadChecker {
             reason: `with a stale value, ${this.#search.replayer.reasonOf(error)}`,
           });
         }
-        line.uses.set(use, null);
+        line.uses[use] = null;
       }
     }
   }
@@ -257,9 +277,7 @@ async function effectOf(
   if (run.outcome === undefined || stale.outcome === undefined) {
     return run.outcome === stale.outcome ? undefined : "decides whether the request finishes";
   }
-  const [status, staleStatus] = [run.outcome, stale.outcome].map(
-    ({ results }) => Object(results[0]?.value).status ?? "none",
-  );
+  const [status, staleStatus] = [run, stale].map((it) => statusOf(it, 0) ?? "none");
   if (status !== staleStatus) {
     return `changes the status from ${status} to ${staleStatus}`;
   }
@@ -273,12 +291,14 @@ async function effectOf(
     [run.outcome, (await repeat(undefined, true)).outcome ?? run.outcome],
     [stale.outcome, (await repeat(staleLine, true)).outcome ?? stale.outcome],
   ] as const;
-  const differsIn = (part: (outcome: RunOutcome) => Partial<RunOutcome>): boolean => {
+  const textsOf = (part: (outcome: RunOutcome) => Partial<RunOutcome>): readonly string[] => {
     const only = (outcome: RunOutcome): RunOutcome => ({ ...outcome, results: [], changes: [], ...part(outcome) });
-    return (
-      new Set(sides.map(([own, perturbed]) => anonymous(keyOf(maskOutcome(only(own), only(perturbed), true))))).size > 1
-    );
+    return sides.map(([own, perturbed]) => anonymous(keyOf(maskOutcome(only(own), only(perturbed), true))) ?? "");
   };
+  const differsIn = (part: Parameters<typeof textsOf>[0]): boolean => new Set(textsOf(part)).size > 1;
+  if (differsIn(({ changes }) => ({ changes: changes.filter(({ kind }) => kind === "unhandled") }))) {
+    return "decides whether an unhandled error ends the process";
+  }
   if (differsIn(({ changes }) => ({ changes: changes.filter(({ kind }) => kind !== "sent") }))) {
     return "changes what is written";
   }
@@ -292,7 +312,13 @@ async function effectOf(
   ) {
     return "changes the redirect or the cookies";
   }
-  return differsIn(({ results }) => ({ results })) ? BODY_ONLY : undefined;
+  const [response = "", staleResponse = ""] = textsOf(({ results }) => ({ results }));
+  if (response === staleResponse) {
+    return undefined;
+  }
+  return differsByValuesRead(staleLine.site, { run, response }, { run: stale, response: staleResponse })
+    ? BODY_ONLY
+    : "decides what is answered: the response differs by more than the values that this line read";
 }
 
 function exampleOf(site: string, strongRun: ActionsRun, staleRun: ActionsRun): ReadResult["example"] {
@@ -376,8 +402,4 @@ function writesTo(reads: readonly Step[], snapshots: readonly Snapshot[]): reado
 
 function sample(writes: readonly Snapshot[]): readonly Snapshot[] {
   return writes.filter((_, i) => i < MISSED_WRITES_MAX / 2 || i >= writes.length - MISSED_WRITES_MAX / 2);
-}
-
-function isDecided({ evidence }: Line): boolean {
-  return evidence.some(({ result }) => result === "keep-strong");
 }

@@ -14,30 +14,42 @@ export function pairsOf({ requests, isOnePair }: Recording): readonly RequestPai
 function choosePairs(requests: readonly SavedRequest[]): readonly RequestPair[] {
   // The first of a route may create what the last one updates.
   const writers = requests.filter((request) => isWrite(request) && mayOverlap(request, request));
-  const doubleClicks = [...Map.groupBy(writers, ({ route, status }) => `${route} ${status}`).values()].flatMap(
-    (writes) =>
-      writes.filter((_, i) => i === 0 || i === writes.length - 1).map((request): RequestPair => [request, request]),
+  const doubleClicks = [...Map.groupBy(writers, (it) => `${operationOf(it)} ${it.status}`).values()].flatMap((writes) =>
+    writes.filter((_, i) => i === 0 || i === writes.length - 1).map((request): RequestPair => [request, request]),
   );
   const byRoutes = new Map<string, RequestPair[]>();
   const variants = new Set<string>();
+  const pairedOperations = new Set<string>();
   // Neighbors first: they are the likeliest to replay on the same data.
   for (let distance = 1; distance < requests.length; distance++) {
     for (const [i, later] of requests.slice(distance).entries()) {
       const earlier = requests[i] ?? later;
       const routes = [earlier.route, later.route].sort().join("\n");
       const chosen = byRoutes.get(routes) ?? [];
-      if (chosen.length >= DISTINCT_PAIRS_PER_ROUTES_MAX || !mayOverlap(earlier, later) || !mayRace(earlier, later)) {
+      const operations = [earlier, later].map(operationOf).sort().join("\n");
+      const isNew = !pairedOperations.has(operations);
+      if (
+        (!isNew && chosen.length >= DISTINCT_PAIRS_PER_ROUTES_MAX) ||
+        !mayOverlap(earlier, later) ||
+        !mayRace(earlier, later)
+      ) {
         continue;
       }
       // Behind a rate limiter all requests conflict. Two that want the same name share one key more.
       const variant = [routes, ...[variantOf(earlier, later), variantOf(later, earlier)].sort()].join("\n");
-      if (chosen.length < PAIRS_PER_ROUTES_MAX || !variants.has(variant)) {
+      if (isNew || chosen.length < PAIRS_PER_ROUTES_MAX || !variants.has(variant)) {
+        pairedOperations.add(operations);
         variants.add(variant);
         byRoutes.set(routes, [...chosen, [earlier, later]]);
       }
     }
   }
   return [...doubleClicks, ...[...byRoutes.values()].flat()];
+}
+
+/** A GraphQL server or a bot has one route, so the limits per route must not drop requests that run other lines. */
+export function operationOf({ route, lines }: SavedRequest): string {
+  return `${route} ${lines}`;
 }
 
 function variantOf({ route, status, writes }: SavedRequest, other: SavedRequest): string {

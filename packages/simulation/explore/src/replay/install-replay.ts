@@ -4,19 +4,18 @@ import { KvorumError } from "@kvorum/base";
 import type { HookConfig } from "@kvorum/hook/dev-protocol";
 import { CRON_METHOD } from "@kvorum/hook/recording";
 import { ReplayHost } from "@kvorum/hook/replay";
-import { READS_TIME_FRACTION_MIN } from "../limits.ts";
-import type { SearchMessage, SearchRequest } from "../races/search-messages.ts";
-import { TimeBudget } from "../races/time-budget.ts";
+import type { Checkpoint, SearchMessage, SearchRequest } from "../races/search-messages.ts";
 import { prepareGlobals } from "../run/globals.ts";
 import { attributeRequests, type Context, currentContext } from "../run/run.ts";
-import { type Execute, followingParts, withRunner } from "../run/runner.ts";
-import { checkReads } from "./check-reads.ts";
-import { pairsOf } from "./choose-pairs.ts";
+import { catchUnhandled, type Execute, followingParts, withRunner } from "../run/runner.ts";
 import { RequestReplayer } from "./request-replayer.ts";
+import { ResumableSearch } from "./resumable-search.ts";
 import { searchRecording } from "./search-recording.ts";
 
 export interface ReplayHookConfig extends HookConfig {
   readonly search: SearchRequest;
+  /** The programs that are to search, each with what it had done before a restart. */
+  readonly checkpoints: Readonly<Record<string, Checkpoint>>;
 }
 
 export function installHook(config: ReplayHookConfig): void {
@@ -27,7 +26,7 @@ export function installHook(config: ReplayHookConfig): void {
 
 class Replay {
   readonly host: ReplayHost<Context>;
-  readonly #search: SearchRequest;
+  readonly #config: ReplayHookConfig;
   readonly #serving = Promise.withResolvers<void>();
   readonly #listening = Promise.withResolvers<void>();
   readonly #refusedOfActors: string[] = [];
@@ -37,7 +36,7 @@ class Replay {
   #hasStarted = false;
 
   constructor(config: ReplayHookConfig) {
-    this.#search = config.search;
+    this.#config = config;
     this.host = new ReplayHost(config, {
       openDatabase: async (database) => {
         this.#start();
@@ -75,13 +74,15 @@ class Replay {
     const { host } = this;
     const recording = await host.recording();
     const progress = { pairsDone: 0, pairs: 0 };
+    const { program } = host;
+    const checkpoint = this.#config.checkpoints[program];
+    const resumable = new ResumableSearch(checkpoint);
     const replayer = new RequestReplayer({
-      ...{ host, execute, recording },
+      ...{ host, execute, recording, resumable },
       takeRefusals: () => ({ ofActors: this.#refusedOfActors.splice(0), other: this.#refusedOther }),
       onRun: (names) => this.#tell({ kind: "progress", progress: { names, ...progress } }),
     });
-    const hasRequests = pairsOf(recording).some(([{ program }]) => program === host.program);
-    const requests = recording.requests.filter(({ program }) => program === host.program);
+    const requests = recording.requests.filter((request) => request.program === program);
     if (requests.every(({ method }) => method === CRON_METHOD)) {
       this.#listening.resolve();
     }
@@ -90,31 +91,22 @@ class Replay {
     while (!isReady) {
       const waitForServer = async (): Promise<void> => {
         this.#serving.resolve();
-        await (hasRequests ? this.#listening.promise : new Promise(() => {}));
+        await (checkpoint === undefined ? new Promise(() => {}) : this.#listening.promise);
         isReady = true;
       };
       await replayer.serve(recording.requests[0], waitForServer, Number.POSITIVE_INFINITY);
     }
-    // A request that loses a race, or whose connection is refused, may leave an error unhandled.
-    process.on("unhandledRejection", () => {}).on("uncaughtException", () => {});
-    const onPairs = (pairsDone: number, pairs: number): unknown => Object.assign(progress, { pairsDone, pairs });
-    const { timeMs = Number.POSITIVE_INFINITY } = this.#search;
-    const total = new TimeBudget(timeMs);
-    const cronJobs = (): readonly string[] => host.cronJobs.names;
-    const result = await searchRecording({
-      ...this.#search,
-      recording,
-      program: host.program,
-      cronJobs,
-      replayer,
-      onPairs,
-    });
-    this.#tell({ kind: "result", ...result });
-    this.#comparesContent = true;
-    const budget = new TimeBudget(Math.max(total.remainingMs, timeMs * READS_TIME_FRACTION_MIN));
-    this.#tell({
-      kind: "reads",
-      reads: recording.isOnePair ? [] : await checkReads({ recording, replayer, budget }, requests),
+    catchUnhandled("unhandledRejection");
+    catchUnhandled("uncaughtException");
+    await searchRecording({
+      ...this.#config.search,
+      ...{ recording, program, replayer, resumable },
+      cronJobs: () => host.cronJobs.names,
+      onPairs: (pairsDone, pairs) => Object.assign(progress, { pairsDone, pairs }),
+      tell: (message) => {
+        this.#comparesContent ||= message.kind === "result";
+        this.#tell(message);
+      },
     });
   }
 

@@ -6,17 +6,21 @@ import { realTime } from "@kvorum/runtime";
 import { LOAD_TIMEOUT_MS, REPLAY_STUCK_AFTER_MS_MIN, REPLAY_STUCK_FACTOR } from "../limits.ts";
 import type { Snapshot } from "../model/log.ts";
 import { createWaits, describeFailure } from "../options.ts";
+import { OUT_OF_TIME } from "../races/check-pairs.ts";
 import { responseValue } from "../races/outcome.ts";
 import { type ActionsRun, createRunActions, type RaceAction, type RunActions } from "../races/run-actions.ts";
 import { Words } from "../report/format-value.ts";
 import { type Context, context } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
-import { follow } from "../run/trace.ts";
+import { follow, writeSitesOf } from "../run/trace.ts";
+import { type Behavior, behaviorOf, findDifference, statusOf } from "./behavior.ts";
 import { RecordedStates } from "./recorded-states.ts";
+import { Drift, type ResumableSearch } from "./resumable-search.ts";
 import { Secrets } from "./secrets.ts";
 
 export interface ReplayerParts {
-  readonly host: ReplayHost<Context>;
+  readonly host: Pick<ReplayHost<Context>, "send" | "targetsOf">;
+  readonly resumable: ResumableSearch;
   readonly execute: Execute;
   readonly recording: Recording;
   /** The outside effects that were refused since the last call: those of actors, and the latest of other code. */
@@ -25,18 +29,31 @@ export interface ReplayerParts {
   readonly onRun: (names: readonly string[]) => void;
 }
 
+/** What a request did when it was first replayed alone. */
 export type Replayed =
-  | { readonly kind: "replayed"; readonly durationMs: number; readonly hasUndeliveredMessage: boolean }
-  | { readonly kind: "failed"; readonly reason: string };
+  | {
+      readonly kind: "replayed";
+      /** Its position among the thread's servers. */
+      readonly server: number;
+      readonly behavior: Behavior;
+      readonly hasWritten: boolean;
+      readonly durationMs: number;
+      readonly hasUndeliveredMessage: boolean;
+    }
+  | {
+      readonly kind: "failed";
+      readonly reason: string;
+      /** Of its response, if it got one. */
+      readonly status: number | null;
+    };
+
+const NOT_REPLAYED: Replayed = { kind: "failed", reason: OUT_OF_TIME, status: null };
 
 export class RequestReplayer {
   readonly states: RecordedStates;
   readonly secrets: Secrets;
   readonly #parts: ReplayerParts;
-  readonly #servers = new Map<SavedRequest, ReplayTarget>();
-  /** Caches replayAlone(), by the request and then by the state. */
-  readonly #alone = new Map<SavedRequest, Map<SavedRequest, Replayed>>();
-  readonly #warmRoutes = new Map<ReplayTarget, Set<string>>();
+  readonly #warm = new Map<ReplayTarget, Set<SavedRequest>>();
 
   constructor(parts: ReplayerParts) {
     this.#parts = parts;
@@ -48,8 +65,14 @@ export class RequestReplayer {
     return this.secrets.hideIn(route);
   }
 
-  /** Why a run could not be checked, without the advice for a races file and without a schedule. Rethrows other errors. */
+  /**
+   * Why a run could not be checked, without the advice for a races file and without a schedule. Rethrows other errors.
+   * @throws RestartNeeded
+   */
   reasonOf(error: unknown): string {
+    if (error instanceof Drift) {
+      return this.#parts.resumable.reasonOf(error);
+    }
     const { code, message } = KvorumError.from(error);
     if (code !== "invalid_argument") {
       throw error;
@@ -66,39 +89,84 @@ export class RequestReplayer {
     await this.#parts.execute(work, { createChooser: () => follow([]), faults: [], waits, prefix, isReplay: true });
   }
 
-  /** A framework compiles and loads a route at its first request. What its modules start then must not belong to one run. */
-  async warmUp(
-    request: SavedRequest,
-    server = mustExist(this.#parts.host.targetsOf(request)[0], "a server"),
-  ): Promise<void> {
-    const routes = this.#warmRoutes.get(server) ?? new Set();
-    if (!routes.has(request.route) && request.body !== null) {
-      this.#warmRoutes.set(server, routes.add(request.route));
+  /**
+   * A framework compiles and loads a route at its first request. What its modules start then must not belong to one run.
+   * The request also fills the application's caches, so that its later replays are alike.
+   */
+  async warmUp(request: SavedRequest, server = this.#serverOf(request)): Promise<void> {
+    const warm = this.#warm.get(server) ?? new Set();
+    if (!warm.has(request) && request.body !== null) {
+      this.#warm.set(server, warm.add(request));
+      this.#parts.resumable.isFresh = false;
       this.#parts.onRun([this.nameOf(request)]);
       const send = () => this.#parts.host.send(server, this.states.translate(request), "first", undefined);
       await this.serve(request, send, LOAD_TIMEOUT_MS);
     }
   }
 
-  /** Whether the request, alone on the data before `state`, gets its recorded status. */
-  async replayAlone(request: SavedRequest, state: SavedRequest): Promise<Replayed> {
-    const known = this.#alone.get(request) ?? new Map<SavedRequest, Replayed>();
-    const replayed = known.get(state) ?? (await this.#tryServers(request, state));
-    this.#alone.set(request, known.set(state, replayed));
-    return replayed;
+  /**
+   * Replays each request alone on its data. Earlier replays may be the reason why a request differs from its recording, so those that
+   * differ are retried after a restart, until that helps none of them.
+   * @throws RestartNeeded
+   */
+  async replayEach(requests: readonly SavedRequest[]): Promise<void> {
+    const { resumable } = this.#parts;
+    const { results } = resumable.checkpoint;
+    const differing = new Map<string, Replayed>();
+    let mayRestartHelp = !resumable.isFresh;
+    for (const request of requests.filter((it) => !(this.#keyOf(it) in results))) {
+      const replayed = resumable.budget.isSpent ? NOT_REPLAYED : await this.#tryServers(request);
+      if (replayed.kind === "failed" ? replayed.status !== null : request.writes.length > 0 && !replayed.hasWritten) {
+        differing.set(this.#keyOf(request), replayed);
+      } else {
+        results[this.#keyOf(request)] = replayed;
+        mayRestartHelp = true;
+      }
+    }
+    if (differing.size > 0 && mayRestartHelp) {
+      resumable.restartIfTimeIsLeft();
+    }
+    Object.assign(results, Object.fromEntries(differing));
   }
 
-  /** For a request that has replayed alone. @param position in its pair */
-  actionOf(
-    request: SavedRequest,
-    position: number,
-    server = mustExist(this.#servers.get(request), "a server"),
-  ): RaceAction {
+  /** The result of replayEach(). */
+  firstReplayOf(request: SavedRequest): Replayed {
+    return (this.#parts.resumable.checkpoint.results[this.#keyOf(request)] as Replayed | undefined) ?? NOT_REPLAYED;
+  }
+
+  /** Whether the request, alone on the data before another one, gets its recorded status. */
+  async replaysBefore(request: SavedRequest, other: SavedRequest): Promise<boolean> {
+    return (await this.#replayAlone(request, other, this.#serverOf(request))).kind === "replayed";
+  }
+
+  /** @throws Drift — one of the requests no longer does what it did in its first replay */
+  async verify(requests: readonly SavedRequest[]): Promise<void> {
+    for (const request of new Set(requests)) {
+      const first = this.firstReplayOf(request);
+      if (first.kind === "replayed") {
+        const runActions = this.runnerOn(this.states.before(request), requests, first.durationMs);
+        const run = await runActions([this.actionOf(request, 0)], { mode: "serial", createChooser: () => follow([]) });
+        this.assertSame(request, first.behavior, behaviorOf(run, 0));
+      }
+    }
+  }
+
+  /** @throws Drift */
+  assertSame(request: SavedRequest, first: Behavior, later: Behavior): void {
+    const difference = findDifference(first, later);
+    if (difference !== undefined) {
+      throw new Drift(`on the same data, ${this.nameOf(request)} ${difference}`);
+    }
+  }
+
+  /** @param position in its pair */
+  actionOf(request: SavedRequest, position: number, server?: ReplayTarget): RaceAction {
     const http = this.states.translate(request);
     return {
       name: this.nameOf(request),
       perform: async () => {
-        const { cookies, ...response } = await this.#parts.host.send(server, http, `${position}`, context.getStore());
+        const target = server ?? this.#serverOf(request);
+        const { cookies, ...response } = await this.#parts.host.send(target, http, `${position}`, context.getStore());
         this.secrets.learnCookies(cookies);
         // Without their attributes, which hold dates.
         const sets = cookies.map((cookie) => new Words(cookie.replace(/;.*/s, "")));
@@ -111,15 +179,19 @@ export class RequestReplayer {
    * Its runs throw KvorumError invalid_argument if an outside effect was refused.
    * @param aloneMs how long the requests took alone, if that is known
    */
-  runnerOn(prefix: readonly Snapshot[], names: readonly string[], aloneMs?: number): RunActions {
+  runnerOn(prefix: readonly Snapshot[], requests: readonly SavedRequest[], aloneMs?: number): RunActions {
     const stuckAfterMs =
       aloneMs === undefined
         ? LOAD_TIMEOUT_MS / 3
         : Math.ceil(REPLAY_STUCK_AFTER_MS_MIN + REPLAY_STUCK_FACTOR * aloneMs);
     const { execute, takeRefusals, onRun } = this.#parts;
+    const names = requests.map((request) => this.nameOf(request));
     const options = { prefix, waits: createWaits({ stuckAfterMs }), isReplay: true };
     const runActions = createRunActions(execute, { ...options, onRun: () => onRun(names) });
     return async (...parameters) => {
+      for (const request of requests) {
+        await this.warmUp(request);
+      }
       takeRefusals(); // discards those of a warm-up
       const run = await runActions(...parameters);
       const [refused] = takeRefusals().ofActors;
@@ -130,51 +202,65 @@ export class RequestReplayer {
     };
   }
 
-  /** The recording does not say which of the thread's servers got a request: it is the one on which it makes KV calls. */
-  async #tryServers(request: SavedRequest, state: SavedRequest): Promise<Replayed> {
-    if (request.body === null) {
-      return { kind: "failed", reason: "its body was too large to record" };
-    }
-    const known = this.#servers.get(request);
-    const reasons: string[] = [];
-    for (const server of known === undefined ? this.#parts.host.targetsOf(request) : [known]) {
-      await this.warmUp(request, server);
-      const startedAtMs = realTime.nowMs();
-      const runActions = this.runnerOn(this.states.before(state), [this.nameOf(request)]);
-      let hasUndeliveredMessage = false;
-      const reason = await runActions([this.actionOf(request, 0, server)], {
-        mode: "serial",
-        createChooser: () => follow([]),
-      }).then(
-        (run) => {
-          const messages = run.outcome?.changes.filter(({ kind }) => kind === "enqueued") ?? [];
-          const deliveries = run.steps.filter(
-            ({ task: { action } }) => action.kind === "start" && action.message !== undefined,
-          );
-          hasUndeliveredMessage = deliveries.length < messages.length;
-          return this.#findMismatch(request, run);
-        },
-        (error) => KvorumError.from(error).message,
-      );
-      if (reason === undefined) {
-        this.#servers.set(request, server);
-        return { kind: "replayed", durationMs: realTime.nowMs() - startedAtMs, hasUndeliveredMessage };
-      }
-      reasons.push(reason);
-    }
-    return { kind: "failed", reason: this.secrets.hideIn(reasons[0] ?? "") };
+  #keyOf(request: SavedRequest): string {
+    return `request ${this.#parts.recording.requests.indexOf(request)}`;
   }
 
-  #findMismatch({ status }: SavedRequest, { failure, outcome, steps }: ActionsRun): string | undefined {
+  #serverOf(request: SavedRequest): ReplayTarget {
+    const first = this.firstReplayOf(request);
+    const servers = this.#parts.host.targetsOf(request);
+    return mustExist(servers[first.kind === "replayed" ? first.server : 0] ?? servers[0], "a server");
+  }
+
+  /** The recording does not say which of the thread's servers got a request: it is the one on which it makes KV calls. */
+  async #tryServers(request: SavedRequest): Promise<Replayed> {
+    let firstFailure: Replayed | undefined;
+    for (const server of request.body === null ? [] : this.#parts.host.targetsOf(request)) {
+      const replayed = await this.#replayAlone(request, request, server);
+      if (replayed.kind === "replayed") {
+        return replayed;
+      }
+      firstFailure ??= replayed;
+    }
+    return firstFailure ?? { kind: "failed", reason: "its body was too large to record", status: null };
+  }
+
+  async #replayAlone(request: SavedRequest, state: SavedRequest, server: ReplayTarget): Promise<Replayed> {
+    await this.warmUp(request, server);
+    const startedAtMs = realTime.nowMs();
+    const runActions = this.runnerOn(this.states.before(state), [request]);
+    let run: ActionsRun;
+    try {
+      run = await runActions([this.actionOf(request, 0, server)], { mode: "serial", createChooser: () => follow([]) });
+    } catch (error) {
+      return { kind: "failed", reason: this.secrets.hideIn(KvorumError.from(error).message), status: null };
+    }
+    const mismatch = this.#findMismatch(request, run);
+    if (mismatch !== undefined) {
+      return { kind: "failed", reason: this.secrets.hideIn(mismatch), status: statusOf(run, 0) };
+    }
+    const messages = run.outcome?.changes.filter(({ kind }) => kind === "enqueued") ?? [];
+    const deliveries = run.steps.filter(({ task: { action } }) => action.kind === "start" && action.message);
+    return {
+      kind: "replayed",
+      server: this.#parts.host.targetsOf(request).indexOf(server),
+      behavior: behaviorOf(run, 0),
+      hasWritten: writeSitesOf(run.steps).length > 0,
+      durationMs: realTime.nowMs() - startedAtMs,
+      hasUndeliveredMessage: deliveries.length < messages.length,
+    };
+  }
+
+  #findMismatch({ status }: SavedRequest, run: ActionsRun): string | undefined {
+    const { failure, outcome, steps } = run;
     const [result] = outcome?.results ?? [];
     const { other } = this.#parts.takeRefusals();
     const hint = other === undefined ? "" : `; earlier, the replay refused ${other}`;
     if (result?.verb !== "returned") {
       return `it got no response: ${describeFailure(failure ?? { kind: "error", error: result?.value })}${hint}`;
     }
-    const replayed = Reflect.get(Object(result.value), "status");
-    if (replayed !== status) {
-      return `its status was ${status} in the recording, and ${replayed} in the replay${hint}`;
+    if (statusOf(run, 0) !== status) {
+      return `its status was ${status} in the recording, and ${statusOf(run, 0)} in the replay${hint}`;
     }
     const hasCalled = steps.some(({ task }) => task.action.kind === "call" && task.actor !== "module");
     return hasCalled ? undefined : "it made no KV call in the replay, perhaps because of a cache in memory";

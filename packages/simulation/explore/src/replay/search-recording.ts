@@ -1,14 +1,17 @@
-// Searches the pairs of recorded requests that one thread of the application serves.
+// Searches the recorded requests that one thread of the application serves: first in pairs, and then each by itself.
 import { CRON_METHOD, type Recording, type SavedRequest } from "@kvorum/hook/recording";
+import { READS_TIME_FRACTION_MIN } from "../limits.ts";
 import { covers, type Span, spansOf } from "../model/footprint.ts";
 import { checkPairs, OUT_OF_TIME, type Pair, type PairStart } from "../races/check-pairs.ts";
 import type { NotChecked } from "../races/race-report.ts";
 import type { RunActions } from "../races/run-actions.ts";
-import type { RaceCase, SearchRequest, SearchResult } from "../races/search-messages.ts";
-import { TimeBudget } from "../races/time-budget.ts";
+import type { SearchMessage, SearchRequest, SearchResult } from "../races/search-messages.ts";
+import { type Behavior, behaviorOf, isFirstAlone, statusOf } from "./behavior.ts";
+import { checkReads } from "./check-reads.ts";
 import { pairsOf, type RequestPair } from "./choose-pairs.ts";
 import { type RecordedState, savedKeyOf } from "./recorded-states.ts";
 import type { RequestReplayer } from "./request-replayer.ts";
+import { RestartNeeded, type ResumableSearch } from "./resumable-search.ts";
 
 export interface RecordingSearch extends SearchRequest {
   readonly recording: Recording;
@@ -16,47 +19,63 @@ export interface RecordingSearch extends SearchRequest {
   /** The names of the jobs that the application has registered so far. */
   readonly cronJobs: () => readonly string[];
   readonly replayer: RequestReplayer;
+  readonly resumable: ResumableSearch;
   readonly onPairs: (done: number, total: number) => void;
+  readonly tell: (message: SearchMessage) => void;
 }
 
 const UNDELIVERED =
   "the handler of its queue message did not run: the delay is too long, or the listener is in another process";
+const STATUSES_OF_UNKNOWN_ROUTE: readonly unknown[] = [404, 405];
 
-export async function searchRecording(search: RecordingSearch): Promise<SearchResult> {
-  const { recording, program, replayer, accept, runs, seed, timeMs = Number.POSITIVE_INFINITY, onPairs } = search;
-  const chosen = pairsOf(recording).filter(([first]) => first.program === program);
-  const requests = [...new Set(chosen.flat())].filter((request) => request.program === program);
-  for (const request of requests) {
-    await replayer.warmUp(request);
-  }
-  const budget = new TimeBudget(timeMs);
-  const notChecked: NotChecked[] = [];
-  const durationsMs = new Map<SavedRequest, number>();
-  const failed = new Set<SavedRequest>();
-  for (const request of requests) {
-    const names = [replayer.nameOf(request)];
-    const alone = budget.isSpent ? undefined : await replayer.replayAlone(request, request);
-    if (alone?.kind === "failed") {
-      failed.add(request);
-      notChecked.push({ names, reason: alone.reason });
-    } else if (alone !== undefined) {
-      durationsMs.set(request, alone.durationMs);
-      notChecked.push(...(alone.hasUndeliveredMessage ? [{ names, reason: UNDELIVERED }] : []));
+/** Tells the result of the pairs and then that of the other checks, unless it asks for a restart before that. */
+export async function searchRecording(search: RecordingSearch): Promise<void> {
+  const { recording, program, replayer, resumable, tell, timeMs = Number.POSITIVE_INFINITY } = search;
+  try {
+    tell({ kind: "result", ...(await searchPairs(search, timeMs)) });
+    const requests = recording.requests.filter((request) => request.program === program && !recording.isOnePair);
+    resumable.beginPhase("checks", Math.max(resumable.budget.remainingMs, timeMs * READS_TIME_FRACTION_MIN));
+    await replayer.replayEach(requests);
+    tell({ kind: "checks", checks: { reads: await checkReads(search, requests) } });
+  } catch (error) {
+    if (!(error instanceof RestartNeeded)) {
+      throw error;
     }
+    tell({ kind: "restart", checkpoint: resumable.checkpoint });
   }
-  const cases: RaceCase[] = [];
+}
+
+async function searchPairs(search: RecordingSearch, timeMs: number): Promise<SearchResult> {
+  const { recording, program, replayer, resumable, accept, runs, seed, onPairs } = search;
+  const chosen = pairsOf(recording).filter(([first]) => first.program === program);
+  const paired = new Set(chosen.flat());
+  const requests = recording.requests.filter((request) => paired.has(request) && request.program === program);
+  // A framework may take long to compile the routes, so the time starts after that.
+  await resumable.once("warm-up", async () => {
+    for (const [request] of Map.groupBy(requests, ({ route }) => route).values()) {
+      await (request && replayer.warmUp(request));
+    }
+    return null;
+  });
+  resumable.beginPhase("pairs", timeMs);
+  await replayer.replayEach(requests);
+  const notChecked = requests.flatMap((request) => gapsOfRequest(replayer, request));
   const pairs: Pair[] = [];
-  for (const pair of chosen.filter((it) => !it.some((request) => failed.has(request)))) {
+  for (const [i, pair] of chosen.entries()) {
     const names = pair.map((request) => replayer.nameOf(request));
-    if (pair[1].program !== program || budget.isSpent) {
-      notChecked.push({ names, reason: pair[1].program === program ? OUT_OF_TIME : "different processes handle them" });
+    const firsts = pair.filter((it) => it.program === program).map((request) => replayer.firstReplayOf(request));
+    if (firsts.some((first) => first.kind === "failed" && first.reason !== OUT_OF_TIME)) {
       continue;
     }
-    const cost = pair.reduce((sum, request) => sum + (durationsMs.get(request) ?? 0), 0);
-    const starts = (await statesOf(replayer, pair)).map((state) => startOf(search, { pair, state, cost }, cases));
+    const states = await statesOf(search, pair, `states ${i}`);
+    if (typeof states === "string") {
+      notChecked.push({ names, reason: states });
+      continue;
+    }
+    const cost = firsts.reduce((sum, first) => sum + (first.kind === "replayed" ? first.durationMs : 0), 0);
     pairs.push({
-      actions: pair.map((request, i) => replayer.actionOf(request, i)),
-      starts,
+      actions: pair.map((request, position) => replayer.actionOf(request, position)),
+      starts: states.map((state) => startOf(search, { pair, state, cost })),
       cost,
       hide: replayer.secrets.hide,
     });
@@ -67,14 +86,27 @@ export async function searchRecording(search: RecordingSearch): Promise<SearchRe
     // The quick ones first, so that slow ones get what they leave.
     pairs.sort((a, b) => Math.floor(Math.log10(a.cost)) - Math.floor(Math.log10(b.cost))),
     {
-      ...{ accept, runs, seed, budget },
+      ...{ accept, runs, seed, budget: resumable.budget, once: resumable.once },
       onPairDone: () => onPairs(++pairsDone, pairs.length),
       reasonOf: (error) => replayer.reasonOf(error),
     },
   );
   const outOfTimePairs = report.outOfTimePairs + notChecked.filter(({ reason }) => reason === OUT_OF_TIME).length;
   notChecked.push(...report.notChecked, ...unrecordedJobs(search));
-  return { report: { ...report, outOfTimePairs, notChecked, requests: durationsMs.size }, cases };
+  const replayed = requests.filter((request) => replayer.firstReplayOf(request).kind === "replayed").length;
+  return { report: { ...report, outOfTimePairs, notChecked, requests: replayed }, cases: resumable.checkpoint.cases };
+}
+
+/** A request that the time did not suffice for is listed with its pairs. */
+function gapsOfRequest(replayer: RequestReplayer, request: SavedRequest): readonly NotChecked[] {
+  const names = [replayer.nameOf(request)];
+  const first = replayer.firstReplayOf(request);
+  if (first.kind === "replayed") {
+    return first.hasUndeliveredMessage ? [{ names, reason: UNDELIVERED }] : [];
+  }
+  const isOutdated =
+    request.writes.length > 0 && request.status < 400 && STATUSES_OF_UNKNOWN_ROUTE.includes(first.status);
+  return first.reason === OUT_OF_TIME ? [] : [{ names, reason: first.reason, ...(isOutdated && { isOutdated }) }];
 }
 
 /** A replay does not start a job that the user has never run here: its effects on files would be real. */
@@ -85,38 +117,61 @@ function unrecordedJobs({ recording: { requests, isOnePair }, cronJobs }: Record
     .map((name) => ({ names: [`cron ${name}`], reason }));
 }
 
-/** The data before the earlier request, whatever the statuses are there, and the later states that may give other outcomes. */
-async function statesOf(replayer: RequestReplayer, [earlier, later]: RequestPair): Promise<readonly RecordedState[]> {
+/**
+ * The data before the earlier request, whatever the statuses are there, and the later states that may give other outcomes.
+ * Otherwise why the pair cannot be checked. @param key of this step in the checkpoint
+ */
+async function statesOf(
+  { replayer, resumable, program }: RecordingSearch,
+  [earlier, later]: RequestPair,
+  key: string,
+): Promise<readonly RecordedState[] | string> {
+  if (later.program !== program) {
+    return "different processes handle them";
+  }
   const changed = replayer.states
     .writtenBetween(earlier, later)
     .map(savedKeyOf)
-    .filter(
-      (key) => earlier.hasEnqueued || later.hasEnqueued || covers(earlier.reads, key) || covers(later.reads, key),
+    .filter((it) => earlier.hasEnqueued || later.hasEnqueued || covers(earlier.reads, it) || covers(later.reads, it));
+  const replaysLater = await resumable.once(key, async () => {
+    if (resumable.budget.isSpent) {
+      return OUT_OF_TIME;
+    }
+    if (changed.length === 0 || (await replayer.replaysBefore(earlier, later))) {
+      return changed.length > 0;
+    }
+    // The data must be the reason, and not the application's memory.
+    return await replayer.verify([earlier]).then(
+      () => false,
+      (error) => replayer.reasonOf(error),
     );
-  const states: RecordedState[] = [earlier];
-  if (changed.length > 0 && (await replayer.replayAlone(earlier, later)).kind === "replayed") {
-    states.push(later);
+  });
+  if (typeof replaysLater === "string") {
+    return replaysLater;
   }
+  const states: readonly RecordedState[] = replaysLater ? [earlier, later] : [earlier];
   // The second user may have signed in only after the first took the name.
-  const needsLaterData = changed.some((key) => !earlier.writes.includes(key) && covers(later.reads, key));
+  const needsLaterData = changed.some((it) => !earlier.writes.includes(it) && covers(later.reads, it));
   const isRival = earlier.writes.length > 0 && (earlier.route === later.route || later.status >= 400);
   return needsLaterData && isRival ? [...states, { before: later.before, atMs: later.atMs, delayed: earlier }] : states;
 }
 
-/** @param cases gets the races that are found from this start */
 function startOf(
-  { recording, replayer }: RecordingSearch,
+  { recording, replayer, resumable }: RecordingSearch,
   { pair, state, cost }: { readonly pair: RequestPair; readonly state: RecordedState; readonly cost: number },
-  cases: RaceCase[],
 ): PairStart {
-  const run = replayer.runnerOn(
-    replayer.states.before(state),
-    pair.map((request) => replayer.nameOf(request)),
-    cost,
-  );
+  const { cases } = resumable.checkpoint;
+  const run = replayer.runnerOn(replayer.states.before(state), pair, cost);
   const spans = new Map<string, Span>();
   /** The status of each request when it runs first, which a regression test expects. */
-  const statuses = new Map<number, number>();
+  const statuses = new Map<number, number | null>();
+  /** What each request does when it runs first. The second of a double click has other random values than its first replay. */
+  const behaviors = pair.map((request, i): Behavior | undefined => {
+    const first = replayer.firstReplayOf(request);
+    return request === state && first.kind === "replayed" && (i === 0 || request.route !== pair[0].route)
+      ? first.behavior
+      : undefined;
+  });
   const runActions: RunActions = async (actions, options) => {
     const result = await run(actions, options);
     for (const span of result.steps.flatMap(({ task }) => spansOf(task.footprint))) {
@@ -124,7 +179,13 @@ function startOf(
     }
     if (options.mode === "serial" && actions.length === pair.length) {
       const first = result.actors.indexOf(result.steps[result.firstActionStep]?.task.actor ?? "");
-      statuses.set(first, Object(result.outcome?.results[first]?.value).status);
+      statuses.set(first, statusOf(result, first));
+      const request = pair[first];
+      if (request && isFirstAlone(result) && result.failure === null && !options.isPerturbed) {
+        const behavior = behaviorOf(result, first);
+        behaviors[first] ??= behavior;
+        replayer.assertSame(request, behaviors[first], behavior);
+      }
     }
     return result;
   };
@@ -142,9 +203,9 @@ function startOf(
         cause,
         site,
         id,
-        recording: { ...recording, requests, changes, strongReads: [], warnings: [], isOnePair: true },
+        recording: { ...recording, requests, changes, strongReads: [], writeLines: [], warnings: [], isOnePair: true },
       });
     }
   };
-  return { runActions, onAnomaly };
+  return { runActions, onAnomaly, verify: () => replayer.verify(pair) };
 }

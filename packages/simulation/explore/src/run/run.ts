@@ -83,6 +83,8 @@ export class Run {
   readonly eventLoop: EventLoop;
   /** The outbound requests of all actors in a replay. */
   readonly sent: SentRequest[] = [];
+  /** Errors that would have ended the application's process. */
+  readonly unhandled: unknown[] = [];
   readonly #scheduler: Scheduler;
   readonly #actors: Actor[] = [];
   readonly #startedAtMs: number;

@@ -1,4 +1,5 @@
 // Connects an application to one run after another. Globals and Deno.openKv() are shared, so searches are serialized.
+import process from "node:process";
 import { KvorumError, parseClientId } from "@kvorum/base";
 import { Kv, type KvCall, type KvObserver, type KvParts, QUEUE_KEEP_MS, type Submitter } from "@kvorum/sdk";
 import { interceptOpenKv } from "@kvorum/sim-cluster/routing";
@@ -23,6 +24,7 @@ const CLIENT_ID = parseClientId("0".repeat(32));
 /** No call times out in virtual time. */
 const TIMEOUT_MS = 5_000;
 
+const ownListeners = new WeakSet<object>();
 let previousSearch: Promise<unknown> = Promise.resolve();
 let currentRun: Run | undefined;
 let nextRun = Promise.withResolvers<void>();
@@ -46,6 +48,21 @@ export async function withRunner<T>(work: (execute: Execute) => Promise<T>): Pro
   });
   previousSearch = search.catch(() => undefined);
   return await search;
+}
+
+/**
+ * For a process that only searches: such an error becomes part of the outcome of the current run, and does not end the process.
+ * It does not count if the application has a listener of its own.
+ */
+export function catchUnhandled(event: "unhandledRejection" | "uncaughtException"): void {
+  const onError = (error: unknown): void => {
+    const listeners = [...process.listeners(event as "uncaughtException"), ...process.listeners("uncaughtException")];
+    if (listeners.every((listener) => ownListeners.has(listener))) {
+      currentRun?.unhandled.push(error);
+    }
+  };
+  ownListeners.add(onError);
+  process.on(event, onError);
 }
 
 /** A handle with a session of its own. */

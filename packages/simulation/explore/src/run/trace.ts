@@ -87,6 +87,14 @@ export function siteOf(step: Step): string {
   return framesOf(step)[0] ?? "";
 }
 
+/** The line and the actor of each commit, in a run that captured call sites. */
+export function writeSitesOf(steps: readonly Step[]): readonly (readonly [site: string, actor: string])[] {
+  return steps
+    .filter(({ task: { action } }) => action.kind === "call" && action.operation.kind === "commit")
+    .map((step) => [siteOf(step), step.task.actor] as const)
+    .filter(([site]) => site !== "");
+}
+
 /** A call whose stack shows only a library gets the frames of the actor's last call from the application. */
 export function framesOf(step: Step): readonly string[] {
   const own = ownFramesOf(step);

@@ -26,8 +26,8 @@ export const RECORDED_DATA_BYTES_MAX: number = 48 * 1024 * 1024;
 export const RECORDED_BASE_BYTES_MAX: number = 12 * 1024 * 1024;
 /** The size of the requests in a recording with their fetches, and of the fetches outside requests. */
 export const RECORDED_HTTP_BYTES_MAX: number = 32 * 1024 * 1024;
-/** Requests recorded per route and status: half are the first ones, and half the latest. */
-export const RECORDED_REQUESTS_PER_ROUTE_MAX = 6;
+/** Requests recorded per route, status and set of KV lines: half are the first ones, and half the latest. */
+export const RECORDED_REQUESTS_PER_OPERATION_MAX = 6;
 export const RECORDED_REQUESTS_MAX = 1_000;
-/** Pairs of a route and a line that makes a strong read: 50 lines for each route of a full profile. */
-export const RECORDED_READ_LINES_MAX = 10_000;
+/** Pairs of a route and a line that makes a strong read, and the same for writes: 50 lines for each route of a full profile. */
+export const RECORDED_LINES_MAX = 10_000;

@@ -6,37 +6,45 @@ import {
   type SavedChange,
   type SavedFetch,
   type SavedRequest,
+  type SavedWriteLine,
 } from "@kvorum/hook/recording";
 import { changeOfEntry } from "@kvorum/hook/saved-changes";
 import type { KvEntry } from "@kvorum/kv";
 import type { CallEvent } from "@kvorum/profile";
+import { SourceFiles } from "../application/source-files.ts";
 import {
   RECORDED_BASE_BYTES_MAX,
   RECORDED_DATA_BYTES_MAX,
   RECORDED_HTTP_BYTES_MAX,
-  RECORDED_READ_LINES_MAX,
+  RECORDED_LINES_MAX,
   RECORDED_REQUESTS_MAX,
-  RECORDED_REQUESTS_PER_ROUTE_MAX,
+  RECORDED_REQUESTS_PER_OPERATION_MAX,
 } from "./limits.ts";
 
 type Session = Pick<Recording, "command" | "region" | "memoryPrefix" | "startedAtMs" | "roundTripTimes">;
-type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued">;
+type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued" | "lines">;
 
 export class SessionRecorder {
   readonly #session: Session;
+  readonly #directory: string;
   readonly #changes = new Map<string, SavedChange>();
-  readonly #requestsByRoute = new Map<string, SavedRequest[]>();
+  readonly #requestsByOperation = new Map<string, SavedRequest[]>();
   readonly #fetches = new Map<string, SavedFetch>();
   /** Each resolves when the database's entries are recorded. */
   readonly #databases = new Map<string, Promise<void>>();
   readonly #warnings = new Set<string>();
   readonly #bytes = { base: 0, data: 0, requests: 0, fetches: 0 };
   readonly #strongReads = new Map<string, Recording["strongReads"][number]>();
+  readonly #writeLines = new Map<string, SavedWriteLine>();
+  /** When the first request, message of a WebSocket or cron job made a call. */
+  #servingSinceMs = Number.POSITIVE_INFINITY;
   #requests = 0;
   #newestVersionstamp = "";
   #hasHandledMessage = false;
 
-  constructor(session: Session) {
+  /** @param directory in which the command runs */
+  constructor(session: Session, directory: string) {
+    this.#directory = directory;
     this.#session = session;
   }
 
@@ -80,10 +88,18 @@ export class SessionRecorder {
     for (const call of calls) {
       const [site] = call.frames;
       const isStrong = call.kind === "read" && call.consistency === "strong" && call.method !== "watch";
-      if (isStrong && site !== undefined && this.#strongReads.size < RECORDED_READ_LINES_MAX) {
+      if (isStrong && site !== undefined && this.#strongReads.size < RECORDED_LINES_MAX) {
         this.#strongReads.set(`${site}\n${route}`, { site, route });
       }
-      this.#hasHandledMessage ||= call.origin.trigger === "queue";
+      const { trigger } = call.origin;
+      if (trigger !== "background" && trigger !== "queue") {
+        this.#servingSinceMs = Math.min(this.#servingSinceMs, call.startedAtMs);
+      }
+      const isStartUp = trigger === "background" && call.startedAtMs < this.#servingSinceMs;
+      if (call.kind === "write" && site !== undefined && !isStartUp) {
+        this.#addWriteLine(site, route);
+      }
+      this.#hasHandledMessage ||= trigger === "queue";
     }
   }
 
@@ -97,10 +113,10 @@ export class SessionRecorder {
       ...accessesOf(calls),
       before: before ?? received.before,
     };
-    const key = `${request.route} ${request.status} ${request.writes.length > 0}`;
-    const kept = this.#requestsByRoute.get(key) ?? [];
+    const key = `${request.route} ${request.status} ${request.writes.length > 0} ${request.lines}`;
+    const kept = this.#requestsByOperation.get(key) ?? [];
     const replaced =
-      kept.length < RECORDED_REQUESTS_PER_ROUTE_MAX ? undefined : kept[RECORDED_REQUESTS_PER_ROUTE_MAX / 2];
+      kept.length < RECORDED_REQUESTS_PER_OPERATION_MAX ? undefined : kept[RECORDED_REQUESTS_PER_OPERATION_MAX / 2];
     const grownBytes = sizeOf(request) - sizeOf(replaced);
     const isFull =
       this.#bytes.data > RECORDED_DATA_BYTES_MAX ||
@@ -110,14 +126,14 @@ export class SessionRecorder {
       this.#warnings.add("the recording reached its size limit, so later requests are missing");
       return;
     }
-    this.#requestsByRoute.set(key, [...kept.filter((other) => other !== replaced), request]);
+    this.#requestsByOperation.set(key, [...kept.filter((other) => other !== replaced), request]);
     this.#requests += replaced === undefined ? 1 : 0;
     this.#bytes.requests += grownBytes;
   }
 
   async snapshot(): Promise<Recording> {
     await Promise.all(this.#databases.values());
-    const requests = [...this.#requestsByRoute.values()].flat().sort((a, b) => a.atMs - b.atMs);
+    const requests = [...this.#requestsByOperation.values()].flat().sort((a, b) => a.atMs - b.atMs);
     const lacksMessages = this.#hasHandledMessage && !requests.some(({ hasEnqueued }) => hasEnqueued);
     return {
       version: RECORDING_VERSION,
@@ -125,12 +141,21 @@ export class SessionRecorder {
       changes: [...this.#changes.values()],
       requests,
       strongReads: [...this.#strongReads.values()],
+      writeLines: [...this.#writeLines.values()],
       fetches: [...this.#fetches.values()],
       warnings: [
         ...this.#warnings,
         ...(lacksMessages ? ["the queue handler was not checked: no recorded request enqueued a message"] : []),
       ],
     };
+  }
+
+  #addWriteLine(site: string, route: string): void {
+    const id = `${site}\n${route}`;
+    if (!this.#writeLines.has(id) && this.#writeLines.size < RECORDED_LINES_MAX) {
+      // The file is read now, because it may be edited while the application runs.
+      this.#writeLines.set(id, { site, route, code: new SourceFiles(this.#directory).codeAt(site) });
+    }
   }
 
   async #addEntries(database: string, entries: AsyncIterable<KvEntry>): Promise<void> {
@@ -161,6 +186,7 @@ function accessesOf(calls: readonly CallEvent[]): Accesses {
     ),
     writes: commits.flatMap(({ database, keys }) => keys.map((key) => `${database}\0${key}`)),
     hasEnqueued: commits.some(({ entries, keys }) => entries > keys.length),
+    lines: [...new Set(calls.map(({ frames }) => frames.join(" < ")))].sort(),
   };
 }
 

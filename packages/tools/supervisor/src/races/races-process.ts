@@ -9,11 +9,10 @@ const nowMs = performance.now.bind(performance);
 let reportedNames: readonly string[] | undefined;
 let reportedAtMs = Number.NEGATIVE_INFINITY;
 
-// The application would log the same lines in thousands of runs, and may leave promises unhandled when it loses a race.
+// The application would log the same lines in thousands of runs.
 for (const method of ["log", "info", "debug", "warn", "error"] as const) {
   console[method] = () => undefined;
 }
-process.on("unhandledRejection", () => undefined);
 process.stdout.on("error", () => process.exit(1));
 void check().then((message) => send(message, () => process.exit(0)));
 

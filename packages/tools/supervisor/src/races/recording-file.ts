@@ -17,7 +17,7 @@ const headers = z.array(z.tuple([z.string(), z.string()]));
 const body = z.string().nullable();
 const fetches = z.array(z.object({ method: z.string(), url: z.url(), status: z.int().nullable(), headers, body }));
 const recordingSchema: z.ZodType<Recording> = z.object({
-  version: z.literal([1, RECORDING_VERSION]).transform((): typeof RECORDING_VERSION => RECORDING_VERSION),
+  version: z.literal([1, 2, RECORDING_VERSION]).transform((): typeof RECORDING_VERSION => RECORDING_VERSION),
   command: z.array(z.string()).min(1),
   region: z.string(),
   memoryPrefix: z.string(),
@@ -34,12 +34,15 @@ const recordingSchema: z.ZodType<Recording> = z.object({
       ...{ program: z.string(), method: z.string(), path: z.string(), headers, body, fetches },
       ...{ route: z.string(), status: z.int(), atMs: z.number().positive(), before: z.string().regex(/^[0-9a-f]*$/) },
       ...{ reads: headers, writes: z.array(z.string()), hasEnqueued: z.boolean() },
+      lines: z.array(z.string()).default([]),
     }),
   ),
   fetches,
   // Version 1 lacks these two.
   strongReads: z.array(z.object({ site: z.string(), route: z.string() })).default([]),
   roundTripTimes: z.array(z.object({ region: z.string(), primaryMs: z.number(), nearestMs: z.number() })).default([]),
+  // Versions 1 and 2 lack these, and the lines of a request.
+  writeLines: z.array(z.object({ site: z.string(), code: z.string().nullable(), route: z.string() })).default([]),
   warnings: z.array(z.string()),
   isOnePair: z.boolean().optional(),
 });

@@ -26,7 +26,7 @@ export interface FileJob {
   readonly onProgress: (progress: RaceProgress) => void;
 }
 
-type Result = Exclude<SearchMessage, { kind: "progress" | "reads" }>;
+type Result = Extract<SearchMessage, { kind: "result" | "error" }>;
 
 const TIMEOUTS: Timeouts = { loadMs: RACES_LOAD_SILENCE_MS_MAX, runMs: RACES_SILENCE_MS_MAX };
 
@@ -91,7 +91,7 @@ async function runUnder(
       clearTimeout(watchdog);
       watchdog = killAfter(timeouts.runMs);
       onProgress(message.progress);
-    } else if (message !== null && message.kind !== "reads") {
+    } else if (message?.kind === "result" || message?.kind === "error") {
       result = message;
     }
   });

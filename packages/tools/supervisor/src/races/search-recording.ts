@@ -1,30 +1,29 @@
 // Starts the recorded command with the explorer behind its KV handles, and collects what its processes find.
+import { addAbortListener } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, mustExist } from "@kvorum/base";
 import { findFreePorts } from "@kvorum/cluster";
 import {
-  mergeRaceReports,
-  mergeReads,
+  type Checkpoint,
   pairsOf,
   type RaceProgress,
-  type ReadResult,
   type ReplayHookConfig,
+  type RequestChecks,
   type SearchMessage,
-  type SearchRequest,
   type SearchResult,
   Secrets,
 } from "@kvorum/explore/reports";
 import type { HookMessage, SupervisorMessage } from "@kvorum/hook/dev-protocol";
-import type { Recording } from "@kvorum/hook/recording";
 import { PRELOAD_SUFFIX } from "@kvorum/sdk";
 import { Copy } from "../application/application-copy.ts";
 import { Databases } from "../application/databases.ts";
 import { type HookConnection, HookServer } from "../application/hook-server.ts";
 import { planInvocation } from "../application/invocation.ts";
 import { readPreloadBundle, writePortTable, writePreload } from "../application/preload-files.ts";
+import { completeResult, type RecordedApplication } from "./complete-result.ts";
 import {
   RACES_LOAD_SILENCE_MS_MAX,
   RACES_STDERR_CHARS_MAX,
@@ -33,12 +32,16 @@ import {
   REPLAY_PORT,
 } from "./limits.ts";
 
-export interface RecordingJob {
-  readonly directory: string;
-  readonly recording: Recording;
-  readonly request: SearchRequest;
+export interface RecordingJob extends RecordedApplication {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: RaceProgress) => void;
+}
+
+/** How far the search in one of the command's programs has come. */
+interface ProgramSearch {
+  checkpoint: Checkpoint;
+  result?: SearchResult;
+  checks?: RequestChecks;
 }
 
 /** In place of a region, for a development server's own output directory. */
@@ -48,53 +51,39 @@ const WATCHER_FAILURE = /Process failed\. Restarting on file change|^Failed runn
 
 /** @throws KvorumError invalid_argument — the application does not start, or ends */
 export async function searchRecording(job: RecordingJob): Promise<SearchResult> {
-  const { recording, request } = job;
-  const programs = new Set(pairsOf(recording).map(([{ program }]) => program));
-  const results = programs.size === 0 ? [] : await new Replay(job, programs).run();
-  const report = mergeRaceReports(
-    results.map((result) => result.report),
-    request.accept,
+  const programs = new Set(pairsOf(job.recording).map(([{ program }]) => program));
+  return completeResult(job, programs.size === 0 ? [] : await searchPrograms(job, programs));
+}
+
+/** Starts the command again for as long as one of its programs asks for that. */
+async function searchPrograms(job: RecordingJob, programs: ReadonlySet<string>): Promise<readonly SearchResult[]> {
+  const searches = new Map<string, ProgramSearch>(
+    [...programs].map((program) => [program, { checkpoint: { results: {}, cases: [] } }]),
   );
-  const hasWrites = recording.requests.some(({ writes }) => writes.length > 0);
-  const idle = hasWrites ? "no recorded request uses the keys of a cron job" : "no recorded request wrote anything";
-  const lacking = recording.requests.length === 0 ? "no recorded request made a KV call" : idle;
-  const reads = withUnreplayedReads(recording, report.reads ?? [], programs.size === 0 && !hasWrites);
-  const warnings = [...(programs.size === 0 ? [lacking] : []), ...recording.warnings, ...report.warnings];
-  return { report: { requests: 0, ...report, reads, warnings }, cases: results.flatMap(({ cases }) => cases) };
+  const directory = mkdtempSync(join(tmpdir(), "kvorum-races-"));
+  try {
+    const bundle = await readPreloadBundle("replay-preload", directory);
+    while ([...searches.values()].some(({ checks }) => checks === undefined)) {
+      await new Replay(job, searches, mkdtempSync(join(directory, "run-"))).run(bundle);
+    }
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+  return [...searches.values()].flatMap(({ result, checks }) =>
+    result === undefined ? [] : { ...result, report: { ...result.report, ...checks } },
+  );
 }
 
-/** A line that was also used outside the replay, as for a WebSocket message, cannot be called safe. */
-function withUnreplayedReads(
-  recording: Recording,
-  reads: readonly ReadResult[],
-  isReadOnly: boolean,
-): readonly ReadResult[] {
-  const secrets = new Secrets(recording);
-  // Each process numbers the placeholders of secrets by itself.
-  const comparable = (route: string): string => route.replace(/<hidden \d+>/g, "");
-  const replayed = new Set(reads.flatMap(({ site, routes }) => routes.map((route) => `${site} ${comparable(route)}`)));
-  const gaps = recording.strongReads.flatMap(({ site, route: recorded }) => {
-    const route = recorded.startsWith("queue ") ? "queue" : secrets.hideIn(recorded);
-    const ofRequest = isReadOnly ? "no recorded write to its keys" : `the replay of ${route} did not reach this line`;
-    const reason = recording.requests.some((it) => it.route === recorded)
-      ? ofRequest
-      : `its use in ${route} was not replayed`;
-    return replayed.has(`${site} ${comparable(route)}`)
-      ? []
-      : { site, routes: [route], result: "not-checked" as const, reason };
-  });
-  return mergeReads([...reads, ...gaps]);
-}
-
+/** One start of the command. */
 class Replay {
   readonly #job: RecordingJob;
-  /** Whose results are awaited. */
-  readonly #programs: ReadonlySet<string>;
-  readonly #results = new Map<string, SearchResult>();
-  readonly #reads = new Map<string, readonly ReadResult[]>();
+  /** By program. */
+  readonly #searches: ReadonlyMap<string, ProgramSearch>;
+  /** The programs that have neither finished nor asked for a restart. */
+  readonly #awaited: Map<string, ProgramSearch>;
   readonly #done = Promise.withResolvers<void>();
-  readonly #directory = mkdtempSync(join(tmpdir(), "kvorum-races-"));
-  readonly #portTablePath = join(this.#directory, "ports.json");
+  readonly #directory: string;
+  readonly #portTablePath: string;
   readonly #ports: Record<number, number> = {};
   readonly #databases: Databases;
   readonly #watchdog: NodeJS.Timeout;
@@ -105,9 +94,13 @@ class Replay {
   /** Undefined until the search has begun. */
   #running: string | undefined;
 
-  constructor(job: RecordingJob, programs: ReadonlySet<string>) {
+  /** @param directory for its temporary files */
+  constructor(job: RecordingJob, searches: ReadonlyMap<string, ProgramSearch>, directory: string) {
     this.#job = job;
-    this.#programs = programs;
+    this.#searches = searches;
+    this.#awaited = new Map([...searches].filter(([, { checks }]) => checks === undefined));
+    this.#directory = directory;
+    this.#portTablePath = join(directory, "ports.json");
     this.#databases = new Databases(job.directory, () => {}, job.recording.memoryPrefix);
     const silence = `${RACES_LOAD_SILENCE_MS_MAX / 1_000} s`;
     const onSilence = (): void =>
@@ -116,48 +109,42 @@ class Replay {
     this.#done.promise.catch(() => {}); // it may fail before it is awaited
   }
 
-  async run(): Promise<readonly SearchResult[]> {
+  /** @param bundle of the hook */
+  async run(bundle: string): Promise<void> {
     const { signal } = this.#job;
     await using opened = new AsyncDisposableStack();
     opened.defer(() => {
       clearTimeout(this.#watchdog);
       clearTimeout(this.#watcherTimer);
-      rmSync(this.#directory, { recursive: true, force: true });
     });
     const server = opened.use(new HookServer((_, send) => this.#connect(send)));
-    const { tree } = await this.#start(server);
+    const { tree } = await this.#start(server, bundle);
     opened.defer(() => tree.stop());
     void tree.exitCode.then((code) => {
       this.#exitCode = code;
       this.#failIfGone();
     });
     signal.throwIfAborted();
-    signal.addEventListener("abort", () => this.#done.reject(signal.reason));
+    opened.use(addAbortListener(signal, () => this.#done.reject(signal.reason)));
     await this.#done.promise;
-    return [...this.#results].map(([program, { report, cases }]) => ({
-      report: { ...report, reads: this.#reads.get(program) ?? [] },
-      cases,
-    }));
   }
 
-  async #start(server: HookServer): Promise<Copy> {
+  async #start(server: HookServer, bundle: string): Promise<Copy> {
     const { directory, recording, request } = this.#job;
     const invocation = planInvocation(recording.command, directory, ["127.0.0.1"]);
     const [port = 0] = await findFreePorts([REPLAY_PORT], "127.0.0.1");
-    const nodeOptions = await writePreload<ReplayHookConfig>(
-      await readPreloadBundle("replay-preload", this.#directory),
-      {
-        region: COPY_NAME,
-        supervisorPort: await server.listen(),
-        token: server.createToken(COPY_NAME),
-        preloadPath: join(this.#directory, `${COPY_NAME}${PRELOAD_SUFFIX}`),
-        // As a second copy: the application may be running as well.
-        ...{ port, overridesPort: true, copyPorts: [0, port], runsCron: false },
-        hasSeparateFrontend: invocation.hasSeparateFrontend,
-        portTablePath: this.#portTablePath,
-        search: { ...request, timeMs: request.timeMs ?? RACES_TIME_MS_DEFAULT },
-      },
-    );
+    const nodeOptions = await writePreload<ReplayHookConfig>(bundle, {
+      region: COPY_NAME,
+      supervisorPort: await server.listen(),
+      token: server.createToken(COPY_NAME),
+      preloadPath: join(this.#directory, `${COPY_NAME}${PRELOAD_SUFFIX}`),
+      // As a second copy: the application may be running as well.
+      ...{ port, overridesPort: true, copyPorts: [0, port], runsCron: false },
+      hasSeparateFrontend: invocation.hasSeparateFrontend,
+      portTablePath: this.#portTablePath,
+      search: { ...request, timeMs: request.timeMs ?? RACES_TIME_MS_DEFAULT },
+      checkpoints: Object.fromEntries([...this.#awaited].map(([program, { checkpoint }]) => [program, checkpoint])),
+    });
     const output = (_: string, line: string): void => {
       const text = stripVTControlCharacters(line);
       this.#output = `${this.#output}${text}\n`.slice(-2 * RACES_STDERR_CHARS_MAX);
@@ -182,7 +169,7 @@ class Replay {
       },
       close: () => {
         this.#connections--;
-        searching === undefined || this.#reads.has(searching) ? this.#failIfGone() : this.#fail("ended");
+        searching !== undefined && this.#awaited.has(searching) ? this.#fail("ended") : this.#failIfGone();
       },
     };
   }
@@ -202,15 +189,23 @@ class Replay {
 
   #hear(program: string, message: SearchMessage): void {
     this.#watchdog.refresh();
+    const search = this.#awaited.get(program);
     if (message.kind === "progress") {
       this.#running = message.progress.names.join(" + ");
       this.#job.onProgress(message.progress);
     } else if (message.kind === "error") {
       this.#abort(new KvorumError(message.code, message.message, { remedy: message.remedy }));
-    } else if (message.kind === "result") {
-      this.#results.set(program, message);
-    } else if (this.#reads.set(program, message.reads).size === this.#programs.size) {
-      this.#done.resolve();
+    } else if (search !== undefined && message.kind === "result") {
+      search.result = { report: message.report, cases: message.cases };
+    } else if (search !== undefined && message.kind !== "result") {
+      Object.assign(
+        search,
+        message.kind === "checks" ? { checks: message.checks } : { checkpoint: message.checkpoint },
+      );
+      this.#awaited.delete(program);
+      if (this.#awaited.size === 0) {
+        this.#done.resolve();
+      }
     }
   }
 
@@ -232,16 +227,19 @@ class Replay {
     this.#abort(new KvorumError("invalid_argument", message, { remedy }));
   }
 
-  /** Once the pairs have been searched, a failure only leaves reads unchecked, which must not change the exit code. */
+  /** Once the pairs have been searched, a failure only ends the checks of single requests, which must not change the exit code. */
   #abort(error: KvorumError): void {
-    if (this.#results.size < this.#programs.size) {
+    if ([...this.#searches.values()].some(({ result }) => result === undefined)) {
       this.#done.reject(error);
       return;
     }
-    const warning = `the check of strong reads ended early: ${error.message.split("\n")[0]}`;
-    for (const [program, { report, cases }] of this.#results) {
-      this.#results.set(program, { report: { ...report, warnings: [...report.warnings, warning] }, cases });
+    const warning = `the checks of single requests ended early: ${error.message.split("\n")[0]}`;
+    for (const search of this.#awaited.values()) {
+      const { report, cases } = mustExist(search.result, "a result");
+      search.result = { report: { ...report, warnings: [...report.warnings, warning] }, cases };
+      search.checks = { reads: [] };
     }
+    this.#awaited.clear();
     this.#done.resolve();
   }
 }

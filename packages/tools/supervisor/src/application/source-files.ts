@@ -1,0 +1,64 @@
+// Identifies a line of the application by its statement, which stays the same when code moves within its file.
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { basename, isAbsolute, resolve } from "node:path";
+
+/** Ends a call, or continues a chain, that began on an earlier line. */
+const CONTINUATION = /^\s*[.)\]}]/;
+
+export class SourceFiles {
+  readonly #directory: string;
+  /** By file, the statement that ends at each line. */
+  readonly #statements = new Map<string, readonly string[]>();
+
+  /** @param directory in which the application's command runs */
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** Null if the file cannot be read. @param site `file:line` */
+  codeAt(site: string): string | null {
+    const file = fileOf(site);
+    return this.#statementsOf(file)[Number(site.slice(file.length + 1)) - 1] || null;
+  }
+
+  /** The lines of the file that have this statement now. */
+  sitesOf(file: string, code: string): readonly string[] {
+    return this.#statementsOf(file).flatMap((other, i) => (other === code ? `${file}:${i + 1}` : []));
+  }
+
+  #statementsOf(file: string): readonly string[] {
+    const known = this.#statements.get(file);
+    const statements = known ?? this.#read(file).split(/\r?\n/).map(statementAt);
+    this.#statements.set(file, statements);
+    return statements;
+  }
+
+  /** A site is relative to its process's directory, which a task may have changed to a subdirectory. */
+  #read(file: string): string {
+    const cwd = this.#directory;
+    try {
+      const isDirect = isAbsolute(file) || file.includes("://") || existsSync(resolve(cwd, file));
+      const exclude = (path: string): boolean => basename(path) === "node_modules";
+      const [path, ...others] = isDirect ? [file] : globSync(`**/${file.replace(/[[*?]/g, "[$&]")}`, { cwd, exclude });
+      return path === undefined || others.length > 0 ? "" : readFileSync(resolve(cwd, path), "utf8");
+    } catch {
+      return ""; // such as the URL of a dependency
+    }
+  }
+}
+
+export function fileOf(site: string): string {
+  return site.replace(/:\d+$/, "");
+}
+
+/** A line such as `.commit();` says nothing by itself, so the lines of its chain belong to it. */
+function statementAt(line: string, at: number, lines: readonly string[]): string {
+  const indentOf = (text: string): number => text.search(/\S|$/);
+  const isInner = (text: string): boolean => CONTINUATION.test(text) || indentOf(text) > indentOf(line);
+  let start = at;
+  while (start > 0 && /\w/.test(line) && isInner(lines[start] ?? "")) {
+    start--;
+  }
+  const parts = lines.slice(start, at + 1).map((text) => text.trim());
+  return parts.map((text, i) => (i === 0 || text.startsWith(".") ? text : ` ${text}`)).join("");
+}

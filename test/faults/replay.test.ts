@@ -1,0 +1,158 @@
+// The replay of recorded requests: what it covers, what it says about the rest, and its verdicts on strong reads.
+import type { Kv } from "@kvorum/sdk";
+import { formatRaceReport } from "kvorum/testing";
+import { expect, test } from "vitest";
+import { type Application, type Routes, record, replay, search } from "../races/replayed-application.ts";
+
+const get = async (kv: Kv, ...key: string[]) => (await kv.get<number>(key)).value;
+
+async function vote(kv: Kv): Promise<void> {
+  const votes = await get(kv, "votes");
+  await kv.set(["votes"], (votes ?? 0) + 1);
+}
+
+async function rename(kv: Kv): Promise<void> {
+  await kv.set(["name"], "Ada");
+}
+
+/** Behind a rate limiter that counts in memory. */
+function limited(limit: number, refusal: unknown, application: Application): Application {
+  return (...parts) => {
+    let seen = 0;
+    const routes = Object.entries(application(...parts));
+    return Object.fromEntries(
+      routes.map(([name, handle]) => [name, async (body) => (++seen > limit ? refusal : handle(body))]),
+    );
+  };
+}
+
+test("replay: a complete search says how many lines it searched, and ends with its verdict", async () => {
+  const clean = await search((kv) => ({ name: () => rename(kv) }), ["name"]);
+  expect(formatRaceReport(clean)).toMatch(/^No races in 1 pair .* Searched 1 of 1 line that writes\.\n$/);
+  const racy = await search((kv) => ({ vote: () => vote(kv) }), ["vote", "vote"]);
+  expect(formatRaceReport(racy)).toMatch(/\n1 race in .* To fix: test\/faults\/replay\.test\.ts:\d+\.\n$/);
+  expect([clean.starts, racy.starts]).toEqual([1, 1]);
+});
+
+test.each([429, "slow down"])("replay: a used-up limiter that answers %j is reset by a restart", async (refusal) => {
+  const names = ["a", "b", "c", "d", "e"];
+  const routes = (kv: Kv): Routes =>
+    Object.fromEntries(names.map((it) => [it, async () => void (await kv.set([it], 1))]));
+  const report = await search(limited(30, refusal, routes), names);
+  expect(report).toMatchObject({ findings: [], notChecked: [], pairs: 5, exhaustivePairs: 5 });
+  expect(report.starts).toBeGreaterThan(1);
+});
+
+test.each([429, "slow down"])("replay: a pair that no restart lets past %j is not checked", async (refusal) => {
+  const application = limited(10, refusal, (kv) => ({ vote: () => vote(kv) }));
+  const report = await search(application, ["vote"]);
+  expect(report).toMatchObject({ ok: false, findings: [], pairs: 0, writeLines: [{ isSearched: false }] });
+  expect(report.notChecked[0]?.reason).toMatch(/^on the same data, POST \/vote .* a restart did not help$/);
+});
+
+test("replay: a line that only the recording reached is named", async () => {
+  const application = (isKnown: boolean) => (kv: Kv) => ({
+    name: async () => {
+      await rename(kv);
+      await (isKnown || vote(kv));
+    },
+  });
+  const report = await replay(application(true), await record(application(false), ["name"]));
+  expect(formatRaceReport(report)).toMatch(
+    /Not checked: \S+, which writes in POST \/name: .*\n\nIncomplete .* 1 of 2 lines/,
+  );
+  expect(report.ok).toBe(true);
+});
+
+test("replay: a write whose route is gone fails the search", async () => {
+  const recording = await record((kv) => ({ name: () => rename(kv), vote: () => vote(kv) }), ["name", "vote"]);
+  const report = await replay((kv) => ({ name: () => rename(kv) }), recording);
+  expect(report).toMatchObject({ ok: false, pairs: 1, notChecked: [{ names: ["POST /vote"], isOutdated: true }] });
+});
+
+test("replay: each operation of one route is kept and paired", async () => {
+  const others = ["a", "b", "c", "d", "e", "f", "g"].map((name) => `rpc ${name}`);
+  const rpc: Application = (kv) => ({
+    rpc: async (name) => void (await (name === "vote" ? vote(kv) : kv.set([name], 1))),
+  });
+  const { findings } = await search(rpc, [...others, "rpc vote", ...others]);
+  expect(findings).toMatchObject([{ cause: "lost-update" }]);
+});
+
+test("replay: an unhandled rejection that only an interleaving causes is a race", async () => {
+  const application: Application = (kv) => {
+    const remove = async (): Promise<void> => {
+      if ((await get(kv, "todo")) === null) {
+        throw new Error("not found");
+      }
+    };
+    return {
+      add: async () => void (await kv.set(["todo"], 1)),
+      drop: () => kv.delete(["todo"]),
+      clear: async () => void ((await get(kv, "todo")) && remove()),
+    };
+  };
+  const { findings } = await search(application, ["add", "clear", "drop"]);
+  expect(findings).toMatchObject([{ kind: "race", observed: ['unhandled Error("not found") ends the process'] }]);
+});
+
+const DECIDES = /^keep-strong: .* decides what is answered/;
+
+test.each<[what: string, read: (kv: Kv) => Promise<unknown>, verdict: RegExp]>([
+  ["is shown", async (kv) => `costs ${(await get(kv, "item", "a"))?.toFixed(2)}`, /^older-data: /],
+  [
+    "is listed",
+    async (kv) => (await Array.fromAsync(kv.list({ prefix: ["item"] }))).map((it) => `<li>${it.value}`),
+    /^older-data: /,
+  ],
+  [
+    "decides the status",
+    async (kv) => ((await get(kv, "item", "a")) === 5 ? 200 : 403),
+    /^keep-strong: .* from 403 to 200/,
+  ],
+  [
+    "decides on a refusal with status 200",
+    async (kv) => ((await get(kv, "item", "a")) === 5 ? { data: null } : { errors: ["forbidden"] }),
+    DECIDES,
+  ],
+  [
+    "decides whether a secret is shown",
+    async (kv) => ({ data: (await get(kv, "item", "a")) === 5 ? "the salaries" : null }),
+    DECIDES,
+  ],
+  ["decides a flag", async (kv) => ({ read: true, write: (await get(kv, "item", "a")) === 5, own: false }), DECIDES],
+  [
+    "is copied",
+    async (kv) => void (await kv.set(["copy"], await get(kv, "item", "a"))),
+    /^keep-strong: .* changes what is written/,
+  ],
+  [
+    "is checked",
+    async (kv) =>
+      void (await kv
+        .atomic()
+        .check(await kv.get(["item", "a"]))
+        .set(["x"], 1)
+        .commit()),
+    /^keep-strong: .* fail its check/,
+  ],
+  [
+    "is overwritten",
+    async (kv) => void (await kv.set(["item", "a"], (await get(kv, "item", "a")) && 7)),
+    /^not-checked: .* writes \["item", "a"\] after reading it/,
+  ],
+  ["no request writes", async (kv) => `${await get(kv, "terms")}`, /^not-checked: no recorded write to \["terms"\]/],
+])("replay: the verdict on a read whose value %s", async (_, read, verdict) => {
+  const application: Application = (kv) => ({
+    price: async (price) => void (await kv.atomic().set(["item", "a"], Number(price)).set(["item", "b"], 1).commit()),
+    read: () => read(kv),
+  });
+  const recording = await record(application, ["price 5", "price 7", "read"]);
+  // The first price is on every replica, as seed data is.
+  const { reads = [] } = await replay(
+    application,
+    { ...recording, requests: recording.requests.slice(1) },
+    { runs: 2 },
+  );
+  expect(reads.map(({ result, reason }) => `${result}: ${reason}`)).toEqual([expect.stringMatching(verdict)]);
+});
