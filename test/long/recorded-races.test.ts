@@ -168,6 +168,37 @@ test("recorded races: dev --races fails on a race in what the command requested,
   expect(await project.run(...words)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("No races") });
 });
 
+test("recorded races: dev --baseline runs a suite once on empty data, fails on a slower route, and publishes no cookie", async () => {
+  const routes = `{
+    join: async (_, { headers }) => {
+      const key = ["visitors", headers.cookie.slice(2)];
+      /* more */
+      return String((await kv.atomic().check({ key, versionstamp: null }).set(key, 1).commit()).ok);
+    },
+  }`;
+  const source = `${application(routes)}
+    server.on("listening", async () => {
+      const request = { method: "POST", headers: { cookie: "v=chocolate" } };
+      const response = await fetch("http://127.0.0.1:" + server.address().port + "/join", request);
+      process.exit((await response.text()) === "true" ? 0 : 3);
+    });`;
+  const project = createProject(source);
+  const gate = (...words: string[]) => project.run(...DEV, "--baseline", "b.json", ...words, "--", ...COMMANDS.deno);
+  expect(await gate()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("--update-baseline") });
+  expect(await gate("--update-baseline", "--out", "out")).toMatchObject({ exitCode: 0 });
+  for (const name of ["profile.json", "profile.html"]) {
+    expect(readFileSync(join(project.directory, "out", name), "utf8")).not.toContain("chocolate");
+  }
+  expect(await gate()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("Passed against the baseline") });
+  writeFileSync(join(project.directory, "main.mjs"), source.replace("/* more */", "await kv.get(key);"));
+  expect(await project.run("races", "--baseline", "b.json")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(
+      /Regression: POST \/join makes 2 sequential round trips, up from 1: .* main\.mjs:\d+\n/,
+    ),
+  });
+});
+
 test("recorded races: the emitted test fails under Node and Deno until the race is fixed", async ({ skip }) => {
   skip(process.platform === "win32", "the test finds kvorum through a symbolic link");
   const source = application('{ hit: () => count("hits") }');

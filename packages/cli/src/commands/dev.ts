@@ -15,7 +15,11 @@ export function createDevCommand(context: CliContext): Command {
     .description("run your application in every region, and see which lines make it slow")
     .usage("[options] -- <command...>")
     .argument("<command...>", "the command that starts the application")
-    .option("--region <region>", "run a copy here; repeatable (default: every region with a datacenter)", collect)
+    .option(
+      "--region <region>",
+      "run a copy here; repeatable (default: every region with a datacenter; with --races, the primary region)",
+      collect,
+    )
     .addOption(
       new Option("--cluster <dir>", "use a running cluster instead of starting one").conflicts(["topology", "data"]),
     )
@@ -37,7 +41,14 @@ export function createDevCommand(context: CliContext): Command {
       integerBetween(0, Number.MAX_SAFE_INTEGER),
     )
     .option("--races", "at exit, search the recorded requests for races, and exit with 1 if there is one")
-    .addOption(new Option("--no-record", "do not record requests for kvorum races").conflicts("races"))
+    .addOption(
+      new Option(
+        "--baseline <file>",
+        "as --races, on empty data, and exit with 1 on what is worse than in this file",
+      ).implies({ races: true }),
+    )
+    .option("--update-baseline", "write that file from this run")
+    .addOption(new Option("--no-record", "do not record requests for kvorum races").conflicts(["races", "baseline"]))
     .option("--open", "open the console in the browser")
     .addOption(new Option("--no-console", "do not serve the console").conflicts("open"))
     .sharedOptions("json")
@@ -45,6 +56,7 @@ export function createDevCommand(context: CliContext): Command {
       "kvorum dev -- deno run -A main.ts",
       "kvorum dev --open -- node server.js",
       "kvorum dev --region asia-southeast1 --max-round-trips 3 --out profile -- deno test -A",
+      "kvorum dev --baseline races.baseline.json -- npm run test:e2e",
     )
     .action(async (command: readonly string[], options: DevOptions) => {
       using interruption = new Interruption();

@@ -15,7 +15,7 @@ A file exports the actions, and optionally a setup that runs before every schedu
   export const actions = { pay: () => db.markPaid("ada"), signIn: () => db.newSession("ada") };
 
 There, Deno.openKv() opens a store in memory. Other effects, such as fetch(), are real and happen in every run.
-Exit code 1 means that a race was found, or that nothing could be checked.`;
+Exit code 1 means that a race or a regression was found, that nothing could be checked, or that a recorded route is gone.`;
 
 export function createRacesCommand(context: CliContext): Command {
   return new CliCommand("races")
@@ -29,6 +29,13 @@ export function createRacesCommand(context: CliContext): Command {
     .option("--runs <number>", "maximum number of schedules per pair (default: 200)", integerBetween(1, 100_000_000))
     .option("--seed <number>", "seed of the random schedules (default: 1)", integerBetween(0, Number.MAX_SAFE_INTEGER))
     .option("--accept <id>", "accept a known finding; may be repeated", collect)
+    .addOption(
+      new Option(
+        "--baseline <file>",
+        "exit with 1 on a new race, a slower route, or a write that is no longer searched",
+      ).conflicts("time"),
+    )
+    .option("--update-baseline", "write that file from this search, and accept its races")
     .addOption(
       new Option("--runtime <name>", "the runtime for the file (default: deno in a project with deno.json)").choices([
         "deno",

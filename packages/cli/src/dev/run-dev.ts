@@ -1,5 +1,7 @@
 // `kvorum dev` from start to end: check the arguments, start the cluster and the copies, wait, stop them, report.
-import { mkdir } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join, resolve, sep } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import {
@@ -13,13 +15,14 @@ import {
   watchCluster,
 } from "@kvorum/cluster";
 import { renderProfilePage } from "@kvorum/drawing/profile-page";
-import type { Recording } from "@kvorum/hook/recording";
-import type { Profile } from "@kvorum/profile";
+import { Secrets } from "@kvorum/explore/reports";
+import type { Recording, SavedRequest } from "@kvorum/hook/recording";
+import { type Profile, redactProfile } from "@kvorum/profile";
 import { Profiler, type ProfilerOptions } from "@kvorum/profile/profiler";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import type { Copy } from "@kvorum/supervisor";
 import { Databases, planInvocation, SessionRecorder, Supervisor } from "@kvorum/supervisor";
-import { writeRecording } from "@kvorum/supervisor/races";
+import { type Baseline, writeRecording } from "@kvorum/supervisor/races";
 import { clientRegionsOf, createLatencyMatrix, type Topology } from "@kvorum/wan";
 import { isPageWanted, openAddress } from "../console/console-address.ts";
 import { showCluster } from "../console/show-cluster.ts";
@@ -28,13 +31,14 @@ import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, reportError, writeReport } from "../frame/run-command.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
 import { PORT_MAX } from "../limits.ts";
-import { ConsoleRaces, reportFinalRaces } from "./dev-races.ts";
-import { FIRST_PORT_DEFAULT } from "./limits.ts";
-import { type ManagedCluster, startManagedCluster } from "./managed-cluster.ts";
+import { ACTIONS_PATH, type BaselineOptions, loadBaseline, searchProject } from "../races/report-races.ts";
+import { ConsoleRaces } from "./console-races.ts";
+import { DATA_DIRECTORY_DEFAULT, FIRST_PORT_DEFAULT } from "./limits.ts";
+import { startManagedCluster } from "./managed-cluster.ts";
 import { formatSummary, roundTripViolations } from "./profile-text.ts";
 import { Terminal } from "./terminal.ts";
 
-export interface DevOptions extends OutputOptions {
+export interface DevOptions extends OutputOptions, BaselineOptions {
   readonly region?: readonly string[];
   readonly cluster?: string;
   readonly topology: string;
@@ -72,7 +76,9 @@ export async function runDev(run: DevRun): Promise<number> {
   const { json = false, out, open = false } = options;
   const named = options.cluster === undefined ? undefined : mustFindCluster(directory, options.cluster);
   const topology = named?.topology ?? loadTopology(directory, options.topology);
-  const regions = selectRegions(topology, options.region);
+  // Copies of a test suite would run at once on one database.
+  const regions = selectRegions(topology, options.region ?? (options.races ? [topology.primaryRegion] : undefined));
+  const baseline = loadBaseline(directory, options);
   if (out !== undefined) {
     requireOutputDirectory(resolve(directory, out));
   }
@@ -86,7 +92,7 @@ export async function runDev(run: DevRun): Promise<number> {
   await using opened = new AsyncDisposableStack();
   const killers: (() => void)[] = [];
   interruption.setLastResort(() => killers.map((kill) => kill()));
-  const record = named ?? opened.use(await startOwnCluster(run, { topology, killers })).record;
+  const record = named ?? (await startOwnCluster(run, opened, { topology, killers }));
   if (record.site.kind === "processes" && record.directory.startsWith(directory + sep)) {
     terminal.note(
       `a file watcher sees every KV write in ${record.directory}: exclude it, or keep the cluster outside the project`,
@@ -103,8 +109,17 @@ export async function runDev(run: DevRun): Promise<number> {
     const times = findRoundTripTimes(region, primaryRegion);
     return times === undefined ? [] : { region, ...times };
   });
-  const recorder = options.record ? new SessionRecorder({ ...session, roundTripTimes }, directory) : undefined;
-  const application = { profile: profiler, races: recorder && opened.use(new ConsoleRaces(directory, recorder)) };
+  // The files of --out are redacted, which needs the requests even if they are not saved.
+  const secrets = new Secrets({ requests: [], fetches: [] });
+  const onRequest = out === undefined ? undefined : (request: SavedRequest) => secrets.learnRequest(request);
+  const recorder =
+    options.record || out !== undefined
+      ? new SessionRecorder({ ...session, roundTripTimes }, directory, onRequest)
+      : undefined;
+  const application = {
+    profile: profiler,
+    races: options.record ? recorder && opened.use(new ConsoleRaces(directory, recorder)) : undefined,
+  };
   const hasConsole = options.console && (open || isPageWanted());
   const consoleUrl = hasConsole ? opened.use(await showCluster(context, record, null, application)).url : null;
   const supervisor = opened.use(
@@ -121,46 +136,65 @@ export async function runDev(run: DevRun): Promise<number> {
   if (!supervisor.copies.some((copy) => copy.hasOpenedDatabase)) {
     terminal.note(NOT_CONNECTED);
   }
-  const hasPassed = await reportProfile(run, terminal, profiler.snapshot());
-  const isRaceFree = recorder === undefined || (await finishRecording(run, terminal, await recorder.snapshot()));
+  const hasPassed = await reportProfile(run, terminal, profiler.snapshot(), secrets);
+  const recording = options.record ? await recorder?.snapshot() : undefined;
+  const isRaceFree =
+    recording === undefined || (await finishRecording(run, terminal, { recording, baseline, exitCode }));
   return exitCode || (hasPassed && isRaceFree ? 0 : 1);
 }
 
 async function startOwnCluster(
   { context, options, interruption }: DevRun,
+  opened: AsyncDisposableStack,
   { topology, killers }: { topology: Topology; killers: (() => void)[] },
-): Promise<ManagedCluster> {
+): Promise<ClusterRecord> {
+  // A gate must not depend on what earlier runs have left.
+  const isTemporary = options.baseline !== undefined && options.data === DATA_DIRECTORY_DEFAULT;
+  const temporary = isTemporary ? await mkdtemp(join(tmpdir(), "kvorum-dev-")) : undefined;
+  opened.defer(() => (temporary === undefined ? undefined : rm(temporary, { recursive: true, force: true })));
   const onKillable = (kill: () => void): unknown => killers.push(kill);
   const own = await startManagedCluster(context, {
     topology,
-    dataDirectory: options.data,
+    dataDirectory: temporary === undefined ? options.data : join(temporary, "data"),
     signal: interruption.signal,
     onKillable,
   });
-  if (own.isNew) {
+  opened.use(own);
+  if (!isTemporary && own.isNew) {
     const hint = "The database starts empty. To copy existing data: kvorum import --from-deno FILE";
     context.stderr.write(`${context.errorPaint.faint(hint)}\n`);
   }
-  return own;
+  return own.record;
 }
 
 /** @returns whether --races passed */
 async function finishRecording(
   { context, options, interruption }: DevRun,
   terminal: Terminal,
-  recording: Recording,
+  { recording, baseline, exitCode }: { recording: Recording; baseline: Baseline | undefined; exitCode: number },
 ): Promise<boolean> {
   await writeRecording(context.directory, recording).catch((error) =>
     terminal.note(`the recording was not saved: ${KvorumError.from(error).message}`),
   );
+  if (options.updateBaseline && exitCode !== 0) {
+    terminal.note(`${options.baseline} was not written, because the command failed`);
+    return false;
+  }
   if (options.races) {
     // If Ctrl-C ended the command, the next one ends this process.
     const { signal } = interruption.signal.aborted ? new AbortController() : interruption;
-    return await reportFinalRaces(context, { terminal, recording, out: options.out, signal }).catch((error) => {
+    // `kvorum races` must be able to use the same baseline.
+    const path = resolve(context.directory, ACTIONS_PATH);
+    const actions = options.baseline !== undefined && existsSync(path) ? path : undefined;
+    try {
+      const result = await searchProject(context, { recording, actions, baseline, options, signal });
+      terminal.out.write(`\n${result.text}`);
+      return result.exitCode === 0;
+    } catch (error) {
       signal.throwIfAborted();
       reportError(context, { json: false, error: KvorumError.from(error) });
       return false;
-    });
+    }
   }
   if (recording.requests.length > 0) {
     terminal.out.write("\nTo search these requests for races, and to see which reads can be eventual: kvorum races\n");
@@ -236,15 +270,21 @@ async function announce(
 }
 
 /** @returns whether --max-round-trips passed */
-async function reportProfile({ context, options }: DevRun, terminal: Terminal, profile: Profile): Promise<boolean> {
+async function reportProfile(
+  { context, options }: DevRun,
+  terminal: Terminal,
+  profile: Profile,
+  secrets: Secrets,
+): Promise<boolean> {
   const { out, maxRoundTrips } = options;
   terminal.out.write(formatSummary(profile, terminal.paint));
   if (out !== undefined) {
     const directory = resolve(context.directory, out);
+    const redacted = redactProfile(profile, (text) => secrets.hideIn(text));
     try {
       await mkdir(directory, { recursive: true });
-      await writeOutputFile(join(directory, "profile.json"), `${JSON.stringify(profile)}\n`);
-      await writeOutputFile(join(directory, "profile.html"), renderProfilePage(profile));
+      await writeOutputFile(join(directory, "profile.json"), `${JSON.stringify(redacted)}\n`);
+      await writeOutputFile(join(directory, "profile.html"), renderProfilePage(redacted));
     } catch (cause) {
       throw writeFailure(directory, cause);
     }

@@ -27,7 +27,7 @@ export function raceViewOf(report: RaceReport): RaceView {
       details: detailsOfRead(read),
     })),
     notChecked: gapsOf(report),
-    warnings: report.warnings,
+    warnings: [...(report.regressions ?? []), ...report.warnings],
   };
 }
 

@@ -2,12 +2,27 @@
 import { existsSync, statSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { KvorumError } from "@kvorum/base";
-import { formatRaceReportWith, mergeRaceReports, type RaceProgress, type SearchResult } from "@kvorum/explore/reports";
+import { counted, KvorumError } from "@kvorum/base";
+import {
+  formatRaceReportWith,
+  isPassing,
+  mergeRaceReports,
+  type RaceProgress,
+  type RaceReport,
+  type SearchRequest,
+  type SearchResult,
+} from "@kvorum/explore/reports";
+import type { Recording } from "@kvorum/hook/recording";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import type { Runtime } from "@kvorum/supervisor/races";
 import {
+  type Baseline,
+  baselineOf,
+  compareWithBaseline,
+  formatBaseline,
+  RACES_TIME_MS_DEFAULT,
   RECORDING_PATH,
+  readBaseline,
   readRecording,
   regressionTestsOf,
   searchFile,
@@ -20,7 +35,12 @@ import { type CommandReport, type OutputOptions, runCommand } from "../frame/run
 import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
 import { writeRacePage } from "./race-page.ts";
 
-export interface RacesOptions extends OutputOptions {
+export interface BaselineOptions {
+  readonly baseline?: string;
+  readonly updateBaseline?: boolean;
+}
+
+export interface RacesOptions extends OutputOptions, BaselineOptions {
   readonly runs?: number;
   readonly seed?: number;
   /** In ms. */
@@ -37,7 +57,18 @@ interface Sources {
   readonly actions: string | undefined;
 }
 
-const ACTIONS_PATH = "races.ts";
+export interface ProjectSearch {
+  readonly recording: Recording | undefined;
+  /** The absolute path of a file of actions. */
+  readonly actions: string | undefined;
+  /** From loadBaseline(). */
+  readonly baseline: Baseline | undefined;
+  readonly options: RacesOptions;
+  readonly signal: AbortSignal;
+  readonly timeouts?: Timeouts | undefined;
+}
+
+export const ACTIONS_PATH = "races.ts";
 
 export async function reportRaces(
   context: CliContext,
@@ -50,24 +81,79 @@ export async function reportRaces(
     const { directory } = context;
     const sources = findSources(directory, path);
     assertWritable(directory, sources, options);
-    const { runs, seed, time: timeMs, accept = [], runtime } = options;
-    const line = createProgressLine(context.stderr, context.errorPaint);
-    const job = { directory, request: { runs, seed, timeMs, accept }, signal: interruption.signal };
-    const onProgress = (progress: RaceProgress): void => showProgress(line, progress);
-    try {
-      const recording = sources.recording === undefined ? undefined : await readRecording(sources.recording);
-      // A session without requests says nothing about a project that has a file of actions.
-      const isSkipped = recording === undefined || (recording.requests.length === 0 && sources.actions !== undefined);
-      const replayed = isSkipped ? undefined : await searchRecording({ ...job, recording, onProgress });
-      const fileJob = { ...job, runtime, timeouts, onProgress: context.stderr.isTty ? onProgress : () => {} };
-      const listed = sources.actions === undefined ? undefined : await searchFile(sources.actions, fileJob);
-      const reports = [replayed, listed].flatMap((result) => result?.report ?? []);
-      const result = { report: mergeRaceReports(reports, accept), cases: replayed?.cases ?? [] };
-      return await writeResult(directory, result, options, listed?.runtime);
-    } finally {
-      line.clear();
-    }
+    const baseline = loadBaseline(directory, options);
+    const recording = sources.recording === undefined ? undefined : await readRecording(sources.recording);
+    const { signal } = interruption;
+    return await searchProject(context, { recording, actions: sources.actions, baseline, options, signal, timeouts });
   });
+}
+
+/**
+ * Undefined without --baseline, and for one that is about to be written for the first time.
+ * @throws KvorumError invalid_argument
+ */
+export function loadBaseline(directory: string, { baseline, updateBaseline }: BaselineOptions): Baseline | undefined {
+  if (baseline === undefined) {
+    if (updateBaseline) {
+      throw new KvorumError("invalid_argument", "--update-baseline needs the name of a file", {
+        remedy: "add --baseline FILE",
+      });
+    }
+    return undefined;
+  }
+  const path = resolve(directory, baseline);
+  if (updateBaseline && !existsSync(path)) {
+    requireOutputDirectory(dirname(path));
+    return undefined;
+  }
+  return readBaseline(path);
+}
+
+export async function searchProject(context: CliContext, search: ProjectSearch): Promise<CommandReport> {
+  const { directory } = context;
+  const { recording, actions, baseline, options, signal, timeouts } = search;
+  const { runs = baseline?.schedulesPerPair, seed = baseline?.seed, time, runtime } = options;
+  // An update shows every race, since it accepts them all.
+  const accept = [...(options.accept ?? []), ...((!options.updateBaseline && baseline?.accepted) || [])];
+  const request = { runs, seed, timeMs: time, accept };
+  // A limit on time would make the result of a gate depend on the machine's load.
+  const timeMs = options.baseline === undefined ? (time ?? RACES_TIME_MS_DEFAULT) : undefined;
+  const line = createProgressLine(context.stderr, context.errorPaint);
+  const onProgress = (progress: RaceProgress): void => showProgress(line, progress);
+  try {
+    // A session without requests says nothing about a project that has a file of actions.
+    const isSkipped = recording === undefined || (recording.requests.length === 0 && actions !== undefined);
+    const job = { directory, request: { ...request, timeMs }, signal, onProgress };
+    const replayed = isSkipped ? undefined : await searchRecording({ ...job, recording });
+    const fileJob = { ...job, request, runtime, timeouts, onProgress: context.stderr.isTty ? onProgress : () => {} };
+    const listed = actions === undefined ? undefined : await searchFile(actions, fileJob);
+    const merged = mergeRaceReports(
+      [replayed, listed].flatMap((result) => result?.report ?? []),
+      accept,
+    );
+    const report = baseline && !options.updateBaseline ? compareWithBaseline(merged, baseline, directory) : merged;
+    const written = await writeResult(directory, { report, cases: replayed?.cases ?? [] }, options, listed?.runtime);
+    return options.updateBaseline && options.baseline !== undefined
+      ? await updateBaseline(directory, options.baseline, { report, request, written })
+      : written;
+  } finally {
+    line.clear();
+  }
+}
+
+async function updateBaseline(
+  directory: string,
+  file: string,
+  { report, request, written }: { report: RaceReport; request: SearchRequest; written: CommandReport },
+): Promise<CommandReport> {
+  if (!isPassing([], report.pairs, report.notChecked)) {
+    return { ...written, text: `${written.text}${file} was not written.\n` };
+  }
+  const baseline = baselineOf(report, request, directory);
+  await mkdir(dirname(resolve(directory, file)), { recursive: true });
+  await writeOutputFile(resolve(directory, file), formatBaseline(baseline));
+  const races = counted(report.findings.filter(({ kind }) => kind === "race").length, "race");
+  return { ...written, text: `${written.text}Wrote ${file}, which accepts ${races}. Commit it.\n`, exitCode: 0 };
 }
 
 export function showProgress(line: ProgressLine, { names, pairsDone, pairs }: RaceProgress): void {

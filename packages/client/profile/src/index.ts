@@ -13,5 +13,6 @@ export type {
   RouteSummary,
   Traffic,
 } from "./profile.ts";
+export { redactProfile } from "./redact-profile.ts";
 export { RoundTripCounter } from "./round-trip-counter.ts";
 export { logPositionOf } from "./write-ledger.ts";

@@ -4,9 +4,11 @@ export {
   formatRaceReportWith,
   gapsOf,
   headingOf,
+  isPassing,
   mergeRaceReports,
   mergeWriteLines,
   type RaceReport,
+  type RouteRoundTrips,
   summaryOfRaceReport,
   type WriteLine,
 } from "./races/race-report.ts";

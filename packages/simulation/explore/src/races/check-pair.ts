@@ -9,6 +9,7 @@ import { collectionOf, formatValue, partsOfKey, subcollectionOf, withHiddenValue
 import { framesOf, siteOf } from "../run/trace.ts";
 import { type Coverage, search, shrink } from "../search/search.ts";
 import { type Classification, cacheFillsOf, classifyRun, hasDeviation, type References } from "./classify-run.ts";
+import { keyNameOf } from "./key-name.ts";
 import type { OutcomeText } from "./outcome.ts";
 import type { Finding, FindingKind } from "./race-report.ts";
 import type { ActionsRun } from "./run-actions.ts";
@@ -20,6 +21,9 @@ export type Anomaly = Omit<Finding, "pairs" | "routes" | "ids" | "isAccepted"> &
   readonly action: string;
   /** Its ids in earlier releases, which accept lists may have. */
   readonly releasedIds: readonly string[];
+  /** The record, as its id names it, and the call that makes the mistake with its caller. */
+  readonly keyName: string | undefined;
+  readonly call: string;
   /** The places in the code that make up the mistake. Anomalies that share one have the same cause. */
   readonly places: readonly string[];
   /** The actions of the pair that take part. A queue handler can race with itself beside any request. */
@@ -46,7 +50,7 @@ export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: Pai
     // Shrinking must not turn one race into another.
     const diagnosisIn = (other: Classification | undefined): Diagnosis | undefined =>
       other?.kind === found.kind && (other.isConfirmed === found.isConfirmed || hasDeviation(run))
-        ? other.diagnoses.find((diagnosis) => !found.isConfirmed || mistakeOf(diagnosis) === mistake)
+        ? other.diagnoses.find((diagnosis) => !found.isConfirmed || mistakeOf(diagnosis, run, subject) === mistake)
         : undefined;
     let diagnosis: Diagnosis | undefined;
     const stillFails = async (other: ActionsRun): Promise<boolean> => {
@@ -67,7 +71,7 @@ export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: Pai
     }
     const found = await classify(run);
     for (const diagnosis of found?.diagnoses ?? []) {
-      const mistake = mistakeOf(diagnosis);
+      const mistake = mistakeOf(diagnosis, run, subject);
       const example = `${found?.kind} ${mistake} ${diagnosis.mayBeCacheFill} ${found?.isConfirmed ? diagnosis.step?.task.id : found?.key}`;
       const count = counts.get(`${found?.kind} ${mistake}`) ?? 0;
       if (found !== undefined && !seen.has(example) && count < MISTAKE_EXAMPLES_MAX) {
@@ -123,8 +127,9 @@ async function findAloneOutcomes(subject: Subject, serial: SerialOutcomes): Retu
 }
 
 /** Identifies a mistake across the schedules of a pair, without call sites, which most runs do not capture. */
-function mistakeOf({ cause, step, key }: Diagnosis): string {
-  return `${cause} ${step?.task.actor} ${subcollectionOf(key)}`;
+function mistakeOf({ cause, step, key }: Diagnosis, { actors }: ActionsRun, { actions }: Subject): string {
+  const keyName = keyNameOf(key, step, actions[actors.indexOf(step?.task.actor ?? "")]?.input);
+  return `${cause} ${step?.task.actor} ${subcollectionOf(key)} ${keyName}`;
 }
 
 function placesOf({ cause, step, first, key }: Diagnosis, action: string): readonly string[] {
@@ -173,7 +178,8 @@ function describe(
     .map(exactText)
     .map((exact) => ({ observed: without(observed, linesOf(exact)), serial: without(linesOf(exact), observed) }))
     .sort((a, b) => a.observed.length + a.serial.length - b.observed.length - b.serial.length);
-  const action = actions[run.actors.indexOf(step?.task.actor ?? "")]?.name ?? "handler";
+  const { name: action = "handler", input } = actions[run.actors.indexOf(step?.task.actor ?? "")] ?? {};
+  const keyName = keyNameOf(key, step, input);
   const idOf = (name: string, prefix: unknown): string =>
     [kind === "conflict" ? kind : name, action, ...(typeof prefix === "string" ? [hide?.(prefix) ?? prefix] : [])].join(
       ":",
@@ -191,10 +197,13 @@ function describe(
     observed: run.failure === null ? excerpt(closest?.observed, closest?.serial) : [],
     serial: run.failure === null ? excerpt(closest?.serial, closest?.observed) : [],
     action,
-    id: idOf(cause, collectionOf(key)),
-    releasedIds: [cause, run.failure === null ? ofSchedule.cause : cause].map((name) =>
-      idOf(name, key && partsOfKey(key)[0]),
-    ),
+    id: idOf(cause, keyName),
+    releasedIds: [
+      idOf(cause, collectionOf(key)),
+      ...[cause, run.failure === null ? ofSchedule.cause : cause].map((name) => idOf(name, key && partsOfKey(key)[0])),
+    ],
+    keyName,
+    call: step === undefined ? "" : framesOf(step).join(),
     places: placesOf(diagnosis, action),
     participants: actions.filter((_, i) => takesPart(run, run.actors[i], diagnosis)).map(({ name }) => name),
   };

@@ -88,7 +88,7 @@ export async function checkPairs(pairs: readonly Pair[], options: PairsOptions):
 
 /** Null if no time is left. @param fraction of the remaining time */
 async function runJob(job: Job, fraction: number, options: PairsOptions): Promise<JobResult | null> {
-  const { accept, budget, reasonOf, runs: runsMax = PAIR_RUNS_DEFAULT, seed = 1 } = options;
+  const { budget, reasonOf, runs: runsMax = PAIR_RUNS_DEFAULT, seed = 1 } = options;
   if (budget.isSpent) {
     return null;
   }
@@ -105,9 +105,8 @@ async function runJob(job: Job, fraction: number, options: PairsOptions): Promis
     }
     return run;
   };
-  const onAnomaly = async (given: Anomaly): Promise<void> => {
+  const onAnomaly = async (anomaly: Anomaly): Promise<void> => {
     await start.verify?.();
-    const anomaly = { ...given, id: given.releasedIds.find((id) => accept.includes(id)) ?? given.id };
     found.push({ anomaly, pair: pair.actions.map(({ name }) => name) });
     start.onAnomaly?.(anomaly);
   };
@@ -151,7 +150,10 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
     totals.runs += own.filter(isChecked).reduce((sum, { runs }) => sum + runs, 0);
   }
   const findings = groupByCause(
-    jobs.flatMap(({ found }) => found),
+    withReleasedIds(
+      jobs.flatMap(({ found }) => found),
+      accept,
+    ),
     accept,
   );
   const warnings = unusedIdWarnings(accept, findings);
@@ -159,6 +161,22 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
     jobs.flatMap((job) => job.writes.map(([site, name]) => ({ site, routes: [name], isSearched: isChecked(job) }))),
   );
   return { ok: isPassing(findings, totals.pairs, notChecked), findings, ...totals, notChecked, warnings, writeLines };
+}
+
+/** An accepted id of an earlier release names a key less exactly. It stands in for the present ids, unless it is one of them. */
+function withReleasedIds(found: readonly Occurrence[], accept: readonly string[]): readonly Occurrence[] {
+  const released = accept.filter((id) => !found.some(({ anomaly }) => anomaly.id === id));
+  return found.map(({ anomaly, pair }) => {
+    const id = accept.includes(anomaly.id) ? undefined : anomaly.releasedIds.find((it) => released.includes(it));
+    return { anomaly: { ...anomaly, id: id ?? anomaly.id }, pair };
+  });
+}
+
+/** An id accepts its cause in its action, however that shows. The same mistake in another action is new, as is an overwrite of another record by another call. */
+function isAcceptedWith(accepted: Anomaly, other: Anomaly): boolean {
+  const isOtherOverwrite =
+    isOverwrite(accepted) && isOverwrite(other) && other.keyName !== accepted.keyName && other.call !== accepted.call;
+  return other.action === accepted.action && !isOtherOverwrite;
 }
 
 /**
@@ -180,14 +198,16 @@ function groupByCause(found: readonly Occurrence[], accept: readonly string[]): 
     const group = [...joined.flatMap((cause) => cause.group), occurrence];
     causes = [...causes.filter((cause) => !joined.includes(cause)), { links: new Set(group.flatMap(linksOf)), group }];
   }
-  // An id accepts its cause in its action, however that shows. The same mistake in another action is new.
   const parts = causes.flatMap(({ group }) => {
-    const accepted = group.flatMap(({ anomaly }) => (accept.includes(anomaly.id) ? anomaly.action : []));
-    return [...Map.groupBy(group, ({ anomaly }) => accepted.includes(anomaly.action))];
+    const accepted = group.flatMap(({ anomaly }) => (accept.includes(anomaly.id) ? anomaly : []));
+    return [...Map.groupBy(group, ({ anomaly }) => accepted.some((it) => isAcceptedWith(it, anomaly)))];
   });
   const findings = parts.map(([isAccepted, group]): Finding => {
     const shown = withoutUnrelatedActions(group);
-    const { id, action, releasedIds, places, participants, ...example } = mustExist(shown[0], "an anomaly").anomaly;
+    const { id, action, releasedIds, keyName, call, places, participants, ...example } = mustExist(
+      shown[0],
+      "an anomaly",
+    ).anomaly;
     const pairs = [...new Map(shown.map(({ pair }) => [pair.toSorted().join("\n"), pair])).values()];
     const ids = [...new Set(group.map(({ anomaly }) => anomaly.id))];
     // Checking the overwritten key does not fix a phantom in the same commit.

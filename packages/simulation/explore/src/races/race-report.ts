@@ -27,7 +27,7 @@ export interface Finding {
   /** The parts of the outcome that differ from the closest serial order, and what that order gives. */
   readonly observed: readonly string[];
   readonly serial: readonly string[];
-  /** What to list in `accept`: cause, action and key prefix, which survive edits of the code. */
+  /** What to list in `accept`: cause, action and the key's fixed parts, which survive edits of the code. */
   readonly ids: readonly string[];
   readonly isAccepted: boolean;
 }
@@ -48,8 +48,17 @@ export interface WriteLine {
   readonly isSearched: boolean;
 }
 
+/** Of the route's replayed request with the most. */
+export interface RouteRoundTrips {
+  readonly route: string;
+  /** Sequential round trips to the primary region. */
+  readonly roundTrips: number;
+  /** `file:line` of each call to that region. */
+  readonly sites: readonly string[];
+}
+
 export interface RaceReport {
-  /** Some pair was checked, the recording is not outdated, and no race was found apart from accepted ones. */
+  /** Some pair was checked, the recording is not outdated, and no race was found apart from accepted ones, nor a regression. */
   readonly ok: boolean;
   readonly findings: readonly Finding[];
   /** Those that were checked. */
@@ -66,6 +75,9 @@ export interface RaceReport {
   readonly requests?: number;
   /** For each line of a recording that makes a strong read, whether it could be eventual. It does not affect `ok`. */
   readonly reads?: readonly ReadResult[];
+  readonly routes?: readonly RouteRoundTrips[];
+  /** What is worse than in the baseline, apart from races. Absent without a baseline. */
+  readonly regressions?: readonly string[];
 }
 
 const HEADINGS: Readonly<Record<FindingKind, string>> = {
@@ -132,8 +144,14 @@ export function mergeRaceReports(reports: readonly RaceReport[], accept: readonl
     ...(reports.some(({ requests }) => requests !== undefined) && {
       requests: sum("requests"),
       reads: reports.flatMap(({ reads = [] }) => reads),
+      routes: slowestByRoute(reports.flatMap(({ routes = [] }) => routes)),
     }),
   };
+}
+
+function slowestByRoute(all: readonly RouteRoundTrips[]): readonly RouteRoundTrips[] {
+  const ascending = all.toSorted((a, b) => a.roundTrips - b.roundTrips || a.sites.length - b.sites.length);
+  return [...new Map(ascending.map((it) => [it.route, it])).values()].sort((a, b) => (a.route < b.route ? -1 : 1));
 }
 
 /** The summary is the last line, so that it stays on the screen. */
@@ -153,6 +171,7 @@ export function formatRaceReportWith(report: RaceReport, notes: readonly string[
       .join("\n"),
     ...report.warnings.map((warning) => `Warning: ${warning}`),
     ...notes,
+    (report.regressions ?? []).map((regression) => `Regression: ${regression}`).join("\n"),
     summaryOfRaceReport(report) + (sites.length === 0 ? "" : ` To fix: ${sites.join(", ")}.`),
   ];
   return `${paragraphs.filter(Boolean).join("\n\n")}\n`;
@@ -169,6 +188,13 @@ export function gapsOf({ notChecked, writeLines = [] }: RaceReport): readonly st
 }
 
 export function summaryOfRaceReport(report: RaceReport): string {
+  const { regressions, ok } = report;
+  const count = regressions?.length ? `${counted(regressions.length, "regression")}. ` : "";
+  const gate = ok ? "Passed against the baseline. " : `Failed against the baseline. ${count}`;
+  return (regressions === undefined ? "" : gate) + summaryOfSearch(report);
+}
+
+function summaryOfSearch(report: RaceReport): string {
   const { findings, pairs, exhaustivePairs, outOfTimePairs, runs, notChecked, requests, writeLines = [] } = report;
   const further =
     outOfTimePairs === 0

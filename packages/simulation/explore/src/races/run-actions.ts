@@ -11,6 +11,8 @@ import { type ActionResult, outcomeOf, type RunOutcome, responseValue } from "./
 
 export interface RaceAction {
   readonly name: string;
+  /** The variable parts of a request, as text. */
+  readonly input?: string;
   readonly perform: (run: Run, fixture: unknown) => unknown;
 }
 

@@ -4,7 +4,6 @@ import type { ErrorCode } from "@kvorum/base";
 import type { Recording } from "@kvorum/hook/recording";
 import type { RaceProgress } from "./find-races.ts";
 import type { Finding, RaceReport } from "./race-report.ts";
-import type { ReadResult } from "./read-results.ts";
 
 export interface SearchRequest {
   readonly runs?: number | undefined;
@@ -25,9 +24,7 @@ export interface SearchResult {
 }
 
 /** The checks of single requests, which follow the search of a recording's pairs. */
-export interface RequestChecks {
-  readonly reads: readonly ReadResult[];
-}
+export type RequestChecks = Pick<RaceReport, "reads" | "routes">;
 
 /** What a search has done so far. It continues from here after the application has been restarted. */
 export interface Checkpoint {

@@ -19,6 +19,7 @@ import { subcollectionOf, withHiddenValues } from "../report/format-value.ts";
 import type { StaleLine } from "../run/gateway.ts";
 import { follow, type Step, siteOf } from "../run/trace.ts";
 import { statusOf } from "./behavior.ts";
+import { networkMs, strongKeyOf } from "./network-time.ts";
 import { differsByValuesRead } from "./older-data.ts";
 import { savedKeyOf } from "./recorded-states.ts";
 import type { RequestReplayer } from "./request-replayer.ts";
@@ -342,25 +343,6 @@ function exampleOf(site: string, strongRun: ActionsRun, staleRun: ActionsRun): R
   return { strong: excerpt(one, other), stale: excerpt(other, one) };
 }
 
-/** The round-trip times on an actor's critical path. A call is assumed to wait for all that had been answered when it was made. */
-function networkMs(
-  steps: readonly Step[],
-  actor: string,
-  { primaryMs, nearestMs }: Recording["roundTripTimes"][number],
-  eventual: readonly Step[],
-): number {
-  const doneAtMs = [0];
-  for (const step of steps) {
-    const { action, sinceStep } = step.task;
-    const isOwnCall = action.kind === "call" && step.task.actor === actor;
-    const isToPrimary =
-      isOwnCall && (action.operation.kind === "commit" || (strongKeyOf(step) && !eventual.includes(step)));
-    const endMs = isOwnCall ? (doneAtMs[sinceStep] ?? 0) + (isToPrimary ? primaryMs : nearestMs) : 0;
-    doneAtMs.push(Math.max(doneAtMs.at(-1) ?? 0, endMs));
-  }
-  return doneAtMs.at(-1) ?? 0;
-}
-
 /** A writer without credentials may be any user, such as one who is signing up. */
 function mayBeSameUser(writer: SavedRequest, reader: SavedRequest): boolean {
   const [written = [], read = []] = [writer, reader].map(({ headers }) =>
@@ -369,14 +351,6 @@ function mayBeSameUser(writer: SavedRequest, reader: SavedRequest): boolean {
     ),
   );
   return writer.method !== CRON_METHOD && (written.length === 0 || written.some((value) => read.includes(value)));
-}
-
-/** The first key of a strong read; undefined for any other step. */
-function strongKeyOf({ task: { action } }: Step): Uint8Array | undefined {
-  const operation = action.kind === "call" ? action.operation : undefined;
-  return operation?.kind === "read" && operation.consistency.level === "strong"
-    ? operation.ranges[0]?.start
-    : undefined;
 }
 
 function routeOf({ task }: Step, { actors }: ActionsRun): string {

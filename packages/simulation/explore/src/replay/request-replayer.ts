@@ -1,4 +1,5 @@
 // Makes recorded requests the actions of a search, and finds out on which data they replay as recorded.
+import { Buffer } from "node:buffer";
 import { KvorumError, mustExist } from "@kvorum/base";
 import type { Recording, SavedRequest } from "@kvorum/hook/recording";
 import type { ReplayHost, ReplayTarget } from "@kvorum/hook/replay";
@@ -14,6 +15,7 @@ import { type Context, context } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
 import { follow, writeSitesOf } from "../run/trace.ts";
 import { type Behavior, behaviorOf, findDifference, statusOf } from "./behavior.ts";
+import { roundTripsOf } from "./network-time.ts";
 import { RecordedStates } from "./recorded-states.ts";
 import { Drift, type ResumableSearch } from "./resumable-search.ts";
 import { Secrets } from "./secrets.ts";
@@ -36,6 +38,7 @@ export type Replayed =
       /** Its position among the thread's servers. */
       readonly server: number;
       readonly behavior: Behavior;
+      readonly cost: ReturnType<typeof roundTripsOf>;
       readonly hasWritten: boolean;
       readonly durationMs: number;
       readonly hasUndeliveredMessage: boolean;
@@ -164,6 +167,7 @@ export class RequestReplayer {
     const http = this.states.translate(request);
     return {
       name: this.nameOf(request),
+      input: inputOf(request),
       perform: async () => {
         const target = server ?? this.#serverOf(request);
         const { cookies, ...response } = await this.#parts.host.send(target, http, `${position}`, context.getStore());
@@ -245,6 +249,7 @@ export class RequestReplayer {
       kind: "replayed",
       server: this.#parts.host.targetsOf(request).indexOf(server),
       behavior: behaviorOf(run, 0),
+      cost: roundTripsOf(run.steps, run.actors[0] ?? ""),
       hasWritten: writeSitesOf(run.steps).length > 0,
       durationMs: realTime.nowMs() - startedAtMs,
       hasUndeliveredMessage: deliveries.length < messages.length,
@@ -265,4 +270,10 @@ export class RequestReplayer {
     const hasCalled = steps.some(({ task }) => task.action.kind === "call" && task.actor !== "module");
     return hasCalled ? undefined : "it made no KV call in the replay, perhaps because of a cache in memory";
   }
+}
+
+function inputOf({ route, path, headers, body, fetches }: SavedRequest): string {
+  const segments = path.split(/[/?]/).filter((segment) => !route.split("/").includes(segment));
+  const bodies = [body, ...fetches.map((it) => it.body)].map((it) => Buffer.from(it ?? "", "base64").toString());
+  return [...segments, ...headers.map(([, value]) => value), ...bodies].join(" ");
 }

@@ -36,7 +36,11 @@ export async function searchRecording(search: RecordingSearch): Promise<void> {
     const requests = recording.requests.filter((request) => request.program === program && !recording.isOnePair);
     resumable.beginPhase("checks", Math.max(resumable.budget.remainingMs, timeMs * READS_TIME_FRACTION_MIN));
     await replayer.replayEach(requests);
-    tell({ kind: "checks", checks: { reads: await checkReads(search, requests) } });
+    const routes = requests.flatMap((request) => {
+      const first = replayer.firstReplayOf(request);
+      return first.kind === "replayed" ? { route: replayer.nameOf(request), ...first.cost } : [];
+    });
+    tell({ kind: "checks", checks: { routes, reads: await checkReads(search, requests) } });
   } catch (error) {
     if (!(error instanceof RestartNeeded)) {
       throw error;

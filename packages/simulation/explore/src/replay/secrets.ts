@@ -10,6 +10,8 @@ const SECRET_NAME =
   /pass(?!enger)|pwd|secret|token|cookie|session|authorization|credential|api.?key|csrf|xsrf|signature|salt|hash(?!tag)|^(?:sid|auth|pin|otp|pw|jwt|code)$/i;
 /** A long run of letters and digits may be a session id or a hash, wherever it appears. */
 const TOKEN_LIKE = /[\w+=$-]{20,}(?:[./][\w+=$-]+)*/g;
+/** A part of a key that is already text, such as `["session", "abc"]`, with the part before it. */
+const KEY_PART = /(?<=(?:\[|, )"([\w-]+)", )"(?!<hidden)((?:[^"\\]|\\.)+)"/g;
 const MULTIPART_FIELD = /; name="([^"]*)"\r\n\r\n(.*?)\r\n--/gs;
 
 export class Secrets {
@@ -18,11 +20,9 @@ export class Secrets {
 
   constructor({ requests, fetches }: Pick<Recording, "requests" | "fetches">) {
     for (const request of requests) {
-      this.#learnRequest(request);
+      this.learnRequest(request);
     }
-    for (const { url, body } of [...fetches, ...requests.flatMap((request) => request.fetches)]) {
-      this.#learnFields([...new URL(url).searchParams, ...fieldsOf(body)]);
-    }
+    this.#learnFetches(fetches);
   }
 
   /** @param pairs as in a Cookie header */
@@ -53,7 +53,10 @@ export class Secrets {
     });
     const rest =
       patterns.length === 0 ? text : text.replace(new RegExp(patterns.join("|"), "g"), (it) => this.#placeholderOf(it));
-    return rest.replace(TOKEN_LIKE, (run) => (/\d/.test(run) && /[a-z]/i.test(run) ? this.#placeholderOf(run) : run));
+    const named = rest.replace(KEY_PART, (part, name: string, secret: string) =>
+      SECRET_NAME.test(name) ? `"${this.#placeholderOf(secret)}"` : part,
+    );
+    return named.replace(TOKEN_LIKE, (run) => (/\d/.test(run) && /[a-z]/i.test(run) ? this.#placeholderOf(run) : run));
   }
 
   #hide(value: unknown, isSecret: boolean, parents: readonly unknown[]): unknown {
@@ -93,7 +96,8 @@ export class Secrets {
     return placeholder;
   }
 
-  #learnRequest({ path, headers, body }: SavedRequest): void {
+  learnRequest({ path, headers, body, fetches }: SavedRequest): void {
+    this.#learnFetches(fetches);
     for (const [name, value] of headers) {
       const [scheme = "", credentials = ""] = value.split(" ");
       if (name.toLowerCase() === "cookie") {
@@ -108,6 +112,12 @@ export class Secrets {
       }
     }
     this.#learnFields([...new URLSearchParams(path.replace(/^[^?]*/, "")), ...fieldsOf(body)]);
+  }
+
+  #learnFetches(fetches: Recording["fetches"]): void {
+    for (const { url, body } of fetches) {
+      this.#learnFields([...new URL(url).searchParams, ...fieldsOf(body)]);
+    }
   }
 
   #learnFields(fields: readonly (readonly [string, string])[]): void {

@@ -27,6 +27,7 @@ type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued" | "lines">
 export class SessionRecorder {
   readonly #session: Session;
   readonly #directory: string;
+  readonly #onRequest: ((request: SavedRequest) => void) | undefined;
   readonly #changes = new Map<string, SavedChange>();
   readonly #requestsByOperation = new Map<string, SavedRequest[]>();
   readonly #fetches = new Map<string, SavedFetch>();
@@ -42,8 +43,12 @@ export class SessionRecorder {
   #newestVersionstamp = "";
   #hasHandledMessage = false;
 
-  /** @param directory in which the command runs */
-  constructor(session: Session, directory: string) {
+  /**
+   * @param directory in which the command runs
+   * @param onRequest also gets the requests that are not kept
+   */
+  constructor(session: Session, directory: string, onRequest?: (request: SavedRequest) => void) {
+    this.#onRequest = onRequest;
     this.#directory = directory;
     this.#session = session;
   }
@@ -113,6 +118,7 @@ export class SessionRecorder {
       ...accessesOf(calls),
       before: before ?? received.before,
     };
+    this.#onRequest?.(request);
     const key = `${request.route} ${request.status} ${request.writes.length > 0} ${request.lines}`;
     const kept = this.#requestsByOperation.get(key) ?? [];
     const replaced =

@@ -60,8 +60,8 @@ function nameOf(route: string, secrets: Secrets): string {
 }
 
 /** Each process numbers the placeholders of secrets by itself. */
-function comparable(route: string): string {
-  return route.replace(/<hidden \d+>/g, "");
+export function comparable(route: string): string {
+  return route.replace(/<hidden \d+>/g, "<hidden>");
 }
 
 /** A line that was also used outside the replay, as for a WebSocket message, cannot be called safe. */

@@ -1,4 +1,6 @@
+export { type Baseline, baselineOf, compareWithBaseline, formatBaseline, readBaseline } from "./baseline.ts";
 export { regressionTestsOf } from "./emit-test.ts";
+export { RACES_TIME_MS_DEFAULT } from "./limits.ts";
 export { RECORDING_PATH, readRecording, writeRecording } from "./recording-file.ts";
 export type { Runtime } from "./runtimes.ts";
 export { searchFile, type Timeouts } from "./search-file.ts";

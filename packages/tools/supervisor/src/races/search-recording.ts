@@ -24,13 +24,7 @@ import { type HookConnection, HookServer } from "../application/hook-server.ts";
 import { planInvocation } from "../application/invocation.ts";
 import { readPreloadBundle, writePortTable, writePreload } from "../application/preload-files.ts";
 import { completeResult, type RecordedApplication } from "./complete-result.ts";
-import {
-  RACES_LOAD_SILENCE_MS_MAX,
-  RACES_STDERR_CHARS_MAX,
-  RACES_TIME_MS_DEFAULT,
-  RACES_WATCHER_GRACE_MS,
-  REPLAY_PORT,
-} from "./limits.ts";
+import { RACES_LOAD_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX, RACES_WATCHER_GRACE_MS, REPLAY_PORT } from "./limits.ts";
 
 export interface RecordingJob extends RecordedApplication {
   readonly signal: AbortSignal;
@@ -142,7 +136,7 @@ class Replay {
       ...{ port, overridesPort: true, copyPorts: [0, port], runsCron: false },
       hasSeparateFrontend: invocation.hasSeparateFrontend,
       portTablePath: this.#portTablePath,
-      search: { ...request, timeMs: request.timeMs ?? RACES_TIME_MS_DEFAULT },
+      search: request,
       checkpoints: Object.fromEntries([...this.#awaited].map(([program, { checkpoint }]) => [program, checkpoint])),
     });
     const output = (_: string, line: string): void => {
@@ -237,7 +231,7 @@ class Replay {
     for (const search of this.#awaited.values()) {
       const { report, cases } = mustExist(search.result, "a result");
       search.result = { report: { ...report, warnings: [...report.warnings, warning] }, cases };
-      search.checks = { reads: [] };
+      search.checks = {};
     }
     this.#awaited.clear();
     this.#done.resolve();
