@@ -157,7 +157,7 @@ async function updateBaseline(
 }
 
 export function showProgress(line: ProgressLine, { names, pairsDone, pairs }: RaceProgress): void {
-  const alone = `running ${names[0]} alone`;
+  const alone = "running each alone";
   const step = names.length === 1 ? alone : `pair ${Math.min(pairsDone + 1, pairs)} of ${pairs}: ${names.join(" + ")}`;
   line.show(step, pairs === 0 ? null : pairsDone / pairs);
 }
