@@ -19,6 +19,7 @@ interface Setup {
   /** The leader's lease has run out. */
   readonly isLeaseLost?: boolean;
   readonly cluster?: string;
+  readonly isOnHosts?: boolean;
   readonly startCommand?: string | null;
 }
 
@@ -28,15 +29,29 @@ function situationOf({
   cut = [],
   isLeaseLost = false,
   cluster,
+  isOnHosts = false,
   startCommand = null,
 }: Setup): Situation {
   const voters = votersOf(TOPOLOGY);
+  const members = TOPOLOGY.regions.flatMap(({ region, datacenters }) =>
+    datacenters.map((datacenter) => ({ datacenter, region })),
+  );
   const datacenters = TOPOLOGY.regions.flatMap(({ region, datacenters: names }) =>
     names.map((datacenter): DatacenterStatus => {
       const process = killed.includes(datacenter) ? "gone" : paused.includes(datacenter) ? "paused" : "running";
       const lease = datacenter === LEADER ? { held: !isLeaseLost, expiresInMs: 0 } : null;
-      const node = process === "running" ? nodeStatus({ datacenter, region, lease }) : null;
-      return { datacenter, region, pid: 1, process, node, lagEntries: 0, learner: !voters.includes(datacenter) };
+      const role = datacenter === LEADER ? "leader" : "learner";
+      const status = nodeStatus({ datacenter, region, lease, role, members, primaryRegion: VIRGINIA });
+      const node = process === "running" ? status : null;
+      return {
+        datacenter,
+        region,
+        pid: 1,
+        process: isOnHosts ? "running" : process,
+        node,
+        lagEntries: 0,
+        learner: !voters.includes(datacenter),
+      };
     }),
   );
   return {
@@ -44,6 +59,7 @@ function situationOf({
     status: statusOf(datacenters, voters),
     changes: cut,
     needsPrimaryDown: false,
+    isOnHosts,
     startCommand,
     clusterFlag: clusterFlagOf(cluster),
   };
@@ -161,4 +177,20 @@ test("status in a partition: names the partitioned region, the nodes that are do
     "still paused: europe-west3-a (kvorum fault resume europe-west3-a)",
   ]);
   expect(clusterAdvice(situationOf(VIRGINIA_DEAD))[0]).toBe("us-east4 is down");
+});
+
+test("status with two regions of three lost: advises what will be accepted, and on which condition", () => {
+  const [virginia = [], europe = [], singapore = []] = TOPOLOGY.regions.map(({ datacenters }) => datacenters);
+  const adviceFor = (setup: Setup) => clusterAdvice(situationOf(setup)).at(-1);
+  const remove = (lost: readonly string[]) => `kvorum datacenter remove NAME --force for each of ${lost.join(", ")}`;
+
+  const learners = [...europe, ...singapore];
+  expect(adviceFor({ killed: learners, isLeaseLost: true, isOnHosts: true })).toContain(
+    `if they are certainly down and stay down, run ${remove(learners)}`,
+  );
+  const killed = [...virginia, ...singapore];
+  expect(adviceFor({ killed, isOnHosts: true })).toContain(
+    `KVORUM_REGION_LEASE_MS=0, run kvorum failover --to europe-west3 --force --primary-down, run ${remove(killed)}`,
+  );
+  expect(adviceFor({ killed })).toBe("to write again: kvorum fault restart us-east4");
 });

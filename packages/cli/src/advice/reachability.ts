@@ -1,30 +1,35 @@
 // Which datacenters can reach each other under the current link faults.
 import type { DatacenterId, Region } from "@kvorum/base";
-import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
+import type { ClusterStatus } from "@kvorum/cluster";
 import { WanModel } from "@kvorum/wan";
 import type { Situation } from "./situation.ts";
 
 export class Reachability {
   readonly #model: WanModel;
   readonly #status: ClusterStatus;
+  readonly #running: readonly DatacenterId[];
 
-  constructor({ topology, changes, status }: Situation) {
+  constructor({ topology, changes, status, isOnHosts = false }: Situation) {
     this.#model = new WanModel({ topology, seed: 0, enabled: true });
     this.#model.configure({ changes });
     this.#status = status;
+    // A process on another host is known to run only if it responds.
+    this.#running = status.datacenters
+      .filter(({ process, node }) => process === "running" && (node !== null || !isOnHosts))
+      .map(({ datacenter }) => datacenter);
   }
 
   /** Whether clients in `region` can reach `datacenter`, directly or through another running node. */
   leads(region: Region, datacenter: DatacenterId): boolean {
     return (
       this.#isOpen(region, datacenter) ||
-      this.#running().some((other) => this.#isOpen(region, other) && this.#isOpen(other, datacenter))
+      this.#running.some((other) => this.#isOpen(region, other) && this.#isOpen(other, datacenter))
     );
   }
 
   /** Regions with a running datacenter that clients in `region` can reach, nearest first. */
   livingFrom(region: Region): readonly Region[] {
-    const reached = this.#running().filter((datacenter) => this.#isOpen(region, datacenter));
+    const reached = this.#running.filter((datacenter) => this.#isOpen(region, datacenter));
     const nearest = reached.toSorted((a, b) => this.#rttMs(region, a) - this.#rttMs(region, b));
     return [...new Set(nearest.map((datacenter) => this.#regionOf(datacenter)))];
   }
@@ -39,16 +44,8 @@ export class Reachability {
     return this.#model.networkRttMs({ from, to });
   }
 
-  #running(): readonly DatacenterId[] {
-    return this.#status.datacenters.filter(isRunning).map(({ datacenter }) => datacenter);
-  }
-
   #regionOf(datacenter: DatacenterId): Region {
     const found = this.#status.datacenters.find((candidate) => candidate.datacenter === datacenter);
     return found?.region ?? this.#status.primaryRegion;
   }
-}
-
-function isRunning({ process }: DatacenterStatus): boolean {
-  return process === "running";
 }
