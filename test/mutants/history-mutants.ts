@@ -33,7 +33,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     pitfall: "a host with old data exchanges messages with a restored cluster",
     edits: [
       {
-        file: "packages/core/replica/src/history/history-id.ts",
+        file: "packages/core/kv/src/state/same-history.ts",
         find: "if (one === other) {",
         replace: "if (one && other) {",
       },
