@@ -11,6 +11,7 @@ import { findBrowser, howToGetBrowser } from "./find-browser.mjs";
 import { screenshotDev } from "./screenshot-dev.mjs";
 
 const directory = join(dirname(dirname(fileURLToPath(import.meta.url))), "docs", "images");
+const LAPTOP = { width: 1_366, height: 768 };
 const key = "greeting";
 
 function actionsOf(...acts) {
@@ -48,14 +49,14 @@ const browser = await chromium.launch({ executablePath });
 try {
   await screenshotDev(browser, join(directory, "dev-requests.png"));
   for (const colorScheme of ["light", "dark"]) {
-    const page = await browser.newPage({ viewport: { width: 1_280, height: 1_140 }, colorScheme });
+    const page = await browser.newPage({ viewport: LAPTOP, colorScheme });
     const moment = { topology: "deploy", seed: 1, acts: staleRead, atMs: 3_060 };
     await page.goto(`${server.url}/#${await fragmentOf(moment)}`);
     await page.getByText("Stale read.").waitFor();
     await page.screenshot({ path: join(directory, `stale-read-${colorScheme}.png`) });
     await page.close();
   }
-  const page = await browser.newPage({ viewport: { width: 1_280, height: 860 } });
+  const page = await browser.newPage({ viewport: LAPTOP });
   await page.goto(`${server.url}/#${await fragmentOf({ topology: "deploy", seed: 1, acts: cutOff, atMs: 9_000 })}`);
   await page.getByRole("tab", { name: "Write trace" }).click();
   await page.getByRole("button", { name: /greeting = bonjour .*saved in/ }).click();

@@ -2,6 +2,7 @@
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { firstLine, type UpDocument, Workplace } from "../support/kvorum.ts";
+import { expectResultsInWindow } from "./laptop-page.ts";
 
 /** Set by tools/test-browser.mjs. */
 const CHROMIUM = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
@@ -31,7 +32,17 @@ afterAll(async () => {
 test("console: the page shows every datacenter of the cluster", async () => {
   await page.locator(".map-datacenter").nth(6).waitFor();
   expect(await page.locator(".map-datacenter").count()).toBe(7);
+  await page.getByRole("heading", { name: /^Virginia takes the writes/ }).waitFor();
+  expect(await page.locator(".timeline-lanes li").allTextContents()).toEqual([]);
   expect(errorOutput).toEqual([]);
+});
+
+test("console: a write, the read that follows it, the charts and the trace fit a laptop's window", async () => {
+  await page.getByRole("tab", { name: "Write trace" }).click();
+  await page.getByRole("button", { name: "Write", exact: true }).first().click();
+  await page.getByText(/Read in/).waitFor();
+  await page.locator(".trace-place", { hasText: "asia-southeast1-b" }).waitFor();
+  await expectResultsInWindow(page);
 });
 
 test("console: a partition made with the mouse is visible to the CLI, and a CLI heal is visible on the page", async () => {
@@ -53,7 +64,7 @@ test("console: the CLI reads a value written on the page, as literal text", asyn
   await page.getByRole("textbox", { name: "Key" }).fill(text);
   await page.getByRole("textbox", { name: "Value that client A writes" }).fill(text);
   await page.getByRole("button", { name: "Write", exact: true }).first().click();
-  await page.getByText(/Saved in/).waitFor();
+  await page.getByRole("button", { name: /onerror.*saved in/ }).waitFor();
   expect(await workplace.json("get", JSON.stringify([text]))).toMatchObject({ value: text });
   expect(await page.locator("img").count()).toBe(0);
   expect(errorOutput).toEqual([]);

@@ -49,3 +49,38 @@ export async function expectUsableLayout(page: Page): Promise<void> {
 export async function expectToFitWindow(page: Page): Promise<void> {
   expect(await page.locator("html").evaluate((root) => root.scrollHeight)).toBe(LAPTOP.height);
 }
+
+const RESULTS =
+  ".clients-card, .clients-watched, .timeline-plot canvas, .timeline-lanes li, .trace-waterfall, .map-name";
+
+/**
+ * At two common laptop sizes, the Cluster view shows the clients with their answers, both charts and the whole write trace:
+ * each lies inside the window and inside every ancestor that could clip it, and nothing has scrolled.
+ */
+export async function expectResultsInWindow(page: Page): Promise<void> {
+  expect(await page.locator(".timeline-plot canvas").count()).toBe(2);
+  for (const size of [{ width: 1_440, height: 900 }, LAPTOP]) {
+    await page.setViewportSize(size);
+    const findClipped = (): Promise<readonly string[]> =>
+      page.locator(RESULTS).evaluateAll((results, { width, height }) => {
+        return results.flatMap((result) => {
+          const frames = [{ left: 0, top: 0, right: width, bottom: height }];
+          let hasScrolled = false;
+          for (let outer = result.parentElement; outer !== null; outer = outer.parentElement) {
+            hasScrolled ||= outer.scrollTop > 0;
+            if (outer.ownerDocument.defaultView?.getComputedStyle(outer).overflow !== "visible") {
+              frames.push(outer.getBoundingClientRect());
+            }
+          }
+          const { left, top, right, bottom } = result.getBoundingClientRect();
+          const isInside = frames.every(
+            (frame) =>
+              left >= frame.left - 1 && top >= frame.top - 1 && right <= frame.right + 1 && bottom <= frame.bottom + 1,
+          );
+          return isInside && !hasScrolled ? [] : [`${width}×${height}: ${result.tagName}.${result.className}`];
+        });
+      }, size);
+    // The charts follow a new size one frame later.
+    await expect.poll(findClipped, { timeout: 10_000 }).toEqual([]);
+  }
+}

@@ -1,6 +1,9 @@
+import { parseDatacenterId } from "@kvorum/base";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { fragmentOf } from "../../packages/tools/console/src/playground/link.ts";
 import { type BuiltPlayground, servePlayground } from "./built-playground.ts";
+import { expectResultsInWindow } from "./laptop-page.ts";
 
 let built: BuiltPlayground;
 
@@ -37,10 +40,34 @@ test("trace: shows a write's path from the client through the leader to every re
   await page.getByRole("button", { name: /greeting = second .*saved in [\d.]+ ms$/ }).waitFor();
   await page.getByRole("button", { name: /greeting = first/ }).click();
   const diagram = page.getByRole("region", { name: "Trace of greeting = first" });
-  const places = await diagram.locator(".place").allTextContents();
+  const places = await diagram.locator(".trace-place").allTextContents();
   expect(places.join(" ")).toMatch(
     /client in.*us-east4-a.*us-east4-b.*us-east4-c.*europe-west3-a.*europe-west3-b.*asia-southeast1-a.*asia-southeast1-b/,
   );
+  await page.getByRole("button", { name: "Sequence diagram" }).click();
+  await page.getByRole("dialog").locator(".place", { hasText: "asia-southeast1-b" }).waitFor();
+});
+
+test("layout: the answers, the charts and the whole trace fit a laptop's window, also during faults", async () => {
+  const key = "greeting";
+  const acts = [
+    { kind: "watch", key },
+    { kind: "get", client: "b", region: "asia-southeast1", key, consistency: "strong" },
+    { kind: "fault", action: { kind: "partition", a: "asia-southeast1", b: null, oneWay: false } },
+    { kind: "fault", action: { kind: "slow-link", a: "us-east4", b: "europe-west3", rttMs: 120 } },
+    { kind: "fault", action: { kind: "slow-disk", datacenters: [parseDatacenterId("us-east4-c")], flushMs: 5 } },
+    { kind: "set", client: "a", region: "europe-west3", key, value: "hello" },
+    { kind: "get", client: "b", region: "asia-southeast1", key, consistency: "eventual" },
+  ] as const;
+  const timed = acts.map((act, i) => ({ id: i + 1, atMs: 300 * i, act }));
+  await using page = await built.browser.newPage({ viewport: { width: 1_440, height: 900 }, reducedMotion: "reduce" });
+  await page.goto(`${built.server.url}#${await fragmentOf({ topology: "deploy", seed: 1, acts: timed, atMs: 5_000 })}`);
+  await page.getByRole("tab", { name: "Write trace" }).click();
+  await page.getByText("Stale read.").waitFor();
+  await page.locator(".trace-place", { hasText: "asia-southeast1-b" }).waitFor();
+  await page.getByText("Singapore, eventual reads").waitFor();
+  expect(await page.locator(".timeline-lanes li").count()).toBe(3);
+  await expectResultsInWindow(page);
 });
 
 test("scenarios: a library scenario runs, and its expectations pass", async () => {

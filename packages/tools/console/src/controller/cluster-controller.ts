@@ -14,6 +14,7 @@ import { LiveFlows } from "./live-flows.ts";
 import { responsesWithin } from "./responses-within.ts";
 import { ScenarioManager } from "./scenario-manager.ts";
 import { sceneOf } from "./scene-of.ts";
+import { StartingNodes } from "./starting-nodes.ts";
 import { WatchedKey } from "./watched-key.ts";
 import { WriteTracer } from "./write-tracer.ts";
 
@@ -68,6 +69,7 @@ export class ClusterController {
   readonly #watched: WatchedKey;
   readonly #branches: Branches;
   readonly #latencies = new Latencies();
+  readonly #startingNodes = new StartingNodes();
   /** Null for a simulated cluster, which reports its messages itself. */
   readonly #liveFlows: LiveFlows | null;
   #scene: Scene | null = null;
@@ -169,7 +171,8 @@ export class ClusterController {
     ]);
     const atMs = this.nowMs;
     const run = this.scenarios.run;
-    const scene = sceneOf({ atMs, topology, status, links: links.active, slowDisks, watched, run });
+    const starting = this.#startingNodes.update(status, atMs);
+    const scene = sceneOf({ atMs, topology, status, starting, links: links.active, slowDisks, watched, run });
     const events = eventsBetween(this.#scene, scene);
     this.#scene = scene;
     const flows = this.#liveFlows?.poll({ atMs, status }, links) ?? [];

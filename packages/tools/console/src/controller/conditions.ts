@@ -2,7 +2,7 @@
 import type { FaultAction } from "@kvorum/cluster";
 import { describeFault } from "@kvorum/cluster/faults";
 import type { LinkChange } from "@kvorum/wan";
-import type { Scene, SceneDatacenter } from "../protocol/scene.ts";
+import { isStarting, type Scene, type SceneDatacenter } from "../protocol/scene.ts";
 import type { Event } from "../protocol/update.ts";
 
 /** A state that lasts for some time, identified by its id. */
@@ -33,7 +33,8 @@ export function eventsBetween(before: Scene | null, now: Scene): readonly Event[
 }
 
 function leadershipEvents(before: Scene | null, { atMs, leader, term, epoch, primaryRegion }: Scene): readonly Event[] {
-  if (before === null) {
+  // A leader that answers for the first time was not elected just now.
+  if (before === null || (isStarting(before) && (before.term === 0 || before.term === term))) {
     return [];
   }
   const isElected = leader !== null && (leader !== before.leader || term !== before.term || epoch !== before.epoch);

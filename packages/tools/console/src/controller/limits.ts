@@ -6,6 +6,8 @@ export const POLL_MS_LIVE = 250;
 export const POLL_MS_SIM = 50;
 /** Interval between samples of the time series, in ms. */
 export const SAMPLE_MS = 250;
+/** A new process that has not answered for this long counts as unresponsive, in ms. A busy machine needs several seconds. */
+export const FIRST_ANSWER_MS_MAX = 15_000;
 
 /** Timeout of an operation of the page's clients, in ms. Outlasts an election. */
 export const OPERATION_MS_MAX = 10_000;

@@ -7,6 +7,8 @@ export interface PollResult {
   readonly atMs: number;
   readonly topology: Topology;
   readonly status: ClusterStatus;
+  /** Datacenters whose process has not answered yet. */
+  readonly starting: ReadonlySet<string>;
   readonly links: Scene["links"];
   /** Added flush latency in ms, by datacenter. */
   readonly slowDisks: Readonly<Record<string, number>>;
@@ -14,13 +16,13 @@ export interface PollResult {
   readonly run: Scene["run"];
 }
 
-export function sceneOf({ atMs, topology, status, links, slowDisks, watched, run }: PollResult): Scene {
+export function sceneOf({ atMs, topology, status, starting, links, slowDisks, watched, run }: PollResult): Scene {
   const { leader, term, epoch, primaryRegion } = status;
   const datacenters = status.datacenters.map((one) => ({
     datacenter: one.datacenter,
     region: one.region,
     part: partOf(one, { leader, topology }),
-    state: stateOf(one),
+    state: stateOf(one, starting),
     lagEntries: one.lagEntries,
     // A partitioned region cannot prove its state's age, so use the time since it last heard from the leader.
     ageMs: one.node?.freshnessAgeMs ?? one.node?.silenceMs ?? null,
@@ -54,12 +56,15 @@ function partOf(
   return source !== null && regionOf(topology, source) !== region ? "relay" : "learner";
 }
 
-function stateOf({ process, node }: DatacenterStatus): SceneDatacenter["state"] {
+function stateOf(
+  { datacenter, process, node }: DatacenterStatus,
+  starting: PollResult["starting"],
+): SceneDatacenter["state"] {
   if (process !== "running") {
     return process;
   }
   if (node === null) {
-    return "silent";
+    return starting.has(datacenter) ? "starting" : "silent";
   }
   if (node.diverged !== null) {
     return "diverged";

@@ -9,8 +9,8 @@ export interface SceneDatacenter {
   readonly datacenter: string;
   readonly region: string;
   readonly part: Role;
-  /** `silent`: its process runs and does not answer. */
-  readonly state: "up" | "catching_up" | "paused" | "silent" | "gone" | "diverged";
+  /** `starting`: its process is new to the console and has not answered yet. `silent`: it runs and does not answer. */
+  readonly state: "starting" | "up" | "catching_up" | "paused" | "silent" | "gone" | "diverged";
   /** Entries committed by the leader but not applied here; null if unknown. */
   readonly lagEntries: number | null;
   /** The age of its state, or the time since it heard from the leader; null if unknown. */
@@ -62,4 +62,10 @@ export interface Scene {
   readonly watched: { readonly key: string; readonly values: readonly RegionValue[] } | null;
   /** Null: none was run. */
   readonly run: SceneRun | null;
+}
+
+/** Whether the leader is unknown only because datacenters are starting: none has failed. */
+export function isStarting({ leader, datacenters }: Scene): boolean {
+  const states = datacenters.map(({ state }) => state).filter((state) => state !== "up" && state !== "catching_up");
+  return leader === null && states.length > 0 && states.every((state) => state === "starting");
 }

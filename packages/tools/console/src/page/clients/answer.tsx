@@ -19,8 +19,12 @@ export function Answer({ record }: { readonly record: ActionRecord }) {
           {MARKS[severity]}
         </span>{" "}
         {headline}
+        {value === undefined ? null : (
+          <>
+            : <span class="clients-value">{value ?? <em>not found</em>}</span>
+          </>
+        )}
       </p>
-      {value === undefined ? null : <p class="clients-value">{value ?? <em>not found</em>}</p>}
       {missed === null ? null : (
         <p class="clients-missed">
           <strong>Stale read.</strong> {missed}

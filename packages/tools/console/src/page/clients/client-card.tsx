@@ -23,6 +23,8 @@ const LEVELS: readonly { readonly level: ReadLevel; readonly means: string }[] =
   { level: "strong", means: "The latest value, from the leader." },
 ];
 
+const AUTO_READ_MEANS = "Reads as soon as the other client has written.";
+
 interface ClientCardProps {
   readonly choice: ClientChoice;
   readonly topology: Topology;
@@ -55,9 +57,20 @@ export function ClientCard(props: ClientCardProps) {
             ))}
           </select>
         </label>
+        <label class="clients-follows" title={AUTO_READ_MEANS}>
+          <input
+            type="checkbox"
+            checked={choice.follows.value}
+            onChange={({ currentTarget }) => {
+              choice.follows.value = currentTarget.checked;
+            }}
+          />
+          <span>auto-read</span>
+        </label>
       </header>
       <WriteForm {...props} />
       <ReadForm {...props} />
+      {last === null ? <OptionHints /> : null}
       <div role="status">{last === null ? null : <Answer record={last} />}</div>
     </section>
   );
@@ -79,13 +92,13 @@ function WriteForm({ choice, proposedValue, onWrite }: ClientCardProps) {
 }
 
 function ReadForm({ choice, onRead }: ClientCardProps) {
-  const { name, consistency, follows } = choice;
+  const { name, consistency } = choice;
   return (
     <form class="clients-read" onSubmit={(event) => submitted(event, onRead)}>
       <fieldset>
         <legend class="clients-unseen">How client {name.toUpperCase()} reads</legend>
-        {LEVELS.map(({ level }) => (
-          <label key={level}>
+        {LEVELS.map(({ level, means }) => (
+          <label key={level} title={means}>
             <input
               type="radio"
               name={`clients-consistency-${name}`}
@@ -99,18 +112,23 @@ function ReadForm({ choice, onRead }: ClientCardProps) {
         ))}
       </fieldset>
       <button type="submit">Read</button>
-      <p class="clients-means">{LEVELS.find(({ level }) => level === consistency.value)?.means}</p>
-      <label class="clients-follows">
-        <input
-          type="checkbox"
-          checked={follows.value}
-          onChange={({ currentTarget }) => {
-            follows.value = currentTarget.checked;
-          }}
-        />
-        <span>reads as soon as the other one has written</span>
-      </label>
     </form>
+  );
+}
+
+/** Stands where the first answer will appear. Afterwards each option explains itself in a tooltip. */
+function OptionHints() {
+  return (
+    <div class="clients-answer clients-means">
+      {LEVELS.map(({ level, means }) => (
+        <p key={level}>
+          <strong>{level}</strong> {means}
+        </p>
+      ))}
+      <p>
+        <strong>auto-read</strong> {AUTO_READ_MEANS}
+      </p>
+    </div>
   );
 }
 

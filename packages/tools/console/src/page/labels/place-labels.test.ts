@@ -27,3 +27,12 @@ test("headlineOf: without a leader, writes are unavailable", () => {
 test("behindOf: the lag of an unreachable region is unknown", () => {
   expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ description: "lag unknown", isMuch: true });
 });
+
+test("headlineOf: datacenters that are starting are no outage, unless another one has failed", () => {
+  const datacenters = SCENE.datacenters.map((one) => ({ ...one, state: "starting" }) as const);
+  const starting: Scene = { ...singaporeAged(null), leader: null, datacenters };
+  expect(headlineOf(starting)).toBe("The cluster is starting…");
+  expect(behindOf(starting, "asia-southeast1")).toEqual({ description: "starting", isMuch: false });
+  const failed = datacenters.map((one, i) => (i === 0 ? ({ ...one, state: "gone" } as const) : one));
+  expect(headlineOf({ ...starting, datacenters: failed })).toMatch(/^Writes are unavailable/);
+});

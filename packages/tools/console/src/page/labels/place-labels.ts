@@ -2,7 +2,7 @@
 
 import { formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
-import type { Role, Scene, SceneDatacenter } from "../../protocol/scene.ts";
+import { isStarting, type Role, type Scene, type SceneDatacenter } from "../../protocol/scene.ts";
 
 export const ROLE_LABELS: Readonly<Record<Role, string>> = {
   leader: "leader",
@@ -20,6 +20,7 @@ export const ROLE_HINTS: Readonly<Record<Role, string>> = {
 };
 
 export const STATE_LABELS: Readonly<Record<SceneDatacenter["state"], string>> = {
+  starting: "starting",
   up: "up",
   catching_up: "catching up",
   paused: "paused",
@@ -45,6 +46,9 @@ export function behindOf(scene: Scene, region: string): Behind {
   if (own.every(({ state }) => state === "gone")) {
     return { description: "down", isMuch: true };
   }
+  if (isStarting(scene) || own.every(({ state }) => state === "starting")) {
+    return { description: STATE_LABELS.starting, isMuch: false };
+  }
   if (region === scene.primaryRegion) {
     return scene.leader === null
       ? { description: "no leader", isMuch: true }
@@ -59,13 +63,18 @@ export function behindOf(scene: Scene, region: string): Behind {
 }
 
 /** A one-sentence summary of the cluster: the primary region and its followers. */
-export function headlineOf(scene: Scene): string {
+export function headlineOf(scene: Scene | null): string {
+  if (scene === null || isStarting(scene)) {
+    return "The cluster is starting…";
+  }
   const primary = placeOf(scene.primaryRegion);
   if (scene.leader === null) {
     return `Writes are unavailable: ${primary} has no leader.`;
   }
   const others = scene.regions.map(({ region }) => region).filter((region) => region !== scene.primaryRegion);
-  const served = others.filter((region) => scene.datacenters.some((one) => one.region === region));
+  const served = others.filter((region) =>
+    scene.datacenters.some((one) => one.region === region && one.state !== "starting"),
+  );
   const following = served.filter((region) => !behindOf(scene, region).isMuch).map(placeOf);
   const lost = served.filter((region) => behindOf(scene, region).isMuch).map(placeOf);
   const sentences = [

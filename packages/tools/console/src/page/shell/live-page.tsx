@@ -30,7 +30,7 @@ export function LivePage({ model, api, defaultView }: LivePageProps) {
   const contextOf = (name: View): QueryContext => ({ api, mode: name === view ? "poll" : "paused" });
   const regions = model.world.value?.topology.regions ?? [];
   return (
-    <div class={view === "Cluster" ? undefined : "view-frame"}>
+    <div class={view === "Cluster" ? "shell-frame" : "view-frame"}>
       <PageHeader model={model} hasSkipLink={view === "Cluster"}>
         <nav class="view-switch" aria-label="Views">
           {VIEWS.map((name) => (
@@ -46,9 +46,7 @@ export function LivePage({ model, api, defaultView }: LivePageProps) {
       <main class="view" hidden={view !== "Data"}>
         <DatabaseView context={contextOf("Data")} regions={regions} />
       </main>
-      <div hidden={view !== "Cluster"}>
-        <ClusterView model={model} />
-      </div>
+      <ClusterView model={model} isHidden={view !== "Cluster"} />
     </div>
   );
 }

@@ -1,7 +1,7 @@
 // The page header and the Cluster view: the map, clients and timeline, with lessons, traces and scenarios at the side.
 import "@kvorum/drawing/style.css";
 import type { ComponentChildren } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { ClientsPanel } from "../clients/clients-panel.tsx";
 import { FaultCard } from "../faults/fault-card.tsx";
 import { FaultList } from "../faults/fault-list.tsx";
@@ -16,16 +16,15 @@ import "./controls.css";
 import "./shell.css";
 import type { Topology } from "@kvorum/wan";
 import type { Scene } from "../../protocol/scene.ts";
-import { useSize } from "../hooks/use-size.ts";
 import { SideTabs } from "./side-tabs.tsx";
 
 /** The playground has only this view. */
 export function Page({ model }: { readonly model: Model }) {
   return (
-    <>
+    <div class="shell-frame">
       <PageHeader model={model} hasSkipLink />
       <ClusterView model={model} />
-    </>
+    </div>
   );
 }
 
@@ -48,7 +47,7 @@ export function PageHeader({ model, hasSkipLink, children }: PageHeaderProps) {
         </p>
         {children}
         <div role="status">
-          <h1>{known === null ? "The cluster is starting…" : headlineOf(known)}</h1>
+          <h1>{headlineOf(known)}</h1>
         </div>
         <Notices model={model} />
       </header>
@@ -56,36 +55,32 @@ export function PageHeader({ model, hasSkipLink, children }: PageHeaderProps) {
   );
 }
 
-export function ClusterView({ model }: { readonly model: Model }) {
+export function ClusterView({ model, isHidden = false }: { readonly model: Model; readonly isHidden?: boolean }) {
   const [world, known] = [model.world.value, model.scene.value];
   const scene = known ?? (world === null ? null : startingScene(world.topology));
   const [asked, setAsked] = useState<{ readonly target: Target; readonly opener: HTMLElement } | null>(null);
-  const time = useRef<HTMLDivElement>(null);
-  const timeSize = useSize(time);
   return (
     <>
-      <main>
-        <div class="shell">
-          <div class="shell-stage">
-            {world === null || scene === null ? (
-              <div class="map-frame" />
-            ) : (
-              <MapPanel
-                model={model}
-                topology={world.topology}
-                scene={scene}
-                openMenu={(target, opener) => setAsked({ target, opener })}
-              >
-                <FaultList model={model} scene={scene} />
-              </MapPanel>
-            )}
-          </div>
-          <div class="shell-clients" id="clients" tabIndex={-1}>
-            <ClientsPanel model={model} />
-          </div>
-          <SideTabs model={model} />
+      <main class="shell" hidden={isHidden}>
+        <div class="shell-stage">
+          {world === null || scene === null ? (
+            <div class="map-frame" />
+          ) : (
+            <MapPanel
+              model={model}
+              topology={world.topology}
+              scene={scene}
+              openMenu={(target, opener) => setAsked({ target, opener })}
+            >
+              <FaultList model={model} scene={scene} />
+            </MapPanel>
+          )}
         </div>
-        <div class="shell-time" ref={time} style={{ "--time-height": `${timeSize?.height ?? 0}px` }}>
+        <div class="shell-clients" id="clients" tabIndex={-1}>
+          <ClientsPanel model={model} />
+        </div>
+        <SideTabs model={model} />
+        <div class="shell-time">
           <TimelinePanel model={model} />
         </div>
       </main>
@@ -116,7 +111,7 @@ function startingScene({ primaryRegion, regions }: Topology): Scene {
         datacenter,
         region,
         part: region === primaryRegion ? "voter" : "learner",
-        state: "up",
+        state: "starting",
         flushMs: null,
         ...unknown,
       })),

@@ -7,8 +7,8 @@ import { type Band, bandsOf, LABEL_SHARE, marksOf } from "./annotations.ts";
 import { shareOf, type TimeRange } from "./time-range.ts";
 
 /** More would displace the curves. A fault without a lane still has its band behind them. */
-const LANES_MAX = 5;
-const LANE_HEIGHT_REM = 1.4;
+const LANES_MAX = 3;
+const LANE_HEIGHT_REM = 1.2;
 
 interface AnnotationsProps {
   readonly model: Model;

@@ -4,10 +4,10 @@ import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 import { formatRoughMs } from "@kvorum/base";
 import { formatTime } from "../clients/format.ts";
+import type { Size } from "../hooks/use-size.ts";
 import type { Curve, Curves } from "./curves.ts";
 import type { TimeRange } from "./time-range.ts";
 
-const HEIGHT = 130;
 /** Width of the axis left of the plot; must match timeline.css. */
 const SCALE_WIDTH = 52;
 /** Half of the last moment's label, right of the plot; timeline.css has the same. */
@@ -41,9 +41,9 @@ export function CurvesChart({ title, data, timeRange, colorClassOf }: CurvesChar
       const key = legend.current?.children[i];
       return key === undefined ? "" : getComputedStyle(key).getPropertyValue("--series");
     };
-    const made = new uPlot(optionsFor(data.curves, { shown, colorOf, width: root.clientWidth }), tableOf(data), root);
+    const made = new uPlot(optionsFor(data.curves, { shown, colorOf, size: sizeOf(root) }), tableOf(data), root);
     chart.current = made;
-    const resized = new ResizeObserver(() => made.setSize({ width: root.clientWidth, height: HEIGHT }));
+    const resized = new ResizeObserver(() => made.setSize(sizeOf(root)));
     resized.observe(root);
     const scheme = matchMedia("(prefers-color-scheme: dark)");
     const redraw = (): void => made.redraw();
@@ -68,7 +68,7 @@ export function CurvesChart({ title, data, timeRange, colorClassOf }: CurvesChar
           ))}
         </ul>
       </figcaption>
-      <div ref={place} aria-hidden="true" />
+      <div class="timeline-plot" ref={place} aria-hidden="true" />
     </figure>
   );
 }
@@ -93,32 +93,48 @@ function tableOf({ atMs, curves }: Curves): uPlot.AlignedData {
 interface Look {
   readonly shown: { readonly current: TimeRange };
   readonly colorOf: (curve: number) => string;
-  readonly width: number;
+  readonly size: Size;
 }
 
-function optionsFor(curves: readonly Curve[], { shown, colorOf, width }: Look): uPlot.Options {
+function sizeOf({ clientWidth, clientHeight }: HTMLElement): Size {
+  return { width: clientWidth, height: clientHeight };
+}
+
+/** The top of the scale. A low chart has space for three labels, so the top and its half must be round numbers. */
+function roundUp(valueMs: number): number {
+  const unit = 10 ** Math.floor(Math.log10(valueMs));
+  return unit * ([1, 2, 3, 4, 6].find((factor) => factor * unit >= valueMs) ?? 10);
+}
+
+function optionsFor(curves: readonly Curve[], { shown, colorOf, size }: Look): uPlot.Options {
   const soft = (u: uPlot): string => getComputedStyle(u.root).color;
   const grid = { stroke: (u: uPlot) => getComputedStyle(u.root).borderColor, width: 1 };
   return {
-    width,
-    height: HEIGHT,
+    ...size,
     padding: [8, EDGE_WIDTH, 0, 0],
     legend: { show: false },
     cursor: { sync: { key: CURSOR.key }, drag: { x: false, y: false }, y: false },
     scales: {
       x: { time: false, range: () => [shown.current.fromMs, shown.current.toMs] },
-      y: { range: (_, __, most) => [0, Math.max(1, most * 1.1)] },
+      y: { range: (_, __, most) => [0, roundUp(Math.max(1, most))] },
     },
     axes: [
       {
         stroke: soft,
         grid,
-        size: 24,
+        size: 20,
         ticks: { show: false },
         incrs: AXIS_STEPS_MS,
         values: (_, all) => all.map((atMs) => formatTime(atMs).replace(/\.00$/, "")),
       },
-      { stroke: soft, grid, size: SCALE_WIDTH, ticks: { show: false }, values: (_, all) => all.map(formatRoughMs) },
+      {
+        stroke: soft,
+        grid,
+        size: SCALE_WIDTH,
+        splits: (_, __, ___, top) => [0, top / 2, top],
+        ticks: { show: false },
+        values: (_, all) => all.map(formatRoughMs),
+      },
     ],
     series: [
       {},

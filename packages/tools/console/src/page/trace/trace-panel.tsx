@@ -1,7 +1,7 @@
 // The list of the clients' writes, and the trace of the selected one.
 
-import { formatRoughMs } from "@kvorum/base";
-import { type SpaceTime, SpaceTimeDiagram } from "@kvorum/drawing";
+import { formatMs, formatRoughMs } from "@kvorum/base";
+import { regionClass, type SpaceTime, SpaceTimeDiagram } from "@kvorum/drawing";
 import { placeOf, type Topology } from "@kvorum/wan";
 import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
@@ -90,7 +90,7 @@ interface DiagramProps {
   readonly topology: Topology;
 }
 
-/** Scrolls in place; a larger view shows the whole diagram. */
+/** A row per place fits the side panel. The diagram with the messages between them needs a dialog. */
 function Diagram({ name, spaceTime, topology }: DiagramProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const isLarge = useSignal(false);
@@ -102,11 +102,11 @@ function Diagram({ name, spaceTime, topology }: DiagramProps) {
     <figure class="trace-diagram">
       <figcaption>
         <p>{formatPlaces(spaceTime.sentence, topology)}</p>
-        <button type="button" onClick={enlarge}>
-          Enlarge
-        </button>
       </figcaption>
-      <SpaceTimeDiagram name={`Trace of ${name}`} spaceTime={spaceTime} path={null} />
+      <Waterfall name={name} spaceTime={spaceTime} topology={topology} />
+      <button type="button" onClick={enlarge}>
+        Sequence diagram
+      </button>
       <Glossary />
       <dialog
         ref={dialog}
@@ -127,6 +127,44 @@ function Diagram({ name, spaceTime, topology }: DiagramProps) {
         ) : null}
       </dialog>
     </figure>
+  );
+}
+
+/** Each place's steps on one time axis, which begins when the write was sent. */
+function Waterfall({ name, spaceTime: { places, steps }, topology: { regions } }: DiagramProps) {
+  const times = steps.map(({ atMs }) => atMs);
+  const fromMs = Math.min(...times);
+  const spanMs = Math.max(...times) - fromMs;
+  const percent = (atMs: number): string => `${(100 * (atMs - fromMs)) / (spanMs || 1)}%`;
+  return (
+    <section class="trace-waterfall" aria-label={`Trace of ${name}`}>
+      <p class="trace-axis" aria-hidden="true">
+        <span>0</span> <span>{formatMs(spanMs)}</span>
+      </p>
+      {places.map((place) => {
+        const own = steps.filter((step) => step.place === place).toSorted((a, b) => a.atMs - b.atMs);
+        const region = regions.find(({ datacenters }) => datacenters.some((one) => one === place))?.region;
+        return (
+          <div key={place} class={region === undefined ? "part-0" : regionClass(regions, region)}>
+            <strong class="trace-place">{formatPlaces(place, { regions })}</strong>
+            <span class="trace-track" aria-hidden="true">
+              <span class="trace-bar" style={{ width: percent(own.at(-1)?.atMs ?? fromMs) }} />
+              {own.map(({ what, atMs }) => (
+                <span key={what} class="trace-dot" style={{ left: percent(atMs) }} />
+              ))}
+            </span>
+            <p class="trace-steps">
+              {own.length === 0 ? "has not reported this write" : null}
+              {own.map(({ what, atMs }) => (
+                <span key={what}>
+                  {what} <b>{formatMs(atMs - fromMs)}</b>{" "}
+                </span>
+              ))}
+            </p>
+          </div>
+        );
+      })}
+    </section>
   );
 }
 
