@@ -28,7 +28,7 @@ function limited(limit: number, refusal: unknown, application: Application): App
 
 test("replay: a complete search says how many lines it searched, and ends with its verdict", async () => {
   const clean = await search((kv) => ({ name: () => rename(kv) }), ["name"]);
-  expect(formatRaceReport(clean)).toMatch(/^No races in 1 pair .* Searched 1 of 1 line that writes\.\n$/);
+  expect(formatRaceReport(clean)).toMatch(/\nNo races in 1 pair .* Searched 1 of 1 line that writes\.\n$/);
   const racy = await search((kv) => ({ vote: () => vote(kv) }), ["vote", "vote"]);
   expect(formatRaceReport(racy)).toMatch(/\n1 race in .* To fix: test\/faults\/replay\.test\.ts:\d+\.\n$/);
   expect([clean.starts, racy.starts]).toEqual([1, 1]);

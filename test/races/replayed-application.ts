@@ -76,7 +76,7 @@ export async function replay(
   catchUnhandled("unhandledRejection");
   const messages: SearchMessage[] = [];
   let starts = 0;
-  for (let last = messages.at(-1); last?.kind !== "checks"; last = messages.at(-1)) {
+  for (let last = messages.at(-1); last?.kind !== "checks" || !last.isLast; last = messages.at(-1)) {
     starts++;
     const resumable = new ResumableSearch(last?.kind === "restart" ? last.checkpoint : undefined);
     const routes = application(kvOf(followingParts()), (target) => currentContext()?.run.sent.push(sentOf(target)));
@@ -94,7 +94,7 @@ export async function replay(
     });
   }
   const { report, cases } = messages.findLast(({ kind }) => kind === "result") as SearchResult;
-  const { checks } = Object(messages.at(-1));
+  const checks = Object.assign({}, ...messages.map((it) => it.kind === "checks" && it.checks));
   const result = completeResult({ directory, recording, request }, [{ report: { ...report, ...checks }, cases }]);
   return { ...result.report, starts };
 }

@@ -7,7 +7,7 @@ import type { RacesOptions } from "../races/report-races.ts";
 
 const FILE_HELP = `
 Without a file it replays the requests that kvorum dev recorded here, with no outside effects, and runs races.ts if there is one.
-For each strong read of a recording, it also reports whether the read could be eventual.
+For a recording, it also reports which strong reads could be eventual, and what a failed KV call leaves behind.
 
 A file exports the actions, and optionally a setup that runs before every schedule:
   import * as db from "./db.ts";

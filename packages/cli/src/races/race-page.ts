@@ -8,6 +8,7 @@ import {
   headingOf,
   type RaceReport,
   READ_LABELS,
+  rowsOfFailedCalls,
   summaryOfRaceReport,
 } from "@kvorum/explore/reports";
 import { writeFailure, writeOutputFile } from "@kvorum/runtime/files";
@@ -26,6 +27,7 @@ export function raceViewOf(report: RaceReport): RaceView {
       isUnsafe: read.result === "keep-strong",
       details: detailsOfRead(read),
     })),
+    failedCalls: rowsOfFailedCalls(report.failedCalls ?? []),
     notChecked: gapsOf(report),
     warnings: [...(report.regressions ?? []), ...report.warnings],
   };

@@ -67,8 +67,12 @@ export const DISTINCT_PAIRS_PER_ROUTES_MAX = 8;
 export const RECORDED_SNAPSHOTS_MAX = 2_000;
 /** Writes to the keys of one read that it is made to miss, before its request and after it: half are the first, half the last. */
 export const MISSED_WRITES_MAX = 8;
-/** The check of strong reads gets the time that the pairs leave, and at least this fraction of theirs. */
-export const READS_TIME_FRACTION_MIN = 0.5;
+/** Calls of one line that are made to fail in one request: the first ones, and the last. The others of a loop have the same effects. */
+export const FAILED_CALLS_PER_LINE_MAX = 3;
+/** Later calls that fail in a partition. It then heals, so that a retry loop without a limit ends. */
+export const PARTITION_CALLS_MAX = 20;
+/** The checks of strong reads and of failed calls get the time that the pairs leave, and at least this fraction of theirs. */
+export const CHECKS_TIME_FRACTION_MIN = 0.5;
 /** Of the commits that recreate recorded data: within the limits of one commit's keys and mutations. */
 export const RECORDED_BATCH_BYTES_MAX = 80_000;
 export const RECORDED_BATCH_MUTATIONS_MAX = 500;

@@ -1,4 +1,5 @@
 // For the process that starts a search and shows its result.
+export { type FailedCallResult, notCheckedFailedCalls, rowsOfFailedCalls } from "./races/failed-call-results.ts";
 export type { RaceProgress } from "./races/find-races.ts";
 export {
   formatRaceReportWith,

@@ -6,6 +6,7 @@ export interface RaceView {
   readonly summary: string;
   readonly findings: readonly RaceFinding[];
   readonly reads: readonly StrongRead[];
+  readonly failedCalls: readonly FailedCall[];
   readonly notChecked: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -16,8 +17,17 @@ interface StrongRead {
   readonly label: string;
   readonly isUnsafe: boolean;
   readonly reason: string;
-  readonly details: readonly (readonly [label: string, lines: readonly string[]])[];
+  readonly details: Details;
 }
+
+/** What a failed KV call leaves behind in one route, or in several. */
+interface FailedCall {
+  readonly subject: string;
+  readonly label: string;
+  readonly details: Details;
+}
+
+type Details = readonly (readonly [label: string, lines: readonly string[]])[];
 
 export interface RaceFinding {
   readonly routes: readonly string[];
@@ -43,14 +53,24 @@ export function RaceFindings({ view }: { readonly view: RaceView }): Markup {
 ${view.findings.map(findingItem)}
 ${notes.map(([tag = "", text = ""]) => markup`<li><span class="tag warning">${tag}</span> ${text}</li>`)}
 </ul>
-${view.reads.length === 0 ? null : markup`<h2 class="race-summary">Which reads can be eventual?</h2><ul class="finding-list">${view.reads.map(readItem)}</ul>`}`;
+${view.reads.length === 0 ? null : markup`<h2 class="race-summary">Which reads can be eventual?</h2><ul class="finding-list">${view.reads.map(readItem)}</ul>`}
+${view.failedCalls.length === 0 ? null : markup`<h2 class="race-summary">If a KV call fails</h2><ul class="finding-list">${view.failedCalls.map(failedCallItem)}</ul>`}`;
+}
+
+function failedCallItem({ subject, label, details }: FailedCall): Markup {
+  return markup`<li><p class="finding-head"><code>${subject}</code><span>${label}</span></p>${detailList(details)}</li>`;
+}
+
+function detailList(details: Details): Markup | null {
+  const items = details.map(([name, lines]) => markup`<dt>${name}</dt><dd>${codeLines(lines)}</dd>`);
+  return items.length === 0 ? null : markup`<dl class="race-outcomes">${items}</dl>`;
 }
 
 function readItem({ site, label, isUnsafe, reason, details }: StrongRead): Markup {
   return markup`<li>
 <p class="finding-head"><span class="tag ${isUnsafe ? "danger" : "warning"}">${label}</span><code>${site}</code></p>
 <p>${reason}</p>
-<dl class="race-outcomes">${details.map(([name, lines]) => markup`<dt>${name}</dt><dd>${codeLines(lines)}</dd>`)}</dl>
+${detailList(details)}
 </li>`;
 }
 

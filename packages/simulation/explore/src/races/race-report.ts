@@ -3,6 +3,7 @@
 import { counted } from "@kvorum/base";
 import type { Cause } from "../report/diagnose.ts";
 import { formatRows, type TraceRow } from "../report/format-trace.ts";
+import { type FailedCallResult, formatFailedCalls, mergeFailedCalls } from "./failed-call-results.ts";
 import { formatReads, type ReadResult } from "./read-results.ts";
 
 /**
@@ -75,6 +76,8 @@ export interface RaceReport {
   readonly requests?: number;
   /** For each line of a recording that makes a strong read, whether it could be eventual. It does not affect `ok`. */
   readonly reads?: readonly ReadResult[];
+  /** For each route of a recording, what a failed KV call leaves behind. It does not affect `ok`. */
+  readonly failedCalls?: readonly FailedCallResult[];
   readonly routes?: readonly RouteRoundTrips[];
   /** What is worse than in the baseline, apart from races. Absent without a baseline. */
   readonly regressions?: readonly string[];
@@ -144,6 +147,7 @@ export function mergeRaceReports(reports: readonly RaceReport[], accept: readonl
     ...(reports.some(({ requests }) => requests !== undefined) && {
       requests: sum("requests"),
       reads: reports.flatMap(({ reads = [] }) => reads),
+      failedCalls: mergeFailedCalls(reports.flatMap(({ failedCalls = [] }) => failedCalls)),
       routes: slowestByRoute(reports.flatMap(({ routes = [] }) => routes)),
     }),
   };
@@ -166,6 +170,7 @@ export function formatRaceReportWith(report: RaceReport, notes: readonly string[
   const paragraphs = [
     ...open.map((it) => formatFinding(it, report)),
     formatReads(report.reads ?? []),
+    formatFailedCalls(report.failedCalls ?? []),
     gapsOf(report)
       .map((gap) => `Not checked: ${gap}`)
       .join("\n"),

@@ -33,7 +33,7 @@ export type RunActions = (
     readonly createChooser: () => Chooser;
     readonly hasCallSites?: boolean;
     readonly isPerturbed?: boolean;
-    readonly staleLine?: RunOptions["staleLine"];
+    readonly planned?: RunOptions["planned"];
   },
 ) => Promise<ActionsRun>;
 

@@ -24,7 +24,7 @@ export interface SearchResult {
 }
 
 /** The checks of single requests, which follow the search of a recording's pairs. */
-export type RequestChecks = Pick<RaceReport, "reads" | "routes">;
+export type RequestChecks = Pick<RaceReport, "reads" | "routes" | "failedCalls">;
 
 /** What a search has done so far. It continues from here after the application has been restarted. */
 export interface Checkpoint {
@@ -37,7 +37,8 @@ export type SearchMessage =
   | { readonly kind: "progress"; readonly progress: RaceProgress }
   | ({ readonly kind: "result" } & SearchResult)
   /** Follows the result of a recording. */
-  | { readonly kind: "checks"; readonly checks: RequestChecks }
+  /** Each is sent when it is ready, so that a later check that ends the process does not lose it. */
+  | { readonly kind: "checks"; readonly checks: RequestChecks; readonly isLast: boolean }
   /** The application's memory has changed how it responds. Nothing follows from this process. */
   | { readonly kind: "restart"; readonly checkpoint: Checkpoint }
   | { readonly kind: "error"; readonly code: ErrorCode; readonly message: string; readonly remedy: string };

@@ -17,9 +17,10 @@ import { exactText, keyOf } from "../races/serial-outcomes.ts";
 import { formatKey, rowsOf } from "../report/format-trace.ts";
 import { subcollectionOf, withHiddenValues } from "../report/format-value.ts";
 import type { StaleLine } from "../run/gateway.ts";
-import { follow, type Step, siteOf } from "../run/trace.ts";
+import { type Step, siteOf, strongKeyOf } from "../run/trace.ts";
+import { type AloneRun, runAlone } from "./alone-run.ts";
 import { statusOf } from "./behavior.ts";
-import { networkMs, strongKeyOf } from "./network-time.ts";
+import { networkMs } from "./network-time.ts";
 import { differsByValuesRead } from "./older-data.ts";
 import { savedKeyOf } from "./recorded-states.ts";
 import type { RequestReplayer } from "./request-replayer.ts";
@@ -39,15 +40,6 @@ interface Line {
   /** By route and collection, why that use of the line is not checked; null once it has missed a write. */
   readonly uses: Record<string, string | null>;
   savedMs: ReadResult["savedMs"];
-}
-
-/** A request on one state of the data, with strong reads. */
-interface Baseline {
-  readonly request: SavedRequest;
-  /** Later positions of its log are the request's own commits. */
-  readonly prefixLength: number;
-  readonly run: ActionsRun;
-  readonly repeat: (staleLine: StaleLine | undefined, isPerturbed: boolean) => Promise<ActionsRun>;
 }
 
 const CREDENTIAL_HEADER = /cookie|auth|token|api-?key|session|user(?!-agent)/i;
@@ -133,13 +125,13 @@ class ReadChecker {
     let failure: string | null = null;
     for (const index of indexes) {
       try {
-        const baseline = await this.#runBaseline(request, index, aloneMs);
-        for (const [site, reads] of Map.groupBy(baseline.run.steps.filter(strongKeyOf), siteOf)) {
+        const alone = await runAlone(replayer, request, index, aloneMs);
+        for (const [site, reads] of Map.groupBy(alone.run.steps.filter(strongKeyOf), siteOf)) {
           const line = this.#lines.get(site) ?? { site, routes: [], evidence: [], uses: {}, savedMs: {} };
           this.#lines.set(site, line);
-          await this.#checkLine(line, baseline, reads, index === ownIndex ? replicatedIndex : index - 1);
+          await this.#checkLine(line, alone, reads, index === ownIndex ? replicatedIndex : index - 1);
           if (index === ownIndex) {
-            this.#addUses(line, baseline, reads);
+            this.#addUses(line, alone, reads);
             const later = this.#isDecided(line) ? [] : writesTo(reads, states.snapshots.slice(ownIndex + 1));
             for (const write of sample(later)) {
               indexes.add(write.index);
@@ -162,24 +154,8 @@ class ReadChecker {
     );
   }
 
-  async #runBaseline(request: SavedRequest, index: number, aloneMs: number): Promise<Baseline> {
-    const { replayer } = this.#search;
-    const action = replayer.actionOf(request, 0);
-    const prefix = replayer.states.upTo(index, request.atMs);
-    const runActions = replayer.runnerOn(prefix, [request], aloneMs);
-    const repeat: Baseline["repeat"] = (staleLine, isPerturbed) =>
-      runActions([action], {
-        mode: "serial",
-        createChooser: () => follow([]),
-        hasCallSites: true,
-        staleLine,
-        isPerturbed,
-      });
-    return { request, prefixLength: prefix.length, run: await repeat(undefined, false), repeat };
-  }
-
   /** Notes what the request needs checked at this line, and what the line costs it. */
-  #addUses(line: Line, { run }: Baseline, reads: readonly Step[]): void {
+  #addUses(line: Line, { run }: AloneRun, reads: readonly Step[]): void {
     const { recording, replayer } = this.#search;
     const written = run.steps.flatMap(({ task }) => task.footprint.writes);
     for (const read of reads) {
@@ -204,8 +180,8 @@ class ReadChecker {
   }
 
   /** Makes the line miss each write after `replicatedIndex`, the newest first. */
-  async #checkLine(line: Line, baseline: Baseline, reads: readonly Step[], replicatedIndex: number): Promise<void> {
-    const { run } = baseline;
+  async #checkLine(line: Line, alone: AloneRun, reads: readonly Step[], replicatedIndex: number): Promise<void> {
+    const { run } = alone;
     line.routes.push(...new Set(reads.map((read) => routeOf(read, run))));
     for (const [use, own] of Map.groupBy(reads, (read) => useOf(read, run))) {
       const seen = run.snapshots.slice(replicatedIndex + 1, Math.max(...own.map(indexReadBy)) + 1);
@@ -214,7 +190,7 @@ class ReadChecker {
           return;
         }
         try {
-          line.evidence.push(...(await this.#missWrite(line.site, baseline, own, missed)));
+          line.evidence.push(...(await this.#missWrite(line.site, alone, own, missed)));
         } catch (error) {
           line.evidence.push({
             result: "not-checked",
@@ -227,17 +203,12 @@ class ReadChecker {
   }
 
   /** Empty if missing that write changes nothing. */
-  async #missWrite(
-    site: string,
-    baseline: Baseline,
-    reads: readonly Step[],
-    missed: Snapshot,
-  ): Promise<Line["evidence"]> {
+  async #missWrite(site: string, alone: AloneRun, reads: readonly Step[], missed: Snapshot): Promise<Line["evidence"]> {
     const { replayer, recording } = this.#search;
-    const { request, run, prefixLength } = baseline;
-    const staleLine = { site, index: missed.index - 1 };
-    const stale = await baseline.repeat(staleLine, false);
-    const effect = await effectOf(baseline, stale, staleLine);
+    const { request, run, prefixLength } = alone;
+    const staleLine = { kind: "stale-line", site, index: missed.index - 1 } as const;
+    const stale = await alone.repeat({ planned: staleLine });
+    const effect = await effectOf(alone, stale, staleLine);
     if (effect === undefined) {
       return [];
     }
@@ -271,7 +242,7 @@ class ReadChecker {
 
 /** Completes the sentence "that …". Undefined if the runs differ in ids and timestamps at most. */
 async function effectOf(
-  { run, repeat }: Baseline,
+  { run, repeat }: AloneRun,
   stale: ActionsRun,
   staleLine: StaleLine,
 ): Promise<string | undefined> {
@@ -289,8 +260,8 @@ async function effectOf(
     return undefined;
   }
   const sides = [
-    [run.outcome, (await repeat(undefined, true)).outcome ?? run.outcome],
-    [stale.outcome, (await repeat(staleLine, true)).outcome ?? stale.outcome],
+    [run.outcome, (await repeat({ isPerturbed: true })).outcome ?? run.outcome],
+    [stale.outcome, (await repeat({ planned: staleLine, isPerturbed: true })).outcome ?? stale.outcome],
   ] as const;
   const textsOf = (part: (outcome: RunOutcome) => Partial<RunOutcome>): readonly string[] => {
     const only = (outcome: RunOutcome): RunOutcome => ({ ...outcome, results: [], changes: [], ...part(outcome) });

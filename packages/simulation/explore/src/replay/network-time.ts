@@ -1,7 +1,7 @@
 // What a replayed request's calls would cost on a network. It follows from their order alone, so the machine's load has no effect.
 import type { Recording } from "@kvorum/hook/recording";
 import type { RouteRoundTrips } from "../races/race-report.ts";
-import { type Step, siteOf } from "../run/trace.ts";
+import { isToPrimary, type Step, siteOf } from "../run/trace.ts";
 
 export function roundTripsOf(steps: readonly Step[], actor: string): Omit<RouteRoundTrips, "route"> {
   return {
@@ -26,17 +26,4 @@ export function networkMs(
     doneAtMs.push(Math.max(doneAtMs.at(-1) ?? 0, endMs));
   }
   return doneAtMs.at(-1) ?? 0;
-}
-
-/** The first key of a strong read; undefined for any other step. */
-export function strongKeyOf({ task: { action } }: Step): Uint8Array | undefined {
-  const operation = action.kind === "call" ? action.operation : undefined;
-  return operation?.kind === "read" && operation.consistency.level === "strong"
-    ? operation.ranges[0]?.start
-    : undefined;
-}
-
-function isToPrimary(step: Step): boolean {
-  const { action } = step.task;
-  return action.kind === "call" && (action.operation.kind === "commit" || strongKeyOf(step) !== undefined);
 }

@@ -1,12 +1,13 @@
 // Searches the recorded requests that one thread of the application serves: first in pairs, and then each by itself.
 import { CRON_METHOD, type Recording, type SavedRequest } from "@kvorum/hook/recording";
-import { READS_TIME_FRACTION_MIN } from "../limits.ts";
+import { CHECKS_TIME_FRACTION_MIN } from "../limits.ts";
 import { covers, type Span, spansOf } from "../model/footprint.ts";
 import { checkPairs, OUT_OF_TIME, type Pair, type PairStart } from "../races/check-pairs.ts";
 import type { NotChecked } from "../races/race-report.ts";
 import type { RunActions } from "../races/run-actions.ts";
 import type { SearchMessage, SearchRequest, SearchResult } from "../races/search-messages.ts";
 import { type Behavior, behaviorOf, isFirstAlone, statusOf } from "./behavior.ts";
+import { checkFailures } from "./check-failures.ts";
 import { checkReads } from "./check-reads.ts";
 import { pairsOf, type RequestPair } from "./choose-pairs.ts";
 import { type RecordedState, savedKeyOf } from "./recorded-states.ts";
@@ -34,13 +35,14 @@ export async function searchRecording(search: RecordingSearch): Promise<void> {
   try {
     tell({ kind: "result", ...(await searchPairs(search, timeMs)) });
     const requests = recording.requests.filter((request) => request.program === program && !recording.isOnePair);
-    resumable.beginPhase("checks", Math.max(resumable.budget.remainingMs, timeMs * READS_TIME_FRACTION_MIN));
+    resumable.beginPhase("checks", Math.max(resumable.budget.remainingMs, timeMs * CHECKS_TIME_FRACTION_MIN));
     await replayer.replayEach(requests);
     const routes = requests.flatMap((request) => {
       const first = replayer.firstReplayOf(request);
       return first.kind === "replayed" ? { route: replayer.nameOf(request), ...first.cost } : [];
     });
-    tell({ kind: "checks", checks: { routes, reads: await checkReads(search, requests) } });
+    tell({ kind: "checks", checks: { routes, reads: await checkReads(search, requests) }, isLast: false });
+    tell({ kind: "checks", checks: { failedCalls: await checkFailures(search, requests) }, isLast: true });
   } catch (error) {
     if (!(error instanceof RestartNeeded)) {
       throw error;

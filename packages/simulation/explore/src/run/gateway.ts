@@ -2,11 +2,12 @@
 import { partsOfVersionstamp } from "@kvorum/keyspace";
 import type { Delivery, Operation, Outcome } from "@kvorum/kv";
 import type { KvCall } from "@kvorum/sdk";
+import { PARTITION_CALLS_MAX } from "../limits.ts";
 import { footprintOf } from "../model/footprint.ts";
 import { type Decide, type Deviation, failure, type Store } from "../model/store.ts";
 import type { Actor } from "./actor.ts";
 import { NO_DEVIATION, type Scheduler } from "./scheduler.ts";
-import { type Step, siteOf } from "./trace.ts";
+import { isToPrimary, type Step, siteOf } from "./trace.ts";
 
 export const FAULTS = ["resend", "unknown", "crash", "failover"] as const;
 export type Fault = (typeof FAULTS)[number];
@@ -19,14 +20,26 @@ export interface Request {
   readonly answer: (outcome: Outcome) => void;
 }
 
+/** A deviation that is decided before a run, and is not a choice of its schedule. */
+export type PlannedDeviation = StaleLine | FailedCall;
+
 /** The reads of one line are served by a replica that has the log up to `index`. */
 export interface StaleLine {
+  readonly kind: "stale-line";
   readonly site: string;
   readonly index: number;
 }
 
+export interface FailedCall {
+  readonly kind: "failed-call";
+  readonly taskId: string;
+  /** In a partition the request is lost, as are the actor's later ones to the primary region. */
+  readonly fault: "lost-request" | "partition" | "lost-response" | "resend";
+}
+
 export const CLOSED = failure("closed", "the handle was closed");
 const UNKNOWN = failure("outcome_unknown", "the commit was sent, and no response arrived (injected by explore)");
+const UNREACHABLE = failure("unreachable", "the read got no response (injected by explore)");
 
 const COMMIT_FAULTS: Readonly<Record<Fault, readonly Deviation[]>> = {
   resend: [{ kind: "resend" }],
@@ -47,12 +60,13 @@ export class Gateway {
   readonly #polls = new Set<Request>();
   /** The clock of each commit's actor, by log index. */
   readonly #writerAheadMs: number[] = [];
-  #staleLine: StaleLine | undefined;
+  #planned: PlannedDeviation | undefined;
+  #partition: { readonly actor: Actor; callsLeft: number } | undefined;
   #messages = 0;
   #hasRedelivered = false;
 
-  constructor(store: Store, scheduler: Scheduler, faults: readonly Fault[], staleLine?: StaleLine) {
-    this.#staleLine = staleLine;
+  constructor(store: Store, scheduler: Scheduler, faults: readonly Fault[], planned?: PlannedDeviation) {
+    this.#planned = planned;
     this.#store = store;
     this.#scheduler = scheduler;
     this.#faults = faults;
@@ -151,17 +165,18 @@ export class Gateway {
   #perform(request: Request, step: Step): void {
     const { actor, operation } = request;
     const decide = this.#scheduler.decider(step);
-    const fault =
-      operation.kind === "commit" && this.#faults.length > 0 ? this.#chooseCommitFault(actor, decide) : undefined;
+    const isChosen = operation.kind === "commit" && this.#faults.length > 0;
+    const fault = isChosen ? this.#chooseCommitFault(actor, decide) : this.#plannedFault(actor, step);
+    const staleLine = this.#planned?.kind === "stale-line" ? this.#planned : undefined;
     this.#polls.delete(request);
-    if (operation.kind === "read" && this.#staleLine !== undefined && this.#staleLine.site === siteOf(step)) {
-      step.outcome = this.#store.readAt(operation, this.#staleLine.index);
+    if (operation.kind === "read" && staleLine !== undefined && staleLine.site === siteOf(step)) {
+      step.outcome = this.#store.readAt(operation, staleLine.index);
       step.deviations.push({ kind: "stale", count: 1 });
     } else if (fault !== "crash" && fault !== "lost-request") {
       step.outcome = this.#store.execute(operation, decide);
     }
-    if (this.#staleLine !== undefined && step.outcome?.kind === "check_failed" && step.isRepeat) {
-      this.#staleLine = undefined; // the replica catches up, so that a retry loop ends
+    if (staleLine !== undefined && step.outcome?.kind === "check_failed" && step.isRepeat) {
+      this.#planned = undefined; // the replica catches up, so that a retry loop ends
     }
     if (fault === "resend") {
       step.outcome = this.#store.execute(operation, NO_DEVIATION);
@@ -172,11 +187,24 @@ export class Gateway {
       actor.onCrash?.();
       return;
     }
-    this.#answer(request, step.outcome === undefined || fault === "lost-response" ? UNKNOWN : step.outcome);
+    const error = operation.kind === "commit" ? UNKNOWN : UNREACHABLE;
+    this.#answer(request, step.outcome === undefined || fault === "lost-response" ? error : step.outcome);
     if (this.injected === null && this.#faults.includes("failover")) {
       this.#store.offerFailover(decide);
       this.injected = step.deviations.at(-1)?.kind === "failover" ? { fault: "failover", actor: actor.id } : null;
     }
+  }
+
+  #plannedFault(actor: Actor, step: Step): Deviation["kind"] | undefined {
+    const planned =
+      this.#planned?.kind === "failed-call" && this.#planned.taskId === step.task.id ? this.#planned.fault : undefined;
+    const isCutOff = this.#partition?.actor === actor && isToPrimary(step) && this.#partition.callsLeft-- > 0;
+    if (planned === "partition") {
+      this.#partition = { actor, callsLeft: PARTITION_CALLS_MAX };
+    }
+    const kind = isCutOff || planned === "partition" ? "lost-request" : planned;
+    step.deviations.push(...(kind === undefined ? [] : [{ kind }]));
+    return kind;
   }
 
   #chooseCommitFault(actor: Actor, decide: Decide): Deviation["kind"] | undefined {

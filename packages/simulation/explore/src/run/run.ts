@@ -19,7 +19,7 @@ import type { SnapshotCache } from "../model/snapshot-cache.ts";
 import { Store } from "../model/store.ts";
 import { Actor, type Role } from "./actor.ts";
 import { EventLoop, type RealWaits } from "./event-loop.ts";
-import { CLOSED, type Fault, Gateway, type StaleLine } from "./gateway.ts";
+import { CLOSED, type Fault, Gateway, type PlannedDeviation } from "./gateway.ts";
 import { type Mode, type PendingTask, Scheduler } from "./scheduler.ts";
 import type { Action, Chooser, Failure, Trace } from "./trace.ts";
 
@@ -36,7 +36,7 @@ export interface RunOptions {
   readonly isPerturbed?: boolean | undefined;
   /** The actors are recorded HTTP requests to a real server in this thread. */
   readonly isReplay?: boolean | undefined;
-  readonly staleLine?: StaleLine | undefined;
+  readonly planned?: PlannedDeviation | undefined;
 }
 
 export interface Context {
@@ -108,7 +108,7 @@ export class Run {
     this.#startedAtMs = Math.max(START_WALL_MS, log.newest.atMs) + (options.isPerturbed ? shiftMs : 0);
     this.store = new Store(log, this.#startedAtMs);
     this.#scheduler = new Scheduler(this.store, options.chooser);
-    this.gateway = new Gateway(this.store, this.#scheduler, options.faults, options.staleLine);
+    this.gateway = new Gateway(this.store, this.#scheduler, options.faults, options.planned);
     this.eventLoop = new EventLoop(options.waits, (actor) => options.isReplay === true && this.#hasNoTimer(actor));
     this.#main = this.#addActor("main", "main");
     this.#module = this.#addActor("module", "module");

@@ -88,7 +88,7 @@ export function followingParts(): Pick<KvParts, "submitter" | "observer"> {
 
 async function execute(
   body: Body,
-  { createChooser, faults, waits, prefix, hasCallSites, isPerturbed, isReplay, staleLine }: Parameters<Execute>[1],
+  { createChooser, faults, waits, prefix, hasCallSites, isPerturbed, isReplay, planned }: Parameters<Execute>[1],
   setRoute: ReturnType<typeof interceptOpenKv>,
   cache: SnapshotCache<Snapshot>,
 ): Promise<Trace> {
@@ -102,7 +102,7 @@ async function execute(
       hasCallSites,
       isPerturbed,
       isReplay,
-      staleLine,
+      planned,
     });
     const ended = new AbortController();
     setRoute({ open: (database) => openKvIn(run, database), ended: ended.signal });

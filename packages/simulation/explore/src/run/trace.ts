@@ -109,3 +109,16 @@ export function framesOf(step: Step): readonly string[] {
 export function ownFramesOf({ task: { action } }: Step): readonly string[] {
   return (action.kind === "call" ? action.call?.frames() : undefined) ?? [];
 }
+
+/** The first key of a strong read; undefined for any other step. */
+export function strongKeyOf({ task: { action } }: Step): Uint8Array | undefined {
+  const operation = action.kind === "call" ? action.operation : undefined;
+  return operation?.kind === "read" && operation.consistency.level === "strong"
+    ? operation.ranges[0]?.start
+    : undefined;
+}
+
+export function isToPrimary(step: Step): boolean {
+  const { action } = step.task;
+  return action.kind === "call" && (action.operation.kind === "commit" || strongKeyOf(step) !== undefined);
+}

@@ -1,8 +1,10 @@
 // Merges what the replayed programs found, and adds what the recording holds and no replay reached.
 import {
+  type FailedCallResult,
   mergeRaceReports,
   mergeReads,
   mergeWriteLines,
+  notCheckedFailedCalls,
   pairsOf,
   type ReadResult,
   type SearchRequest,
@@ -33,8 +35,9 @@ export function completeResult(job: RecordedApplication, results: readonly Searc
   const reads = withUnreplayedReads(recording, report.reads ?? [], !hasPairs && !hasWrites);
   const warnings = [...(!hasPairs ? [lacking] : []), ...recording.warnings, ...report.warnings];
   const writeLines = withRecordedWrites(job, report.writeLines ?? []);
+  const failedCalls = withUnreplayedRoutes(recording, report.failedCalls ?? []);
   const cases = results.flatMap((result) => result.cases);
-  return { report: { requests: 0, ...report, reads, warnings, writeLines }, cases };
+  return { report: { requests: 0, ...report, reads, warnings, writeLines, failedCalls }, cases };
 }
 
 /** Adds the recorded lines that no checked pair ran. One that was edited since is replaced by the lines that its route runs now. */
@@ -52,6 +55,15 @@ function withRecordedWrites(
     return { site, routes, code: isEdited && !routes.some((route) => searched.has(comparable(route))) ? null : code };
   });
   return mergeWriteLines([...reached, ...findUnsearched(known, reached, source)]);
+}
+
+/** Such as the messages of a WebSocket. A queue handler's calls count for the request that enqueued its message. */
+function withUnreplayedRoutes(recording: Recording, results: readonly FailedCallResult[]): readonly FailedCallResult[] {
+  const secrets = new Secrets(recording);
+  const known = new Set(["queue", ...results.map(({ route }) => comparable(route))]);
+  const recorded = new Set([...recording.requests, ...recording.writeLines].map(({ route }) => nameOf(route, secrets)));
+  const others = [...recorded].filter((route) => !known.has(comparable(route)) && !recording.isOnePair);
+  return [...results, ...others.map((route) => notCheckedFailedCalls(route, "it was not replayed"))];
 }
 
 /** A recorded route as the search names it. */

@@ -36,6 +36,7 @@ interface ProgramSearch {
   checkpoint: Checkpoint;
   result?: SearchResult;
   checks?: RequestChecks;
+  isDone?: boolean;
 }
 
 /** In place of a region, for a development server's own output directory. */
@@ -57,7 +58,7 @@ async function searchPrograms(job: RecordingJob, programs: ReadonlySet<string>):
   const directory = mkdtempSync(join(tmpdir(), "kvorum-races-"));
   try {
     const bundle = await readPreloadBundle("replay-preload", directory);
-    while ([...searches.values()].some(({ checks }) => checks === undefined)) {
+    while ([...searches.values()].some(({ isDone }) => !isDone)) {
       await new Replay(job, searches, mkdtempSync(join(directory, "run-"))).run(bundle);
     }
   } finally {
@@ -92,7 +93,7 @@ class Replay {
   constructor(job: RecordingJob, searches: ReadonlyMap<string, ProgramSearch>, directory: string) {
     this.#job = job;
     this.#searches = searches;
-    this.#awaited = new Map([...searches].filter(([, { checks }]) => checks === undefined));
+    this.#awaited = new Map([...searches].filter(([, { isDone }]) => !isDone));
     this.#directory = directory;
     this.#portTablePath = join(directory, "ports.json");
     this.#databases = new Databases(job.directory, () => {}, job.recording.memoryPrefix);
@@ -191,15 +192,14 @@ class Replay {
       this.#abort(new KvorumError(message.code, message.message, { remedy: message.remedy }));
     } else if (search !== undefined && message.kind === "result") {
       search.result = { report: message.report, cases: message.cases };
-    } else if (search !== undefined && message.kind !== "result") {
-      Object.assign(
-        search,
-        message.kind === "checks" ? { checks: message.checks } : { checkpoint: message.checkpoint },
-      );
-      this.#awaited.delete(program);
-      if (this.#awaited.size === 0) {
-        this.#done.resolve();
-      }
+    } else if (search !== undefined && message.kind === "checks") {
+      search.checks = { ...search.checks, ...message.checks };
+      search.isDone = message.isLast;
+    } else if (search !== undefined && message.kind === "restart") {
+      search.checkpoint = message.checkpoint;
+    }
+    if ((search?.isDone || message.kind === "restart") && this.#awaited.delete(program) && this.#awaited.size === 0) {
+      this.#done.resolve();
     }
   }
 
@@ -231,7 +231,7 @@ class Replay {
     for (const search of this.#awaited.values()) {
       const { report, cases } = mustExist(search.result, "a result");
       search.result = { report: { ...report, warnings: [...report.warnings, warning] }, cases };
-      search.checks = {};
+      search.isDone = true;
     }
     this.#awaited.clear();
     this.#done.resolve();
