@@ -1,7 +1,8 @@
 // Applies each kind of advice of `kvorum dev` to an example, for a client in Singapore on a simulated cluster.
+import { readFileSync } from "node:fs";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { parseRegion } from "@kvorum/base";
-import type { CallEvent } from "@kvorum/profile";
+import type { CallEvent, RequestEvent } from "@kvorum/profile";
 import { Profiler } from "@kvorum/profile/profiler";
 import { realTime } from "@kvorum/runtime";
 import { Kv } from "@kvorum/sdk";
@@ -16,7 +17,7 @@ const IDS = Array.from({ length: 24 }, (_, i) => i);
 const FEW = IDS.slice(0, 3);
 const valuesOf = (entries: readonly { value: unknown }[]) => entries.map(({ value }) => value);
 const listOf = async (kv: Kv, prefix: (string | number)[], batchSize = 100) =>
-  valuesOf(await Array.fromAsync(kv.list({ prefix }, { batchSize })));
+  valuesOf(await Array.fromAsync(kv.list({ prefix }, { batchSize, limit: 1_000 })));
 
 /** Changes every key that the examples read, in one commit. */
 async function fill(kv: Kv, value: string): Promise<void> {
@@ -43,7 +44,8 @@ async function profile(handler: Handler) {
   ];
   try {
     const events: CallEvent[] = [];
-    const recorder = new RequestRecorder((event) => event.kind === "request" || events.push(event));
+    const ends: RequestEvent[] = [];
+    const recorder = new RequestRecorder((event) => (event.kind === "request" ? ends.push(event) : events.push(event)));
     const seeds = topology.regions.flatMap(({ datacenters }) => datacenters);
     const parts = {
       submitter: cluster.connect({ region: parseRegion(region), seeds, name: "user" }),
@@ -62,9 +64,11 @@ async function profile(handler: Handler) {
       failed: false,
       roundTrips: 0,
       startedAtMs,
+      wholeLists: ends[0]?.wholeLists,
       durationMs: nowMs() - startedAtMs,
     } as const;
-    const profiler = new Profiler({ command: [], regions: [region], nowMs });
+    const readSource = (file: string) => readFileSync(file, "utf8").split("\n");
+    const profiler = new Profiler({ command: [], regions: [region], nowMs, readSource });
     for (const write of events.filter((it) => it.kind === "write")) {
       profiler.writes.add(region, write);
     }
@@ -162,7 +166,54 @@ test("advice: a strong read after a write returns that write, adds no race, and 
   expect(await racesOf(publish("strong"))).toEqual([]);
 });
 
+test("advice: a list without a limit that is read to its end is reported, with what further entries cost", async () => {
+  const all: Handler = (kv) => Array.fromAsync(kv.list({ prefix: ["row"] }));
+  const small = await profile(all);
+  const pattern =
+    /^list \["row"\] strong has no limit, and read 24 entries; each 1,000 take 10 round trips, about (\d+) ms$/;
+  expect(small.findings).toMatchObject([{ kind: "unlimited_list", summary: expect.stringMatching(pattern) }]);
+  const large = await profile(async (kv) => {
+    await Array.from({ length: 1_000 })
+      .reduce<ReturnType<Kv["atomic"]>>((write, _, i) => write.set(["row", 100 + i], 1), kv.atomic())
+      .commit();
+    await all(kv);
+  });
+  const addedMs = Number(large.findings.find(({ kind }) => kind === "unlimited_list")?.durationMs) - small.durationMs;
+  expect(Number(pattern.exec(small.findings[0]?.summary ?? "")?.[1]) / addedMs).toBeCloseTo(1, 1);
+  const limited = await profile(async (kv) => [await listOf(kv, ["row"]), await kv.list({ prefix: ["shelf"] }).next()]);
+  expect(limited.findings.map(({ kind }) => kind)).not.toContain("unlimited_list");
+});
+
+async function limit(kv: Kv, handle: () => Promise<unknown>): Promise<unknown> {
+  await kv.atomic().sum(["hits"], 1n).commit();
+  return await handle();
+}
+
+async function put(kv: Kv, name: string): Promise<void> {
+  await kv.set([name], 1);
+}
+
+async function limitWithHelper(kv: Kv, handle: () => Promise<unknown>): Promise<unknown> {
+  await put(kv, "hits");
+  return await handle();
+}
+
 test.each<[string, Handler]>([
+  [
+    "the writes of a middleware and its handler",
+    (kv) =>
+      limit(kv, async () => {
+        await kv.set(["order"], 1);
+      }),
+  ],
+  [
+    "the same through one helper",
+    (kv) =>
+      limitWithHelper(kv, async () => {
+        await put(kv, "order");
+        await put(kv, "receipt");
+      }),
+  ],
   [
     "a write behind a check",
     async (kv) => {

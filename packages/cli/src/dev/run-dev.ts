@@ -21,7 +21,7 @@ import { type Profile, redactProfile } from "@kvorum/profile";
 import { Profiler, type ProfilerOptions } from "@kvorum/profile/profiler";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import type { Copy } from "@kvorum/supervisor";
-import { Databases, planInvocation, SessionRecorder, Supervisor } from "@kvorum/supervisor";
+import { Databases, planInvocation, SessionRecorder, SourceFiles, Supervisor } from "@kvorum/supervisor";
 import { type Baseline, writeRecording } from "@kvorum/supervisor/races";
 import { clientRegionsOf, createLatencyMatrix, type Topology } from "@kvorum/wan";
 import { isPageWanted, openAddress } from "../console/console-address.ts";
@@ -99,7 +99,14 @@ export async function runDev(run: DevRun): Promise<number> {
     );
   }
   const findRoundTripTimes = await roundTripTimesOf(record);
-  const profiler = new Profiler({ command, regions, nowMs: Date.now, findRoundTripTimes });
+  const source = new SourceFiles(directory);
+  const profiler = new Profiler({
+    command,
+    regions,
+    nowMs: Date.now,
+    findRoundTripTimes,
+    readSource: (file) => source.linesOf(file),
+  });
   profiler.subscribe((request) => terminal.request(request));
   const databases = new Databases(directory, (text) => terminal.note(text));
   const session = { command, region: regions[0] ?? "", memoryPrefix: databases.memoryPrefix, startedAtMs: Date.now() };

@@ -19,6 +19,12 @@ export interface Advice {
   readonly roundTrips: number;
 }
 
+/** The lines of one of the application's files; none if it cannot be read. */
+export type ReadSource = (file: string) => readonly string[];
+
+/** Code that may skip what follows it, or that begins another function. `next()` is how a middleware calls its handler. */
+const CONTROL_TRANSFER = /\b(?:return|throw|function|next)\b|=>/;
+
 /** Part of an id, a number or a hash. */
 const WORD_WITH_DIGIT = /[a-z]*\d[a-z\d]*/gi;
 
@@ -51,7 +57,7 @@ export function adviseSeparateReads(reads: Calls, all: Calls): Advice | undefine
 }
 
 /** Never Promise.all: it would let other requests see a later write before an earlier one. */
-export function adviseWrites(writes: Calls, all: Calls): Advice | undefined {
+export function adviseWrites(writes: Calls, all: Calls, readSource: ReadSource): Advice | undefined {
   const keys = writes.flatMap(({ event }) => (event.kind === "write" ? event.keys : []));
   const keyBytes = keys.join("").length / 2;
   const fits =
@@ -63,9 +69,40 @@ export function adviseWrites(writes: Calls, all: Calls): Advice | undefined {
   const isLoop = new Set(writes.map(({ frames }) => frames.join())).size < writes.length;
   const condition = isLoop ? `of up to ${MUTATIONS_MAX} writes` : "unless the code can return between them";
   const isAdjacent = spanOf(writes, all).length === writes.length;
-  return fits && isUnconditional && isAdjacent && new Set(keys).size === keys.length && isUninterrupted(writes, all)
+  const isOneStep = writes.slice(1).every((write, i) => belongTogether(writes[i] ?? write, write, readSource));
+  return fits &&
+    isUnconditional &&
+    isAdjacent &&
+    isOneStep &&
+    new Set(keys).size === keys.length &&
+    isUninterrupted(writes, all)
     ? { text: `use one atomic(), ${condition}`, roundTrips: 1 }
     : undefined;
+}
+
+/**
+ * Whether one function makes both writes, and always the second after the first. Not so a middleware and its handler: a rate limiter
+ * whose write was merged with the handler's would no longer count the requests that it refuses.
+ */
+function belongTogether(first: Call, second: Call, readSource: ReadSource): boolean {
+  const isOneLine = first.frames[0] === second.frames[0];
+  // After a loop's first await, the stack may no longer show its caller.
+  if (isOneLine && (first.keyPattern === second.keyPattern || first.frames[1] === second.frames[1])) {
+    return true;
+  }
+  // Of writes through one helper, the callers decide.
+  const [from, to] = [first, second].map(({ frames }) => /^(.*):(\d+)$/.exec(frames[isOneLine ? 1 : 0] ?? ""));
+  if (!from?.[1] || from[1] !== to?.[1]) {
+    return false;
+  }
+  const lines = readSource(from[1])
+    .slice(Number(from[2]) - 1, Number(to[2]))
+    .filter((line) => line.trim() !== "");
+  // The end of a function is a brace that is indented less than the statement before it.
+  const indent = lines[0]?.search(/\S/) ?? 0;
+  const leavesBlock = lines.some((line) => line.search(/\S/) < indent && line.trimStart().startsWith("}"));
+  const code = [...lines.slice(0, -1), lines.at(-1)?.replace(/^\s*return\b/, "")].join("\n");
+  return lines.length > 0 && !leavesBlock && !CONTROL_TRANSFER.test(code);
 }
 
 /** A request that writes may read again on purpose, as in a retry loop. So may one line that polls. */

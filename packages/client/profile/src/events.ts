@@ -52,10 +52,17 @@ export interface WriteEvent extends RoundTrip {
 
 export type CallEvent = ReadEvent | WriteEvent;
 
+/** A list without a limit that the application read to its end. */
+export interface WholeList {
+  readonly callId: number;
+  readonly batchSize: number;
+}
+
 /** The end of a request. Follows the events of all its calls. */
 export interface RequestEvent extends Pick<ProfiledRequest, "status" | "failed"> {
   readonly kind: "request";
   readonly originId: number;
   /** Null: the response is an event stream, and further calls follow. */
   readonly durationMs: number | null;
+  readonly wholeLists?: readonly WholeList[] | undefined;
 }

@@ -1,5 +1,5 @@
 // Finds the avoidable round trips and the stale reads among the calls of one request.
-import { mustExist } from "@kvorum/base";
+import { counted, formatMs, mustExist } from "@kvorum/base";
 import {
   type Advice,
   adviseListBatches,
@@ -9,14 +9,16 @@ import {
   adviseWrites,
   type Call,
   type Calls,
+  type ReadSource,
 } from "./advice.ts";
 import { busyMs, endMs } from "./critical-path.ts";
-import { LOOP_CALLS_MIN } from "./limits.ts";
+import type { WholeList } from "./events.ts";
+import { LIST_COST_ENTRIES, LOOP_CALLS_MIN } from "./limits.ts";
 import type { Finding, FindingKind } from "./profile.ts";
 import { RoundTripCounter } from "./round-trip-counter.ts";
 
 /** The slowest first. No call is in two findings about round trips. @param calls in the order in which they began */
-export function findingsOf(calls: Calls): readonly Finding[] {
+export function findingsOf(calls: Calls, wholeLists: readonly WholeList[], readSource: ReadSource): readonly Finding[] {
   const byCall = groupsOf(calls, ({ callId }) => callId);
   const loops = findLoops(byCall.map(firstOf));
   const batched = byCall.filter((batches) => batches.length > 1 && firstOf(batches).method === "list");
@@ -24,10 +26,11 @@ export function findingsOf(calls: Calls): readonly Finding[] {
   const repeats = findRepeatedReads(calls, explained);
   const runs = findRuns(calls, new Set([...explained, ...repeats.flatMap((reads) => reads.slice(1))]));
   return [
-    ...loops.map((loop) => loopFinding(loop, calls)),
+    ...loops.map((loop) => loopFinding(loop, calls, readSource)),
     ...batched.map((batches) => batchesFinding(batches, calls)),
     ...repeats.map((reads) => repeatFinding(reads, calls)),
-    ...runs.map((run) => runFinding(run, calls)),
+    ...runs.map((run) => runFinding(run, calls, readSource)),
+    ...unlimitedLists(calls, wholeLists),
     ...conflictRetries(calls),
     ...missedWrites(calls),
   ].sort((a, b) => b.durationMs - a.durationMs);
@@ -58,11 +61,11 @@ function splitByCaller(calls: Calls): readonly Calls[] {
   return first.length === 1 && second.length > 1 ? [[...first, ...second], ...others] : groups;
 }
 
-function loopFinding(loop: Calls, all: Calls): Finding {
+function loopFinding(loop: Calls, all: Calls, readSource: ReadSource): Finding {
   const call = firstOf(loop);
   return findingFrom(call.consistency === null ? "sequential_writes" : "sequential_reads", loop, {
     summary: `${loop.length} × ${callText(call)}`,
-    advice: (call.consistency === null ? adviseWrites : adviseReadLoop)(loop, all),
+    advice: call.consistency === null ? adviseWrites(loop, all, readSource) : adviseReadLoop(loop, all),
   });
 }
 
@@ -72,6 +75,24 @@ function batchesFinding(batches: Calls, all: Calls): Finding {
     summary: `${callText(call)} in ${batches.length} batches`,
     advice: adviseListBatches(batches, all),
   });
+}
+
+/** Such a list is quick while the data is small, so the finding states what further entries would cost. One per line: its longest list. */
+function unlimitedLists(calls: Calls, wholeLists: readonly WholeList[]): readonly Finding[] {
+  const lists = wholeLists
+    .map(({ callId, batchSize }) => ({ batchSize, batches: calls.filter((call) => call.callId === callId) }))
+    .filter(({ batches }) => batches.length > 0)
+    .map((list) => ({ ...list, entries: list.batches.reduce((sum, { entries }) => sum + entries, 0) }))
+    .sort((a, b) => a.entries - b.entries);
+  return [...new Map(lists.map((list) => [lineOf(firstOf(list.batches)), list])).values()].map(
+    ({ batchSize, batches, entries }) => {
+      const roundTrips = Math.ceil(LIST_COST_ENTRIES / batchSize);
+      const costMs = roundTrips * Math.min(...batches.map(({ durationMs }) => durationMs));
+      const cost = `each ${LIST_COST_ENTRIES.toLocaleString("en")} take ${counted(roundTrips, "round trip")}, about ${formatMs(costMs)}`;
+      const summary = `${callText(firstOf(batches))} has no limit, and read ${counted(entries, "entry", "entries")}; ${cost}`;
+      return findingFrom("unlimited_list", batches, { summary });
+    },
+  );
 }
 
 /** Reads of a key whose value the request already had, each group with its first read. */
@@ -127,12 +148,12 @@ function findRuns(calls: Calls, explained: ReadonlySet<Call>): readonly Calls[] 
   return runs.filter((run) => sequentialCount(run) > 1 && new Set(run.map(({ frames }) => frames.join())).size > 1);
 }
 
-function runFinding(run: Calls, all: Calls): Finding {
+function runFinding(run: Calls, all: Calls, readSource: ReadSource): Finding {
   const call = firstOf(run);
   const isRead = call.consistency !== null;
   return findingFrom(isRead ? "independent_reads" : "separate_writes", run, {
     summary: `${run.length} ${isRead ? "independent reads" : "writes"} in ${sequentialCount(run)} round trips: ${callText(call)}${otherLinesText(run)}`,
-    advice: (isRead ? adviseSeparateReads : adviseWrites)(run, all),
+    advice: isRead ? adviseSeparateReads(run, all) : adviseWrites(run, all, readSource),
   });
 }
 

@@ -111,6 +111,7 @@ export type FindingKind =
   | "independent_reads"
   | "separate_writes"
   | "list_batches"
+  | "unlimited_list"
   | "conflict_retries"
   | "missed_own_write";
 

@@ -47,7 +47,9 @@ function write(key: Key, atMs: number, more: Partial<WriteEvent> = {}): WriteEve
 }
 
 const findRoundTripTimes = (region: string) => ({ primaryMs: region === "us" ? 2 : 202, nearestMs: 1 });
-const create = () => new Profiler({ command: [], regions: ["us", "asia"], nowMs: () => 0, findRoundTripTimes });
+const readSource = () => Array(10).fill("await kv.set(key, value);");
+const create = () =>
+  new Profiler({ command: [], regions: ["us", "asia"], nowMs: () => 0, findRoundTripTimes, readSource });
 
 function add(
   profiler: Profiler,

@@ -1,6 +1,7 @@
 // Builds the profile from finished requests: totals per route and finding for the whole run, details of recent requests.
+import type { ReadSource } from "./advice.ts";
 import { busyMs } from "./critical-path.ts";
-import type { CallEvent } from "./events.ts";
+import type { CallEvent, WholeList } from "./events.ts";
 import { findingsOf } from "./findings.ts";
 import { FINDINGS_MAX, RECENT_CALLS_MAX, RECENT_REQUESTS_MAX, ROUTES_MAX } from "./limits.ts";
 import { findKey, KeyPatterns, patternText, routeOf } from "./patterns.ts";
@@ -14,6 +15,8 @@ export interface ProfilerOptions extends Pick<Profile, "command" | "regions"> {
   readonly nowMs: () => number;
   /** Without it, nothing is estimated. */
   readonly findRoundTripTimes?: FindRoundTripTimes;
+  /** Without it, writes from several lines get no advice. */
+  readonly readSource?: ReadSource;
 }
 
 export interface CheckedCall {
@@ -25,6 +28,7 @@ export interface CheckedCall {
 export interface FinishedRequest extends Pick<ProfiledRequest, "region" | "primaryRegion" | "callsOmitted"> {
   readonly event: Pick<ProfiledRequest, "name" | "status" | "failed" | "startedAtMs" | "durationMs" | "roundTrips"> & {
     readonly trigger: ProfiledRequest["kind"];
+    readonly wholeLists?: readonly WholeList[] | undefined;
   };
   readonly calls: readonly CheckedCall[];
   /** Serves the writes. */
@@ -92,7 +96,12 @@ export class Profiler implements ProfileSource {
     };
   }
 
-  #analyze({ event: { trigger: kind, ...event }, calls: checked, leader, ...rest }: FinishedRequest): ProfiledRequest {
+  #analyze({
+    event: { trigger: kind, wholeLists = [], ...event },
+    calls: checked,
+    leader,
+    ...rest
+  }: FinishedRequest): ProfiledRequest {
     const keyed = checked.map((call) => ({ ...call, key: findKey(call.event) }));
     keyed.sort((a, b) => a.event.startedAtMs - b.event.startedAtMs);
     // A first pass, so that the first iteration of a loop gets the same pattern as the last.
@@ -132,7 +141,8 @@ export class Profiler implements ProfileSource {
     const route = this.#totalsByRoute.has(own) || this.#totalsByRoute.size < ROUTES_MAX ? own : `(other ${kind})`;
     const withEvents = calls.flatMap((call, i) => (keyed[i] ? { ...call, event: keyed[i].event } : []));
     // Unattributed calls may belong to several requests, so their order means nothing.
-    const findings = kind === "unattributed" ? [] : findingsOf(withEvents);
+    const findings =
+      kind === "unattributed" ? [] : findingsOf(withEvents, wholeLists, this.#options.readSource ?? (() => []));
     const kvMs = busyMs(calls, event.durationMs);
     return { id: ++this.#lastId, kind, route, ...event, ...rest, kvMs, calls, findings };
   }

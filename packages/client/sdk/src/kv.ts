@@ -147,6 +147,9 @@ export class Kv {
         );
         return { entries: ranges[0] ?? [], provenance: provenanceFrom(provenance) };
       },
+      onEnd: () => {
+        call.wholeList = options.limit === undefined ? { batchSize } : undefined;
+      },
     });
   }
 

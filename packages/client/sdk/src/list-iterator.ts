@@ -20,6 +20,8 @@ export interface ListPlan {
   readonly reverse: boolean;
   readonly batchSize: number;
   readonly pullBatch: (range: ListRange) => Promise<ListBatch>;
+  /** Called when the caller has read past the last entry of the range. */
+  readonly onEnd?: () => void;
 }
 
 type Position = { readonly at: "start" } | { readonly at: "entry"; readonly key: Uint8Array } | { readonly at: "end" };
@@ -65,6 +67,7 @@ export class KvListIterator<T> implements AsyncIterableIterator<KvEntry<T>> {
     const stored = batch?.entries[this.#batchOffset];
     if (batch === null || stored === undefined) {
       this.#position = { at: "end" };
+      this.#plan.onEnd?.();
       return { value: undefined, done: true };
     }
     this.#batchOffset++;

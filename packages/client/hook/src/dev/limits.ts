@@ -31,3 +31,6 @@ export const RECORDED_BODY_BYTES_MAX: number = 1024 * 1024;
 export const RECORDED_FETCHES_MAX = 32;
 /** Entries that are remembered as recorded. Past it they are sent again, and the supervisor drops them. */
 export const REPORTED_ENTRIES_MAX = 50_000;
+
+/** Lists of one request for which it is noted whether they were read to their end. An event stream may make any number. */
+export const REQUEST_LISTS_MAX = 100;

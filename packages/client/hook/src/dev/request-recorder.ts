@@ -7,7 +7,13 @@ import { realTime } from "@kvorum/runtime";
 import { isApplicationSite, type KvCall, type KvObserver, type SendOperation } from "@kvorum/sdk";
 import { callEventOf, isProfiled } from "./call-event.ts";
 import { KnownValues } from "./known-values.ts";
-import { BACKGROUND_SITES_MAX, CLOCK_DRIFT_MS_MAX, TIMING_SITES_MAX, TIMING_TEXT_LENGTH_MAX } from "./limits.ts";
+import {
+  BACKGROUND_SITES_MAX,
+  CLOCK_DRIFT_MS_MAX,
+  REQUEST_LISTS_MAX,
+  TIMING_SITES_MAX,
+  TIMING_TEXT_LENGTH_MAX,
+} from "./limits.ts";
 
 /** Sums up a request's KV calls for the Server-Timing header, in bounded memory. */
 class ServerTiming {
@@ -50,6 +56,8 @@ export interface RecordedRequest {
   origin: Origin;
   readonly timing: ServerTiming;
   readonly known: KnownValues;
+  /** By their ids. */
+  readonly lists: Map<number, KvCall>;
   callsInFlight: number;
   /** True while the promise reactions to one of its KV results are running. */
   isReacting?: boolean;
@@ -97,7 +105,14 @@ export class RequestRecorder implements KvObserver {
     if (trigger === "http") {
       this.#unanswered.add(origin.id);
     }
-    return { origin, timing: new ServerTiming(), known: new KnownValues(), callsInFlight: 0, end: null };
+    return {
+      origin,
+      timing: new ServerTiming(),
+      known: new KnownValues(),
+      lists: new Map(),
+      callsInFlight: 0,
+      end: null,
+    };
   }
 
   /** Calls made by `work`, also asynchronously, belong to the request. */
@@ -132,7 +147,10 @@ export class RequestRecorder implements KvObserver {
     this.#unanswered.delete(originId);
     if (request.end === null) {
       const durationMs = startedAtMs === null ? null : this.#nowMs() - startedAtMs;
-      request.end = { kind: "request", originId, ...result, durationMs };
+      const wholeLists = [...request.lists].flatMap(([callId, { wholeList }]) =>
+        wholeList ? { callId, ...wholeList } : [],
+      );
+      request.end = { kind: "request", originId, ...result, durationMs, ...(wholeLists.length > 0 && { wholeLists }) };
       this.#reportIfComplete(request);
     }
   }
@@ -168,6 +186,9 @@ export class RequestRecorder implements KvObserver {
     this.#callIds.set(call, callId);
     if (request !== undefined) {
       request.callsInFlight++;
+    }
+    if (request !== undefined && call.method === "list" && request.lists.size < REQUEST_LISTS_MAX) {
+      request.lists.set(callId, call);
     }
     const [startedAtMs, lastIdAtStart] = [this.#nowMs(), this.#lastId];
     const followsAtOnce = request?.isReacting === true;

@@ -22,6 +22,8 @@ export interface KvCall {
   frames(): readonly string[];
   /** The dependency through which the application made the call, if its frames are known. */
   library?(): CallSite["library"];
+  /** Set when the application has read a list without a limit to its end. */
+  wholeList?: { readonly batchSize: number } | undefined;
 }
 
 export type SendOperation = (operation: Operation) => Promise<Outcome>;

@@ -12,6 +12,7 @@ const TITLES: Readonly<Record<FindingKind, string>> = {
   independent_reads: "Independent reads",
   separate_writes: "Separate writes",
   list_batches: "List in batches",
+  unlimited_list: "List without a limit",
   conflict_retries: "Conflict retries",
   missed_own_write: "Missed own write",
 };

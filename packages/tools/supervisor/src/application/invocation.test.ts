@@ -41,7 +41,7 @@ test("invocation: a task is found above the directory, in JSON with comments, an
   const others = `"css": { "command": "a", "dependencies": ["clean"] }, "js": "b", "clean": "c"`;
   const files = { "deno.jsonc": `\uFEFF{ // tasks\r\n"tasks": { "start": ${start}, /* */ ${others}, } }` };
   expect(planOf("deno task -q start x;", files).text).toBe(
-    "deno task -q --cwd DIR --eval (c) && deno task -q --eval '(a) & (b)' && (A=http://b DENO_AUTO_SERVE=1 deno run -A 'my app.ts' 2>&1 'x;')",
+    "deno task -q --cwd DIR --eval (c) && (deno task -q --eval '(a) & (b)') && (A=http://b DENO_AUTO_SERVE=1 deno run -A 'my app.ts' 2>&1 'x;')",
   );
   expect(planOf("deno task css", files).text).toBe("deno task css");
 });
@@ -49,14 +49,14 @@ test("invocation: a task is found above the directory, in JSON with comments, an
 const SERVE = "DENO_AUTO_SERVE=1 deno run -A";
 
 test.each([
-  ["grouped", `--cwd DIR --eval ((${SERVE} a.ts)>log)`],
+  ["grouped", `--cwd DIR --eval (${SERVE} a.ts)>log`],
   ["quoted", "quoted"],
-  ["--config ../other.jsonc -j 1 start", `--config ../other.jsonc -j 1 --cwd DIR --eval (${SERVE} other.ts)`],
-  ["-c=../other.jsonc start", `-c=../other.jsonc --cwd DIR --eval (${SERVE} other.ts)`],
-  ["--cwd . --env-file dev:a --cwd", `--env-file --cwd DIR/src --eval (${SERVE} $FLAGS a.ts --cwd)`],
+  ["--config ../other.jsonc -j 1 start", `--config ../other.jsonc -j 1 --cwd DIR --eval ${SERVE} other.ts`],
+  ["-c=../other.jsonc start", `-c=../other.jsonc --cwd DIR --eval ${SERVE} other.ts`],
+  ["--cwd . --env-file dev:a --cwd", `--env-file --cwd DIR/src --eval ${SERVE} $FLAGS a.ts --cwd`],
   ["dev:*", `--cwd DIR --eval deno task -q --eval '(${SERVE} $FLAGS a.ts) & (b)'`],
-  ["moved", `--cwd DIR --eval (cd src && deno task --cwd DIR/src --eval '(${SERVE} api.ts)')`],
-  ["--filter api start", `--cwd DIR --eval deno task --cwd DIR/src --eval '(${SERVE} api.ts)'`],
+  ["moved", `--cwd DIR --eval cd src && deno task --cwd DIR/src --eval '${SERVE} api.ts'`],
+  ["--filter api start", `--cwd DIR --eval deno task --cwd DIR/src --eval '${SERVE} api.ts'`],
 ])("invocation: deno task %s runs as deno task %s", (given, expected) => {
   const tasks = {
     ...{
@@ -74,10 +74,10 @@ test.each([
   expect(planOf(`deno task ${given}`, files).text).toBe(`deno task ${expected}`);
 });
 
-test("invocation: a script keeps its pre and post scripts, and nested tasks and NODE_OPTIONS keep the hook", () => {
-  const scripts = { prestart: "a", start: "deno task api", poststart: "b", api: "NODE_OPTIONS=-x node a.js" };
-  expect(planOf("deno task start 1", { "package.json": { scripts } }).text).toContain(
-    `(deno task prestart && deno task --cwd DIR --eval '(NODE_OPTIONS="$NODE_OPTIONS "-x node a.js)' 1 && deno task poststart)`,
+test("invocation: nested tasks and NODE_OPTIONS keep the hook", () => {
+  const tasks = { start: "deno task api", api: "NODE_OPTIONS=-x node a.js" };
+  expect(planOf("deno task start 1", { "deno.json": { tasks } }).text).toBe(
+    `deno task --cwd DIR --eval deno task --cwd DIR --eval 'NODE_OPTIONS="$NODE_OPTIONS "-x node a.js' 1`,
   );
 });
 

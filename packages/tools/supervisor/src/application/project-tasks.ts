@@ -7,6 +7,12 @@ import { z } from "zod";
 export interface Task {
   readonly command: string;
   readonly dependencies: readonly string[];
+  /** Of a script of package.json: the variables that Deno sets for it, and the scripts that run before and after it. */
+  readonly script?: {
+    readonly variables: Readonly<Record<string, string>>;
+    readonly before: string | undefined;
+    readonly after: string | undefined;
+  };
 }
 
 export interface Project {
@@ -15,9 +21,22 @@ export interface Project {
   /** The paths of its workspace's members. Their last part may have wildcards. */
   readonly members: readonly string[];
   readonly tasks: ReadonlyMap<string, Task>;
-  /** The hosts that a permission set allows; true: all. */
-  readonly netOfSet: (name: string) => readonly string[] | boolean;
+  /** The names and specifiers of the packages that it imports. */
+  readonly imports: readonly string[];
+  readonly permissions: Pick<Config, "permissions" | "test" | "bench"> | undefined;
 }
+
+export interface PermissionSetQuery {
+  /** Undefined: `-P` without a name. */
+  readonly name: string | undefined;
+  readonly subcommand: string | undefined;
+  /** From which Deno looks for its configuration. */
+  readonly directory: string;
+  /** The path that `--config` names. */
+  readonly config: string | undefined;
+}
+
+type Config = z.infer<typeof configSchema>;
 
 const taskSchema = z.union([
   z.string().transform((command) => ({ command, dependencies: [] })),
@@ -31,8 +50,14 @@ const setSchema = z.object({
 const membersSchema = z
   .union([z.array(z.string()), z.object({ members: z.array(z.string()) }).transform(({ members }) => members)])
   .catch([]);
+const sectionSchema = z.object({ permissions: z.union([z.string(), setSchema]).optional() }).catch({});
+const namesSchema = z.record(z.string(), z.string()).catch({});
 const configSchema = z.object({
   name: z.string().catch(""),
+  version: z.string().catch(""),
+  config: z.unknown().optional(),
+  ...{ imports: namesSchema, dependencies: namesSchema, devDependencies: namesSchema },
+  ...{ test: sectionSchema, bench: sectionSchema },
   workspace: membersSchema,
   workspaces: membersSchema,
   tasks: z.record(z.string(), taskSchema).default({}),
@@ -40,13 +65,28 @@ const configSchema = z.object({
   permissions: z.record(z.string(), setSchema).catch({}),
 });
 
-/** The nearest project at or above the directory that satisfies `isWanted`. */
-export function findProject(directory: string, isWanted: (project: Project) => boolean): Project | undefined {
+/** The nearest project at or above the directory, and then the root of its workspace if it is a member. */
+export function findProjects(directory: string): readonly Project[] {
+  const [nearest, ...above] = projectsFrom(directory);
+  const root = above.find((it) => membersOf(it).some((member) => member.directory === nearest?.directory));
+  return [nearest, root].filter((project) => project !== undefined);
+}
+
+/** At and above the directory, the nearest first. */
+export function projectsFrom(directory: string): readonly Project[] {
   const project = readProject(directory);
-  if (project !== undefined && isWanted(project)) {
-    return project;
-  }
-  return dirname(directory) === directory ? undefined : findProject(dirname(directory), isWanted);
+  return [...(project ? [project] : []), ...(dirname(directory) === directory ? [] : projectsFrom(dirname(directory)))];
+}
+
+/** The hosts that a permission set allows; true: all. `deno test` and `deno bench` have a default set of their own. */
+export function findNetOfSet({ name, subcommand, directory, config }: PermissionSetQuery): readonly string[] | boolean {
+  const projects = config === undefined ? findProjects(directory) : [readProject(dirname(config), [basename(config)])];
+  const configs = projects.flatMap((project) => project?.permissions ?? []);
+  const hasSection = subcommand === "test" || subcommand === "bench";
+  const chosen =
+    name ?? configs.map((it) => (hasSection ? it[subcommand].permissions : undefined)).find(Boolean) ?? "default";
+  const set = typeof chosen === "string" ? configs.map(({ permissions }) => permissions[chosen]).find(Boolean) : chosen;
+  return set !== undefined && (set.net || set.all);
 }
 
 export function membersOf({ directory, members }: Project): readonly Project[] {
@@ -72,26 +112,37 @@ export function readProject(
     directory,
     name: configs.findLast(({ name }) => name !== "")?.name ?? "",
     members: [...new Set(configs.flatMap(({ workspace, workspaces }) => [...workspace, ...workspaces]))],
-    tasks: new Map(configs.flatMap(({ tasks, scripts }) => [...tasksOfScripts(scripts), ...Object.entries(tasks)])),
-    netOfSet: (name) => {
-      const set = configs.at(-1)?.permissions[name];
-      return set !== undefined && (set.net || set.all);
-    },
+    tasks: new Map<string, Task>(configs.flatMap((it) => [...tasksOfScripts(it, directory), ...Object.entries(it.tasks)])),
+    imports: configs.flatMap((it) =>
+      Object.entries({ ...it.imports, ...it.dependencies, ...it.devDependencies }).flat(),
+    ),
+    permissions: configs.at(-1),
   };
   return configs.length > 0 ? project : undefined;
 }
 
-/** A script of package.json runs between its `pre` and `post` scripts. */
-function tasksOfScripts(scripts: Readonly<Record<string, string>>): readonly (readonly [string, Task])[] {
-  return Object.entries(scripts).map(([name, script]) => {
-    const [before = [], after = []] = [`pre${name}`, `post${name}`].map((other) =>
-      other in scripts ? [`deno task ${other}`] : [],
-    );
-    return [name, { command: [...before, script, ...after].join(" && "), dependencies: [] }];
+function tasksOfScripts(
+  { scripts, name, version, config }: Config,
+  directory: string,
+): readonly (readonly [string, Task])[] {
+  const flatten = (variable: string, value: unknown): readonly (readonly [string, string])[] =>
+    typeof value === "object" && value !== null
+      ? Object.entries(value).flatMap(([part, inner]) => flatten(`${variable}_${part}`, inner))
+      : value === undefined || value === ""
+        ? []
+        : [[variable, String(value ?? "")]];
+  const ofPackage = flatten("npm_package", { name, version, config, json: join(directory, "package.json") });
+  return Object.entries(scripts).map(([event, command]) => {
+    const [before, after] = [`pre${event}`, `post${event}`].map((other) => (other in scripts ? other : undefined));
+    const own = { npm_command: "run-script", npm_lifecycle_event: event, npm_lifecycle_script: command };
+    return [
+      event,
+      { command, dependencies: [], script: { variables: { ...Object.fromEntries(ofPackage), ...own }, before, after } },
+    ];
   });
 }
 
-function readConfig(file: string): z.infer<typeof configSchema> | undefined {
+function readConfig(file: string): Config | undefined {
   try {
     return configSchema.parse(
       parse(readFileSync(file, "utf8").replace(/^\uFEFF/, ""), [], { allowTrailingComma: true }),

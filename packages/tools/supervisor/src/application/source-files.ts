@@ -9,6 +9,7 @@ export class SourceFiles {
   readonly #directory: string;
   /** By file, the statement that ends at each line. */
   readonly #statements = new Map<string, readonly string[]>();
+  readonly #paths = new Map<string, string | undefined>();
 
   /** @param directory in which the application's command runs */
   constructor(directory: string) {
@@ -28,22 +29,29 @@ export class SourceFiles {
 
   #statementsOf(file: string): readonly string[] {
     const known = this.#statements.get(file);
-    const statements = known ?? this.#read(file).split(/\r?\n/).map(statementAt);
+    const statements = known ?? this.linesOf(file).map(statementAt);
     this.#statements.set(file, statements);
     return statements;
   }
 
-  /** A site is relative to its process's directory, which a task may have changed to a subdirectory. */
-  #read(file: string): string {
-    const cwd = this.#directory;
+  /** As the file is now; none if it cannot be read, as the URL of a dependency. */
+  linesOf(file: string): readonly string[] {
     try {
-      const isDirect = isAbsolute(file) || file.includes("://") || existsSync(resolve(cwd, file));
-      const exclude = (path: string): boolean => basename(path) === "node_modules";
-      const [path, ...others] = isDirect ? [file] : globSync(`**/${file.replace(/[[*?]/g, "[$&]")}`, { cwd, exclude });
-      return path === undefined || others.length > 0 ? "" : readFileSync(resolve(cwd, path), "utf8");
+      const path = this.#paths.has(file) ? this.#paths.get(file) : this.#findPath(file);
+      this.#paths.set(file, path);
+      return path === undefined ? [] : readFileSync(resolve(this.#directory, path), "utf8").split(/\r?\n/);
     } catch {
-      return ""; // such as the URL of a dependency
+      return [];
     }
+  }
+
+  /** A site is relative to its process's directory, which a task may have changed to a subdirectory. */
+  #findPath(file: string): string | undefined {
+    const cwd = this.#directory;
+    const isDirect = isAbsolute(file) || file.includes("://") || existsSync(resolve(cwd, file));
+    const exclude = (path: string): boolean => basename(path) === "node_modules";
+    const paths = isDirect ? [file] : globSync(`**/${file.replace(/[[*?]/g, "[$&]")}`, { cwd, exclude });
+    return paths.length === 1 ? paths[0] : undefined;
   }
 }
 

@@ -1,9 +1,11 @@
 // Replaces `deno task NAME` by `deno task --eval SCRIPT`, where the script does what the task does, with its `deno` commands rewritten.
+// A task that needs no change is left to Deno, and one whose meaning a script cannot keep is refused.
 import { basename, dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { KvorumError } from "@kvorum/base";
 import { keepingNodeOptions } from "@kvorum/hook/dev-protocol";
 import { findSubcommand, rewriteDenoCommand } from "./deno-command.ts";
-import { findProject, matches, membersOf, type Project, readProject } from "./project-tasks.ts";
+import { findProjects, matches, membersOf, type Project, readProject, type Task } from "./project-tasks.ts";
 import { rewriteCommands, textOf, type Word, wordOf } from "./shell-script.ts";
 
 /** The options of `deno task` that take a value, or that decide which tasks run. */
@@ -19,6 +21,10 @@ const OPTIONS = {
 const WORKSPACE_OPTIONS = ["filter", "recursive", "members"];
 /** The rewritten command has its own, or does not need them. */
 const REPLACED_OPTIONS = ["cwd", "eval", ...WORKSPACE_OPTIONS];
+/** For a script of package.json, these name the Deno that runs it. */
+const EXEC_PATHS = ["npm_execpath", "npm_node_execpath"]
+  .map((name) => `${name}="$(deno eval -p 'Deno.execPath()')"`)
+  .join(" ");
 
 interface TaskCall {
   /** Up to the name, without the replaced options. */
@@ -41,7 +47,10 @@ export class TaskRewriter {
     this.#hosts = hosts;
   }
 
-  /** Undefined if the command runs no task, or its tasks need no change. */
+  /**
+   * Undefined if the command runs no task, or its tasks need no change.
+   * @throws KvorumError invalid_argument — they need one, and would then mean something else
+   */
   rewrite(words: readonly Word[], startDirectory: string): readonly Word[] | undefined {
     const call = parseTaskCall(words);
     if (call === undefined) {
@@ -59,7 +68,9 @@ export class TaskRewriter {
     const config = options.get("config");
     const project =
       config === undefined
-        ? findProject(directory, (it) => (isWorkspace ? it.members : namesIn(it, name)).length > 0)
+        ? findProjects(directory).find((it, i, all) =>
+            isWorkspace ? i === all.length - 1 : namesIn(it, name).length > 0,
+          )
         : readProject(dirname(resolve(startDirectory, config)), [basename(config)]);
     if (project === undefined) {
       return undefined;
@@ -72,12 +83,11 @@ export class TaskRewriter {
     this.scripts.push(script);
     return rewriteCommands(keepingNodeOptions(script), ({ words, directories }) => {
       const directory = resolve(startDirectory, ...directories);
-      const context = { project: findProject(directory, () => true), hosts: this.#hosts };
       const ofTask = this.rewrite(words, directory);
       if (ofTask !== undefined) {
         return textOf(ofTask);
       }
-      const { words: rewritten, serve } = rewriteDenoCommand(words, context);
+      const { words: rewritten, serve } = rewriteDenoCommand(words, { directory, hosts: this.#hosts });
       this.servePort ??= serve?.port;
       return textOf(rewritten) === textOf(words)
         ? undefined
@@ -85,21 +95,37 @@ export class TaskRewriter {
     });
   }
 
-  #scriptOfMembers(root: Project, { options, name, parameters }: TaskCall): string | undefined {
-    const filter = options.get("filter") ?? "*";
-    const commands = [...(options.has("recursive") && !options.has("filter") ? [root] : []), ...membersOf(root)]
-      .filter(
-        (it) =>
-          namesIn(it, name).length > 0 &&
-          [it.name, basename(it.name), basename(it.directory)].some((own) => matches(filter, own)),
-      )
-      .map(({ directory }) => [...["deno", "task", "--cwd", directory, name].map(wordOf), ...parameters]);
+  #scriptOfMembers(root: Project, call: TaskCall): string | undefined {
+    const { options, name, parameters } = call;
+    // Deno matches any part of a member's name, or of its directory's.
+    const filter = `*${options.get("filter") ?? ""}*`;
+    const members = [...(options.has("members") ? [] : [root]), ...membersOf(root)].filter(
+      (it) => namesIn(it, name).length > 0 && [it.name, basename(it.directory)].some((own) => matches(filter, own)),
+    );
+    const commands = members.map(({ directory }) => [
+      ...["deno", "task", "--cwd", directory, name].map(wordOf),
+      ...parameters,
+    ]);
     const rewritten = commands.map((words) => this.rewrite(words, root.directory));
-    return rewritten.some(Boolean) ? commands.map((words, i) => textOf(rewritten[i] ?? words)).join(" & ") : undefined;
+    const changed = commands.find((_, i) => rewritten[i] !== undefined);
+    if (changed === undefined) {
+      return undefined;
+    }
+    const isImported = (member: Project): boolean =>
+      member.name !== "" &&
+      members.some((it) => it !== member && it.imports.some((specifier) => packageOf(specifier) === member.name));
+    if (members.length > 1 && (isLimited(call) || members.some(isImported))) {
+      throw refusal(name, "Deno runs these members in an order", textOf(changed));
+    }
+    if (members.length > 1 && parameters.length > 0) {
+      throw refusal(name, "Deno passes the arguments to only one of these members", textOf(changed));
+    }
+    return commands.map((words, i) => textOf(rewritten[i] ?? words)).join(" & ");
   }
 
   /** Undefined if the tasks need no change. */
-  #scriptOf(project: Project, { name, parameters }: TaskCall, cwd: string): string | undefined {
+  #scriptOf(project: Project, call: TaskCall, cwd: string): string | undefined {
+    const { name, parameters } = call;
     const id = `${project.directory}\0${name}`;
     if (this.#inProgress.has(id)) {
       return undefined;
@@ -108,24 +134,72 @@ export class TaskRewriter {
     const named = namesIn(project, name);
     const levels = levelsOf(project, named).map((names) =>
       names.map((each) => {
-        const command = project.tasks.get(each)?.command ?? `deno task ${wordOf(each).text}`;
-        const rewritten = this.#rewriteScript(command, cwd);
-        return {
-          command: named.includes(each) ? withParameters(each, rewritten, parameters) : rewritten,
-          isChanged: rewritten !== command,
-        };
+        const task = project.tasks.get(each) ?? { command: taskCommandOf(each), dependencies: [] };
+        return { task, ...this.#commandOf(task, named.includes(each) ? parameters : [], cwd) };
       }),
     );
     this.#inProgress.delete(id);
+    const changed = levels.flat().findLast(({ isChanged }) => isChanged);
+    if (changed === undefined) {
+      return undefined;
+    }
     const steps = levels
       .map((level) => level.map(({ command }) => command).filter(Boolean))
       .filter(({ length }) => length > 0);
+    if (isLimited(call) && steps.some(({ length }) => length > 1)) {
+      throw refusal(name, "the number of its parallel tasks is limited", changed.task.command);
+    }
     // Only a task, not a subshell, waits for the commands that it runs in parallel.
-    const script = steps.map((step) =>
-      step.length > 1 ? `deno task -q --eval ${wordOf(`(${step.join(") & (")})`).text}` : `(${step[0]})`,
+    return inSequence(
+      steps.map((step) =>
+        step.length > 1 ? `deno task -q --eval ${wordOf(`(${step.join(") & (")})`).text}` : `${step[0]}`,
+      ),
     );
-    return levels.flat().some(({ isChanged }) => isChanged) ? script.join(" && ") : undefined;
   }
+
+  #commandOf(
+    { command, script }: Task,
+    parameters: readonly Word[],
+    cwd: string,
+  ): { command: string; isChanged: boolean } {
+    // Unlike npm, Deno passes the parameters to these scripts too.
+    const [pre, post] = [script?.before, script?.after].map((it) => it && `${taskCommandOf(it)} ${textOf(parameters)}`.trim());
+    const given = [pre, command, post];
+    const rewritten = given.map((part) => part && this.#rewriteScript(part, cwd));
+    const [before, own, after] = rewritten;
+    const variables = Object.entries(script?.variables ?? {}).filter(([name]) => /^\w+$/.test(name));
+    const exports =
+      script && `export ${variables.map(([name, value]) => `${name}=${wordOf(value).text}`).join(" ")} ${EXEC_PATHS}; `;
+    const main = own && `${exports ?? ""}${own} ${textOf(parameters)}`.trim();
+    return {
+      command: inSequence([before, main, after].flatMap((part) => part || [])),
+      isChanged: rewritten.some((part, i) => part !== given[i]),
+    };
+  }
+}
+
+function inSequence(scripts: readonly string[]): string {
+  return scripts.length === 1 ? `${scripts[0]}` : scripts.map((script) => `(${script})`).join(" && ");
+}
+
+function taskCommandOf(name: string): string {
+  return `deno task ${wordOf(name).text}`;
+}
+
+function isLimited({ options }: TaskCall): boolean {
+  return options.has("jobs") || process.env.DENO_JOBS !== undefined;
+}
+
+/** Such as `@shop/db` for `jsr:@shop/db@^1`. */
+function packageOf(specifier: string): string {
+  return specifier.replace(/^(?:jsr|npm):/, "").replace(/(?<=.)@.*/, "");
+}
+
+function refusal(name: string, reason: string, command: string): KvorumError {
+  const message = `the task ${name} must be rewritten to reach the cluster, which would change its meaning: ${reason}`;
+  return new KvorumError("invalid_argument", message, {
+    remedy: `run the other tasks with plain Deno, and this one with: kvorum dev -- ${command}`,
+  });
 }
 
 function parseTaskCall(words: readonly Word[]): TaskCall | undefined {
@@ -156,17 +230,12 @@ function namesIn({ tasks }: Project, pattern: string): readonly string[] {
 /** The tasks after their dependencies, each once. Those of one level can run in parallel. */
 function levelsOf({ tasks }: Project, names: readonly string[]): readonly (readonly string[])[] {
   const levels: (readonly string[])[] = [];
-  // Deno reports a cycle.
-  for (let level = names; level.length > 0 && levels.length <= tasks.size; ) {
+  for (let level = names; level.length > 0; ) {
+    if (levels.length > tasks.size) {
+      return []; // Deno reports the cycle
+    }
     levels.unshift(level);
     level = [...new Set(level.flatMap((each) => tasks.get(each)?.dependencies ?? []))];
   }
   return levels.map((level, i) => level.filter((each) => !levels.slice(0, i).flat().includes(each)));
-}
-
-/** The parameters belong to the task itself, not to its `post` script. */
-function withParameters(name: string, command: string, parameters: readonly Word[]): string {
-  const postAt = command.indexOf(` && deno task post${name}`);
-  const endAt = postAt < 0 ? command.length : postAt;
-  return command && [command.slice(0, endAt), ...parameters.map(({ text }) => text)].join(" ") + command.slice(endAt);
 }

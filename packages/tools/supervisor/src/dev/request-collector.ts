@@ -80,10 +80,12 @@ export class RequestCollector {
     }
   }
 
-  endRequest({ originId, status, failed, durationMs }: RequestEvent): void {
+  endRequest({ originId, status, failed, durationMs, wholeLists }: RequestEvent): void {
     const group = this.#groups.get(originId);
     if (group !== undefined) {
-      durationMs === null ? this.#finishWhenIdle(group) : this.#finish(group, { status, failed, durationMs });
+      durationMs === null
+        ? this.#finishWhenIdle(group)
+        : this.#finish(group, { status, failed, durationMs, wholeLists });
     }
   }
 
@@ -117,7 +119,10 @@ export class RequestCollector {
     return { event, differsAtLeader };
   }
 
-  #finish(group: Group, end?: Pick<RequestEvent, "status" | "failed"> & { readonly durationMs: number }): void {
+  #finish(
+    group: Group,
+    end?: Pick<RequestEvent, "status" | "failed" | "wholeLists"> & { readonly durationMs: number },
+  ): void {
     const { origin, listed, omitted, roundTrips, startedAtMs, endedAtMs, timer, http } = group;
     clearTimeout(timer);
     this.#groups.delete(origin.id);

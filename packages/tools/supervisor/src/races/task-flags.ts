@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { findProject } from "../application/project-tasks.ts";
+import { projectsFrom } from "../application/project-tasks.ts";
 import { commandsOf } from "../application/shell-script.ts";
 
 /** The application's own tasks come first; of a flag with a file, the first task that has it decides. */
@@ -25,7 +25,7 @@ const FLAGS = {
 
 /** Each as one word, with absolute paths. */
 export function flagsOfTasks(runtime: keyof typeof FLAGS, directory: string): readonly string[] {
-  const project = findProject(directory, ({ tasks }) => tasks.size > 0);
+  const project = projectsFrom(directory).find(({ tasks }) => tasks.size > 0);
   const { program, plain, withFile, withValue } = FLAGS[runtime];
   const rank = (name: string): number => [...PREFERRED_TASKS, name].indexOf(name);
   const flagsByName = new Map<string, readonly string[]>();
