@@ -108,7 +108,7 @@ test.each([
   ["app", "deno task flags"],
   ["app", "deno task nested"],
   ["app", "deno task second x"],
-  ["app", "deno task all:* x"],
+  ["app", "deno task all:*"],
   ["app", "deno task --env-file --if-present start fail"],
   ["app", "deno task --cwd src start"],
   ["app", "deno task -c other.json start"],
@@ -148,6 +148,7 @@ test.each([
   ["app", "deno run --deny-net -E main.js", "deno run -E main.js"],
   ["app", "deno task -j 1 all:*", `${RUN} b`],
   ["mono", "deno task -r start x", "deno task --cwd "],
+  ["app", "deno task all:* x", `${RUN} b`],
   ["ordered", "deno task -r build", "deno task --cwd "],
 ])("dev commands: in %s, `%s` is refused, with the command to use", (directory, command, plain) => {
   expect(() => plan(directory, command)).toThrow(

@@ -41,7 +41,8 @@ export async function searchRecording(search: RecordingSearch): Promise<void> {
       const first = replayer.firstReplayOf(request);
       return first.kind === "replayed" ? { route: replayer.nameOf(request), ...first.cost } : [];
     });
-    tell({ kind: "checks", checks: { routes, reads: await checkReads(search, requests) }, isLast: false });
+    tell({ kind: "checks", checks: { routes }, isLast: false });
+    tell({ kind: "checks", checks: { reads: await checkReads(search, requests) }, isLast: false });
     tell({ kind: "checks", checks: { failedCalls: await checkFailures(search, requests) }, isLast: true });
   } catch (error) {
     if (!(error instanceof RestartNeeded)) {

@@ -149,6 +149,9 @@ export class TaskRewriter {
     if (isLimited(call) && steps.some(({ length }) => length > 1)) {
       throw refusal(name, "the number of its parallel tasks is limited", changed.task.command);
     }
+    if (named.length > 1 && parameters.length > 0) {
+      throw refusal(name, "Deno passes the arguments to only one of these tasks", changed.task.command);
+    }
     // Only a task, not a subshell, waits for the commands that it runs in parallel.
     return inSequence(
       steps.map((step) =>
