@@ -112,7 +112,9 @@ export function readProject(
     directory,
     name: configs.findLast(({ name }) => name !== "")?.name ?? "",
     members: [...new Set(configs.flatMap(({ workspace, workspaces }) => [...workspace, ...workspaces]))],
-    tasks: new Map<string, Task>(configs.flatMap((it) => [...tasksOfScripts(it, directory), ...Object.entries(it.tasks)])),
+    tasks: new Map<string, Task>(
+      configs.flatMap((it) => [...tasksOfScripts(it, directory), ...Object.entries(it.tasks)]),
+    ),
     imports: configs.flatMap((it) =>
       Object.entries({ ...it.imports, ...it.dependencies, ...it.devDependencies }).flat(),
     ),

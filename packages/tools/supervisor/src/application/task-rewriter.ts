@@ -166,7 +166,9 @@ export class TaskRewriter {
     cwd: string,
   ): { command: string; isChanged: boolean } {
     // Unlike npm, Deno passes the parameters to these scripts too.
-    const [pre, post] = [script?.before, script?.after].map((it) => it && `${taskCommandOf(it)} ${textOf(parameters)}`.trim());
+    const [pre, post] = [script?.before, script?.after].map(
+      (it) => it && `${taskCommandOf(it)} ${textOf(parameters)}`.trim(),
+    );
     const given = [pre, command, post];
     const rewritten = given.map((part) => part && this.#rewriteScript(part, cwd));
     const [before, own, after] = rewritten;
