@@ -58,8 +58,12 @@ export class TaskRewriter {
     }
     const { head, options, name, parameters } = call;
     const directory = resolve(startDirectory, options.get("cwd") ?? "");
-    const evaluating = (script: string | undefined, cwd: string): readonly Word[] | undefined =>
-      script === undefined ? undefined : [...head, ...["--cwd", cwd, "--eval", script].map(wordOf)];
+    const hasLogLevel = head.some(({ value }) => /^(?:-q$|--quiet$|-L|--log-level)/.test(value));
+    const evaluating = (script: string | undefined, cwd: string): readonly Word[] | undefined => {
+      // Deno prints the script, and the variables of package.json would bury its command.
+      const quiet = script?.includes("npm_lifecycle_event=") && !hasLogLevel ? ["-q"] : [];
+      return script === undefined ? undefined : [...head, ...[...quiet, "--cwd", cwd, "--eval", script].map(wordOf)];
+    };
     if (options.has("eval")) {
       const script = this.#rewriteScript(name, directory);
       return evaluating(script === name ? undefined : `${script} ${textOf(parameters)}`.trim(), directory);
