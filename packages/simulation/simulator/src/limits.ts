@@ -76,6 +76,13 @@ export const RECOVERY = {
   bootstrapShare: 0.8,
   /** The share of the learners that restart with outdated settings after a removal. */
   restartShare: 0.3,
+  /** The share of the runs in which the operator makes a mistake before the procedure. */
+  mistakeShare: 0.6,
+  /** Shares of the edited topologies: certainly on a voter; on every node, if the edit keeps the addresses. */
+  voterShare: 0.6,
+  everyNodeShare: 0.4,
+  /** The share of the nodes that drop the address of a removed member. */
+  forgetsAddressShare: 0.8,
 } as const;
 
 /** The error of a client's wall clock, in ms, which one client in `CLIENT_CLOCK_WRONG_SHARE` has. */

@@ -35,7 +35,7 @@ export async function removeDatacenter(run: RecoveryRun): Promise<void> {
 /** A voter dies with its disk and is removed. An empty host joins as a learner, and is promoted. Precondition: the quorum tolerates it. */
 export async function replaceVoter(run: RecoveryRun): Promise<void> {
   const dead = drawOne(run.random, run.voters);
-  const members = run.nodes.map(({ id, region }) => ({ datacenter: id, region }));
+  const { members } = run;
   await dead.wipe();
   await run.remove([dead.id]);
   const { voters, learners } = run.leader.configuration;

@@ -2,12 +2,14 @@
 // them end the guarantees that those checks assume.
 import { createPrng, times } from "@kvorum/base";
 import { drawOne, VOTERS_TO_LOSE_ONE_MIN } from "@kvorum/cluster";
+import { membersOf } from "@kvorum/raft";
 import type { ReplicaSettings } from "@kvorum/replica";
 import type { FaultSchedule } from "../faults/fault-schedule.ts";
 import { RECOVERY } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
 import type { SimulatedWorld } from "../world/world.ts";
 import { removeDatacenter, replaceVoter } from "./member-procedures.ts";
+import { editTopology, restoreOneNode, returnRemovedMember } from "./operator-mistakes.ts";
 import { RecoveryRun, ViolationError } from "./recovery-run.ts";
 import { restoreDrill, restoreInPlace } from "./restore-procedures.ts";
 import { wipeRegion } from "./wipe-region.ts";
@@ -25,6 +27,14 @@ interface Procedure {
 
 const hasLearner = ({ learners }: RecoveryRun): boolean => learners.length > 0;
 const toleratesVoterLoss = ({ voters }: RecoveryRun): boolean => voters.length >= VOTERS_TO_LOSE_ONE_MIN;
+const canSpareNode = ({ dispensable }: RecoveryRun): boolean => dispensable.length > 0;
+
+/** One of these precedes the procedure in some runs. */
+const MISTAKES: readonly Procedure[] = [
+  { name: "edited_topology", weight: 3, isPossible: () => true, perform: editTopology },
+  { name: "removed_member_returns", weight: 2, isPossible: canSpareNode, perform: returnRemovedMember },
+  { name: "restored_node", weight: 1, isPossible: canSpareNode, perform: restoreOneNode },
+];
 
 const PROCEDURES: readonly Procedure[] = [
   { name: "remove_datacenter", weight: 1, isPossible: hasLearner, perform: removeDatacenter },
@@ -47,13 +57,12 @@ export async function runRecoveryPhase(
   world: SimulatedWorld,
   { seed, settings, faults, onFork }: RecoveryPhaseOptions,
 ): Promise<readonly Violation[]> {
-  const run = new RecoveryRun(world, createPrng(seed, "recovery"), settings);
-  try {
-    await normalize(run);
-    await injectPostponed(run, faults);
-    const possible = PROCEDURES.filter(({ isPossible }) => isPossible(run));
+  const random = createPrng(seed, "recovery");
+  let run = new RecoveryRun(world, random, settings, "established");
+  const performOne = async (procedures: readonly Procedure[]): Promise<void> => {
+    const possible = procedures.filter(({ isPossible }) => isPossible(run));
     const { name, mayFork, perform } = drawOne(
-      run.random,
+      random,
       possible.flatMap((procedure) => times(procedure.weight, () => procedure)),
     );
     if (mayFork) {
@@ -61,6 +70,17 @@ export async function runRecoveryPhase(
     }
     faults.count(name);
     await perform(run);
+  };
+  try {
+    await normalize(run);
+    await injectPostponed(run, faults);
+    if (run.chance(RECOVERY.mistakeShare)) {
+      await performOne(MISTAKES);
+      // The mistake's checks have ended its load.
+      run = new RecoveryRun(world, random, settings, "repaired");
+      await normalize(run);
+    }
+    await performOne(PROCEDURES);
     return [];
   } catch (error) {
     if (error instanceof ViolationError) {
@@ -75,7 +95,9 @@ export async function runRecoveryPhase(
 /** Removes the datacenters that were lost permanently, and makes the largest region the primary one. */
 async function normalize(run: RecoveryRun): Promise<void> {
   await run.untilHealthy();
-  const lost = run.cluster.datacenters.filter(({ isLost }) => isLost).map(({ id }) => id);
+  const lost = run.cluster.datacenters
+    .filter(({ id, isLost }) => isLost && membersOf(run.leader.configuration).includes(id))
+    .map(({ id }) => id);
   if (lost.length > 0) {
     run.probe("lost_member_removed", lost.join());
     await run.remove(lost);
@@ -91,7 +113,7 @@ async function normalize(run: RecoveryRun): Promise<void> {
 /** Injects, one at a time, the disk faults that the quorum could not tolerate when they were due. */
 async function injectPostponed(run: RecoveryRun, faults: FaultSchedule): Promise<void> {
   for (const action of faults.postponed) {
-    const tolerated = (toleratesVoterLoss(run) ? run.nodes : run.learners).map(({ id }) => id);
+    const tolerated = run.dispensable.map(({ id }) => id);
     if (tolerated.length === 0) {
       faults.skip(action);
     } else {

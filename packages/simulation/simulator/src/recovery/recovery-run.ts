@@ -1,7 +1,7 @@
 // The operator's steps and the checks that the recovery procedures share. The steps are those of the command line.
 import { type DatacenterId, KvorumError, mustExist, type Prng, type Region } from "@kvorum/base";
-import { forceFailover, memberStatusFrom, reconcile } from "@kvorum/cluster";
-import { type Configuration, membersOf } from "@kvorum/raft";
+import { drawOne, forceFailover, memberStatusFrom, reconcile, VOTERS_TO_LOSE_ONE_MIN } from "@kvorum/cluster";
+import { type Configuration, type Member, membersOf } from "@kvorum/raft";
 import {
   type DesiredConfiguration,
   findLeader,
@@ -20,7 +20,7 @@ import { type AcknowledgedWrite, holds, WriteLoad } from "./write-load.ts";
 export class ViolationError extends Error {
   readonly violation: Violation;
 
-  constructor(checker: "one-history" | "data-kept" | typeof PROGRESS_CHECKER, message: string) {
+  constructor(checker: "one-history" | "data-kept" | "membership" | typeof PROGRESS_CHECKER, message: string) {
     super(message);
     this.violation = { judge: checker, message };
   }
@@ -42,7 +42,8 @@ export class RecoveryRun {
   readonly #quietly = { signal: new AbortController().signal, onProgress: (): void => undefined };
   #leader: ReplicaStatus;
 
-  constructor(world: SimulatedWorld, random: Prng, settings: ReplicaSettings) {
+  /** @param name distinguishes its clients and keys from those of another procedure in the same run */
+  constructor(world: SimulatedWorld, random: Prng, settings: ReplicaSettings, name: string) {
     this.world = world;
     this.cluster = world.cluster;
     this.random = random;
@@ -51,7 +52,7 @@ export class RecoveryRun {
     this.history = mustExist(this.#leader.history?.id, "a history");
     this.load = new WriteLoad(
       this.cluster,
-      "established",
+      name,
       this.regions.map((region) => ({ region })),
     );
   }
@@ -73,6 +74,16 @@ export class RecoveryRun {
 
   get learners(): readonly SimDatacenter[] {
     return this.nodes.filter(({ id }) => !this.#leader.configuration.voters.includes(id));
+  }
+
+  /** The members whose loss, one at a time, the quorum tolerates. */
+  get dispensable(): readonly SimDatacenter[] {
+    return this.voters.length >= VOTERS_TO_LOSE_ONE_MIN ? this.nodes : this.learners;
+  }
+
+  /** As a correct topology file lists them. */
+  get members(): readonly Member[] {
+    return this.nodes.map(({ id, region }) => ({ datacenter: id, region }));
   }
 
   get regions(): readonly Region[] {
@@ -102,7 +113,7 @@ export class RecoveryRun {
 
   /** Lists the current members in every node's settings, as an operator does after a change. */
   updateSettings({ mayBootstrap }: { readonly mayBootstrap: boolean }): void {
-    const members = this.nodes.map(({ id, region }) => ({ datacenter: id, region }));
+    const { members } = this;
     for (const node of this.nodes) {
       node.configure({ members, configuration: this.#leader.configuration, mayBootstrap });
     }
@@ -136,6 +147,7 @@ export class RecoveryRun {
       this.#leader = leader ?? this.#leader;
       const follows = ({ status }: SimDatacenter): boolean =>
         status?.isRecovering === false &&
+        status.removal === null &&
         status.epoch === leader?.epoch &&
         JSON.stringify(status.configuration) === JSON.stringify(leader.configuration);
       return (
@@ -161,6 +173,12 @@ export class RecoveryRun {
       voters: voters.filter(stays),
       learners: learners.filter(stays),
     }));
+  }
+
+  /** Kills the voters, and forces a failover to another region. Precondition: there is a learner. */
+  async loseVoters(): Promise<void> {
+    await Promise.all(this.voters.map((node) => node.kill()));
+    await this.forceFailover(drawOne(this.random, this.learners).region);
   }
 
   /** Declares the primary region down only if there is no region lease, so that every promise that the claim counts on is needed. */

@@ -30,9 +30,8 @@ export async function restoreDrill(run: RecoveryRun): Promise<void> {
     },
   });
   const spares = run.voters.map(({ id }) => drill.datacenter(id));
-  const members = run.nodes.map(({ id, region }) => ({ datacenter: id, region }));
   for (const spare of spares) {
-    spare.configure({ members, configuration: run.leader.configuration, mayBootstrap: true });
+    spare.configure({ members: run.members, configuration: run.leader.configuration, mayBootstrap: true });
   }
   await Promise.all(spares.map(backUp(run)));
   await run.start(spares);
@@ -91,7 +90,7 @@ export async function restoreInPlace(run: RecoveryRun): Promise<void> {
 }
 
 /** Takes a backup from the leader. @returns restores it on the empty disk of a node that is down */
-function backUp({ cluster, leader }: RecoveryRun): (node: SimDatacenter) => Promise<void> {
+export function backUp({ cluster, leader }: RecoveryRun): (node: SimDatacenter) => Promise<void> {
   const snapshot = mustExist(
     cluster.datacenter(leader.datacenter).process ?? undefined,
     "the leader",

@@ -50,8 +50,9 @@ test("run: the default topology without faults has no failures, and every consis
   const topology = mustExist(findPreset("deploy"), "deploy");
   const plan = drawRunPlan({ seed: 1, safetyMs: SAFETY_MS, topology });
   const result = await run({ ...plan, faults: [], clocks: {} });
-  // The one fault is the recovery procedure that ends every run.
-  expect([result.outcome, result.faults, result.violations]).toEqual(["ok", 1, []]);
+  // The only faults are the operator's: the recovery procedure that ends every run, and perhaps a mistake before it.
+  expect([result.outcome, result.violations]).toEqual(["ok", []]);
+  expect(result.faults).toBeOneOf([1, 2]);
   expect(result.history.filter(({ type }) => type === "info")).toEqual([]);
 });
 
