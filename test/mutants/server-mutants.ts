@@ -27,6 +27,35 @@ export const SERVER_MUTANTS: readonly Mutant[] = [
     killedBy: { test: "packages/server/storage/src/log-file/power-cut.test.ts" },
   },
   {
+    name: "log-without-tail-copies",
+    pitfall: "an append rewrites the block of acknowledged entries without a copy, so a torn write destroys them",
+    edits: [
+      {
+        file: "packages/server/storage/src/log-file/log-store.ts",
+        find: "{ inPlace: entries.length === 0 }",
+        replace: "{ inPlace: true }",
+      },
+      {
+        file: "packages/server/storage/src/log-file/log-store.ts",
+        find: "await this.#withSpace(0, () => tailCopies.writeSlot());",
+        replace: "",
+      },
+    ],
+    killedBy: { checker: "crash" },
+  },
+  {
+    name: "rollover-name-not-flushed",
+    pitfall: "a new log file is used before its name is durable, so a power cut silently loses the newest entries",
+    edits: [
+      {
+        file: "packages/server/storage/src/log-file/log-store.ts",
+        find: "await this.#recordNewest();\n    return this.#tailCopies;",
+        replace: "return this.#tailCopies;",
+      },
+    ],
+    killedBy: { checker: "crash" },
+  },
+  {
     name: "token-covers-every-database",
     pitfall: "a token for one database is accepted for another",
     edits: [
