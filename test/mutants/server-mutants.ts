@@ -41,7 +41,7 @@ export const SERVER_MUTANTS: readonly Mutant[] = [
         replace: "",
       },
     ],
-    killedBy: { checker: "crash" },
+    killedBy: { checker: "durable-log" },
   },
   {
     name: "rollover-name-not-flushed",
@@ -53,7 +53,7 @@ export const SERVER_MUTANTS: readonly Mutant[] = [
         replace: "return this.#tailCopies;",
       },
     ],
-    killedBy: { checker: "crash" },
+    killedBy: { checker: "durable-log" },
   },
   {
     name: "token-covers-every-database",

@@ -7,6 +7,7 @@ export type { ClientOptions, EmulatedCluster, ObservedDatacenter } from "./emula
 export type { SimClient } from "./sim-client.ts";
 export { createSimCluster, SimCluster } from "./sim-cluster.ts";
 export type { SimDatacenter } from "./sim-datacenter.ts";
+export type { SimDisk } from "./sim-disk.ts";
 export { createSimFileDisk } from "./sim-file-disk.ts";
 export { topologyFrom } from "./topology-from.ts";
 export { VirtualTime } from "./virtual-time.ts";

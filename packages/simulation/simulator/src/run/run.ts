@@ -90,20 +90,24 @@ class Run {
 
   constructor(plan: RunPlan) {
     this.#plan = plan;
-    this.#world = new SimulatedWorld(plan, {
-      sent: (from, _to, message) => {
-        if (this.#hasOneHistory) {
-          this.#leaders.sent(from, message);
-        }
-        this.#rivals.observe(from);
-      },
-      requested: (_client, to) => this.#rivals.observe(to),
-      responded: (_client, operation, outcome) =>
-        this.#hasOneHistory ? this.#rivals.responded(operation, outcome) : undefined,
-      dying: (id) => this.#inspect(this.#world.cluster.datacenter(id)),
-      failed: (id, error) => this.#stopped(id, error),
-    });
     const onViolation = (violation: Violation): void => void this.#violations.push(violation);
+    this.#world = new SimulatedWorld(
+      plan,
+      {
+        sent: (from, _to, message) => {
+          if (this.#hasOneHistory) {
+            this.#leaders.sent(from, message);
+          }
+          this.#rivals.observe(from);
+        },
+        requested: (_client, to) => this.#rivals.observe(to),
+        responded: (_client, operation, outcome) =>
+          this.#hasOneHistory ? this.#rivals.responded(operation, outcome) : undefined,
+        dying: (id) => this.#inspect(this.#world.cluster.datacenter(id)),
+        failed: (id, error) => this.#stopped(id, error),
+      },
+      onViolation,
+    );
     this.#leaders = new LeaderChecker(this.#world.probes, onViolation);
     this.#log = new CommittedLog(onViolation);
     this.#digests = new DigestChecker(onViolation);

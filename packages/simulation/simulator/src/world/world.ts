@@ -13,9 +13,11 @@ import {
   VirtualTime,
 } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
+import { checkDurability } from "../checkers/durable-log.ts";
 import { FLUSH_JITTER_SHARE, LOG_FILE_BYTES_CHOICES } from "../limits.ts";
 import { Probes } from "../trace/probes.ts";
 import { Trace } from "../trace/trace.ts";
+import type { OnViolation } from "../trace/violation.ts";
 
 export interface WorldOptions {
   readonly seed: number;
@@ -37,6 +39,7 @@ export class SimulatedWorld {
   constructor(
     { seed, topology, clocks, settings }: WorldOptions,
     checks: Pick<ClusterListener, "sent" | "dying" | "failed" | "requested" | "responded">,
+    onViolation: OnViolation,
   ) {
     this.cluster = new SimCluster({
       seed,
@@ -45,12 +48,13 @@ export class SimulatedWorld {
       settings,
       time: this.time,
       flushJitterShare: FLUSH_JITTER_SHARE,
-      createDisk: (disk) =>
-        createSimFileDisk({
-          ...disk,
-          fileBytes: drawOne(disk.random.stream("file size"), LOG_FILE_BYTES_CHOICES),
-          onLogEvent: (event) => this.probes.hit(event),
-        }),
+      createDisk: (options) => {
+        const fileBytes = drawOne(options.random.stream("file size"), LOG_FILE_BYTES_CHOICES);
+        const disk = createSimFileDisk({ ...options, fileBytes, onLogEvent: (event) => this.probes.hit(event) });
+        return checkDurability(disk, (loss) =>
+          onViolation({ judge: "durable-log", message: `${options.datacenter} ${loss}` }),
+        );
+      },
       observerOf: (id) => this.#observerOf(id),
       listener: {
         ...checks,
