@@ -1,4 +1,5 @@
 // Draws faults, elections and failovers above and behind the charts.
+import { counted } from "@kvorum/base";
 import { useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { formatPlaces, formatTime } from "../clients/format.ts";
@@ -23,6 +24,7 @@ export function Annotations({ model, timeRange }: AnnotationsProps) {
   const nowMs = model.time.value?.atMs ?? 0;
   const seen = bands.filter(({ toMs }) => toMs === null || toMs >= timeRange.fromMs);
   const lanes = Math.min(LANES_MAX, Math.max(0, ...seen.map(({ lane }) => lane + 1)));
+  const unlabelled = seen.filter(({ lane }) => lane >= LANES_MAX);
   const percent = (atMs: number): string => `${100 * shareOf(atMs, timeRange)}%`;
   const extent = ({ fromMs, toMs }: Band) => ({
     left: percent(fromMs),
@@ -64,6 +66,14 @@ export function Annotations({ model, timeRange }: AnnotationsProps) {
             </li>
           ))}
       </ul>
+      {unlabelled.length === 0 ? null : (
+        <p
+          class="timeline-marks"
+          title={unlabelled.map((band) => formatPlaces(band.description, { regions })).join("\n")}
+        >
+          and {counted(unlabelled.length, "more fault")}
+        </p>
+      )}
       <ul class="timeline-marks" aria-label="Elections and new primary regions" hidden={marks.length === 0}>
         {marks.slice(-3).map(({ atMs, kind, description }) => (
           <li key={`${kind} ${atMs}`}>

@@ -20,12 +20,14 @@ const CURSOR = uPlot.sync("timeline");
 interface CurvesChartProps {
   readonly title: string;
   readonly data: Curves;
+  /** Every sample should have a value, so a gap at the end means that the present value is unknown. */
+  readonly isContinuous?: boolean;
   readonly timeRange: TimeRange;
   /** The class that gives a region its colour, as `--series`. */
   readonly colorClassOf: (region: string) => string;
 }
 
-export function CurvesChart({ title, data, timeRange, colorClassOf }: CurvesChartProps) {
+export function CurvesChart({ title, data, isContinuous = false, timeRange, colorClassOf }: CurvesChartProps) {
   const place = useRef<HTMLDivElement>(null);
   const legend = useRef<HTMLUListElement>(null);
   const chart = useRef<uPlot | null>(null);
@@ -63,7 +65,7 @@ export function CurvesChart({ title, data, timeRange, colorClassOf }: CurvesChar
         <ul ref={legend}>
           {data.curves.map((curve) => (
             <li key={curve.id} class={colorClassOf(curve.region)}>
-              <LineKey dash={curve.dash} /> {curve.name} <strong>{latestOf(curve)}</strong>
+              <LineKey dash={curve.dash} /> {curve.name} <strong>{latestOf(curve, isContinuous)}</strong>
             </li>
           ))}
         </ul>
@@ -81,9 +83,9 @@ function LineKey({ dash }: Pick<Curve, "dash">) {
   );
 }
 
-function latestOf({ valuesMs }: Curve): string {
-  const latest = valuesMs.findLast((value) => value !== null);
-  return latest === undefined || latest === null ? "" : formatRoughMs(latest);
+function latestOf({ valuesMs }: Curve, isContinuous: boolean): string {
+  const latest = valuesMs.findLast((value) => isContinuous || value !== null);
+  return latest === undefined || latest === null ? "–" : formatRoughMs(latest);
 }
 
 function tableOf({ atMs, curves }: Curves): uPlot.AlignedData {

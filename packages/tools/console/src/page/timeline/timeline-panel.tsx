@@ -51,7 +51,7 @@ function Plots({ model, timeRange }: PlotsProps) {
     <>
       <div class="timeline-plots">
         <Annotations model={model} timeRange={timeRange} />
-        <CurvesChart title="Replication lag by region" {...{ data: ages, timeRange, colorClassOf }} />
+        <CurvesChart title="Replication lag by region" isContinuous {...{ data: ages, timeRange, colorClassOf }} />
         <CurvesChart title="Read and write latency" {...{ data: latencies, timeRange, colorClassOf }} />
       </div>
       <AsTable ages={ages} latencies={latencies} />
