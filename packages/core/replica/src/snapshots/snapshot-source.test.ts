@@ -86,6 +86,26 @@ test("SnapshotSource: a snapshot that is pulled from stays open", () => {
   expect(state.open).toBe(1);
 });
 
+test.for([
+  { others: [], kept: false },
+  { others: [B], kept: true },
+])(
+  "SnapshotSource: a receiver that starts over does not keep a snapshot open, but $others does",
+  ({ others, kept }) => {
+    const { sent, source } = sourceOf(3);
+    for (let second = 0; second < 60; second++) {
+      const now = addMs(NOW, second * 1_000);
+      source.offer(A, offerAt(10 + second, 10), now);
+      const snapshotId = sent.takeKind("snapshot_offer")[0]?.manifest.snapshotId ?? -1;
+      for (const receiver of [A, ...others]) {
+        source.receive(receiver, pull(snapshotId, 0), now);
+      }
+      source.pump(now);
+    }
+    expect(source.baseIndexes).toEqual([kept ? 10 : 65]);
+  },
+);
+
 test("SnapshotSource: a chunk is the same each time, even after later ones, and reflects the state at the offer", () => {
   const { sent, state, source } = sourceOf(6);
   source.offer(A, offerAt(10, 10), NOW);

@@ -39,9 +39,9 @@ export interface SnapshotOffer {
 
 interface OpenSnapshot {
   readonly served: ServedSnapshot;
-  /** When it was opened or last pulled. An offer does not count, or a learner that only asks would keep it open forever. */
-  usedAtMs: InstantMs;
-  isPulled: boolean;
+  readonly openedAtMs: InstantMs;
+  /** Each receiver's last pull. An offer does not count, or a learner that only asks would keep the snapshot open forever. */
+  readonly pulledAtMs: Map<DatacenterId, InstantMs>;
   /** The datacenters that have been sent a chunk, but not yet the last one. */
   readonly receivers: Set<DatacenterId>;
 }
@@ -83,6 +83,11 @@ export class SnapshotSource {
    * if too many are open or the disk is full.
    */
   offer(learner: DatacenterId, { subscription, base, baseIndexMin, rowsTotal }: SnapshotOffer, now: InstantMs): void {
+    // The learner starts over, so its earlier pulls no longer count. While a snapshot is open, the state grows with every write.
+    for (const { pulledAtMs, receivers } of this.#open.values()) {
+      pulledAtMs.delete(learner);
+      receivers.delete(learner);
+    }
     this.#closeIdle(now);
     const snapshot =
       [...this.#open.values()].findLast(({ served }) => served.manifest.base.index >= baseIndexMin) ??
@@ -106,8 +111,7 @@ export class SnapshotSource {
       this.#options.transport.send(learner, { kind: "snapshot_gone", snapshotId });
       return;
     }
-    snapshot.usedAtMs = now;
-    snapshot.isPulled = true;
+    snapshot.pulledAtMs.set(learner, now);
     const isQueued = this.#pulls.some(
       (pull) => pull.learner === learner && pull.snapshotId === snapshotId && pull.chunk === chunk,
     );
@@ -151,7 +155,7 @@ export class SnapshotSource {
   #openSnapshot(base: LogBase, rowsTotal: number, now: InstantMs): OpenSnapshot | undefined {
     if (this.#open.size >= SNAPSHOTS_OPEN_MAX) {
       // The log has left them all behind. One that is not being fetched must not keep this learner waiting.
-      this.#close(({ receivers, usedAtMs }) => receivers.size === 0 && now - usedAtMs > PROGRESS_TIMEOUT_MS_MIN);
+      this.#close((snapshot) => snapshot.receivers.size === 0 && now - usedAtMs(snapshot) > PROGRESS_TIMEOUT_MS_MIN);
     }
     if (this.#open.size >= SNAPSHOTS_OPEN_MAX) {
       return undefined;
@@ -161,7 +165,7 @@ export class SnapshotSource {
     const manifest = { snapshotId, base, rowsTotal };
     try {
       const served = new ServedSnapshot({ manifest, state: state.openSnapshot(), chunkBytes });
-      const snapshot = { served, usedAtMs: now, isPulled: false, receivers: new Set<DatacenterId>() };
+      const snapshot: OpenSnapshot = { served, openedAtMs: now, pulledAtMs: new Map(), receivers: new Set() };
       this.#open.set(snapshotId, snapshot);
       return snapshot;
     } catch (error) {
@@ -173,8 +177,9 @@ export class SnapshotSource {
   }
 
   #closeIdle(now: InstantMs): void {
-    this.#close(({ served, usedAtMs, isPulled }) => {
-      return !served.isOpen || now - usedAtMs > (isPulled ? SNAPSHOT_IDLE_MS_MAX : SNAPSHOT_UNPULLED_MS_MAX);
+    this.#close((snapshot) => {
+      const idleMsMax = snapshot.pulledAtMs.size > 0 ? SNAPSHOT_IDLE_MS_MAX : SNAPSHOT_UNPULLED_MS_MAX;
+      return !snapshot.served.isOpen || now - usedAtMs(snapshot) > idleMsMax;
     });
   }
 
@@ -186,4 +191,8 @@ export class SnapshotSource {
       }
     }
   }
+}
+
+function usedAtMs({ openedAtMs, pulledAtMs }: OpenSnapshot): number {
+  return Math.max(openedAtMs, ...pulledAtMs.values());
 }

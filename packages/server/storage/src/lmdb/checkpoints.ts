@@ -104,20 +104,30 @@ export class Checkpoints {
     }
   }
 
-  /** A received state needs space for its checkpoint too, once the old files are gone. @throws KvorumError disk_full */
+  /** @throws KvorumError disk_full — the received state, or later its checkpoint, does not fit */
   checkSpaceToReceive(received: StateEnvironment, oldStateBytes: number): void {
     const { isHeld, usedBytes, directory } = received;
-    const freedBytes = oldStateBytes + this.#sizeBytes + this.#directories.damaged.sizeBytes;
-    if (isHeld || !this.#capacity.fits(Math.max(0, usedBytes - freedBytes))) {
+    if (isHeld || !this.#capacity.fits(this.#bytesForCheckpointOf(received, oldStateBytes))) {
       this.demandSpaceFor(received, oldStateBytes);
       throw outOfSpace(`receive a state in ${directory}: not enough free space after ${usedBytes} bytes`);
     }
   }
 
-  /** A state that did not fit is fetched again once two copies fit in the place of the old state and its checkpoint. */
-  demandSpaceFor({ usedBytes }: StateEnvironment, oldStateBytes: number): void {
-    const oldCopies = this.#directories.checkpointDirectory === undefined ? 1 : 2;
-    this.#capacity.demand(Math.max(0, 2 * usedBytes - oldCopies * oldStateBytes - this.#directories.damaged.sizeBytes));
+  /**
+   * The disk counts as full until all that the failed attempt needed fits. With a smaller demand the replica would fetch the state
+   * again and again, and keep its source's snapshot open.
+   */
+  demandSpaceFor(received: StateEnvironment, oldStateBytes: number): void {
+    const { checkpointDirectory, stateDirectory } = this.#directories;
+    // The old checkpoint is about to be restored, and the next attempt can remove it again.
+    const givenUpBytes = checkpointDirectory === stateDirectory ? oldStateBytes : 0;
+    const neededBytes = received.neededBytes + this.#bytesForCheckpointOf(received, oldStateBytes);
+    this.#capacity.demand(Math.max(0, neededBytes - givenUpBytes));
+  }
+
+  /** What a received state's checkpoint needs beyond the space of the old files, which are removed before it is written. */
+  #bytesForCheckpointOf({ usedBytes }: StateEnvironment, oldStateBytes: number): number {
+    return Math.max(0, usedBytes - oldStateBytes - this.#sizeBytes - this.#directories.damaged.sizeBytes);
   }
 
   async #activate(state: string, checkpoint: string): Promise<void> {

@@ -30,6 +30,8 @@ export class PreallocatedPages {
   #fileBytes = 0;
   /** An upper bound on the bytes in use. */
   #usedBytesMax = 0;
+  /** The file size that the last commit needed, if it was refused; otherwise 0. */
+  #refusedBytes = 0;
 
   constructor(environment: BinaryDatabase, directory: string, capacity: DirectoryCapacity) {
     this.#environment = environment;
@@ -44,14 +46,21 @@ export class PreallocatedPages {
     return (stats.lastPageNumber + 1) * PAGE_SIZE_BYTES;
   }
 
+  /** The disk space that the file needs: with its preallocated pages, and with a commit that waits for space. */
+  get neededBytes(): number {
+    return Math.max(this.#fileBytes, this.#refusedBytes);
+  }
+
   /** Reserves space for a commit, usually without a system call. @returns whether it succeeded */
   reserve(commit: CommitSize): boolean {
     if (this.#usedBytesMax + this.#growthBytesMax(commit) > this.#fileBytes) {
       this.#usedBytesMax = this.usedBytes;
       if (!this.#provide(this.#growthBytesMax(commit))) {
+        this.#refusedBytes = this.#usedBytesMax + this.#growthBytesMax(commit);
         return false;
       }
     }
+    this.#refusedBytes = 0;
     this.#usedBytesMax += this.#growthBytesMax(commit);
     return true;
   }

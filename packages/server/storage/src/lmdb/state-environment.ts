@@ -131,6 +131,11 @@ export class StateEnvironment {
     return this.#spare.usedBytes;
   }
 
+  /** See PreallocatedPages. */
+  get neededBytes(): number {
+    return this.#spare.neededBytes;
+  }
+
   countRows(table: StateTable): number {
     return statisticOf(this.#tables[table].getStats(), "entryCount");
   }

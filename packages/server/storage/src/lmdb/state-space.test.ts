@@ -13,6 +13,7 @@ import {
 import { join } from "node:path";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { createPrng } from "@kvorum/base";
+import type { StateInstall } from "@kvorum/replica";
 import { expect, onTestFinished, test } from "vitest";
 import { DirectoryCapacity } from "../disk/directory-capacity.ts";
 import { STATE_SNAPSHOTS_MAX } from "../limits.ts";
@@ -53,9 +54,10 @@ async function newDirectory(): Promise<string> {
 }
 
 async function open(directory: string, capacityBytes = 1e12, lastEnd: DirectoryEnd = "closed") {
+  const disk = { capacityBytes };
   const capacity = new DirectoryCapacity({
     name: directory,
-    space: () => ({ freeBytes: capacityBytes - bytesIn(directory), marginBytes: MB }),
+    space: () => ({ freeBytes: disk.capacityBytes - bytesIn(directory), marginBytes: MB }),
     fillBallast: () => true,
     releaseBallast: () => false,
   });
@@ -100,7 +102,7 @@ async function open(directory: string, capacityBytes = 1e12, lastEnd: DirectoryE
       await nextIteration();
     }
   };
-  return { store, expected, put, remove, rows, during, isFull, untilRewritten };
+  return { disk, store, expected, put, remove, rows, during, isFull, untilRewritten };
 }
 
 test("state space: a rewrite after large deletes reclaims the space, and keeps concurrent writes", async () => {
@@ -199,6 +201,49 @@ test("state space: a disk with space for two copies installs a received state, a
   expect([rows().get(7), rows().size, isFrozen(directory)]).toEqual([2, 400, false]);
   expect(Math.max(peakBytes, bytesIn(directory))).toBeLessThan(68 * MB);
 });
+
+test.for([
+  { oldRows: 0, capacityMb: 18 },
+  { oldRows: 150, capacityMb: 24 },
+])(
+  "state space: after a received state did not fit $capacityMb MiB beside $oldRows rows, the disk is full until it has grown",
+  async ({ oldRows, capacityMb }) => {
+    const { disk, store, put, rows, isFull } = await open(await newDirectory(), capacityMb * MB);
+    for (let i = 0; i < oldRows; i++) {
+      put(i, 1);
+    }
+    await (oldRows > 0 && store.checkpoint());
+    const receive = (install: StateInstall): void => {
+      const value = new Uint8Array(60_000).fill(2);
+      // In chunks of a snapshot's size, which decides how much the file preallocates.
+      for (let first = 0; first < 300; first += 5) {
+        install.put(Array.from({ length: 5 }, (_, i) => ({ table: "records", key: keyOf(first + i), value })));
+      }
+    };
+    expect(isFull()).toBe(false);
+    const failing = await store.beginInstall();
+    expect(() => receive(failing)).toThrow(expect.objectContaining({ code: "disk_full" }));
+    // A learner fetches again as soon as one poll finds free space, even while the old checkpoint is being restored.
+    let isAborted = false;
+    const aborted = failing.abort().finally(() => {
+      isAborted = true;
+    });
+    const seen = new Set<boolean>();
+    while (!isAborted) {
+      await nextIteration();
+      seen.add(isFull());
+    }
+    await aborted;
+    expect([...seen]).toEqual([true]);
+
+    disk.capacityBytes = 48 * MB;
+    expect(isFull()).toBe(false);
+    const install = await store.beginInstall();
+    receive(install);
+    await install.finish();
+    expect(rows().size).toBe(300);
+  },
+);
 
 test("state space: an open snapshot is closed before it fills the disk, and only so many are open", async () => {
   const directory = await newDirectory();

@@ -232,7 +232,7 @@ export class LmdbStateStore implements StateStore {
 
   /** What the next checkpoint needs beyond the space of the last one. */
   #reservedBytes(): number {
-    if (this.#install !== undefined && this.#environment.isFrozen) {
+    if (this.#install !== undefined && this.#environment.isFrozen && this.#directoryJobs === 0) {
       return 0; // The received state takes the place of the checkpoint.
     }
     if (this.#directoryJobs === 0 || this.#isVerifying) {
