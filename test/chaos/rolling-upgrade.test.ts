@@ -12,7 +12,7 @@ import { NodeProcess } from "../support/node-process.ts";
 
 /** The last release, and one that does not negotiate the peer protocol. */
 const RELEASES = [
-  { commit: "2dd0e12", protocolVersion: 3, options: {} },
+  { commit: "17739d4", protocolVersion: 3, options: {} },
   {
     commit: "5b771b4",
     protocolVersion: 1,

@@ -1,23 +1,25 @@
-// The archive that a release wrote (test/compat), read by today's commands.
+// The archives that releases wrote (test/compat), read by today's commands.
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Workplace } from "../support/kvorum.ts";
 
-const RELEASE = join(import.meta.dirname, "..", "compat", "2dd0e12");
-
-test("released archive: that of 2dd0e12 verifies, and restores each recorded point whole", async () => {
+test.for([
+  { commit: "2dd0e12", format: 1, objects: 6 },
+  { commit: "17739d4", format: 2, objects: 7 },
+])("released archive: format $format verifies, and restores each recorded point whole", async ({ commit, objects }) => {
+  const release = join(import.meta.dirname, "..", "compat", commit);
   await using place = new Workplace();
-  execFileSync("tar", ["-xzf", join(RELEASE, "archive.tgz"), "-C", place.directory]);
-  const { points } = JSON.parse(readFileSync(join(RELEASE, "archive-expected.json"), "utf8"));
+  execFileSync("tar", ["-xzf", join(release, "archive.tgz"), "-C", place.directory]);
+  const { points } = JSON.parse(readFileSync(join(release, "archive-expected.json"), "utf8"));
   const exported = async (...flags: string[]) =>
     (await place.run("export", "-", "--embedded", ...flags)).stdout
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line))
       .filter((line) => "key" in line);
-  expect(await place.json("archive", "verify", "archive")).toMatchObject({ ok: true, objects: 6 });
+  expect(await place.json("archive", "verify", "archive")).toMatchObject({ ok: true, objects });
   expect(points).toHaveLength(2);
   for (const { versionstamp, entries, databases } of points) {
     expect(
