@@ -69,7 +69,11 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
     setup: `${CLUSTER}; kvorum enqueue '{"ship":7}' --database shop`,
     rules: [{ command: "kvorum queue", isIllustration: true }],
   },
-  "docs/guides/races.md": { setup: NOTES },
+  "docs/guides/races.md": {
+    setup: `${NOTES}
+      echo 'import "./main.ts"; await fetch("http://127.0.0.1:" + Deno.env.get("PORT") + "/notes/1/like", { method: "POST" }).then((it) => it.text()); Deno.exit();' > e2e.ts`,
+    rules: [{ command: "--baseline", replace: ["-- npm run test:e2e", "--update-baseline -- deno run -A e2e.ts"] }],
+  },
   "docs/guides/run-a-scenario.md": {
     rules: [
       {
