@@ -137,7 +137,7 @@ async function checkUpgradeFrom(release: Release): Promise<void> {
   await untilReplicated("before the upgrade");
 
   // An old leader with a new relay and new followers; the new relay has an old sibling.
-  const leader = mustExist((await statusOf(nodeOf("us-east4-a"))).leader ?? undefined, "a leader");
+  const leader = await vi.waitUntil(async () => (await statusOf(nodeOf("us-east4-a"))).leader, WAIT);
   for (const id of ["europe-west3-a", ...VOTERS.filter((voter) => voter !== leader)]) {
     await restart(id);
   }
