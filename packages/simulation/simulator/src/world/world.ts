@@ -13,11 +13,11 @@ import {
   VirtualTime,
 } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
-import { checkDurability } from "./durable-log.ts";
 import { FLUSH_JITTER_SHARE, LOG_FILE_BYTES_CHOICES } from "../limits.ts";
 import { Probes } from "../trace/probes.ts";
 import { Trace } from "../trace/trace.ts";
 import type { OnViolation } from "../trace/violation.ts";
+import { checkDurability } from "./durable-log.ts";
 
 export interface WorldOptions {
   readonly seed: number;
