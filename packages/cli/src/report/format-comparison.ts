@@ -1,5 +1,6 @@
 // Compares two runs on a terminal: caveats first, then every metric, then other changes.
 
+import { formatMs } from "@kvorum/base";
 import type { Comparison } from "@kvorum/scenario";
 import { checkTitle } from "@kvorum/scenario/check-title";
 import type { Column } from "@kvorum/scenario/table";
@@ -18,8 +19,8 @@ const COLUMNS: readonly Column[] = [
 ];
 
 const NOTES = [
-  "A → B, in ms. ≠: the difference exceeds sampling noise.",
-  "distance: Kolmogorov-Smirnov, 0 to 1; shift: the mean change in ms.",
+  "A → B. ≠: the difference exceeds sampling noise.",
+  "distance: Kolmogorov-Smirnov, 0 to 1; shift: the mean change.",
 ];
 
 type MetricComparison = Comparison["figures"][number];
@@ -57,7 +58,7 @@ function metricRow(metric: MetricComparison, paint: Paint): readonly string[] {
     ...percentileCells(metric, "p50", paint),
     ...percentileCells(metric, "p99", paint),
     distance === null ? "" : `${distance.ks.toFixed(2)}${mark(distance, paint)}`,
-    distance === null ? "" : digits(distance.wassersteinMs),
+    distance === null ? "" : formatMs(distance.wassersteinMs),
   ];
 }
 
@@ -70,7 +71,7 @@ function percentileCells(metric: MetricComparison, percentile: "p50" | "p99", pa
     return [runs.length === 0 ? "one only" : `failed in ${runs.join(", ")}`, ""];
   }
   return [
-    `${isFailedA ? "failed" : digits(row.a)} → ${isFailedB ? "failed" : digits(row.b)}`,
+    `${isFailedA ? "failed" : formatMs(row.a)} → ${isFailedB ? "failed" : formatMs(row.b)}`,
     `${row.ratio === null || isFailedA || isFailedB ? "–" : row.ratio.toFixed(2)}${mark(row, paint)}`,
   ];
 }
@@ -81,10 +82,6 @@ function mark({ beyondNoise }: { readonly beyondNoise: boolean }, paint: Paint):
 
 function verdict(ok: boolean | undefined, paint: Paint): string {
   return ok === undefined ? "absent" : ok ? paint.good("✓") : paint.bad("✗");
-}
-
-function digits(ms: number): string {
-  return ms.toFixed(ms >= 100 ? 0 : 1);
 }
 
 function percent(share: number): string {

@@ -5,7 +5,15 @@ import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { counted, formatSeconds, KvorumError } from "@kvorum/base";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
-import { type Report, type SeedSummary, summarizeSeeds, writeReport } from "@kvorum/scenario";
+import {
+  answerOf,
+  formatSeedRange,
+  paragraphText,
+  type Report,
+  type SeedSummary,
+  summarizeSeeds,
+  writeReport,
+} from "@kvorum/scenario";
 import { checkTitle } from "@kvorum/scenario/check-title";
 import type { Column } from "@kvorum/scenario/table";
 import type { SeedRange } from "@kvorum/simulator/corpus";
@@ -31,6 +39,8 @@ interface SeedsFound {
   readonly summary: SeedSummary;
   /** Of the worst seed. */
   readonly html: string;
+  /** What its report says first, and whether its numbers are estimates. */
+  readonly lead: readonly string[];
 }
 
 export async function runSeedsCommand(context: CliContext, options: SeedsOptions): Promise<void> {
@@ -135,7 +145,8 @@ class ScenarioResults {
     const out = this.#directoryOf(summary.scenario);
     const { html } = await writeReport(worst, out);
     await writeOutputFile(join(out, "seeds.json"), `${JSON.stringify(summary, null, 2)}\n`);
-    this.#found.push({ summary, html });
+    const [first] = answerOf(worst, { isComplete: false }).map((it) => `Seed ${worst.seed}: ${paragraphText(it)}`);
+    this.#found.push({ summary, html, lead: [...(first === undefined ? [] : [first]), ...(worst.warnings ?? [])] });
   }
 
   #directoryOf(scenario: string): string {
@@ -169,7 +180,7 @@ function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: See
   const ok = found.length > 0 && found.every(({ summary }) => summary.ok);
   const [only, ...others] = found;
   const isOne = only !== undefined && others.length === 0;
-  const table = isOne ? `${metricsTable(context, only.summary)}\n` : "";
+  const table = isOne ? `${metricsTable(context, only.summary)}\n${only.lead.map((line) => `${line}\n`).join("")}` : "";
   const text = found.map((one) => verdictOn(context, one)).join("");
   const seconds = `in ${formatSeconds(wallMs)}`;
   const took = complete
@@ -189,12 +200,7 @@ function documentsOf(found: readonly SeedsFound[]): readonly object[] {
 }
 
 function metricsTable(context: CliContext, { figures }: SeedSummary): string {
-  const rows = figures.map(({ region, figure, min, median, max, maxSeed }) => [
-    region,
-    figure,
-    ...[min, median, max].map((value) => value.toFixed(1)),
-    String(maxSeed),
-  ]);
+  const rows = figures.map((range) => [range.region, range.figure, ...formatSeedRange(range), String(range.maxSeed)]);
   return formatTable(COLUMNS, rows, context.paint);
 }
 
@@ -209,7 +215,7 @@ function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
   const worst = `the worst is seed ${summary.worstSeed}, ${relative(context.directory, html)}`;
   const unbounded = summary.unbounded.map(
     ({ region, figure, seeds }) =>
-      `  ${bad("∞")} ${`${region} ${figure}`.trim()} failed or did not end under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
+      `  ${bad("∞")} ${`${region} ${figure}`.trim()} failed, did not end or has no upper bound under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
   );
   return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${unbounded.join("")}`;
 }

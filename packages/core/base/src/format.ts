@@ -68,7 +68,15 @@ export function counted(count: number, noun: string, plural = `${noun}s`): strin
   return `${count} ${count === 1 ? noun : plural}`;
 }
 
-/** Time since the start of a run: 9.13 s. */
+/** Time since the start of a run: 9.13 s, or from ten minutes on, 02:33:10. */
 export function formatMoment(atMs: number): string {
-  return atMs >= 600_000 ? formatMs(atMs) : `${(atMs / 1_000).toFixed(2)} s`;
+  return atMs >= 600_000 ? formatClock(atMs) : `${(atMs / 1_000).toFixed(2)} s`;
+}
+
+/** Elapsed time as hours, minutes and seconds: 02:33:10, 100:00:00. */
+export function formatClock(atMs: number): string {
+  const seconds = Math.round(atMs / 1_000);
+  return [seconds / 3_600, (seconds / 60) % 60, seconds % 60]
+    .map((part) => String(Math.floor(part)).padStart(2, "0"))
+    .join(":");
 }

@@ -45,6 +45,7 @@ export { Fifo } from "./fifo.ts";
 export {
   counted,
   formatBytes,
+  formatClock,
   formatCount,
   formatExactMs,
   formatLatency,

@@ -8,6 +8,7 @@ export type {
 export { formatExpectation } from "./expectation/verify-expectation.ts";
 export { type Fidelity, type FidelityRow, verifyFidelity } from "./fidelity/verify-fidelity.ts";
 export { type Acknowledgement, indexOf } from "./recording/acknowledged-writes.ts";
+export { answerOf, paragraphText } from "./report/answer.ts";
 export { type Comparison, compareReports } from "./report/compare.ts";
 export { isLinkAsConfigured, measureLinks } from "./report/links.ts";
 export type { RegionRow } from "./report/region-schema.ts";
@@ -22,7 +23,13 @@ export type { Stage } from "./run/stage.ts";
 export type { ScenarioInput } from "./schema/scenario-fields.ts";
 export { findRegionProblems, withClientsOf } from "./schema/scenario-regions.ts";
 export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";
-export { type FailedSeed, type SeedRange, type SeedSummary, summarizeSeeds } from "./seeds/summarize-seeds.ts";
+export {
+  type FailedSeed,
+  formatSeedRange,
+  type SeedRange,
+  type SeedSummary,
+  summarizeSeeds,
+} from "./seeds/summarize-seeds.ts";
 export { describeCondition } from "./timeline/condition.ts";
 export { type PlaceTrace, spaceTimeOf, tracesOf } from "./traces/space-time.ts";
 export { WORKLOAD_KINDS } from "./workload/workload-schema.ts";

@@ -128,6 +128,12 @@ export const MISSED_VERSIONS_MAX = 1_000;
 export const CAUGHT_UP_MARGIN_MS = 50;
 /** A fault has set a region back if its lag exceeded that by this many ms: more than spikes and a lazy follower add. */
 export const FELL_BEHIND_MS = 100;
+/** A region's backlog ends once its lag is normal for this long, in ms: near a link's capacity, lag crosses the line many times. */
+export const BACKLOG_CALM_MS = 500;
+/** A backlog without a fault or an overload is an episode from this peak on, in ms: a busy machine or a lost packet causes less. */
+export const EPISODE_LAG_MS_MIN = 1_000;
+/** What begins up to this long after a fault has ended belongs to its episode, in ms: a restart ends before its effects begin. */
+export const EPISODE_DELAY_MS_MAX = 1_000;
 
 /** The operations that every live node serves before the links are checked. */
 export const WARM_UP = {
@@ -261,8 +267,8 @@ export const VISIBILITY_MEASURED_STEPS = 1_000;
 export const STALE_SPACE_TIMES_MAX = 2;
 /** Violations that get a diagram: nodes keep one of each kind per key group and region, and more would not be read. */
 export const VIOLATION_SPACE_TIMES_MAX = 12;
-/** Recoveries in a summary; the page lists them all. */
-export const RECOVERIES_SHOWN_MAX = 4;
+/** Episodes, or changes between phases, that fit on the first screen. The details have all episodes. */
+export const EPISODES_SHOWN_MAX = 3;
 /** Examples of stale reads per group of a report. */
 export const STALE_EXAMPLES_MAX = 5;
 /** Candidate writes for the diagram, from the whole run: the one with the most complete trace is drawn. */

@@ -2,7 +2,13 @@ import { renderToString } from "preact-render-to-string";
 import { expect, test } from "vitest";
 import { faultLanes } from "./fault-lanes.ts";
 
-const band = (number: number, fromMs: number, toMs: number) => ({ number, title: "kill", fromMs, toMs });
+const band = (number: number, fromMs: number, toMs: number) => ({
+  kind: "fault" as const,
+  label: String(number),
+  title: "kill",
+  fromMs,
+  toMs,
+});
 
 /** The label positions: 0..10 s is drawn from x = 64 to 504, lanes are 22 high. */
 function labelsOf(bands: readonly ReturnType<typeof band>[]): readonly string[] {
@@ -42,6 +48,6 @@ test("faultLanes: a fault without a lane keeps its band", () => {
     faultLanes(many, 10_000)
       .marks.map((mark) => renderToString(mark))
       .join("")
-      .match(/class="band"/g),
+      .match(/class="band /g),
   ).toHaveLength(9);
 });

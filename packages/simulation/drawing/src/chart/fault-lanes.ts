@@ -1,4 +1,4 @@
-// Faults on a chart: a band behind the curves for each fault's duration, and a numbered bar above the chart. Bars are
+// Faults and episodes on a chart: a band behind the curves for the duration of each, and a labelled bar above the chart. Bars are
 // placed in lanes, so that overlapping or adjacent faults can be told apart.
 import { roundTo100 } from "../geometry.ts";
 import { type Markup, markup } from "../markup.ts";
@@ -15,8 +15,9 @@ const WIDTH_MIN = 2;
 const LANES_MAX = 5;
 
 export interface FaultBand {
-  /** Its number in the list of faults. */
-  readonly number: number;
+  readonly kind: "fault" | "episode";
+  /** A character or two, by which a list or a text refers to it. */
+  readonly label: string;
   readonly title: string;
   readonly fromMs: number;
   readonly toMs: number;
@@ -61,11 +62,11 @@ function placeInLanes(bands: readonly FaultBand[], endMs: number): readonly Plac
     });
 }
 
-function bandMark({ x, width, lane, number, title }: PlacedBand, height: number): Markup {
-  const band = markup`<rect class="band" x="${x}" y="${PLOT.top}" width="${width}" height="${PLOT.height - PLOT.bottom - PLOT.top}"><title>${title}</title></rect>`;
+function bandMark({ x, width, lane, kind, label, title }: PlacedBand, height: number): Markup {
+  const band = markup`<rect class="band of-${kind}" x="${x}" y="${PLOT.top}" width="${width}" height="${PLOT.height - PLOT.bottom - PLOT.top}"><title>${title}</title></rect>`;
   if (lane === null) {
     return band;
   }
   const foot = (lane + 1) * LANE_HEIGHT - height;
-  return markup`${band}<rect class="bar-of-fault" x="${x}" y="${foot - BAR_HEIGHT}" width="${width}" height="${BAR_HEIGHT}"/><text class="tick band-label" x="${x}" y="${foot - BAR_HEIGHT - 2}">${number}</text>`;
+  return markup`${band}<rect class="bar-of-${kind}" x="${x}" y="${foot - BAR_HEIGHT}" width="${width}" height="${BAR_HEIGHT}"/><text class="tick band-label of-${kind}" x="${x}" y="${foot - BAR_HEIGHT - 2}">${label}</text>`;
 }

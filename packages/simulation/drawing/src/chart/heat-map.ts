@@ -1,6 +1,5 @@
 // One metric over two settings: a table whose cells are darker the larger their value.
 
-import { formatNumber } from "@kvorum/base";
 import { roundTo100 } from "../geometry.ts";
 import { type Markup, markup } from "../markup.ts";
 import { ScrollArea } from "../scroll-area.ts";
@@ -18,7 +17,7 @@ interface HeatMapOptions {
   /** By row, then column; null: not measured. */
   readonly cells: readonly (readonly ({
     readonly value: number;
-    readonly title: string;
+    readonly text: string;
     readonly saturated: boolean;
   } | null)[])[];
 }
@@ -33,7 +32,7 @@ export function HeatMap({ name, rows, columns, cells }: HeatMapOptions): Markup 
       markup`<tr><th scope="row">${String(rows.values[i])}</th>${row.map((cell) =>
         cell === null
           ? markup`<td>–</td>`
-          : markup`<td class=${cell.saturated ? "saturated" : null} title=${cell.title} style="--heat:${roundTo100((Math.log1p(cell.value) - lowest) / span)}">${formatNumber(cell.value)}${cell.saturated ? " ▲" : ""}</td>`,
+          : markup`<td class=${cell.saturated ? "saturated" : null} style="--heat:${roundTo100((Math.log1p(cell.value) - lowest) / span)}">${cell.text}${cell.saturated ? " ▲" : ""}</td>`,
       )}</tr>`,
   );
   const note = cells.flat().some((cell) => cell?.saturated) ? " · ▲ saturated" : "";

@@ -55,7 +55,7 @@ test("TimeChart: on a logarithmic scale, powers of ten are evenly spaced", () =>
 });
 
 test("TimeChart: a fault is a band, with space for its number above the chart", () => {
-  const bands = [{ number: 1, title: "kill", fromMs: 2_500, toMs: 5_000 }];
+  const bands = [{ kind: "fault" as const, label: "1", title: "kill", fromMs: 2_500, toMs: 5_000 }];
   const chart = drawn({ bands, scale: "linear", series: series([[0, 1]]) });
   expect(chart).toContain('viewBox="0 -22 520 262"');
   expect(chart).toContain('<rect class="band" x="174" y="20" width="110"');

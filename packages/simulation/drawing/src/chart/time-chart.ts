@@ -41,28 +41,35 @@ export function TimeChart(options: TimeChartOptions): Markup | null {
   if (values.length === 0) {
     return null;
   }
-  const scale = scaleOf(options.scale, values);
+  const largest = values.reduce((most, value) => Math.max(most, value), 0);
+  const [unit, size] =
+    options.unit === "ms" && options.scale === "linear" ? durationUnitOf(largest) : [options.unit, 1];
+  const scale =
+    options.scale === "linear"
+      ? linearScale(largest / size)
+      : logarithmicScale(
+          values.reduce((least, value) => Math.min(least, value)),
+          largest,
+        );
   const { height, marks } = faultLanes(bands, endMs);
   return markup`<svg class="chart" viewBox="0 ${-height} ${PLOT.width} ${PLOT.height + height}" role="img" aria-label="${options.description}">
 ${marks}
-${valueLines(scale, options.unit)}
+${valueLines(scale, unit)}
 ${timeTicks(endMs)}
-${series.map((one) => line(one, endMs, scale.shareOf))}
+${series.map((one) => line(one, endMs, (value) => scale.shareOf(value / size)))}
 </svg>`;
 }
 
-function scaleOf(kind: TimeChartOptions["scale"], values: readonly number[]): Scale {
-  const largest = values.reduce((most, value) => Math.max(most, value), 0);
-  return kind === "linear"
-    ? linearScale(largest)
-    : logarithmicScale(
-        values.reduce((least, value) => Math.min(least, value), largest),
-        largest,
-      );
+/** The unit in which an axis up to this duration has small numbers, and its length in ms. */
+function durationUnitOf(durationMs: number): readonly [unit: string, unitMs: number] {
+  if (durationMs >= 600_000) {
+    return durationMs >= 10_800_000 ? ["h", 3_600_000] : ["min", 60_000];
+  }
+  return durationMs >= 2_000 ? ["s", 1_000] : ["ms", 1];
 }
 
 function timeTicks(endMs: number): readonly Markup[] {
-  const [unit, unitMs] = endMs >= 10_800_000 ? ["h", 3_600_000] : endMs >= 600_000 ? ["min", 60_000] : ["s", 1_000];
+  const [unit, unitMs] = durationUnitOf(endMs);
   const ticks = ticksTo(endMs / unitMs).filter((tick) => tick * unitMs <= endMs);
   const foot = PLOT.height - PLOT.bottom;
   return ticks.map((tick, i) => {

@@ -1,12 +1,13 @@
 // How far each region was behind at full size: data at risk over time, and the recovery from each fault.
 import type { Region } from "@kvorum/base";
+import { countBefore } from "../count-before.ts";
 import { CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS, OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { worstReplica } from "../measurements/cluster-sampler.ts";
 import { peakExposureOf } from "../measurements/exposure.ts";
-import { recoveriesOf } from "../measurements/recoveries.ts";
+import { periodsBehind, recoveriesOf } from "../measurements/recoveries.ts";
 import { WorstPoints } from "../measurements/worst-points.ts";
 import type { ReplicaPoint, Series } from "../report/series-schema.ts";
-import type { Recovery } from "../report/trace-schema.ts";
+import type { Recovery, RegionBacklog } from "../report/trace-schema.ts";
 import { REACTION_MS, SPIKE_MS } from "../sampling/limits.ts";
 import {
   type Block,
@@ -71,6 +72,29 @@ export class RegionBacklogs {
         });
       }
       return { datacenter, points: series.points };
+    });
+  }
+
+  /** The periods in which a whole region was behind, by the age of its data at risk. */
+  periods(rttMs: (a: Region, b: Region) => number): readonly RegionBacklog[] {
+    const run = this.#run;
+    const primaryRegions = run.load.blocks.map((it) => run.record.history.primaryRegionAt(it.clockFromMs));
+    return [...this.#exposures].flatMap(([region, exposures]) => {
+      const samples = exposures
+        .filter(({ atMs }) => atMs <= run.endMs)
+        .map(({ atMs, ageMs }) => {
+          const primary = primaryRegions[countBefore(run.load.blocks, ({ fromMs }) => fromMs <= atMs) - 1] ?? region;
+          return { atMs, ageMs, excessMs: ageMs.value - rttMs(primary, region) - CAUGHT_UP_MARGIN_MS };
+        });
+      return periodsBehind(samples, run.plan).flatMap(({ first, last, next }) => {
+        const during = samples.slice(samples.indexOf(first), samples.indexOf(last) + 1);
+        const uncertainty = new RowUncertainty();
+        const peakLagMs = uncertainty.number("peakLagMs", during.map(({ ageMs }) => ageMs).reduce(largerOf));
+        const times = { fromMs: Math.round(first.atMs), toMs: next ? Math.round(next.atMs) : null };
+        return during.some(({ excessMs }) => excessMs > FELL_BEHIND_MS)
+          ? { region, ...times, peakLagMs, uncertainty: uncertainty.ranges }
+          : [];
+      });
     });
   }
 

@@ -3,7 +3,7 @@ import { mustExist } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import { PROBE_TIMEOUT_MS } from "../limits.ts";
 import type { OperationKind } from "../recording/operation-kind.ts";
-import { PERCENTILE_SHARES, PERCENTILES } from "../report/caveats.ts";
+import { PERCENTILE_SHARES, PERCENTILES } from "../report/metrics.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
 import type { RegionMetrics } from "../report/region-schema.ts";
 import { ClientOperations, estimateOperations, succeededOf } from "./client-operations.ts";

@@ -6,6 +6,7 @@ import {
   EXPOSURE_METRICS,
   LINK_METRICS,
   OUTAGE_METRICS,
+  PERCENTILES,
   RECOVERY_METRICS,
   REGION_COUNTS,
   REGION_METRICS,
@@ -15,8 +16,6 @@ import {
 function namesOf<Metric extends string>(table: Readonly<Record<Metric, unknown>>): readonly Metric[] {
   return Object.keys(table) as Metric[];
 }
-
-const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const;
 
 const BOUND_NAMES = ["below", "above", "atMost", "atLeast", "equals", "near"] as const;
 

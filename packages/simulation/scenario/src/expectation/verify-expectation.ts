@@ -2,15 +2,16 @@
 
 import { formatCount, formatMs } from "@kvorum/base";
 import { SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
-import { addedMsOf, PERCENTILES } from "../report/caveats.ts";
-import { sampleCountOf } from "../report/metrics.ts";
-import { type Check, leaveUnchecked, type Scheduling } from "../report/report.ts";
+import { addedMsOf } from "../report/caveats.ts";
+import { PERCENTILES } from "../report/metrics.ts";
+import { type Check, leaveUnchecked, type Measured, type Scheduling } from "../report/report.ts";
+import type { Result } from "../report/results.ts";
 import type { Expectation } from "./expectation-schema.ts";
-import { type CheckedReport, findRange, findUncertainty, rowOf } from "./find-metric.ts";
+import { findExpected } from "./find-expected.ts";
 
 /** What an expectation may be about. */
 export interface CheckedMetrics {
-  readonly report: CheckedReport;
+  readonly report: Measured;
   /** Configured round trip between a client region and another region, in ms. */
   readonly rttMs: (clientRegion: string, region: string) => number;
   /** Why measured latencies are unreliable; null if they are reliable. */
@@ -33,16 +34,15 @@ export function verifyExpectation(expectation: Expectation, metrics: CheckedMetr
   const unit = unitOf(expectation, metrics);
   const bounds = boundsOf(expectation, unit.factor);
   const name = formatExpectation(expectation);
-  const range = findRange(expectation, metrics.report);
-  if (range === null) {
+  const result = findExpected(expectation, metrics.report);
+  if (result === undefined) {
     return { name, ok: false, detail: "nothing was measured" };
   }
-  const [low, found] = range;
-  const caveat = findCaveat(expectation, metrics.report);
-  const uncertainty = findUncertainty(expectation, metrics.report);
+  const { value, low, high: found } = result;
+  const caveat = findCaveat(result);
   // In a sampled run, a percentile among the failures may lie below them at full size.
-  if (uncertainty !== null && uncertainty[0] < uncertainty[1] && (caveat?.kind !== "failed" || uncertainty[0] < low)) {
-    const { ok, detail } = verifyEstimate(uncertainty, bounds, unit);
+  if (metrics.report.uncertainty !== undefined && low < found && (caveat?.kind !== "failed" || low < value)) {
+    const { ok, detail } = verifyEstimate(result, bounds, unit);
     return { name, ok, detail: caveat?.kind === "failed" ? `${detail} (${caveat.text})` : detail };
   }
   if (low < found) {
@@ -70,11 +70,7 @@ export function verifyExpectation(expectation: Expectation, metrics: CheckedMetr
 }
 
 /** An estimate passes only if its whole range does. */
-function verifyEstimate(
-  [low, high]: readonly [number, number],
-  bounds: readonly Bound[],
-  { format }: Unit,
-): Omit<Check, "name"> {
+function verifyEstimate({ low, high }: Result, bounds: readonly Bound[], { format }: Unit): Omit<Check, "name"> {
   const found = high === Infinity ? `found at least ${format(low)}` : `found ${format(low)} to ${format(high)}`;
   const missed = bounds.find(({ holds }) => !(holds(low) && holds(high)));
   if (missed === undefined) {
@@ -87,25 +83,16 @@ function verifyEstimate(
   return { ok: false, detail: `${found}, ${verdict}` };
 }
 
-function findCaveat(
-  expectation: Expectation,
-  report: CheckedReport,
-): { readonly kind: "failed" | "few_samples"; readonly text: string } | undefined {
-  const row = "percentile" in expectation ? rowOf(expectation, report) : undefined;
-  if (row === undefined || !("percentile" in expectation)) {
-    return undefined;
+function findCaveat({
+  name,
+  samples,
+}: Result): { readonly kind: "failed" | "few_samples"; readonly text: string } | undefined {
+  if (samples?.caveats.includes("failed")) {
+    const text = `${samples.failed} of ${samples.count} operations failed, and the ${name.split(".").at(-1)} is among them`;
+    return { kind: "failed", text };
   }
-  const { metric, percentile } = expectation;
-  const caveats = row.caveats?.[`${metric}.${percentile}`] ?? [];
-  const count = sampleCountOf(row, metric);
-  if (caveats.includes("failed")) {
-    return {
-      kind: "failed",
-      text: `${row.operations.failedByMetric?.[metric]} of ${count} operations failed, and the ${percentile} is among them`,
-    };
-  }
-  return caveats.includes("few_samples")
-    ? { kind: "few_samples", text: `only ${formatCount(count, "sample")}` }
+  return samples?.caveats.includes("few_samples")
+    ? { kind: "few_samples", text: `only ${formatCount(samples.count, "sample")}` }
     : undefined;
 }
 

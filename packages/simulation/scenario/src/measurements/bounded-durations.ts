@@ -1,6 +1,7 @@
 // A distribution of which some samples are known only within bounds.
+
 import { type Distribution, DurationHistogram } from "@kvorum/measurements";
-import type { MetricBounds } from "../report/region-schema.ts";
+import type { Uncertainty } from "../report/uncertainty.ts";
 
 /** Stands for no upper bound in a histogram: longer than any run. */
 const ENDLESS_MS = 1e10;
@@ -32,7 +33,7 @@ export class BoundedDurations {
   }
 
   /** The percentiles that the inexact samples leave open, as `name.p99`. */
-  boundsAs(name: string): MetricBounds {
+  boundsAs(name: string): Uncertainty {
     if (this.#inexact.length === 0) {
       return {};
     }

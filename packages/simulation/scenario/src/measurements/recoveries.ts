@@ -1,7 +1,8 @@
-// What each fault cost each region: how long it took to catch up, and how far it was behind until then.
+// When each region was behind, and what each fault cost it: how long it took to catch up, and how far it was behind until then.
 import type { Region } from "@kvorum/base";
-import { CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
-import type { FaultRow, Recovery } from "../report/trace-schema.ts";
+import { BACKLOG_CALM_MS, CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
+import type { FaultRow, Recovery, RegionBacklog } from "../report/trace-schema.ts";
+import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import { peakExposureOf, roundMs } from "./exposure.ts";
 import type { ReplicaRecord } from "./replica-record.ts";
 import type { RunRecord } from "./run-record.ts";
@@ -28,7 +29,7 @@ export function recoveriesOf(
           ...replicas.map((replica) => findCaughtUp(record, replica, healedAtMs, normalMs)),
         );
         const toMs = Math.min(caughtUpAtMs, endMs);
-        const peakLagMs = roundMs(Math.max(...replicas.map((replica) => peakLagMsOf(record, replica, fromMs, toMs))));
+        const peakLagMs = roundMs(Math.max(...replicas.map((replica) => peakLagMsOf(record, [replica], fromMs, toMs))));
         return {
           fault,
           name,
@@ -44,6 +45,57 @@ export function recoveriesOf(
     );
 }
 
+/** The periods in which a whole region was behind. A datacenter whose journal ends early is left out, since its lag is unknown. */
+export function backlogsOf(
+  record: RunRecord,
+  plan: RunPlan,
+  rttMs: (a: Region, b: Region) => number,
+): readonly RegionBacklog[] {
+  const { history, originAtMs, loadEndMs, endMs } = record;
+  // Lag grows no faster than time, so samples at this interval see every period whose peak counts.
+  const everyMs = intervalIn(plan, FELL_BEHIND_MS);
+  const times = Array.from({ length: (loadEndMs - originAtMs) / everyMs + 2 }, (_, i) =>
+    Math.min(originAtMs + i * everyMs, loadEndMs),
+  );
+  const known = record.replicas.filter((replica) => replica.reaches(endMs));
+  return [...Map.groupBy(known, ({ region }) => region)].flatMap(([region, replicas]) => {
+    const samples = times.map((atMs) => {
+      const normalMs = rttMs(history.primaryRegionAt(atMs), region) + CAUGHT_UP_MARGIN_MS;
+      return { atMs, normalMs, excessMs: lagBeforeMs(record, replicas, atMs) - normalMs };
+    });
+    return periodsBehind(samples, plan).flatMap(({ first, last, next }) => {
+      const fromMs = Math.max(originAtMs, first.atMs - Math.min(first.excessMs, everyMs));
+      const toMs = Math.min(
+        next?.atMs ?? loadEndMs,
+        ...replicas.map((replica) => findCaughtUp(record, replica, last.atMs, last.normalMs)),
+      );
+      const peakLagMs = roundMs(peakLagMsOf(record, replicas, fromMs, toMs));
+      return peakLagMs > first.normalMs + FELL_BEHIND_MS
+        ? { region, fromMs: roundMs(fromMs - originAtMs), toMs: next ? roundMs(toMs - originAtMs) : null, peakLagMs }
+        : [];
+    });
+  });
+}
+
+/**
+ * The runs of samples whose lag exceeds the normal one, each with the sample that follows it. A pause that is shorter than a bucket of
+ * the series does not end a run, which bounds their number.
+ */
+export function periodsBehind<Sample extends { readonly atMs: number; readonly excessMs: number }>(
+  samples: readonly Sample[],
+  { bucketMs }: RunPlan,
+): readonly { readonly first: Sample; readonly last: Sample; readonly next: Sample | undefined }[] {
+  const periods: { first: Sample; last: Sample; next: Sample | undefined }[] = [];
+  for (const [i, sample] of samples.entries()) {
+    if (sample.excessMs > 0) {
+      const pauseMs = sample.atMs - (periods.at(-1)?.next?.atMs ?? -Infinity);
+      const continued = pauseMs < Math.max(BACKLOG_CALM_MS, bucketMs) ? periods.pop() : undefined;
+      periods.push({ first: continued?.first ?? sample, last: sample, next: samples[i + 1] });
+    }
+  }
+  return periods;
+}
+
 /** The first time from `fromMs` on at which the oldest entry that it lacks is no older than `normalMs`; Infinity if there is none. */
 function findCaughtUp({ history, endMs }: RunRecord, replica: ReplicaRecord, fromMs: number, normalMs: number): number {
   if (history.backlogOf(replica.positionBefore("applied", fromMs + SAME_INSTANT_MS), fromMs).ageMs <= normalMs) {
@@ -53,9 +105,18 @@ function findCaughtUp({ history, endMs }: RunRecord, replica: ReplicaRecord, fro
   return steps.find((step) => history.backlogOf(step, step.atMs).ageMs <= normalMs)?.atMs ?? Infinity;
 }
 
-function peakLagMsOf({ history }: RunRecord, replica: ReplicaRecord, fromMs: number, toMs: number): number {
-  const lagBeforeMs = (atMs: number): number => history.backlogOf(replica.positionBefore("furthest", atMs), atMs).ageMs;
-  return replica
-    .stepsBetween("furthest", fromMs, toMs)
-    .reduce((peakMs, { atMs }) => Math.max(peakMs, lagBeforeMs(atMs)), lagBeforeMs(toMs));
+function peakLagMsOf(record: RunRecord, replicas: readonly ReplicaRecord[], fromMs: number, toMs: number): number {
+  return replicas
+    .flatMap((replica) => replica.stepsBetween("furthest", fromMs, toMs))
+    .reduce(
+      (peakMs, { atMs }) => Math.max(peakMs, lagBeforeMs(record, replicas, atMs)),
+      lagBeforeMs(record, replicas, toMs),
+    );
+}
+
+/** Of the most advanced of these replicas. */
+function lagBeforeMs({ history }: RunRecord, replicas: readonly ReplicaRecord[], atMs: number): number {
+  return Math.min(
+    ...replicas.map((replica) => history.backlogOf(replica.positionBefore("furthest", atMs), atMs).ageMs),
+  );
 }

@@ -5,8 +5,9 @@ import { CDF_POINTS } from "../limits.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
-import type { MetricBounds, RegionMetrics, RegionRow, Visibility } from "../report/region-schema.ts";
+import type { RegionMetrics, RegionRow, Visibility } from "../report/region-schema.ts";
 import type { Recovery } from "../report/trace-schema.ts";
+import type { Uncertainty } from "../report/uncertainty.ts";
 import { BoundedDurations } from "./bounded-durations.ts";
 import type { RegionTally } from "./region-tallies.ts";
 
@@ -88,11 +89,11 @@ export function regionRow(findings: RegionFindings, run: RunFindings): RegionRow
 
 function unmeasuredOf(
   { recorder, tally }: RegionFindings,
-  more: MetricBounds,
+  more: Uncertainty,
   isJournalMissing = false,
 ): Pick<RegionMetrics, "unmeasured"> {
   const { lag, staleness, reads, staleMin, staleMax } = tally;
-  const bounds: MetricBounds = {
+  const bounds: Uncertainty = {
     ...Object.assign({}, ...OPERATION_KINDS.map((kind) => latencyOf(recorder, kind).boundsAs(`${kind}Ms`))),
     ...lag.received.boundsAs("shipLagMs"),
     ...lag.flushed.boundsAs("durableLagMs"),

@@ -30,6 +30,11 @@ export interface AvailabilityProbeOptions {
   readonly timeoutMs: number | null;
 }
 
+/** The shortest timeout that no healthy write exceeds, at this distance from the primary region. */
+export function availabilityTimeoutMs(rttMs: number): number {
+  return Math.ceil(Math.max(AVAILABILITY_TIMEOUT_MS_MIN, AVAILABILITY_ROUND_TRIPS * rttMs + AVAILABILITY_MARGIN_MS));
+}
+
 export class AvailabilityProbe {
   readonly #options: AvailabilityProbeOptions;
   readonly #context: WorkloadContext;
@@ -51,8 +56,7 @@ export class AvailabilityProbe {
     const matrix = createLatencyMatrix(cluster.topology);
     this.#timeoutMsTo = (primaryRegion) => {
       const rttMs = relayOrder(cluster.topology, primaryRegion).map((id) => matrix.settings(this.#region, id).rttMs);
-      const neededMs = AVAILABILITY_ROUND_TRIPS * Math.max(...rttMs) + AVAILABILITY_MARGIN_MS;
-      return options.timeoutMs ?? Math.ceil(Math.max(AVAILABILITY_TIMEOUT_MS_MIN, neededMs));
+      return options.timeoutMs ?? availabilityTimeoutMs(Math.max(...rttMs));
     };
   }
 

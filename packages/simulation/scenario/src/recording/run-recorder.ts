@@ -47,6 +47,8 @@ export interface RecordingListener {
 /** Mutable; written by the run's workloads and probes. */
 export class RunRecorder {
   listener: RecordingListener | null = null;
+  /** With times by the run's clock. They show an outage if there is no availability probe. */
+  readonly failedWrites: { region: Region; sentAtMs: number; failedAtMs: number; code: ErrorCode }[] = [];
   readonly #phases: readonly RecordedPhase[];
   readonly #bucketMs: number;
   readonly #total = new Map<Region, RegionRecorder>();
@@ -107,6 +109,9 @@ export class RunRecorder {
   failed(sample: Omit<OperationSample, "kind"> & { readonly kind: OperationKind | null }, code: ErrorCode): void {
     const { region, kind, intendedAtMs, endedAtMs } = sample;
     this.listener?.onOperation(sample, code);
+    if (kind === "write" || kind === "transaction") {
+      this.failedWrites.push({ region, sentAtMs: intendedAtMs, failedAtMs: endedAtMs, code });
+    }
     // An operation that is rejected at once must not count as a fast one.
     const durationMs = Math.max(OPERATION_TIMEOUT_MS, endedAtMs - intendedAtMs);
     this.seriesOf(region).add("failed", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });

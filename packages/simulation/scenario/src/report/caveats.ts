@@ -2,27 +2,16 @@
 
 import { PERCENTILE_SAMPLES_MIN, SCHEDULING_DOMINANT_SHARE } from "../limits.ts";
 import {
-  columnsFor,
   distributionOf,
+  PERCENTILES,
+  type Percentile,
   REGION_METRICS,
   type RegionMetricName,
-  rangeOf,
   sampleCountOf,
 } from "./metrics.ts";
 import type { Caveat, RegionMetrics } from "./region-schema.ts";
 import type { Scheduling } from "./report.ts";
-import { withMargin } from "./uncertainty.ts";
-
-export const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const;
-export type Percentile = (typeof PERCENTILES)[number];
-export const PERCENTILE_SHARES: Readonly<Record<Percentile, number>> = {
-  min: 0,
-  p50: 0.5,
-  p90: 0.9,
-  p99: 0.99,
-  p999: 0.999,
-  max: 1,
-};
+import type { Result } from "./results.ts";
 
 const MARKS: Readonly<Record<Caveat, { readonly mark: string; readonly meaning: string }>> = {
   failed: { mark: "failed", meaning: "marks a percentile among the failed operations" },
@@ -42,22 +31,17 @@ export function addedMsOf({ addedMs }: Scheduling, metric: string, percentile: P
   return addedMs[metric === "eventualReadMs" ? "local" : "replicated"][percentile];
 }
 
-export function isAmongFailures(row: RegionMetrics, name: string, percentile: string): boolean {
-  return row.caveats?.[`${name}.${percentile}`]?.includes("failed") ?? false;
+export function isAmongFailures(result: Result | undefined): boolean {
+  return result?.samples?.caveats.includes("failed") ?? false;
 }
 
-/** A percentile with its marks, for a table. */
-export function percentileText(row: RegionMetrics, name: RegionMetricName, percentile: Percentile): string {
-  const marks = (row.caveats?.[`${name}.${percentile}`] ?? []).map((caveat) => MARKS[caveat].mark).join("");
-  return isAmongFailures(row, name, percentile)
-    ? marks
-    : `${withMargin(row, `${name}.${percentile}`, distributionOf(row, name)?.[percentile] ?? 0)}${marks}`;
+export function marksOf({ samples }: Result): string {
+  return (samples?.caveats ?? []).map((caveat) => MARKS[caveat].mark).join("");
 }
 
-/** Explains the marks in a table of these rows; empty if it has none. */
-export function legendOf(rows: readonly RegionMetrics[], percentiles: readonly Percentile[] = ["p50", "p99"]): string {
-  const paths = columnsFor(rows).flatMap(({ name }) => percentiles.map((percentile) => `${name}.${percentile}`));
-  const used = new Set<string>(rows.flatMap(({ caveats }) => paths.flatMap((path) => caveats?.[path] ?? [])));
+/** Explains the marks of these results; empty if they have none. */
+export function legendOf(results: readonly (Result | undefined)[]): string {
+  const used = new Set<string>(results.flatMap((result) => result?.samples?.caveats ?? []));
   return Object.entries(MARKS)
     .flatMap(([caveat, { mark, meaning }]) => (used.has(caveat) ? `${mark} ${meaning}` : []))
     .join("; ");
@@ -72,7 +56,7 @@ function findCaveats(
   const valueMs = distributionOf(row, name)?.[percentile] ?? 0;
   if (
     row.operations.failedByMetric?.[name] !== undefined &&
-    rangeOf(row, `${name}.${percentile}`, valueMs)[1] === Infinity
+    row.unmeasured?.bounds[`${name}.${percentile}`]?.[1] === null
   ) {
     return ["failed"];
   }

@@ -1,30 +1,44 @@
-// Formats the cells of a metrics table, for the terminal and for Markdown.
+// Formats a result with its unit, its range and its marks, for tables and sentences.
 
-import { formatPercent } from "@kvorum/base";
-import { percentileText } from "./caveats.ts";
-import { type RegionMetricName, sampleCountOf } from "./metrics.ts";
-import type { RegionMetrics } from "./region-schema.ts";
-import { withMargin } from "./uncertainty.ts";
+import { formatMs, formatPercent } from "@kvorum/base";
+import type { Bounds } from "./bounds.ts";
+import { isAmongFailures, marksOf } from "./caveats.ts";
+import type { Result } from "./results.ts";
+import { type Format, formatRange } from "./uncertainty.ts";
 
-const NOT_MEASURED = "–";
+export const NOT_MEASURED = "–";
 
-/** p50 / p99 in ms. */
-export function percentilesCell(row: RegionMetrics, name: RegionMetricName): string {
-  return sampleCountOf(row, name) > 0
-    ? `${percentileText(row, name, "p50")} / ${percentileText(row, name, "p99")}`
-    : NOT_MEASURED;
+/** A metric's name gives its unit. */
+export function formatOf(name: string): Format {
+  if (/Ms(\.(?!count)|$)/.test(name)) {
+    return formatMs;
+  }
+  return /percent$/i.test(name) ? percentText : (count) => count.toLocaleString("en-US");
 }
 
-/** How many of the eventual reads were stale. */
-export function staleCell(row: RegionMetrics): string {
-  const { reads } = row.staleReads;
-  return reads === 0 ? NOT_MEASURED : `${stalePercentText(row)}${row.uncertainty === undefined ? ` of ${reads}` : ""}`;
+/** With its caveats in words, so that it needs no footnote. */
+export function resultText(result: Result | undefined): string {
+  if (result === undefined || isAmongFailures(result)) {
+    return markedText(result);
+  }
+  const notes = (result.samples?.caveats ?? []).map((it) =>
+    it === "scheduling" ? "noisy" : `n=${result.samples?.count}`,
+  );
+  return `${formatRange(result, formatOf(result.name))}${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`;
 }
 
-/** Precondition: the region had eventual reads. */
-export function stalePercentText(row: RegionMetrics): string {
-  const { reads, stale } = row.staleReads;
-  return withMargin(row, "staleReads.percent", (100 * stale) / reads, percentText);
+/** With its caveats as marks, for a table that has their legend. */
+export function markedText(result: Result | undefined): string {
+  if (result === undefined) {
+    return NOT_MEASURED;
+  }
+  return `${isAmongFailures(result) ? "" : formatRange(result, formatOf(result.name))}${marksOf(result)}`;
+}
+
+/** A count with its range, and with its noun if one is given. */
+export function countText(count: Bounds, noun?: string): string {
+  const text = formatRange(count, formatOf("count"));
+  return noun === undefined ? text : `${text} ${noun}${text === "1" ? "" : "s"}`;
 }
 
 /** A share of millions of operations may be far below the two decimals of other numbers. */
@@ -32,4 +46,9 @@ export function percentText(percent: number): string {
   return percent > 0 && percent < 0.01
     ? `${percent.toLocaleString("en-US", { maximumSignificantDigits: 2 })}%`
     : formatPercent(percent, 100);
+}
+
+/** `a`, `a and b`, `a, b and c`. */
+export function listText(items: readonly string[]): string {
+  return items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
 }

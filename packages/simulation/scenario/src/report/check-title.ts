@@ -8,6 +8,11 @@ const TITLES: ReadonlyMap<string, string> = new Map([
   ["run: went to its end", "run: completed"],
 ]);
 
+/** The name of a check that every run has, up to its colon; undefined for the checks of a scenario and its workloads. */
+export function builtInTopicOf(name: string): string | undefined {
+  return /^(durability|consistency|links|replicas|timeline|run): /.exec(name)?.[1];
+}
+
 export function checkTitle(name: string): string {
   return TITLES.get(name) ?? name;
 }

@@ -1,7 +1,10 @@
 // Compares rare events side by side. They are never marked significant, since the variance of a single outage is
 // unknown. Use an expectation to bound them.
 import { formatMs } from "@kvorum/base";
+import { NOT_MEASURED as NONE, resultText } from "./cells.ts";
 import type { Report } from "./report.ts";
+import { findResult } from "./results.ts";
+import { withMargin } from "./uncertainty.ts";
 
 export interface EventComparison {
   readonly what: string;
@@ -10,48 +13,27 @@ export interface EventComparison {
   readonly b: string;
 }
 
-const NONE = "–";
-
 /** Those that happened in one of the two at least. */
 export function compareEvents(a: Report, b: Report): readonly EventComparison[] {
-  const rows: readonly EventComparison[] = [
+  const regions = [...new Set([...a.series.exposure, ...b.series.exposure].map(({ region }) => region))].sort();
+  const join = (what: string, name: string, region = ""): EventComparison => {
+    const [inA = NONE, inB = NONE] = [a, b].map((report) => {
+      const result = findResult(report, name, { region });
+      return result?.low === Infinity ? "not under load" : result?.high ? resultText(result) : NONE;
+    });
+    return { what, a: inA, b: inB };
+  };
+  return [
     { what: "outages", a: outagesText(a), b: outagesText(b) },
-    { what: "lost writes", a: countText(a.durability.lost), b: countText(b.durability.lost) },
-    ...exposedRegions(a, b).map((region) => ({
-      what: `${region} caught up in`,
-      a: catchUpText(a, region),
-      b: catchUpText(b, region),
-    })),
-    ...exposedRegions(a, b).map((region) => ({
-      what: `oldest that ${region} lacked`,
-      a: exposureText(a, region),
-      b: exposureText(b, region),
-    })),
-  ];
-  return rows.filter((row) => row.a !== NONE || row.b !== NONE);
+    join("lost writes", "durability.lost"),
+    ...regions.map((region) => join(`${region} caught up in`, "catchUpMs", region)),
+    ...regions.map((region) => join(`oldest that ${region} lacked`, "rpoExposure.ageMs", region)),
+  ].filter((row) => row.a !== NONE || row.b !== NONE);
 }
 
 function outagesText({ outages }: Report): string {
-  const lengths = outages.map(({ rtoMs }) => (rtoMs === null ? "until the end" : formatMs(rtoMs)));
+  const lengths = outages.map((it) =>
+    it.rtoMs === null ? "until the end" : withMargin(it, "rtoMs", it.rtoMs, formatMs),
+  );
   return lengths.length === 0 ? NONE : lengths.join(", ");
-}
-
-function catchUpText({ regions }: Report, wanted: string): string {
-  const { catchUpMs = 0 } = regions.find(({ region }) => region === wanted) ?? {};
-  return catchUpMs === null ? "not under load" : catchUpMs === 0 ? NONE : formatMs(catchUpMs);
-}
-
-function countText(count: number): string {
-  return count === 0 ? NONE : count.toLocaleString("en-US");
-}
-
-function exposedRegions(a: Report, b: Report): readonly string[] {
-  return [...new Set([...a.series.exposure, ...b.series.exposure].map(({ region }) => region))].sort();
-}
-
-/** At the worst sample; the age is omitted if it is unknown. */
-function exposureText({ series }: Report, wanted: string): string {
-  const points = series.exposure.find(({ region }) => region === wanted)?.points ?? [];
-  const worstMs = Math.max(0, ...points.map(({ ageMs }) => ageMs ?? 0));
-  return worstMs === 0 ? NONE : formatMs(worstMs);
 }

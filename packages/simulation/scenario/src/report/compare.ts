@@ -6,7 +6,7 @@
 // Two corrections apply. Samples of a run with faults are not independent, since one election delays everything due
 // meanwhile: there n is capped at one sample per DISTURBANCE_MS of recorded time. And the links of two runs may differ
 // by the link check's tolerance (LINK_TOLERANCE), so a smaller difference in ms is ignored.
-// docs/guides/run-a-scenario.md gives the error rate. A busy machine, which slows all samples, is not accounted for:
+// DISTURBANCE_MS gives the error rate. A busy machine, which slows all samples, is not accounted for:
 // confirm a live result with a second run.
 
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "../limits.ts";
@@ -16,8 +16,9 @@ import { compareEvents, type EventComparison } from "./compare-events.ts";
 import { distributionOf, isMeasured, REGION_METRICS } from "./metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
 import type { Check, Report } from "./report.ts";
+import { findResult, type Result } from "./results.ts";
 import { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
-import { uncertaintyOf } from "./uncertainty.ts";
+import { scaled } from "./uncertainty.ts";
 
 export interface PercentileComparison {
   readonly a: number;
@@ -91,15 +92,20 @@ export function compareReports(a: Report, b: Report): Comparison {
 /** A region in one of the runs. */
 interface Side {
   readonly row: RegionRow;
+  readonly find: (name: string) => Result | undefined;
   /** The effective number of independent samples. */
   readonly independentOf: (count: number) => number;
 }
 
 type Sides = readonly [a: Side, b: Side];
 
-function sideOf({ faults, durationMs }: Report, row: RegionRow): Side {
-  const countMax = faults.length === 0 ? Infinity : Math.max(1, durationMs / DISTURBANCE_MS);
-  return { row, independentOf: (count) => Math.min(count, countMax) };
+function sideOf(report: Report, row: RegionRow): Side {
+  const countMax = report.faults.length === 0 ? Infinity : Math.max(1, report.durationMs / DISTURBANCE_MS);
+  return {
+    row,
+    find: (name) => findResult(report, name, { region: row.region }),
+    independentOf: (count) => Math.min(count, countMax),
+  };
 }
 
 /** A metric that only one run has is a difference if it has too many samples for chance. */
@@ -159,15 +165,13 @@ function topologyText({ topology }: Report): string {
   return `${topology.name} (${regions.join(", ")}; primary ${topology.primaryRegion})`;
 }
 
-function metricComparisons([
-  { row: rowA, independentOf: ofA },
-  { row: rowB, independentOf: ofB },
-]: Sides): readonly MetricComparison[] {
+function metricComparisons([sideA, sideB]: Sides): readonly MetricComparison[] {
+  const [rowA, rowB] = [sideA.row, sideB.row];
   return REGION_METRICS.flatMap(({ name }): readonly MetricComparison[] => {
     const [a, b] = [distributionOf(rowA, name), distributionOf(rowB, name)];
-    const failedOf = (row: RegionRow): MetricComparison["failedA"] =>
-      (["p50", "p99"] as const).filter((percentile) => isAmongFailures(row, name, percentile));
-    const [failedA, failedB] = [failedOf(rowA), failedOf(rowB)];
+    const failedOf = ({ find }: Side): MetricComparison["failedA"] =>
+      (["p50", "p99"] as const).filter((percentile) => isAmongFailures(find(`${name}.${percentile}`)));
+    const [failedA, failedB] = [failedOf(sideA), failedOf(sideB)];
     if (!isMeasured(a) && !isMeasured(b) && failedA.length + failedB.length === 0) {
       return [];
     }
@@ -175,18 +179,18 @@ function metricComparisons([
     if (!isMeasured(a) || !isMeasured(b)) {
       return [{ ...what, p50: null, p99: null, distance: null }];
     }
-    const curveA = { distribution: a, cdf: rowA.cdf[name] ?? [], samples: ofA(a.count) };
-    const curveB = { distribution: b, cdf: rowB.cdf[name] ?? [], samples: ofB(b.count) };
+    const curveA = { distribution: a, cdf: rowA.cdf[name] ?? [], samples: sideA.independentOf(a.count) };
+    const curveB = { distribution: b, cdf: rowB.cdf[name] ?? [], samples: sideB.independentOf(b.count) };
     return [
       {
         ...what,
         p50: comparePercentile(
-          widen(rowA, `${name}.p50`, boundsOf(curveA, 0.5)),
-          widen(rowB, `${name}.p50`, boundsOf(curveB, 0.5)),
+          widen(sideA.find(`${name}.p50`), boundsOf(curveA, 0.5)),
+          widen(sideB.find(`${name}.p50`), boundsOf(curveB, 0.5)),
         ),
         p99: comparePercentile(
-          widen(rowA, `${name}.p99`, boundsOf(curveA, 0.99)),
-          widen(rowB, `${name}.p99`, boundsOf(curveB, 0.99)),
+          widen(sideA.find(`${name}.p99`), boundsOf(curveA, 0.99)),
+          widen(sideB.find(`${name}.p99`), boundsOf(curveB, 0.99)),
         ),
         distance: [rowA, rowB].every((row) => row.cdf[name]?.length && row.uncertainty === undefined)
           ? distanceOf(curveA, curveB)
@@ -196,10 +200,10 @@ function metricComparisons([
   });
 }
 
-/** The counts of a sampled run are at full size, so its own range is the wider one. @param unit of that range, in the unit of the bounds */
-function widen(row: RegionRow, name: string, { value, low, high }: Bounds, unit = 1): Bounds {
-  const [least, most] = uncertaintyOf(row, name, value / unit);
-  return { value, low: Math.min(low, least * unit), high: Math.max(high, most * unit) };
+/** The counts of a sampled run are at full size, so a result's own range can be the wider one. @param unit of the result, in that of the bounds */
+function widen(result: Result | undefined, { value, low, high }: Bounds, unit = 1): Bounds {
+  const own = result === undefined ? { low, high } : scaled(result, unit);
+  return { value, low: Math.min(low, own.low), high: Math.max(high, own.high) };
 }
 
 function distanceOf(a: Curve, b: Curve): MetricComparison["distance"] {
@@ -239,17 +243,19 @@ function shareComparisons([a, b]: Sides): readonly ShareComparison[] {
   );
 }
 
-function boundsOfStale({ row, independentOf }: Side): Bounds | null {
+function boundsOfStale({ row, find, independentOf }: Side): Bounds | null {
   const { stale, reads } = row.staleReads;
-  return reads === 0 ? null : widen(row, "staleReads.percent", wilsonBounds(stale / reads, independentOf(reads)), 0.01);
+  return reads === 0
+    ? null
+    : widen(find("staleReads.percent"), wilsonBounds(stale / reads, independentOf(reads)), 0.01);
 }
 
-function boundsOfFailed({ row, independentOf }: Side): Bounds | null {
+function boundsOfFailed({ row, find, independentOf }: Side): Bounds | null {
   const { operations } = row;
   const all = operations.succeeded + operations.failed;
   return all === 0
     ? null
-    : widen(row, "operations.failedPercent", wilsonBounds(operations.failed / all, independentOf(all)), 0.01);
+    : widen(find("operations.failedPercent"), wilsonBounds(operations.failed / all, independentOf(all)), 0.01);
 }
 
 function changedChecks(a: readonly Check[], b: readonly Check[]): readonly CheckComparison[] {

@@ -1,4 +1,5 @@
 // The checks of a run as JUnit XML, which CI systems show beside the tests: a suite per scenario, a case per check.
+import { answerOf, paragraphText } from "./answer.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
 import { verdictOf } from "./summary.ts";
 
@@ -8,6 +9,10 @@ export function renderJunit(report: Report): string {
   const seconds = (report.durationMs / 1_000).toFixed(3);
   const name = escapeXml(`kvorum scenario ${report.scenario}`);
   const counts = `tests="${report.checks.length}" failures="${count("failed")}" errors="0" skipped="${count("not_judged")}" time="${seconds}"`;
+  const output = [
+    ...answerOf(report, { isComplete: true }).map(paragraphText),
+    isReportOk(report) ? verdictOf(report) : `${verdictOf(report)} Repeat: ${report.command}`,
+  ];
   return `<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="kvorum" ${counts}>
   <testsuite name="${name}" ${counts} timestamp="${escapeXml(report.startedAt)}">
@@ -17,7 +22,7 @@ ${propertiesOf(report)
   .join("\n")}
     </properties>
 ${report.checks.map((check) => testCase(check, report.scenario)).join("\n")}
-    <system-out>${escapeXml(isReportOk(report) ? verdictOf(report) : `${verdictOf(report)} Repeat: ${report.command}`)}</system-out>
+    <system-out>${escapeXml(output.join("\n"))}</system-out>
   </testsuite>
 </testsuites>
 `;

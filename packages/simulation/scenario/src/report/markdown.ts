@@ -1,27 +1,12 @@
-// A run as Markdown, short enough for a CI job summary or a comment: verdict, metrics, failures, and how to reproduce
-// it.
+// A run as Markdown, for a CI job summary or a comment: verdict, answer, medians, failed checks, collapsed details, and how to reproduce it.
 
 import { escapeControls } from "@kvorum/base";
-import { legendOf } from "./caveats.ts";
-import { percentilesCell, staleCell } from "./cells.ts";
+import { answerOf } from "./answer.ts";
+import { resultText } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
-import { columnsFor } from "./metrics.ts";
+import { mediansTable, percentilesTable } from "./medians.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
-import {
-  durabilityLine,
-  failoverLine,
-  failuresLine,
-  notesOf,
-  outageLine,
-  recoveryLines,
-  regionSentence,
-  saturationWarning,
-  schedulingLine,
-  staleGroupLine,
-  troublesOf,
-  verdictOf,
-} from "./summary.ts";
-import { withMargin } from "./uncertainty.ts";
+import { detailsOf, failuresLine, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
 
 /** Ends with a line break. */
 export function renderMarkdown(report: Report): string {
@@ -29,25 +14,27 @@ export function renderMarkdown(report: Report): string {
     report.checks.filter((check) => outcomeOf(check) === outcome).map(checkLine);
   const sections = [
     `## ${isReportOk(report) ? (failuresLine(report) === "" ? "✅" : "⚠️") : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
-    escapeText(saturationWarning(report)),
-    ...notesOf(report).map(escapeText),
     escapeText(report.description),
+    ...answerOf(report, { isComplete: true }).map(({ headline, detail }) =>
+      `${headline === "" ? "" : `**${escapeText(headline)}**`} ${escapeText(detail)}`.trim(),
+    ),
     report.aborted ? "The run was stopped early; its results are partial." : "",
-    metricsTable(report),
-    escapeText(legendOf(report.regions)),
-    schedulingLine(report),
-    ...report.regions.map((row) => escapeText(regionSentence(row, report))),
+    ...medians(report),
+    ...(report.warnings ?? []).map(escapeText),
     list("Failed", checksThat("failed")),
     list("Inconclusive", checksThat("not_judged")),
-    list("Outages", report.outages.map(outageLine)),
-    list("Recovery", recoveryLines(report)),
     list(
       "Problems",
       report.regions.flatMap((row) => troublesOf(row).map((trouble) => `${row.region}: ${trouble}`)),
     ),
-    list("Failovers", report.failovers.map(failoverLine)),
-    list("Stale reads", report.staleGroups.filter(({ stale }) => stale > 0).map(staleGroupLine)),
-    `${durabilityLine(report)}.`,
+    "<details><summary>Details</summary>",
+    ...percentiles(report),
+    schedulingLine(report),
+    ...report.regions.map((row) => escapeText(regionSentence(row, report))),
+    detailsOf(report)
+      .flatMap(({ label, lines }) => lines.map((line) => `- ${label}: ${escapeText(line)}`))
+      .join("\n"),
+    "</details>",
     `Repeat (seed ${report.seed}, ${report.mode}, kvorum ${report.versions.kvorum}):`,
     fence(report.command),
   ];
@@ -62,17 +49,21 @@ function checkLine({ name, detail }: Check): string {
   return `${checkTitle(name)}: ${detail}`;
 }
 
-function metricsTable({ regions }: Report): string {
-  const columns = columnsFor(regions);
-  const head = ["region", ...columns.map(({ heading }) => heading), "stale", "failed"];
-  const rows = regions.map((row) => [
-    row.region,
-    ...columns.map(({ name }) => percentilesCell(row, name)),
-    staleCell(row),
-    withMargin(row, "operations.failed", row.operations.failed, String),
-  ]);
-  const lines = [head, ["---", ...head.slice(1).map(() => "---:")], ...rows];
-  return `${lines.map((cells) => `| ${cells.map(escapeText).join(" | ")} |`).join("\n")}\n\np50 / p99 in ms`;
+function medians(report: Report): readonly string[] {
+  const { head, rows, note } = mediansTable(report);
+  const cells = rows.map(({ labels, results }) => [...labels, ...results.map(resultText)]);
+  return [table(head, cells, rows[0]?.labels.length ?? 1), note];
+}
+
+function percentiles(report: Report): readonly string[] {
+  const { head, rows, legend } = percentilesTable(report);
+  return [table(head, rows, 2), escapeText(legend)];
+}
+
+/** @param labels the number of columns that are aligned left */
+function table(head: readonly string[], rows: readonly (readonly string[])[], labels: number): string {
+  const lines = [head, head.map((_, i) => (i < labels ? "---" : "---:")), ...rows];
+  return lines.map((cells) => `| ${cells.map(escapeText).join(" | ")} |`).join("\n");
 }
 
 /** Escapes Markdown and HTML in a scenario's text. */

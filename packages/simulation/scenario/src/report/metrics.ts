@@ -1,10 +1,33 @@
-// Defines every metric once: its name, how to read it from a report, and its labels. Tables, the page, run comparisons
-// and expectations use it. Almost every name is its path in report.json; docs/reference/measurements.md defines each.
+// Defines every metric once: its name, how to read it and its range from a report, and its labels. results.ts turns them
+// into rows. Almost every name is its path in report.json; docs/reference/measurements.md defines each.
 import type { Distribution } from "@kvorum/measurements";
+import type { Bounds } from "./bounds.ts";
 import type { RegionMetrics, RegionRow } from "./region-schema.ts";
-import type { LinkRow, LinkTraffic, Report } from "./report.ts";
+import type { LinkRow, LinkTraffic, Measured, ReportTopology } from "./report.ts";
 import type { ExposurePoint } from "./series-schema.ts";
 import type { Outage, Recovery } from "./trace-schema.ts";
+import {
+  combine,
+  ENDLESS,
+  exactly,
+  largest,
+  rangeOf,
+  scaled,
+  total,
+  UNKNOWN,
+  type UncertainRow,
+} from "./uncertainty.ts";
+
+export const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const;
+export type Percentile = (typeof PERCENTILES)[number];
+export const PERCENTILE_SHARES: Readonly<Record<Percentile, number>> = {
+  min: 0,
+  p50: 0.5,
+  p90: 0.9,
+  p99: 0.99,
+  p999: 0.999,
+  max: 1,
+};
 
 /** The distribution fields of a region's row, and one nested field. */
 export type RegionMetricName =
@@ -137,10 +160,13 @@ export function columnsFor(rows: readonly RegionMetrics[]): readonly RegionMetri
   );
 }
 
+/** By name: how to read a metric; null if there was nothing to measure. */
+export type MetricTable<Source, Value = Bounds> = Readonly<Record<string, (source: Source) => Value | null>>;
+
 /** The session audit's counts cover the whole run, and are absent from a phase's row. */
 type CountedRow = RegionMetrics & { readonly staleReads: Partial<RegionRow["staleReads"]> };
 
-/** Scalar metrics of a client region; null if there was nothing to count them in. */
+/** Scalar metrics of a client region. Its row has their ranges under the same names. */
 export const REGION_COUNTS = {
   "staleReads.reads": ({ staleReads }) => staleReads.reads,
   "staleReads.stale": ({ staleReads }) => (staleReads.reads === 0 ? null : staleReads.stale),
@@ -152,84 +178,153 @@ export const REGION_COUNTS = {
   "operations.failedPercent": ({ operations: { succeeded, failed } }) => percentOf(failed, failed + succeeded),
   probesUnseen: ({ probesUnseen, timeToVisibleMs }) =>
     timeToVisibleMs === null && probesUnseen === 0 ? null : probesUnseen,
-} satisfies Readonly<Record<string, (row: CountedRow) => number | null>>;
+} satisfies MetricTable<CountedRow, number>;
 
 /** Null if the region's clients did nothing. */
-export function ifActive({ operations }: RegionMetrics, count: number | undefined): number | null {
+function ifActive({ operations }: RegionMetrics, count: number | undefined): number | null {
   return operations.succeeded + operations.failed === 0 ? null : (count ?? null);
 }
 
 /** What would be lost with the primary region, per destination region: the worst sample. */
 export const EXPOSURE_METRICS = {
-  "rpoExposure.entries": ({ entries }) => entries,
-  "rpoExposure.bytes": ({ bytes }) => bytes ?? Number.NaN,
-  "rpoExposure.ageMs": ({ ageMs }) => ageMs ?? Number.NaN,
-} satisfies Readonly<Record<string, (point: ExposurePoint) => number | null>>;
+  "rpoExposure.entries": (points) => largest(points.map((it) => read(it, "entries", it.entries))),
+  "rpoExposure.bytes": (points) => largest(points.map((it) => read(it, "bytes", it.bytes) ?? UNKNOWN)),
+  "rpoExposure.ageMs": (points) => largest(points.map((it) => read(it, "ageMs", it.ageMs) ?? UNKNOWN)),
+} satisfies MetricTable<readonly ExposurePoint[]>;
 
-/** What faults cost a region: the worst of these recoveries. One that never ended exceeds any bound. */
+/** What faults cost a region: the worst of these recoveries. */
 export const RECOVERY_METRICS = {
-  catchUpMs: (all) => largest(all.map(({ catchUpMs }) => catchUpMs ?? Number.POSITIVE_INFINITY)),
-  "recovery.peakLagMs": (all) => largest(all.map(({ peakLagMs }) => peakLagMs)),
-  "recovery.peakExposure.entries": (all) => largest(all.map(({ peakExposure }) => peakExposure?.entries ?? null)),
-  "recovery.peakExposure.bytes": (all) =>
-    largest(all.map(({ peakExposure }) => peakExposure && (peakExposure.bytes ?? Number.NaN))),
-  "recovery.peakExposure.ageMs": (all) =>
-    largest(all.map(({ peakExposure }) => peakExposure && (peakExposure.ageMs ?? Number.NaN))),
-  "recovery.snapshots": (all) => (all.length === 0 ? null : all.filter(({ neededSnapshot }) => neededSnapshot).length),
-} satisfies Readonly<Record<string, (recoveries: readonly Recovery[]) => number | null>>;
+  catchUpMs: (all) => largest(all.map((it) => read(it, "catchUpMs", it.catchUpMs) ?? ENDLESS)),
+  "recovery.peakLagMs": (all) => largest(all.map((it) => read(it, "peakLagMs", it.peakLagMs))),
+  "recovery.peakExposure.entries": (all) => peakExposure(all, "entries"),
+  "recovery.peakExposure.bytes": (all) => peakExposure(all, "bytes"),
+  "recovery.peakExposure.ageMs": (all) => peakExposure(all, "ageMs"),
+  "recovery.snapshots": (all) => (all.length === 0 ? null : exactly(all.filter((it) => it.neededSnapshot).length)),
+} satisfies MetricTable<readonly Recovery[]>;
+
+function peakExposure(all: readonly Recovery[], field: "entries" | "bytes" | "ageMs"): Bounds | null {
+  return largest(
+    all.map((it) => it.peakExposure && (read(it, `peakExposure.${field}`, it.peakExposure[field]) ?? UNKNOWN)),
+  );
+}
 
 /** Of the links from one place to another: their sum, or the busiest. */
 export const LINK_METRICS = {
-  "link.bytes": (links) => links.reduce((sum, { bytes = 0 }) => sum + bytes, 0),
-  "link.bytesPerSecond": (links) => links.reduce((sum, { bytesPerSecond = 0 }) => sum + bytesPerSecond, 0),
-  "link.utilizationPercent": (links) => largest(links.map(({ utilizationPercent = 0 }) => utilizationPercent)),
-} satisfies Readonly<Record<string, (links: readonly (LinkRow | LinkTraffic)[]) => number | null>>;
+  "link.bytes": (links) => total(links.map((it) => read(it, "bytes", it.bytes))),
+  "link.bytesPerSecond": (links) => total(links.map((it) => read(it, "bytesPerSecond", it.bytesPerSecond))),
+  "link.utilizationPercent": busiest,
+} satisfies MetricTable<readonly (LinkRow | LinkTraffic)[]>;
 
-/** Write unavailability: the worst outage. One that never ended exceeds any bound. */
+/** Write unavailability: the worst outage. */
 export const OUTAGE_METRICS = {
-  "outages.count": (outages) => outages.length,
-  "outages.rtoMs": (outages) => largest(outages.map(({ rtoMs }) => rtoMs ?? Number.POSITIVE_INFINITY)),
-  "outages.detectMs": (outages) => largest(outages.map(({ detectMs }) => detectMs)),
-  "outages.electMs": (outages) => largest(outages.map(({ electMs }) => electMs)),
-  "outages.firstCommitMs": (outages) => largest(outages.map(({ firstCommitMs }) => firstCommitMs)),
-} satisfies Readonly<Record<string, (outages: readonly Outage[]) => number | null>>;
+  "outages.count": (outages) => exactly(outages.length),
+  "outages.rtoMs": (outages) => largest(outages.map((it) => read(it, "rtoMs", it.rtoMs) ?? ENDLESS)),
+  "outages.detectMs": (outages) => largest(outages.map((it) => read(it, "detectMs", it.detectMs))),
+  "outages.electMs": (outages) => largest(outages.map((it) => read(it, "electMs", it.electMs))),
+  "outages.firstCommitMs": (outages) => largest(outages.map((it) => read(it, "firstCommitMs", it.firstCommitMs))),
+} satisfies MetricTable<readonly Outage[]>;
 
-/** Scalar metrics of the whole run. */
+/** Scalar metrics of the whole run. The report may have further ranges under the same names. */
 export const RUN_METRICS = {
-  "durability.acknowledged": ({ durability }) => durability.acknowledged,
-  "durability.lost": ({ durability }) => durability.lost,
-  "durability.lostUncertified": ({ durability }) => durability.lostUncertified,
-  "durability.datacentersDurableAtAckMin": ({ durability }) => durability.datacentersDurableAtAckMin,
-  "failover.count": ({ failovers }) => failovers.length,
-  "certificate.count": ({ failovers }) => failovers.filter(({ certificate }) => certificate !== null).length,
-  "certificate.commits": ({ failovers }) =>
-    largest(failovers.map(({ certificate }) => certificate && (certificate.commits ?? Number.NaN))),
-  "certificate.oldestAgeMs": ({ failovers }) =>
-    largest(failovers.map(({ certificate }) => certificate?.oldestAgeMs ?? null)),
-  "certificate.spanMs": ({ failovers }) =>
-    largest(failovers.map(({ certificate }) => certificate && (certificate.spanMs ?? Number.NaN))),
-  "quorumMs.p50": ({ quorumMs }) => (isMeasured(quorumMs) ? quorumMs.p50 : null),
-  "quorumMs.p99": ({ quorumMs }) => (isMeasured(quorumMs) ? quorumMs.p99 : null),
-  "saturation.count": ({ saturation = [] }) => saturation.length,
-  "saturation.lagGrowthMsPerSecond": ({ saturation = [] }) => saturation[0]?.lagGrowthMsPerSecond ?? 0,
-} satisfies Readonly<
-  Record<string, (run: Pick<Report, "durability" | "failovers" | "quorumMs" | "saturation">) => number | null>
->;
+  "durability.acknowledged": ({ durability }) => exactly(durability.acknowledged),
+  "durability.lost": ({ durability }) => exactly(durability.lost),
+  "durability.lostUncertified": ({ durability }) => exactly(durability.lostUncertified),
+  "durability.datacentersDurableAtAckMin": ({ durability }) => exactly(durability.datacentersDurableAtAckMin),
+  "failover.count": ({ failovers }) => exactly(failovers.length),
+  "certificate.count": ({ failovers }) => exactly(failovers.filter(({ certificate }) => certificate !== null).length),
+  "certificate.commits": (run) => worstCertificate(run, "commits", UNKNOWN),
+  "certificate.oldestAgeMs": (run) => worstCertificate(run, "oldestAgeMs", null),
+  "certificate.spanMs": (run) => worstCertificate(run, "spanMs", UNKNOWN),
+  "quorumMs.p50": ({ quorumMs }) => (isMeasured(quorumMs) ? exactly(quorumMs.p50) : null),
+  "quorumMs.p99": ({ quorumMs }) => (isMeasured(quorumMs) ? exactly(quorumMs.p99) : null),
+  "saturation.count": ({ saturation = [] }) => exactly(saturation.length),
+  "saturation.lagGrowthMsPerSecond": ({ saturation = [] }) =>
+    rangeOf(saturation[0] ?? {}, "lagGrowthMsPerSecond", saturation[0]?.lagGrowthMsPerSecond ?? 0),
+} satisfies MetricTable<Measured>;
 
-/** The largest of the values that apply; null if none does, and NaN if one is unknown. */
-export function largest(values: readonly (number | null)[]): number | null {
-  const known = values.filter((value) => value !== null);
-  return known.length === 0 ? null : Math.max(...known);
+function worstCertificate(
+  { failovers }: Measured,
+  field: "commits" | "oldestAgeMs" | "spanMs",
+  ifAbsent: Bounds | null,
+): Bounds | null {
+  return largest(
+    failovers.map((it) => it.certificate && (read(it, `certificate.${field}`, it.certificate[field]) ?? ifAbsent)),
+  );
 }
 
-/** The least and the most that a metric can be, given the samples that are known only within bounds. */
-export function rangeOf(
-  { unmeasured }: Pick<Report | RegionMetrics, "unmeasured">,
-  name: string,
-  value: number,
-): readonly [low: number, high: number] {
-  const [low, high] = unmeasured?.bounds[name] ?? (Number.isNaN(value) ? [0, null] : [value, value]);
-  return [low, high ?? Number.POSITIVE_INFINITY];
+/** Metrics over all regions or links, which sweeps and summaries show. An expectation cannot name them. */
+export const CLUSTER_METRICS = {
+  "weightedLatencyMs.p50": (run) => weightedLatencyMs(run, "p50"),
+  "weightedLatencyMs.p99": (run) => weightedLatencyMs(run, "p99"),
+  "replicationLagMs.p50": (run) => worstLagMs(run, "p50"),
+  "replicationLagMs.p99": (run) => worstLagMs(run, "p99"),
+  "link.utilizationPercent": ({ links }) => busiest(links),
+  "shipped.kilobytesPerSecond": ({ links, topology }) => {
+    const shipping = links.filter(({ from, to }) => regionOf(topology, from) !== regionOf(topology, to));
+    return scaled(LINK_METRICS["link.bytesPerSecond"](shipping), 1e-3);
+  },
+  "cpu.utilizationPercent": ({ machines = [] }) => busiest(machines.filter(({ resource }) => resource === "cpu")),
+  "disk.utilizationPercent": ({ machines = [] }) => busiest(machines.filter(({ resource }) => resource === "disk")),
+  "atRisk.ageMs": (run) => atRisk(run, "ageMs"),
+  "atRisk.entries": (run) => atRisk(run, "entries"),
+  "operations.failedPercent": ({ regions }) => {
+    const failed = total(regions.map((row) => read(row, "operations.failed", row.operations.failed)));
+    const all = regions.reduce((sum, { operations }) => sum + operations.succeeded, failed.value);
+    return combine([failed], ([count = 0]) => Math.min(100, (100 * count) / (all || 1)));
+  },
+} satisfies MetricTable<Measured>;
+
+/** What a client waits for. Watches and queue deliveries are not requests. */
+const REQUEST_METRICS = [
+  "writeMs",
+  "strongReadMs",
+  "sessionReadMs",
+  "boundedReadMs",
+  "eventualReadMs",
+  "listMs",
+  "transactionMs",
+] as const;
+
+function weightedLatencyMs({ regions }: Measured, percentile: Percentile): Bounds | null {
+  const parts = regions
+    .flatMap((row) => REQUEST_METRICS.map((name) => ({ row, name, count: sampleCountOf(row, name) })))
+    .filter(({ count }) => count > 0);
+  const all = parts.reduce((sum, { count }) => sum + count, 0);
+  const shares = parts.map(({ row, name, count }) =>
+    scaled(rangeOf(row, `${name}.${percentile}`, row[name][percentile]), count / all),
+  );
+  return all === 0 ? null : total(shares);
+}
+
+function worstLagMs({ regions }: Measured, percentile: Percentile): Bounds | null {
+  return largest(regions.map((row) => read(row, `replicationLagMs.${percentile}`, row.replicationLagMs?.[percentile])));
+}
+
+/** A forced failover keeps what the most advanced region has, so the smallest exposure at each moment counts. */
+function atRisk({ series, phases }: Measured, field: "ageMs" | "entries"): Bounds | null {
+  const points = series.exposure
+    .flatMap((region) => region.points)
+    .filter(({ atMs }) => phases.some(({ recorded, fromMs, toMs }) => recorded && atMs >= fromMs && atMs < toMs));
+  const smallest = [...Map.groupBy(points, ({ atMs }) => atMs).values()].map((moment) =>
+    combine(
+      moment.map((point) => read(point, field, point[field]) ?? { ...ENDLESS, low: 0 }),
+      (numbers) => Math.min(...numbers),
+    ),
+  );
+  return largest(smallest);
+}
+
+function busiest(rows: readonly (UncertainRow & Pick<LinkRow, "utilizationPercent">)[]): Bounds | null {
+  return largest(rows.map((it) => read(it, "utilizationPercent", it.utilizationPercent)));
+}
+
+/** The region of a datacenter. */
+export function regionOf({ regions }: ReportTopology, wanted: string): string | undefined {
+  return regions.find(({ datacenters }) => datacenters.some(({ datacenter }) => datacenter === wanted))?.region;
+}
+
+function read(row: UncertainRow, name: string, value: number | null | undefined): Bounds | null {
+  return value == null ? null : rangeOf(row, name, value);
 }
 
 function percentOf(part: number, whole: number): number | null {

@@ -2,18 +2,12 @@
 
 import { z } from "zod";
 import { cdfSchema, countOf, distributionSchema, ms } from "./distribution-schema.ts";
-import { uncertaintyField } from "./uncertainty.ts";
+import { rangesSchema, uncertaintyField } from "./uncertainty.ts";
 
 const staleReadFields = { reads: countOf, stale: countOf, stalenessMs: distributionSchema, versionsMissedMax: countOf };
 
 /** Reads that missed what their own client had written, or had seen before: audited over the whole run. */
 const violationFields = { readYourWrites: countOf, monotonicReads: countOf };
-
-/** By metric, such as `replicationLagMs.p99`: the least and the most that it can be; null: there is no upper bound. */
-export const metricBoundsSchema = z
-  .record(z.string(), z.tuple([z.number(), z.number().nullable()]).readonly())
-  .readonly();
-export type MetricBounds = z.output<typeof metricBoundsSchema>;
 
 /**
  * Samples that are known only within bounds. The metrics count each at its upper bound, or, if it has none, at the time that the
@@ -29,7 +23,8 @@ const unmeasuredSchema = z
     probesWaitedMsMin: ms.optional(),
     /** A datacenter's journal could not be read to the end, so data at risk and recoveries are upper bounds. */
     isJournalMissing: z.literal(true).optional(),
-    bounds: metricBoundsSchema,
+    /** The least and the most that each affected metric can be. */
+    bounds: rangesSchema,
   })
   .readonly();
 

@@ -1,28 +1,12 @@
-// The report on a terminal: what clients saw per region, what happened in a few lines, the checks. Fits 100 columns.
+// The report on a terminal: the answer, the medians and the checks, on one screen. The details add every other result.
 
 import { styleText } from "node:util";
-import { legendOf } from "./caveats.ts";
-import { percentilesCell, staleCell } from "./cells.ts";
-import { checkTitle } from "./check-title.ts";
-import { columnsFor, REGION_METRICS, type RegionMetric } from "./metrics.ts";
-import type { RegionMetrics } from "./region-schema.ts";
+import { answerOf } from "./answer.ts";
+import { resultText } from "./cells.ts";
+import { builtInTopicOf, checkTitle } from "./check-title.ts";
+import { mediansTable, percentilesTable } from "./medians.ts";
 import { outcomeOf, type Report } from "./report.ts";
-import {
-  busiestLinkLine,
-  durabilityLine,
-  failoverLine,
-  failuresLine,
-  notesOf,
-  outageLine,
-  recoveryLines,
-  regionSentence,
-  saturationWarning,
-  schedulingLine,
-  staleGroupLine,
-  troublesOf,
-  verdictOf,
-  workloadLine,
-} from "./summary.ts";
+import { detailsOf, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
 import { type Column, layOutTable } from "./table.ts";
 
 export interface ReportTableOptions {
@@ -30,52 +14,58 @@ export interface ReportTableOptions {
   readonly color: boolean;
   /** Columns of the terminal: sentences are wrapped there. The tables themselves take up to 100. */
   readonly width: number;
-  /** Also phases, stale keys and what the workloads counted: more than a screen. */
+  /** Also every episode and check, p99, and what each fault and workload did: more than a screen. */
   readonly details: boolean;
 }
 
 const WRAP_COLUMNS_MIN = 40;
-/** Metric columns that fit in 100 characters after the region's name. The rest go in a second table. */
-const TABLE_METRICS_MAX = { exact: 5, withUncertainty: 2 };
-/** The metrics that fit in a phase's row. */
-const PHASE_METRICS: readonly string[] = ["writeMs", "strongReadMs", "eventualReadMs", "replicationLagMs"];
-/** A phase's name keeps to this many columns. */
-const PHASE_NAME_COLUMNS = 16;
-/** Groups of keys named here; the page has them all. */
-const STALE_GROUPS_MAX = 5;
+/** The columns of a table that exceed this width go in another table. */
+const TABLE_WIDTH_MAX = 100;
+/** With the paths and the verdict that follow, this fills a screen of 40 lines. */
+const BRIEF_LINES_MAX = 34;
+/** The width of the labels of the details. */
+const LABEL_COLUMNS = 10;
 
-type Paint = (style: "bold" | "dim" | "green" | "red" | "yellow", text: string) => string;
+type Style = "bold" | "dim" | "green" | "red" | "yellow";
+type Paint = (style: Style, text: string) => string;
+
+interface Look {
+  readonly paint: Paint;
+  readonly columns: number;
+}
 
 /** The results, then the checks, without a trailing line break. The verdict is printed separately, last. */
-export function formatReportTable(report: Report, options: ReportTableOptions): string {
-  const paint = paintFor(options);
-  const columns = Math.max(WRAP_COLUMNS_MIN, options.width);
-  const warning = `${saturationWarning(report)} ${failuresLine(report)}`.trim();
-  const rows = [...report.regions, ...(options.details ? report.phases.flatMap(({ regions }) => regions) : [])];
-  const sections = [
-    warning === "" ? [] : wrap(warning, columns).map((line) => paint("red", line)),
-    notesOf(report).flatMap((note) => wrap(note, columns).map((line) => paint("yellow", line))),
+export function formatReportTable(report: Report, { color, width, details }: ReportTableOptions): string {
+  const look = { paint: paintFor({ color }), columns: Math.max(WRAP_COLUMNS_MIN, width) };
+  const painted = (style: Style, texts: readonly string[]): readonly string[] =>
+    texts.flatMap((text) => wrap(text, look.columns)).map((line) => look.paint(style, line));
+  const { head, rows, note } = mediansTable(report);
+  const cells = rows.map(({ labels: [region = "", ...labels], results }, i) => [
+    region === rows[i - 1]?.labels[0] ? "" : region,
+    ...labels,
+    ...results.map(resultText),
+  ]);
+  const troubles = report.regions.flatMap((row) => troublesOf(row).map((trouble) => `${row.region}: ${trouble}`));
+  const results = [
+    answerOf(report, { isComplete: details }).flatMap(({ headline, detail }) => [
+      ...painted("bold", [headline]),
+      ...wrap(detail, look.columns),
+    ]),
     [
-      ...metricsTables(report.regions, paint),
-      paint("dim", "p50 / p99 in ms; stale reads as a share of the eventual reads"),
-      ...[legendOf(rows), schedulingLine(report)].flatMap((note) =>
-        note === "" ? [] : wrap(note, columns).map((line) => paint("dim", line)),
-      ),
+      ...tableLines(head, cells, rows[0]?.labels.length ?? 1, look),
+      ...painted("dim", [note]),
+      ...painted("yellow", report.warnings ?? []),
+      ...painted("red", troubles),
     ],
-    options.details ? phaseLines(report, paint) : [],
-    [
-      ...report.regions
-        .map((row) => regionSentence(row, report))
-        .flatMap((sentence) => (sentence === "" ? [] : wrap(sentence, columns))),
-      ...report.regions.flatMap((row) => failureLines(row, { paint, columns })),
-    ],
-    outageAndDetailLines(report, { paint, columns, details: options.details }),
-    checkLines(report, { paint, columns }),
+    ...(details ? detailSections(report, look) : []),
   ];
-  return sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join("\n"))
-    .join("\n\n");
+  const textWith = (checks: readonly string[]): string =>
+    [...results, checks]
+      .filter((lines) => lines.length > 0)
+      .map((lines) => lines.join("\n"))
+      .join("\n\n");
+  const text = textWith(checkLines(report, details ? "none" : "built-in", look));
+  return details || text.split("\n").length <= BRIEF_LINES_MAX ? text : textWith(checkLines(report, "all", look));
 }
 
 /** One line, without its break: whether the run did what its scenario expects. */
@@ -87,111 +77,84 @@ function paintFor({ color }: Pick<ReportTableOptions, "color">): Paint {
   return (style, text) => (color ? styleText(style, text, { validateStream: false }) : text);
 }
 
-function metricsTables(rows: readonly RegionMetrics[], paint: Paint): readonly string[] {
-  const metrics = columnsFor(rows);
-  const perTable = TABLE_METRICS_MAX[rows[0]?.uncertainty === undefined ? "exact" : "withUncertainty"];
-  const tables = Array.from({ length: Math.max(1, Math.ceil(metrics.length / perTable)) }, (_, i) => {
-    const shown = metrics.slice(i * perTable, (i + 1) * perTable);
-    const isLast = (i + 1) * perTable >= metrics.length;
-    return [
-      ["client region", ...shown.map(({ heading }) => heading), ...(isLast ? ["stale reads"] : [])],
-      ...rows.map((row) => [row.region, ...metricCells(row, shown), ...(isLast ? [paintedStaleCell(row, paint)] : [])]),
-    ];
-  });
-  return tables.flatMap((table, i) => [...(i === 0 ? [] : [""]), formatTable(table, { paint, names: 1 })]);
-}
-
-/** One line per region and recorded phase, if there was more than one. */
-function phaseLines({ phases }: Report, paint: Paint): readonly string[] {
-  const recorded = phases.filter((phase) => phase.recorded);
-  if (recorded.length < 2) {
-    return [];
-  }
-  const shown = REGION_METRICS.filter(({ name }) => PHASE_METRICS.includes(name));
-  const rows = recorded.flatMap(({ name, regions }) =>
-    regions.map((row) => [shortened(name), row.region, ...metricCells(row, shown), paintedStaleCell(row, paint)]),
-  );
-  const head = ["phase", "region", ...shown.map(({ heading }) => heading), "stale reads"];
-  return [formatTable([head, ...rows], { paint, names: 2 })];
-}
-
-function metricCells(row: RegionMetrics, shown: readonly RegionMetric[]): readonly string[] {
-  return shown.map(({ name }) => percentilesCell(row, name));
-}
-
-function paintedStaleCell(row: RegionMetrics, paint: Paint): string {
-  return row.staleReads.stale > 0 ? paint("yellow", staleCell(row)) : staleCell(row);
-}
-
-function shortened(name: string): string {
-  return name.length <= PHASE_NAME_COLUMNS ? name : `${name.slice(0, PHASE_NAME_COLUMNS - 1)}…`;
-}
-
-/** The first row is that of the headings, which break at their spaces; the first columns hold names. */
-function formatTable(
-  [head = [], ...rows]: readonly (readonly string[])[],
-  { paint, names }: { readonly paint: Paint; readonly names: number },
-): string {
-  const columns = head.map(
-    (heading, i): Column => ({ title: paint("bold", heading.replace(" ", "\n")), align: i < names ? "left" : "right" }),
-  );
-  return layOutTable(columns, rows);
-}
-
-interface Lines {
-  readonly paint: Paint;
-  readonly columns: number;
-}
-
-/** What happened: outages, failovers, and in detail stale keys and what the workloads counted. */
-function outageAndDetailLines(
-  report: Report,
-  { paint, columns, details }: Lines & { readonly details: boolean },
-): readonly string[] {
-  const stale = details ? report.staleGroups.filter((group) => group.stale > 0) : [];
-  const more = stale.length - STALE_GROUPS_MAX;
-  const link = busiestLinkLine(report);
-  const lines = [
-    ...report.outages.map((outage) => ["outage", outageLine(outage)]),
-    ...recoveryLines(report).map((line) => ["recovery", line]),
-    ...report.failovers.map((failover) => ["failover", failoverLine(failover)]),
-    ...stale.slice(0, STALE_GROUPS_MAX).map((group) => ["stale", staleGroupLine(group)]),
-    ...(more > 0 ? [["stale", `and ${more} more groups of keys: see report.html`]] : []),
-    ...(details ? report.workloads.map((workload) => ["workload", workloadLine(workload)]) : []),
-    ...(link === "" ? [] : [["links", link]]),
-    ["writes", durabilityLine(report)],
+function detailSections(report: Report, look: Look): readonly (readonly string[])[] {
+  const { paint, columns } = look;
+  const { head, rows, legend } = percentilesTable(report);
+  const notes = [legend, schedulingLine(report)].flatMap((note) => wrap(note, columns));
+  return [
+    [...tableLines(head, rows, 2, look), ...notes.map((line) => paint("dim", line))],
+    report.regions.flatMap((row) => wrap(regionSentence(row, report), columns)),
+    detailsOf(report).flatMap(({ label, lines }) =>
+      lines.flatMap((text) =>
+        wrap(text, columns - LABEL_COLUMNS).map(
+          (line, i) => `${paint("dim", (i === 0 ? label : "").padEnd(LABEL_COLUMNS))}${line}`,
+        ),
+      ),
+    ),
   ];
-  return lines.flatMap(([label = "", text = ""]) => {
-    const [first = "", ...rest] = wrap(text, columns - 10);
-    return [`${paint("dim", label.padEnd(10))}${first}`, ...rest.map((line) => `${" ".repeat(10)}${line}`)];
+}
+
+/** The first `labels` columns are repeated in every part of a table that is too wide. */
+function tableLines(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+  labels: number,
+  { paint }: Look,
+): readonly string[] {
+  const widths = head.map((heading, i) => 2 + Math.max(heading.length, ...rows.map((row) => row[i]?.length ?? 0)));
+  const first = head.slice(0, labels).map((_, i) => i);
+  const parts: number[][] = [];
+  for (let i = labels; i < head.length; i++) {
+    const wider = [...(parts.at(-1) ?? first), i];
+    const fits = wider.reduce((sum, column) => sum + (widths[column] ?? 0), -2) <= TABLE_WIDTH_MAX;
+    parts.splice(fits ? -1 : parts.length, 1, fits ? wider : [...first, i]);
+  }
+  return parts.flatMap((part, n) => {
+    const columns = part.map(
+      (i): Column => ({ title: paint("dim", head[i] ?? ""), align: i < labels ? "left" : "right" }),
+    );
+    const table = layOutTable(
+      columns,
+      rows.map((row) => part.map((i) => row[i] ?? "")),
+    );
+    return [...(n === 0 ? [] : [""]), ...table.split("\n")];
   });
 }
 
-function checkLines({ checks }: Report, { paint, columns }: Lines): readonly string[] {
+/** @param folded the passed checks that share one line. A failed or inconclusive check is always shown in full. */
+function checkLines(
+  { checks }: Report,
+  folded: "none" | "built-in" | "all",
+  { paint, columns }: Look,
+): readonly string[] {
   const marks = { holds: paint("green", "✓"), failed: paint("red", "✗"), not_judged: paint("yellow", "?") };
-  return checks.flatMap((check) => {
-    const [first = "", ...rest] = wrap(`${checkTitle(check.name)}: ${check.detail}`, columns - 2);
-    return [`${marks[outcomeOf(check)]} ${first}`, ...rest.map((line) => `  ${line}`)];
-  });
-}
-
-function failureLines(row: RegionMetrics, { paint, columns }: Lines): readonly string[] {
-  return troublesOf(row).flatMap((trouble) =>
-    wrap(`${row.region}: ${trouble}`, columns).map((line) => paint("red", line)),
+  const passed = checks.filter((check) => outcomeOf(check) === "holds");
+  const topics = folded === "none" ? [] : passed.flatMap(({ name }) => builtInTopicOf(name) ?? []);
+  const shown = checks.filter(
+    (check) =>
+      !passed.includes(check) ||
+      folded === "none" ||
+      (folded === "built-in" && builtInTopicOf(check.name) === undefined),
   );
+  const others = checks.length - shown.length - topics.length;
+  const together = [
+    ...(others === 0 ? [] : [`${others} of the scenario's checks`]),
+    ...(topics.length === 0 ? [] : [`built-in checks: ${topics.join(", ")}`]),
+  ];
+  const lines = [
+    ...shown.map((check) => [marks[outcomeOf(check)], `${checkTitle(check.name)}: ${check.detail}`] as const),
+    ...(together.length === 0 ? [] : [[marks.holds, together.join(", and the ")] as const]),
+  ];
+  return lines.flatMap(([mark, text]) => wrap(text, columns - 2).map((line, i) => `${i === 0 ? mark : " "} ${line}`));
 }
 
-/** Breaks a sentence at spaces so that no line is longer than `columns`, unless a word is. */
+/** Breaks a sentence at spaces so that no line is longer than `columns`, unless a word is. A number keeps its unit and margin. */
 function wrap(text: string, columns: number): readonly string[] {
   const lines: string[] = [];
-  let line = "";
-  for (const word of text.split(" ")) {
-    if (line !== "" && line.length + 1 + word.length > columns) {
-      lines.push(line);
-      line = word;
-    } else {
-      line = line === "" ? word : `${line} ${word}`;
-    }
+  for (const word of text === "" ? [] : text.split(/ (?!±|(?:ms|s|min|h|[kMG]?B)\b)/)) {
+    const longer = `${lines.at(-1)} ${word}`;
+    const fits = lines.length > 0 && longer.length <= columns;
+    lines.splice(fits ? -1 : lines.length, 1, fits ? longer : word);
   }
-  return [...lines, line];
+  return lines;
 }

@@ -2,9 +2,10 @@
 
 import { z } from "zod";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
-import { metricBoundsSchema, regionMetricsSchema, regionSchema } from "./region-schema.ts";
+import { regionMetricsSchema, regionSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
 import {
+  backlogSchema,
   failoverSchema,
   faultSchema,
   outageSchema,
@@ -13,7 +14,7 @@ import {
   staleGroupSchema,
   workloadRowSchema,
 } from "./trace-schema.ts";
-import { uncertaintyField } from "./uncertainty.ts";
+import { rangesSchema, uncertaintyField } from "./uncertainty.ts";
 
 const trafficFields = {
   bytes: countOf,
@@ -211,11 +212,13 @@ export const reportSchema = z
     /** Absent from the reports of earlier releases. */
     consistency: consistencySchema.optional(),
     /** Metrics of the whole run that are known only within bounds; absent if there are none. */
-    unmeasured: z.strictObject({ bounds: metricBoundsSchema }).readonly().optional(),
+    unmeasured: z.strictObject({ bounds: rangesSchema }).readonly().optional(),
     ...uncertaintyField,
     faults: z.array(faultSchema).readonly(),
     /** For each injected fault and each region with datacenters. Absent from the reports of earlier releases. */
     recoveries: z.array(recoverySchema).readonly().optional(),
+    /** The periods in which a whole region was behind. Absent from the reports of earlier releases. */
+    backlogs: z.array(backlogSchema).readonly().optional(),
     outages: z.array(outageSchema).readonly(),
     failovers: z.array(failoverSchema).readonly(),
     workloads: z.array(workloadRowSchema).readonly(),
@@ -228,6 +231,30 @@ export const reportSchema = z
 
 /** All results of a run. */
 export type Report = z.output<typeof reportSchema>;
+
+/** The parts of a report that are computed from the measurements of a run. */
+export type Measured = Pick<
+  Report,
+  | "topology"
+  | "links"
+  | "machines"
+  | "saturation"
+  | "regions"
+  | "phases"
+  | "quorumMs"
+  | "durability"
+  | "unmeasured"
+  | "uncertainty"
+  | "faults"
+  | "recoveries"
+  | "backlogs"
+  | "outages"
+  | "failovers"
+  | "workloads"
+  | "series"
+  | "staleGroups"
+  | "spaceTimes"
+>;
 
 /** Whether no check failed. */
 export function isReportOk(report: Report): boolean {

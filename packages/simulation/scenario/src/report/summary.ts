@@ -1,15 +1,15 @@
-// The results as plain sentences, for the terminal report and the page.
+// The verdict and the details of a run as plain sentences, for the terminal, Markdown and the page.
 
 import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
-import { RECOVERIES_SHOWN_MAX, SATURATION } from "../limits.ts";
 import { isAmongFailures } from "./caveats.ts";
-import { percentText, stalePercentText } from "./cells.ts";
+import { countText, percentText, resultText } from "./cells.ts";
 import { isMeasured } from "./metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
+import { findResult, type Result } from "./results.ts";
 import type { FailoverRow, Outage, Recovery, StaleGroup, WorkloadRow } from "./trace-schema.ts";
-import { type UncertainRow, uncertaintyOf, withMargin } from "./uncertainty.ts";
+import { formatPeak, formatRange, rangeOf, type UncertainRow, withMargin } from "./uncertainty.ts";
 
 const RESOURCES = { cpu: "CPU", disk: "disk" } as const;
 
@@ -19,14 +19,12 @@ export function verdictOf(report: Report): string {
 }
 
 /** Empty if no operation failed. */
-export function failuresLine({ regions }: Report): string {
-  const failed = regions.reduce((sum, { operations }) => sum + operations.failed, 0);
-  const all = regions.reduce((sum, { operations }) => sum + operations.succeeded, failed);
-  const [low = 0, high = 0] = ([0, 1] as const).map((end) =>
-    regions.reduce((sum, row) => sum + uncertaintyOf(row, "operations.failed", row.operations.failed)[end], 0),
-  );
-  if (low < high) {
-    return `${percentText((100 * low) / (all || 1))} to ${percentText(Math.min(100, (100 * high) / all))} of the operations failed.`;
+export function failuresLine(report: Report): string {
+  const failed = report.regions.reduce((sum, { operations }) => sum + operations.failed, 0);
+  const all = report.regions.reduce((sum, { operations }) => sum + operations.succeeded, failed);
+  const percent = findResult(report, "operations.failedPercent");
+  if (percent !== undefined && percent.low < percent.high) {
+    return `${formatRange(percent, percentText)} of the operations failed.`;
   }
   return failed === 0
     ? ""
@@ -49,6 +47,28 @@ export function schedulingLine({ scheduling }: Report): string {
   return `${subject} adds about ${read} ms to a local read, ${write} to a write; --on sim has none.`;
 }
 
+/** Groups of keys named in text; the page has them all. */
+const STALE_GROUPS_MAX = 5;
+
+/** What each fault, overload and workload did, one line each. */
+export function detailsOf(report: Report): readonly { readonly label: string; readonly lines: readonly string[] }[] {
+  const stale = report.staleGroups.filter((group) => group.stale > 0).map(staleGroupLine);
+  const more = stale.length - STALE_GROUPS_MAX;
+  return [
+    { label: "outage", lines: report.outages.map(outageLine) },
+    { label: "overload", lines: (report.saturation ?? []).map(saturationLine) },
+    { label: "recovery", lines: notableRecoveries(report).map((recovery) => recoveryLine(report, recovery)) },
+    { label: "failover", lines: report.failovers.map(failoverLine) },
+    {
+      label: "stale",
+      lines: more > 0 ? [...stale.slice(0, -more), `and ${more} more groups of keys: see report.html`] : stale,
+    },
+    { label: "workload", lines: report.workloads.map(workloadLine) },
+    { label: "links", lines: [busiestLinkLine(report)].filter((line) => line !== "") },
+    { label: "writes", lines: [durabilityLine(report)] },
+  ];
+}
+
 function checksSentence({ checks }: Report): string {
   const failed = checks.filter((check) => outcomeOf(check) === "failed").length;
   const notJudged = checks.filter((check) => outcomeOf(check) === "not_judged");
@@ -62,29 +82,25 @@ function checksSentence({ checks }: Report): string {
   return `${conclusive}, ${notJudged.length} inconclusive: ${first.notJudged}.`;
 }
 
-/** Precedes all results: without a steady state, lag depends on the length of the run. Empty if there is one. */
-export function saturationWarning({ saturation = [], phases }: Report): string {
-  const [worst, ...others] = saturation;
-  if (worst === undefined) {
-    return "";
-  }
-  const { fromMs, toMs } = worst;
-  const phase = phases.find(({ name }) => name === worst.phase);
-  const isLasting = toMs === undefined || phase === undefined || toMs >= phase.toMs - SATURATION.pauseMsMax;
-  const inPhase = phases.filter(({ recorded }) => recorded).length > 1 ? ` in phase ${worst.phase}` : "";
-  const when = isLasting ? inPhase : ` from ${formatMoment(fromMs ?? 0)} to ${formatMoment(toMs)}`;
-  const links = new Set(others.map(nameOf));
-  links.delete(nameOf(worst));
-  const more = links.size === 0 ? "" : ` Also full: ${[...links].join(", ")}.`;
-  return `No steady state${when}: ${saturationText(worst)}.${more} A longer ${isLasting ? "run" : "overload"} would report ${worst.resource === undefined ? "more lag" : "worse results"}.`;
+/** What was full, such as `the link a → b` or `the CPU of a`. */
+export function resourceOf({ from, to, resource }: Saturation): string {
+  return resource === undefined ? `the link ${from} → ${to}` : `the ${RESOURCES[resource]} of ${from}`;
 }
 
-export function saturationText(row: Saturation): string {
-  const { from, to, resource, lagGrowthMsPerSecond, bytesPerSecond } = row;
-  if (resource !== undefined) {
-    return `operations queue or fail, and the ${RESOURCES[resource]} of ${from} is full`;
-  }
-  return `lag grows by ${withMargin(row, "lagGrowthMsPerSecond", lagGrowthMsPerSecond)} ms per second, and the link ${from} → ${to} is full at ${withMargin(row, "bytesPerSecond", bytesPerSecond, rateText)}`;
+/** One line per overload: what was full, when, and how fast lag grew. */
+export function saturationLine(row: Saturation): string {
+  const { phase, fromMs, toMs, resource, bytesPerSecond } = row;
+  const when =
+    fromMs === undefined || toMs === undefined
+      ? `in phase ${phase}`
+      : `from ${formatMoment(fromMs)} to ${formatMoment(toMs)}`;
+  return resource === undefined
+    ? `${resourceOf(row)} was full ${when} at ${withMargin(row, "bytesPerSecond", bytesPerSecond, rateText)}, and lag grew by ${growthText(row)}`
+    : `${resourceOf(row)} was full ${when}`;
+}
+
+export function growthText(row: Saturation): string {
+  return `${withMargin(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond, formatMs)} per second`;
 }
 
 /** Datacenter pairs that share a link between regions have the same utilization, so their bytes decide. */
@@ -104,7 +120,7 @@ export function busiestLinkLine({ links }: Report): string {
 }
 
 /** The busiest of the links, CPUs and disks, and of each other kind; empty without a machine profile. */
-function bottleneckLine({ links, machines = [], regions, saturation = [] }: Report): string {
+export function bottleneckLine({ links, machines = [], regions, saturation = [] }: Report): string {
   if (machines.length === 0) {
     return "";
   }
@@ -128,17 +144,32 @@ function bottleneckLine({ links, machines = [], regions, saturation = [] }: Repo
     : `The bottleneck is ${ranking}`;
 }
 
-/** Precede the results, after the warning about saturation. */
-export function notesOf(report: Report): readonly string[] {
-  return [...(report.warnings ?? []), bottleneckLine(report)].filter((line) => line !== "");
-}
-
-/** Summarizes this region's client results against the primary region; empty if nothing was measured there. */
-export function regionSentence(row: RegionMetrics, report: Report): string {
-  if (row.region === report.topology.primaryRegion) {
-    return isMeasured(row.writeMs) && !isAmongFailures(row, "writeMs", "p50") ? primarySentence(row, report) : "";
+/** A region's latency, lag and stale reads over the whole run. Empty after a failover, which these numbers would pool. */
+export function regionSentence({ region }: RegionMetrics, report: Report): string {
+  const { failovers, topology, durability } = report;
+  const find = (name: string): Result | undefined => findResult(report, name, { region });
+  const [place, source] = [placeOf(region), placeOf(topology.primaryRegion)];
+  const [write, lag, visible, visibleP99] = [
+    "writeMs.p50",
+    "replicationLagMs.p50",
+    "timeToVisibleMs.p50",
+    "timeToVisibleMs.p99",
+  ].map(find);
+  if (failovers.length > 0) {
+    return "";
   }
-  return [visibilityOf(row, report), stalenessOf(row)].filter((sentence) => sentence !== "").join(" ");
+  if (region === topology.primaryRegion) {
+    return write === undefined || isAmongFailures(write)
+      ? ""
+      : `${place} is the primary region: the median write takes ${resultText(write)}, and is acknowledged once ${formatCount(durability.datacentersDurableAtAckMin, "datacenter")} or more have it on disk.`;
+  }
+  const visibility =
+    visible === undefined
+      ? lag && `${place} runs ${resultText(lag)} behind ${source}, at the median.`
+      : `A write acknowledged in ${source} became visible in ${place} after ${resultText(visible)} at the median, and ${resultText(visibleP99)} at p99.`;
+  const [stale, staleness] = ["staleReads.percent", "staleReads.stalenessMs.max"].map(find);
+  const age = stale?.value && staleness ? `, by ${formatPeak(staleness, formatMs)}` : "";
+  return `${visibility ?? ""} ${stale ? `In ${place}, ${resultText(stale)} of the eventual reads were stale${age}.` : ""}`.trim();
 }
 
 /** What went wrong for the clients of a region; empty when nothing did. */
@@ -147,13 +178,13 @@ export function troublesOf(row: RegionMetrics): readonly string[] {
   const codes = Object.entries(errors).map(
     ([code, count]) => `${code} ${withMargin(row, `operations.errors.${code}`, count, String)}`,
   );
-  const [, failedMax] = uncertaintyOf(row, "operations.failed", failed);
+  const failedMax = rangeOf(row, "operations.failed", failed).high;
   return [
     ...(failed === 0 && failedMax > 0
       ? [`up to ${formatCount(failedMax, "operation")} outside the sample may have failed`]
       : []),
-    ...(failed > 0 ? [`${countText(row, "operations.failed", failed, "operation")} failed (${codes.join(", ")})`] : []),
-    ...(row.probesUnseen > 0 ? [`${countText(row, "probesUnseen", row.probesUnseen, "probe")} not seen in time`] : []),
+    ...(failed > 0 ? [`${countIn(row, "operations.failed", failed, "operation")} failed (${codes.join(", ")})`] : []),
+    ...(row.probesUnseen > 0 ? [`${countIn(row, "probesUnseen", row.probesUnseen, "probe")} not seen in time`] : []),
     ...(row.unmeasured === undefined ? [] : unmeasuredLines(row.unmeasured)),
   ];
 }
@@ -179,85 +210,36 @@ function unmeasuredLines({
   ];
 }
 
-/** The recoveries that a summary shows, the costliest first. Those of regions that a fault did not set back are left out. */
+/** The recoveries that the details show, the costliest first. Those of regions that a fault did not set back are left out. */
 export function notableRecoveries({ recoveries = [] }: Report): readonly Recovery[] {
   return recoveries
     .filter(({ catchUpMs, neededSnapshot, fellBehind }) => catchUpMs !== 0 || neededSnapshot || fellBehind)
     .toSorted((a, b) => Number(b.catchUpMs === null) - Number(a.catchUpMs === null) || b.peakLagMs - a.peakLagMs);
 }
 
-/** One line for each of the costliest. */
-export function recoveryLines(report: Report): readonly string[] {
-  const notable = notableRecoveries(report);
-  const lines = notable.slice(0, RECOVERIES_SHOWN_MAX).map((recovery) => {
-    const { region, catchUpMs, peakLagMs, peakExposure: risk, neededSnapshot } = recovery;
-    const fault = faultTitle(report, recovery);
-    const caughtUp =
-      catchUpMs === null
-        ? `was still behind when the load ended, after ${fault}`
-        : catchUpMs === 0
-          ? `fell behind during ${fault}, and caught up before it ended`
-          : `caught up ${withMargin(recovery, "catchUpMs", catchUpMs, formatMs)} after ${fault}`;
-    const size =
-      risk === null || risk.bytes === null
-        ? ""
-        : `, ${withMargin(recovery, "peakExposure.bytes", risk.bytes, formatBytes)}`;
-    const atRisk =
-      risk === null ? "" : `, at risk ${countText(recovery, "peakExposure.entries", risk.entries)} entries${size}`;
-    return `${region} ${caughtUp}: peak lag ${withMargin(recovery, "peakLagMs", peakLagMs, formatMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
-  });
-  return notable.length > lines.length
-    ? [...lines, `and ${notable.length - lines.length} more: see report.html`]
-    : lines;
+/** One line per fault and region. */
+function recoveryLine(report: Report, recovery: Recovery): string {
+  const { region, catchUpMs, peakLagMs, peakExposure: risk, neededSnapshot } = recovery;
+  const fault = faultTitle(report, recovery);
+  const caughtUp =
+    catchUpMs === null
+      ? `was still behind when the load ended, after ${fault}`
+      : catchUpMs === 0
+        ? `fell behind during ${fault}, and caught up before it ended`
+        : `caught up ${withMargin(recovery, "catchUpMs", catchUpMs, formatMs)} after the end of ${fault}`;
+  const size = risk?.bytes == null ? "" : `, ${withMargin(recovery, "peakExposure.bytes", risk.bytes, formatBytes)}`;
+  const atRisk =
+    risk === null ? "" : `, at risk ${countIn(recovery, "peakExposure.entries", risk.entries)} entries${size}`;
+  return `${region} ${caughtUp}: peak lag ${withMargin(recovery, "peakLagMs", peakLagMs, formatMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
 }
 
 export function faultTitle({ faults }: Report, { fault, name }: Recovery): string {
-  const { kind = "fault", atMs = 0 } = faults[fault] ?? {};
-  return `the ${name ?? kind} at ${formatMoment(atMs)}`;
-}
-
-function primarySentence(row: RegionMetrics, report: Report): string {
-  const { region, writeMs } = row;
-  const datacenters = formatCount(report.durability.datacentersDurableAtAckMin, "datacenter");
-  const place = placeOf(region);
-  const holds =
-    report.failovers.length === 0
-      ? `${place} is the primary region: a write costs`
-      : `${place} was the initial primary region: a write cost`;
-  return `${holds} its clients ${withMargin(row, "writeMs.p50", writeMs.p50, formatMs)} (p50) and is acknowledged once ${datacenters} or more have it on disk.`;
-}
-
-/** Where entries came from: after a failover, from more than one place. */
-function sourceOf({ failovers, topology }: Report): string {
-  return failovers.length === 0 ? placeOf(topology.primaryRegion) : "the primary region";
-}
-
-function visibilityOf(row: RegionMetrics, report: Report): string {
-  const source = sourceOf(report);
-  if (row.timeToVisibleMs !== null) {
-    const { p50, p99 } = row.timeToVisibleMs;
-    return `A write acknowledged in ${source} became visible in ${placeOf(row.region)} after ${withMargin(row, "timeToVisibleMs.p50", p50, formatMs)} (p50), ${withMargin(row, "timeToVisibleMs.p99", p99, formatMs)} (p99).`;
-  }
-  return isMeasured(row.replicationLagMs)
-    ? `${placeOf(row.region)} runs ${withMargin(row, "replicationLagMs.p50", row.replicationLagMs.p50, formatMs)} (p50) behind ${source}.`
-    : "";
-}
-
-function stalenessOf(row: RegionMetrics): string {
-  const { reads, stale, stalenessMs } = row.staleReads;
-  if (reads === 0) {
-    return "";
-  }
-  if (stale === 0 && row.uncertainty !== undefined) {
-    return `${stalePercentText(row)} of its eventual reads were stale.`;
-  }
-  return stale === 0
-    ? `None of ${formatCount(reads, "eventual read")} there was stale.`
-    : `${stalePercentText(row)} of its eventual reads returned what had already been overwritten, for up to ${withMargin(row, "staleReads.stalenessMs.max", stalenessMs.max, formatMs)}.`;
+  const { kind = "fault", atMs = 0, endedAtMs = null } = faults[fault] ?? {};
+  return `${name ?? kind} (${formatMoment(atMs)} to ${endedAtMs === null ? "the end" : formatMoment(endedAtMs)})`;
 }
 
 /** One line per outage: its duration, start and breakdown. */
-export function outageLine(outage: Outage): string {
+function outageLine(outage: Outage): string {
   const { region, atMs, rtoMs, detectMs, electMs, firstCommitMs, fault } = outage;
   const cause = ` (${fault === null ? "" : `${fault}, `}seen from ${region})`;
   if (rtoMs === null) {
@@ -272,7 +254,7 @@ export function outageLine(outage: Outage): string {
 }
 
 /** One line per failover: where to, and what it cost. */
-export function failoverLine(row: FailoverRow): string {
+function failoverLine(row: FailoverRow): string {
   const { atMs, toRegion, forced, epoch, certificate } = row;
   const what = `${forced ? "forced" : "planned"} to ${toRegion} at ${formatMoment(atMs)}, epoch ${epoch}`;
   if (certificate === null) {
@@ -283,38 +265,37 @@ export function failoverLine(row: FailoverRow): string {
     spanMs == null || commits === 0
       ? ""
       : `, written within ${withMargin(row, "certificate.spanMs", spanMs, formatMs)}`;
-  const size = bytes === null ? "" : ` (${countText(row, "certificate.bytes", bytes)} bytes)`;
+  const size = bytes === null ? "" : ` (${countIn(row, "certificate.bytes", bytes)} bytes)`;
   return commits === null
-    ? `${what}: lost the contents of ${countText(row, "certificate.entries", entries)} entries that could not be read from any disk`
-    : `${what}: ${countText(row, "certificate.commits", commits, "commit")} certified as lost${size}${span}`;
+    ? `${what}: lost the contents of ${countIn(row, "certificate.entries", entries)} entries that could not be read from any disk`
+    : `${what}: ${countIn(row, "certificate.commits", commits, "commit")} certified as lost${size}${span}`;
 }
 
 /** One line per group of keys and region: how much of what was read was stale, and how old. */
-export function staleGroupLine({ keyPrefix, region, reads, stale, ...group }: StaleGroup): string {
+function staleGroupLine({ keyPrefix, region, reads, stale, ...group }: StaleGroup): string {
   return `${keyPrefix} read from ${region}: ${stale} of ${formatCount(reads, "read")} stale (${formatPercent(stale, reads)}), p50 ${formatMs(group.stalenessMsP50)}, worst ${formatMs(group.stalenessMsMax)}`;
 }
 
 /** One line per workload: what it counted. */
-export function workloadLine({ name, kind, region, counts, uncertainty }: WorkloadRow): string {
+function workloadLine({ name, kind, region, counts, uncertainty }: WorkloadRow): string {
   const numbers = Object.entries(counts).map(
-    ([what, value]) => `${what} ${countText({ uncertainty }, `counts.${what}`, value)}`,
+    ([what, value]) => `${what} ${countIn({ uncertainty }, `counts.${what}`, value)}`,
   );
   return `${name} (${kind}, ${region})${numbers.length === 0 ? "" : `: ${numbers.join(", ")}`}`;
 }
 
 /** The durability guarantee, and whether it was met. */
-export function durabilityLine({ durability, uncertainty }: Report): string {
-  const { acknowledged, lost, lostUncertified, datacentersDurableAtAckMin } = durability;
+export function durabilityLine(report: Report): string {
+  const { acknowledged, lost, lostUncertified, datacentersDurableAtAckMin } = report.durability;
   if (acknowledged === 0) {
     return "no write of a workload or a probe was acknowledged";
   }
   const certified = lost === 0 ? "" : `, ${lostUncertified} of them uncertified`;
-  return `${countText({ uncertainty }, "durability.acknowledged", acknowledged, "acknowledged write")}, ${withMargin({ uncertainty }, "durability.lost", lost, String)} lost${certified}; each on disk in at least ${formatCount(datacentersDurableAtAckMin, "datacenter")}`;
+  return `${countIn(report, "durability.acknowledged", acknowledged, "acknowledged write")}, ${withMargin(report, "durability.lost", lost, String)} lost${certified}; each on disk in at least ${formatCount(datacentersDurableAtAckMin, "datacenter")}`;
 }
 
-function countText(row: UncertainRow, name: string, count: number, noun?: string): string {
-  const text = withMargin(row, name, count, (value) => value.toLocaleString("en-US"));
-  return noun === undefined ? text : `${text} ${noun}${text === "1" ? "" : "s"}`;
+function countIn(row: UncertainRow, name: string, count: number, noun?: string): string {
+  return countText(rangeOf(row, name, count), noun);
 }
 
 function rateText(bytesPerSecond: number): string {
@@ -323,8 +304,4 @@ function rateText(bytesPerSecond: number): string {
 
 function utilizationText(row: UncertainRow & { readonly utilizationPercent?: number | undefined }): string {
   return withMargin(row, "utilizationPercent", row.utilizationPercent ?? 0, (percent) => formatPercent(percent, 100));
-}
-
-function nameOf({ from, to, resource }: Saturation): string {
-  return resource === undefined ? `${from} → ${to}` : `the ${RESOURCES[resource]} of ${from}`;
 }

@@ -46,9 +46,23 @@ export const recoverySchema = z
   .readonly();
 export type Recovery = z.output<typeof recoverySchema>;
 
+/** A period in which the lag of even the most advanced datacenter of a region was above normal. */
+export const backlogSchema = z
+  .strictObject({
+    region: z.string(),
+    fromMs: ms,
+    /** Null: it was still behind when the load ended. */
+    toMs: ms.nullable(),
+    /** While the load ran. */
+    peakLagMs: ms,
+    ...uncertaintyField,
+  })
+  .readonly();
+export type RegionBacklog = z.output<typeof backlogSchema>;
+
 export const outageSchema = z
   .strictObject({
-    /** The region of the probing client: the length of an outage depends on the client's distance. */
+    /** The region of the probing client, or without a probe of the clients whose writes show it: the length of an outage depends on the client's distance. */
     region: z.string(),
     /** When the first strong write that failed was issued. */
     atMs: ms,

@@ -1,69 +1,88 @@
-// The uncertainty of a sampled run's numbers: how a report stores it, and how it is shown.
+// The range of a number that is not known exactly: how a report stores it, and how it is read and shown.
 import { formatNumber } from "@kvorum/base";
 import { z } from "zod";
+import type { Bounds } from "./bounds.ts";
+
+/** By a number's path within its row, such as `writeMs.p99`: the ends of its range; null: there is no upper bound. */
+export const rangesSchema = z.record(z.string(), z.tuple([z.number(), z.number().nullable()]).readonly()).readonly();
 
 /**
- * By a number's path within its row, such as `writeMs.p99`: the range in which a run of every operation has it in about 95% of the
- * cases; null: there is no upper bound. A number without an entry is exact. Only the rows of a sampled run have this field.
+ * The range in which a run of every operation has the number in about 95% of the cases. A number without an entry is exact. Only the
+ * rows of a sampled run have this field.
  */
-export const uncertaintyField = {
-  uncertainty: z
-    .record(z.string(), z.tuple([z.number(), z.number().nullable()]).readonly())
-    .readonly()
-    .optional(),
-};
+export const uncertaintyField = { uncertainty: rangesSchema.optional() };
 
-export type Uncertainty = NonNullable<z.output<typeof uncertaintyField.uncertainty>>;
+export type Uncertainty = z.output<typeof rangesSchema>;
 
+/** A row has ranges from sampling, and from samples that are known only within bounds. */
 export interface UncertainRow {
   readonly uncertainty?: Uncertainty | undefined;
+  readonly unmeasured?: { readonly bounds: Uncertainty } | undefined;
 }
 
-export function uncertaintyOf(
-  { uncertainty }: UncertainRow,
-  name: string,
-  value: number,
-): readonly [low: number, high: number] {
-  const [low, high] = uncertainty?.[name] ?? [value, value];
-  return [low, high ?? Infinity];
+export type Format = (value: number) => string;
+
+export const UNKNOWN: Bounds = { value: 0, low: 0, high: Infinity };
+/** The duration of something that never ended, which exceeds any bound. */
+export const ENDLESS: Bounds = exactly(Infinity);
+
+export function exactly(value: number): Bounds {
+  return { value, low: value, high: value };
 }
 
-/** A formatted number with its uncertainty: `120 ms ±3%`, `80 ms to 300 ms`, or `at least 80 ms`. A wide range is shown without the number. */
-export function withMargin(
-  row: UncertainRow,
-  name: string,
-  value: number,
-  format: (value: number) => string = formatNumber,
-): string {
-  const [low, high] = uncertaintyOf(row, name, value);
-  if (high === Infinity && low < high) {
-    return low === 0 ? "unknown" : `at least ${format(low)}`;
-  }
-  const percent = Math.ceil((100 * Math.max(high - value, value - low)) / value);
-  if (low === high || format(low) === format(high)) {
-    return format(value);
-  }
-  return percent <= MARGIN_PERCENT_MAX && !format(value).endsWith("%")
-    ? `${format(value)} ±${percent}%`
-    : `${format(low)} to ${format(high)}`;
+/** A number of a row, with the range that covers both sources of uncertainty. */
+export function rangeOf({ uncertainty, unmeasured }: UncertainRow, name: string, value: number): Bounds {
+  const [low, high] = unmeasured?.bounds[name] ?? [value, value];
+  const [least, most] = uncertainty?.[name] ?? [low, high];
+  return { value, low: Math.min(low, least), high: Math.max(high ?? Infinity, most ?? Infinity) };
+}
+
+/** Applies a function that grows with each of its arguments. Null if no part is given. */
+export function combine(parts: readonly (Bounds | null)[], of: (numbers: number[]) => number): Bounds | null {
+  const given = parts.filter((part) => part !== null);
+  const at = (end: keyof Bounds): number => of(given.map((part) => part[end]));
+  return given.length === 0 ? null : { value: at("value"), low: at("low"), high: at("high") };
+}
+
+export function largest(parts: readonly (Bounds | null)[]): Bounds | null {
+  return combine(parts, (numbers) => Math.max(...numbers));
+}
+
+export function total(parts: readonly (Bounds | null)[]): Bounds {
+  return combine(parts, (numbers) => numbers.reduce((sum, it) => sum + it)) ?? exactly(0);
+}
+
+export function scaled({ value, low, high }: Bounds, factor: number): Bounds {
+  return { value: value * factor, low: low * factor, high: high * factor };
 }
 
 /** A wider range is rarely symmetric. */
 const MARGIN_PERCENT_MAX = 25;
 
-/** A copy in which every uncertain number is at one end of its range. */
-export function atEndOfRange<T>(tree: T, end: 0 | 1, row: UncertainRow = {}, path = ""): T {
-  if (typeof tree === "number") {
-    return uncertaintyOf(row, path.slice(1), tree)[end] as T;
+/** A number with its range: `120 ms ±3%`, `80 ms to 300 ms`, or `at least 80 ms`. A wide range is shown without the number. */
+export function formatRange({ value, low, high }: Bounds, format: Format = formatNumber): string {
+  if (high === Infinity) {
+    return low === 0 ? "unknown" : low === Infinity ? "∞" : `at least ${format(low)}`;
   }
-  if (typeof tree !== "object" || tree === null) {
-    return tree;
+  if (format(low) === format(high)) {
+    return format(value);
   }
-  if (Array.isArray(tree)) {
-    return tree.map((element) => atEndOfRange(element, end)) as T;
+  const percent = Math.ceil((100 * Math.max(high - value, value - low)) / value);
+  return percent <= MARGIN_PERCENT_MAX && !format(value).endsWith("%")
+    ? `${format(value)} ±${percent}%`
+    : `${format(low)} to ${format(high)}`;
+}
+
+/** A maximum in a sentence: `up to 120 ms ±3%`, `up to 300 ms (at least 80 ms)`, or `at least 80 ms`. */
+export function formatPeak(peak: Bounds, format: Format): string {
+  const text = formatRange(peak, format);
+  if (peak.high === Infinity) {
+    return peak.low === 0 ? "an unknown amount" : text;
   }
-  const [own, prefix] = "uncertainty" in tree ? [tree as UncertainRow, ""] : [row, path];
-  return Object.fromEntries(
-    Object.entries(tree).map(([key, it]) => [key, atEndOfRange(it, end, own, `${prefix}.${key}`)]),
-  ) as T;
+  const least = peak.low === 0 ? "" : ` (at least ${format(peak.low)})`;
+  return text.includes(" to ") ? `up to ${format(peak.high)}${least}` : `up to ${text}`;
+}
+
+export function withMargin(row: UncertainRow, name: string, value: number, format?: Format): string {
+  return formatRange(rangeOf(row, name, value), format);
 }

@@ -11,22 +11,30 @@ import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-ex
 import { exposureSeriesOf } from "../measurements/exposure.ts";
 import { findSaturation } from "../measurements/find-saturation.ts";
 import { createPrediction } from "../measurements/predict-visibility.ts";
-import { recoveriesOf } from "../measurements/recoveries.ts";
+import { backlogsOf, recoveriesOf } from "../measurements/recoveries.ts";
 import { type RunFindings, regionMetrics, regionRow } from "../measurements/region-rows.ts";
 import { RegionTallies } from "../measurements/region-tallies.ts";
 import { visibilityOf } from "../measurements/visibility.ts";
+import { availabilityTimeoutMs } from "../probe/availability-probe.ts";
 import { withCaveats } from "../report/caveats.ts";
 import { linksCheck } from "../report/links.ts";
-import type { MetricBounds } from "../report/region-schema.ts";
-import { type Check, leaveUnchecked, type PhaseRow, type Report, type ReportTopology } from "../report/report.ts";
+import {
+  type Check,
+  leaveUnchecked,
+  type Measured,
+  type PhaseRow,
+  type Report,
+  type ReportTopology,
+} from "../report/report.ts";
 import type { WorkloadRow } from "../report/trace-schema.ts";
+import type { Uncertainty } from "../report/uncertainty.ts";
 import { PLAY } from "../schema/expectation-checks.ts";
 import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
-import { eventsOf, outagesFrom } from "../traces/outages.ts";
+import { eventsOf, outagesFrom, samplesFromWrites } from "../traces/outages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
 import { estimateMetrics, type MetricContext } from "./estimate-metrics.ts";
-import type { Findings, Measured } from "./findings.ts";
+import type { Findings } from "./findings.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** What the report takes from the run's options. */
@@ -74,7 +82,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
 }
 
 function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rttMs: CheckedMetrics["rttMs"]): Measured {
-  const { recorder, sampled, faults } = findings;
+  const { sampled, faults } = findings;
   const predict = createPrediction({
     topology: cluster.topology,
     seed: findings.seed,
@@ -88,11 +96,7 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rtt
     links: linkRows(findings, cluster.topology),
     durability: durabilityOf(findings),
     workloads: workloadRows(findings),
-    outages: {
-      region: scenario.probes.availability?.clientRegion ?? cluster.topology.primaryRegion,
-      faults,
-      events: eventsOf(findings.nodeMeasurements, recorder.originAtMs),
-    },
+    ...availabilityOf({ scenario, cluster }, findings, rttMs),
   };
   const metrics =
     sampled === null
@@ -106,6 +110,37 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rtt
     ...metrics,
     ...unmeasuredOf(findings, metrics.durability),
     faults,
+  };
+}
+
+/** Without a probe, outages are those of the writers in the primary region, or else in the first region that has any. */
+function availabilityOf(
+  { scenario, cluster }: Pick<ReportSubject, "scenario" | "cluster">,
+  { availability, writes, recorder, faults, nodeMeasurements }: Findings,
+  rttMs: CheckedMetrics["rttMs"],
+): Pick<MetricContext, "outages" | "availability"> {
+  const { primaryRegion } = cluster.topology;
+  const { originAtMs } = recorder;
+  const context = { faults, events: eventsOf(nodeMeasurements, originAtMs) };
+  if (availability !== null) {
+    return {
+      availability,
+      outages: { ...context, region: scenario.probes.availability?.clientRegion ?? primaryRegion },
+    };
+  }
+  const all = [...writes.all, ...recorder.failedWrites].filter(({ sentAtMs }) => sentAtMs >= originAtMs);
+  const region = (all.find((it) => it.region === primaryRegion) ?? all[0])?.region ?? primaryRegion;
+  const own = all
+    .filter((write) => write.region === region)
+    .map((write) => ({
+      issuedAtMs: write.sentAtMs - originAtMs,
+      endedAtMs: ("code" in write ? write.failedAtMs : write.ackedAtMs) - originAtMs,
+      code: "code" in write ? write.code : null,
+    }));
+  const outages = { ...context, region };
+  return {
+    availability: samplesFromWrites(own, outages, availabilityTimeoutMs(rttMs(region, primaryRegion))),
+    outages,
   };
 }
 
@@ -141,7 +176,8 @@ function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "fa
     quorumMs: quorumOf(findings).distribution(),
     durability,
     recoveries,
-    outages: outagesFrom(findings.availability ?? [], context.outages),
+    backlogs: backlogsOf(record, plan, context.rttMs),
+    outages: outagesFrom(context.availability, context.outages),
     failovers: findings.failovers,
     workloads,
     series: {
@@ -197,7 +233,7 @@ function unmeasuredOf(
 ): Pick<Report, "unmeasured"> {
   // A real network does not say how full it is.
   const hasLinks = record.replicas.length < 2 || traffic.links.some(({ last }) => last.bandwidthBytesPerSecond > 0);
-  const bounds: MetricBounds = {
+  const bounds: Uncertainty = {
     ...(lost.unread > 0 && {
       "durability.lost": [durability.lost, durability.lost + lost.unread],
       "durability.lostUncertified": [durability.lostUncertified, durability.lostUncertified + lost.unread],

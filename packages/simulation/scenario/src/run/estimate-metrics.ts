@@ -13,19 +13,22 @@ import type { SampledRun } from "../estimates/sampled-run.ts";
 import { StaleReads } from "../estimates/stale-reads.ts";
 import type { Prediction } from "../measurements/predict-visibility.ts";
 import { visibilityOfCurve } from "../measurements/visibility.ts";
+import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import { withCaveats } from "../report/caveats.ts";
 import type { RegionRow } from "../report/region-schema.ts";
-import type { Report } from "../report/report.ts";
+import type { Measured, Report } from "../report/report.ts";
 import type { Recovery, WorkloadRow } from "../report/trace-schema.ts";
-import { uncertaintyOf } from "../report/uncertainty.ts";
+import { ENDLESS, rangeOf } from "../report/uncertainty.ts";
 import { countIn } from "../sampling/sample.ts";
 import type { OutageContext } from "../traces/outages.ts";
-import type { Findings, Measured } from "./findings.ts";
+import type { Findings } from "./findings.ts";
 
 /** What both kinds of run build their metrics from. The rows describe what was simulated. */
 export interface MetricContext extends Pick<Measured, "links" | "durability" | "workloads"> {
   readonly findings: Findings;
   readonly outages: OutageContext;
+  /** Of the probe, or derived from the writes of the workloads. */
+  readonly availability: readonly AvailabilitySample[];
   readonly predict: Prediction;
   readonly rttMs: (a: string, b: string) => number;
 }
@@ -73,7 +76,8 @@ export function estimateMetrics(run: SampledRun, context: MetricContext): Omit<M
     quorumMs: quorumOf(run, recorded, findings, uncertainty),
     durability: estimateDurability(run, { durability: context.durability, failovers }, uncertainty),
     recoveries,
-    outages: estimateOutages(run, findings.availability ?? [], context.outages, uncertainty),
+    backlogs: backlogs.periods(context.rttMs),
+    outages: estimateOutages(run, context.availability, context.outages, uncertainty),
     failovers: estimateFailovers(run, failovers),
     workloads: context.workloads.map((row, position) => workloadRow(run, row, position)),
     series: {
@@ -98,12 +102,12 @@ function regionRow(
   const audit = findings.spaceTimeTraces.breaches.find((it) => it.region === region);
   // Only a stale read can violate a session guarantee, and the audit saw only the simulated ones.
   const violations = (name: "readYourWrites" | "monotonicReads"): number => {
-    const [, high] = uncertaintyOf(metrics, "staleReads.stale", staleReads.stale);
+    const { high } = rangeOf(metrics, "staleReads.stale", staleReads.stale);
     return uncertainty.count(`staleReads.${name}`, { value: audit?.[name] ?? 0, low: 0, high });
   };
   const catchUp = recoveries
-    .map((it) => [it.catchUpMs ?? Infinity, ...uncertaintyOf(it, "catchUpMs", it.catchUpMs ?? Infinity)] as const)
-    .reduce((longest, [value, low, high]) => largerOf(longest, { value, low, high }), around(0));
+    .map((it) => (it.catchUpMs === null ? ENDLESS : rangeOf(it, "catchUpMs", it.catchUpMs)))
+    .reduce(largerOf, around(0));
   const row = {
     ...metrics,
     staleReads: {

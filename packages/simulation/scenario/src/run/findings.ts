@@ -9,7 +9,7 @@ import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { ConsistencyRow, LinkRow, Report, Scheduling } from "../report/report.ts";
+import type { ConsistencyRow, LinkRow, Scheduling } from "../report/report.ts";
 import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
 import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
@@ -52,26 +52,3 @@ export interface Findings {
   /** Set if only a part of the scenario was simulated. The other fields describe that part. */
   readonly sampled: SampledLoad | null;
 }
-
-/** The parts of a report that are computed from the findings. */
-export type Measured = Pick<
-  Report,
-  | "topology"
-  | "links"
-  | "machines"
-  | "saturation"
-  | "regions"
-  | "phases"
-  | "quorumMs"
-  | "durability"
-  | "unmeasured"
-  | "uncertainty"
-  | "faults"
-  | "recoveries"
-  | "outages"
-  | "failovers"
-  | "workloads"
-  | "series"
-  | "staleGroups"
-  | "spaceTimes"
->;

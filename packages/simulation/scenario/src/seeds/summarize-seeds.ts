@@ -1,10 +1,10 @@
 // Summarizes one scenario over many seeds: each metric's range, the failed seeds, and the worst one. Virtual time only:
 // there a seed determines the run, so the worst one can be replayed.
 import { medianOf } from "@kvorum/measurements";
-import type { Expectation } from "../expectation/expectation-schema.ts";
-import { findRange } from "../expectation/find-metric.ts";
-import { REGION_METRICS } from "../report/metrics.ts";
+import { formatOf } from "../report/cells.ts";
 import { isReportOk, type Report } from "../report/report.ts";
+import { findResult, type Result, regionSummaryOf } from "../report/results.ts";
+import { combine, type Uncertainty, withMargin } from "../report/uncertainty.ts";
 
 /** A metric's minimum, median and maximum over all seeds. */
 export interface SeedRange {
@@ -17,6 +17,8 @@ export interface SeedRange {
   readonly max: number;
   /** The seed of the maximum. */
   readonly maxSeed: number;
+  /** The ranges of `min`, `median` and `max`; absent if the metric is exact under every seed. */
+  readonly uncertainty?: Uncertainty;
 }
 
 export interface FailedSeed {
@@ -40,7 +42,11 @@ export interface SeedSummary {
   }[];
 }
 
-const PERCENTILES = ["p50", "p99"] as const;
+const STATISTICS = {
+  min: (values: number[]) => Math.min(...values),
+  median: (values: number[]) => medianOf(values) ?? 0,
+  max: (values: number[]) => Math.max(...values),
+} as const;
 
 /** Of the whole run; those that were not measured are left out. */
 const RUN_METRICS = [
@@ -57,15 +63,15 @@ const RUN_METRICS = [
 export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
   const failed = reports.filter((report) => !isReportOk(report));
   const worst = reports.toSorted((a, b) => failuresOf(b) - failuresOf(a) || lagOf(b) - lagOf(a))[0];
-  const metrics = [...(worst?.regions ?? []).flatMap(({ region }) => regionMetrics(region)), ...runMetrics(reports)];
-  const samples = metrics.map(({ region, figure, about }) => ({
-    region,
-    figure,
-    values: reports.flatMap((report) => {
-      const value = findRange(about, report)?.[1];
-      return value === undefined ? [] : { seed: report.seed, value };
-    }),
-  }));
+  // A count of outages says nothing about a scenario that never has one.
+  const ofRun = RUN_METRICS.filter((name) => name !== "outages.count" || reports.some((it) => it.outages.length > 0));
+  const results = reports.flatMap((report) =>
+    [...regionSummaryOf(report), ...ofRun.flatMap((name) => findResult(report, name) ?? [])].map((result) => ({
+      ...result,
+      seed: report.seed,
+    })),
+  );
+  const byMetric = [...Map.groupBy(results, ({ region, name }) => `${region} ${name}`).values()];
   return {
     scenario: worst?.scenario ?? "",
     ok: failed.length === 0,
@@ -75,14 +81,20 @@ export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
       checks: checks.filter(({ ok }) => !ok).map(({ name, detail }) => ({ name, detail })),
     })),
     worstSeed: worst?.seed ?? 0,
-    figures: samples.flatMap(({ values, ...metric }) => rangeOf(metric, values) ?? []),
-    unbounded: samples
-      .map(({ values, ...metric }) => ({
-        ...metric,
-        seeds: values.flatMap(({ seed, value }) => (Number.isFinite(value) ? [] : seed)),
-      }))
-      .filter(({ seeds }) => seeds.length > 0),
+    figures: byMetric.flatMap((all) => seedRangeOf(all.filter(({ high }) => high < Infinity))),
+    unbounded: byMetric
+      .map((all) => all.filter(({ high }) => high === Infinity))
+      .flatMap(([first, ...others]) =>
+        first === undefined
+          ? []
+          : { region: first.region, figure: first.name, seeds: [first, ...others].map(({ seed }) => seed) },
+      ),
   };
+}
+
+/** The minimum, median and maximum, each with its unit and range. */
+export function formatSeedRange(range: SeedRange): readonly string[] {
+  return (["min", "median", "max"] as const).map((it) => withMargin(range, it, range[it], formatOf(range.figure)));
 }
 
 function failuresOf({ checks }: Report): number {
@@ -93,42 +105,29 @@ function lagOf({ regions }: Report): number {
   return Math.max(0, ...regions.map(({ replicationLagMs }) => replicationLagMs?.p99 ?? 0));
 }
 
-type Named = Pick<SeedRange, "region" | "figure">;
-type Metric = Named & { readonly about: Expectation };
-
-function regionMetrics(region: string): readonly Metric[] {
-  const distributions = REGION_METRICS.filter(({ isDetail }) => isDetail !== true).flatMap(({ name }) =>
-    PERCENTILES.map((percentile) => ({
-      region,
-      figure: `${name}.${percentile}`,
-      about: { metric: name, region, percentile },
-    })),
-  );
+/** Empty without a result. */
+function seedRangeOf(results: readonly (Result & { readonly seed: number })[]): readonly SeedRange[] {
+  const most = results.toSorted((a, b) => a.value - b.value).at(-1);
+  const [min, median, max] = Object.values(STATISTICS).map((statistic) => combine(results, statistic));
+  if (most === undefined || !min || !median || !max) {
+    return [];
+  }
+  const uncertainty = {
+    min: [min.low, min.high],
+    median: [median.low, median.high],
+    max: [max.low, max.high],
+  } as const;
   return [
-    ...distributions,
-    { region, figure: "staleReads.percent", about: { metric: "staleReads.percent", region } },
-    { region, figure: "catchUpMs", about: { metric: "catchUpMs", region } },
+    {
+      ...{
+        region: most.region,
+        figure: most.name,
+        min: min.value,
+        median: median.value,
+        max: max.value,
+        maxSeed: most.seed,
+      },
+      ...(results.some(({ low, high }) => low < high) && { uncertainty }),
+    },
   ];
-}
-
-/** Of scenarios that probe for outages or fail over. */
-function runMetrics(reports: readonly Report[]): readonly Metric[] {
-  const hasOutages = reports.some(({ outages }) => outages.length > 0);
-  return RUN_METRICS.filter((metric) => hasOutages || !metric.startsWith("outages.")).map((metric) => ({
-    region: "",
-    figure: metric,
-    about: { metric },
-  }));
-}
-
-/** Null if no seed has a finite value. */
-function rangeOf(
-  metric: Named,
-  values: readonly { readonly seed: number; readonly value: number }[],
-): SeedRange | null {
-  const sorted = values.filter(({ value }) => Number.isFinite(value)).toSorted((a, b) => a.value - b.value);
-  const [least, median, most] = [sorted[0], medianOf(sorted.map(({ value }) => value)), sorted.at(-1)];
-  return least === undefined || median === null || most === undefined
-    ? null
-    : { ...metric, min: least.value, median, max: most.value, maxSeed: most.seed };
 }

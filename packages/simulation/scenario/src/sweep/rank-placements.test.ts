@@ -1,10 +1,10 @@
 import { createLatencyMatrix, createTopology, findCloud, findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import { findResult } from "../report/results.ts";
 import { loadScenario } from "../run/load-scenario.ts";
 import { runText } from "../testing/run-text.ts";
 import { applySettings, PLACEMENT_PATH } from "./apply-settings.ts";
 import { defaultCandidates, rankPlacements } from "./rank-placements.ts";
-import { metricsOf } from "./sweep-metrics.ts";
 
 const RATES = { "southamerica-east1": 40, "australia-southeast1": 20, "asia-south1": 30 };
 const INPUT = {
@@ -41,8 +41,8 @@ test("placement: the simulated latency of the best set is the calculated one", a
   const settings = { [PLACEMENT_PATH]: best?.regions.join("+") ?? "" };
   const placed = applySettings({ input: INPUT, topology, isPlayed: false }, settings, () => topology).topology;
   expect(placed.regions.map(({ datacenters }) => datacenters.length)).toEqual([3, 2]);
-  const metrics = metricsOf(await runText(JSON.stringify(INPUT), JSON.parse(JSON.stringify(placed))));
-  const simulatedMs = metrics.find(({ name }) => name === "weightedLatencyMs.p50")?.value;
+  const report = await runText(JSON.stringify(INPUT), JSON.parse(JSON.stringify(placed)));
+  const simulatedMs = findResult(report, "weightedLatencyMs.p50")?.value;
   expect(Math.abs(Number(simulatedMs) / Number(best?.latencyMs) - 1)).toBeLessThan(0.1);
 });
 

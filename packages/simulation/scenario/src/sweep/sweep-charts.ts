@@ -8,8 +8,8 @@ import { REGION_METRICS } from "../report/metrics.ts";
 import { PLACEMENT_PATH } from "./apply-settings.ts";
 import { isLogarithmic, magnitudeOf } from "./setting-values.ts";
 import { isPlacement, regionsText, type Sweep } from "./sweep.ts";
-import { PERCENTILES } from "./sweep-metrics.ts";
-import { findMetric } from "./sweep-point.ts";
+import type { SweepMetric } from "./sweep-metrics.ts";
+import { findMetric, type PointMetric } from "./sweep-point.ts";
 import { estimateText, shownMetrics } from "./sweep-table.ts";
 
 type Axis = Sweep["settings"][number];
@@ -50,7 +50,7 @@ function chartsOf(sweep: Sweep): readonly Chart[] {
     meaning,
     unit: "ms",
     lines: regions.flatMap(({ region }) =>
-      PERCENTILES.map((percentile) => ({
+      ["p50", "p99"].map((percentile) => ({
         label: `${region} ${percentile}`,
         className: `${regionClass(regions, region)} line-${percentile}`,
         name: `${name}.${percentile}`,
@@ -125,12 +125,10 @@ function heatMaps(sweep: Sweep, rows: Axis, columns: Axis): readonly Markup[] {
         columns.values.map((column) => {
           const point = sweep.points.find(({ values }) => values[rows.path] === row && values[columns.path] === column);
           const metric = point && findMetric(point, name);
-          return metric
-            ? { value: metric.mean, title: `${estimateText(metric)} ${unit}`, saturated: point.saturated }
-            : null;
+          return metric ? { value: metric.mean, text: textWithUnit(metric, unit), saturated: point.saturated } : null;
         }),
       );
-      return markup`<figure><figcaption><strong>${heading}</strong>${` (${unit}): ${meaning}`}</figcaption>${HeatMap({ name: heading, rows, columns, cells })}</figure>`;
+      return markup`<figure><figcaption><strong>${heading}</strong>${`: ${meaning}`}</figcaption>${HeatMap({ name: heading, rows, columns, cells })}</figure>`;
     });
 }
 
@@ -138,15 +136,19 @@ function ranking(sweep: Sweep, { path }: Axis): Markup {
   const metrics = shownMetrics(sweep).filter(({ name }) => RANKING_METRICS.includes(name));
   const rows = sweep.points.map((point) => {
     const bars = metrics.map(({ name, unit }, i) => {
-      const mean = findMetric(point, name)?.mean;
+      const metric = findMetric(point, name);
       const longest = Math.max(...sweep.points.map((other) => findMetric(other, name)?.mean ?? 0));
-      return mean === undefined
+      return metric === undefined
         ? markup`<td>–</td>`
-        : markup`<td><span class="meter series-${i === 0 ? 1 : 8}" style="--share:${mean / longest}"></span>${formatNumber(mean)} ${unit}</td>`;
+        : markup`<td><span class="meter series-${i === 0 ? 1 : 8}" style="--share:${metric.mean / longest}"></span>${textWithUnit(metric, unit)}</td>`;
     });
     return markup`<tr><th scope="row">${sweep.placement ? String(point.values[path]).split("+").map(placeOf).join(" + ") : String(point.values[path])}</th>${bars}</tr>`;
   });
   return markup`<figure class="ranking scroll"><table><thead><tr><th>${sweep.placement ? "primary + replicas" : "primary region"}</th>${metrics.map(({ heading }) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${rows}</tbody></table></figure>`;
+}
+
+function textWithUnit(metric: PointMetric, unit: SweepMetric["unit"]): string {
+  return `${estimateText(metric, unit)}${unit === "ms" ? "" : ` ${unit}`}`;
 }
 
 function winnerMap({ placement, points: [best] }: Sweep): readonly Markup[] {

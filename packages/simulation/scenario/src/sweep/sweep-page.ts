@@ -48,7 +48,7 @@ ${style}
 <div class="charts">${sweepCharts(sweep)}</div>
 <section><h2>Points</h2>${ScrollArea({ name: "Points", children: table(sweep) })}
 <ul class="note">${sweepColumns(sweep).flatMap(({ heading, meaning }) => (meaning === undefined ? [] : markup`<li>${heading}: ${meaning}</li>`))}
-<li>saturated: a link, a CPU or a disk is full, so the results depend on the length of the run</li></ul>
+<li>saturated: a link, a CPU or a disk was full, so the results depend on the length of the overload</li></ul>
 </section>
 <section><h2>Reproduce this sweep</h2><pre>${command}</pre></section>
 </main></body>

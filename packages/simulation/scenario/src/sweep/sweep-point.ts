@@ -1,12 +1,14 @@
 // The runs of one combination of settings under several seeds, reduced to means with confidence intervals.
 import { mustExist } from "@kvorum/base";
+import { answerOf, paragraphText } from "../report/answer.ts";
 import type { RegionRow } from "../report/region-schema.ts";
 import { isReportOk, type LinkRow, type Report, type Saturation } from "../report/report.ts";
+import { findResult, type Result, regionSummaryOf } from "../report/results.ts";
 import type { Settings } from "./setting-values.ts";
-import { metricsOf, type RunMetric } from "./sweep-metrics.ts";
+import { SWEEP_METRICS } from "./sweep-metrics.ts";
 
-/** The mean over the seeds, and its 95% confidence interval; null with one seed. It includes the uncertainty of sampled runs. */
-export interface PointMetric extends Pick<RunMetric, "region" | "name"> {
+/** The mean over the seeds, and its 95% confidence interval; null for an exact result of one seed. It includes the ranges of the runs. */
+export interface PointMetric extends Pick<Result, "region" | "name"> {
   readonly mean: number;
   readonly low: number | null;
   readonly high: number | null;
@@ -14,7 +16,7 @@ export interface PointMetric extends Pick<RunMetric, "region" | "name"> {
 
 export interface SweepPoint {
   readonly values: Settings;
-  /** At least half of the seeds had no steady state. */
+  /** At least half of the seeds overloaded a link, a CPU or a disk. */
   readonly saturated: boolean;
   /** More than half of the seeds passed every check. */
   readonly ok: boolean;
@@ -25,9 +27,11 @@ export interface SweepPoint {
   readonly busy: string | null;
   readonly metrics: readonly PointMetric[];
   /** Metrics without a mean: under some seed they never ended, or are known only from below. */
-  readonly unbounded: readonly Pick<RunMetric, "region" | "name">[];
+  readonly unbounded: readonly Pick<Result, "region" | "name">[];
   /** The seed with the median lag. The remaining fields are from its report. */
   readonly seed: number;
+  /** The worst ones, in the words of that report. */
+  readonly episodes: readonly string[];
   readonly saturation: readonly Saturation[];
   readonly regions: readonly RegionRow[];
   readonly links: readonly LinkRow[];
@@ -45,18 +49,15 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
   const typical = reports
     .filter((report) => isSaturated(report) === saturated)
     .toSorted((a, b) => lagMsOf(a) - lagMsOf(b));
-  const {
-    seed,
-    saturation = [],
-    regions,
-    links,
-    warnings = [],
-  } = mustExist(typical[Math.floor((typical.length - 1) / 2)], "a run");
+  const median = mustExist(typical[Math.floor((typical.length - 1) / 2)], "a run");
+  const { seed, saturation = [], regions, links, warnings = [] } = median;
   const failed = reports.flatMap((report) =>
     report.checks.filter(({ ok }) => !ok).map((check) => ({ ...check, seed: report.seed })),
   );
-  const byMetric = [...Map.groupBy(reports.flatMap(metricsOf), ({ region, name }) => `${region} ${name}`).values()];
-  const isUnbounded = ({ value }: RunMetric): boolean => !Number.isFinite(value);
+  const byMetric = [
+    ...Map.groupBy(reports.flatMap(sweptResultsOf), ({ region, name }) => `${region} ${name}`).values(),
+  ];
+  const isUnbounded = ({ high }: Result): boolean => high === Infinity;
   return {
     values,
     saturated,
@@ -73,6 +74,7 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
       .flatMap((samples) => samples.find(isUnbounded) ?? [])
       .map(({ region, name }) => ({ region, name })),
     seed,
+    episodes: answerOf(median, { isComplete: false }).flatMap((it) => (it.episode ? paragraphText(it) : [])),
     saturation,
     regions,
     links,
@@ -88,19 +90,22 @@ export function isUnboundedAt({ unbounded }: SweepPoint, name: string): boolean 
   return unbounded.some((metric) => metric.name === name && metric.region === "");
 }
 
+function sweptResultsOf(report: Report): readonly Result[] {
+  return [...SWEEP_METRICS.flatMap(({ name }) => findResult(report, name) ?? []), ...regionSummaryOf(report)];
+}
+
 function lagMsOf({ regions }: Report): number {
   return Math.max(0, ...regions.map(({ replicationLagMs }) => replicationLagMs?.p50 ?? 0));
 }
 
 /** The interval is clipped to the values that the metric can have. */
-function estimate(samples: readonly RunMetric[]): PointMetric {
+function estimate(samples: readonly Result[]): PointMetric {
   const { region, name } = mustExist(samples[0], "a sample");
   const round = (value: number): number => Math.round(value * 1_000) / 1_000;
   const mean = samples.reduce((sum, { value }) => sum + value, 0) / samples.length;
   const freedom = samples.length - 1;
-  const endOf = (end: 0 | 1): number =>
-    samples.reduce((sum, it) => sum + (it.range?.[end] ?? it.value), 0) / samples.length;
-  if (freedom === 0 && samples[0]?.range === undefined) {
+  const endOf = (end: "low" | "high"): number => samples.reduce((sum, it) => sum + it[end], 0) / samples.length;
+  if (freedom === 0 && endOf("low") === endOf("high")) {
     return { region, name, mean: round(mean), low: null, high: null };
   }
   const variance = samples.reduce((sum, { value }) => sum + (value - mean) ** 2, 0) / freedom;
@@ -111,7 +116,7 @@ function estimate(samples: readonly RunMetric[]): PointMetric {
     region,
     name,
     mean: round(mean),
-    low: round(Math.max(0, Math.min(mean - margin, endOf(0)))),
-    high: round(Math.min(highest, Math.max(mean + margin, endOf(1)))),
+    low: round(Math.max(0, Math.min(mean - margin, endOf("low")))),
+    high: round(Math.min(highest, Math.max(mean + margin, endOf("high")))),
   };
 }

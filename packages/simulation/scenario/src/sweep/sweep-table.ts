@@ -1,7 +1,7 @@
 // A sweep with one row per point: a few columns for people, and all metrics as CSV.
-import { escapeControls, formatNumber } from "@kvorum/base";
+import { escapeControls, formatMs, formatNumber } from "@kvorum/base";
 import { isPlacement, outcomeText, type Sweep } from "./sweep.ts";
-import { CLUSTER_METRICS, type ClusterMetric } from "./sweep-metrics.ts";
+import { SWEEP_METRICS, type SweepMetric } from "./sweep-metrics.ts";
 import { findMetric, isUnboundedAt, type PointMetric, type SweepPoint } from "./sweep-point.ts";
 
 export interface SweepColumn {
@@ -13,8 +13,8 @@ export interface SweepColumn {
 }
 
 /** The metrics of the whole cluster that are above zero at some point. */
-export function shownMetrics({ points, placement }: Sweep): readonly ClusterMetric[] {
-  return CLUSTER_METRICS.filter(({ name }) => placement !== undefined || !name.startsWith("shipped.")).filter(
+export function shownMetrics({ points, placement }: Sweep): readonly SweepMetric[] {
+  return SWEEP_METRICS.filter(({ name }) => placement !== undefined || !name.startsWith("shipped.")).filter(
     ({ name }) => points.some((point) => (findMetric(point, name)?.mean ?? 0) > 0 || isUnboundedAt(point, name)),
   );
 }
@@ -42,10 +42,10 @@ export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
     .map(
       ({ name, heading, unit, meaning }): SweepColumn => ({
         heading,
-        unit,
+        unit: unit === "ms" ? "" : unit,
         meaning,
         align: "right",
-        cell: (point) => (isUnboundedAt(point, name) ? "∞" : estimateText(findMetric(point, name))),
+        cell: (point) => (isUnboundedAt(point, name) ? "∞" : estimateText(findMetric(point, name), unit)),
       }),
     );
   // Expectations are written for one primary region, and say little about another.
@@ -53,13 +53,16 @@ export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
   return [...settings, ...metrics, { heading: "result", unit: "", align: "left", cell: outcome }];
 }
 
-/** The mean, and the margin of its confidence interval where that exceeds 1%. */
-export function estimateText(metric: PointMetric | undefined): string {
+/** The mean, and the margin of its confidence interval where that exceeds 1%. A duration has its unit, which varies from cell to cell. */
+export function estimateText(metric: PointMetric | undefined, unit: SweepMetric["unit"]): string {
   if (metric === undefined) {
     return "–";
   }
   const { mean, low, high } = metric;
   const margin = Math.max((high ?? mean) - mean, mean - (low ?? mean));
+  if (unit === "ms") {
+    return margin > mean / 100 ? `${formatMs(mean)} ±${Math.ceil((100 * margin) / mean)}%` : formatMs(mean);
+  }
   const marginText = mean >= 100 ? margin.toFixed(0) : formatNumber(margin);
   return margin > mean / 100 ? `${formatNumber(mean)} ±${marginText}` : formatNumber(mean);
 }

@@ -3,12 +3,11 @@
 import { formatCount, formatMs, formatPercent } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { checkTitle } from "../report/check-title.ts";
-import { saturationText } from "../report/summary.ts";
 import { PLACEMENT_PATH, PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
 import type { Boundary } from "./find-boundary.ts";
 import type { PlacementRanking } from "./rank-placements.ts";
 import { magnitudeOf, type SettingValue } from "./setting-values.ts";
-import { CLUSTER_METRICS } from "./sweep-metrics.ts";
+import { SWEEP_METRICS } from "./sweep-metrics.ts";
 import { findMetric, isUnboundedAt, type SweepPoint } from "./sweep-point.ts";
 
 export interface Sweep {
@@ -74,7 +73,7 @@ export function findingsOf(sweep: Sweep): readonly string[] {
     ...(isPlacement(sweep) ? placementLines(points) : []),
     ...failedOperationLines(sweep),
     ...gainLines(sweep),
-    ...(boundary === null ? saturationLines(points) : []),
+    ...(boundary === null ? episodeLines(points) : []),
     ...(boundary === null && !isPlacement(sweep) ? failureLines(points) : []),
     ...unboundedLines(points),
     ...warningLines(points),
@@ -169,16 +168,24 @@ function warningLines(points: readonly SweepPoint[]): readonly string[] {
   );
 }
 
-function saturationLines(points: readonly SweepPoint[]): readonly string[] {
-  const [first, ...others] = points.filter(({ saturated }) => saturated);
-  const more = others.length === 0 ? "" : ` ${others.length + 1} of ${points.length} points are saturated.`;
-  return first?.saturation[0] === undefined
+/** The worst episode of the first saturated point, or else of the point with the highest lag or the longest outage. */
+function episodeLines(points: readonly SweepPoint[]): readonly string[] {
+  const saturated = points.filter((point) => point.saturated);
+  const harmMsOf = (point: SweepPoint): number =>
+    Math.max(...["recovery.peakLagMs", "outages.rtoMs"].map((name) => findMetric(point, name)?.mean ?? 0));
+  const [point] = [...saturated, ...points.toSorted((a, b) => harmMsOf(b) - harmMsOf(a))].filter(
+    ({ episodes }) => episodes.length > 0,
+  );
+  const more = saturated.length < 2 ? "" : ` ${saturated.length} of ${points.length} points are saturated.`;
+  return point === undefined
     ? []
-    : [`No steady state at ${settingsText(first.values)}: ${saturationText(first.saturation[0])}.${more}`];
+    : [
+        `${point.saturated ? "Saturated at" : "At"} ${settingsText(point.values)} (seed ${point.seed}): ${point.episodes[0]}${more}`,
+      ];
 }
 
 function unboundedLines(points: readonly SweepPoint[]): readonly string[] {
-  return CLUSTER_METRICS.flatMap(({ name, heading }) => {
+  return SWEEP_METRICS.flatMap(({ name, heading }) => {
     const [first, ...others] = points.filter((point) => isUnboundedAt(point, name));
     const more = others.length === 0 ? "" : ` and ${formatCount(others.length, "more point")}`;
     return first === undefined
@@ -196,7 +203,7 @@ function failureLines(points: readonly SweepPoint[]): readonly string[] {
 }
 
 function reasonsOf(point: SweepPoint): readonly string[] {
-  return [...saturationLines([point]), ...otherFailuresOf(point).map((failure) => failureText(point, failure))];
+  return [...episodeLines([point]), ...otherFailuresOf(point).map((failure) => failureText(point, failure))];
 }
 
 /** Saturation has its own sentence. */

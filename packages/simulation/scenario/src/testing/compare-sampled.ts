@@ -1,20 +1,20 @@
 // Compares a sampled run with the run of every operation: every number of the report, and expectations near each.
 
 import { expectationSchema } from "../expectation/expectation-schema.ts";
-import { findRange, findUncertainty } from "../expectation/find-metric.ts";
+import { findExpected } from "../expectation/find-expected.ts";
 import { verifyExpectation } from "../expectation/verify-expectation.ts";
-import { PERCENTILES } from "../report/caveats.ts";
+import type { Bounds } from "../report/bounds.ts";
 import {
   EXPOSURE_METRICS,
   OUTAGE_METRICS,
+  PERCENTILES,
   RECOVERY_METRICS,
   REGION_COUNTS,
   REGION_METRICS,
   RUN_METRICS,
 } from "../report/metrics.ts";
 import { outcomeOf, type Report } from "../report/report.ts";
-import { atEndOfRange } from "../report/uncertainty.ts";
-import { sumOf } from "../sampling/sample.ts";
+import { exactly, rangeOf, total } from "../report/uncertainty.ts";
 import { randomScenario } from "./random-scenario.ts";
 import { runText } from "./run-text.ts";
 
@@ -38,20 +38,19 @@ export async function runBothWays(seed: number): Promise<readonly ComparedValue[
 
 /** Leaves out the numbers that are zero in both runs, which would agree trivially. */
 export function compareSampled(sampled: Report, whole: Report): readonly ComparedValue[] {
-  const ends = [sampled, atEndOfRange(sampled, 0), atEndOfRange(sampled, 1)].map(otherNumbersOf);
-  const others = [...otherNumbersOf(whole)].flatMap(([name, truth]) => {
-    const [value = 0, low = 0, high = 0] = ends.map((numbers) => numbers.get(name));
-    return compared(name, [truth, truth], { value, low, high }, false);
-  });
+  const estimates = otherNumbersOf(sampled);
+  const others = [...otherNumbersOf(whole)].flatMap(([name, { value }]) =>
+    compared(name, [value, value], estimates.get(name) ?? exactly(0), false),
+  );
   const expectable = subjectsOf(whole).flatMap((subject) => {
     const expectationWith = (bound: object) => expectationSchema.parse({ ...subject, ...bound });
     const about = expectationWith({ atLeast: 0 });
-    const [truth, found] = [findRange(about, whole), findRange(about, sampled)];
+    const [known, found] = [findExpected(about, whole), findExpected(about, sampled)];
     // A metric without samples in one of the runs is compared by its count.
-    if (truth === null || found === null) {
+    if (known === undefined || found === undefined) {
       return [];
     }
-    const [low, high] = findUncertainty(about, sampled) ?? found;
+    const truth = [known.low, known.high] as const;
     const wrongBounds = [
       { below: Math.min(truth[0] / 2 - 1, 1e15) },
       ...(truth[1] === Infinity ? [] : [{ above: 2 * truth[1] + 1 }]),
@@ -62,7 +61,7 @@ export function compareSampled(sampled: Report, whole: Report): readonly Compare
     );
     const { metric, percentile, count, ...place } = subject;
     const name = [[metric, percentile ?? count ?? []].flat().join("."), ...Object.values(place)].join(" ");
-    return compared(name, truth, { value: found[0], low, high }, isWronglyPassed);
+    return compared(name, truth, found, isWronglyPassed);
   });
   return [...expectable, ...others];
 }
@@ -119,23 +118,45 @@ function subjectsOf({
 }
 
 /** The numbers of a report that no expectation can name. */
-function otherNumbersOf({ machines = [], quorumMs, failovers, regions, links }: Report): ReadonlyMap<string, number> {
-  return new Map<string, number>([
+function otherNumbersOf(report: Report): ReadonlyMap<string, Bounds> {
+  const { machines = [], quorumMs, failovers, regions, links } = report;
+  return new Map<string, Bounds>([
     ...regions.flatMap(({ region }) => {
       const isHere = (datacenter: string): boolean => datacenter.startsWith(region);
-      const percentOf = (resource: string): number =>
-        sumOf(machines, (it) => (isHere(it.datacenter) && it.resource === resource ? it.utilizationPercent : 0));
+      const percentOf = (resource: string): Bounds =>
+        total(
+          machines.map((it) =>
+            isHere(it.datacenter) && it.resource === resource
+              ? rangeOf(it, "utilizationPercent", it.utilizationPercent)
+              : null,
+          ),
+        );
       return [
-        [`link.bytes to ${region}`, sumOf(links, ({ to, bytes = 0 }) => (isHere(to) ? bytes : 0))] as const,
+        [
+          `link.bytes to ${region}`,
+          total(links.map((it) => (isHere(it.to) ? rangeOf(it, "bytes", it.bytes ?? 0) : null))),
+        ] as const,
         ...["cpu", "disk"].map(
           (resource) => [`${resource}.utilizationPercent ${region}`, percentOf(resource)] as const,
         ),
       ];
     }),
-    ...(["count", "min", "p90", "p999", "max"] as const).map((it) => [`quorumMs.${it}`, quorumMs[it]] as const),
-    ...(["entries", "bytes"] as const).map(
-      (it) => [`certificate.${it}`, failovers[0]?.certificate?.[it] ?? 0] as const,
+    ...(["count", "min", "p90", "p999", "max"] as const).map(
+      (it) => [`quorumMs.${it}`, rangeOf(report, `quorumMs.${it}`, quorumMs[it])] as const,
     ),
-    ...regions.map((it) => [`staleReads.versionsMissedMax ${it.region}`, it.staleReads.versionsMissedMax] as const),
+    ...(["entries", "bytes"] as const).map(
+      (it) =>
+        [
+          `certificate.${it}`,
+          rangeOf(failovers[0] ?? {}, `certificate.${it}`, failovers[0]?.certificate?.[it] ?? 0),
+        ] as const,
+    ),
+    ...regions.map(
+      (it) =>
+        [
+          `staleReads.versionsMissedMax ${it.region}`,
+          rangeOf(it, "staleReads.versionsMissedMax", it.staleReads.versionsMissedMax),
+        ] as const,
+    ),
   ]);
 }

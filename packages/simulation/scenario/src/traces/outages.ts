@@ -1,9 +1,11 @@
-// Finds write outages and their causes, from the availability probe's samples, the replicas' events and the faults.
+// Finds write outages and their causes, from the availability probe's samples or the workloads' writes, the replicas' events and
+// the faults.
 //
 // An outage begins when the first failed write was issued. It ends at the acknowledgement of the first later write that
 // succeeded and was followed by no failure for OUTAGE_CALM_MS, so that isolated successes do not split it. Its duration
 // is rtoMs, and the three parts add up to it.
 import type { NodeMeasurements } from "@kvorum/protocol";
+import { countBefore } from "../count-before.ts";
 import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX } from "../limits.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { FaultRow, Outage } from "../report/trace-schema.ts";
@@ -46,6 +48,45 @@ export function outagesFrom(
   }
   return outages;
 }
+
+/**
+ * Stands in for a probe, from the writes of one region: a success at each acknowledgement, and a failure wherever a write waited for longer
+ * than a probe would while none was acknowledged. A slow disk or link also makes a lone write wait, so a failed write, an election or a
+ * crash must confirm it.
+ */
+export function samplesFromWrites(
+  writes: readonly AvailabilitySample[],
+  { events, faults }: OutageContext,
+  timeoutMs: number,
+): readonly AvailabilitySample[] {
+  const acksMs = writes.flatMap(({ code, endedAtMs }) => (code === null ? endedAtMs : [])).sort((a, b) => a - b);
+  const causesMs = [
+    ...events.filter(({ name }) => name === ELECTED),
+    ...faults.filter(({ kind, failure }) => failure === null && CRASHES.has(kind)),
+  ].map(({ atMs }) => atMs);
+  const pauses = [0, ...acksMs]
+    .map((fromMs, i) => ({ fromMs, toMs: acksMs[i] ?? Infinity }))
+    .filter(({ fromMs, toMs }) => toMs - fromMs > timeoutMs);
+  const failures = writes.flatMap(({ issuedAtMs, endedAtMs, code }) => {
+    const first = countBefore(pauses, ({ toMs }) => toMs <= issuedAtMs);
+    return pauses
+      .slice(
+        first,
+        countBefore(pauses, ({ fromMs }) => fromMs < endedAtMs),
+      )
+      .flatMap((pause) => {
+        const fromMs = Math.max(issuedAtMs, pause.fromMs);
+        const isConfirmed = code !== null || causesMs.some((atMs) => fromMs - timeoutMs <= atMs && atMs <= pause.toMs);
+        return pause.toMs - fromMs > timeoutMs && isConfirmed
+          ? { issuedAtMs: fromMs, endedAtMs: fromMs + timeoutMs, code: code ?? ("deadline_exceeded" as const) }
+          : [];
+      });
+  });
+  const successes = acksMs.map((atMs) => ({ issuedAtMs: atMs, endedAtMs: atMs, code: null }));
+  return [...successes, ...failures].sort((a, b) => a.issuedAtMs - b.issuedAtMs);
+}
+
+const CRASHES = new Set(["kill", "stop", "restart", "pause"]);
 
 /** The events in the nodes' measurements, with times since the start of the load. */
 export function eventsOf(measurements: readonly NodeMeasurements[], originAtMs: number): readonly TimedEvent[] {

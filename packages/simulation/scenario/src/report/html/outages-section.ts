@@ -23,7 +23,7 @@ export function outagesSection({ outages }: Report): Markup | null {
     return null;
   }
   const longestMs = Math.max(1, ...outages.map(({ rtoMs }) => rtoMs ?? 0));
-  return markup`<p class="note">An outage lasts from the first failed write to the next acknowledged one, measured by a probe that writes at short intervals without retries. It has three parts: until an election starts (detect), until a leader is elected or another region takes over (elect), and until a probe write commits (first commit).</p>
+  return markup`<p class="note">An outage lasts from the first failed write to the next acknowledged one, measured by a probe that writes at short intervals without retries, or else by the writes of one region's clients. It has three parts: until an election starts (detect), until a leader is elected or another region takes over (elect), and until a write commits (first commit).</p>
 <ul class="legend">${PARTS.map(({ className, what }) => markup`<li class="${className}"><span class="dot"></span>${what}</li>`)}</ul>
 <ol class="outages">${outages.map((outage, i) => outageItem(outage, `outages[${i}]`, longestMs))}</ol>`;
 }
@@ -105,17 +105,14 @@ export function recoveriesSection(report: Report): Markup | null {
     return null;
   }
   const rows = recoveries.map((it) => recoveryRow(report, it, `recoveries[${report.recoveries?.indexOf(it)}]`));
-  return markup`<section id="recovery">
-<h2>What the faults cost</h2>
-${ScrollArea({
-  name: "Recovery by fault and region",
-  children: markup`<table>
-<thead><tr><th>Region</th><th>after</th><th>time to catch up</th><th>peak lag</th><th>entries at risk</th><th>data at risk</th><th>snapshot</th></tr></thead>
+  return markup`${ScrollArea({
+    name: "Recovery by fault and region",
+    children: markup`<table>
+<thead><tr><th>Region</th><th>fault</th><th>time to catch up</th><th>peak lag</th><th>entries at risk</th><th>data at risk</th><th>snapshot</th></tr></thead>
 <tbody>${rows}</tbody>
 </table>`,
-})}
-<p class="note">The time to catch up counts from the end of the fault until the region's lag is back to normal. Data at risk was committed and on no disk of the region.</p>
-</section>`;
+  })}
+<p class="note">The time to catch up counts from the end of the fault until the lag of the region's slowest datacenter is back to normal. Data at risk was committed and on no disk of the region.</p>`;
 }
 
 function recoveryRow(report: Report, recovery: Recovery, path: string): Markup {

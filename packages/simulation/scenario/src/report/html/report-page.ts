@@ -1,23 +1,24 @@
-// report.html: one self-contained file without scripts, readable on a phone and printable. Verdict, summary and
-// expectations come first, and details are collapsed. Every number carries its path in report.json (metric.ts).
+// report.html: one self-contained file without scripts, readable on a phone and printable. The answer, its charts, the medians
+// and the checks fill the first screen, and details follow. Each number of the details carries its path in report.json (metric.ts).
 
 import { formatMs } from "@kvorum/base";
 import { DRAWING_STYLE, type Markup, markup, STATIC_PAGE_POLICY } from "@kvorum/drawing";
 import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";
-import { checkTitle } from "../check-title.ts";
+import { builtInTopicOf, checkTitle } from "../check-title.ts";
+import { episodesOf } from "../episodes.ts";
 import { isLinkAsConfigured } from "../links.ts";
-import { type Check, type CheckOutcome, isReportOk, outcomeOf, type PhaseRow, type Report } from "../report.ts";
-import { failuresLine, notesOf, saturationWarning, schedulingLine, verdictOf } from "../summary.ts";
+import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "../report.ts";
+import { failuresLine, verdictOf } from "../summary.ts";
 import type { WorkloadRow } from "../trace-schema.ts";
+import { answerSection, episodesSection, mediansSection } from "./answer-section.ts";
 import { distributionsSection, visibilitySection } from "./distributions-section.ts";
 import { linksSection } from "./links-section.ts";
 import { mapSection } from "./map-section.ts";
-import { count, member, metricValue, moment, PAGE_REPORT } from "./metric.ts";
+import { count, member, metricValue, PAGE_REPORT } from "./metric.ts";
 import { failoversSection, outagesSection, recoveriesSection } from "./outages-section.ts";
-import { overviewSection } from "./overview-section.ts";
-import { metricsTable, regionsSection } from "./regions-section.ts";
-import { seriesSection } from "./series-section.ts";
+import { phasesSection, regionsSection } from "./regions-section.ts";
+import { leadingCharts, seriesSection } from "./series-section.ts";
 import { spaceTimeSection } from "./space-time-section.ts";
 import { staleSection } from "./stale-section.ts";
 import { REPORT_STYLE } from "./style.ts";
@@ -36,20 +37,22 @@ const never = (): boolean => false;
 
 /** The sections below the summary and checks, in reading order. */
 const SECTIONS: readonly PageSection[] = [
+  { id: "episodes", label: "episodes", title: "All episodes", render: episodesSection },
+  { id: "recovery", label: "recovery", title: "What each fault cost", render: recoveriesSection },
   { id: "regions", label: "metrics", title: "Metrics by region", render: regionsSection },
   {
     id: "phases",
     label: "phases",
     title: "Phase by phase",
     render: phasesSection,
-    fold: { about: "the same metrics for each phase", isOpen: hasFaults },
+    fold: { about: "the same metrics for each phase", isOpen: never },
   },
   {
     id: "series",
     label: "over time",
     title: "Over time",
     render: seriesSection,
-    fold: { about: "latency, throughput, lag, and data at risk", isOpen: hasFaults },
+    fold: { about: "more charts of latency, throughput, lag, and data at risk", isOpen: hasFaults },
   },
   {
     id: "distributions",
@@ -117,9 +120,11 @@ ${style()}
 ${contents([{ id: "checks", label: "checks" }, ...sections.map(({ section }) => section)])}
 <main id="report" tabindex="-1">
 ${headerSection(report)}
-${overviewSection(report)}
-${recoveriesSection(report)}
-${checksSection(report)}
+${answerSection(report)}
+<div class="lead">
+<div id="timeline">${leadingCharts(report)}</div>
+<div>${mediansSection(report)}${checksSection(report)}</div>
+</div>
 ${sections.map(({ section, body }) => sectionMarkup(section, body, report))}
 </main>
 ${footer(report)}
@@ -206,46 +211,29 @@ ${body}
 </details></section>`;
 }
 
-/** Null for a single phase, whose metrics are those of the run. */
-function phasesSection(report: Report): Markup | null {
-  if (report.phases.filter(({ recorded }) => recorded).length < 2) {
-    return null;
-  }
-  return markup`<p class="note">Milliseconds, p50 and p99. Lag counts in the phase of the commit, and a stale read in the phase of the read.</p>
-${report.phases.map((phase, i) => phaseTable(report, phase, i))}`;
-}
-
-function phaseTable(report: Report, phase: PhaseRow, i: number): Markup {
-  const { name, fromMs, toMs, recorded, regions } = phase;
-  const title = markup`<h3>${name} <small>${moment(`phases[${i}].fromMs`, fromMs)} to ${moment(`phases[${i}].toMs`, toMs)}${recorded ? "" : ", not recorded"}</small></h3>`;
-  return markup`<div class="phase">${title}${recorded ? metricsTable(report, { name: `Metrics of phase ${i + 1}, ${name}`, rows: regions, path: `phases[${i}].regions` }) : null}</div>`;
-}
-
-/** Title, verdict, description, and one line on the kind of run. */
+/** Title, verdict, description, and the kind of run. A verdict is green only if nothing went wrong. */
 function headerSection(report: Report): Markup {
-  const [tone, mark] = !isReportOk(report) ? ["bad", "✗"] : failuresLine(report) === "" ? ["good", "✓"] : ["open", "!"];
-  const warning = saturationWarning(report);
-  return markup`<header>
-<p class="eyebrow">kvorum scenario report</p>
+  const isCalm = failuresLine(report) === "" && episodesOf(report).length === 0;
+  const [tone, mark] = !isReportOk(report) ? ["bad", "✗ "] : isCalm ? ["good", "✓ "] : ["open", ""];
+  return markup`<header class="run">
 <h1>${report.title}</h1>
-${warning === "" ? null : markup`<p class="warning">${warning}</p>`}
-${notesOf(report).map((note) => markup`<p class="note">${note}</p>`)}
-<p class="verdict ${tone}"><span aria-hidden="true">${mark}</span> ${verdictOf(report)}</p>
-${report.aborted ? markup`<p class="note">The run was stopped early; its results are partial.</p>` : null}
-${report.scheduling === undefined ? null : markup`<p class="note">${schedulingLine(report)} The pairs are p50 / p99.</p>`}
-<p class="lede">${report.description}</p>
-<p class="facts">${report.mode === "live" ? "On processes" : "On virtual time"} · seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · topology ${report.topology.name} · kvorum ${report.versions.kvorum}</p>
+<p class="verdict ${tone}"><span aria-hidden="true">${mark}</span>${verdictOf(report)}</p>
+<p class="facts">${report.description} ${report.aborted ? "The run was stopped early; its results are partial. " : ""}<span>${report.mode === "live" ? "On processes" : "On virtual time"}${report.scale === undefined ? "" : ", sampled"} · seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded</span></p>
 </header>`;
 }
 
-/** Each expectation and its result, failures first. */
+/** Each check and its result, failures first. The built-in ones that passed are collapsed. */
 function checksSection(report: Report): Markup {
   const order = Object.keys(OUTCOMES);
   const rankOf = (check: Check): number => order.indexOf(outcomeOf(check));
-  const failedFirst = report.checks.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const routine = report.checks.filter(
+    (check) => outcomeOf(check) === "holds" && builtInTopicOf(check.name) !== undefined,
+  );
+  const others = report.checks.filter((check) => !routine.includes(check)).toSorted((a, b) => rankOf(a) - rankOf(b));
   return markup`<section id="checks">
 <h2>Expectations and checks</h2>
-<ul class="checks">${failedFirst.map(checkItem)}</ul>
+<ul class="checks">${others.map(checkItem)}</ul>
+${routine.length === 0 ? null : markup`<details><summary>Built-in checks that passed: ${routine.map(({ name }) => builtInTopicOf(name)).join(", ")}</summary><ul class="checks">${routine.map(checkItem)}</ul></details>`}
 </section>`;
 }
 

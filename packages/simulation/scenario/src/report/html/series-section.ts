@@ -1,4 +1,4 @@
-// Time series of the run, with faults as bands: latency, throughput, replication lag and exposure.
+// Time series of the run, with faults and episodes as bands: latency, throughput, replication lag and exposure.
 
 import { formatMoment, formatMs, formatNumber } from "@kvorum/base";
 import {
@@ -14,6 +14,7 @@ import {
 } from "@kvorum/drawing";
 import { medianOf } from "@kvorum/measurements";
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../../limits.ts";
+import { episodesOf } from "../episodes.ts";
 import type { Report } from "../report.ts";
 import type { ClientPoint, ExposurePoint, ReplicaPoint } from "../series-schema.ts";
 import type { FaultRow } from "../trace-schema.ts";
@@ -32,18 +33,73 @@ const EXPOSURE_GAP_SAMPLES = 3;
 /** How a p99 is drawn; the legend names the p50 beside it, of the same colour. */
 const P99_LINE = "line-p99";
 
-/** Null when nothing was recorded over time. */
-export function seriesSection(report: Report): Markup | null {
-  const charts = [...clientCharts(report), ...replicaCharts(report), ...exposureCharts(report)].filter(({ series }) =>
-    series.some(hasValues),
+/** The charts that stand beside the medians. */
+const LEADING_CHARTS = 2;
+/** Faults that the legend of the first chart names; the list has them all. */
+const LEGEND_FAULTS_MAX = 8;
+
+const LAG = "Lag by region";
+
+/** The charts that show the worst episode best, with a legend of the faults. */
+export function leadingCharts(report: Report): readonly Markup[] {
+  const frame = frameOf(report);
+  const faults = report.faults.flatMap((fault, i) =>
+    fault.failure === null ? markup`<li><b>${i + 1}</b> ${fault.kind} ${fault.target}</li>` : [],
   );
-  if (charts.length === 0) {
+  const [first = null, ...others] = chartsOf(report)
+    .slice(0, LEADING_CHARTS)
+    .map((chart) => chartFigure(chart, frame));
+  const key = faults.length > LEGEND_FAULTS_MAX ? markup`<li>Numbers are <a href="#series">faults</a></li>` : faults;
+  return first === null
+    ? []
+    : [first, ...(faults.length === 0 ? [] : [markup`<ul class="legend of-faults">${key}</ul>`]), ...others];
+}
+
+/** The other charts. Null when there are none, and no faults. */
+export function seriesSection(report: Report): Markup | null {
+  const charts = chartsOf(report).slice(LEADING_CHARTS);
+  if (charts.length + report.faults.length === 0) {
     return null;
   }
-  const frame = { endMs: endOfRunMs(report), bands: faultBands(report) };
-  return markup`<p class="note">Time since the load began. ${report.faults.length === 0 ? "There were no faults." : "Shaded bands are faults, numbered as in this list:"}</p>
+  const frame = frameOf(report);
+  return markup`<p class="note">Time since the load began. Letters are episodes. ${report.faults.length === 0 ? "There were no faults." : "Numbers are the faults of this list:"}</p>
 ${faultList(report)}
 <div class="charts">${charts.map((chart) => chartFigure(chart, frame))}</div>`;
+}
+
+/** By its rank: A to Z, then numbered. */
+export function episodeLabel(rank: number): string {
+  return "ABCDEFGHIJKLMNOPQRSTUVWXYZ"[rank] ?? `E${rank + 1}`;
+}
+
+/** Those that have values; first those in which the worst episode shows. */
+function chartsOf(report: Report): readonly Chart[] {
+  const [worst] = episodesOf(report);
+  const leading = [
+    ...(worst?.outages.length || worst?.overloads.some(({ resource }) => resource !== undefined) ? ["Writes"] : []),
+    ...(worst?.failures.length ? ["Failures"] : []),
+    ...(worst?.recoveries.length && worst.backlogs.length + worst.outages.length === 0 ? ["Replicas behind"] : []),
+    LAG,
+  ];
+  const rankOf = ({ heading }: Chart): number =>
+    leading.includes(heading) ? leading.indexOf(heading) : leading.length;
+  return [...clientCharts(report), ...replicaCharts(report), ...exposureCharts(report)]
+    .filter(({ series }) => series.some(hasValues))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+function frameOf(report: Report): Pick<TimeChartOptions, "endMs" | "bands"> {
+  const endMs = endOfRunMs(report);
+  const episodes = episodesOf(report).map(
+    ({ fromMs, toMs }, rank): FaultBand => ({
+      kind: "episode",
+      label: episodeLabel(rank),
+      title: `episode from ${formatMoment(fromMs)}`,
+      fromMs,
+      toMs: Math.min(toMs, endMs),
+    }),
+  );
+  return { endMs, bands: [...episodes, ...faultBands(report)] };
 }
 
 interface Chart extends Pick<TimeChartOptions, "unit" | "scale" | "series"> {
@@ -63,18 +119,18 @@ ${unseenTable(drawn.series, drawn.unit)}
 /** The text alternative of a chart: each curve's range and peak. */
 function unseenTable(series: readonly TimeSeries[], unit: string): Markup {
   return markup`<div class="unseen"><table>
-<thead><tr><th>Curve, in ${unit}</th><th>min</th><th>median</th><th>max</th><th>max at</th></tr></thead>
-<tbody>${series.filter(hasValues).map(curveRow)}</tbody>
+<thead><tr><th>Curve${unit === "ms" ? "" : `, in ${unit}`}</th><th>min</th><th>median</th><th>max</th><th>max at</th></tr></thead>
+<tbody>${series.filter(hasValues).map((one) => curveRow(one, unit === "ms" ? formatMs : formatNumber))}</tbody>
 </table></div>`;
 }
 
-function curveRow({ label, points }: TimeSeries): Markup {
+function curveRow({ label, points }: TimeSeries, format: (value: number) => string): Markup {
   const known = points
     .flatMap(([atMs, value]) => (value === null ? [] : [{ atMs, value }]))
     .sort((a, b) => a.value - b.value);
   const most = known.at(-1);
   const values = [known[0]?.value, medianOf(known.map(({ value }) => value)), most?.value];
-  const cells = values.map((value) => markup`<td>${formatNumber(value ?? 0)}</td>`);
+  const cells = values.map((value) => markup`<td>${format(value ?? 0)}</td>`);
   return markup`<tr><th scope="row">${label}</th>${cells}<td>${formatMoment(most?.atMs ?? 0)}</td></tr>`;
 }
 
@@ -158,7 +214,7 @@ function replicaCharts(report: Report): readonly Chart[] {
     },
     {
       heading: "Age of what replicas serve",
-      note: `in ms, the maximum of every ${stretch}. A gap means that the age is unknown because its source did not respond.`,
+      note: `the maximum of every ${stretch}. A gap means that the age is unknown because its source did not respond.`,
       unit: "ms",
       scale: "linear",
       series: seriesOf(({ freshnessAgeMs }) => freshnessAgeMs),
@@ -188,8 +244,8 @@ function exposureCharts(report: Report): readonly Chart[] {
       series: seriesOf(({ entries }) => entries),
     },
     {
-      heading: "Its age",
-      note: "in ms since the oldest such entry was committed.",
+      heading: LAG,
+      note: `age of the oldest commit that is not on disk there, the maximum of every ${formatMs(bucketMs)}.`,
       unit: "ms",
       scale: "linear",
       series: seriesOf(({ ageMs }) => ageMs),
@@ -215,7 +271,15 @@ function endOfRunMs({ phases, faults, series }: Report): number {
 function faultBands(report: Report): readonly FaultBand[] {
   return report.faults.flatMap((fault, i) =>
     fault.failure === null
-      ? [{ number: i + 1, title: titleOf(fault), fromMs: fault.atMs, toMs: fault.endedAtMs ?? fault.atMs }]
+      ? [
+          {
+            kind: "fault" as const,
+            label: String(i + 1),
+            title: titleOf(fault),
+            fromMs: fault.atMs,
+            toMs: fault.endedAtMs ?? fault.atMs,
+          },
+        ]
       : [],
   );
 }

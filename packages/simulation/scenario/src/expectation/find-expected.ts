@@ -1,0 +1,63 @@
+// Finds the result that an expectation is about.
+import type { Bounds } from "../report/bounds.ts";
+import { PERCENTILE_SHARES, PERCENTILES } from "../report/metrics.ts";
+import type { RegionRow } from "../report/region-schema.ts";
+import type { Measured } from "../report/report.ts";
+import { findResult, type Result } from "../report/results.ts";
+import { exactly, rangeOf } from "../report/uncertainty.ts";
+import type { Expectation } from "./expectation-schema.ts";
+
+/** Undefined if it was not measured. */
+export function findExpected(expectation: Expectation, report: Measured): Result | undefined {
+  const { metric } = expectation;
+  const scope = {
+    region: "region" in expectation ? expectation.region : "",
+    phase: ("phase" in expectation ? expectation.phase : undefined) ?? "",
+    subject: subjectOf(expectation),
+  };
+  if (metric === "visibleShare") {
+    const row = report.regions.find(({ region }) => region === scope.region);
+    return row?.timeToVisibleMs?.count
+      ? { name: metric, ...scope, ...visibleShare(row, expectation.after) }
+      : undefined;
+  }
+  const found = findResult(report, "percentile" in expectation ? `${metric}.${expectation.percentile}` : metric, scope);
+  if (found !== undefined || (metric !== "operations.errors" && metric !== "outages.count")) {
+    return found;
+  }
+  // An error code or a fault without a row has a count of zero. What a sample missed may belong to any of them.
+  const all = findResult(report, metric === "outages.count" ? metric : "operations.failed", { ...scope, subject: "" });
+  return all && { name: metric, ...scope, ...exactly(0), high: all.high - all.value };
+}
+
+function subjectOf(expectation: Expectation): string {
+  if ("from" in expectation) {
+    return `${expectation.from} → ${expectation.to}`;
+  }
+  if ("workload" in expectation) {
+    return `${expectation.workload} ${expectation.count}`;
+  }
+  return ("code" in expectation ? expectation.code : "fault" in expectation ? expectation.fault : undefined) ?? "";
+}
+
+/** The last point of P(visible after t) at or before t. It counts all probes, including those never seen. */
+function visibleShare(row: RegionRow, afterMs: number): Bounds {
+  const { timeToVisibleMs, cdf, unmeasured, uncertainty } = row;
+  const share = cdf.timeToVisibleMs?.findLast(([atMs]) => atMs <= afterMs)?.[1] ?? 0;
+  // A probe that was never seen is in the curve, at the time that it was waited for.
+  const never = afterMs >= (unmeasured?.probesWaitedMsMin ?? Infinity) ? (unmeasured?.probes ?? 0) : 0;
+  const value = Math.max(0, share - never / (timeToVisibleMs?.count ?? 1));
+  if (uncertainty === undefined) {
+    return exactly(value);
+  }
+  // A percentile that is certainly below the time bounds the share from below, and the reverse.
+  const ranges = PERCENTILES.map((it) => ({
+    share: PERCENTILE_SHARES[it],
+    ...rangeOf(row, `timeToVisibleMs.${it}`, timeToVisibleMs?.[it] ?? 0),
+  }));
+  return {
+    value,
+    low: ranges.findLast(({ high }) => high <= afterMs)?.share ?? 0,
+    high: ranges.find(({ low }) => low > afterMs)?.share ?? 1,
+  };
+}

@@ -1,0 +1,191 @@
+// What every format says first: a run's episodes, or else what its clients typically saw.
+import { formatCount } from "@kvorum/base";
+import { placeOf } from "@kvorum/wan";
+import { EPISODES_SHOWN_MAX } from "../limits.ts";
+import { wilsonBounds } from "./bounds.ts";
+import { isAmongFailures } from "./caveats.ts";
+import { listText, resultText } from "./cells.ts";
+import { type EpisodeText, episodeText } from "./episode-text.ts";
+import { type Episode, episodesOf } from "./episodes.ts";
+import { mediansOf } from "./medians.ts";
+import type { PhaseRow, Report } from "./report.ts";
+import { findResult, type Result } from "./results.ts";
+import { bottleneckLine } from "./summary.ts";
+
+export interface Paragraph extends EpisodeText {
+  /** Absent if it describes no episode. */
+  readonly episode?: Episode;
+}
+
+/** A median has changed between phases if it differs by this factor, and by this much in its unit: ms or percent. */
+const CHANGE = { factorMin: 1.5, differenceMin: 5 };
+/** Changes that one sentence names. */
+const CHANGES_NAMED_MAX = 2;
+
+/** The worst first. Unless `isComplete`, only the first few episodes are included. */
+export function answerOf(report: Report, { isComplete }: { readonly isComplete: boolean }): readonly Paragraph[] {
+  const episodes = episodesOf(report);
+  const shown = isComplete ? episodes : episodes.slice(0, EPISODES_SHOWN_MAX);
+  const omitted = episodes.length - shown.length;
+  const leading = [
+    ...unexplainedLoss(report, episodes),
+    ...shown.map((episode) => ({ ...episodeText(episode, report), episode })),
+  ];
+  const sentences = [
+    ...(omitted > 0 ? [`The details have ${formatCount(omitted, "smaller episode")}.`] : []),
+    bottleneckLine(report),
+    ...sessionSentences(report),
+    ...(report.failovers.length > 0 ? failoverSentences(report) : episodes.length > 0 ? [] : typicalSentences(report)),
+    unaffectedSentence(report, episodes),
+  ].filter((sentence) => sentence !== "");
+  const headline = leading.length === 0 ? (sentences.shift() ?? "") : "";
+  return headline === "" && sentences.length === 0 ? leading : [...leading, { headline, detail: sentences.join(" ") }];
+}
+
+export function paragraphText({ headline, detail }: EpisodeText): string {
+  return `${headline} ${detail}`.trim();
+}
+
+/** A loss without a forced failover has no time, since the run finds it only at its end. */
+function unexplainedLoss(report: Report, episodes: readonly Episode[]): readonly Paragraph[] {
+  const { lostUncertified } = report.durability;
+  return lostUncertified === 0 || episodes.filter(({ losses }) => losses.length > 0).length === 1
+    ? []
+    : [
+        {
+          headline: `The log lacks ${formatCount(lostUncertified, "acknowledged write")} that no certificate lists.`,
+          detail: "",
+        },
+      ];
+}
+
+/** From the workloads that check whether a client reads its own writes. */
+function sessionSentences({ workloads }: Report): readonly string[] {
+  const checked = workloads.filter(({ counts }) => counts.readYourWrites !== undefined);
+  const [missing, others] = [true, false].map((wanted) =>
+    checked.filter(({ counts }) => (counts.readYourWrites !== 0) === wanted),
+  );
+  const times = (missing ?? []).map(
+    ({ name, counts }) => `${formatCount(counts.readYourWrites ?? 0, "time")} in ${name}`,
+  );
+  const never = others?.length ? `, and never in ${listText(others.map(({ name }) => name))}` : "";
+  return times.length === 0 ? [] : [`A read missed its client's own write ${listText(times)}${never}.`];
+}
+
+/** Compares the last phase before the first failover with the last one after all of them, so that no median pools both sides. */
+function failoverSentences(report: Report): readonly string[] {
+  const { failovers, faults } = report;
+  const phases = report.phases.filter(({ recorded }) => recorded);
+  const endMs = Math.max(...faults.map(({ kind, endedAtMs }) => (kind === "failover" ? (endedAtMs ?? 0) : 0)));
+  const before = phases.find(({ toMs }) => toMs <= (failovers[0]?.atMs ?? 0));
+  const after = phases.findLast(({ fromMs }) => fromMs >= Math.max(endMs, failovers.at(-1)?.atMs ?? 0));
+  const changes =
+    before && after ? changesBetween(report, before, after).filter(({ to }) => to.name === "writeMs.p50") : [];
+  const primary = `${placeOf(failovers.at(-1)?.toRegion ?? "")} is now the primary region`;
+  return [changes.length === 0 ? `${primary}.` : `${primary}: ${changesText(changes)}.`];
+}
+
+/** What changed from the first phase to later ones, or else the reads and lag of the farthest region. */
+function typicalSentences(report: Report): readonly string[] {
+  const [first, ...later] = report.phases.filter(({ recorded }) => recorded);
+  const changed = later
+    .map((phase) => ({ phase, changes: first === undefined ? [] : changesBetween(report, first, phase) }))
+    .filter(({ changes }) => changes.length > 0);
+  return changed.length === 0
+    ? steadySentences(report)
+    : changed
+        .slice(0, EPISODES_SHOWN_MAX)
+        .map(({ phase, changes }) => `In phase ${phase.name}, ${changesText(changes.slice(0, CHANGES_NAMED_MAX))}.`);
+}
+
+interface Change {
+  readonly heading: string;
+  readonly from: Result;
+  readonly to: Result;
+}
+
+/** The largest first. Both medians must be free of caveats, and the factor must hold at the near ends of their ranges. */
+function changesBetween(report: Report, first: PhaseRow, second: PhaseRow): readonly Change[] {
+  const factorOf = ({ from, to }: Change): number => Math.max(to.low / from.high, from.low / to.high);
+  return report.regions
+    .flatMap(({ region }) =>
+      mediansOf(report).flatMap(({ name, heading }) => {
+        const [from, to] = [first, second].map((phase) => findResult(report, name, { region, phase: phase.name }));
+        return from &&
+          to &&
+          !from.samples?.caveats.includes("few_samples") &&
+          !to.samples?.caveats.includes("few_samples")
+          ? { heading, from, to }
+          : [];
+      }),
+    )
+    .filter(({ from, to }) => from.samples !== undefined || isSignificant(report, from, to))
+    .filter((it) => factorOf(it) >= CHANGE.factorMin && Math.abs(it.to.value - it.from.value) >= CHANGE.differenceMin)
+    .toSorted((a, b) => factorOf(b) - factorOf(a));
+}
+
+/** A share of a few dozen reads varies by chance. */
+function isSignificant(report: Report, ...shares: readonly Result[]): boolean {
+  const [a, b] = shares.map((share) =>
+    wilsonBounds(share.value / 100, findResult(report, "staleReads.reads", share)?.value ?? 0),
+  );
+  return a !== undefined && b !== undefined && (a.high < b.low || b.high < a.low);
+}
+
+function changesText(changes: readonly Change[]): string {
+  const texts = changes.map(({ heading, from, to }) => {
+    const subject = from.samples === undefined ? heading : `the median ${heading}`;
+    return `${subject} in ${placeOf(to.region)} ${to.value > from.value ? "rose" : "fell"} from ${resultText(from)} to ${resultText(to)}`;
+  });
+  return texts.join(", and ");
+}
+
+/** Operations that the leader serves. One is chosen for all regions, so that they are comparable. */
+const LEADER_METRICS = [
+  { name: "strongReadMs.p50", label: "a strong read" },
+  { name: "writeMs.p50", label: "a write" },
+  { name: "transactionMs.p50", label: "a transaction" },
+] as const;
+
+function steadySentences(report: Report): readonly string[] {
+  const byRegion = (name: string): readonly Result[] =>
+    report.regions
+      .flatMap(({ region }) => findResult(report, name, { region }) ?? [])
+      .filter((result) => !isAmongFailures(result))
+      .sort((a, b) => b.value - a.value);
+  const leader = LEADER_METRICS.reduce((best, one) =>
+    byRegion(one.name).length > byRegion(best.name).length ? one : best,
+  );
+  const [farthest] = [...byRegion(leader.name), ...byRegion("eventualReadMs.p50")];
+  const { region = "" } = farthest ?? {};
+  const [remote, local, stale] = [leader.name, "eventualReadMs.p50", "staleReads.percent"].map((name) =>
+    byRegion(name).find((result) => result.region === region),
+  );
+  const reads = [
+    ...(remote ? [`${leader.label} takes ${resultText(remote)}`] : []),
+    ...(local ? [`an eventual read ${remote ? "" : "takes "}${resultText(local)}`] : []),
+  ];
+  const staleness = local && stale?.high ? `; ${resultText(stale)} of those are stale` : "";
+  const lags = byRegion("replicationLagMs.p50").map((lag) => `${resultText(lag)} in ${placeOf(lag.region)}`);
+  return [
+    ...(farthest ? [`From ${placeOf(region)}, ${reads.join(", ")}${staleness}.`] : []),
+    ...(lags.length > 0 ? [`Replication lag is ${listText(lags.slice(0, EPISODES_SHOWN_MAX))}.`] : []),
+  ];
+}
+
+/** What faults and episodes did not cause. Only a count that is certainly zero is called so. */
+function unaffectedSentence(report: Report, episodes: readonly Episode[]): string {
+  const injected = report.faults.filter(({ failure }) => failure === null).length;
+  const isZero = (name: string): boolean => findResult(report, name)?.high === 0;
+  const clauses = [
+    ...(isZero("operations.failedPercent") && report.regions.some((it) => it.operations.succeeded > 0)
+      ? ["no operation failed"]
+      : []),
+    ...(isZero("durability.lost") && report.durability.acknowledged > 0 ? ["no acknowledged write was lost"] : []),
+  ];
+  if (clauses.length === 0 || injected + episodes.length === 0) {
+    return "";
+  }
+  const text = clauses.join(", and ");
+  return episodes.length === 0 ? `Through ${formatCount(injected, "fault")}, ${text}.` : `N${text.slice(1)}.`;
+}

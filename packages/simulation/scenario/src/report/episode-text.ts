@@ -1,0 +1,311 @@
+// An episode in words. The first sentence has its worst effect and what coincided with it; the second has the rest, and the recovery.
+import { formatBytes, formatClock, formatMoment, formatMs } from "@kvorum/base";
+import { medianOf } from "@kvorum/measurements";
+import { placeOf } from "@kvorum/wan";
+import { SATURATION } from "../limits.ts";
+import type { Bounds } from "./bounds.ts";
+import { countText, listText } from "./cells.ts";
+import { type Episode, loadEndMsOf, type Period, periodOfOverload } from "./episodes.ts";
+import { EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
+import type { Report, Saturation } from "./report.ts";
+import { findResult } from "./results.ts";
+import { growthText, resourceOf } from "./summary.ts";
+import type { FaultRow, Outage, RegionBacklog } from "./trace-schema.ts";
+import { exactly, formatPeak, formatRange, largest, rangeOf, total, UNKNOWN } from "./uncertainty.ts";
+
+export interface EpisodeText {
+  readonly headline: string;
+  readonly detail: string;
+}
+
+/** Faults that a sentence names one by one. */
+const FAULTS_NAMED_MAX = 3;
+/** From this time on, moments are shown as a clock; and a period this long is shown without seconds. */
+const CLOCK_FROM_MS = 600_000;
+
+export function episodeText(episode: Episode, report: Report): EpisodeText {
+  const [loss] = lossClauses(episode, report);
+  const [first = "", ...others] = [
+    ...outageClauses(episode, report),
+    ...failureClauses(episode, report),
+    ...backlogClauses(episode, report),
+  ];
+  const overload = overloadClause(episode, report);
+  const effect = first === "" ? (overload ?? replicaClause(episode, report)) : first;
+  const causes = [...(first !== "" && overload !== null ? [`while ${overload}`] : []), ...faultClauses(episode)];
+  const main = [effect, ...causes].filter((it) => it !== "").join(", ");
+  return {
+    headline: sentence(loss === undefined ? [main] : effect === "" ? [`${loss}, ${main}`] : [loss, main]),
+    detail: sentence([
+      ...others,
+      ...readClauses(episode, report),
+      ...riskClauses(episode, report),
+      recoveryClause(episode, report),
+    ]),
+  };
+}
+
+/** Whether a resource was still full when the load ended, so that the results depend on the length of the run. */
+export function findLastingOverload({ overloads }: Episode, report: Report): Saturation | undefined {
+  const endMs = Math.min(loadEndMsOf(report), report.phases.findLast(({ recorded }) => recorded)?.toMs ?? 0);
+  return overloads.find((row) => periodOfOverload(report, row).toMs >= endMs - SATURATION.pauseMsMax);
+}
+
+function sentence(clauses: readonly string[]): string {
+  const text = clauses.join("; ");
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}
+
+/** The times of a sampled run are those of its blocks and steps. */
+function periodText({ fromMs, toMs }: Period, { scale }: Report): string {
+  const isLong = (toMs === Infinity ? fromMs : toMs) >= CLOCK_FROM_MS;
+  const clock = (atMs: number): string =>
+    toMs - fromMs >= CLOCK_FROM_MS ? formatClock(atMs + 30_000).slice(0, -3) : formatClock(atMs);
+  const format = isLong ? clock : formatMoment;
+  return `from ${scale === undefined ? "" : "about "}${format(fromMs)} ${toMs === Infinity ? "until the end" : `to ${format(toMs)}`}`;
+}
+
+function lossClauses({ losses }: Episode, report: Report): readonly string[] {
+  if (losses.length === 0) {
+    return [];
+  }
+  // The run looks up its acknowledged writes once, at the end. Several certificates can only be told apart by their commits.
+  const isOnly = report.failovers.filter(({ certificate }) => certificate?.entries).length === losses.length;
+  const lost = findResult(report, "durability.lost");
+  if (isOnly && lost !== undefined && lost.high > 0) {
+    const { lostUncertified } = report.durability;
+    const listed = lostUncertified === 0 ? "all listed in" : `${lostUncertified} of them missing from`;
+    return [
+      `${countText(lost, "acknowledged write")} ${lost.high === 1 ? "was" : "were"} lost, ${listed} the failover's certificate`,
+    ];
+  }
+  const commits = total(
+    losses.map((it) =>
+      it.certificate?.commits == null ? UNKNOWN : rangeOf(it, "certificate.commits", it.certificate.commits),
+    ),
+  );
+  const count = commits.high === Infinity ? "an unknown number of commits" : countText(commits, "commit");
+  return [`the failover discarded ${count}${isOnly ? ", none of them acknowledged" : ""}`];
+}
+
+function outageClauses({ outages }: Episode, report: Report): readonly string[] {
+  const [first, last] = [outages[0], outages.at(-1)];
+  if (first === undefined || last === undefined) {
+    return [];
+  }
+  const period = periodText({ fromMs: first.atMs, toMs: last.atMs + (last.rtoMs ?? Infinity) }, report);
+  const longest = OUTAGE_METRICS["outages.rtoMs"](outages.filter(({ rtoMs }) => rtoMs !== null));
+  const seen = first.region === report.topology.primaryRegion ? "" : ` from ${placeOf(first.region)}`;
+  if (outages.length > 1) {
+    const each = last.rtoMs === null || longest === null ? "" : `, for ${formatPeak(longest, formatMs)} each`;
+    return [`writes${seen} were unavailable ${outages.length} times ${period}${each}`];
+  }
+  return [
+    `writes${seen} were unavailable ${longest === null ? "" : `for ${formatRange(longest, formatMs)}, `}${period}`,
+  ];
+}
+
+/** The counts of a sampled run's series are estimates without a range. */
+function failureClauses({ failures }: Episode, report: Report): readonly string[] {
+  if (failures.length === 0) {
+    return [];
+  }
+  const count = failures.flatMap(({ points }) => points).reduce((sum, { failed }) => sum + failed, 0);
+  const regions = [...new Set(failures.map(({ region }) => region))];
+  const rows = report.regions.filter(({ region }) => regions.includes(region));
+  const codes = [...new Set(rows.flatMap(({ operations }) => Object.keys(operations.errors)))];
+  const period = { fromMs: failures[0]?.fromMs ?? 0, toMs: Math.max(...failures.map(({ toMs }) => toMs)) };
+  const code = codes.length === 1 ? ` with ${codes[0]}` : "";
+  return [
+    `${report.scale === undefined ? "" : "about "}${countText(exactly(count), "operation")} in ${listText(regions.map(placeOf))} failed${code} ${periodText(period, report)}`,
+  ];
+}
+
+/** The region that was furthest behind has its times, and the others their peaks. */
+function backlogClauses({ backlogs }: Episode, report: Report): readonly string[] {
+  const [worst, ...others] = [...Map.groupBy(backlogs, ({ region }) => region)]
+    .map(([region, own]) => ({ place: placeOf(region), own, peak: peakOf(own) }))
+    .sort((a, b) => b.peak.value - a.peak.value);
+  if (worst === undefined) {
+    return [];
+  }
+  const { place, own, peak } = worst;
+  const period = periodText({ fromMs: own[0]?.fromMs ?? 0, toMs: own.at(-1)?.toMs ?? Infinity }, report);
+  const more = listText(others.map((it) => `${it.place} by ${formatPeak(it.peak, formatMs)}`));
+  return [
+    `${place} fell behind ${own.length > 1 ? `${own.length} times ` : ""}${period}, by ${formatPeak(peak, formatMs)}${more === "" ? "" : ` (${more})`}`,
+  ];
+}
+
+function peakOf(backlogs: readonly RegionBacklog[]): Bounds {
+  return largest(backlogs.map((it) => rangeOf(it, "peakLagMs", it.peakLagMs))) ?? exactly(0);
+}
+
+/** For an episode in which no whole region was behind, or whose report does not say. */
+function replicaClause(episode: Episode, report: Report): string {
+  const peak = RECOVERY_METRICS["recovery.peakLagMs"](episode.recoveries);
+  const places = listText([...new Set(episode.recoveries.map(({ region }) => placeOf(region)))]);
+  return peak === null
+    ? ""
+    : `a replica in ${places} fell behind ${periodText(episode, report)}, by ${formatPeak(peak, formatMs)}`;
+}
+
+function overloadClause({ overloads, backlogs, outages, failures }: Episode, report: Report): string | null {
+  const [first] = overloads;
+  if (first === undefined) {
+    return null;
+  }
+  const names = [...new Set(overloads.map(resourceOf))];
+  const isOwnLink =
+    names.length + outages.length + failures.length === 1 &&
+    first.resource === undefined &&
+    backlogs.length > 0 &&
+    backlogs.every(({ region }) => region === regionOf(report.topology, first.to));
+  const clause = `${isOwnLink ? "its link" : listText(names)} ${names.length === 1 ? "was" : "were"} full`;
+  const toMs = Math.max(...overloads.map((row) => periodOfOverload(report, row).toMs));
+  const isAlone = backlogs.length + outages.length + failures.length === 0;
+  return isAlone ? `${clause} ${periodText({ ...periodOfOverload(report, first), toMs }, report)}` : clause;
+}
+
+function faultClauses({ faults }: Episode): readonly string[] {
+  if (faults.length > FAULTS_NAMED_MAX) {
+    return [`during ${faults.length} overlapping faults (${[...new Set(faults.map(({ kind }) => kind))].join(", ")})`];
+  }
+  return faults.length === 0 ? [] : [`during ${listText([...new Set(faults.map(faultText))])}`];
+}
+
+/** The kinds whose name is not a noun that takes "of". */
+const FAULT_PHRASES: Readonly<Record<string, string>> = {
+  kill: "the crash of",
+  stop: "the shutdown of",
+  failover: "the failover to",
+  loss: "packet loss on",
+  bandwidth: "a bandwidth limit on",
+  "slow-link": "a slow link",
+  "slow-disk": "a slow disk in",
+  "transfer-leadership": "the transfer of leadership to",
+};
+
+function faultText({ kind, target }: FaultRow): string {
+  const isOneWay = kind === "partition" && target.includes(" → ");
+  return `${FAULT_PHRASES[kind] ?? `the ${isOneWay ? "one-way " : ""}${kind} of`} ${target.replace(/ [↔→] everyone else$/, "")}`;
+}
+
+/** The stages of a single outage, and which reads waited with the writes. */
+function readClauses({ outages, failures }: Episode, report: Report): readonly string[] {
+  const [outage] = outages;
+  if (outage?.rtoMs == null || outages.length > 1) {
+    return [];
+  }
+  const detect = outage.detectMs
+    ? [`an election began after ${formatRange(rangeOf(outage, "detectMs", outage.detectMs), formatMs)}`]
+    : [];
+  const [strong, eventual] = (["strongReadMsP99", "eventualReadMsP99"] as const).map((it) =>
+    wereDelayed(it, outage, report),
+  );
+  const kinds = (wanted: boolean): string =>
+    listText([...(strong === wanted ? ["strong"] : []), ...(eventual === wanted ? ["eventual"] : [])]);
+  const reads = [
+    ...(kinds(true) === "" ? [] : [`${kinds(true)} reads waited too`]),
+    ...(kinds(false) === "" ? [] : [`${kinds(false)} reads did not${kinds(true) === "" ? " wait" : ""}`]),
+  ];
+  return [...detect, ...(reads.length === 0 || failures.length > 0 ? [] : [reads.join(", but ")])];
+}
+
+/** A bucket's p99 shows an outage that covers this share of it. */
+const BUCKET_SHARE_MIN = 0.1;
+/** Reads waited if their p99 rose by this share of the outage. */
+const DELAY_SHARE_MIN = 0.25;
+
+/** Null if no such read was due during the outage, or the series is too coarse to tell. */
+function wereDelayed(
+  field: "strongReadMsP99" | "eventualReadMsP99",
+  { atMs, rtoMs }: Outage,
+  { series }: Report,
+): boolean | null {
+  const durationMs = rtoMs ?? 0;
+  const risesMs = series.clients.flatMap(({ points }) => {
+    const usualMs = medianOf(points.flatMap((point) => point[field] ?? [])) ?? 0;
+    return points
+      .filter((point) => point.atMs + series.bucketMs > atMs && point.atMs < atMs + durationMs / 2)
+      .flatMap((point) => (point[field] === null ? [] : point[field] - usualMs));
+  });
+  return risesMs.length === 0 || durationMs < BUCKET_SHARE_MIN * series.bucketMs
+    ? null
+    : Math.max(...risesMs) >= DELAY_SHARE_MIN * durationMs;
+}
+
+/** What the worst backlog meant for the region's readers and for a failover to it. An outage or a loss says more than these. */
+function riskClauses({ backlogs, outages, losses }: Episode, report: Report): readonly string[] {
+  const [worst] = backlogs.toSorted((a, b) => b.peakLagMs - a.peakLagMs);
+  if (worst === undefined || outages.length + losses.length > 0) {
+    return [];
+  }
+  const { region, fromMs, toMs } = worst;
+  const { exposure, bucketMs } = report.series;
+  const points = exposure.find((it) => it.region === region)?.points ?? [];
+  const bytes = EXPOSURE_METRICS["rpoExposure.bytes"](
+    points.filter(({ atMs }) => atMs + bucketMs > fromMs && atMs <= (toMs ?? Infinity)),
+  );
+  // The run's stalest read belongs to this episode if no other lag of the region can explain it.
+  const staleness = findResult(report, "staleReads.stalenessMs.max", { region });
+  const elsewhere = [
+    ...(report.backlogs ?? []).filter((it) => !backlogs.includes(it)),
+    ...recoveriesElsewhere(report, worst),
+  ];
+  const otherMs = Math.max(
+    worst.peakLagMs / 2,
+    ...elsewhere.filter((it) => it.region === region).map((it) => it.peakLagMs),
+  );
+  return [
+    ...(staleness !== undefined && staleness.value > otherMs
+      ? [`eventual reads in ${placeOf(region)} were stale by ${formatPeak(staleness, formatMs)}`]
+      : []),
+    ...(bytes === null || bytes.high === Infinity || bytes.high === 0
+      ? []
+      : [`the data at risk reached ${formatRange(bytes, formatBytes)}`]),
+  ];
+}
+
+function recoveriesElsewhere(
+  { recoveries = [], faults }: Report,
+  { fromMs, toMs }: RegionBacklog,
+): Episode["recoveries"] {
+  return recoveries.filter(({ fault, catchUpMs }) => {
+    const { atMs = 0, endedAtMs = null } = faults[fault] ?? {};
+    return atMs > (toMs ?? Infinity) || (endedAtMs ?? Infinity) + (catchUpMs ?? Infinity) < fromMs;
+  });
+}
+
+/** One time per episode: from the end of its last fault until the last replica had caught up. */
+function recoveryClause(episode: Episode, report: Report): string {
+  const { faults, backlogs, recoveries, toMs } = episode;
+  const lasting = findLastingOverload(episode, report);
+  if (lasting !== undefined) {
+    return lasting.resource === undefined
+      ? `there is no steady state: lag grows by ${growthText(lasting)}, so a longer run would report more`
+      : "there is no steady state: operations queue or fail, so a longer run would report worse results";
+  }
+  if (toMs === Infinity) {
+    return "it had not recovered when the load ended";
+  }
+  const endOf = ({ endedAtMs }: FaultRow): number => endedAtMs ?? Infinity;
+  const [last] = faults.toSorted((a, b) => endOf(b) - endOf(a));
+  const own = (report.recoveries ?? []).filter(({ fault }) => report.faults[fault] === last);
+  const catchUp = RECOVERY_METRICS.catchUpMs(own);
+  const [slowest] = own.toSorted((a, b) => (b.catchUpMs ?? Infinity) - (a.catchUpMs ?? Infinity));
+  if (last === undefined || catchUp === null || slowest === undefined || backlogs.length + recoveries.length === 0) {
+    return backlogs.length > 0 ? "the backlog then drained" : "it had recovered before the load ended";
+  }
+  if (catchUp.value === Infinity) {
+    return `a replica in ${placeOf(slowest.region)} was still behind when the load ended`;
+  }
+  const fault = `the ${faults.length > 1 ? "last " : ""}fault ended`;
+  const snapshot = recoveries.some(({ neededSnapshot }) => neededSnapshot) ? ", with a snapshot" : "";
+  if (catchUp.high === 0) {
+    return toMs <= endOf(last)
+      ? `all replicas had caught up before ${fault}${snapshot}`
+      : `it had recovered before the load ended${snapshot}`;
+  }
+  return `${placeOf(slowest.region)} caught up ${formatRange(catchUp, formatMs)} after ${fault}${snapshot}`;
+}

@@ -1,0 +1,90 @@
+// The table that a report shows first: medians, which need few samples and little else to be trusted. A run with several phases has a
+// column for each, since a median of the whole run would hide what changed.
+import { legendOf } from "./caveats.ts";
+import { markedText, NOT_MEASURED } from "./cells.ts";
+import { columnsFor } from "./metrics.ts";
+import type { Report } from "./report.ts";
+import { findResult, type Result } from "./results.ts";
+
+export interface MediansTable {
+  /** The headings of the labels, then those of the results. */
+  readonly head: readonly string[];
+  /** The first label is a region. */
+  readonly rows: readonly { readonly labels: readonly string[]; readonly results: readonly (Result | undefined)[] }[];
+  /** Empty unless the medians pool both sides of a failover, or one is noisy. */
+  readonly note: string;
+}
+
+/** With more rows, the table by phase does not fit a screen together with the answer. */
+const PHASE_ROWS_MAX = 18;
+
+/** The metrics that a run measured, with their headings. */
+export function mediansOf(report: Report): readonly { readonly name: string; readonly heading: string }[] {
+  const isAbove0 = (name: string): boolean =>
+    report.regions.some(({ region }) => findResult(report, name, { region })?.high);
+  return [
+    ...columnsFor(report.regions).map(({ name, heading }) => ({ name: `${name}.p50`, heading })),
+    ...(isAbove0("staleReads.reads") ? [{ name: "staleReads.percent", heading: "stale reads" }] : []),
+    ...(isAbove0("operations.failed") ? [{ name: "operations.failedPercent", heading: "failed operations" }] : []),
+  ];
+}
+
+export function mediansTable(report: Report): MediansTable {
+  const metrics = mediansOf(report);
+  const phases = report.phases.filter(({ recorded }) => recorded).map(({ name }) => name);
+  const byPhase = report.regions
+    .flatMap(({ region }) =>
+      metrics.map(({ name, heading }) => ({
+        labels: [region, heading],
+        results: phases.map((phase) => findResult(report, name, { region, phase })),
+      })),
+    )
+    .filter(({ results }) =>
+      results.some((it) => it !== undefined && (it.high > 0 || !it.name.startsWith("operations."))),
+    );
+  if (phases.length > 1 && byPhase.length <= PHASE_ROWS_MAX) {
+    return { head: ["medians by phase", "", ...phases], rows: byPhase, note: noiseNote(byPhase) };
+  }
+  const rows = report.regions.map(({ region }) => ({
+    labels: [region],
+    results: metrics.map(({ name }) => findResult(report, name, { region })),
+  }));
+  const pooled = report.failovers.length === 0 ? "" : "These medians cover the time before and after the failover.";
+  return {
+    head: ["medians", ...metrics.map(({ heading }) => heading)],
+    rows,
+    note: `${pooled} ${noiseNote(rows)}`.trim(),
+  };
+}
+
+function noiseNote(rows: MediansTable["rows"]): string {
+  return rows.some(({ results }) => results.some((result) => result?.samples?.caveats.includes("scheduling")))
+    ? "A noisy median is mostly scheduling delay on this machine; --on sim has none."
+    : "";
+}
+
+/** For the details: p50 / p99 with their marks, of the whole run and of each phase. Each row starts with its region and metric. */
+export function percentilesTable(report: Report): {
+  readonly head: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+  readonly legend: string;
+} {
+  const recorded = report.phases.filter((phase) => phase.recorded).map(({ name }) => name);
+  const phases = recorded.length > 1 ? recorded : [];
+  const rows = report.regions.flatMap((row) =>
+    columnsFor([row]).map(({ name, heading }) => ({
+      labels: [row.region, heading],
+      pairs: ["", ...phases].map((phase) =>
+        ["p50", "p99"].map((it) => findResult(report, `${name}.${it}`, { region: row.region, phase })),
+      ),
+    })),
+  );
+  return {
+    head: ["p50 / p99", "", "whole run", ...phases],
+    rows: rows.map(({ labels, pairs }) => [
+      ...labels,
+      ...pairs.map((pair) => (pair[0] ? pair.map(markedText).join(" / ") : NOT_MEASURED)),
+    ]),
+    legend: legendOf(rows.flatMap(({ pairs }) => pairs.flat())),
+  };
+}

@@ -1,0 +1,176 @@
+// A report as one list of results, each with its range. Expectations filter the list, sweeps and seeds group it, comparisons join it,
+// and tables and sentences show it, so none of them can take an estimate for an exact number.
+import type { Bounds } from "./bounds.ts";
+import {
+  CLUSTER_METRICS,
+  distributionOf,
+  EXPOSURE_METRICS,
+  LINK_METRICS,
+  type MetricTable,
+  OUTAGE_METRICS,
+  PERCENTILES,
+  RECOVERY_METRICS,
+  REGION_COUNTS,
+  REGION_METRICS,
+  RUN_METRICS,
+  regionOf,
+  sampleCountOf,
+} from "./metrics.ts";
+import type { Caveat, RegionMetrics } from "./region-schema.ts";
+import type { LinkRow, LinkTraffic, Measured } from "./report.ts";
+import { rangeOf } from "./uncertainty.ts";
+
+/** What a result covers. An empty field stands for all. */
+export interface ResultScope {
+  readonly region: string;
+  readonly phase: string;
+  /** A fault's name, an error code, `FROM → TO` of a link, or `WORKLOAD COUNT`. */
+  readonly subject: string;
+}
+
+/** `low` equals `high` if it is exact. `high` is infinite if it never ended, is among failed operations, or is known only from below. */
+export interface Result extends ResultScope, Bounds {
+  /** Such as `writeMs.p99` or `catchUpMs`. */
+  readonly name: string;
+  /** Of a percentile. The count includes the failed operations. */
+  readonly samples?: { readonly count: number; readonly failed: number; readonly caveats: readonly Caveat[] };
+}
+
+const WHOLE_RUN: ResultScope = { region: "", phase: "", subject: "" };
+
+/** A report is immutable, and its readers look up hundreds of results. */
+const RESULTS_BY_REPORT = new WeakMap<Measured, ReadonlyMap<string, Result>>();
+
+/** Undefined if it was not measured. */
+export function findResult(report: Measured, name: string, scope: Partial<ResultScope> = {}): Result | undefined {
+  const results = RESULTS_BY_REPORT.get(report) ?? new Map(resultsOf(report).map((it) => [keyOf(it.name, it), it]));
+  RESULTS_BY_REPORT.set(report, results);
+  return results.get(keyOf(name, { ...WHOLE_RUN, ...scope }));
+}
+
+/** The results of each region that sweeps and seeds summarize. */
+export function regionSummaryOf(report: Measured): readonly Result[] {
+  const latencies = REGION_METRICS.flatMap(({ name, isDetail }) => (isDetail ? [] : [`${name}.p50`, `${name}.p99`]));
+  return report.regions.flatMap(({ region }) =>
+    [...latencies, "staleReads.percent", "catchUpMs"].flatMap((name) => findResult(report, name, { region }) ?? []),
+  );
+}
+
+function keyOf(name: string, { region, phase, subject }: ResultScope): string {
+  return [name, region, phase, subject].join("\n");
+}
+
+function resultsOf(report: Measured): readonly Result[] {
+  const { regions, links, phases, outages, recoveries = [], workloads } = report;
+  const ofRun = [...rowsOf(RUN_METRICS, report, {}), ...rowsOf(OUTAGE_METRICS, outages, {})];
+  return [
+    ...ofRun.map((result) =>
+      result.low < result.high ? result : { ...result, ...rangeOf(report, result.name, result.value) },
+    ),
+    ...rowsOf(CLUSTER_METRICS, report, {}),
+    ...rowsOf(RECOVERY_METRICS, recoveries, {}),
+    ...[...Map.groupBy(outages, ({ fault }) => fault)].flatMap(([subject, own]) =>
+      subject === null ? [] : outageResults(report, own, subject),
+    ),
+    ...[{ name: "", regions, links }, ...phases].flatMap(({ name: phase, regions: rows, links: traffic = [] }) => [
+      ...rows.flatMap((row) => regionResults(row, phase)),
+      ...linkResults(report, traffic, phase),
+    ]),
+    ...backlogResults(report),
+    ...workloads.flatMap((row) =>
+      Object.entries(row.counts).map(([count, value]) => ({
+        ...{ name: "workload", ...WHOLE_RUN, subject: `${row.name} ${count}` },
+        ...rangeOf(row, `counts.${count}`, value),
+      })),
+    ),
+  ];
+}
+
+function rowsOf<Source>(table: MetricTable<Source>, source: Source, scope: Partial<ResultScope>): readonly Result[] {
+  return Object.entries(table).flatMap(([name, read]) => {
+    const bounds = read(source);
+    return bounds === null ? [] : { name, ...WHOLE_RUN, ...scope, ...bounds };
+  });
+}
+
+/** The outages that a sample missed may be those of any fault. */
+function outageResults(report: Measured, own: Measured["outages"], subject: string): readonly Result[] {
+  const all = rangeOf(report, "outages.count", report.outages.length);
+  return rowsOf(OUTAGE_METRICS, own, { subject }).map((result) =>
+    result.name === "outages.count" ? { ...result, high: result.high + all.high - all.value } : result,
+  );
+}
+
+function regionResults(row: RegionMetrics, phase: string): readonly Result[] {
+  const resultOf = (name: string, value: number, path = name): Result => ({
+    ...{ name, region: row.region, phase, subject: "" },
+    ...rangeOf(row, path, value),
+  });
+  const distributions = REGION_METRICS.flatMap(({ name }) => {
+    const distribution = distributionOf(row, name);
+    if (distribution === null) {
+      return [];
+    }
+    const counts = { count: sampleCountOf(row, name), failed: row.operations.failedByMetric?.[name] ?? 0 };
+    const percentiles = (counts.count === 0 ? [] : PERCENTILES).map((it) => ({
+      ...resultOf(`${name}.${it}`, distribution[it]),
+      samples: { ...counts, caveats: row.caveats?.[`${name}.${it}`] ?? [] },
+    }));
+    return [resultOf(`${name}.count`, distribution.count), ...percentiles];
+  });
+  const counts = Object.entries(REGION_COUNTS).flatMap(([name, read]) => {
+    const value = read(row);
+    return value === null ? [] : resultOf(name, value);
+  });
+  const errors = Object.entries(row.operations.errors).map(([code, count]) => ({
+    ...resultOf("operations.errors", count, `operations.errors.${code}`),
+    subject: code,
+  }));
+  return [...distributions, ...counts, ...errors];
+}
+
+/** A link counts for each way to name its ends: as datacenters, or as their regions. */
+function linkResults(
+  { topology }: Measured,
+  links: readonly (LinkRow | LinkTraffic)[],
+  phase: string,
+): readonly Result[] {
+  const placesOf = (datacenter: string): readonly string[] => [
+    ...new Set([datacenter, regionOf(topology, datacenter) ?? datacenter]),
+  ];
+  const named = links
+    .filter(({ bytes }) => bytes !== undefined)
+    .flatMap((link) =>
+      placesOf(link.from).flatMap((from) => placesOf(link.to).map((to) => ({ link, subject: `${from} → ${to}` }))),
+    );
+  return [...Map.groupBy(named, ({ subject }) => subject)].flatMap(([subject, group]) =>
+    rowsOf(
+      LINK_METRICS,
+      group.map(({ link }) => link),
+      { phase, subject },
+    ),
+  );
+}
+
+/** Data at risk and recoveries. If a journal ends early, the region's later progress is unknown, so they are upper bounds. */
+function backlogResults({ series, phases, regions, recoveries = [] }: Measured): readonly Result[] {
+  const exposures = series.exposure.flatMap(({ region, points }) =>
+    [{ name: "", fromMs: -Infinity, toMs: Infinity }, ...phases].flatMap(({ name: phase, fromMs, toMs }) =>
+      rowsOf(
+        EXPOSURE_METRICS,
+        points.filter(({ atMs }) => atMs >= fromMs && atMs < toMs),
+        { region, phase },
+      ),
+    ),
+  );
+  const afterFaults = [...Map.groupBy(recoveries, ({ region }) => region)].flatMap(([region, own]) =>
+    [["", own] as const, ...Map.groupBy(own, ({ name }) => name)].flatMap(([subject, group]) =>
+      subject === null ? [] : rowsOf(RECOVERY_METRICS, group, { region, subject }),
+    ),
+  );
+  return [...exposures, ...afterFaults].map((result) =>
+    regions.find(({ region }) => region === result.region)?.unmeasured?.isJournalMissing
+      ? { ...result, low: 0, high: result.name === "recovery.snapshots" ? Infinity : result.high }
+      : result,
+  );
+}
