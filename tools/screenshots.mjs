@@ -1,8 +1,10 @@
-// `npm run screenshots`: takes the README's console screenshots at deterministic moments. Needs Chromium, like `npm run
+// `npm run screenshots`: takes the README's screenshots at deterministic moments. Needs Chromium, like `npm run
 // test:browser`.
-import { mkdirSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 
 import { chromium } from "playwright-core";
 import { fragmentOf } from "../packages/tools/console/src/playground/link.ts";
@@ -39,6 +41,20 @@ const cutOff = actionsOf(
   [5_000, write("bonjour")],
 );
 
+/** The first screen of a report with an episode. `npm run` puts kvorum on the path. */
+async function screenshotReport(browser, path) {
+  const out = mkdtempSync(join(tmpdir(), "kvorum-report-"));
+  try {
+    execFileSync("kvorum", ["run", "long-partition", "--on", "sim", "--out", out]);
+    const page = await browser.newPage({ viewport: { width: 1_366, height: 640 } });
+    await page.goto(pathToFileURL(join(out, "report.html")).href);
+    await page.screenshot({ path });
+    await page.close();
+  } finally {
+    rmSync(out, { recursive: true });
+  }
+}
+
 const executablePath = findBrowser();
 if (executablePath === undefined) {
   throw new Error(howToGetBrowser);
@@ -47,6 +63,7 @@ mkdirSync(directory, { recursive: true });
 const server = await servePlayground({ port: null, onMessage: console.error });
 const browser = await chromium.launch({ executablePath });
 try {
+  await screenshotReport(browser, join(directory, "report.png"));
   await screenshotDev(browser, join(directory, "dev-requests.png"));
   for (const colorScheme of ["light", "dark"]) {
     const page = await browser.newPage({ viewport: LAPTOP, colorScheme });

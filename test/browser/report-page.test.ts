@@ -34,8 +34,9 @@ let browser: Browser;
 beforeAll(async () => {
   browser = await chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
   await writeReport(SAMPLE_REPORT, join(directory, "sample"));
-  const scenario = join(ROOT, "scenarios", "replication-lag.yaml");
-  runTool(KVORUM, "run", scenario, "--on", "sim", "--out", join(directory, "run"));
+  for (const [name, scenario] of Object.entries({ run: "replication-lag", episode: "region-loss" })) {
+    runTool(KVORUM, "run", join(ROOT, "scenarios", `${scenario}.yaml`), "--on", "sim", "--out", join(directory, name));
+  }
 });
 afterAll(async () => {
   await browser.close();
@@ -50,9 +51,14 @@ function readNumber(text: string): { readonly value: number; readonly tolerance:
   return { value: Number(digits?.[0]?.replaceAll(",", "")) * factor, tolerance: (step / 2) * factor * 1.000_001 };
 }
 
+/** A result without an upper bound shows its lower bound instead of its value. */
 function isReadAs({ value, text }: ShownMetric): boolean {
   const read = readNumber(text);
-  return text === "" || Math.abs(read.value - value) <= read.tolerance;
+  return (
+    text === "" ||
+    (text.startsWith("at least ") && read.value >= value) ||
+    Math.abs(read.value - value) <= read.tolerance
+  );
 }
 
 function valueAt(report: unknown, path: string): unknown {
@@ -82,6 +88,32 @@ test.each(["sample", "run"])("report page, %s: on a phone nothing overflows, and
   expect(await overlapping(shown.page, ".space-time .step, .space-time .place")).toEqual([]);
   expect(await overlapping(shown.page, ".map-label")).toEqual([]);
 });
+
+for (const viewport of [
+  { width: 1_440, height: 900 },
+  { width: 1_366, height: 768 },
+]) {
+  test.each(["sample", "run", "episode"])(
+    `report page, %s: at ${viewport.width}×${viewport.height} the answer and its chart are on the first screen, and no table is clipped`,
+    async (name) => {
+      await using shown = await showPage(browser, join(directory, name, "report.html"));
+      await shown.page.setViewportSize(viewport);
+      for (const selector of ["#answer", "#timeline .chart", ".medians tbody tr"]) {
+        const box = await shown.page.locator(selector).first().boundingBox();
+        expect(box && box.x >= 0 && box.x + box.width <= viewport.width, selector).toBe(true);
+        expect(box && box.y + box.height, selector).toBeLessThanOrEqual(viewport.height);
+      }
+      expect(await shown.page.locator("#timeline .chart").first().locator(".band.of-episode").count()).toBe(
+        await shown.page.locator("#answer .episode").count(),
+      );
+      const clipped = await shown.page
+        .locator(".scroll:has(table)")
+        .evaluateAll((areas) => areas.filter((it) => it.scrollWidth > it.clientWidth).map((it) => it.ariaLabel));
+      expect(clipped).toEqual([]);
+      expect(await contentWidth(shown.page)).toBeLessThanOrEqual(viewport.width);
+    },
+  );
+}
 
 for (const { name, colorScheme, tags } of [
   { name: "sample", colorScheme: "light", tags: [] },

@@ -1,13 +1,17 @@
-// Every library scenario meets its expectations on virtual time under one seed. Others are in scenario-seeds.test.ts.
+// Every library scenario meets its expectations on virtual time under one seed, has episodes that agree with its series, and fits
+// one screen. Other seeds are in scenario-seeds.test.ts.
 import { basename } from "node:path";
-import { isReportOk, runScenario } from "@kvorum/scenario";
+import { formatReportTable, isReportOk, runScenario } from "@kvorum/scenario";
 import { libraryFiles } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { compareEpisodes } from "@kvorum/scenario/testing/compare-episodes";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { expect, test } from "vitest";
 
 /** A day of virtual time takes minutes. */
 const LONG = { tags: ["full"], timeout: 1_800_000 };
+/** The paths of the report and the verdict, each after an empty line. */
+const LINES_AFTER_TABLE = 5;
 
 for (const [position, path] of libraryFiles().entries()) {
   const { scenario, play, topology } = await loadScenarioFile(path);
@@ -26,5 +30,9 @@ for (const [position, path] of libraryFiles().entries()) {
     });
     expect(report.checks.filter((check) => !check.ok || (scale > 1 && check.notJudged))).toEqual([]);
     expect(isReportOk(report)).toBe(true);
+    expect(compareEpisodes(report)).toEqual([]);
+    const lines = formatReportTable(report, { color: false, width: 100, details: false }).split("\n");
+    expect(lines.length + LINES_AFTER_TABLE).toBeLessThanOrEqual(scenario.name === "replication-lag" ? 30 : 40);
+    expect(lines.filter((line) => line.length > 100)).toEqual([]);
   });
 }

@@ -14,6 +14,6 @@ test("formatComparison: a percentile among failed operations has no value and no
     { cautions: [], figures, shares: [], events: [], checksChanged: [], isDifferent: true },
     createPaint(false),
   );
-  expect(text).toMatch(/writeMs .* 50.0 → 50.0 +1.00 +50.0 → failed +– ≠/);
+  expect(text).toMatch(/writeMs .* 50.0 ms → 50.0 ms +1.00 +50.0 ms → failed +– ≠/);
   expect(text).toMatch(/listMs .* failed in B +failed in B/);
 });

@@ -90,7 +90,7 @@ test("report show: a file that is not a report is rejected with exit code 2", as
 test("report compare: lists setup differences first, then marks significant differences", async () => {
   const { stdout, exitCode } = await run("compare", "reports/before", "reports/after");
   expect(stdout.split("\n")[0]).toBe("setups differ: seed: 7 in A, 8 in B");
-  expect(stdout).toMatch(/writeMs +101 → 5000 +6\.1 → 12\.2 +2\.00 ≠/);
+  expect(stdout).toMatch(/writeMs +101 → 5000 +6\.1 ms → 12\.2 ms +2\.00 ≠/);
   expect(stdout).toContain("asia-southeast1 eventualReadMs p50 < 10 ms: ✓ → ✗");
   expect(stdout).toContain("lost writes: 3 → 3");
   expect(stdout).toContain("The difference is significant.");

@@ -130,7 +130,10 @@ export const CAUGHT_UP_MARGIN_MS = 50;
 export const FELL_BEHIND_MS = 100;
 /** A region's backlog ends once its lag is normal for this long, in ms: near a link's capacity, lag crosses the line many times. */
 export const BACKLOG_CALM_MS = 500;
-/** A backlog without a fault or an overload is an episode from this peak on, in ms: a busy machine or a lost packet causes less. */
+/**
+ * The lag of a single datacenter, or of a region without a fault or an overload, is an episode from this peak on, in ms. A busy machine or a
+ * lost packet causes less.
+ */
 export const EPISODE_LAG_MS_MIN = 1_000;
 /** What begins up to this long after a fault has ended belongs to its episode, in ms: a restart ends before its effects begin. */
 export const EPISODE_DELAY_MS_MAX = 1_000;
@@ -239,6 +242,8 @@ export const AVAILABILITY_MARGIN_MS = 50;
 export const AVAILABILITY_TIMEOUT_MS_MIN = 100;
 /** An outage ends once writes succeed for this long, in ms: single writes can succeed between two failures. */
 export const OUTAGE_CALM_MS = 500;
+/** Without a probe, an election or a crash, a shorter pause between acknowledgements is no outage, in ms: a slow disk causes such pauses. */
+export const OUTAGE_UNEXPLAINED_MS_MIN = 2_000;
 /** A fault this long before the first failure is not its cause, in ms: the longest region lease plus an election. */
 export const OUTAGE_CAUSE_MS_MAX = 20_000;
 /**

@@ -58,7 +58,7 @@ test("TimeChart: a fault is a band, with space for its number above the chart", 
   const bands = [{ kind: "fault" as const, label: "1", title: "kill", fromMs: 2_500, toMs: 5_000 }];
   const chart = drawn({ bands, scale: "linear", series: series([[0, 1]]) });
   expect(chart).toContain('viewBox="0 -22 520 262"');
-  expect(chart).toContain('<rect class="band" x="174" y="20" width="110"');
+  expect(chart).toContain('<rect class="band of-fault" x="174" y="20" width="110"');
 });
 
 test("TimeChart: without a value there is nothing to draw", () => {

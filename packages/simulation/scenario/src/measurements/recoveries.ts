@@ -105,13 +105,14 @@ function findCaughtUp({ history, endMs }: RunRecord, replica: ReplicaRecord, fro
   return steps.find((step) => history.backlogOf(step, step.atMs).ageMs <= normalMs)?.atMs ?? Infinity;
 }
 
+/** Lag falls only when an entry is applied, and when a new epoch abandons what a replica lacks. */
 function peakLagMsOf(record: RunRecord, replicas: readonly ReplicaRecord[], fromMs: number, toMs: number): number {
-  return replicas
-    .flatMap((replica) => replica.stepsBetween("furthest", fromMs, toMs))
-    .reduce(
-      (peakMs, { atMs }) => Math.max(peakMs, lagBeforeMs(record, replicas, atMs)),
-      lagBeforeMs(record, replicas, toMs),
-    );
+  const steps = replicas.flatMap((replica) => replica.stepsBetween("furthest", fromMs, toMs).map(({ atMs }) => atMs));
+  const epochStarts = record.history.epochStartsMs.filter((atMs) => fromMs < atMs && atMs < toMs);
+  return [...steps, ...epochStarts, toMs].reduce(
+    (peakMs, atMs) => Math.max(peakMs, lagBeforeMs(record, replicas, atMs)),
+    0,
+  );
 }
 
 /** Of the most advanced of these replicas. */

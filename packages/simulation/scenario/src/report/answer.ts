@@ -35,7 +35,11 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
     ...(omitted > 0 ? [`The details have ${formatCount(omitted, "smaller episode")}.`] : []),
     bottleneckLine(report),
     ...sessionSentences(report),
-    ...(report.failovers.length > 0 ? failoverSentences(report) : episodes.length > 0 ? [] : typicalSentences(report)),
+    ...(report.failovers.length > 0
+      ? failoverSentences(report)
+      : episodes.some(affectsClients)
+        ? []
+        : typicalSentences(report)),
     unaffectedSentence(report, episodes),
   ].filter((sentence) => sentence !== "");
   const headline = leading.length === 0 ? (sentences.shift() ?? "") : "";
@@ -44,6 +48,11 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
 
 export function paragraphText({ headline, detail }: EpisodeText): string {
   return `${headline} ${detail}`.trim();
+}
+
+/** False if only a part of a region was behind. */
+function affectsClients({ outages, failures, backlogs, overloads }: Episode): boolean {
+  return outages.length + failures.length + backlogs.length + overloads.length > 0;
 }
 
 /** A loss without a forced failover has no time, since the run finds it only at its end. */
@@ -187,5 +196,7 @@ function unaffectedSentence(report: Report, episodes: readonly Episode[]): strin
     return "";
   }
   const text = clauses.join(", and ");
-  return episodes.length === 0 ? `Through ${formatCount(injected, "fault")}, ${text}.` : `N${text.slice(1)}.`;
+  return episodes.length === 0
+    ? `Despite ${injected === 1 ? "the fault" : `${injected} faults`}, ${text}.`
+    : `N${text.slice(1)}.`;
 }

@@ -129,7 +129,7 @@ test("compareReports: rare events are reported without a verdict", () => {
   expect(events).toEqual([
     { what: "outages", a: "4170 ms, until the end", b: "–" },
     { what: "lost writes", a: "3", b: "–" },
-    { what: "oldest that asia-southeast1 lacked", a: "913 ms", b: "913 ms" },
+    { what: "oldest that asia-southeast1 lacked", a: "at least 913 ms", b: "at least 913 ms" },
   ]);
   expect(isDifferent).toBe(false);
   const still = { ...calm, series: { ...calm.series, exposure: [] } };

@@ -5,7 +5,7 @@ import { placeOf } from "@kvorum/wan";
 import { SATURATION } from "../limits.ts";
 import type { Bounds } from "./bounds.ts";
 import { countText, listText } from "./cells.ts";
-import { type Episode, loadEndMsOf, type Period, periodOfOverload } from "./episodes.ts";
+import { type Episode, failedMsOf, loadEndMsOf, type Period, periodOfOverload } from "./episodes.ts";
 import { EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
 import type { Report, Saturation } from "./report.ts";
 import { findResult } from "./results.ts";
@@ -24,18 +24,18 @@ const FAULTS_NAMED_MAX = 3;
 const CLOCK_FROM_MS = 600_000;
 
 export function episodeText(episode: Episode, report: Report): EpisodeText {
-  const [loss] = lossClauses(episode, report);
+  const [failed, behind] = [failureClauses(episode, report), backlogClauses(episode, report)];
+  const isBacklogWorse = peakOf(episode.backlogs).value > failedMsOf(episode, report);
   const [first = "", ...others] = [
+    ...lossClauses(episode, report),
     ...outageClauses(episode, report),
-    ...failureClauses(episode, report),
-    ...backlogClauses(episode, report),
+    ...(isBacklogWorse ? [...behind, ...failed] : [...failed, ...behind]),
   ];
   const overload = overloadClause(episode, report);
   const effect = first === "" ? (overload ?? replicaClause(episode, report)) : first;
   const causes = [...(first !== "" && overload !== null ? [`while ${overload}`] : []), ...faultClauses(episode)];
-  const main = [effect, ...causes].filter((it) => it !== "").join(", ");
   return {
-    headline: sentence(loss === undefined ? [main] : effect === "" ? [`${loss}, ${main}`] : [loss, main]),
+    headline: sentence([[effect, ...causes].join(", ")]),
     detail: sentence([
       ...others,
       ...readClauses(episode, report),
@@ -121,8 +121,8 @@ function failureClauses({ failures }: Episode, report: Report): readonly string[
   ];
 }
 
-/** The region that was furthest behind has its times, and the others their peaks. */
-function backlogClauses({ backlogs }: Episode, report: Report): readonly string[] {
+/** The region that was furthest behind has its times, and the others their peaks, unless their backlog is what was lost. */
+function backlogClauses({ backlogs, losses }: Episode, report: Report): readonly string[] {
   const [worst, ...others] = [...Map.groupBy(backlogs, ({ region }) => region)]
     .map(([region, own]) => ({ place: placeOf(region), own, peak: peakOf(own) }))
     .sort((a, b) => b.peak.value - a.peak.value);
@@ -133,7 +133,7 @@ function backlogClauses({ backlogs }: Episode, report: Report): readonly string[
   const period = periodText({ fromMs: own[0]?.fromMs ?? 0, toMs: own.at(-1)?.toMs ?? Infinity }, report);
   const more = listText(others.map((it) => `${it.place} by ${formatPeak(it.peak, formatMs)}`));
   return [
-    `${place} fell behind ${own.length > 1 ? `${own.length} times ` : ""}${period}, by ${formatPeak(peak, formatMs)}${more === "" ? "" : ` (${more})`}`,
+    `${place} fell behind ${own.length > 1 ? `${own.length} times ` : ""}${period}, by ${formatPeak(peak, formatMs)}${more === "" || losses.length > 0 ? "" : ` (${more})`}`,
   ];
 }
 
@@ -143,11 +143,9 @@ function peakOf(backlogs: readonly RegionBacklog[]): Bounds {
 
 /** For an episode in which no whole region was behind, or whose report does not say. */
 function replicaClause(episode: Episode, report: Report): string {
-  const peak = RECOVERY_METRICS["recovery.peakLagMs"](episode.recoveries);
+  const peak = RECOVERY_METRICS["recovery.peakLagMs"](episode.recoveries) ?? UNKNOWN;
   const places = listText([...new Set(episode.recoveries.map(({ region }) => placeOf(region)))]);
-  return peak === null
-    ? ""
-    : `a replica in ${places} fell behind ${periodText(episode, report)}, by ${formatPeak(peak, formatMs)}`;
+  return `a replica in ${places} fell behind ${periodText(episode, report)}, by ${formatPeak(peak, formatMs)}`;
 }
 
 function overloadClause({ overloads, backlogs, outages, failures }: Episode, report: Report): string | null {
@@ -187,14 +185,19 @@ const FAULT_PHRASES: Readonly<Record<string, string>> = {
 };
 
 function faultText({ kind, target }: FaultRow): string {
+  const places = target
+    .replace(/ [↔→] everyone else$/, "")
+    .split(" ")
+    .map(placeOf)
+    .join(" ");
   const isOneWay = kind === "partition" && target.includes(" → ");
-  return `${FAULT_PHRASES[kind] ?? `the ${isOneWay ? "one-way " : ""}${kind} of`} ${target.replace(/ [↔→] everyone else$/, "")}`;
+  return `${FAULT_PHRASES[kind] ?? `the ${isOneWay ? "one-way " : ""}${kind} of`} ${places}`;
 }
 
-/** The stages of a single outage, and which reads waited with the writes. */
-function readClauses({ outages, failures }: Episode, report: Report): readonly string[] {
+/** The stages of a single outage, and which reads waited with the writes. A loss leaves no space for them. */
+function readClauses({ outages, failures, losses }: Episode, report: Report): readonly string[] {
   const [outage] = outages;
-  if (outage?.rtoMs == null || outages.length > 1) {
+  if (outage?.rtoMs == null || outages.length > 1 || losses.length > 0) {
     return [];
   }
   const detect = outage.detectMs
@@ -307,5 +310,8 @@ function recoveryClause(episode: Episode, report: Report): string {
       ? `all replicas had caught up before ${fault}${snapshot}`
       : `it had recovered before the load ended${snapshot}`;
   }
-  return `${placeOf(slowest.region)} caught up ${formatRange(catchUp, formatMs)} after ${fault}${snapshot}`;
+  const subject = backlogs.some(({ region }) => region === slowest.region)
+    ? placeOf(slowest.region)
+    : "the last replica";
+  return `${subject} caught up ${formatRange(catchUp, formatMs)} after ${fault}${snapshot}`;
 }

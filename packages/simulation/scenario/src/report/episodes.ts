@@ -150,20 +150,26 @@ function episodeOf(parts: readonly Part[]): Episode {
 
 function isNotable({ faults, losses, outages, failures, backlogs, overloads, recoveries }: Episode): boolean {
   return (
-    [losses, outages, failures, overloads, recoveries].some(({ length }) => length > 0) ||
+    [losses, outages, failures, overloads].some(({ length }) => length > 0) ||
+    recoveries.some(({ peakLagMs, neededSnapshot }) => neededSnapshot || peakLagMs >= EPISODE_LAG_MS_MIN) ||
     backlogs.some(({ peakLagMs }) => faults.length > 0 || peakLagMs >= EPISODE_LAG_MS_MIN)
   );
 }
 
-/** Failures count as the time in which the region's operations would all have failed. A lagging datacenter alone harms no client. */
-function harmMsOf({ outages, failures, backlogs, overloads }: Episode, report: Report): number {
-  const failedShares = failures.flatMap(({ points }) =>
-    points.map(({ failed, succeeded }) => failed / (failed + succeeded)),
-  );
+/** A lagging datacenter alone harms no client, and counts for nothing. */
+function harmMsOf(episode: Episode, report: Report): number {
+  const { outages, backlogs, overloads } = episode;
   return Math.max(
-    report.series.bucketMs * failedShares.reduce((sum, share) => sum + share, 0),
+    failedMsOf(episode, report),
     outages.reduce((sum, { rtoMs }) => sum + (rtoMs ?? 0), 0),
     ...backlogs.map(({ peakLagMs }) => peakLagMs),
     ...overloads.filter(({ resource }) => resource !== undefined).map(({ fromMs = 0, toMs = 0 }) => toMs - fromMs),
   );
+}
+
+/** Failures as a duration, to compare them with other effects: how long it would take if all operations of their region failed. */
+export function failedMsOf({ failures }: Episode, { series }: Report): number {
+  return failures
+    .flatMap(({ points }) => points)
+    .reduce((sum, { failed, succeeded }) => sum + (series.bucketMs * failed) / (failed + succeeded), 0);
 }

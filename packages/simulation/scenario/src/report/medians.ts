@@ -45,10 +45,12 @@ export function mediansTable(report: Report): MediansTable {
   if (phases.length > 1 && byPhase.length <= PHASE_ROWS_MAX) {
     return { head: ["medians by phase", "", ...phases], rows: byPhase, note: noiseNote(byPhase) };
   }
-  const rows = report.regions.map(({ region }) => ({
-    labels: [region],
-    results: metrics.map(({ name }) => findResult(report, name, { region })),
-  }));
+  const rows = report.regions
+    .map(({ region }) => ({
+      labels: [region],
+      results: metrics.map(({ name }) => findResult(report, name, { region })),
+    }))
+    .filter(({ results }) => results.some((result) => result !== undefined));
   const pooled = report.failovers.length === 0 ? "" : "These medians cover the time before and after the failover.";
   return {
     head: ["medians", ...metrics.map(({ heading }) => heading)],

@@ -22,7 +22,7 @@ const WRAP_COLUMNS_MIN = 40;
 /** The columns of a table that exceed this width go in another table. */
 const TABLE_WIDTH_MAX = 100;
 /** With the paths and the verdict that follow, this fills a screen of 40 lines. */
-const BRIEF_LINES_MAX = 34;
+const BRIEF_LINES_MAX = 35;
 /** The width of the labels of the details. */
 const LABEL_COLUMNS = 10;
 
@@ -94,14 +94,21 @@ function detailSections(report: Report, look: Look): readonly (readonly string[]
   ];
 }
 
-/** The first `labels` columns are repeated in every part of a table that is too wide. */
+/** A table that is too wide gets headings of two lines. If that is not enough it is split, and each part repeats the first `labels` columns. */
 function tableLines(
-  head: readonly string[],
+  headings: readonly string[],
   rows: readonly (readonly string[])[],
   labels: number,
   { paint }: Look,
 ): readonly string[] {
-  const widths = head.map((heading, i) => 2 + Math.max(heading.length, ...rows.map((row) => row[i]?.length ?? 0)));
+  const widthsWith = (headings: readonly string[]): readonly number[] =>
+    headings.map(
+      (heading, i) =>
+        2 + Math.max(...[...heading.split("\n"), ...rows.map((row) => row[i] ?? "")].map((it) => it.length)),
+    );
+  const isWide = widthsWith(headings).reduce((sum, width) => sum + width, -2) > TABLE_WIDTH_MAX;
+  const head = isWide ? headings.map((heading) => heading.replace(/ (?=\w+$)|(?<=-)(?=\w+$)/, "\n")) : headings;
+  const widths = widthsWith(head);
   const first = head.slice(0, labels).map((_, i) => i);
   const parts: number[][] = [];
   for (let i = labels; i < head.length; i++) {

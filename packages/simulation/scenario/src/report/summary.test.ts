@@ -1,27 +1,35 @@
 import { expect, test } from "vitest";
 import { SAMPLE_REPORT, SINGAPORE, VIRGINIA } from "../testing/sample-report.ts";
+import type { RegionRow } from "./region-schema.ts";
 import { leaveUnchecked, type Report } from "./report.ts";
 import { formatReportTable } from "./report-table.ts";
 import { busiestLinkLine, durabilityLine, regionSentence, troublesOf, verdictOf } from "./summary.ts";
 
 const NOTHING = { count: 0, min: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
 
+function sentenceOf(row: RegionRow, failovers: Report["failovers"] = []): string {
+  return regionSentence(row, { ...SAMPLE_REPORT, failovers, regions: [row] });
+}
+
 test("regionSentence: a primary region without clients is not said to write in 0 ms", () => {
-  expect(regionSentence(VIRGINIA, SAMPLE_REPORT)).toContain("a write cost its clients 6.1 ms (p50)");
-  expect(regionSentence({ ...VIRGINIA, writeMs: NOTHING }, SAMPLE_REPORT)).toBe("");
+  expect(sentenceOf(VIRGINIA)).toContain("Virginia is the primary region: the median write takes 6.1 ms");
+  expect(sentenceOf({ ...VIRGINIA, writeMs: NOTHING })).toBe("");
 });
 
-test("regionSentence: after a failover no region is called the primary, or the source of all entries", () => {
-  expect(SAMPLE_REPORT.failovers.length).toBeGreaterThan(0);
-  expect(regionSentence(VIRGINIA, SAMPLE_REPORT)).toContain("Virginia was the initial primary region");
-  expect(regionSentence(SINGAPORE, SAMPLE_REPORT)).toContain("A write acknowledged in the primary region became");
-  expect(regionSentence(VIRGINIA, { ...SAMPLE_REPORT, failovers: [] })).toContain("Virginia is the primary region");
+test("regionSentence: another region has its time to visible and its stale reads", () => {
+  expect(sentenceOf(SINGAPORE)).toBe(
+    "A write acknowledged in Virginia became visible in Singapore after 118 ms at the median, and 121 ms at p99. " +
+      "In Singapore, 15.0% of the eventual reads were stale, by up to 46.0 ms.",
+  );
+});
+
+test("regionSentence: there is none after a failover, whose two sides its numbers would pool", () => {
+  expect([VIRGINIA, SINGAPORE].map((row) => sentenceOf(row, SAMPLE_REPORT.failovers))).toEqual(["", ""]);
 });
 
 test("regionSentence: a region that nothing was shipped to is not said to be 0 ms behind", () => {
   const unread = { ...SINGAPORE.staleReads, reads: 0, stale: 0 };
-  const row = { ...SINGAPORE, timeToVisibleMs: null, replicationLagMs: NOTHING, staleReads: unread };
-  expect(regionSentence(row, SAMPLE_REPORT)).toBe("");
+  expect(sentenceOf({ ...SINGAPORE, timeToVisibleMs: null, replicationLagMs: NOTHING, staleReads: unread })).toBe("");
 });
 
 test("formatReportTable: a region with nothing to say leaves no empty lines", () => {

@@ -27,7 +27,7 @@ const writesFrom = (region: string, rest: string): string => `
 name: test
 workloads: [{ clientRegion: ${region}, ratePerSecond: 10, arrivals: fixed, mix: { write: 100 }, keys: { count: 5 } }]
 ${rest}`;
-const textOf = (report: Report): string => formatReportTable(report, { color: false, width: 200, details: false });
+const textOf = (report: Report): string => formatReportTable(report, { color: false, width: 200, details: true });
 
 test("report: failed operations rank as the slowest, head every format, and lose a ranking", async () => {
   const failing = await runText(
@@ -43,11 +43,11 @@ expectations:
   );
   expect(failing.checks.slice(0, 2).map(({ ok }) => ok)).toEqual([true, false]);
   expect(failing.regions[0]?.writeMs.p99).toBeGreaterThanOrEqual(5_000);
-  expect(textOf(failing)).toMatch(/east +15\d \/ failed/);
-  const [headline = ""] = textOf(failing).split("\n");
-  expect(headline).toMatch(/^\d+ of \d+ operations failed/);
-  expect(renderMarkdown(failing).split("\n")[0]).toContain(headline);
-  expect(renderReportPage(failing).split("</header>")[0]).toContain(headline);
+  expect(textOf(failing)).toMatch(/east +write +15\d ms \/ failed/);
+  const failed = `${failing.regions[0]?.operations.failed} operations in east failed`;
+  expect(textOf(failing).split("\n\n")[0]).toContain(failed);
+  expect(renderMarkdown(failing).split("\n")[0]).toMatch(/\d+ of \d+ operations failed/);
+  expect(renderReportPage(failing).split("</header>")[0]).toMatch(/\d+ of \d+ operations failed/);
   const slower = await runText(writesFrom("edge", "duration: 1s"), PAIR);
   const points = [failing, slower].map((report, i) => summarizePoint({ [PRIMARY_REGION_PATH]: i }, [report]));
   expect(orderPoints([{ path: PRIMARY_REGION_PATH, values: [0, 1] }], points)[0]).toBe(points[1]);
@@ -55,7 +55,7 @@ expectations:
 
 test("report: marks percentiles with too few samples, and those that scheduling delay dominates", async () => {
   const report = await runText(writesFrom("east", "duration: 1s"), PAIR);
-  expect(textOf(report)).toMatch(/east +15\d \/ 1\d\d~ /);
+  expect(textOf(report)).toMatch(/east +write +15\d ms \/ 1\d\d ms~\n/);
   const delays = new SchedulingDelays(() => true);
   delays.add(null, [0]);
   delays.add(
@@ -66,7 +66,7 @@ test("report: marks percentiles with too few samples, and those that scheduling 
   delays.add("west-a", [100, ...Array.from({ length: 199 }, () => 0)]);
   const scheduling = delays.summarize();
   const text = textOf({ ...report, scheduling, regions: report.regions.map((row) => withCaveats(row, scheduling)) });
-  expect(text).toMatch(/east +15\d \/ 1\d\d\*~ /);
+  expect(text).toMatch(/east +write +15\d ms \/ 1\d\d ms\*~\n/);
   expect(text).toContain("0 / 100 to a write; --on sim has none");
 });
 

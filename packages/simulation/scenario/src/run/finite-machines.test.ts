@@ -42,7 +42,9 @@ test.for([
   async ({ resource, ratePerSecond, sizeBytes, name }) => {
     const { report, text } = await run(ratePerSecond, sizeBytes);
     expect(report.saturation).toMatchObject([{ resource, from: "here-a" }]);
-    expect(text).toContain(`No steady state: operations queue or fail, and the ${name} of here-a is full.`);
+    expect(text).toMatch(
+      new RegExp(`he ${name} of here-a was full.*here is no steady state: operations queue or fail`, "s"),
+    );
   },
 );
 

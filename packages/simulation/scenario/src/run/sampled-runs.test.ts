@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { renderReportPage } from "../report/html/report-page.ts";
+import { compareEpisodes } from "../testing/compare-episodes.ts";
 import { runText } from "../testing/run-text.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { loadScenario } from "./load-scenario.ts";
@@ -55,6 +56,9 @@ test("sampling: a partition's lag, catch-up, data at risk and stale reads are th
   expectWithinATenth(stale / reads, 0.213);
   expectWithinATenth(reads, 100_000);
   expect(report.saturation).toEqual([]);
+  expect(compareEpisodes(report)).toEqual([]);
+  expectWithinATenth(east(report.backlogs).toMs, 202_000);
+  expectWithinATenth(east(report.backlogs).peakLagMs, 100_000);
   expect(renderReportPage(report)).toMatch(/catchUpMs" data-value="[\d.]+">[\d.]+ s ±\d+%/);
 });
 

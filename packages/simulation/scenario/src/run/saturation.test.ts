@@ -33,7 +33,7 @@ test("saturation: an overloaded link is reported first, with the growth of lag",
   // 10 of 14 writes a second get through, so the oldest pending one ages by 4/14 s per second.
   expect(Math.abs((report.saturation?.[0]?.lagGrowthMsPerSecond ?? 0) - 290)).toBeLessThan(30);
   expect(formatReportTable(report, { color: false, width: 200, details: false })).toMatch(
-    /^No steady state: lag grows by \d+ ms per second, and the link west-a → east-a is full at 100 kB\/s/,
+    /^East fell behind from .* until the end, by up to \d+ ms, while its link was full\.\n.*no steady state: lag grows by \d+ ms per second/,
   );
 });
 

@@ -2,7 +2,7 @@ import { mustExist } from "@kvorum/base";
 import { expect, test } from "vitest";
 import type { Report } from "../report/report.ts";
 import { SAMPLE_REPORT, SINGAPORE } from "../testing/sample-report.ts";
-import { type SeedSummary, summarizeSeeds } from "./summarize-seeds.ts";
+import { formatSeedRange, type SeedSummary, summarizeSeeds } from "./summarize-seeds.ts";
 
 const OUTAGE = mustExist(SAMPLE_REPORT.outages[0], "the outage of the sample");
 
@@ -58,4 +58,16 @@ test("summarizeSeeds: an unmeasured metric has no range", () => {
   const summary = summarizeSeeds([{ ...reportOf(1), outages: [] }]);
   expect(rangeIn(summary, "boundedReadMs.p50")).toBeUndefined();
   expect(rangeIn(summary, "outages.count")).toBeUndefined();
+});
+
+test("summarizeSeeds: the estimates of sampled runs keep their ranges", () => {
+  const sampled = (seed: number, lagMs: number, high: number | null): Report => {
+    const report = reportOf(seed, { lagMs });
+    const uncertainty = { "replicationLagMs.p99": [0.95 * lagMs, high] } as const;
+    return { ...report, regions: report.regions.map((row) => ({ ...row, uncertainty })) };
+  };
+  const summary = summarizeSeeds([sampled(1, 100, 104), sampled(2, 720_000, 1_800_000), sampled(3, 200, null)]);
+  const range = mustExist(rangeIn(summary, "replicationLagMs.p99"), "the lag");
+  expect(formatSeedRange(range)).toEqual(["100 ms ±5%", "100 ms ±5%", "11.4 min to 30.0 min"]);
+  expect(summary.unbounded).toContainEqual({ region: "asia-southeast1", figure: "replicationLagMs.p99", seeds: [3] });
 });

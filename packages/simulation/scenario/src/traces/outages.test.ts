@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { FaultRow } from "../report/trace-schema.ts";
-import { outagesFrom, type TimedEvent } from "./outages.ts";
+import { outagesFrom, samplesFromWrites, type TimedEvent } from "./outages.ts";
 
 const EVERY_MS = 50;
 
@@ -90,3 +90,23 @@ test("outagesFrom: a fault that was over long before is not the cause", () => {
   ).toBeNull();
   expect(outagesFrom(late, { region: "us-east4", events: [], faults: [fault(0)] })[0]?.fault).toBe("kill us-east4-a");
 });
+
+test.for([
+  { what: "an election", code: null, pauseMs: 800, events: [{ atMs: 1_700, name: "leadership_won" }], rtoMs: [800] },
+  { what: "a crash", code: null, pauseMs: 800, faults: [fault(990)], rtoMs: [800] },
+  { what: "nothing", code: null, pauseMs: 3_000, rtoMs: [] },
+  { what: "a failure in a long pause", code: "outcome_unknown", pauseMs: 3_000, rtoMs: [3_000] },
+  { what: "a failure in a short pause", code: "outcome_unknown", pauseMs: 800, rtoMs: [] },
+] as const)(
+  "samplesFromWrites: a waiting write and $what give the outages $rtoMs",
+  ({ code, pauseMs, rtoMs, ...rest }) => {
+    const writes = [
+      { issuedAtMs: 900, endedAtMs: 902, code: null },
+      { issuedAtMs: 1_000, endedAtMs: 1_000 + pauseMs, code },
+      { issuedAtMs: 998 + pauseMs, endedAtMs: 1_000 + pauseMs, code: null },
+    ];
+    const context = { ...NOTHING, ...rest };
+    const outages = outagesFrom(samplesFromWrites(writes, context, 100), context);
+    expect(outages.map((outage) => [outage.atMs, outage.rtoMs])).toEqual(rtoMs.map((ms) => [1_000, ms]));
+  },
+);

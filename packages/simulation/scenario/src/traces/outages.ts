@@ -6,7 +6,7 @@
 // is rtoMs, and the three parts add up to it.
 import type { NodeMeasurements } from "@kvorum/protocol";
 import { countBefore } from "../count-before.ts";
-import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX } from "../limits.ts";
+import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX, OUTAGE_UNEXPLAINED_MS_MIN } from "../limits.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { FaultRow, Outage } from "../report/trace-schema.ts";
 
@@ -51,8 +51,8 @@ export function outagesFrom(
 
 /**
  * Stands in for a probe, from the writes of one region: a success at each acknowledgement, and a failure wherever a write waited for longer
- * than a probe would while none was acknowledged. A slow disk or link also makes a lone write wait, so a failed write, an election or a
- * crash must confirm it.
+ * than a probe would while none was acknowledged. A slow disk or link also makes a lone write wait, so an election, a crash, or a failed
+ * write in a long pause must confirm it.
  */
 export function samplesFromWrites(
   writes: readonly AvailabilitySample[],
@@ -76,7 +76,9 @@ export function samplesFromWrites(
       )
       .flatMap((pause) => {
         const fromMs = Math.max(issuedAtMs, pause.fromMs);
-        const isConfirmed = code !== null || causesMs.some((atMs) => fromMs - timeoutMs <= atMs && atMs <= pause.toMs);
+        const isConfirmed =
+          (code !== null && pause.toMs - fromMs >= OUTAGE_UNEXPLAINED_MS_MIN) ||
+          causesMs.some((atMs) => fromMs - timeoutMs <= atMs && atMs <= pause.toMs);
         return pause.toMs - fromMs > timeoutMs && isConfirmed
           ? { issuedAtMs: fromMs, endedAtMs: fromMs + timeoutMs, code: code ?? ("deadline_exceeded" as const) }
           : [];

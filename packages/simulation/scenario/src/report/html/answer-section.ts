@@ -28,8 +28,13 @@ function paragraphsOf(paragraphs: readonly Paragraph[]): readonly Markup[] {
   const episodes = paragraphs.flatMap(({ episode }) => episode ?? []);
   return paragraphs.map(({ headline, detail, episode }) => {
     const label = episode && markup`<span class="episode">${episodeLabel(episodes.indexOf(episode))}</span> `;
-    return markup`<p>${label ?? null}${headline === "" ? null : markup`<strong>${headline}</strong> `}${detail}</p>`;
+    return markup`<p>${label ?? null}${headline === "" ? null : markup`<strong>${unbroken(headline)}</strong> `}${unbroken(detail)}</p>`;
   });
+}
+
+/** Keeps a number on the line of its unit. */
+function unbroken(text: string): string {
+  return text.replace(/(?<=\d) (?=(?:ms|s|min|h|[kMG]?B)\b)/g, "\u00a0");
 }
 
 export function mediansSection(report: Report): Markup {
@@ -41,7 +46,7 @@ export function mediansSection(report: Report): Markup {
     const inPart = <T>(cells: readonly T[]): readonly T[] => cells.slice(part * size, (part + 1) * size);
     const body = rows.map(({ labels: [region = "", metric], results }, i) => {
       const isFirst = region !== rows[i - 1]?.labels[0];
-      return markup`<tr class="${regionClass(coloredRegions(report), region)} ${isFirst ? "first" : ""}"><th scope="row">${isFirst ? markup`<span class="dot"></span>${region}` : markup`<span class="unseen">${region}</span>`}</th>${metric === undefined ? null : markup`<th scope="row" class="metric">${metric}</th>`}${inPart(results).map((result) => markup`<td>${resultText(result)}</td>`)}</tr>`;
+      return markup`<tr class="${regionClass(coloredRegions(report), region)} ${isFirst ? "first" : ""}"><th scope="row">${isFirst ? markup`<span class="dot"></span>${region}` : markup`<span class="unseen">${region}</span>`}</th>${metric === undefined ? null : markup`<th scope="row" class="metric">${metric}</th>`}${inPart(results).map((result) => markup`<td>${unbroken(resultText(result))}</td>`)}</tr>`;
     });
     return ScrollArea({
       name: `Medians, table ${part + 1}`,

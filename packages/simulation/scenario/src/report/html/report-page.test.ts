@@ -43,6 +43,7 @@ test("renderReportPage: shows every percentile of every region", () => {
 test("renderReportPage: the sections are in reading order", () => {
   expect(sectionsOf(PAGE)).toEqual([
     "answer",
+    "timeline",
     "checks",
     "regions",
     "phases",
@@ -70,7 +71,7 @@ test("renderReportPage: every entry in the table of contents has a target", () =
 test("renderReportPage: details are collapsed, except the effects of faults and a link out of tolerance", () => {
   const openIn = (report: Report): readonly string[] =>
     [...renderReportPage(report).matchAll(/<details open>\s*<summary><h2>([^<]*)/g)].map((match) => match[1] ?? "");
-  expect(openIn(SAMPLE_REPORT)).toEqual(["Phase by phase", "Over time", "Links"]);
+  expect(openIn(SAMPLE_REPORT)).toEqual(["Over time", "Links"]);
   expect(openIn({ ...SAMPLE_REPORT, faults: [], links: SAMPLE_REPORT.links.slice(0, 2) })).toEqual([]);
 });
 
@@ -104,6 +105,7 @@ test("renderReportPage: empty sections are omitted", () => {
   });
   expect(sectionsOf(quiet)).toEqual([
     "answer",
+    "timeline",
     "checks",
     "regions",
     "distributions",

@@ -1,6 +1,6 @@
 // Time series of the run, with faults and episodes as bands: latency, throughput, replication lag and exposure.
 
-import { formatMoment, formatMs, formatNumber } from "@kvorum/base";
+import { formatExactMs, formatMoment, formatMs, formatNumber } from "@kvorum/base";
 import {
   datacenterClass,
   type FaultBand,
@@ -13,7 +13,7 @@ import {
   type TimeSeries,
 } from "@kvorum/drawing";
 import { medianOf } from "@kvorum/measurements";
-import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../../limits.ts";
+import { OPERATION_TIMEOUT_MS, SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../../limits.ts";
 import { episodesOf } from "../episodes.ts";
 import type { Report } from "../report.ts";
 import type { ClientPoint, ExposurePoint, ReplicaPoint } from "../series-schema.ts";
@@ -145,10 +145,11 @@ function legend(series: readonly TimeSeries[]): Markup {
 
 function clientCharts(report: Report): readonly Chart[] {
   const { bucketMs } = report.series;
+  const hasFailures = report.series.clients.some(({ points }) => points.some(({ failed }) => failed > 0));
   const perSecond = (count: number): number => (count * 1_000) / bucketMs;
   const latencies = LATENCIES.map(({ heading, p50, p99 }) => ({
     heading,
-    note: `p50 and, dotted, p99 of every ${formatMs(bucketMs)}.`,
+    note: `p50 and, dotted, p99 of every ${formatMs(bucketMs)}.${hasFailures ? ` A failure counts as ${formatExactMs(OPERATION_TIMEOUT_MS)}.` : ""}`,
     unit: "ms",
     scale: "logarithmic" as const,
     series: [
@@ -165,7 +166,7 @@ function clientCharts(report: Report): readonly Chart[] {
       scale: "linear",
       series: clientSeries(report, { what: "", line: "line-1", pointValue: ({ succeeded }) => perSecond(succeeded) }),
     },
-    ...(report.series.clients.some(({ points }) => points.some(({ failed }) => failed > 0))
+    ...(hasFailures
       ? [
           {
             heading: "Failures",

@@ -10,7 +10,7 @@ header.run .facts { flex-basis: 100%; margin: 0; }
 header.run .facts span { font-size: 0.8rem; }
 #answer { margin-top: 0.9rem; }
 #answer p { margin-bottom: 0.4rem; line-height: 1.4; }
-#answer p:first-child strong { display: block; margin-bottom: 0.2rem; font-size: clamp(1.1rem, 4vw, 1.35rem); line-height: 1.3; letter-spacing: -0.01em; }
+#answer p:first-child strong { display: block; margin-bottom: 0.2rem; font-size: clamp(1.1rem, 4vw, 1.3rem); line-height: 1.3; letter-spacing: -0.01em; }
 :is(#answer, #episodes) p:has(.episode) { position: relative; padding-left: 2.1rem; }
 .episode { position: absolute; left: 0; min-width: 1.5rem; border-radius: 0.3rem; background: var(--ink); color: var(--paper); font-weight: 700; text-align: center; }
 .lead { display: grid; gap: 1rem 2.5rem; margin-top: 0.9rem; padding-top: 0.6rem; border-top: 1px solid var(--line); }

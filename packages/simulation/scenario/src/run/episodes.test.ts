@@ -1,0 +1,152 @@
+// The episodes of real runs: their words, and their times and peaks against the report's series and against arithmetic.
+import { expect, test } from "vitest";
+import { answerOf, paragraphText } from "../report/answer.ts";
+import { renderReportPage } from "../report/html/report-page.ts";
+import { renderJunit } from "../report/junit.ts";
+import { renderMarkdown } from "../report/markdown.ts";
+import type { Report } from "../report/report.ts";
+import { formatReportTable } from "../report/report-table.ts";
+import { findingsOf } from "../sweep/sweep.ts";
+import { summarizePoint } from "../sweep/sweep-point.ts";
+import { compareEpisodes } from "../testing/compare-episodes.ts";
+import { runText } from "../testing/run-text.ts";
+
+const TOPOLOGY = {
+  name: "pair",
+  primaryRegion: "west",
+  regions: [
+    { region: "west", datacenters: ["west-a", "west-b", "west-c"] },
+    { region: "east", datacenters: ["east-a"] },
+  ],
+  links: [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 100_000 }],
+};
+const WRITES = { clientRegion: "west", ratePerSecond: 10, arrivals: "fixed", mix: { write: 100 }, keys: { count: 5 } };
+
+async function run(fields: object, workload: object = {}): Promise<Report> {
+  const report = await runText(
+    JSON.stringify({ name: "test", workloads: [{ ...WRITES, ...workload }], ...fields }),
+    TOPOLOGY,
+  );
+  expect(compareEpisodes(report)).toEqual([]);
+  return report;
+}
+
+function answerText(report: Report): readonly string[] {
+  return answerOf(report, { isComplete: true }).map(paragraphText);
+}
+
+const partition = (at: string, duration: string) => ({ at, for: duration, fault: { kind: "partition", a: "east" } });
+
+test("episodes: overlapping faults are one episode, the worst comes first, and every format has the same words", async () => {
+  const report = await run({
+    duration: "10s",
+    timeline: [
+      partition("1s", "1s"),
+      partition("4s", "3s"),
+      { at: "5s", for: "1s", fault: { kind: "pause", target: "east-a" } },
+    ],
+  });
+  const [worst = "", second, last, ...others] = answerText(report);
+  expect(worst).toMatch(
+    /^East fell behind from 4\.\d\d s to 7\.\d\d s, by up to 3\d{3} ms, during the partition of east and the pause of east-a\./,
+  );
+  expect(worst.match(/caught up [\d.]+ ms after the last fault ended/g)).toHaveLength(1);
+  expect(second).toMatch(
+    /^East fell behind from 1\.\d\d s to 2\.\d\d s, by up to 1\d{3} ms, during the partition of east\./,
+  );
+  expect([last, others]).toEqual(["No operation failed, and no acknowledged write was lost.", []]);
+  const points = [summarizePoint({ rate: 10 }, [report])];
+  const sweep = {
+    schemaVersion: 1,
+    scenario: "",
+    title: "",
+    mode: "sim",
+    command: "",
+    settings: [],
+    seeds: [1],
+    complete: true,
+    wallMs: 0,
+    points,
+    boundary: null,
+  } as const;
+  const formats = [
+    formatReportTable(report, { color: false, width: 100, details: false }),
+    renderMarkdown(report).replaceAll("**", ""),
+    renderJunit(report),
+    renderReportPage(report).replace(/<[^>]*>/g, ""),
+    findingsOf(sweep).join(" "),
+  ];
+  for (const text of formats) {
+    expect(text.replace(/\s+/g, " ")).toContain(worst);
+  }
+  // The comparison must notice a wrong time or peak.
+  for (const wrong of [{ fromMs: 5_500 }, { toMs: 5_500 }, { toMs: 9_000 }, { peakLagMs: 2_000 }]) {
+    const backlogs = report.backlogs?.map((backlog) => (backlog.fromMs > 4_000 ? { ...backlog, ...wrong } : backlog));
+    expect(compareEpisodes({ ...report, backlogs })).not.toEqual([]);
+  }
+  // Earlier releases did not record backlogs.
+  expect(answerText({ ...report, backlogs: undefined })[0]).toMatch(
+    /^A replica in east fell behind from 4\.00 s to 7\.\d\d s, by up to 3\d{3} ms/,
+  );
+});
+
+test("episodes: a burst whose backlog drains is not called endless", async () => {
+  const phases = [
+    { name: "burst", duration: "4s", load: 4 },
+    { name: "after", duration: "10s" },
+  ];
+  const report = await run({ phases }, { ratePerSecond: 5, valueSizeBytes: 10_000 });
+  // 80 writes of 10 kB take 8 s to cross the link. The 40 that wait after 4 s drain at 10 − 5 a second. Headers add a few percent.
+  expect(report.backlogs).toHaveLength(1);
+  expect(Math.abs(Number(report.backlogs?.[0]?.peakLagMs) - 4_250)).toBeLessThan(250);
+  expect(Math.abs(Number(report.backlogs?.[0]?.toMs) - 12_750)).toBeLessThan(750);
+  expect(answerText(report)[0]).toMatch(
+    /^East fell behind .*, while its link was full\. .*the backlog then drained\.$/,
+  );
+  expect(formatReportTable(report, { color: false, width: 200, details: true })).not.toMatch(/steady state|longer run/);
+});
+
+test("episodes: a killed leader's outage is reported without a probe, and recovery counts from the restart", async () => {
+  const plain = await run({
+    duration: "6s",
+    timeline: [{ at: "1s", for: "3s", fault: { kind: "kill", target: "leader" } }],
+  });
+  expect(plain.outages).toHaveLength(1);
+  // The write that was due first waited for the whole outage, and perhaps for one more retry.
+  expect(Math.abs(Number(plain.outages[0]?.rtoMs) - Number(plain.regions[0]?.writeMs.max))).toBeLessThan(300);
+  expect(answerText(plain)[0]).toMatch(
+    /^Writes were unavailable for \d+ ms, from 1\.\d\d s .* the crash of west-.\. .*caught up [\d.]+ ms after the fault ended\.$/,
+  );
+});
+
+test("episodes: writes that are only slow are no outage, and a lone replica's lag is not its region's", async () => {
+  const slow = { at: "1s", for: "2s", fault: { kind: "slow-disk", target: "leader", flushMs: 300 } };
+  const report = await run(
+    { duration: "8s", timeline: [slow, { at: "4500ms", for: "2s", fault: { kind: "kill", target: "follower" } }] },
+    { ratePerSecond: 2 },
+  );
+  expect([report.outages, report.backlogs?.filter(({ region }) => region === "west")]).toEqual([[], []]);
+  expect(answerText(report).join(" ")).toMatch(/A replica in west fell behind from 4\.50 s/);
+});
+
+test("episodes: what lasts until the end has not recovered", async () => {
+  const report = await run({ duration: "3s", timeline: [{ at: "1s", fault: { kind: "partition", a: "east" } }] });
+  expect(answerText(report)[0]).toMatch(
+    /^East fell behind from 1\.\d\d s until the end, .*had not recovered when the load ended\.$/,
+  );
+});
+
+test("episodes: no sentence pools the medians before and after a failover", async () => {
+  const timeline = [{ at: "1s", fault: { kind: "failover", to: "east" } }];
+  const phases = ["before", "moving", "moving-on", "after"].map((name) => ({ name, duration: "1s" }));
+  expect(answerText(await run({ phases, timeline })).at(-1)).toMatch(
+    /the median write in west rose from \d\.\d ms to 10\d ms/,
+  );
+  const pooled = formatReportTable(await run({ duration: "4s", timeline }), {
+    color: false,
+    width: 200,
+    details: true,
+  });
+  expect(pooled).not.toContain("the median write");
+  expect(pooled).toContain("These medians cover the time before and after the failover.");
+});
