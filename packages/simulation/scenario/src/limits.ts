@@ -130,11 +130,8 @@ export const CAUGHT_UP_MARGIN_MS = 50;
 export const FELL_BEHIND_MS = 100;
 /** A region's backlog ends once its lag is normal for this long, in ms: near a link's capacity, lag crosses the line many times. */
 export const BACKLOG_CALM_MS = 500;
-/**
- * The lag of a single datacenter, or of a region without a fault or an overload, is an episode from this peak on, in ms. A busy machine or a
- * lost packet causes less.
- */
-export const EPISODE_LAG_MS_MIN = 1_000;
+/** Lag counts in an episode from this peak on, in ms. A restart, a lost packet or a busy machine causes less. */
+export const EPISODE_LAG_MS_MIN = 500;
 /** What begins up to this long after a fault has ended belongs to its episode, in ms: a restart ends before its effects begin. */
 export const EPISODE_DELAY_MS_MAX = 1_000;
 

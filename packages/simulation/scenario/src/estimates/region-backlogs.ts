@@ -1,5 +1,6 @@
 // How far each region was behind at full size: data at risk over time, and the recovery from each fault.
 import type { Region } from "@kvorum/base";
+import { medianOf } from "@kvorum/measurements";
 import { countBefore } from "../count-before.ts";
 import { CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS, OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { worstReplica } from "../measurements/cluster-sampler.ts";
@@ -28,7 +29,12 @@ import type { SampledRun } from "./sampled-run.ts";
 type Field = "entries" | "bytes" | "ageMs";
 type Exposure = Readonly<Record<Field, Estimate>>;
 /** The worst exposure in a block, or in a step of a gap. */
-type TimedExposure = Exposure & { readonly atMs: number; readonly toMs: number };
+type TimedExposure = Exposure & {
+  readonly atMs: number;
+  readonly toMs: number;
+  /** Of a steady gap: the median age in its windows. Their worst moment may be the end of an earlier backlog. */
+  readonly typicalAgeMs?: number;
+};
 
 /** The rate at which a backlog was shrinking is taken over this share of its recovery, in which it was smallest. */
 const LAST_SHARE = 0.3;
@@ -82,9 +88,9 @@ export class RegionBacklogs {
     return [...this.#exposures].flatMap(([region, exposures]) => {
       const samples = exposures
         .filter(({ atMs }) => atMs <= run.endMs)
-        .map(({ atMs, ageMs }) => {
+        .map(({ atMs, ageMs, typicalAgeMs = ageMs.value }) => {
           const primary = primaryRegions[countBefore(run.load.blocks, ({ fromMs }) => fromMs <= atMs) - 1] ?? region;
-          return { atMs, ageMs, excessMs: ageMs.value - rttMs(primary, region) - CAUGHT_UP_MARGIN_MS };
+          return { atMs, ageMs, excessMs: typicalAgeMs - rttMs(primary, region) - CAUGHT_UP_MARGIN_MS };
         });
       return periodsBehind(samples, run.plan).flatMap(({ first, last, next }) => {
         const during = samples.slice(samples.indexOf(first), samples.indexOf(last) + 1);
@@ -245,14 +251,14 @@ export class RegionBacklogs {
         !gap.windows.some(hasWrites) &&
         curves.totalIn("entries", gap) > 0 &&
         !hasWrites(similarWindowOf(load.gaps, gap));
-      const steady = isUnsampled
-        ? exposureOf(() => around(0, Infinity))
-        : this.#steadyExposure(
-            gap.windows
-              .flat()
-              .filter((block) => !isCalculatedIn(block))
-              .map(inBlock),
-          );
+      const peaks = gap.windows
+        .flat()
+        .filter((block) => !isCalculatedIn(block))
+        .map(inBlock);
+      const steady = {
+        ...(isUnsampled ? exposureOf(() => around(0, Infinity)) : this.#steadyExposure(peaks)),
+        typicalAgeMs: medianOf(peaks.map(({ ageMs }) => ageMs.value)) ?? 0,
+      };
       const steps = curves.points.filter(({ atMs }: LogPoint) => gap.fromMs <= atMs && atMs < gap.toMs);
       return steps.map(({ atMs }) => ({
         atMs,

@@ -43,14 +43,13 @@ export class AvailabilityProbe {
   readonly #timeoutMsTo: (primaryRegion: Region) => number;
   readonly #samples: AvailabilitySample[] = [];
   #client: ClusterKv | null = null;
-  #primaryRegion: Region;
+  #timeoutMs: number;
   #isLooking = false;
   #originAtMs = 0;
 
   constructor(options: AvailabilityProbeOptions, context: WorkloadContext, cluster: PolledCluster) {
     this.#options = options;
     this.#context = context;
-    this.#primaryRegion = context.primaryRegion;
     this.#region = options.clientRegion === undefined ? context.primaryRegion : parseRegion(options.clientRegion);
     this.#statusPoller = new ClusterPoller(cluster);
     const matrix = createLatencyMatrix(cluster.topology);
@@ -58,6 +57,7 @@ export class AvailabilityProbe {
       const rttMs = relayOrder(cluster.topology, primaryRegion).map((id) => matrix.settings(this.#region, id).rttMs);
       return options.timeoutMs ?? availabilityTimeoutMs(Math.max(...rttMs));
     };
+    this.#timeoutMs = this.#timeoutMsTo(context.primaryRegion);
   }
 
   /** In the order in which they were issued, once `run` has ended. */
@@ -94,7 +94,7 @@ export class AvailabilityProbe {
     const sentAtMs = clock.nowMs();
     try {
       const { versionstamp, datacentersDurable } = await client.set(AVAILABILITY_KEY, number, {
-        timeoutMs: this.#timeoutMsTo(this.#primaryRegion),
+        timeoutMs: this.#timeoutMs,
       });
       const ackedAtMs = clock.nowMs();
       writes.add({ versionstamp, datacentersDurable, clientId, region: this.#region, sentAtMs, ackedAtMs });
@@ -110,11 +110,15 @@ export class AvailabilityProbe {
     this.#samples.push({ issuedAtMs: issuedAtMs - this.#originAtMs, endedAtMs, code });
   }
 
-  /** The primary region may have moved, which changes the write latency. */
+  /**
+   * The primary region may have moved further away. The timeout never shrinks: until the client finds the new leader, the old one forwards
+   * its writes, which are slow but available.
+   */
   async #poll(): Promise<void> {
     if (!this.#isLooking) {
       this.#isLooking = true;
-      this.#primaryRegion = (await this.#statusPoller.poll()).primaryRegion;
+      const { primaryRegion } = await this.#statusPoller.poll();
+      this.#timeoutMs = Math.max(this.#timeoutMs, this.#timeoutMsTo(primaryRegion));
       this.#isLooking = false;
     }
   }

@@ -7,7 +7,7 @@ import { isAmongFailures } from "./caveats.ts";
 import { listText, resultText } from "./cells.ts";
 import { type EpisodeText, episodeText } from "./episode-text.ts";
 import { type Episode, episodesOf } from "./episodes.ts";
-import { mediansOf } from "./medians.ts";
+import { comparedPhasesOf, mediansOf } from "./medians.ts";
 import type { PhaseRow, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import { bottleneckLine } from "./summary.ts";
@@ -96,7 +96,7 @@ function failoverSentences(report: Report): readonly string[] {
 
 /** What changed from the first phase to later ones, or else the reads and lag of the farthest region. */
 function typicalSentences(report: Report): readonly string[] {
-  const [first, ...later] = report.phases.filter(({ recorded }) => recorded);
+  const [first, ...later] = comparedPhasesOf(report);
   const changed = later
     .map((phase) => ({ phase, changes: first === undefined ? [] : changesBetween(report, first, phase) }))
     .filter(({ changes }) => changes.length > 0);
@@ -113,19 +113,15 @@ interface Change {
   readonly to: Result;
 }
 
-/** The largest first. Both medians must be free of caveats, and the factor must hold at the near ends of their ranges. */
+/** The largest first. The factor must hold at the near ends of their ranges. */
 function changesBetween(report: Report, first: PhaseRow, second: PhaseRow): readonly Change[] {
+  const isComparable = ({ samples }: Result): boolean => (samples?.caveats ?? []).every((it) => it === "scheduling");
   const factorOf = ({ from, to }: Change): number => Math.max(to.low / from.high, from.low / to.high);
   return report.regions
     .flatMap(({ region }) =>
       mediansOf(report).flatMap(({ name, heading }) => {
         const [from, to] = [first, second].map((phase) => findResult(report, name, { region, phase: phase.name }));
-        return from &&
-          to &&
-          !from.samples?.caveats.includes("few_samples") &&
-          !to.samples?.caveats.includes("few_samples")
-          ? { heading, from, to }
-          : [];
+        return from && to && isComparable(from) && isComparable(to) ? { heading, from, to } : [];
       }),
     )
     .filter(({ from, to }) => from.samples !== undefined || isSignificant(report, from, to))

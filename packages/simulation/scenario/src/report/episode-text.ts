@@ -45,12 +45,6 @@ export function episodeText(episode: Episode, report: Report): EpisodeText {
   };
 }
 
-/** Whether a resource was still full when the load ended, so that the results depend on the length of the run. */
-export function findLastingOverload({ overloads }: Episode, report: Report): Saturation | undefined {
-  const endMs = Math.min(loadEndMsOf(report), report.phases.findLast(({ recorded }) => recorded)?.toMs ?? 0);
-  return overloads.find((row) => periodOfOverload(report, row).toMs >= endMs - SATURATION.pauseMsMax);
-}
-
 function sentence(clauses: readonly string[]): string {
   const text = clauses.join("; ");
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
@@ -194,10 +188,13 @@ function faultText({ kind, target }: FaultRow): string {
   return `${FAULT_PHRASES[kind] ?? `the ${isOneWay ? "one-way " : ""}${kind} of`} ${places}`;
 }
 
+/** A shorter outage has no stages worth naming, and too few reads to tell whether they waited, in ms. */
+const EXPLAINED_OUTAGE_MS_MIN = 1_000;
+
 /** The stages of a single outage, and which reads waited with the writes. A loss leaves no space for them. */
 function readClauses({ outages, failures, losses }: Episode, report: Report): readonly string[] {
   const [outage] = outages;
-  if (outage?.rtoMs == null || outages.length > 1 || losses.length > 0) {
+  if (outage?.rtoMs == null || outage.rtoMs < EXPLAINED_OUTAGE_MS_MIN || outages.length > 1 || losses.length > 0) {
     return [];
   }
   const detect = outage.detectMs
@@ -282,7 +279,7 @@ function recoveriesElsewhere(
 
 /** One time per episode: from the end of its last fault until the last replica had caught up. */
 function recoveryClause(episode: Episode, report: Report): string {
-  const { faults, backlogs, recoveries, toMs } = episode;
+  const { faults, backlogs, overloads, recoveries, toMs } = episode;
   const lasting = findLastingOverload(episode, report);
   if (lasting !== undefined) {
     return lasting.resource === undefined
@@ -290,7 +287,7 @@ function recoveryClause(episode: Episode, report: Report): string {
       : "there is no steady state: operations queue or fail, so a longer run would report worse results";
   }
   if (toMs === Infinity) {
-    return "it had not recovered when the load ended";
+    return "the cluster had not recovered when the load ended";
   }
   const endOf = ({ endedAtMs }: FaultRow): number => endedAtMs ?? Infinity;
   const [last] = faults.toSorted((a, b) => endOf(b) - endOf(a));
@@ -298,7 +295,11 @@ function recoveryClause(episode: Episode, report: Report): string {
   const catchUp = RECOVERY_METRICS.catchUpMs(own);
   const [slowest] = own.toSorted((a, b) => (b.catchUpMs ?? Infinity) - (a.catchUpMs ?? Infinity));
   if (last === undefined || catchUp === null || slowest === undefined || backlogs.length + recoveries.length === 0) {
-    return backlogs.length > 0 ? "the backlog then drained" : "it had recovered before the load ended";
+    return backlogs.length > 0
+      ? "the backlog then drained"
+      : overloads.length > 0
+        ? "the overload ended before the load did"
+        : "the cluster had recovered before the load ended";
   }
   if (catchUp.value === Infinity) {
     return `a replica in ${placeOf(slowest.region)} was still behind when the load ended`;
@@ -308,10 +309,16 @@ function recoveryClause(episode: Episode, report: Report): string {
   if (catchUp.high === 0) {
     return toMs <= endOf(last)
       ? `all replicas had caught up before ${fault}${snapshot}`
-      : `it had recovered before the load ended${snapshot}`;
+      : `the cluster had recovered before the load ended${snapshot}`;
   }
   const subject = backlogs.some(({ region }) => region === slowest.region)
     ? placeOf(slowest.region)
     : "the last replica";
   return `${subject} caught up ${formatRange(catchUp, formatMs)} after ${fault}${snapshot}`;
+}
+
+/** A resource that was still full when the load ended, so that the results depend on the length of the run. */
+function findLastingOverload({ overloads }: Episode, report: Report): Saturation | undefined {
+  const endMs = Math.min(loadEndMsOf(report), report.phases.findLast(({ recorded }) => recorded)?.toMs ?? 0);
+  return overloads.find((row) => periodOfOverload(report, row).toMs >= endMs - SATURATION.pauseMsMax);
 }

@@ -46,13 +46,14 @@ export function episodesOf(report: Report): readonly Episode[] {
     }
   }
   return groups
+    .filter(({ parts }) => parts.some(({ kind }) => kind !== "faults"))
     .map(({ parts }) => episodeOf(parts))
-    .filter(isNotable)
     .toSorted(
       (a, b) =>
         b.losses.length - a.losses.length ||
         Number(b.toMs === Infinity) - Number(a.toMs === Infinity) ||
-        harmMsOf(b, report) - harmMsOf(a, report),
+        harmMsOf(b, report) - harmMsOf(a, report) ||
+        replicaLagMsOf(b) - replicaLagMsOf(a),
     );
 }
 
@@ -80,6 +81,7 @@ function partsOf(report: Report): readonly Part[] {
     fromMs: fault?.atMs ?? 0,
     toMs: fault?.endedAtMs ?? Infinity,
   });
+  const isFarBehind = ({ peakLagMs }: RegionBacklog | Recovery): boolean => peakLagMs >= EPISODE_LAG_MS_MIN;
   const isRecorded = ({ fromMs, toMs }: Period): boolean =>
     phases.some((it) => it.recorded && it.fromMs < toMs && fromMs < it.toMs);
   return [
@@ -97,11 +99,14 @@ function partsOf(report: Report): readonly Part[] {
     ),
     ...parts("outages", outages, ({ atMs, rtoMs }) => ({ fromMs: atMs, toMs: atMs + (rtoMs ?? Infinity) })),
     ...parts("failures", failuresOf(report), (period) => period).filter(isRecorded),
-    ...parts("backlogs", backlogs, ({ fromMs, toMs }) => ({ fromMs, toMs: toMs ?? Infinity })).filter(isRecorded),
+    ...parts("backlogs", backlogs.filter(isFarBehind), ({ fromMs, toMs }) => ({
+      fromMs,
+      toMs: toMs ?? Infinity,
+    })).filter(isRecorded),
     ...parts("overloads", saturation, (row) => periodOfOverload(report, row)),
     ...parts(
       "recoveries",
-      recoveries.filter((it) => (it.fellBehind ?? it.catchUpMs !== 0) || it.neededSnapshot),
+      recoveries.filter((it) => (isFarBehind(it) && it.fellBehind !== false) || it.neededSnapshot),
       ({ fault, catchUpMs }) => {
         const { fromMs, toMs } = periodOfFault(faults[fault]);
         return { fromMs, toMs: toMs + (catchUpMs ?? Infinity) };
@@ -148,12 +153,8 @@ function episodeOf(parts: readonly Part[]): Episode {
   };
 }
 
-function isNotable({ faults, losses, outages, failures, backlogs, overloads, recoveries }: Episode): boolean {
-  return (
-    [losses, outages, failures, overloads].some(({ length }) => length > 0) ||
-    recoveries.some(({ peakLagMs, neededSnapshot }) => neededSnapshot || peakLagMs >= EPISODE_LAG_MS_MIN) ||
-    backlogs.some(({ peakLagMs }) => faults.length > 0 || peakLagMs >= EPISODE_LAG_MS_MIN)
-  );
+function replicaLagMsOf({ recoveries }: Episode): number {
+  return Math.max(0, ...recoveries.map(({ peakLagMs }) => peakLagMs));
 }
 
 /** A lagging datacenter alone harms no client, and counts for nothing. */

@@ -3,10 +3,10 @@
 import { legendOf } from "./caveats.ts";
 import { markedText, NOT_MEASURED } from "./cells.ts";
 import { columnsFor } from "./metrics.ts";
-import type { Report } from "./report.ts";
+import type { PhaseRow, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 
-export interface MediansTable {
+interface MediansTable {
   /** The headings of the labels, then those of the results. */
   readonly head: readonly string[];
   /** The first label is a region. */
@@ -29,9 +29,15 @@ export function mediansOf(report: Report): readonly { readonly name: string; rea
   ];
 }
 
+/** The recorded phases; empty if the scenario wrote only one. The phase that the visibility probe adds has the same load. */
+export function comparedPhasesOf({ phases }: Report): readonly PhaseRow[] {
+  const recorded = phases.filter((phase) => phase.recorded);
+  return recorded.filter(({ name }) => name !== "probe").length > 1 ? recorded : [];
+}
+
 export function mediansTable(report: Report): MediansTable {
   const metrics = mediansOf(report);
-  const phases = report.phases.filter(({ recorded }) => recorded).map(({ name }) => name);
+  const phases = comparedPhasesOf(report).map(({ name }) => name);
   const byPhase = report.regions
     .flatMap(({ region }) =>
       metrics.map(({ name, heading }) => ({

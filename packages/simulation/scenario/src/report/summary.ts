@@ -88,7 +88,7 @@ export function resourceOf({ from, to, resource }: Saturation): string {
 }
 
 /** One line per overload: what was full, when, and how fast lag grew. */
-export function saturationLine(row: Saturation): string {
+function saturationLine(row: Saturation): string {
   const { phase, fromMs, toMs, resource, bytesPerSecond } = row;
   const when =
     fromMs === undefined || toMs === undefined

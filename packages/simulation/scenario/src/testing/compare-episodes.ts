@@ -5,6 +5,7 @@ import { CAUGHT_UP_MARGIN_MS, EPISODE_LAG_MS_MIN, FELL_BEHIND_MS } from "../limi
 import { episodesOf } from "../report/episodes.ts";
 import type { Report } from "../report/report.ts";
 import type { Outage, RegionBacklog } from "../report/trace-schema.ts";
+import { rangeOf } from "../report/uncertainty.ts";
 
 /** No normal lag in the tested topologies is higher, in ms. */
 const NORMAL_LAG_MS_MAX = 350;
@@ -17,8 +18,9 @@ export function compareEpisodes(report: Report): readonly string[] {
   const missed = exposure.flatMap(({ region, points }) =>
     points
       .filter(
-        ({ atMs, ageMs }) =>
-          (ageMs ?? 0) > EPISODE_LAG_MS_MIN && report.phases.some((it) => it.recorded && it.fromMs <= atMs),
+        (point) =>
+          rangeOf(point, "ageMs", point.ageMs ?? 0).low > EPISODE_LAG_MS_MIN + FELL_BEHIND_MS &&
+          report.phases.some((it) => it.recorded && it.fromMs <= point.atMs),
       )
       .filter(
         ({ atMs }) =>
