@@ -11,7 +11,7 @@ interface MediansTable {
   readonly head: readonly string[];
   /** The first label is a region. */
   readonly rows: readonly { readonly labels: readonly string[]; readonly results: readonly (Result | undefined)[] }[];
-  /** Empty unless the medians pool both sides of a failover, or one is noisy. */
+  /** Empty unless the medians pool both sides of a failover, or the machine has distorted them. */
   readonly note: string;
 }
 
@@ -49,7 +49,7 @@ export function mediansTable(report: Report): MediansTable {
       results.some((it) => it !== undefined && (it.high > 0 || !it.name.startsWith("operations."))),
     );
   if (phases.length > 1 && byPhase.length <= PHASE_ROWS_MAX) {
-    return { head: ["medians by phase", "", ...phases], rows: byPhase, note: noiseNote(byPhase) };
+    return { head: ["medians by phase", "", ...phases], rows: byPhase, note: noiseNote(report, byPhase) };
   }
   const rows = report.regions
     .map(({ region }) => ({
@@ -61,14 +61,17 @@ export function mediansTable(report: Report): MediansTable {
   return {
     head: ["medians", ...metrics.map(({ heading }) => heading)],
     rows,
-    note: `${pooled} ${noiseNote(rows)}`.trim(),
+    note: `${pooled} ${noiseNote(report, rows)}`.trim(),
   };
 }
 
-function noiseNote(rows: MediansTable["rows"]): string {
-  return rows.some(({ results }) => results.some((result) => result?.samples?.caveats.includes("scheduling")))
-    ? "A noisy median is mostly scheduling delay on this machine; --on sim has none."
-    : "";
+function noiseNote({ busy }: Report, rows: MediansTable["rows"]): string {
+  const isNoisy = rows.some(({ results }) => results.some((it) => it?.samples?.caveats.includes("scheduling")));
+  const notes = [
+    ...(isNoisy ? ["A noisy median is mostly scheduling delay on this machine; --on sim has none."] : []),
+    ...(busy === undefined ? [] : [`Timings may be inflated: ${busy}.`]),
+  ];
+  return notes.join(" ");
 }
 
 /** For the details: p50 / p99 with their marks, of the whole run and of each phase. Each row starts with its region and metric. */

@@ -7,7 +7,7 @@ header.run { display: flex; flex-wrap: wrap; gap: 0.25rem 1.5rem; align-items: b
 header.run h1 { margin: 0; font-size: 1.15rem; letter-spacing: -0.01em; }
 header.run .verdict { gap: 0.3rem; margin: 0; padding: 0.15rem 0.8rem; font-size: 0.88rem; }
 header.run .facts { flex-basis: 100%; margin: 0; }
-header.run .facts span { font-size: 0.8rem; }
+header.run .facts > span { display: inline-block; font-size: 0.8rem; }
 #answer { margin-top: 0.9rem; }
 #answer p { margin-bottom: 0.4rem; line-height: 1.4; }
 #answer p:first-child strong { display: block; margin-bottom: 0.2rem; font-size: clamp(1.1rem, 4vw, 1.3rem); line-height: 1.3; letter-spacing: -0.01em; }
