@@ -4,8 +4,8 @@
 // that the links can have a latency spike which no window had.
 import type { Distribution } from "@kvorum/measurements";
 import { CDF_POINTS } from "../limits.ts";
-import { PERCENTILE_SHARES, type Percentile } from "../report/metrics.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
+import { PERCENTILE_SHARES, type Percentile } from "../report/metrics.ts";
 import { REACTION_MS, SPIKE_MS } from "../sampling/limits.ts";
 import { sumOf } from "../sampling/sample.ts";
 import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";

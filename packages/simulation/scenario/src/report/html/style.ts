@@ -19,19 +19,21 @@ header.run .facts > span { display: inline-block; font-size: 0.8rem; }
 .lead figure { margin: 0; }
 .lead figure ~ figure { margin-top: 1.25rem; }
 .lead :is(figcaption, .legend, .note) { max-width: none; font-size: 0.82rem; }
-.lead .chart { margin-top: 0.2rem; }
+.lead .chart { max-height: 18rem; margin-top: 0.2rem; }
 .lead .legend { gap: 0 1rem; margin-top: 0.2rem; }
 .lead .scroll:first-child { margin-top: 0; }
 .of-faults b { color: var(--bad); }
 .medians, .regions { font-size: 0.88rem; }
 :is(.medians, .regions) :is(th, td) { padding-block: 0.12rem; }
 .medians tbody :is(th, td) { border-bottom: 0; }
+.medians td { padding-inline: 0.5rem 0; }
+.medians thead th { padding-right: 0; }
 .medians .first :is(th, td) { padding-top: 0.25rem; border-top: 1px solid var(--line); }
 .regions tbody th { vertical-align: top; }
 tr > th.metric { position: static; padding-left: 0.6rem; color: var(--soft); font-weight: 400; text-align: left; }
 #checks { margin-top: 1.1rem; }
 #checks h2 { font-size: 0.95rem; }
-@media print, (min-width: 48rem) { td, thead th { white-space: normal; } }
+@media print, (min-width: 48rem) { td, thead th, .medians th { white-space: normal; } }
 figure { margin: 1.5rem 0 0; break-inside: avoid; }
 section { margin-top: 2.75rem; }
 .eyebrow { font-size: 0.78rem; letter-spacing: 0.08em; text-transform: uppercase; color: var(--soft); margin: 0 0 0.75rem; }
