@@ -311,9 +311,9 @@ function recoveryClause(episode: Episode, report: Report): string {
       ? `all replicas had caught up before ${fault}${snapshot}`
       : `the cluster had recovered before the load ended${snapshot}`;
   }
-  const subject = backlogs.some(({ region }) => region === slowest.region)
-    ? placeOf(slowest.region)
-    : "the last replica";
+  // A region may have caught up by another route while one of its datacenters was still down.
+  const isRegion = backlogs.some((it) => it.region === slowest.region && (it.toMs ?? Infinity) > endOf(last));
+  const subject = isRegion ? placeOf(slowest.region) : "the last replica";
   return `${subject} caught up ${formatRange(catchUp, formatMs)} after ${fault}${snapshot}`;
 }
 

@@ -77,6 +77,7 @@ function chartsOf(report: Report): readonly Chart[] {
   const [worst] = episodesOf(report);
   const leading = [
     ...(worst?.outages.length || worst?.overloads.some(({ resource }) => resource !== undefined) ? ["Writes"] : []),
+    ...(worst?.backlogs.length ? [LAG] : []),
     ...(worst?.failures.length ? ["Failures"] : []),
     ...(worst?.recoveries.length && worst.backlogs.length + worst.outages.length === 0 ? ["Replicas behind"] : []),
     LAG,
