@@ -35,7 +35,7 @@ export interface ClusterSettings {
   readonly settings: NodeSettings;
   /** The cluster outlives this command. */
   readonly detached: boolean;
-  /** For a new cluster; a resumed one keeps its own. Absent: any ports, and a new token. */
+  /** A resumed cluster that was created without it keeps its own. Absent: any ports, and a new token. */
   readonly address?: ProjectAddress;
 }
 
@@ -115,7 +115,7 @@ export async function createRecord(
     ...regions.map((region) => earlier?.regionPorts[region] ?? 0),
     ...nodes.map((node) => node?.httpPort ?? 0),
   ];
-  const ports = await (earlier === null && address !== undefined
+  const ports = await (address?.accessToken === plan.accessToken
     ? address.claimPorts({ grpc: nodes.length, http: regions.length + nodes.length }, LOOPBACK)
     : findFreePorts(wanted, LOOPBACK));
   const httpPorts = ports.slice(nodes.length);

@@ -95,7 +95,10 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     }
     options.signal.throwIfAborted();
     await writeClusterRecord(record);
-    const usualPorts = plan.earlier?.datacenters.map(({ grpcPort }) => grpcPort) ?? [options.address?.usualPort];
+    const usualPorts =
+      options.address?.accessToken === plan.accessToken
+        ? [options.address.usualPort]
+        : (plan.earlier?.datacenters.map(({ grpcPort }) => grpcPort) ?? []);
     const lostPort = usualPorts.find((port) => !record.datacenters.some(({ grpcPort }) => grpcPort === port));
     return { record, status, lostPort };
   } catch (error) {

@@ -12,6 +12,7 @@ import { kvConnectUrlsOf } from "../kv-connect-urls.ts";
 import { createRecord, planCluster } from "./cluster-plan.ts";
 import { claimPortOf, findFreePorts } from "./free-ports.ts";
 import { ProjectAddress } from "./project-address.ts";
+import { writeClusterRecord } from "./record-file.ts";
 
 const HOST = "127.0.0.1";
 
@@ -23,11 +24,12 @@ function createProject(): string {
 }
 
 /** What `up` does, without starting nodes. */
-async function start(startDirectory: string, preset = "local"): Promise<ClusterRecord> {
+async function start(startDirectory: string, preset = "local", dataDirectory?: string): Promise<ClusterRecord> {
   await setImmediate(); // the claim of the previous start closes
   using address = new ProjectAddress(startDirectory);
   const settings = {
     startDirectory,
+    dataDirectory,
     topology: loadTopology("/", preset),
     seed: 1,
     settings: {},
@@ -36,6 +38,9 @@ async function start(startDirectory: string, preset = "local"): Promise<ClusterR
   };
   const record = await createRecord(planCluster(settings), settings);
   await address.save(record);
+  if (dataDirectory !== undefined) {
+    await writeClusterRecord(record);
+  }
   return record;
 }
 
@@ -83,6 +88,19 @@ test("project address: it stays the same in subdirectories, in a larger topology
   expect(addressOf(await start(project, "deploy"))).toEqual(addressOf(larger));
   mkdirSync(join(project, "src"));
   expect(addressOf(await start(join(project, "src")))).toEqual(addressOf(first));
+});
+
+test("project address: a data directory returns to it after its ports were busy", async () => {
+  const project = createProject();
+  const first = await (async () => {
+    using _samples = await occupy(SAMPLE_GRPC_PORT + 1);
+    return await start(project, "local", "data");
+  })();
+  {
+    using _busy = await occupy(first.datacenters[0]?.grpcPort);
+    expect(addressOf(await start(project, "local", "data"))).not.toEqual(addressOf(first));
+  }
+  expect(addressOf(await start(project, "local", "data"))).toEqual(addressOf(first));
 });
 
 test("project address: clusters that start at once share no port, and projects share no token", async () => {
