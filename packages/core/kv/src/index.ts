@@ -1,6 +1,6 @@
 export { isLeaseOver, queueReadyAtMs } from "./apply/queue.ts";
 export { createStateMachine, type StagedEntries, type StateMachine, type Transition } from "./apply/state-machine.ts";
-export { clientIdFromBytes, clientIdToBytes } from "./codec/client-id-codec.ts";
+export { CLIENT_ID_BYTES, clientIdFromBytes, clientIdToBytes } from "./codec/client-id-codec.ts";
 export { decodeCommand, encodeCommand } from "./codec/command-codec.ts";
 export { clusterVersionOf, decodePayload, encodePayload } from "./codec/payload-codec.ts";
 export {

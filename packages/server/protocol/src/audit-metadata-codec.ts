@@ -13,13 +13,12 @@ import {
   type LogIndex,
   times,
 } from "@kvorum/base";
-import { type AuditMetadata, clientIdFromBytes, type SequenceRange } from "@kvorum/kv";
+import { type AuditMetadata, CLIENT_ID_BYTES, clientIdFromBytes, type SequenceRange } from "@kvorum/kv";
 import type { AuditWords__Output as AuditMetadataMessage } from "./gen/kvorum/v1/AuditWords.ts";
 import { bookmarkFromMessage } from "./versionstamp-message.ts";
 
 const HAS_CLIENT_ID = 1;
 const HAS_SEEN = 2;
-const CLIENT_ID_BYTES = 16;
 /** Two varints. */
 const RANGE_BYTES_MIN = 2;
 

@@ -1,10 +1,12 @@
 // Converts the unary messages of an atomic write to and from a commit and its outcome.
-import { bytesToHex, createWallMs, KvorumError, parseClientId, type WallMs } from "@kvorum/base";
+import { createWallMs, KvorumError, type WallMs } from "@kvorum/base";
 import { QUEUE_BACKOFF_MS_DEFAULT } from "@kvorum/keyspace";
 import {
   type AtomicWrite,
   type Check,
+  CLIENT_ID_BYTES,
   type CommitId,
+  clientIdFromBytes,
   type Enqueue,
   hasTimes,
   type Mutation,
@@ -143,10 +145,14 @@ function momentFromMessage(moment: number, field: string): WallMs {
 }
 
 function commitIdFromMessage(message: CommitIdMessage): CommitId {
-  const { sequence, finishedBelow } = message;
-  if (!Number.isSafeInteger(sequence) || sequence < 1 || !Number.isSafeInteger(finishedBelow)) {
-    const found = `found sequence ${sequence}, finished_below ${finishedBelow}`;
-    throw new KvorumError("invalid_argument", `commit_id: expected a sequence in 1..2^53-1, ${found}`);
+  const { clientId, sequence, finishedBelow } = message;
+  if (clientId.length !== CLIENT_ID_BYTES) {
+    const found = `found ${clientId.length}`;
+    throw new KvorumError("invalid_argument", `commit_id.client_id: expected ${CLIENT_ID_BYTES} raw bytes, ${found}`);
   }
-  return { clientId: parseClientId(bytesToHex(message.clientId)), sequence, finishedBelow };
+  if (!Number.isSafeInteger(sequence) || !(finishedBelow >= 1 && finishedBelow <= sequence)) {
+    const found = `found sequence ${sequence}, finished_below ${finishedBelow}`;
+    throw new KvorumError("invalid_argument", `commit_id: expected 1 <= finished_below <= sequence < 2^53, ${found}`);
+  }
+  return { clientId: clientIdFromBytes(clientId), sequence, finishedBelow };
 }

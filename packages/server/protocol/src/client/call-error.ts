@@ -33,7 +33,8 @@ export const CONNECTION_REASONS = {
   refused: "connection refused",
   plainText: "the port does not use TLS",
   untrusted: "its certificate is signed by an untrusted CA: set that CA in tls.ca or KVORUM_TLS_CA",
-  closed: "it closed the connection; a node with TLS requires kvorums:// or the tls option",
+  closed:
+    "it closed the connection; a node with TLS requires kvorums:// or the tls option, and a proxy must accept HTTP/2",
 } as const;
 
 /** Maps OpenSSL and HTTP/2 connection errors to actionable messages. */

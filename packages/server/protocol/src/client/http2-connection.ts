@@ -160,9 +160,10 @@ export class Http2Connection {
   }
 
   #failureFrom(cause: NodeJS.ErrnoException | undefined): CallFailure {
+    const isByProxy = this.#isEstablished && !this.#session.destroyed && this.isProxied;
     // The AggregateError for a name with several addresses has a code and no message.
     const message = this.#isEstablished
-      ? "connection dropped"
+      ? `connection dropped${isByProxy ? " by a proxy, which must forward gRPC over HTTP/2 (grpc_pass in nginx)" : ""}`
       : explainConnectionFailure(cause?.message || cause?.code || "Failed to connect");
     return { status: STATUS.unavailable, message, cause };
   }

@@ -65,7 +65,7 @@ test("KvChannel: after GOAWAY the call in flight completes, and the next one rec
 test.each<[string, Handler, string]>([
   ["a proxy's error", (stream) => stream.respond({ ":status": 502 }), "HTTP 502"],
   ["a web page", (stream) => stream.end("<html>"), "uncompressed gRPC message"],
-  ["a missing status", (stream) => stream.end(frameMessage(PONG)), "connection dropped"],
+  ["a missing status", (stream) => stream.end(frameMessage(PONG)), "connection dropped by a proxy"],
   ["a missing response", (stream) => stream.respond({ "grpc-status": "0" }, { endStream: true }), "without a response"],
   ["a reset", (stream) => stream.destroy(new Error("reset")), "connection dropped"],
 ])("KvChannel: %s fails the call, and the next one succeeds", async (_, handler, message) => {

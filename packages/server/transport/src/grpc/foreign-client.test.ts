@@ -239,7 +239,11 @@ test("foreign client: malformed input is rejected as a whole, with status, code 
       { mutations: [good], checks: [{ key: good.set.key, versionstamp: Buffer.from([1]) }] },
       /^checks\[0\]\.versionstamp: /,
     ],
-    [{ mutations: [good], commitId: { clientId: Buffer.from([1]), sequence: 1 } }, /^a client id is 32/],
+    [
+      { mutations: [good], commitId: { clientId: Buffer.from([1]), sequence: 1 } },
+      /client_id: expected 16 raw bytes, found 1$/,
+    ],
+    [{ mutations: [good], commitId: { clientId: Buffer.alloc(16), sequence: 1 } }, /finished_below 0$/],
     [{ mutations: [good], commitId: { clientId: Buffer.alloc(16), sequence: 0 } }, /^commit_id: /],
   ] as const) {
     const error = (await call(kv, "AtomicWrite", request).catch((thrown: unknown) => thrown)) as ServiceError;
