@@ -41,11 +41,12 @@ const cutOff = actionsOf(
   [5_000, write("bonjour")],
 );
 
-/** The first screen of a report with an episode. `npm run` puts kvorum on the path. */
+/** The first screen of a report with an episode. */
 async function screenshotReport(browser, path) {
   const out = mkdtempSync(join(tmpdir(), "kvorum-report-"));
   try {
-    execFileSync("kvorum", ["run", "long-partition", "--on", "sim", "--out", out]);
+    const kvorum = fileURLToPath(new URL("../packages/cli/bin/kvorum.mjs", import.meta.url));
+    execFileSync(process.execPath, [kvorum, "run", "long-partition", "--on", "sim", "--out", out]);
     const page = await browser.newPage({ viewport: { width: 1_366, height: 640 } });
     await page.goto(pathToFileURL(join(out, "report.html")).href);
     await page.screenshot({ path });
