@@ -95,6 +95,24 @@ test("removal: a former primary region that returns stops serving for good, keep
   expect(US.flatMap((id) => cluster.branchesOf(id))).not.toEqual([]);
 });
 
+test("removal: a node that reaches only other removed nodes stops serving with them", async () => {
+  const cluster = await startCluster(THREE_REGIONS);
+  for (const id of US) {
+    cluster.crash(id);
+  }
+  await cluster.clock.advance(1_000);
+  await cluster.control(EU, { kind: "begin_epoch", voters: [EU], isPrimaryDown: true });
+  await cluster.control(EU, { kind: "change_configuration", voters: [EU], learners: [ASIA] });
+  cluster.sim.network.change({ changes: [{ from: "c", to: "europe-west3", bothWays: true, partitioned: true }] });
+  cluster.crash(ASIA);
+  for (const id of US) {
+    cluster.sim.datacenter(EU).forgetAddress(id);
+    cluster.start(id);
+  }
+  await cluster.clock.advance(5_000);
+  expect(await cluster.outcomeOf("c", getOperation("key", "eventual"))).toMatchObject({ code: "shutting_down" });
+});
+
 test("removal: a learner stops serving while the others still have its address, and serves once it is added again", async () => {
   const cluster = await startCluster(TWO_REGIONS);
   const leader = await cluster.untilLeader();

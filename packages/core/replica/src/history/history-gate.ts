@@ -207,7 +207,7 @@ export class HistoryGate {
   meetUnconnected(from: DatacenterId, theirs: History): void {
     const own = this.#history;
     if (own !== null && isSameHistory(own.id, theirs.id) && (theirs.epoch > own.epoch || this.#omitsSelf(theirs))) {
-      this.#stopIfNotOlder(from, theirs);
+      this.#stopIfNotOlder({ datacenter: from, epoch: theirs.epoch, index: theirs.lastIndex });
     }
   }
 
@@ -254,7 +254,10 @@ export class HistoryGate {
       this.#stopIfUnconfirmed(theirs.stoppedBy);
     }
     if (this.#omitsSelf(theirs)) {
-      this.#stopIfNotOlder(from, theirs);
+      this.#stopIfNotOlder({ datacenter: from, epoch: theirs.epoch, index: theirs.lastIndex });
+    } else if (theirs.removal !== null && theirs.removal.epoch > own.epoch) {
+      // A learner of a removed leader calls no other node, and would take that leader's log for the current one.
+      this.#stopIfNotOlder(theirs.removal);
     }
   }
 
@@ -263,13 +266,13 @@ export class HistoryGate {
   }
 
   /** A peer that is behind this node may not know yet that this node was added. */
-  #stopIfNotOlder(datacenter: DatacenterId, { epoch, lastIndex: index }: History): void {
+  #stopIfNotOlder(removal: Removal): void {
     const own = this.#history;
-    if (own?.stage !== "committed" || isBefore({ epoch, index }, { epoch: own.epoch, index: own.lastIndex })) {
+    if (own?.stage !== "committed" || isBefore(removal, { epoch: own.epoch, index: own.lastIndex })) {
       return;
     }
-    if (own.removal === null || own.removal.epoch < epoch) {
-      this.#save({ ...own, removal: { datacenter, epoch, index } });
+    if (own.removal === null || own.removal.epoch < removal.epoch) {
+      this.#save({ ...own, removal });
       this.#onStopped();
     }
   }
