@@ -1,7 +1,9 @@
 // The guarantees of apply, one example each; the property tests check them for all histories.
-import { createEpoch, createWallMs, KvorumError } from "@kvorum/base";
+import { createEpoch, createWallMs, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { encodeKey, singleKeyRange, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
+import { decodeConfiguration, encodeConfiguration } from "@kvorum/raft";
 import { expect, test } from "vitest";
+import { encodeOrigin } from "../state/applied-state.ts";
 import { readRanges } from "../state/read-ranges.ts";
 import { recordKey } from "../state/record-codec.ts";
 import { apply, check, commitId, entry, noop, remove, resultsOf, set, write } from "../testing/fixtures.ts";
@@ -272,6 +274,17 @@ test("cluster: a configuration entry is stored verbatim and changes no record", 
   const store = new MemoryState();
   const machine = store.read(createStateMachine);
   const payload = Uint8Array.of(1, 2, 3);
-  apply(store, machine, [{ ...noop(1), kind: "configuration", payload }, noop(2)]);
+  apply(store, machine, [noop(1), { ...noop(2), kind: "configuration", payload }, noop(3)]);
   expect(store.read(createStateMachine).cluster.configuration).toEqual(payload);
+});
+
+test("cluster: the first entry gives both the configuration and the origin", () => {
+  const store = new MemoryState();
+  const origin = { id: "00000000000a", ancestors: [] };
+  const member = { datacenter: parseDatacenterId("a"), region: parseRegion("us") };
+  const configuration = { voters: [member.datacenter], outgoing: [], learners: [], members: [member] };
+  const payload = encodeConfiguration(configuration, encodeOrigin(origin));
+  apply(store, store.read(createStateMachine), [{ ...noop(1), kind: "configuration", payload }, noop(2)]);
+  expect(store.read(createStateMachine).cluster).toMatchObject({ configuration: payload, origin });
+  expect(decodeConfiguration(payload)).toEqual(configuration);
 });
