@@ -45,8 +45,8 @@ const cutOff = actionsOf(
 async function screenshotReport(browser, path) {
   const out = mkdtempSync(join(tmpdir(), "kvorum-report-"));
   try {
-    const kvorum = fileURLToPath(new URL("../packages/cli/bin/kvorum.mjs", import.meta.url));
-    execFileSync(process.execPath, [kvorum, "run", "long-partition", "--on", "sim", "--out", out]);
+    const program = fileURLToPath(new URL("../packages/cli/bin/kvorum.mjs", import.meta.url));
+    execFileSync(process.execPath, [program, "run", "long-partition", "--on", "sim", "--out", out]);
     const page = await browser.newPage({ viewport: { width: 1_366, height: 640 } });
     await page.goto(pathToFileURL(join(out, "report.html")).href);
     await page.screenshot({ path });
