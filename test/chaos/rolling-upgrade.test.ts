@@ -147,6 +147,10 @@ async function checkUpgradeFrom(release: Release): Promise<void> {
   expect(Math.max(...nodes.flatMap(loggedClusterVersions))).toBeLessThanOrEqual(release.protocolVersion);
   await restart("europe-west3-b");
   await vi.waitUntil(() => VOTERS.every((id) => loggedClusterVersions(nodeOf(id)).at(-1) === PROTOCOL_VERSION), WAIT);
+  await vi.waitFor(async () => {
+    const recorded = (await Promise.all(nodes.map(statusOf))).map(({ members }) => members.length);
+    expect(recorded).toEqual(nodes.map(() => nodes.length));
+  }, WAIT);
 
   stop.abort();
   await clients;
