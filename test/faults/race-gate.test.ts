@@ -86,9 +86,42 @@ test.each(["show", "display"])("gate: one more round trip fails in the route %s,
 test("gate: a line that no test reaches any more fails, until it is removed", async () => {
   const steps = ["buy ada", "show"];
   const { ok, text } = await gate(SHOP, steps);
-  expect(text).toContain("Regression: shop.cjs:14 was searched in POST /rename, and is no longer searched\n");
+  expect(text).toMatch(/Regression: shop.cjs:14 < \S+ was searched in POST \/rename, and is no longer searched\n/);
   expect(ok).toBe(false);
   expect(await gate(SHOP.replace(/ {2}rename:.*?\n {2}},\n/s, ""), steps)).toMatchObject({ ok: true, regressions: [] });
+});
+
+const SETTINGS = `const save = async (kv, key) => {
+  await kv.set([key], 1);
+};
+module.exports = (kv) => ({
+  settings: async (role) => {
+    if (role === "admin") {
+      await save(kv, "adminTheme");
+    } else {
+      await save(kv, "theme");
+    }
+  },
+});
+`;
+
+test("gate: a branch that writes through a shared helper must stay searched, until it is removed", async () => {
+  const search = async (source: string, steps: string[]) => {
+    const application = checkOut(source);
+    return await replay(application, await record(application, steps));
+  };
+  const both = ["settings admin", "settings user"];
+  const old = baselineOf(await search(SETTINGS, both), { accept: [] }, directory);
+  const regressionsOf = async (source: string, steps: string[]) =>
+    compareWithBaseline(await search(source, steps), old, directory).regressions?.map((it) => it.replaceAll(file, ""));
+  expect(await regressionsOf(`\n${SETTINGS}`, ["settings user"])).toEqual([
+    ":3 < :8 was searched in POST /settings, and is no longer searched",
+  ]);
+  expect(await regressionsOf(SETTINGS.replace('await save(kv, "adminTheme");', ""), both)).toEqual([]);
+  const extracted = SETTINGS.replace('await save(kv, "theme");', "await saveTheme(kv);");
+  expect(
+    await regressionsOf(`${extracted}async function saveTheme(kv) {\n  await save(kv, "theme");\n}`, both),
+  ).toEqual([]);
 });
 
 test("gate: the id of an earlier release still accepts its race", async () => {

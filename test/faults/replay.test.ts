@@ -59,9 +59,53 @@ test("replay: a line that only the recording reached is named", async () => {
   });
   const report = await replay(application(true), await record(application(false), ["name"]));
   expect(formatRaceReport(report)).toMatch(
-    /Not checked: \S+, which writes in POST \/name: .*\n\nIncomplete .* 1 of 2 lines/,
+    /Not checked: \S+ < \S+, which writes in POST \/name: .*\n\nIncomplete .* 1 of 2 lines/,
   );
   expect(report.ok).toBe(true);
+});
+
+test.each(["WS /chat", "background main.ts:9", "POST /upload"])(
+  "replay: a helper that one route searched is not searched in %s",
+  async (route) => {
+    const application: Application = (kv) => ({ name: () => rename(kv) });
+    const recording = await record(application, ["name"]);
+    // Below two levels of helpers, the line and its caller are the same for every route.
+    const writeLines = recording.writeLines.flatMap((line) => [line, { ...line, route }]);
+    const text = formatRaceReport(await replay(application, { ...recording, writeLines }));
+    expect(text).toContain(`, which writes in ${route}: no checked pair`);
+    expect(text).toMatch(/\nIncomplete search.* 1 of 2 lines/);
+  },
+);
+
+test("replay: a write after the response is searched if its request's replay makes it", async () => {
+  const application: Application = (kv) => ({ name: () => rename(kv) });
+  const recording = await record(application, ["name"]);
+  const writeLines = recording.writeLines.map((line) => ({ ...line, route: "background main.ts:9" }));
+  expect(formatRaceReport(await replay(application, { ...recording, writeLines }))).toMatch(
+    /\nNo races .* 1 of 1 line/,
+  );
+});
+
+test("replay: an id has no number of a placeholder, and a stored URL shows no password", async () => {
+  const urls = [
+    "postgres://app:db@horse@db/app",
+    "redis://:cachehorse@cache",
+    "jdbc:mysql://db?user=a&password=sqlhorse",
+  ];
+  const application: Application = (kv) => ({
+    use: async () => {
+      const { value } = await kv.get<{ uses: number }>(["keys", "keyhorse"]);
+      await kv.set(["keys", "keyhorse"], { urls, uses: (value?.uses ?? 0) + 1 });
+    },
+  });
+  const recorded = await record(application, ["use"]);
+  const headers = [["authorization", `Basic ${btoa("ada:keyhorse")}`] as const];
+  const recording = { ...recorded, requests: recorded.requests.map((request) => ({ ...request, headers })) };
+  const id = "lost-update:POST /use:keys/<hidden>";
+  const report = await replay(application, recording, { accept: [id] });
+  expect(report).toMatchObject({ ok: true, findings: [{ ids: [id] }] });
+  expect(JSON.stringify(report)).toMatch(/postgres:\/\/app:<hidden \d+>@db\/app/);
+  expect(JSON.stringify(report)).not.toContain("horse");
 });
 
 test("replay: a write whose route is gone fails the search", async () => {

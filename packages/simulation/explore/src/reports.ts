@@ -2,12 +2,14 @@
 export { type FailedCallResult, notCheckedFailedCalls, rowsOfFailedCalls } from "./races/failed-call-results.ts";
 export type { RaceProgress } from "./races/find-races.ts";
 export {
+  comparable,
   formatRaceReportWith,
   gapsOf,
   headingOf,
   isPassing,
   mergeRaceReports,
   mergeWriteLines,
+  placeOf,
   type RaceReport,
   type RouteRoundTrips,
   summaryOfRaceReport,

@@ -46,11 +46,16 @@ export interface SavedRequest extends SavedHttp {
   readonly lines: readonly string[];
 }
 
-export interface SavedWriteLine {
+export interface SavedLine {
   /** `file:line` at the time of the recording. */
   readonly site: string;
   /** Its statement, by which it is found after the file has changed. Null: the file could not be read. */
   readonly code: string | null;
+}
+
+export interface SavedWriteLine extends SavedLine {
+  /** The line that called this line's function, if the stack showed it. */
+  readonly caller?: SavedLine | undefined;
   readonly route: string;
 }
 

@@ -11,7 +11,7 @@ import { type Coverage, search, shrink } from "../search/search.ts";
 import { type Classification, cacheFillsOf, classifyRun, hasDeviation, type References } from "./classify-run.ts";
 import { keyNameOf } from "./key-name.ts";
 import type { OutcomeText } from "./outcome.ts";
-import type { Finding, FindingKind } from "./race-report.ts";
+import { comparable, type Finding, type FindingKind } from "./race-report.ts";
 import type { ActionsRun } from "./run-actions.ts";
 import { exactText, keyOf, programOf, SerialOutcomes, type Subject } from "./serial-outcomes.ts";
 
@@ -197,7 +197,7 @@ function describe(
     observed: run.failure === null ? excerpt(closest?.observed, closest?.serial) : [],
     serial: run.failure === null ? excerpt(closest?.serial, closest?.observed) : [],
     action,
-    id: idOf(cause, keyName),
+    id: comparable(idOf(cause, keyName)),
     releasedIds: [
       idOf(cause, collectionOf(key)),
       ...[cause, run.failure === null ? ofSchedule.cause : cause].map((name) => idOf(name, key && partsOfKey(key)[0])),

@@ -57,7 +57,7 @@ interface Job extends JobResult {
 interface JobResult {
   readonly found: readonly Occurrence[];
   /** The lines that wrote in some schedule, each with its action. */
-  readonly writes: readonly (readonly [site: string, name: string])[];
+  readonly writes: readonly (readonly [frames: readonly string[], name: string])[];
   readonly runs: number;
   readonly durationMs: number;
   readonly end:
@@ -99,8 +99,8 @@ async function runJob(job: Job, fraction: number, options: PairsOptions): Promis
   const writes = new Map(job.writes.map((write) => [write.join(), write]));
   const runActions: RunActions = async (actions, runOptions) => {
     const run = await start.runActions(actions, runOptions);
-    for (const [site, actor] of writeSitesOf(run.steps.slice(run.firstActionStep))) {
-      const write = [site, actions[run.actors.indexOf(actor)]?.name ?? "queue"] as const;
+    for (const [frames, actor] of writeSitesOf(run.steps.slice(run.firstActionStep))) {
+      const write = [frames, actions[run.actors.indexOf(actor)]?.name ?? "queue"] as const;
       writes.set(write.join(), write);
     }
     return run;
@@ -158,7 +158,9 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
   );
   const warnings = unusedIdWarnings(accept, findings);
   const writeLines = mergeWriteLines(
-    jobs.flatMap((job) => job.writes.map(([site, name]) => ({ site, routes: [name], isSearched: isChecked(job) }))),
+    jobs.flatMap((job) =>
+      job.writes.map(([[site = "", caller], name]) => ({ site, caller, routes: [name], isSearched: isChecked(job) })),
+    ),
   );
   return { ok: isPassing(findings, totals.pairs, notChecked), findings, ...totals, notChecked, warnings, writeLines };
 }

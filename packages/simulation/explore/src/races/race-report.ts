@@ -1,6 +1,6 @@
 // The result of findRaces(), which is also the JSON of `kvorum races`, and its text.
 
-import { counted } from "@kvorum/base";
+import { counted, mustExist } from "@kvorum/base";
 import type { Cause } from "../report/diagnose.ts";
 import { formatRows, type TraceRow } from "../report/format-trace.ts";
 import { type FailedCallResult, formatFailedCalls, mergeFailedCalls } from "./failed-call-results.ts";
@@ -44,8 +44,10 @@ export interface NotChecked {
 export interface WriteLine {
   /** `file:line` of a call that wrote, in the recording or in the search. */
   readonly site: string;
+  /** `file:line` of the call to that line's function, if the stack shows it. A shared helper has one entry per caller. */
+  readonly caller?: string | undefined;
   readonly routes: readonly string[];
-  /** It ran in a pair that was checked. */
+  /** These routes ran it in a pair that was checked. */
   readonly isSearched: boolean;
 }
 
@@ -95,15 +97,30 @@ export function isPassing(findings: readonly Finding[], pairs: number, notChecke
   return pairs > 0 && isRaceFree && !notChecked.some(({ isOutdated }) => isOutdated);
 }
 
-/** One per line, in the order of the source. */
+/** In the order of the source. A line and its caller have two entries if they were searched in only some of their routes. */
 export function mergeWriteLines(lines: readonly WriteLine[]): readonly WriteLine[] {
-  return [...Map.groupBy(lines, ({ site }) => site)]
-    .map(([site, group]) => {
-      const searched = group.filter(({ isSearched }) => isSearched);
-      const routes = (searched.length > 0 ? searched : group).flatMap((line) => line.routes);
-      return { site, routes: [...new Set(routes)].sort(), isSearched: searched.length > 0 };
+  const routesOf = (group: readonly WriteLine[]): string[] => [...new Set(group.flatMap((it) => it.routes))].sort();
+  return [...Map.groupBy(lines, placeOf).values()]
+    .flatMap((group) => {
+      const { site, caller } = mustExist(group[0], "a line");
+      const searched = routesOf(group.filter(({ isSearched }) => isSearched));
+      const others = routesOf(group).filter((route) => !searched.includes(route));
+      return [
+        { site, caller, routes: searched, isSearched: true },
+        { site, caller, routes: others, isSearched: false },
+      ].filter(({ routes }) => routes.length > 0);
     })
-    .sort((a, b) => a.site.localeCompare(b.site, "en", { numeric: true }));
+    .sort((a, b) => placeOf(a).localeCompare(placeOf(b), "en", { numeric: true }));
+}
+
+/** Such as `db.ts:2 < main.ts:7`, as in a request's profile. */
+export function placeOf({ site, caller }: Pick<WriteLine, "site" | "caller">): string {
+  return caller === undefined ? site : `${site} < ${caller}`;
+}
+
+/** A route or an id without the numbers of its secrets' placeholders, which each process assigns by itself. */
+export function comparable(name: string): string {
+  return name.replace(/<hidden \d+>/g, "<hidden>");
 }
 
 export function unusedIdWarnings(accept: readonly string[], findings: readonly Finding[]): string[] {
@@ -188,7 +205,9 @@ export function gapsOf({ notChecked, writeLines = [] }: RaceReport): readonly st
     ...new Set(notChecked.map(({ names, reason }) => `${names.join(" + ")}: ${reason}`)),
     ...writeLines
       .filter(({ isSearched }) => !isSearched)
-      .map(({ site, routes }) => `${site}, which writes in ${routes.join(", ")}: no checked pair ran this line`),
+      .map(
+        (line) => `${placeOf(line)}, which writes in ${line.routes.join(", ")}: no checked pair ran this line there`,
+      ),
   ];
 }
 

@@ -12,6 +12,10 @@ const SECRET_NAME =
 const TOKEN_LIKE = /[\w+=$-]{20,}(?:[./][\w+=$-]+)*/g;
 /** A part of a key that is already text, such as `["session", "abc"]`, with the part before it. */
 const KEY_PART = /(?<=(?:\[|, )"([\w-]+)", )"(?!<hidden)((?:[^"\\]|\\.)+)"/g;
+/** The password of a URL, as in `postgres://app:password@db`. It may itself contain an `@`. */
+const URL_PASSWORD = /(?<=:\/\/[^\s/:"]*:)(?!<hidden)[^\s/"]+(?=@)/g;
+/** A parameter of a URL or of a connection string, as in `?password=…` and `;Pwd=…`. */
+const PARAMETER = /(?<=[?&;]([\w.-]+)=)(?!<hidden)[^\s&;#"'<]+/g;
 const MULTIPART_FIELD = /; name="([^"]*)"\r\n\r\n(.*?)\r\n--/gs;
 
 export class Secrets {
@@ -53,9 +57,12 @@ export class Secrets {
     });
     const rest =
       patterns.length === 0 ? text : text.replace(new RegExp(patterns.join("|"), "g"), (it) => this.#placeholderOf(it));
-    const named = rest.replace(KEY_PART, (part, name: string, secret: string) =>
-      SECRET_NAME.test(name) ? `"${this.#placeholderOf(secret)}"` : part,
-    );
+    const named = rest
+      .replace(URL_PASSWORD, (password) => this.#placeholderOf(password))
+      .replace(PARAMETER, (value, name: string) => (SECRET_NAME.test(name) ? this.#placeholderOf(value) : value))
+      .replace(KEY_PART, (part, name: string, secret: string) =>
+        SECRET_NAME.test(name) ? `"${this.#placeholderOf(secret)}"` : part,
+      );
     return named.replace(TOKEN_LIKE, (run) => (/\d/.test(run) && /[a-z]/i.test(run) ? this.#placeholderOf(run) : run));
   }
 

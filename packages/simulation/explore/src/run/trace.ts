@@ -87,12 +87,12 @@ export function siteOf(step: Step): string {
   return framesOf(step)[0] ?? "";
 }
 
-/** The line and the actor of each commit, in a run that captured call sites. */
-export function writeSitesOf(steps: readonly Step[]): readonly (readonly [site: string, actor: string])[] {
+/** The frames and the actor of each commit, in a run that captured call sites. */
+export function writeSitesOf(steps: readonly Step[]): readonly (readonly [frames: readonly string[], actor: string])[] {
   return steps
     .filter(({ task: { action } }) => action.kind === "call" && action.operation.kind === "commit")
-    .map((step) => [siteOf(step), step.task.actor] as const)
-    .filter(([site]) => site !== "");
+    .map((step) => [framesOf(step), step.task.actor] as const)
+    .filter(([frames]) => frames.length > 0);
 }
 
 /** A call whose stack shows only a library gets the frames of the actor's last call from the application. */

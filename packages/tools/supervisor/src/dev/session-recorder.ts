@@ -5,6 +5,7 @@ import {
   type Recording,
   type SavedChange,
   type SavedFetch,
+  type SavedLine,
   type SavedRequest,
   type SavedWriteLine,
 } from "@kvorum/hook/recording";
@@ -91,7 +92,7 @@ export class SessionRecorder {
   /** Takes the calls of every origin, so that a report can name what it did not replay. */
   addCalls(route: string, calls: readonly CallEvent[]): void {
     for (const call of calls) {
-      const [site] = call.frames;
+      const [site, caller] = call.frames;
       const isStrong = call.kind === "read" && call.consistency === "strong" && call.method !== "watch";
       if (isStrong && site !== undefined && this.#strongReads.size < RECORDED_LINES_MAX) {
         this.#strongReads.set(`${site}\n${route}`, { site, route });
@@ -102,7 +103,7 @@ export class SessionRecorder {
       }
       const isStartUp = trigger === "background" && call.startedAtMs < this.#servingSinceMs;
       if (call.kind === "write" && site !== undefined && !isStartUp) {
-        this.#addWriteLine(site, route);
+        this.#addWriteLine(site, caller, route);
       }
       this.#hasHandledMessage ||= trigger === "queue";
     }
@@ -156,11 +157,13 @@ export class SessionRecorder {
     };
   }
 
-  #addWriteLine(site: string, route: string): void {
-    const id = `${site}\n${route}`;
+  #addWriteLine(site: string, caller: string | undefined, route: string): void {
+    const id = `${site}\n${caller}\n${route}`;
     if (!this.#writeLines.has(id) && this.#writeLines.size < RECORDED_LINES_MAX) {
       // The file is read now, because it may be edited while the application runs.
-      this.#writeLines.set(id, { site, route, code: new SourceFiles(this.#directory).codeAt(site) });
+      const source = new SourceFiles(this.#directory);
+      const lineAt = (at: string): SavedLine => ({ site: at, code: source.codeAt(at) });
+      this.#writeLines.set(id, { ...lineAt(site), caller: caller === undefined ? undefined : lineAt(caller), route });
     }
   }
 

@@ -2,11 +2,17 @@
 // Lines are identified by their statements, so that moving code within a file does not change it.
 import { existsSync } from "node:fs";
 import { counted, KvorumError } from "@kvorum/base";
-import type { RaceReport, RouteRoundTrips, SearchRequest, WriteLine } from "@kvorum/explore/reports";
+import {
+  comparable,
+  placeOf,
+  type RaceReport,
+  type RouteRoundTrips,
+  type SearchRequest,
+  type WriteLine,
+} from "@kvorum/explore/reports";
 import { readTextFile } from "@kvorum/runtime/files";
 import { z } from "zod";
 import { fileOf, SourceFiles } from "../application/source-files.ts";
-import { comparable } from "./complete-result.ts";
 import { findUnsearched } from "./write-lines.ts";
 
 export interface Baseline {
@@ -25,6 +31,8 @@ export interface Baseline {
 interface BaselineLine {
   /** `file: statement`, or `file:line` if the file cannot be read. */
   readonly line: string;
+  /** In the same form. It tells apart the uses of a shared helper. */
+  readonly caller?: string | undefined;
   readonly routes: readonly string[];
 }
 
@@ -36,7 +44,9 @@ interface BaselineRoute {
 
 const SEPARATOR = ": ";
 
-const linesSchema = z.array(z.strictObject({ line: z.string(), routes: z.array(z.string()) }));
+const linesSchema = z.array(
+  z.strictObject({ line: z.string(), caller: z.string().optional(), routes: z.array(z.string()) }),
+);
 const baselineSchema: z.ZodType<Baseline> = z.strictObject({
   version: z.literal(1),
   schedulesPerPair: z.int().positive().optional(),
@@ -79,8 +89,8 @@ export function baselineOf(report: RaceReport, { runs, seed }: SearchRequest, di
   const linesOf = (isSearched: boolean): readonly BaselineLine[] =>
     writeLines
       .filter((it) => it.isSearched === isSearched)
-      .map((it) => ({ line: lineAt(it.site, source), routes: it.routes.map(comparable) }))
-      .sort((a, b) => (`${a.line} ${a.routes}` < `${b.line} ${b.routes}` ? -1 : 1));
+      .map((it) => ({ ...statementsOf(it, source), routes: it.routes.map(comparable) }))
+      .sort((a, b) => (`${a.line} ${a.caller} ${a.routes}` < `${b.line} ${b.caller} ${b.routes}` ? -1 : 1));
   return {
     version: 1,
     schedulesPerPair: runs,
@@ -117,14 +127,23 @@ export function compareWithBaseline(report: RaceReport, baseline: Baseline, dire
 
 /** Those that were searched and are still in the source, and new ones that the recording shows. */
 function findLostLines({ searched, notSearched }: Baseline, now: readonly WriteLine[], source: SourceFiles): string[] {
-  const known = searched.map(({ line, routes }) => ({ ...parseLine(line), routes }));
+  const known = searched.map(({ line, caller, routes }) => ({
+    ...parseLine(line),
+    caller: caller === undefined ? undefined : parseLine(caller),
+    routes,
+  }));
   const lost = findUnsearched(known, now, source);
-  const isListed = (site: string): boolean =>
-    lost.some((it) => it.site === site) || notSearched.some(({ line }) => line === lineAt(site, source));
-  const added = now.filter(({ site, isSearched }) => !isSearched && !isListed(site));
+  const isListed = (write: WriteLine): boolean => {
+    const { line, caller } = statementsOf(write, source);
+    return (
+      lost.some((it) => placeOf(it) === placeOf(write)) ||
+      notSearched.some((it) => it.line === line && it.caller === caller)
+    );
+  };
+  const added = now.filter((it) => !it.isSearched && !isListed(it));
   return [
-    ...lost.map(({ site, routes }) => `${site} was searched in ${routes.join(", ")}, and is no longer searched`),
-    ...added.map(({ site, routes }) => `${site} writes in ${routes.join(", ")}, and is not searched`),
+    ...lost.map((it) => `${placeOf(it)} was searched in ${it.routes.join(", ")}, and is no longer searched`),
+    ...added.map((it) => `${placeOf(it)} writes in ${it.routes.join(", ")}, and is not searched`),
   ];
 }
 
@@ -171,6 +190,10 @@ function findUnmeasured(
 function callsOf({ sites }: RouteRoundTrips, source: SourceFiles): BaselineRoute["calls"] {
   const lines = sites.map((site) => lineAt(site, source)).sort();
   return Object.fromEntries([...Map.groupBy(lines, (line) => line)].map(([line, { length }]) => [line, length]));
+}
+
+function statementsOf({ site, caller }: WriteLine, source: SourceFiles): Omit<BaselineLine, "routes"> {
+  return { line: lineAt(site, source), caller: caller && lineAt(caller, source) };
 }
 
 function lineAt(site: string, source: SourceFiles): string {

@@ -1,5 +1,7 @@
 // Merges what the replayed programs found, and adds what the recording holds and no replay reached.
+import { mustExist } from "@kvorum/base";
 import {
+  comparable,
   type FailedCallResult,
   mergeRaceReports,
   mergeReads,
@@ -12,7 +14,7 @@ import {
   Secrets,
   type WriteLine,
 } from "@kvorum/explore/reports";
-import type { Recording } from "@kvorum/hook/recording";
+import type { Recording, SavedLine } from "@kvorum/hook/recording";
 import { fileOf, SourceFiles } from "../application/source-files.ts";
 import { findUnsearched } from "./write-lines.ts";
 
@@ -21,6 +23,9 @@ export interface RecordedApplication {
   readonly recording: Recording;
   readonly request: SearchRequest;
 }
+
+/** The routes of calls that the recording could not attribute to a request. */
+const OUTSIDE_REQUESTS = /^(?:background|unattributed) /;
 
 export function completeResult(job: RecordedApplication, results: readonly SearchResult[]): SearchResult {
   const { recording, request } = job;
@@ -40,21 +45,44 @@ export function completeResult(job: RecordedApplication, results: readonly Searc
   return { report: { requests: 0, ...report, reads, warnings, writeLines, failedCalls }, cases };
 }
 
-/** Adds the recorded lines that no checked pair ran. One that was edited since is replaced by the lines that its route runs now. */
+/**
+ * Adds the recorded lines that no checked pair ran in their route. One that was edited since is replaced by the lines that its route
+ * runs now.
+ */
 function withRecordedWrites(
   { recording, directory }: RecordedApplication,
   reached: readonly WriteLine[],
 ): readonly WriteLine[] {
   const secrets = new Secrets(recording);
   const source = new SourceFiles(directory);
-  const searched = new Set(reached.flatMap(({ routes, isSearched }) => (isSearched ? routes.map(comparable) : [])));
-  const known = [...Map.groupBy(recording.writeLines, ({ site }) => site)].map(([site, group]) => {
-    const routes = group.map(({ route }) => nameOf(route, secrets));
-    const code = group[0]?.code ?? null;
-    const isEdited = code !== null && source.sitesOf(fileOf(site), code).length === 0;
-    return { site, routes, code: isEdited && !routes.some((route) => searched.has(comparable(route))) ? null : code };
+  const recorded = recording.writeLines.map((line) => ({ ...line, route: nameOf(line.route, secrets) }));
+  const isRecordedIn = (route: string, { site, caller }: WriteLine): boolean =>
+    recorded.some(
+      (it) =>
+        comparable(it.route) === comparable(route) &&
+        (it.site === site || it.code === source.codeAt(site)) &&
+        (it.caller?.site === caller || (caller !== undefined && it.caller?.code === source.codeAt(caller))),
+    );
+  const byRoute = Map.groupBy(recorded, ({ route }) => (OUTSIDE_REQUESTS.test(route) ? null : comparable(route)));
+  const unsearched = [...byRoute].flatMap(([route, lines]) => {
+    // A replay attributes a write after the response to its request. It shows as one that the route did not make while recording.
+    const own = reached.filter(
+      (line) =>
+        line.isSearched &&
+        line.routes.some((it) => (route === null ? !isRecordedIn(it, line) : comparable(it) === route)),
+    );
+    const known = [...Map.groupBy(lines, ({ site, caller }) => `${site} ${caller?.site}`).values()].map((group) => {
+      const { site, code, caller } = mustExist(group[0], "a line");
+      const isReplaced = route !== null && own.length > 0;
+      const located = (line: SavedLine): SavedLine =>
+        isReplaced || (line.code !== null && source.sitesOf(fileOf(line.site), line.code).length > 0)
+          ? line
+          : { site: line.site, code: null };
+      return { ...located({ site, code }), caller: caller && located(caller), routes: group.map((it) => it.route) };
+    });
+    return findUnsearched(known, own, source);
   });
-  return mergeWriteLines([...reached, ...findUnsearched(known, reached, source)]);
+  return mergeWriteLines([...reached, ...unsearched]);
 }
 
 /** Such as the messages of a WebSocket. A queue handler's calls count for the request that enqueued its message. */
@@ -69,11 +97,6 @@ function withUnreplayedRoutes(recording: Recording, results: readonly FailedCall
 /** A recorded route as the search names it. */
 function nameOf(route: string, secrets: Secrets): string {
   return route.startsWith("queue ") ? "queue" : secrets.hideIn(route);
-}
-
-/** Each process numbers the placeholders of secrets by itself. */
-export function comparable(route: string): string {
-  return route.replace(/<hidden \d+>/g, "<hidden>");
 }
 
 /** A line that was also used outside the replay, as for a WebSocket message, cannot be called safe. */

@@ -16,6 +16,7 @@ const OWNER_ONLY_DIRECTORY_MODE = 0o700;
 const headers = z.array(z.tuple([z.string(), z.string()]));
 const body = z.string().nullable();
 const fetches = z.array(z.object({ method: z.string(), url: z.url(), status: z.int().nullable(), headers, body }));
+const line = z.object({ site: z.string(), code: z.string().nullable() });
 const recordingSchema: z.ZodType<Recording> = z.object({
   version: z.literal([1, 2, RECORDING_VERSION]).transform((): typeof RECORDING_VERSION => RECORDING_VERSION),
   command: z.array(z.string()).min(1),
@@ -42,7 +43,7 @@ const recordingSchema: z.ZodType<Recording> = z.object({
   strongReads: z.array(z.object({ site: z.string(), route: z.string() })).default([]),
   roundTripTimes: z.array(z.object({ region: z.string(), primaryMs: z.number(), nearestMs: z.number() })).default([]),
   // Versions 1 and 2 lack these, and the lines of a request.
-  writeLines: z.array(z.object({ site: z.string(), code: z.string().nullable(), route: z.string() })).default([]),
+  writeLines: z.array(line.extend({ caller: line.optional(), route: z.string() })).default([]),
   warnings: z.array(z.string()),
   isOnePair: z.boolean().optional(),
 });

@@ -1,33 +1,63 @@
 // Finds the lines that are known to write, and that a search did not reach. The code may have changed since they were noted.
-import { mergeWriteLines, type WriteLine } from "@kvorum/explore/reports";
+import { mergeWriteLines, placeOf, type WriteLine } from "@kvorum/explore/reports";
+import type { SavedLine } from "@kvorum/hook/recording";
 import { fileOf, type SourceFiles } from "../application/source-files.ts";
 
-export interface KnownLine {
-  /** `file:line` when it was noted, or only the file. */
-  readonly site: string;
-  readonly code: string | null;
+/** A site is `file:line` when it was noted, or only the file. */
+export interface KnownLine extends SavedLine {
+  readonly caller?: SavedLine | undefined;
   readonly routes: readonly string[];
 }
 
-/** Those of the known lines that are still in the source and were not searched, at their present positions. */
+/** Those of the known lines that are still in the source and were not searched from their callers, at their present positions. */
 export function findUnsearched(
   known: readonly KnownLine[],
   reached: readonly WriteLine[],
   source: SourceFiles,
 ): readonly WriteLine[] {
-  const searched = new Set(reached.flatMap(({ site, isSearched }) => (isSearched ? site : [])));
-  const groups = Map.groupBy(known, ({ site, code }) => `${fileOf(site)}\n${code}`);
-  const lines = [...groups.values()].flatMap((group): readonly Omit<KnownLine, "code">[] => {
-    const [{ site = "", code = null } = {}] = group;
-    const sites = code === null ? undefined : source.sitesOf(fileOf(site), code);
-    if (sites === undefined || group.every((line) => sites.includes(line.site))) {
-      return group;
-    }
-    // Equal statements that have moved cannot be told apart, so they are counted.
-    const isCovered = sites.filter((it) => searched.has(it)).length >= group.length;
-    return isCovered ? [] : sites.map((it) => ({ site: it, routes: group.flatMap(({ routes }) => routes) }));
-  });
-  return mergeWriteLines(
-    lines.filter(({ site }) => !searched.has(site)).map(({ site, routes }) => ({ site, routes, isSearched: false })),
+  const lines = [...Map.groupBy(known, statementOf).values()].flatMap(
+    (group): readonly Omit<WriteLine, "isSearched">[] => {
+      const sites = presentSitesOf(group, source);
+      const searched = reached.filter(({ site, isSearched }) => isSearched && sites.includes(site));
+      const searchedSites = new Set(searched.map(({ site }) => site));
+      const notedSites = group.map(({ site }) => site).filter((site) => sites.includes(site));
+      // A new middleware or an extracted function replaces a caller, and loses no coverage.
+      if (searched.length >= group.length && notedSites.every((site) => searchedSites.has(site))) {
+        return [];
+      }
+      return [...Map.groupBy(group, ({ caller }) => caller && statementOf(caller)).values()].flatMap((same) => {
+        const callers = presentSitesOf(
+          same.flatMap(({ caller }) => caller ?? []),
+          source,
+        );
+        const places = sites.flatMap((site) =>
+          same[0]?.caller === undefined ? { site } : callers.map((caller) => ({ site, caller })),
+        );
+        const missing = places.filter((place) => !searched.some((it) => placeOf(it) === placeOf(place)));
+        const noted = same.map(({ site, caller, routes }) => ({ site, caller: caller?.site, routes }));
+        const isAmong = (all: typeof places, line: (typeof noted)[number]): boolean =>
+          all.some((place) => placeOf(place) === placeOf(line));
+        if (noted.every((line) => isAmong(places, line))) {
+          return noted.filter((line) => isAmong(missing, line));
+        }
+        // Equal statements that have moved cannot be told apart, so they are counted.
+        const isCovered = places.length - missing.length >= same.length;
+        return isCovered ? [] : missing.map((place) => ({ ...place, routes: same.flatMap(({ routes }) => routes) }));
+      });
+    },
   );
+  return mergeWriteLines(lines.map((line) => ({ ...line, isSearched: false })));
+}
+
+/** A line whose file could not be read is known only by its position. */
+function statementOf({ site, code }: SavedLine): string {
+  return code === null ? site : `${fileOf(site)}\n${code}`;
+}
+
+/** @param lines with one statement */
+function presentSitesOf([line]: readonly SavedLine[], source: SourceFiles): readonly string[] {
+  if (line === undefined) {
+    return [];
+  }
+  return line.code === null ? [line.site] : source.sitesOf(fileOf(line.site), line.code);
 }
