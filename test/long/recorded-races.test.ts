@@ -199,6 +199,27 @@ test("recorded races: dev --baseline runs a suite once on empty data, fails on a
   });
 });
 
+for (const runtime of ["deno", "node"] as const) {
+  test(`recorded races: a script that stops its ${runtime} server after the tests does not end the replay`, async ({
+    skip,
+  }) => {
+    skip(process.platform === "win32", "the script needs sh");
+    const project = createProject(
+      `${application('{ hit: () => count("hits") }', runtime)}
+      process.once("SIGTERM", () => process.exit(0));
+      server.on("listening", async () => (await import("node:fs")).writeFileSync("listening", ""));`,
+    );
+    const write = (name: string, text: string): void => writeFileSync(join(project.directory, name), text);
+    write("e2e.mjs", 'await fetch("http://127.0.0.1:" + process.env.PORT + "/hit", { method: "POST" });');
+    const start = `rm -f listening; ${COMMANDS[runtime].join(" ")} & until [ -e listening ]; do sleep 0.05; done`;
+    write("e2e.sh", `${start}; node e2e.mjs; kill $!`);
+    expect(await project.run(...DEV, "--", "sh", "e2e.sh")).toMatchObject({ exitCode: 0 });
+    // As when the tests give up at once.
+    write("e2e.sh", `${start}; kill $!`);
+    expect(await search(project)).toMatchObject({ findings: [{ cause: "lost-update" }], notChecked: [] });
+  });
+}
+
 test("recorded races: the emitted test fails under Node and Deno until the race is fixed", async ({ skip }) => {
   skip(process.platform === "win32", "the test finds kvorum through a symbolic link");
   const source = application('{ hit: () => count("hits") }');

@@ -4,7 +4,7 @@ import { isPermitted } from "./deno-api.ts";
 import { FRONTEND_TOOLS, type HookConfig, type ListeningMessage, type PortTable } from "./protocol.ts";
 
 const WILDCARDS = ["0.0.0.0", "::", "[::]"];
-const LOCAL_HOST = /^(?:|localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1?\]?)$/;
+export const LOCAL_HOST: RegExp = /^(?:|localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1?\]?)$/;
 const FRONTEND_PROGRAM = new RegExp(`[\\\\/](?:${FRONTEND_TOOLS})(?:[\\\\/@]|(?:\\.[cm]?js)?$)`);
 
 interface BoundServer {

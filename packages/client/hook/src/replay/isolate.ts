@@ -38,6 +38,9 @@ export function isolate(parts: IsolationParts): void {
     refuseDenoConnections(deno, parts);
   }
   disableKilling();
+  if (process.platform !== "win32") {
+    ignoreSigterm();
+  }
 }
 
 function refuseNodeConnections({ isOwn, refuse }: IsolationParts): void {
@@ -97,5 +100,18 @@ function disableKilling(): void {
   replaceProperty(ChildProcess.prototype, "kill", () => true);
   if (deno !== undefined) {
     replaceProperty(Reflect.get(deno, "ChildProcess").prototype, "kill", () => {});
+  }
+}
+
+/** A shell script's `kill` cannot be disabled, so its signal must reach no shutdown handler. kvorum stops a replay with SIGINT. */
+function ignoreSigterm(): void {
+  const ignore = (): void => {};
+  const withoutHandler = ([event, listener]: unknown[]): unknown[] => [event, event === "SIGTERM" ? ignore : listener];
+  process.on("SIGTERM", ignore);
+  for (const name of ["on", "addListener", "prependListener"]) {
+    mapArguments(process, name, withoutHandler);
+  }
+  if (deno !== undefined) {
+    mapArguments(deno, "addSignalListener", withoutHandler);
   }
 }

@@ -8,7 +8,7 @@ import { type FetchTarget, interceptFetch } from "../dev/intercept-fetch.ts";
 import type { HookConfig } from "../dev/protocol.ts";
 import { CRON_METHOD, type Recording, type SavedFetch, type SavedHttp } from "../dev/recording.ts";
 import { type RecordedRequest, RequestRecorder } from "../dev/request-recorder.ts";
-import { ServerPorts } from "../dev/server-ports.ts";
+import { LOCAL_HOST, ServerPorts } from "../dev/server-ports.ts";
 import { SupervisorLink } from "../dev/supervisor-link.ts";
 import { pinOpenKv } from "../install-open-kv.ts";
 import { CronJobs, type RunJob } from "./cron-jobs.ts";
@@ -146,10 +146,15 @@ export class ReplayHost<Caller> implements HttpObserver {
     if (isOwn && exchange === undefined && !isInQueueHandler) {
       return await send();
     }
-    const { fetches: outsideRequests } = await this.recording();
+    const { fetches: outsideRequests, requests } = await this.recording();
+    const effect = `${method} ${url.origin}${url.pathname}`;
+    const isServer = requests.some(({ program }) => program === this.program);
+    if (!isServer && exchange === undefined && !isInQueueHandler && LOCAL_HOST.test(url.hostname)) {
+      // A test calls a server that does not listen yet. With recorded responses it would finish, and its script would stop the server.
+      throw this.#refuse(effect);
+    }
     const own = isInQueueHandler ? outsideRequests : (exchange?.fetches ?? []);
     const saved = findSavedFetch(target, own, this.#fetches ?? []);
-    const effect = `${method} ${url.origin}${url.pathname}`;
     if (saved === undefined || saved.body === null) {
       throw this.#refuse(`${effect}, ${saved ? "whose response was too large to record" : "which was not recorded"}`);
     }
