@@ -31,7 +31,7 @@ export function findUnsearched(
           source,
         );
         const places = sites.flatMap((site) =>
-          same[0]?.caller === undefined ? { site } : callers.map((caller) => ({ site, caller })),
+          (same[0]?.caller === undefined ? [undefined] : callers).map((caller) => ({ site, caller })),
         );
         const missing = places.filter((place) => !searched.some((it) => placeOf(it) === placeOf(place)));
         const noted = same.map(({ site, caller, routes }) => ({ site, caller: caller?.site, routes }));
