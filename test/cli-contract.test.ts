@@ -209,6 +209,7 @@ test("usage: an invalid command prints the error and exits with 2", async () => 
     ["get", '["a"]', "--max-staleness", "10"],
     ["get", '["a"]', "--consistency", "session", "--bookmark", "yesterday"],
     ["list", "--bookmark", "0:1"],
+    ["list", "--cursor", "a/b"],
     ["set", '["a"]', '{"$bigint":"x"}'],
     ["fault", "kill", "nowhere"],
     ["fault", "partition", "nowhere"],

@@ -65,11 +65,20 @@ async function list(
     const iterator = session.list(selector, { limit, reverse, consistency, cursor: options.cursor, ...call });
     let count = 0;
     let provenance: KvProvenance | null = null;
-    for await (const entry of iterator) {
-      stdout.write(printer.entry(entry));
-      await stdout.caughtUp?.();
-      count++;
-      provenance = entry.provenance;
+    try {
+      for await (const entry of iterator) {
+        stdout.write(printer.entry(entry));
+        await stdout.caughtUp?.();
+        count++;
+        provenance = entry.provenance;
+      }
+    } catch (cause) {
+      // The SDK refuses a cursor with a TypeError, as Deno does.
+      if (cause instanceof TypeError && cause.message.includes("cursor")) {
+        const text = `--cursor takes the cursor of an earlier list of the same range, found ${JSON.stringify(options.cursor)}`;
+        throw new KvorumError("invalid_argument", text, { cause });
+      }
+      throw cause;
     }
     const cursor = count === 0 ? "" : iterator.cursor;
     stdout.write(printer.end({ count, cursor, provenance, bookmark: session.bookmark }));

@@ -42,4 +42,7 @@ test("EntryLines: prints a line per entry, then the count and the serving replic
   const end = { cursor: "", bookmark: "0:9" };
   expect(printer.end({ ...end, count: 2, provenance })).toBe("2 entries · strong read served by us-east4-a\n");
   expect(printer.end({ ...end, count: 0, provenance: null })).toBe("0 entries\n");
+  expect(printer.end({ ...end, cursor: "AmE=", count: 2, provenance })).toMatch(
+    /\nMore entries may exist: .* --cursor AmE=\n$/,
+  );
 });

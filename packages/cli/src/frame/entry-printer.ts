@@ -35,9 +35,10 @@ export class EntryLines implements EntryPrinter {
     return `${formatKey(key)}  ${formatValueInLine(value)}  ${this.#paint.faint(versionstamp)}\n`;
   }
 
-  end({ count, provenance }: ListEnd): string {
+  end({ count, cursor, provenance }: ListEnd): string {
     const entries = counted(count, "entry", "entries");
-    return `${this.#paint.faint(provenance === null ? entries : `${entries} · ${formatProvenance(provenance)}`)}\n`;
+    const more = cursor === "" ? "" : `More entries may exist: raise --limit, or continue with --cursor ${cursor}\n`;
+    return `${this.#paint.faint(provenance === null ? entries : `${entries} · ${formatProvenance(provenance)}`)}\n${more}`;
   }
 }
 
