@@ -1,4 +1,4 @@
-// Compares two runs on a terminal: caveats first, then every metric, then other changes.
+// Compares two runs on a terminal: the verdict first, then caveats, every metric and other changes.
 
 import { formatMs } from "@kvorum/base";
 import type { Comparison } from "@kvorum/scenario";
@@ -30,6 +30,7 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
   const { cautions, figures, shares, events, checksChanged, isDifferent } = comparison;
   const regions = [...new Set(figures.map(({ region }) => region))];
   const sections = [
+    `${paint.strong(isDifferent ? "The difference is significant." : "No significant difference.")}\n`,
     cautions.map((caution) => `${paint.warning(`setups differ: ${caution}`)}\n`).join(""),
     ...regions.map((region) => `${paint.strong(region)}\n${metricsTable(comparison, region, paint)}`),
     shares
@@ -40,7 +41,6 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
       .map(({ name, a, b }) => `${checkTitle(name)}: ${verdict(a?.ok, paint)} → ${verdict(b?.ok, paint)}\n`)
       .join(""),
     NOTES.map((note) => `${paint.faint(note)}\n`).join(""),
-    isDifferent ? "The difference is significant.\n" : "No significant difference.\n",
   ];
   return sections.filter((section) => section !== "").join("\n");
 }
@@ -53,7 +53,8 @@ function metricsTable({ figures }: Comparison, region: string, paint: Paint): st
 function metricRow(metric: MetricComparison, paint: Paint): readonly string[] {
   const { figure, countA, countB, distance } = metric;
   return [
-    figure,
+    // The full name would make the table wider than 100 columns.
+    figure.replace("staleReads.", ""),
     `${countA} → ${countB}`,
     ...percentileCells(metric, "p50", paint),
     ...percentileCells(metric, "p99", paint),

@@ -87,14 +87,13 @@ test("report show: a file that is not a report is rejected with exit code 2", as
   expect((await run("show", "reports/before/summary.md")).exitCode).toBe(2);
 });
 
-test("report compare: lists setup differences first, then marks significant differences", async () => {
+test("report compare: gives the verdict and setup differences first, then marks significant differences", async () => {
   const { stdout, exitCode } = await run("compare", "reports/before", "reports/after");
-  expect(stdout.split("\n")[0]).toBe("setups differ: seed: 7 in A, 8 in B");
+  expect(stdout).toMatch(/^The difference is significant\.\n\nsetups differ: seed: 7 in A, 8 in B\n/);
   expect(stdout).toMatch(/writeMs +101 → 5000 +6\.1 ms → 12\.2 ms +2\.00 ≠/);
   expect(stdout).toContain("asia-southeast1 eventualReadMs p50 < 10 ms: ✓ → ✗");
   expect(stdout).toContain("lost writes: 3 → 3");
-  expect(stdout).toContain("The difference is significant.");
-  expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100);
+  expect(stdout.split("\n").filter((line) => line.length > 100)).toEqual([]);
   expect(exitCode).toBe(0);
 });
 

@@ -124,14 +124,15 @@ test("compareReports: a proportion differs when its intervals do not overlap", (
 });
 
 test("compareReports: rare events are reported without a verdict", () => {
-  const calm = { ...SAMPLE_REPORT, outages: [], durability: { ...SAMPLE_REPORT.durability, lost: 0 } };
+  const calm = { ...SAMPLE_REPORT, outages: [], backlogs: [], durability: { ...SAMPLE_REPORT.durability, lost: 0 } };
   const { events, isDifferent } = compareReports(SAMPLE_REPORT, calm);
   expect(events).toEqual([
-    { what: "outages", a: "4170 ms, until the end", b: "–" },
-    { what: "lost writes", a: "3", b: "–" },
-    { what: "oldest that asia-southeast1 lacked", a: "at least 913 ms", b: "at least 913 ms" },
+    { what: "outages", a: "4170 ms, until the end", b: "none" },
+    { what: "lost writes", a: "3", b: "none" },
+    { what: "peak age of data at risk in asia-southeast1", a: "at least 913 ms", b: "at least 913 ms" },
   ]);
   expect(isDifferent).toBe(false);
+  expect(compareReports({ ...calm, backlogs: undefined }, SAMPLE_REPORT).events[0]?.a).toMatch(/^not measured/);
   const still = { ...calm, series: { ...calm.series, exposure: [] } };
   expect(compareReports(still, still).events).toEqual([]);
 });
