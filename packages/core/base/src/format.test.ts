@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatCount, formatRoughMs } from "./format.ts";
+import { formatCount, formatNumber, formatRoughMs } from "./format.ts";
 
 test("durations: two or three digits, in a readable unit", () => {
   expect([0.04, 1.23, 9.97, 86.4, 999.6, 1_449, 99_999, 200_000].map(formatRoughMs)).toEqual([
@@ -12,6 +12,10 @@ test("durations: two or three digits, in a readable unit", () => {
     "2 min",
     "3 min",
   ]);
+});
+
+test("numbers: one that rounds up to 1 or 100 has the digits of its neighbors", () => {
+  expect([0.994, 0.998, 1.001, 99.94, 99.97].map(formatNumber)).toEqual(["0.99", "1.0", "1.0", "99.9", "100"]);
 });
 
 test("counts: singular for one, plural for any other count", () => {

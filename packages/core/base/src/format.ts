@@ -41,10 +41,10 @@ export function formatSeconds(durationMs: number): string {
 /** A measured number with two or three digits: 0, 0.42, 3.1, 44.7, 121. */
 export function formatNumber(value: number): string {
   const size = Math.abs(value);
-  if (size === 0 || size >= 100) {
+  if (size === 0 || size >= 99.95) {
     return value.toFixed(0);
   }
-  return value.toFixed(size >= 1 ? 1 : 2);
+  return value.toFixed(size >= 0.995 ? 1 : 2);
 }
 
 /** A size in decimal units: 512 B, 4.1 kB, 400 kB, 12.0 MB. */

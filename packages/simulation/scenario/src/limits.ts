@@ -132,6 +132,11 @@ export const FELL_BEHIND_MS = 100;
 export const BACKLOG_CALM_MS = 500;
 /** Lag counts in an episode from this peak on, in ms. A restart, a lost packet or a busy machine causes less. */
 export const EPISODE_LAG_MS_MIN = 500;
+/**
+ * Operations are slow if the median of a bucket is this many times the usual one and exceeds it by this many ms, in buckets that add up
+ * to this duration. Jitter, a lost packet or a garbage collection causes less.
+ */
+export const SLOWDOWN = { factorMin: 2, addedMsMin: 20, durationMsMin: 600 } as const;
 /** What begins up to this long after a fault has ended belongs to its episode, in ms: a restart ends before its effects begin. */
 export const EPISODE_DELAY_MS_MAX = 1_000;
 

@@ -92,7 +92,7 @@ test("verifyExpectation: an outage that did not end fails any bound, without a m
   const expectation = expectationSchema.parse({ metric: "outages.rtoMs", below: 6_000 });
   expect(verifyExpectation(expectation, { ...MEASURED, report: { ...SAMPLE_REPORT, outages } })).toMatchObject({
     ok: false,
-    detail: "it never ended, which misses < 6000",
+    detail: "writes were still unavailable when the load ended",
   });
 });
 

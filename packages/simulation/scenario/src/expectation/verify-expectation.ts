@@ -1,8 +1,9 @@
 // Checks an expectation against the results. A failure's message says by how much the bound was missed.
 
-import { formatCount, formatMs } from "@kvorum/base";
+import { formatBytes, formatCount, formatMs } from "@kvorum/base";
 import { SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
 import { addedMsOf } from "../report/caveats.ts";
+import { percentText } from "../report/cells.ts";
 import { PERCENTILES } from "../report/metrics.ts";
 import { type Check, leaveUnchecked, type Measured, type Scheduling } from "../report/report.ts";
 import type { Result } from "../report/results.ts";
@@ -57,11 +58,12 @@ export function verifyExpectation(expectation: Expectation, metrics: CheckedMetr
   }
   const foundText = `found ${unit.format(found)}${caveat === undefined ? "" : ` (${caveat.text})`}`;
   const missed = bounds.find((bound) => !bound.holds(found));
-  if (missed === undefined) {
-    return { name, ok: true, detail: found === Infinity ? "it never ended" : foundText };
-  }
   if (found === Infinity) {
-    return { name, ok: false, detail: `it never ended, which misses ${missed.text}` };
+    const state = expectation.metric === "catchUpMs" ? "the region was still behind" : "writes were still unavailable";
+    return { name, ok: missed === undefined, detail: `${state} when the load ended` };
+  }
+  if (missed === undefined) {
+    return { name, ok: true, detail: foundText };
   }
   const offBy = unit.format(Math.abs(found - missed.limit(found)));
   const check = { name, ok: false, detail: `${foundText}, which misses ${missed.text} by ${offBy}` };
@@ -184,7 +186,7 @@ function nearBound({ near }: Expectation, factor: number): readonly Bound[] {
 
 function unitOf(expectation: Expectation, metrics: CheckedMetrics): Unit {
   if (!isDuration(expectation)) {
-    return { factor: 1, format: (found) => String(Number(found < 0.1 ? found.toPrecision(2) : found.toFixed(3))) };
+    return { factor: 1, format: formatOfCount(expectation.metric) };
   }
   if (!("timesRttTo" in expectation) || expectation.timesRttTo === undefined) {
     return { factor: 1, format: formatMs };
@@ -194,6 +196,17 @@ function unitOf(expectation: Expectation, metrics: CheckedMetrics): Unit {
     factor: rttMs,
     format: (found) => `${formatMs(found)} = ${(found / rttMs).toFixed(3)}×`,
   };
+}
+
+/** A metric's name gives its unit. */
+function formatOfCount(metric: string): Unit["format"] {
+  if (/percent$/i.test(metric)) {
+    return percentText;
+  }
+  if (/bytes(PerSecond)?$/.test(metric)) {
+    return (found) => `${formatBytes(found)}${metric.endsWith("PerSecond") ? "/s" : ""}`;
+  }
+  return (found) => found.toLocaleString("en-US", found < 0.1 ? { maximumSignificantDigits: 2 } : {});
 }
 
 /** The suffix after the bounds. */

@@ -29,7 +29,7 @@ test("answerOf: a steady run leads with the reads of the farthest region, and wi
 
 test("answerOf: lost writes come first, then other episodes, then what a failover changed", () => {
   expect(textOf(SAMPLE_REPORT)).toEqual([
-    "3 acknowledged writes were lost, all listed in the failover's certificate. Writes from Los Angeles were unavailable from 16.02 s until the end; the cluster had not recovered when the load ended.",
+    "3 acknowledged writes were lost, all listed in the failover's certificate. Writes from Los Angeles were unavailable from 16.02 s until the end; when the load ended, writes from Virginia and Singapore succeeded, but Los Angeles had not recovered.",
     expect.stringMatching(
       /^Writes from Los Angeles were unavailable for 4170 ms, from 9.13 s to 13.30 s, during the crash of us-east4-a\./,
     ),

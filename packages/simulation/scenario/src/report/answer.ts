@@ -8,6 +8,7 @@ import { listText, resultText } from "./cells.ts";
 import { type EpisodeText, episodeText } from "./episode-text.ts";
 import { type Episode, episodesOf } from "./episodes.ts";
 import { comparedPhasesOf, mediansOf } from "./medians.ts";
+import { regionOf } from "./metrics.ts";
 import type { PhaseRow, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import { bottleneckLine } from "./summary.ts";
@@ -51,8 +52,8 @@ export function paragraphText({ headline, detail }: EpisodeText): string {
 }
 
 /** False if only a part of a region was behind. */
-function affectsClients({ outages, failures, backlogs, overloads }: Episode): boolean {
-  return outages.length + failures.length + backlogs.length + overloads.length > 0;
+function affectsClients({ outages, failures, slowdowns, backlogs, overloads }: Episode): boolean {
+  return outages.length + failures.length + slowdowns.length + backlogs.length + overloads.length > 0;
 }
 
 /** A loss without a forced failover has no time, since the run finds it only at its end. */
@@ -91,7 +92,15 @@ function failoverSentences(report: Report): readonly string[] {
   const changes =
     before && after ? changesBetween(report, before, after).filter(({ to }) => to.name === "writeMs.p50") : [];
   const primary = `${placeOf(failovers.at(-1)?.toRegion ?? "")} is now the primary region`;
-  return [changes.length === 0 ? `${primary}.` : `${primary}: ${changesText(changes)}.`];
+  return [changes.length === 0 ? `${primary}.` : `${primary}: ${changesText(changes)}.`, ...branchSentences(report)];
+}
+
+/** What became of the entries that a forced failover abandoned. */
+function branchSentences({ quarantinedIn = [], topology }: Report): readonly string[] {
+  const places = [...new Set(quarantinedIn.map((datacenter) => placeOf(regionOf(topology, datacenter) ?? datacenter)))];
+  return places.length === 0
+    ? []
+    : [`${listText(places)} rejoined and quarantined the old branch, whose writes an operator can reapply.`];
 }
 
 /** What changed from the first phase to later ones, or else the reads and lag of the farthest region. */

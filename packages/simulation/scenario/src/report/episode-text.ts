@@ -2,13 +2,13 @@
 import { formatBytes, formatClock, formatMoment, formatMs } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
 import { placeOf } from "@kvorum/wan";
-import { SATURATION } from "../limits.ts";
+import { EPISODE_DELAY_MS_MAX, SATURATION } from "../limits.ts";
 import type { Bounds } from "./bounds.ts";
 import { countText, listText } from "./cells.ts";
 import { type Episode, failedMsOf, loadEndMsOf, type Period, periodOfOverload } from "./episodes.ts";
 import { EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
 import type { Report, Saturation } from "./report.ts";
-import { findResult } from "./results.ts";
+import { findResult, peakLagOf } from "./results.ts";
 import { growthText, resourceOf } from "./summary.ts";
 import type { FaultRow, Outage, RegionBacklog } from "./trace-schema.ts";
 import { exactly, formatPeak, formatRange, largest, rangeOf, total, UNKNOWN } from "./uncertainty.ts";
@@ -24,12 +24,15 @@ const FAULTS_NAMED_MAX = 3;
 const CLOCK_FROM_MS = 600_000;
 
 export function episodeText(episode: Episode, report: Report): EpisodeText {
-  const [failed, behind] = [failureClauses(episode, report), backlogClauses(episode, report)];
-  const isBacklogWorse = peakOf(episode.backlogs).value > failedMsOf(episode, report);
+  const effects = [
+    { clauses: failureClauses(episode, report), harmMs: failedMsOf(episode, report) },
+    { clauses: backlogClauses(episode, report), harmMs: peakOf(episode.backlogs).value },
+    { clauses: slowdownClauses(episode, report), harmMs: Math.max(0, ...episode.slowdowns.map((it) => it.slowMs)) },
+  ];
   const [first = "", ...others] = [
     ...lossClauses(episode, report),
     ...outageClauses(episode, report),
-    ...(isBacklogWorse ? [...behind, ...failed] : [...failed, ...behind]),
+    ...effects.sort((a, b) => b.harmMs - a.harmMs).flatMap(({ clauses }) => clauses),
   ];
   const overload = overloadClause(episode, report);
   const effect = first === "" ? (overload ?? replicaClause(episode, report)) : first;
@@ -89,7 +92,7 @@ function outageClauses({ outages }: Episode, report: Report): readonly string[] 
   }
   const period = periodText({ fromMs: first.atMs, toMs: last.atMs + (last.rtoMs ?? Infinity) }, report);
   const longest = OUTAGE_METRICS["outages.rtoMs"](outages.filter(({ rtoMs }) => rtoMs !== null));
-  const seen = first.region === report.topology.primaryRegion ? "" : ` from ${placeOf(first.region)}`;
+  const seen = ` from ${placeOf(first.region)}`;
   if (outages.length > 1) {
     const each = last.rtoMs === null || longest === null ? "" : `, for ${formatPeak(longest, formatMs)} each`;
     return [`writes${seen} were unavailable ${outages.length} times ${period}${each}`];
@@ -99,26 +102,63 @@ function outageClauses({ outages }: Episode, report: Report): readonly string[] 
   ];
 }
 
-/** The counts of a sampled run's series are estimates without a range. */
+/** Regions share a clause only if their failures began and ended together. The counts of a sampled run's series are estimates without a range. */
 function failureClauses({ failures }: Episode, report: Report): readonly string[] {
-  if (failures.length === 0) {
+  const isNear = (a: number, b: number): boolean => a === b || Math.abs(a - b) <= EPISODE_DELAY_MS_MAX;
+  const byRegion = [...Map.groupBy(failures, ({ region }) => region).values()].map((own) => ({
+    own,
+    ...periodOfAll(own),
+  }));
+  const groups = Map.groupBy(byRegion, (one) =>
+    byRegion.find((it) => isNear(it.fromMs, one.fromMs) && isNear(it.toMs, one.toMs)),
+  );
+  const countOf = (all: Episode["failures"]): number =>
+    all.flatMap(({ points }) => points).reduce((sum, { failed }) => sum + failed, 0);
+  return [...groups.values()]
+    .map((group) => group.flatMap(({ own }) => own))
+    .sort((a, b) => countOf(b) - countOf(a))
+    .map((all) => {
+      const regions = [...new Set(all.map(({ region }) => region))];
+      const rows = report.regions.filter(({ region }) => regions.includes(region));
+      const codes = [...new Set(rows.flatMap(({ operations }) => Object.keys(operations.errors)))];
+      const code = codes.length === 1 ? ` with ${codes[0]}` : "";
+      return `${report.scale === undefined ? "" : "about "}${countText(exactly(countOf(all)), "operation")} in ${listText(regions.map(placeOf))} failed${code} ${periodText(periodOfAll(all), report)}`;
+    });
+}
+
+function periodOfAll(periods: readonly Period[]): Period {
+  return {
+    fromMs: Math.min(...periods.map(({ fromMs }) => fromMs)),
+    toMs: Math.max(...periods.map(({ toMs }) => toMs)),
+  };
+}
+
+/** The slowest operations have their times, and the others are named. A loss leaves no space for them. */
+function slowdownClauses({ slowdowns, losses }: Episode, report: Report): readonly string[] {
+  const [worst] = slowdowns.toSorted((a, b) => b.slowMs - a.slowMs);
+  if (worst === undefined || losses.length > 0) {
     return [];
   }
-  const count = failures.flatMap(({ points }) => points).reduce((sum, { failed }) => sum + failed, 0);
-  const regions = [...new Set(failures.map(({ region }) => region))];
-  const rows = report.regions.filter(({ region }) => regions.includes(region));
-  const codes = [...new Set(rows.flatMap(({ operations }) => Object.keys(operations.errors)))];
-  const period = { fromMs: failures[0]?.fromMs ?? 0, toMs: Math.max(...failures.map(({ toMs }) => toMs)) };
-  const code = codes.length === 1 ? ` with ${codes[0]}` : "";
+  const { region, operations, slowMs, usualMs } = worst;
+  const others = slowdowns.filter((it) => it.region !== region || it.operations !== operations);
+  const names = [...Map.groupBy(others, (it) => it.operations)].map(
+    ([kind, own]) => `${kind} in ${listText([...new Set(own.map((it) => placeOf(it.region)))])}`,
+  );
   return [
-    `${report.scale === undefined ? "" : "about "}${countText(exactly(count), "operation")} in ${listText(regions.map(placeOf))} failed${code} ${periodText(period, report)}`,
+    `${operations} in ${placeOf(region)} took about ${formatMs(slowMs)} instead of ${formatMs(usualMs)} ${periodText(worst, report)}`,
+    ...(names.length === 0 ? [] : [`${names.join(", and ")} were also slow`]),
   ];
 }
 
 /** The region that was furthest behind has its times, and the others their peaks, unless their backlog is what was lost. */
-function backlogClauses({ backlogs, losses }: Episode, report: Report): readonly string[] {
+function backlogClauses({ backlogs, recoveries, losses }: Episode, report: Report): readonly string[] {
   const [worst, ...others] = [...Map.groupBy(backlogs, ({ region }) => region)]
-    .map(([region, own]) => ({ place: placeOf(region), own, peak: peakOf(own) }))
+    .map(([region, own]) => {
+      const all = [...own, ...recoveries.filter((it) => it.region === region)];
+      const highestMs = Math.max(...all.map(({ peakLagMs }) => peakLagMs));
+      const peak = peakLagOf(report, region, peakOf(own), { highestMs, isOpen: own.at(-1)?.toMs === null });
+      return { place: placeOf(region), own, peak };
+    })
     .sort((a, b) => b.peak.value - a.peak.value);
   if (worst === undefined) {
     return [];
@@ -137,7 +177,13 @@ function peakOf(backlogs: readonly RegionBacklog[]): Bounds {
 
 /** For an episode in which no whole region was behind, or whose report does not say. */
 function replicaClause(episode: Episode, report: Report): string {
-  const peak = RECOVERY_METRICS["recovery.peakLagMs"](episode.recoveries) ?? UNKNOWN;
+  const peaks = episode.recoveries.map((it) =>
+    peakLagOf(report, it.region, rangeOf(it, "peakLagMs", it.peakLagMs), {
+      highestMs: it.peakLagMs,
+      isOpen: it.catchUpMs === null,
+    }),
+  );
+  const peak = largest(peaks) ?? UNKNOWN;
   const places = listText([...new Set(episode.recoveries.map(({ region }) => placeOf(region)))]);
   return `a replica in ${places} fell behind ${periodText(episode, report)}, by ${formatPeak(peak, formatMs)}`;
 }
@@ -173,6 +219,13 @@ const FAULT_PHRASES: Readonly<Record<string, string>> = {
   failover: "the failover to",
   loss: "packet loss on",
   bandwidth: "a bandwidth limit on",
+  "clock-step": "a clock step in",
+  "disk-full": "a full disk in",
+  "drop-messages": "dropped messages on",
+  "reset-connections": "connection resets on",
+  "stall-connections": "stalled connections on",
+  "rolling-restart": "the rolling restart of",
+  heal: "the healing of",
   "slow-link": "a slow link",
   "slow-disk": "a slow disk in",
   "transfer-leadership": "the transfer of leadership to",
@@ -287,7 +340,7 @@ function recoveryClause(episode: Episode, report: Report): string {
       : "there is no steady state: operations queue or fail, so a longer run would report worse results";
   }
   if (toMs === Infinity) {
-    return "the cluster had not recovered when the load ended";
+    return unrecoveredClause(episode, report);
   }
   const endOf = ({ endedAtMs }: FaultRow): number => endedAtMs ?? Infinity;
   const [last] = faults.toSorted((a, b) => endOf(b) - endOf(a));
@@ -315,6 +368,19 @@ function recoveryClause(episode: Episode, report: Report): string {
   const isRegion = backlogs.some((it) => it.region === slowest.region && (it.toMs ?? Infinity) > endOf(last));
   const subject = isRegion ? placeOf(slowest.region) : "the last replica";
   return `${subject} caught up ${formatRange(catchUp, formatMs)} after ${fault}${snapshot}`;
+}
+
+/** An outage is seen from one region. The clients of another may have a leader again. */
+function unrecoveredClause({ outages }: Episode, { series, failovers }: Report): string {
+  const outage = outages.find(({ rtoMs }) => rtoMs === null);
+  const sinceMs = Math.max(outage?.atMs ?? Infinity, ...failovers.map(({ atMs }) => atMs));
+  const writing = series.clients.filter(({ region, points }) => {
+    const last = points.findLast(({ writeMsP50 }) => writeMsP50 !== null);
+    return region !== outage?.region && last !== undefined && last.failed === 0 && last.atMs > sinceMs;
+  });
+  return outage === undefined || writing.length === 0
+    ? "the cluster had not recovered when the load ended"
+    : `when the load ended, writes from ${listText(writing.map(({ region }) => placeOf(region)))} succeeded, but ${placeOf(outage.region)} had not recovered`;
 }
 
 /** A resource that was still full when the load ended, so that the results depend on the length of the run. */

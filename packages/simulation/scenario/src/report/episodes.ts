@@ -2,6 +2,7 @@
 import { EPISODE_DELAY_MS_MAX, EPISODE_LAG_MS_MIN } from "../limits.ts";
 import type { Report, Saturation } from "./report.ts";
 import type { ClientPoint } from "./series-schema.ts";
+import { type Slowdown, slowdownsOf } from "./slowdowns.ts";
 import type { FailoverRow, FaultRow, Outage, Recovery, RegionBacklog } from "./trace-schema.ts";
 
 /** In ms since the start of the load. `toMs` is infinite if it had not ended when the load did. */
@@ -22,6 +23,7 @@ interface Parts {
   readonly losses: FailoverRow;
   readonly outages: Outage;
   readonly failures: Failures;
+  readonly slowdowns: Slowdown;
   readonly backlogs: RegionBacklog;
   readonly overloads: Saturation;
   /** A fault set back at least one datacenter of a region. */
@@ -99,6 +101,7 @@ function partsOf(report: Report): readonly Part[] {
     ),
     ...parts("outages", outages, ({ atMs, rtoMs }) => ({ fromMs: atMs, toMs: atMs + (rtoMs ?? Infinity) })),
     ...parts("failures", failuresOf(report), (period) => period).filter(isRecorded),
+    ...parts("slowdowns", slowdownsOf(report), (period) => period).filter(isRecorded),
     ...parts("backlogs", backlogs.filter(isFarBehind), ({ fromMs, toMs }) => ({
       fromMs,
       toMs: toMs ?? Infinity,
@@ -147,6 +150,7 @@ function episodeOf(parts: readonly Part[]): Episode {
     losses: rowsOf("losses"),
     outages: rowsOf("outages"),
     failures: rowsOf("failures"),
+    slowdowns: rowsOf("slowdowns"),
     backlogs: rowsOf("backlogs"),
     overloads: rowsOf("overloads"),
     recoveries: rowsOf("recoveries"),
@@ -159,10 +163,11 @@ function replicaLagMsOf({ recoveries }: Episode): number {
 
 /** A lagging datacenter alone harms no client, and counts for nothing. */
 function harmMsOf(episode: Episode, report: Report): number {
-  const { outages, backlogs, overloads } = episode;
+  const { outages, slowdowns, backlogs, overloads } = episode;
   return Math.max(
     failedMsOf(episode, report),
     outages.reduce((sum, { rtoMs }) => sum + (rtoMs ?? 0), 0),
+    ...slowdowns.map(({ slowMs }) => slowMs),
     ...backlogs.map(({ peakLagMs }) => peakLagMs),
     ...overloads.filter(({ resource }) => resource !== undefined).map(({ fromMs = 0, toMs = 0 }) => toMs - fromMs),
   );

@@ -221,6 +221,8 @@ export const reportSchema = z
     backlogs: z.array(backlogSchema).readonly().optional(),
     outages: z.array(outageSchema).readonly(),
     failovers: z.array(failoverSchema).readonly(),
+    /** The datacenters that stored a quarantined branch at the end. Absent without a forced failover, and from the reports of earlier releases. */
+    quarantinedIn: z.array(z.string()).readonly().optional(),
     workloads: z.array(workloadRowSchema).readonly(),
     series: seriesSchema,
     staleGroups: z.array(staleGroupSchema).readonly(),

@@ -7,7 +7,7 @@ import { countText, percentText, resultText } from "./cells.ts";
 import { isMeasured } from "./metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
-import { findResult, type Result } from "./results.ts";
+import { findResult, peakLagOf, type Result } from "./results.ts";
 import type { FailoverRow, Outage, Recovery, StaleGroup, WorkloadRow } from "./trace-schema.ts";
 import { formatPeak, formatRange, rangeOf, type UncertainRow, withMargin } from "./uncertainty.ts";
 
@@ -52,7 +52,7 @@ const STALE_GROUPS_MAX = 5;
 
 /** What each fault, overload and workload did, one line each. */
 export function detailsOf(report: Report): readonly { readonly label: string; readonly lines: readonly string[] }[] {
-  const stale = report.staleGroups.filter((group) => group.stale > 0).map(staleGroupLine);
+  const stale = report.staleGroups.filter((group) => group.stale > 0).map((it) => staleGroupLine(it, report));
   const more = stale.length - STALE_GROUPS_MAX;
   return [
     { label: "outage", lines: report.outages.map(outageLine) },
@@ -61,7 +61,10 @@ export function detailsOf(report: Report): readonly { readonly label: string; re
     { label: "failover", lines: report.failovers.map(failoverLine) },
     {
       label: "stale",
-      lines: more > 0 ? [...stale.slice(0, -more), `and ${more} more groups of keys: see report.html`] : stale,
+      lines: [
+        ...report.regions.flatMap((row) => staleRegionLines(row, report)),
+        ...(more > 0 ? [...stale.slice(0, -more), `and ${more} more groups of keys: see report.html`] : stale),
+      ],
     },
     { label: "workload", lines: report.workloads.map(workloadLine) },
     { label: "links", lines: [busiestLinkLine(report)].filter((line) => line !== "") },
@@ -230,7 +233,11 @@ function recoveryLine(report: Report, recovery: Recovery): string {
   const size = risk?.bytes == null ? "" : `, ${withMargin(recovery, "peakExposure.bytes", risk.bytes, formatBytes)}`;
   const atRisk =
     risk === null ? "" : `, at risk ${countIn(recovery, "peakExposure.entries", risk.entries)} entries${size}`;
-  return `${region} ${caughtUp}: peak lag ${withMargin(recovery, "peakLagMs", peakLagMs, formatMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
+  const peak = peakLagOf(report, region, rangeOf(recovery, "peakLagMs", peakLagMs), {
+    highestMs: peakLagMs,
+    isOpen: catchUpMs === null,
+  });
+  return `${region} ${caughtUp}: peak lag ${formatRange(peak, formatMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
 }
 
 export function faultTitle({ faults }: Report, { fault, name }: Recovery): string {
@@ -271,9 +278,30 @@ function failoverLine(row: FailoverRow): string {
     : `${what}: ${countIn(row, "certificate.commits", commits, "commit")} certified as lost${size}${span}`;
 }
 
+/** The groups of keys have only the reads that a datacenter could check by itself, while the run checks every read. */
+function lacksStaleReads({ regions, staleGroups }: Report, region: string): boolean {
+  const grouped = staleGroups.reduce((sum, it) => sum + (it.region === region ? it.stale : 0), 0);
+  return grouped < (regions.find((it) => it.region === region)?.staleReads.stale ?? 0);
+}
+
+/** All stale reads of a region, unless its groups of keys have them. */
+function staleRegionLines(row: RegionMetrics, report: Report): readonly string[] {
+  const { region, staleReads } = row;
+  const [percent, p50, max] = ["percent", "stalenessMs.p50", "stalenessMs.max"].map((name) =>
+    resultText(findResult(report, `staleReads.${name}`, { region })),
+  );
+  const reads = countIn(row, "staleReads.reads", staleReads.reads, "read");
+  return lacksStaleReads(report, region)
+    ? [
+        `all keys read from ${region}: ${countIn(row, "staleReads.stale", staleReads.stale)} of ${reads} stale (${percent}), p50 ${p50}, worst ${max}`,
+      ]
+    : [];
+}
+
 /** One line per group of keys and region: how much of what was read was stale, and how old. */
-function staleGroupLine({ keyPrefix, region, reads, stale, ...group }: StaleGroup): string {
-  return `${keyPrefix} read from ${region}: ${stale} of ${formatCount(reads, "read")} stale (${formatPercent(stale, reads)}), p50 ${formatMs(group.stalenessMsP50)}, worst ${formatMs(group.stalenessMsMax)}`;
+function staleGroupLine({ keyPrefix, region, reads, stale, ...group }: StaleGroup, report: Report): string {
+  const scope = lacksStaleReads(report, region) ? "; this counts only the reads that a datacenter could check by itself" : "";
+  return `${keyPrefix} read from ${region}: ${stale} of ${formatCount(reads, "read")} stale (${formatPercent(stale, reads)}), p50 ${formatMs(group.stalenessMsP50)}, worst ${formatMs(group.stalenessMsMax)}${scope}`;
 }
 
 /** One line per workload: what it counted. */

@@ -68,6 +68,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     versions: { kvorum: subject.version, node: versions.node },
     command: subject.command,
     ...measured,
+    ...(findings.failovers.some(({ forced }) => forced) && { quarantinedIn: findings.spaceTimeTraces.quarantinedIn }),
     consistency: findings.consistency,
     checks: [
       ...expected(scenario.expectations, {

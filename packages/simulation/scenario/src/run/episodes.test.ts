@@ -1,6 +1,7 @@
 // The episodes of real runs: their words, and their times and peaks against the report's series and against arithmetic.
 import { expect, test } from "vitest";
 import { answerOf, paragraphText } from "../report/answer.ts";
+import { episodesOf } from "../report/episodes.ts";
 import { renderReportPage } from "../report/html/report-page.ts";
 import { renderJunit } from "../report/junit.ts";
 import { renderMarkdown } from "../report/markdown.ts";
@@ -115,7 +116,7 @@ test("episodes: a killed leader's outage is reported without a probe, and recove
   // The write that was due first waited for the whole outage, and perhaps for one more retry.
   expect(Math.abs(Number(plain.outages[0]?.rtoMs) - Number(plain.regions[0]?.writeMs.max))).toBeLessThan(300);
   expect(answerText(plain)[0]).toMatch(
-    /^Writes were unavailable for \d+ ms, from 1\.\d\d s .* the crash of west-.\. .*caught up [\d.]+ ms after the fault ended\.$/,
+    /^Writes from west were unavailable for \d+ ms, from 1\.\d\d s .* the crash of west-.\. .*caught up [\d.]+ ms after the fault ended\.$/,
   );
 });
 
@@ -129,11 +130,49 @@ test("episodes: writes that are only slow are no outage, and a lone replica's la
   expect(answerText(report).join(" ")).toMatch(/A replica in west fell behind from 4\.50 s/);
 });
 
+test("episodes: a slowdown is an episode if it begins with a fault and exceeds the machine's noise", async () => {
+  const slow = { at: "2s", for: "2s", fault: { kind: "slow-disk", target: "west", flushMs: 60 } };
+  const report = await run({ duration: "6s", timeline: [slow] });
+  expect(answerText(report)[0]).toMatch(
+    /^Writes in west took about 6\d\.\d ms instead of \d\.\d ms from 2\.00 s to 4\.00 s, during a slow disk in west\./,
+  );
+  expect(episodesOf({ ...report, faults: [] })).toEqual([]);
+  const noise = { count: 100, min: 0, p50: 5, p90: 20, p99: 40, p999: 50, max: 50 };
+  const scheduling = { runnerMs: noise, nodesMs: noise, addedMs: { local: noise, replicated: noise } };
+  expect(episodesOf({ ...report, scheduling })).toEqual([]);
+});
+
+test("episodes: after a forced failover, each region has its own times, and the old branch is accounted for", async () => {
+  const report = await run({
+    duration: "11s",
+    regionLease: "2s",
+    workloads: [WRITES, { ...WRITES, clientRegion: "east", mix: { write: 50, eventualRead: 50 } }],
+    timeline: [
+      { at: "1s", fault: { kind: "partition", a: "east" } },
+      { at: "3s", fault: { kind: "kill", target: "west" } },
+      { at: "5s", fault: { kind: "failover", to: "east", force: true } },
+    ],
+  });
+  const text = answerText(report).join(" ");
+  expect(text).toMatch(/Writes from west were unavailable from 3\.\d\d s until the end/);
+  expect(text).toMatch(/operations in west failed [^;]*until the end/);
+  expect(text).toMatch(/operations in east failed [^;]*from 1\.\d\d s to /);
+  expect(text).toContain("writes from east succeeded, but west had not recovered");
+  expect(text).toMatch(/west rejoined and quarantined the old branch/i);
+  const { stale, reads } = report.regions.find(({ region }) => region === "east")?.staleReads ?? {};
+  expect(formatReportTable(report, { color: false, width: 200, details: true })).toContain(
+    `all keys read from east: ${stale} of ${reads} reads stale`,
+  );
+});
+
 test("episodes: what lasts until the end has not recovered", async () => {
   const report = await run({ duration: "3s", timeline: [{ at: "1s", fault: { kind: "partition", a: "east" } }] });
   expect(answerText(report)[0]).toMatch(
     /^East fell behind from 1\.\d\d s until the end, .*had not recovered when the load ended\.$/,
   );
+  const maxMs = Math.round(Number(report.regions.find(({ region }) => region === "east")?.replicationLagMs?.max));
+  const text = formatReportTable(report, { color: false, width: 200, details: true });
+  expect([text.includes(`by up to ${maxMs} ms`), text.includes(`peak lag ${maxMs} ms`)]).toEqual([true, true]);
 });
 
 test("episodes: no sentence pools the medians before and after a failover", async () => {

@@ -32,6 +32,8 @@ export interface Traces {
   readonly spaceTimes: readonly SpaceTime[];
   readonly staleGroups: readonly StaleGroup[];
   readonly breaches: readonly RegionViolations[];
+  /** The datacenters that store a quarantined branch. */
+  readonly quarantinedIn: readonly string[];
 }
 
 export interface TracesOptions {
@@ -58,6 +60,9 @@ export async function collectTraces(cluster: Cluster, options: TracesOptions): P
     ],
     staleGroups,
     breaches: violationsFrom(audits),
+    quarantinedIn: (
+      await answersOf(nodes.map(async (node) => ((await node.listBranches()).length > 0 ? [node.datacenter] : [])))
+    ).flat(),
   };
 }
 

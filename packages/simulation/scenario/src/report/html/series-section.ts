@@ -79,6 +79,7 @@ function chartsOf(report: Report): readonly Chart[] {
     ...(worst?.outages.length || worst?.overloads.some(({ resource }) => resource !== undefined) ? ["Writes"] : []),
     ...(worst?.backlogs.length ? [LAG] : []),
     ...(worst?.failures.length ? ["Failures"] : []),
+    ...(worst?.slowdowns ?? []).map(({ operations }) => `${operations.charAt(0).toUpperCase()}${operations.slice(1)}`),
     ...(worst?.recoveries.length && worst.backlogs.length + worst.outages.length === 0 ? ["Replicas behind"] : []),
     LAG,
   ];
