@@ -300,7 +300,9 @@ function staleRegionLines(row: RegionMetrics, report: Report): readonly string[]
 
 /** One line per group of keys and region: how much of what was read was stale, and how old. */
 function staleGroupLine({ keyPrefix, region, reads, stale, ...group }: StaleGroup, report: Report): string {
-  const scope = lacksStaleReads(report, region) ? "; this counts only the reads that a datacenter could check by itself" : "";
+  const scope = lacksStaleReads(report, region)
+    ? "; this counts only the reads that a datacenter could check by itself"
+    : "";
   return `${keyPrefix} read from ${region}: ${stale} of ${formatCount(reads, "read")} stale (${formatPercent(stale, reads)}), p50 ${formatMs(group.stalenessMsP50)}, worst ${formatMs(group.stalenessMsMax)}${scope}`;
 }
 
