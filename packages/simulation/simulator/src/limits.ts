@@ -45,6 +45,8 @@ export const CATCH_UP = {
   /** Until the learners are back with their relay, and what they pulled from other sources meanwhile has arrived. */
   reconnectMs: 5_000,
   measuredMs: 8_000,
+  /** A relay that still pulls from a learner of another region returns to a voter, and discards what that learner has in flight. */
+  sourceChangeMs: 1_500,
   inFlightEntriesMax: 2,
   /** Of the expected rate. Entries arrive in batches, and the link also carries heartbeats. */
   shareMin: 0.8,

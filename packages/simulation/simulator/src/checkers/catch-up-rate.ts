@@ -61,9 +61,14 @@ export async function checkCatchUpRate({
   });
   await writeFor(CATCH_UP.reconnectMs, everyMs);
   const before = { backlog: backlogOf(behind, leader), commitIndex: leader.status.commitIndex };
+  const preferred = [...leader.status.configuration.voters, ...behind.map(({ status }) => status.datacenter)];
+  const isOnFallback = behind.some(
+    ({ status }) => status.shipSource !== null && !preferred.includes(status.shipSource),
+  );
   await writeFor(CATCH_UP.measuredMs, everyMs);
   const shrunk = before.backlog - backlogOf(behind, leader);
-  const carried = (CATCH_UP.capacityBytesPerSecond * CATCH_UP.measuredMs) / 1e3 / CATCH_UP.valueBytes;
+  const usefulMs = CATCH_UP.measuredMs - (isOnFallback ? CATCH_UP.sourceChangeMs : 0);
+  const carried = (CATCH_UP.capacityBytesPerSecond * usefulMs) / 1e3 / CATCH_UP.valueBytes;
   const expected = Math.min(
     before.backlog - CATCH_UP.inFlightEntriesMax,
     carried - (leader.status.commitIndex - before.commitIndex),
