@@ -64,15 +64,22 @@ test("values: every kind of value decodes as in V8", () => {
     // biome-ignore lint/suspicious/noSparseArray: a hole stays a hole
     holes: [1, , 3, ,],
     sparse: Object.assign([], { 7: "seven", name: "named" }),
-    error: new RangeError("too far", { cause: { shared } }),
+    // V8 writes a string as it holds it, and may hold a computed stack in two bytes per character.
+    error: Object.assign(new RangeError("too far", { cause: { shared } }), {
+      stack: "RangeError: too far\n    at test",
+    }),
     ["__proto__"]: "a member",
   };
   value.self = value;
   const data = serialize(value);
   const read = v8Serializer.deserialize(data);
   expect(read).toStrictEqual(deserialize(data));
-  expect(Buffer.from(v8Serializer.serialize(read)).equals(data)).toBe(true);
-  expect(Buffer.from(serialize(read)).equals(data)).toBe(true);
+  const linesOf = (bytes: Uint8Array) =>
+    Buffer.from(bytes)
+      .toString("hex")
+      .match(/.{1,64}/g);
+  expect(linesOf(v8Serializer.serialize(read))).toEqual(linesOf(data));
+  expect(linesOf(serialize(read))).toEqual(linesOf(data));
 });
 
 test("values: nested as deep as allowed are written, one level more is refused with the limit", async () => {
