@@ -68,5 +68,5 @@ test("report: a region that the load never lets catch up has no time to catch up
     expectations: [{ metric: "catchUpMs", region: "far", below: 3_600_000 }],
   });
   expect(report.regions.find(({ region }) => region === "far")?.catchUpMs).toBeNull();
-  expect(report.checks[0]).toMatchObject({ ok: false, detail: expect.stringContaining("never") });
+  expect(report.checks[0]).toMatchObject({ ok: false, detail: "the region was still behind when the load ended" });
 });
