@@ -1,11 +1,14 @@
 // Human-readable descriptions of a scenario's parts.
 
-import { counted, formatExactMs } from "@kvorum/base";
+import { counted, formatCount, formatExactMs, formatNumber } from "@kvorum/base";
 import { labelPlannedFault, type PlannedFault } from "@kvorum/cluster";
 import { describeCondition, formatExpectation, type Scenario, WORKLOAD_KINDS } from "@kvorum/scenario";
 
 type Workload = Scenario["workloads"][number];
 type TimelineStep = Scenario["timeline"][number];
+
+/** A longer ramp is described by its range. */
+const LISTED_POINTS_MAX = 12;
 
 /** Duration of the load phases only: that of the other steps is not known in advance. */
 export function durationMsOf({ phases }: Scenario): number {
@@ -27,7 +30,12 @@ export function workloadText(workload: Workload): string {
 
 function rateText({ ratePerSecond, ramp = [], rampRepeatsEvery }: Workload): string {
   const period = rampRepeatsEvery === undefined ? "" : `, repeated every ${formatExactMs(rampRepeatsEvery)},`;
-  return `${ratePerSecond ?? ramp.map((point) => point.ratePerSecond).join(" → ")} a second${period}`;
+  const rates = ramp.map((point) => point.ratePerSecond);
+  if (rates.length > LISTED_POINTS_MAX) {
+    const [least, most] = [Math.min(...rates), Math.max(...rates)].map((rate) => formatNumber(rate));
+    return `${least} to ${most} a second in ${formatCount(rates.length, "point")}${period}`;
+  }
+  return `${ratePerSecond ?? rates.join(" → ")} a second${period}`;
 }
 
 export function stepText(step: TimelineStep): string {

@@ -24,10 +24,10 @@ export const ACTIVE_CHANGES_MAX = 256;
 /** Per-link overrides. A full topology has 2,016 pairs. */
 export const LINK_OVERRIDES_MAX = 4_096;
 
-/** Topologies and scenarios are hand-written, and the largest within their limits is smaller. */
-export const YAML_TEXT_CHARACTERS_MAX = 1_000_000;
-/** Keys, values and separators: LINK_OVERRIDES_MAX links with every field. Parsing this much takes about a second. */
-export const YAML_TOKENS_MAX = 100_000;
+/** The largest topology is smaller, and so is a scenario with one ramp of the most points. */
+export const YAML_TEXT_CHARACTERS_MAX = 2_000_000;
+/** Keys, values and separators: a ramp of the most points has 250,000. Parsing this much takes about three seconds. */
+export const YAML_TOKENS_MAX = 300_000;
 /** One per link. The YAML library walks the earlier aliases for each. */
 export const YAML_ALIASES_MAX = 4_096;
 /** Problems of one file that are located and reported: with more, it is not that kind of file. */

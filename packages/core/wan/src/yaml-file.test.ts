@@ -24,7 +24,7 @@ test.for([
   ["a no-break space after a key", "a: 1\nb:\u00a02\nc: 3\n", "x.yaml:2:3: a no-break space (U+00A0)"],
   ["nesting without an end", `a: ${"[".repeat(9_000)}`, ": nested too deeply"],
   ["a key that is given twice", "a: 1\nb: { c: 1, c: 2 }", "x.yaml:2:12: Map keys must be unique"],
-  ["a list of any length", `a: [${"{},".repeat(YAML_TOKENS_MAX / 2)}]`, "x.yaml:1:1: more than 100000 keys, values"],
+  ["a list of any length", `a: [${"{},".repeat(YAML_TOKENS_MAX / 2)}]`, "x.yaml:1:1: more than 300000 keys, values"],
   [
     "any number of aliases",
     `- &a 1\n${"- *a\n".repeat(YAML_ALIASES_MAX + 9)}`,
@@ -33,7 +33,7 @@ test.for([
   [
     "a file of any length",
     "#".repeat(YAML_TEXT_CHARACTERS_MAX + 1),
-    "x.yaml:1:1: at most 1000000 characters, found 1000001",
+    "x.yaml:1:1: at most 2000000 characters, found 2000001",
   ],
 ] as const)("parseYamlFile: %s is named with line and column", ([, text, message]) => {
   expect(() => parseYamlFile(text, "x.yaml")).toThrow(message);

@@ -41,10 +41,10 @@ export const PHASES_MAX = 16;
 export const TIMELINE_STEPS_MAX = 64;
 export const FAULT_REPEATS_MAX = 100;
 export const RANDOM_FAULTS_MAX = 50;
-/** Points of a ramp. */
-export const RAMP_POINTS_MAX = 100;
-/** How often a ramp may repeat in a run: every minute of a week. */
-export const RAMP_REPEATS_MAX = 10_080;
+/** Points of a ramp: a week at steps of 30 s has 20,161. A YAML file can hold as many. */
+export const RAMP_POINTS_MAX = 25_000;
+/** Points of a ramp with all its repetitions, which a run holds in memory: 100 in every minute of a week. */
+export const RAMP_REPEATED_POINTS_MAX = 1_008_000;
 /** Accounts of a bank: its snapshot is one read of them all, and the store reads ten keys at a time. */
 export const BANK_ACCOUNTS_MAX = 10;
 /** Entries of a page. */

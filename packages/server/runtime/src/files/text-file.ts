@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { decodeText, KvorumError } from "@kvorum/base";
 import { assertText, isGzip } from "./file-kind.ts";
 
-/** Size limit of a hand-written file: the million characters allowed for YAML (@kvorum/wan), in any encoding. */
+/** Size limit of a hand-written file: the two million characters allowed for YAML (@kvorum/wan), also in UTF-16. */
 export const TEXT_FILE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Names that systems and shells have for standard input. */

@@ -1,7 +1,7 @@
 // Cross-field validation of a scenario. Each problem is reported at its field.
 import { formatDuration } from "@kvorum/base";
 import type { z } from "zod";
-import { DURATION_MS_MAX, RAMP_REPEATS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
+import { DURATION_MS_MAX, RAMP_REPEATED_POINTS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { type CheckedScenario, type ReportProblem, requireOneOf, workloadNamesOf } from "./checked-scenario.ts";
 import { checkExpectation } from "./expectation-checks.ts";
@@ -88,10 +88,12 @@ function checkRamps({ scenario, plan }: CheckedScenario, reportProblem: ReportPr
     if (periodMs === undefined) {
       return [];
     }
+    const repeatsMax = Math.floor(RAMP_REPEATED_POINTS_MAX / (ramp?.length ?? 1));
     const problem =
       (ramp?.at(-1)?.atMs ?? periodMs) >= periodMs
         ? "it needs a ramp whose last point is before the end of the period"
-        : plan.totalMs / periodMs > RAMP_REPEATS_MAX && `a ramp repeats at most ${RAMP_REPEATS_MAX} times`;
+        : plan.totalMs / periodMs > repeatsMax &&
+          `a ramp of ${ramp?.length} points repeats at most ${repeatsMax} times`;
     return problem ? [{ index, problem }] : [];
   });
   for (const { index, problem } of problems) {
