@@ -63,6 +63,10 @@ export const PRELOAD_BATCH_BYTES_MAX = 400_000;
 export const FINAL_CHECK_MS_MAX = 30_000;
 export const FINAL_CHECK_POLL_MS = 50;
 export const EXPECTATIONS_MAX = 100;
+/** The interval over which `timeAboveMs` takes a percentile or a share. The default has 100 operations at ten a second, enough for a p99. */
+export const TIME_ABOVE_INTERVAL_MS = { min: 1_000, default: 10_000, max: 3_600_000 } as const;
+/** The periods above a threshold that a report lists. Lag near its threshold can cross it with every entry. */
+export const TIME_ABOVE_PERIODS_MAX = 20;
 /** Keys of one workload: 100 GB with values of 100 bytes. */
 export const KEY_COUNT_MAX = 1_000_000_000;
 /** A value's size in bytes: Deno KV's own limit. */

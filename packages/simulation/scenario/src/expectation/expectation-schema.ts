@@ -1,7 +1,9 @@
 // An expectation: a metric, with its region, phase, percentile and bounds.
-import { ERROR_CODES } from "@kvorum/base";
+import { DURATION_PATTERN, ERROR_CODES, formatDuration } from "@kvorum/base";
 import { z } from "zod";
 import { durationText, nameText } from "../common-schema.ts";
+import { TIME_ABOVE_INTERVAL_MS } from "../limits.ts";
+import { OPERATION_KINDS } from "../recording/operation-kind.ts";
 import {
   EXPOSURE_METRICS,
   LINK_METRICS,
@@ -19,12 +21,17 @@ function namesOf<Metric extends string>(table: Readonly<Record<Metric, unknown>>
 
 const BOUND_NAMES = ["below", "above", "atMost", "atLeast", "equals", "near"] as const;
 
+const boundValue = z.union(
+  [z.number(), durationText],
+  "a bound is a number, or for a time also a duration such as 10m",
+);
+
 const boundFields = {
-  below: z.number().optional().describe("the metric is less than this"),
-  above: z.number().optional().describe("the metric is greater than this"),
-  atMost: z.number().optional().describe("the metric is at most this"),
-  atLeast: z.number().optional().describe("the metric is at least this"),
-  equals: z.number().optional().describe("the metric equals this"),
+  below: boundValue.optional().describe("the metric is less than this"),
+  above: boundValue.optional().describe("the metric is greater than this"),
+  atMost: boundValue.optional().describe("the metric is at most this"),
+  atLeast: boundValue.optional().describe("the metric is at least this"),
+  equals: boundValue.optional().describe("the metric equals this"),
   near: z
     .strictObject({
       value: z.number().describe("the expected value"),
@@ -142,6 +149,41 @@ const runExpectation = z
   })
   .readonly();
 
+const LATENCY_PERCENTILES = OPERATION_KINDS.flatMap((kind) => PERCENTILES.slice(1).map((it) => `${kind}Ms.${it}`));
+const OF_RULE = "replicationLagMs, operations.failedPercent, or a latency with its percentile, such as writeMs.p99";
+const THRESHOLD_RULE = "a duration such as 1s or a number of ms; for operations.failedPercent, a number of percent";
+
+const timeAboveExpectation = z
+  .strictObject({
+    metric: z.literal("timeAboveMs").describe("the total time for which another metric was above a threshold"),
+    of: z
+      .string()
+      .refine(
+        (of) => ["replicationLagMs", "operations.failedPercent", ...LATENCY_PERCENTILES].includes(of),
+        `expected ${OF_RULE}`,
+      )
+      .describe(OF_RULE),
+    ...regionFields,
+    threshold: z
+      .union(
+        [z.number().min(0), z.string().regex(DURATION_PATTERN, `expected ${THRESHOLD_RULE}`)],
+        `expected ${THRESHOLD_RULE}`,
+      )
+      .describe(THRESHOLD_RULE),
+    interval: durationText
+      .refine(
+        (intervalMs) => intervalMs >= TIME_ABOVE_INTERVAL_MS.min && intervalMs <= TIME_ABOVE_INTERVAL_MS.max,
+        `an interval is ${formatDuration(TIME_ABOVE_INTERVAL_MS.min)} to ${formatDuration(TIME_ABOVE_INTERVAL_MS.max)}`,
+      )
+      .optional()
+      .describe(
+        `the time over which each percentile or share is taken; default: ${formatDuration(TIME_ABOVE_INTERVAL_MS.default)}`,
+      ),
+    ...boundFields,
+  })
+  .readonly();
+export type TimeAboveExpectation = z.output<typeof timeAboveExpectation>;
+
 /** The required fields depend on the metric. */
 const metricExpectation = z
   .discriminatedUnion("metric", [
@@ -155,6 +197,7 @@ const metricExpectation = z
     workloadExpectation,
     outageExpectation,
     runExpectation,
+    timeAboveExpectation,
   ])
   .superRefine((expectation, context) => {
     if (BOUND_NAMES.every((name) => expectation[name] === undefined)) {
@@ -184,9 +227,27 @@ function resolveAlias(input: MetricInput | FigureInput<MetricInput>, context: z.
   return resolved;
 }
 
+/** Whether a metric is in ms: its name says so, unless its samples are counted. */
+export function isDuration(expectation: { readonly metric?: unknown; readonly percentile?: unknown }): boolean {
+  return expectation.percentile !== "count" && /Ms(\.|$)/.test(String(expectation.metric));
+}
+
+/** A parsed duration is a number like any other, so the input is checked. */
+function checkUnits(input: unknown, context: z.RefinementCtx): unknown {
+  if (typeof input === "object" && input !== null && (!isDuration(input) || "timesRttTo" in input)) {
+    for (const name of BOUND_NAMES.filter((it) => typeof Reflect.get(input, it) === "string")) {
+      context.addIssue({ code: "custom", path: [name], message: "expected a number: this bound is not a time" });
+    }
+  }
+  return input;
+}
+
 /** One expectation. The parsed form has both names, because programs read `figure` from it. */
 export const expectationSchema = z
-  .preprocess(resolveAlias, metricExpectation)
+  .preprocess(
+    (input: MetricInput | FigureInput<MetricInput>, context) => checkUnits(resolveAlias(input, context), context),
+    metricExpectation,
+  )
   .transform((expectation) => ({ ...expectation, figure: expectation.metric }));
 
 /** Makes the JSON Schema of one kind of expectation accept `figure` in place of `metric`. Ignores other schemas. */

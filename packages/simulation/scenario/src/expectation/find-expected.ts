@@ -4,8 +4,10 @@ import { PERCENTILE_SHARES, PERCENTILES } from "../report/metrics.ts";
 import type { RegionRow } from "../report/region-schema.ts";
 import type { Measured } from "../report/report.ts";
 import { findResult, type Result } from "../report/results.ts";
+import { timeAboveSubject } from "../report/time-above.ts";
 import { exactly, rangeOf } from "../report/uncertainty.ts";
 import type { Expectation } from "./expectation-schema.ts";
+import { timeAboveRowOf } from "./time-above-queries.ts";
 
 /** Undefined if it was not measured. */
 export function findExpected(expectation: Expectation, report: Measured): Result | undefined {
@@ -31,6 +33,9 @@ export function findExpected(expectation: Expectation, report: Measured): Result
 }
 
 function subjectOf(expectation: Expectation): string {
+  if (expectation.metric === "timeAboveMs") {
+    return timeAboveSubject(timeAboveRowOf(expectation));
+  }
   if ("from" in expectation) {
     return `${expectation.from} → ${expectation.to}`;
   }

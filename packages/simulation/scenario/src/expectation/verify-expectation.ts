@@ -1,14 +1,16 @@
 // Checks an expectation against the results. A failure's message says by how much the bound was missed.
 
-import { formatBytes, formatCount, formatMs } from "@kvorum/base";
+import { formatBytes, formatCount, formatDuration, formatMs } from "@kvorum/base";
 import { SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
 import { addedMsOf } from "../report/caveats.ts";
 import { percentText } from "../report/cells.ts";
 import { PERCENTILES } from "../report/metrics.ts";
 import { type Check, leaveUnchecked, type Measured, type Scheduling } from "../report/report.ts";
 import type { Result } from "../report/results.ts";
-import type { Expectation } from "./expectation-schema.ts";
+import { formatTimeAbove, timeAboveSubject } from "../report/time-above.ts";
+import { type Expectation, isDuration } from "./expectation-schema.ts";
 import { findExpected } from "./find-expected.ts";
+import { timeAboveRowOf } from "./time-above-queries.ts";
 
 /** What an expectation may be about. */
 export interface CheckedMetrics {
@@ -149,6 +151,7 @@ interface Bound {
 
 function boundsOf(expectation: Expectation, factor: number): readonly Bound[] {
   const { above, atLeast, below, atMost, equals } = expectation;
+  const format = expectation.metric === "timeAboveMs" ? formatDuration : String;
   const bound = (
     sign: string,
     value: number | undefined,
@@ -156,7 +159,13 @@ function boundsOf(expectation: Expectation, factor: number): readonly Bound[] {
   ): readonly Bound[] =>
     value === undefined
       ? []
-      : [{ text: `${sign} ${value}`, limit: () => value * factor, holds: (found) => holds(found, value * factor) }];
+      : [
+          {
+            text: `${sign} ${format(value)}`,
+            limit: () => value * factor,
+            holds: (found) => holds(found, value * factor),
+          },
+        ];
   return [
     ...bound(">", above, (found, limit) => found > limit),
     ...bound("≥", atLeast, (found, limit) => found >= limit),
@@ -189,7 +198,7 @@ function unitOf(expectation: Expectation, metrics: CheckedMetrics): Unit {
     return { factor: 1, format: formatOfCount(expectation.metric) };
   }
   if (!("timesRttTo" in expectation) || expectation.timesRttTo === undefined) {
-    return { factor: 1, format: formatMs };
+    return { factor: 1, format: expectation.metric === "timeAboveMs" ? formatTimeAbove : formatMs };
   }
   const rttMs = metrics.rttMs(expectation.region, expectation.timesRttTo);
   return {
@@ -211,7 +220,7 @@ function formatOfCount(metric: string): Unit["format"] {
 
 /** The suffix after the bounds. */
 function unitTextOf(expectation: Expectation): string {
-  if (!isDuration(expectation)) {
+  if (!isDuration(expectation) || (expectation.metric === "timeAboveMs" && expectation.near === undefined)) {
     return "";
   }
   const isRelative = "timesRttTo" in expectation && expectation.timesRttTo !== undefined;
@@ -223,17 +232,15 @@ function nameOf(expectation: Expectation): string {
     "region" in expectation ? expectation.region : undefined,
     "from" in expectation ? `${expectation.from} → ${expectation.to}` : undefined,
     "phase" in expectation && expectation.phase !== undefined ? `in ${expectation.phase}` : undefined,
-    expectation.metric === "workload" ? `${expectation.workload} ${expectation.count}` : expectation.metric,
+    expectation.metric === "workload"
+      ? `${expectation.workload} ${expectation.count}`
+      : expectation.metric === "timeAboveMs"
+        ? `time with ${timeAboveSubject(timeAboveRowOf(expectation))}`
+        : expectation.metric,
     "code" in expectation ? expectation.code : undefined,
     "after" in expectation ? `after ${expectation.after} ms` : undefined,
     "percentile" in expectation ? expectation.percentile : undefined,
     "fault" in expectation && expectation.fault !== undefined ? `after ${expectation.fault}` : undefined,
   ];
   return parts.filter((part) => part !== undefined).join(" ");
-}
-
-/** Whether the metric is in ms: its name says so, unless its samples are counted. */
-function isDuration(expectation: Expectation): boolean {
-  const isCounted = "percentile" in expectation && expectation.percentile === "count";
-  return !isCounted && /Ms(\.|$)/.test(expectation.metric);
 }

@@ -3,8 +3,10 @@
 import { type ErrorCode, mustExist, type Region } from "@kvorum/base";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { ClientSeries } from "./client-series.ts";
+import { IntervalCounts } from "./interval-counts.ts";
 import type { OperationKind } from "./operation-kind.ts";
 import { RegionRecorder } from "./region-recorder.ts";
+import type { TimeAboveQuery } from "./time-above-query.ts";
 
 /** A phase of the run, with its bounds in ms since the start of the load. */
 export interface RecordedPhase {
@@ -49,6 +51,8 @@ export class RunRecorder {
   listener: RecordingListener | null = null;
   /** With times by the run's clock. They show an outage if there is no availability probe. */
   readonly failedWrites: { region: Region; sentAtMs: number; failedAtMs: number; code: ErrorCode }[] = [];
+  /** In the order of the queries; undefined for one on lag. */
+  readonly intervalCounts: readonly (IntervalCounts | undefined)[];
   readonly #phases: readonly RecordedPhase[];
   readonly #bucketMs: number;
   readonly #total = new Map<Region, RegionRecorder>();
@@ -56,7 +60,10 @@ export class RunRecorder {
   readonly #series = new Map<Region, ClientSeries>();
   #originAtMs = 0;
 
-  constructor({ phases, bucketMs }: RunRecorderOptions) {
+  constructor({ phases, bucketMs }: RunRecorderOptions, queries: readonly TimeAboveQuery[] = []) {
+    this.intervalCounts = queries.map((query) =>
+      query.quantity.kind === "lag" ? undefined : new IntervalCounts(query, query.quantity.intervalMs),
+    );
     this.#phases = phases;
     this.#bucketMs = bucketMs;
     this.#byPhase = new Map(phases.map(({ name }) => [name, new Map()]));
@@ -99,6 +106,7 @@ export class RunRecorder {
     const { region, kind, intendedAtMs, endedAtMs } = sample;
     this.listener?.onOperation(sample, null);
     const durationMs = endedAtMs - intendedAtMs;
+    this.#count(sample, durationMs);
     this.seriesOf(region).add("succeeded", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
     for (const recorder of this.#recordersOf(region, intendedAtMs)) {
       recorder.latency[kind].record(durationMs);
@@ -114,6 +122,7 @@ export class RunRecorder {
     }
     // An operation that is rejected at once must not count as a fast one.
     const durationMs = Math.max(OPERATION_TIMEOUT_MS, endedAtMs - intendedAtMs);
+    this.#count(sample, Infinity);
     this.seriesOf(region).add("failed", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
     for (const recorder of this.#recordersOf(region, intendedAtMs)) {
       recorder.recordFailure(kind, code, durationMs);
@@ -124,6 +133,12 @@ export class RunRecorder {
     this.listener?.onProbe(region, probe);
     for (const recorder of this.#recordersOf(region, probe.ackedAtMs)) {
       recorder.recordProbe(probe.atMs - probe.ackedAtMs, probe.isVisible);
+    }
+  }
+
+  #count({ region, kind, intendedAtMs }: Parameters<RunRecorder["failed"]>[0], durationMs: number): void {
+    for (const counts of this.intervalCounts) {
+      counts?.add(region, kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
     }
   }
 

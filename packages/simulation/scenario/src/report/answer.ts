@@ -1,17 +1,19 @@
-// What every format says first: a run's episodes, or else what its clients typically saw.
-import { formatCount } from "@kvorum/base";
+// What every format says first: the times above a threshold that the scenario asks for, and a run's episodes, or else what its clients typically saw.
+import { formatCount, formatExactMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { EPISODES_SHOWN_MAX } from "../limits.ts";
 import { wilsonBounds } from "./bounds.ts";
 import { isAmongFailures } from "./caveats.ts";
 import { listText, resultText } from "./cells.ts";
-import { type EpisodeText, episodeText } from "./episode-text.ts";
+import { type EpisodeText, episodeText, periodText } from "./episode-text.ts";
 import { type Episode, episodesOf } from "./episodes.ts";
 import { comparedPhasesOf, mediansOf } from "./medians.ts";
-import { regionOf } from "./metrics.ts";
+import { REGION_METRICS, regionOf } from "./metrics.ts";
 import type { PhaseRow, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import { bottleneckLine } from "./summary.ts";
+import { formatTimeAbove, type TimeAboveRow, thresholdText } from "./time-above.ts";
+import { formatRange, rangeOf } from "./uncertainty.ts";
 
 export interface Paragraph extends EpisodeText {
   /** Absent if it describes no episode. */
@@ -30,6 +32,10 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
   const omitted = episodes.length - shown.length;
   const leading = [
     ...unexplainedLoss(report, episodes),
+    ...(report.timesAbove ?? [])
+      .toSorted((a, b) => b.timeMs - a.timeMs)
+      .slice(0, isComplete ? undefined : EPISODES_SHOWN_MAX)
+      .map((row) => timeAboveParagraph(row, report)),
     ...shown.map((episode) => ({ ...episodeText(episode, report), episode })),
   ];
   const sentences = [
@@ -67,6 +73,36 @@ function unexplainedLoss(report: Report, episodes: readonly Episode[]): readonly
           detail: "",
         },
       ];
+}
+
+function timeAboveParagraph(row: TimeAboveRow, report: Report): Paragraph {
+  const { of, region, phase, intervalMs, totalMs, periodCount, longestPeriods, unmeasured } = row;
+  const time = rangeOf(row, "timeMs", row.timeMs);
+  const [name, percentile] = of.split(".");
+  const heading = REGION_METRICS.find((it) => it.name === name)?.heading;
+  const quantity =
+    heading === undefined
+      ? "The share of failures"
+      : intervalMs === null
+        ? "Replication lag"
+        : `The ${heading} ${percentile}`;
+  const subject = `${quantity} in ${placeOf(region)}${phase === null ? "" : `, in phase ${phase},`}`;
+  const howLong =
+    time.low === 0 && time.high >= totalMs
+      ? "an unknown time"
+      : `${formatRange(time, formatTimeAbove)} of ${formatExactMs(totalMs)}`;
+  const [longest] = longestPeriods;
+  const count = `${report.scale === undefined ? "" : "about "}${formatCount(periodCount, "period")}, the longest`;
+  const sentences = [
+    longest && `That was ${periodCount === 1 ? "" : `in ${count} `}${periodText(longest, report)}.`,
+    intervalMs !== null && `It is taken over intervals of ${formatExactMs(intervalMs)}.`,
+    !!unmeasured?.emptyIntervals &&
+      `No operation was due in ${formatCount(unmeasured.emptyIntervals, "interval")}, so they are unknown: set a longer interval, or a phase.`,
+  ];
+  return {
+    headline: `${subject} was ${time.high === 0 ? "never " : ""}above ${thresholdText(row)}${time.high === 0 ? "" : ` for ${howLong}`}.`,
+    detail: sentences.filter(Boolean).join(" "),
+  };
 }
 
 /** From the workloads that check whether a client reads its own writes. */

@@ -54,7 +54,7 @@ function sentence(clauses: readonly string[]): string {
 }
 
 /** The times of a sampled run are those of its blocks and steps. */
-function periodText({ fromMs, toMs }: Period, { scale }: Report): string {
+export function periodText({ fromMs, toMs }: Period, { scale }: Report): string {
   const isLong = (toMs === Infinity ? fromMs : toMs) >= CLOCK_FROM_MS;
   const clock = (atMs: number): string =>
     toMs - fromMs >= CLOCK_FROM_MS ? formatClock(atMs + 30_000).slice(0, -3) : formatClock(atMs);

@@ -265,6 +265,7 @@ export const CLUSTER_METRICS = {
   },
   "cpu.utilizationPercent": ({ machines = [] }) => busiest(machines.filter(({ resource }) => resource === "cpu")),
   "disk.utilizationPercent": ({ machines = [] }) => busiest(machines.filter(({ resource }) => resource === "disk")),
+  timeAboveMs: ({ timesAbove = [] }) => largest(timesAbove.map((it) => read(it, "timeMs", it.timeMs))),
   "atRisk.ageMs": (run) => atRisk(run, "ageMs"),
   "atRisk.entries": (run) => atRisk(run, "entries"),
   "operations.failedPercent": ({ regions }) => {

@@ -4,6 +4,7 @@ import { z } from "zod";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
 import { regionMetricsSchema, regionSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
+import { timeAboveSchema } from "./time-above.ts";
 import {
   backlogSchema,
   failoverSchema,
@@ -219,6 +220,8 @@ export const reportSchema = z
     recoveries: z.array(recoverySchema).readonly().optional(),
     /** The periods in which a whole region was behind. Absent from the reports of earlier releases. */
     backlogs: z.array(backlogSchema).readonly().optional(),
+    /** One per expectation on `timeAboveMs` for which something was measured; absent if there is none. */
+    timesAbove: z.array(timeAboveSchema).readonly().optional(),
     outages: z.array(outageSchema).readonly(),
     failovers: z.array(failoverSchema).readonly(),
     /** The datacenters that stored a quarantined branch at the end. Absent without a forced failover, and from the reports of earlier releases. */
@@ -250,6 +253,7 @@ export type Measured = Pick<
   | "faults"
   | "recoveries"
   | "backlogs"
+  | "timesAbove"
   | "outages"
   | "failovers"
   | "workloads"

@@ -18,13 +18,14 @@ import {
 } from "./metrics.ts";
 import type { Caveat, RegionMetrics } from "./region-schema.ts";
 import type { LinkRow, LinkTraffic, Measured } from "./report.ts";
+import { timeAboveSubject } from "./time-above.ts";
 import { rangeOf } from "./uncertainty.ts";
 
 /** What a result covers. An empty field stands for all. */
 export interface ResultScope {
   readonly region: string;
   readonly phase: string;
-  /** A fault's name, an error code, `FROM → TO` of a link, or `WORKLOAD COUNT`. */
+  /** A fault's name, an error code, `FROM → TO` of a link, `WORKLOAD COUNT`, or a metric with its threshold. */
   readonly subject: string;
 }
 
@@ -95,6 +96,10 @@ function resultsOf(report: Measured): readonly Result[] {
       ...linkResults(report, traffic, phase),
     ]),
     ...backlogResults(report),
+    ...(report.timesAbove ?? []).map((row) => ({
+      ...{ name: "timeAboveMs", region: row.region, phase: row.phase ?? "", subject: timeAboveSubject(row) },
+      ...rangeOf(row, "timeMs", row.timeMs),
+    })),
     ...workloads.flatMap((row) =>
       Object.entries(row.counts).map(([count, value]) => ({
         ...{ name: "workload", ...WHOLE_RUN, subject: `${row.name} ${count}` },

@@ -35,6 +35,7 @@ import { eventsOf, outagesFrom, samplesFromWrites } from "../traces/outages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
 import { estimateMetrics, type MetricContext } from "./estimate-metrics.ts";
 import type { Findings } from "./findings.ts";
+import { timesAboveOf } from "./times-above.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** What the report takes from the run's options. */
@@ -99,16 +100,13 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rtt
     workloads: workloadRows(findings),
     ...availabilityOf({ scenario, cluster }, findings, rttMs),
   };
-  const metrics =
-    sampled === null
-      ? measureMetrics(context)
-      : estimateMetrics(
-          new SampledRun({ ...findings, load: sampled, isLossy: isLossy(cluster.topology, findings) }),
-          context,
-        );
+  const run = sampled && new SampledRun({ ...findings, load: sampled, isLossy: isLossy(cluster.topology, findings) });
+  const metrics = run === null ? measureMetrics(context) : estimateMetrics(run, context);
+  const timesAbove = timesAboveOf(scenario, findings, run);
   return {
     topology: topologyOf(cluster.topology, findings),
     ...metrics,
+    ...(timesAbove.length > 0 && { timesAbove }),
     ...unmeasuredOf(findings, metrics.durability),
     faults,
   };

@@ -5,6 +5,7 @@ import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import type { NodeMeasurements } from "@kvorum/protocol";
+import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
 import {
   AUDIT_EXAMPLES_MAX,
   FULLY_SAMPLED_MS_MAX,
@@ -141,7 +142,7 @@ class Run {
         : { ...this.#plan, totalMs: Math.min(this.#plan.totalMs, FULLY_SAMPLED_MS_MAX) };
     const monitorIntervalMs = Math.min(intervalIn(this.#polled, MONITOR_INTERVAL_MS), MONITOR_INTERVAL_MS_MAX);
     this.#monitor = new ClusterMonitor(this.#cluster, monitorIntervalMs);
-    this.#recorder = new RunRecorder(this.#plan);
+    this.#recorder = new RunRecorder(this.#plan, timeAboveQueriesOf(scenario, this.#plan));
     const { clock, topology, mode } = this.#cluster;
     this.#scheduling = new SchedulingDelays(
       () => this.#recorder.originAtMs > 0 && isRecordedAt(this.#plan, clock.nowMs() - this.#recorder.originAtMs),

@@ -1,7 +1,7 @@
 // Validates an expectation's references: its phase, clients in its region, its workload and count, its fault, its
 // probe.
 
-import type { Expectation } from "../expectation/expectation-schema.ts";
+import type { Expectation, TimeAboveExpectation } from "../expectation/expectation-schema.ts";
 import { REGION_COUNTS, REGION_METRICS, type RegionMetric } from "../report/metrics.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 import {
@@ -38,6 +38,9 @@ export function checkExpectation(
   if (expectation.metric === "workload") {
     checkCount(expectation, checked, reportProblem);
   }
+  if (expectation.metric === "timeAboveMs") {
+    checkTimeAbove(expectation, reportProblem);
+  }
   checkMetric(expectation, scenario, reportProblem);
   checkBounds(expectation, reportProblem);
 }
@@ -54,6 +57,15 @@ function checkMetric(expectation: Expectation, { probes }: ScenarioFields, repor
   }
   if (metric.startsWith("outages.") && probes.availability === undefined) {
     reportProblem([], `${metric} needs probes.availability`);
+  }
+}
+
+function checkTimeAbove({ of, threshold, interval }: TimeAboveExpectation, reportProblem: ReportProblem): void {
+  if (of === "replicationLagMs" && interval !== undefined) {
+    reportProblem(["interval"], "lag is known at every moment, so it has no interval");
+  }
+  if (of === "operations.failedPercent" && !(typeof threshold === "number" && threshold < 100)) {
+    reportProblem(["threshold"], `the threshold of ${of} is a number below 100, found ${threshold}`);
   }
 }
 
@@ -102,7 +114,11 @@ function requireNamed(
 }
 
 /** Undefined if it is not per client region. Replication lag needs no clients in the region; client metrics do. */
-function measuredByOf({ metric }: Expectation): RegionMetric["measuredBy"] | undefined {
+function measuredByOf(expectation: Expectation): RegionMetric["measuredBy"] | undefined {
+  const { metric } = expectation;
+  if (metric === "timeAboveMs") {
+    return expectation.of === "replicationLagMs" ? "replicas" : "clients";
+  }
   if (metric === "visibleShare" || metric === "probesUnseen") {
     return "probe";
   }

@@ -55,14 +55,14 @@ test("checkScenario: a workload counts for the phases in which it is active, and
   expect(problemsOf(text)).toEqual([]);
 });
 
-test("checkScenario: a ramp may have a point for every minute of a week, but its repetitions are bounded", () => {
+test("checkScenario: a ramp may have a point for every five minutes of a week, but its repetitions are bounded", () => {
   const withRamp = (step: string, more = ""): string => {
-    const points = Array.from({ length: 10_081 }, (_, i) => `{ at: ${i}${step}, ratePerSecond: ${i % 50} }`);
+    const points = Array.from({ length: 2_017 }, (_, i) => `{ at: ${5 * i}${step}, ratePerSecond: ${i % 50} }`);
     return MINIMAL.replace("duration: 10s", "duration: 168h").replace("ratePerSecond: 10", `ramp: [${points}]${more}`);
   };
   expect(problemsOf(withRamp("m"))).toEqual([]);
   expect(problemsOf(withRamp("ms", "\n    rampRepeatsEvery: 1m"))).toEqual([
-    expect.stringContaining("a ramp of 10081 points repeats at most 99 times"),
+    expect.stringContaining("a ramp of 2017 points repeats at most 499 times"),
   ]);
 });
 

@@ -104,12 +104,16 @@ function clientRegionsIn({ workloads, probes, expectations }: Scenario): readonl
 function serverRegionsIn({ timeline, expectations }: Scenario): readonly Named[] {
   return [
     ...timeline.flatMap((step, i) => under(["timeline", i], regionsOfStep(step))),
-    ...expectations.flatMap((it, i) => (isOfRecovery(it) ? named(it.region, "expectations", i, "region") : [])),
+    ...expectations.flatMap((it, i) =>
+      "region" in it && isOfReplicas(it) ? named(it.region, "expectations", i, "region") : [],
+    ),
   ];
 }
 
-function isOfRecovery(expectation: Expectation): expectation is Expectation & { readonly region: string } {
-  return Object.hasOwn(RECOVERY_METRICS, expectation.metric);
+function isOfReplicas(expectation: Expectation): boolean {
+  return "of" in expectation
+    ? expectation.of === "replicationLagMs"
+    : Object.hasOwn(RECOVERY_METRICS, expectation.metric);
 }
 
 function linkEndsIn({ expectations }: Scenario): readonly Named[] {
@@ -145,7 +149,7 @@ export function regionsOfWorkload(workload: Workload): readonly Named[] {
 
 function regionsOfExpectation(expectation: Expectation): readonly Named[] {
   const other = "timesRttTo" in expectation ? named(expectation.timesRttTo, "timesRttTo") : [];
-  return "region" in expectation && !Object.hasOwn(RECOVERY_METRICS, expectation.metric)
+  return "region" in expectation && !isOfReplicas(expectation)
     ? [...named(expectation.region, "region"), ...other]
     : other;
 }
