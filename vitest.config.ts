@@ -12,7 +12,7 @@
 // - `npm run test:hosts`: `hosts` runs seven datacenters in network namespaces, with TLS and real delays.
 // - `npm run test:kubernetes`: `kubernetes` checks the manifests.
 import { join } from "node:path";
-import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from "vitest/config";
+import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { SummaryReporter } from "./test/reporter.ts";
 
@@ -27,38 +27,31 @@ const containerTestTimeoutMs = 300_000;
 // Type stripping and compilation take half of a process's startup, so all processes that tests start share a cache.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, "node_modules", ".cache", "kvorum", "compiled");
 
-/** In the published package `kvorum` resolves to built files; here it resolves to the sources. */
-const resolve = {
-  alias: [
-    { find: /^kvorum$/, replacement: join(import.meta.dirname, "packages", "kvorum", "src", "index.ts") },
-    { find: /^kvorum\/(.+)$/, replacement: join(import.meta.dirname, "packages", "kvorum", "src", "$1.ts") },
-  ],
+/**
+ * Node runs the sources as they are. Vite's module runner would transform every file first, and make each use of an import a
+ * call of a getter, which slows simulations down. No test uses `vi.mock`, which is all that `nodeLoader` is for.
+ */
+const nativeModules = {
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: ["--import", import.meta.resolve("./test/support/module-hooks.ts")],
 };
 
-const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
+const QUICK_INTEGRATION = ["test/{archive,replica,faults}/**/*.test.ts"];
 
-/** Makes the clusters that a test launches or restarts from its own process run the built node too. */
-const builtNodeProgram: Plugin = {
-  name: "built-node-program",
-  transform: (code, file) =>
-    file.endsWith("/processes/node-process.ts")
-      ? code.replace("node/bin/kvorum-node.mjs", "kvorum/dist/kvorum-node.js")
-      : null,
-};
-
-const QUICK_INTEGRATION = ["test/{archive,replica,faults,deno-types}/**/*.test.ts", "test/open-kv.test.ts"];
-
-/** Tests that take about ten seconds or more, and so stay out of `npm test`: on virtual time, and with processes. */
+/** Files that take about four seconds or more stay out of `npm test`: those that compute, and those that wait for processes or disks. */
 const SLOW_SIMULATED = [
   "packages/simulation/simulator/src/run/run.test.ts",
   "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines,sampled-runs}.test.ts",
-  "test/replica/{true-reports,link-use}.test.ts",
-  "packages/tools/console/src/playground/playback.test.ts",
+  "packages/simulation/scenario/src/run/{episodes,missing-journals,complete-reports}.test.ts",
+  "packages/simulation/scenario/src/{testing/compare-sampled,probe/probes,workload/kinds/kv}.test.ts",
+  "packages/tools/console/src/{playground/playback,page/lessons/lesson-runner}.test.ts",
+  "test/replica/{true-reports,link-use,slow-link,replica-faults,graceful-shutdown}.test.ts",
+  "test/{archive/safety,faults/advice}.test.ts",
 ];
 const SLOW_PROCESSES = [
   "packages/tools/bench/src/process/run-task.test.ts",
-  "packages/client/embedded/src/drop-in.test.ts",
-  "packages/server/storage/src/{crash,directory/data-directory}.test.ts",
+  "packages/client/embedded/src/{drop-in,open-kv}.test.ts",
+  "packages/server/storage/src/{crash,corruption,directory/data-directory,lmdb/state-space}.test.ts",
 ];
 
 /** Loading the same modules again for each of 300 files took two fifths of the time. */
@@ -83,13 +76,12 @@ function onBuiltPackage(
   settings: TestProjectInlineConfiguration["test"],
 ): TestProjectInlineConfiguration {
   return {
-    resolve,
-    plugins: [builtNodeProgram],
     test: {
       name,
+      ...nativeModules,
       include: [`test/${name}/**/*.test.ts`],
       globalSetup: "test/support/build-kvorum.ts",
-      env: { KVORUM_PROGRAM: join(BUILT, "kvorum.js") },
+      env: { KVORUM_PROGRAM: join(import.meta.dirname, "packages", "kvorum", "dist", "kvorum.js") },
       testTimeout: processTestTimeoutMs,
       hookTimeout: processTestTimeoutMs,
       ...settings,
@@ -101,15 +93,13 @@ export default defineConfig({
   test: {
     maxWorkers: 2,
     sequence: { sequencer: LongestFirstSequencer },
-    // Import CommonJS libraries as Node does.
-    deps: { interopDefault: false },
     reporters: ["default", new SummaryReporter()],
     tags: [{ name: "full", description: "Slow and rarely affected: .ci/run leaves it out unless --full is given." }],
     projects: [
       {
-        resolve,
         test: {
           name: "unit",
+          ...nativeModules,
           include: ["packages/**/src/**/*.test.ts", "test/tidy/**/*.test.ts", "test/mutants/**/*.test.ts"],
           exclude: ["**/node_modules", ...SLOW_SIMULATED, ...SLOW_PROCESSES],
           ...sharedModules,
@@ -117,9 +107,9 @@ export default defineConfig({
         },
       },
       {
-        resolve,
         test: {
           name: "integration",
+          ...nativeModules,
           include: QUICK_INTEGRATION,
           exclude: SLOW_SIMULATED,
           ...sharedModules,
