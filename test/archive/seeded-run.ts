@@ -44,7 +44,7 @@ export async function runSeed(seed: number, counts: Map<string, number>): Promis
   const run = new SeededRun(world);
   await run.run().catch((cause: unknown) => {
     throw new Error(
-      `seed ${seed} failed after ${run.steps.join(", ")}; replay it with KVORUM_ARCHIVE_SEEDS=${seed}..${seed}`,
+      `seed ${seed} failed after ${run.steps.join(", ")}; replay: KVORUM_ARCHIVE_SEEDS=${seed}..${seed} npx vitest run archive-seeds`,
       { cause },
     );
   });

@@ -1,7 +1,7 @@
 // Sends the same bytes to our KV Connect handler and to the engine in @deno/kv, and compares responses and state.
 //
-//   KVORUM_SEED=31 npx vitest run --project integration test/fuzz-differential         replay one seed
-//   KVORUM_FUZZ_MINUTES=5 npx vitest run --project integration test/fuzz-differential  try new seeds
+//   KVORUM_SEED=31 npx vitest run test/fuzz-differential         replay one seed
+//   KVORUM_FUZZ_MINUTES=5 npx vitest run test/fuzz-differential  try new seeds
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -79,7 +79,7 @@ async function runSeed(store: OurStore, name: string, seed: number): Promise<Fin
 function reportOf(seed: number, { step, request, text }: Finding): string {
   return [
     `seed ${seed}, step ${step}: the two sides differ`,
-    `again: KVORUM_SEED=${seed} npx vitest run --project integration test/fuzz-differential`,
+    `again: KVORUM_SEED=${seed} npx vitest run test/fuzz-differential`,
     request,
     text,
   ].join("\n");

@@ -9,7 +9,7 @@ const SEEDS = seedsToRun();
 const STEPS = 40;
 
 for (const seed of SEEDS) {
-  test(`faults: seed ${seed} (replay: KVORUM_SEED=${seed} npx vitest run --project integration test/replica)`, async () => {
+  test(`faults: seed ${seed} (replay: KVORUM_SEED=${seed} npx vitest run replica-faults)`, async () => {
     const cluster = new ReplicaCluster({ seed });
     const random = createPrng(seed, "faults");
     const everywhere = datacentersOf(cluster.topology);

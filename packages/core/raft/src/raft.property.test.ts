@@ -1,6 +1,6 @@
 // Random schedules over three and five voters, and over six datacenters of which some vote, checked after every step.
 // A failure prints its seed; to replay only that seed:
-//   KVORUM_SEED=<seed> npx vitest run --project unit packages/core/raft/src/raft.property.test.ts
+//   KVORUM_SEED=<seed> npx vitest run packages/core/raft/src/raft.property.test.ts
 import { expect, test } from "vitest";
 import { runSchedule, type ScheduleResult } from "./testing/random-schedule.ts";
 
@@ -46,7 +46,7 @@ function runSeed(seed: number, counts: { readonly idsCount: number; readonly vot
     return runSchedule({ seed, ...counts, stepsCount: STEPS_COUNT });
   } catch (error) {
     throw new Error(
-      `seed ${seed}, ${counts.votersCount} voters of ${counts.idsCount}; replay: KVORUM_SEED=${seed} npx vitest run ${import.meta.url}`,
+      `seed ${seed}, ${counts.votersCount} voters of ${counts.idsCount}; replay: KVORUM_SEED=${seed} npx vitest run raft.property`,
       {
         cause: error,
       },

@@ -31,7 +31,7 @@ test("stores of a killed process: no acknowledged write is lost, and no torn wri
     const killAfterStep = doneSteps + random.integer(1, STEPS_PER_ROUND_MAX);
     const acknowledged = await runAndKill(directory.path, doneSteps, killAfterStep);
     expect(acknowledged).toBeGreaterThanOrEqual(killAfterStep);
-    const context = `round ${round}, ${acknowledged} steps acknowledged; replay: KVORUM_SEED=${SEED} npx vitest run crash`;
+    const context = `round ${round}, ${acknowledged} steps acknowledged; replay: KVORUM_SEED=${SEED} npx vitest run storage/src/crash`;
     await using stores = await openLmdbStores({ directory: directory.path, identity: IDENTITY });
     doneSteps = verify(stores, acknowledged, context);
   }

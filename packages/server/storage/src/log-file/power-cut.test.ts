@@ -79,7 +79,10 @@ test("power cuts: no acknowledged write is lost, and unacknowledged ones are ato
     let log = await Promise.race([FileLogStore.open(files, OPTIONS), isCut]);
     if (log !== "cut") {
       const found = contentsOf(log);
-      expect([known, possible], `before cut ${cut}; again: KVORUM_SEED=${SEED}`).toContainEqual(found);
+      expect(
+        [known, possible],
+        `before cut ${cut}; replay: KVORUM_SEED=${SEED} npx vitest run log-file/power-cut`,
+      ).toContainEqual(found);
       known = found;
     }
     while (log !== "cut") {
