@@ -8,7 +8,7 @@ export {
   saveProtectionExemption,
 } from "./directory/protection-exemption.ts";
 export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfinished-restore.ts";
-export { FLUSH_DELAY_MS_MAX, MEMORY_MARGIN_BYTES } from "./limits.ts";
+export { FLUSH_DELAY_MS_MAX, MEMORY_MARGIN_BYTES, QUICK_FLUSH_MS_MAX } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";
 export { checkFlushDelay, FlushDelay } from "./log-file/flush-delay.ts";
 export { createMemoryDisk, type MemoryDisk, type MemoryDiskOptions } from "./memory/disk.ts";

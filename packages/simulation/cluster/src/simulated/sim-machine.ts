@@ -4,6 +4,7 @@ import { createInstantMs, type Prng } from "@kvorum/base";
 import type { MachineLoad } from "@kvorum/cluster/portable";
 import type { Operation } from "@kvorum/kv";
 import type { Clock, PeerTransport } from "@kvorum/replica";
+import { QUICK_FLUSH_MS_MAX } from "@kvorum/storage";
 import { dataBytes, operationBytes } from "@kvorum/transport";
 import { LinkQueue, type Machine } from "@kvorum/wan";
 import { CPU_BACKLOG_MS_MAX } from "./limits.ts";
@@ -21,6 +22,7 @@ export class SimMachine {
   readonly #disk = new LinkQueue();
   #cpuFreeAtMs = Number.NEGATIVE_INFINITY;
   #messagesDoneAtMs = Number.NEGATIVE_INFINITY;
+  #blockedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: SimMachineOptions) {
     this.#options = options;
@@ -41,7 +43,7 @@ export class SimMachine {
     }
     const wakeUpMs = this.#cpuFreeAtMs > nowMs ? 0 : this.#draw(machine.wakeUpMs);
     this.#charge(operation.kind === "read" ? machine.readCpuMs : machine.writeCpuMs, operationBytes({ operation }));
-    clock.callAt(createInstantMs(this.#cpuFreeAtMs + wakeUpMs), onProcessed);
+    clock.callAt(createInstantMs(this.#cpuFreeAtMs + wakeUpMs), () => this.#afterFlush(onProcessed));
     return true;
   }
 
@@ -56,7 +58,11 @@ export class SimMachine {
     const { machine, clock } = this.#options;
     const writingMs = (1e3 * logBytes) / machine.diskBytesPerSecond;
     this.#disk.enqueue(clock.now(), writingMs);
-    return machine.flushMs + writingMs + this.#draw(machine.wakeUpMs);
+    const durationMs = machine.flushMs + writingMs;
+    if (durationMs < QUICK_FLUSH_MS_MAX) {
+      this.#blockedUntilMs = clock.now() + durationMs;
+    }
+    return durationMs + this.#draw(machine.wakeUpMs);
   }
 
   /** Messages are handled in order, when the CPU has processed them. Pings measure the link alone, as on processes. */
@@ -77,6 +83,16 @@ export class SimMachine {
           clock.callAt(createInstantMs(this.#messagesDoneAtMs), () => handler(from, message));
         }),
     };
+  }
+
+  /** A quick flush blocks a real node's event loop, so the writes that arrive meanwhile share the next entry. */
+  #afterFlush(callback: () => void): void {
+    const { clock } = this.#options;
+    if (clock.now() < this.#blockedUntilMs) {
+      clock.callAt(createInstantMs(this.#blockedUntilMs), callback);
+    } else {
+      callback();
+    }
   }
 
   /** @returns the CPU time */

@@ -60,6 +60,16 @@ test("machine: random arrivals wait for the CPU as in an M/D/1 queue", async () 
   expect(Math.abs((await meanMs(150)) - (await meanMs(10)) - 2.9)).toBeLessThan(1);
 });
 
+test("machine: the writes that arrive during a quick flush share an entry, as on a node's blocked event loop", async () => {
+  const entriesAt = async (flushMs: number) => {
+    const machine = { ...MACHINE, writeCpuMs: 0.01, flushMs, diskBytesPerSecond: 1e12 };
+    return (await run(1_000, 0, { duration: "200ms", machine })).report.quorumMs?.count;
+  };
+  expect(await entriesAt(4)).toBeCloseTo(200 / 4, -1);
+  // A slow flush runs on a thread.
+  expect(await entriesAt(8)).toBeGreaterThan(150);
+});
+
 test("machine: a replica that gets more reads than its CPU serves is saturated too", async () => {
   const text =
     "{ name: reads, duration: 3s, workloads: [{ clientRegion: there, ratePerSecond: 130, mix: { eventualRead: 100 }, keys: { count: 9 } }] }";
