@@ -253,8 +253,8 @@ export const OUTAGE_UNEXPLAINED_MS_MIN = 2_000;
 /** A fault this long before the first failure is not its cause, in ms: the longest region lease plus an election. */
 export const OUTAGE_CAUSE_MS_MAX = 20_000;
 /**
- * Minimum interval between the reads of a visibility probe, in ms. Dense polling would be most of a live cluster's load, so it is used
- * only on virtual time, and where the journals cannot give the time between two reads.
+ * Minimum interval between the reads of a visibility probe, in ms. Dense polling would be most of a run's load, so it is used
+ * only where the journals cannot give the time between two reads.
  */
 export const PROBE_POLL_MS = { dense: 1, sparse: 50 } as const;
 

@@ -86,9 +86,9 @@ export class VisibilityProbe {
   }
 
   /** Without journals, a probe counts as visible from the first read that returned it. */
-  useJournals(journals: readonly ReplicaRecord[], mode: "live" | "sim"): void {
+  useJournals(journals: readonly ReplicaRecord[]): void {
     this.#journals = journals;
-    this.#pollMs = mode === "live" && journals.length > 0 ? PROBE_POLL_MS.sparse : PROBE_POLL_MS.dense;
+    this.#pollMs = journals.length > 0 ? PROBE_POLL_MS.sparse : PROBE_POLL_MS.dense;
   }
 
   /** Opens the writer, and a reader in every region of the report. @throws KvorumError unreachable, deadline_exceeded */

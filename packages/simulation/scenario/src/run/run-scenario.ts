@@ -227,7 +227,7 @@ class Run {
     const hasAdversary =
       this.#options.scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
     // The adversary hides entries that a journal shows as applied.
-    this.#participants.visibility?.useJournals(hasAdversary ? [] : this.#journals.replicas, this.#cluster.mode);
+    this.#participants.visibility?.useJournals(hasAdversary ? [] : this.#journals.replicas);
     this.#ticker.enter("clients");
     const start = (await findLog(this.#cluster.nodes)).status;
     this.#hasRegionLease = start.role !== "leader" || start.lease !== null;
