@@ -14,29 +14,28 @@ description: >-
   often are their reads stale?
 topology: deploy
 seed: 1
-warmup: 3s
-duration: 14s
+warmup: 1s
+duration: 16s
 probes:
   timeToVisible:
-    duration: 8s
     ratePerSecond: 5
     writerRegion: us-east4
 workloads:
   - clientRegion: us-east4
     clients: 2
-    ratePerSecond: 30
+    ratePerSecond: 40
     mix: { write: 40, strongRead: 30, eventualRead: 30 }
     keys: &shared { prefix: cart, count: 50, distribution: zipf, theta: 0.99 }
     valueSizeBytes: 200
   - clientRegion: europe-west3
     clients: 2
-    ratePerSecond: 30
+    ratePerSecond: 40
     mix: { write: 20, strongRead: 25, eventualRead: 55 }
     keys: *shared
     valueSizeBytes: 200
   - clientRegion: asia-southeast1
     clients: 2
-    ratePerSecond: 30
+    ratePerSecond: 40
     mix: { write: 20, strongRead: 25, eventualRead: 55 }
     keys: *shared
     valueSizeBytes: 200

@@ -113,7 +113,7 @@ test("scenario: replication lag, measured from inside the networks, leaves its r
   rmSync(out, { recursive: true, force: true });
   const file = join(directory, "short.yaml");
   const shipped = readFileSync(join(ROOT, "scenarios", "replication-lag.yaml"), "utf8");
-  writeFileSync(file, shipped.replace("duration: 14s", "duration: 4s").replace("duration: 8s", "duration: 3s"));
+  writeFileSync(file, shipped.replace("duration: 16s", "duration: 7s"));
   const mounted = ["--volume", `${file}:/work/short.yaml`];
   const command = compose(["run", "--rm", "-T", ...mounted, "scenario", "short.yaml"]);
   expectLagOfAnOcean(await reportOf(command, join(out, "report.json")));

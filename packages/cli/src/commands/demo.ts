@@ -15,7 +15,7 @@ const SCENARIO_FILE = join(KVORUM_DIRECTORY, "scenarios", "replication-lag.yaml"
 
 export function createDemoCommand(context: CliContext): Command {
   return new CliCommand("demo")
-    .description("start seven datacenters in three regions, measure replication lag for 30 seconds and write a report")
+    .description("start seven datacenters in three regions, measure replication lag and write a report")
     .option("--out <dir>", "output directory for report.json and report.html (default: reports/replication-lag)")
     .addOption(seedOption())
     .sharedOptions("json")
