@@ -1,13 +1,16 @@
-// Heartbeat rounds: every broadcast has a number, which followers echo. A round that a majority has echoed proves that
+// Heartbeat rounds: every round has a number, which followers echo. A round that a majority has echoed proves that
 // this node was still the leader when it was sent, and so confirms the reads requested before it (ReadIndex, thesis
 // §6.4).
 //
 // Rounds and read sequences increase over the life of the process and are never reused, even across terms. Reads that
-// arrive together share a round. No read joins a round that has been broadcast: an echo that predates the read may
+// arrive together share a round. No read joins a round that has been sent: an echo that predates the read may
 // already be in flight.
-import { assert, broken, createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
+//
+// A round is a broadcast, or thrifty: sent only to the followers that were first to echo a recent broadcast. Both are
+// confirmed by the same rule, so the choice of recipients affects latency and never safety.
+import { addMs, assert, broken, createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
-import { READ_ROUNDS_IN_FLIGHT_MAX, ROUNDS_UNCONFIRMED_MAX } from "./limits.ts";
+import { READ_BROADCAST_INTERVAL_MS, READ_ROUNDS_IN_FLIGHT_MAX, ROUNDS_UNCONFIRMED_MAX } from "./limits.ts";
 import { majorityValue } from "./quorum.ts";
 import type { ConfirmedRead } from "./ready.ts";
 
@@ -22,6 +25,7 @@ interface WaitingRead {
 }
 
 const NEVER = createInstantMs(Number.NaN);
+const NO_ROUND: SentRound = { round: 0, sentAtMs: NEVER };
 
 /** Mutable; owned by RaftState. Invariant: the rounds of `#sent` and of `#waiting` ascend and are at most `#round`. */
 export class HeartbeatRounds {
@@ -32,8 +36,13 @@ export class HeartbeatRounds {
   #sent: SentRound[] = [];
   #confirmedAtMs = NEVER;
   readonly #echoes = new Map<DatacenterId, number>();
+  #isLatestThrifty = false;
+  /** The broadcast that selects the recipients of thrifty rounds for READ_BROADCAST_INTERVAL_MS. */
+  #selection = NO_ROUND;
+  /** The followers whose echoes confirmed `#selection`, or have arrived so far. */
+  readonly #fastest = new Set<DatacenterId>();
 
-  /** The latest broadcast round, which every heartbeat carries. */
+  /** The latest round, which every heartbeat carries. */
   get round(): number {
     return this.#round;
   }
@@ -46,6 +55,24 @@ export class HeartbeatRounds {
   /** Whether reads are waiting for a round, and the limit on rounds in flight allows another. */
   get isReadWaiting(): boolean {
     return this.#isGathering && this.#waiting.length < READ_ROUNDS_IN_FLIGHT_MAX;
+  }
+
+  /** When to give up on the recipients of unconfirmed thrifty rounds, and broadcast; infinite if there are none. */
+  get broadcastDueAtMs(): number {
+    const oldest = this.#sent[0];
+    return oldest !== undefined && this.#isLatestThrifty
+      ? addMs(oldest.sentAtMs, READ_BROADCAST_INTERVAL_MS)
+      : Number.POSITIVE_INFINITY;
+  }
+
+  /** The recipients of a thrifty round; undefined if their selection has expired, or they are no quorum of `configuration`. */
+  findThriftyQuorum(
+    now: InstantMs,
+    configuration: Configuration,
+    self: DatacenterId,
+  ): ReadonlySet<DatacenterId> | undefined {
+    const isAsked = (voter: DatacenterId): number => (voter === self || this.#fastest.has(voter) ? 1 : 0);
+    return this.#hasSelection(now) && majorityValue(configuration, isAsked) === 1 ? this.#fastest : undefined;
   }
 
   /** Adds a read to the next round. @returns its sequence */
@@ -65,12 +92,18 @@ export class HeartbeatRounds {
   }
 
   /**
-   * Starts the next round, just before it is broadcast. @param readIndex the index at which its reads are served; null
+   * Starts the next round, just before it is sent. @param readIndex the index at which its reads are served; null
    * while no read can be served
    */
-  start(now: InstantMs, readIndex: LogIndex | null): void {
+  start(now: InstantMs, readIndex: LogIndex | null, kind: "broadcast" | "thrifty"): void {
     this.#round++;
-    this.#sent.push({ round: this.#round, sentAtMs: now });
+    const sent = { round: this.#round, sentAtMs: now };
+    this.#sent.push(sent);
+    this.#isLatestThrifty = kind === "thrifty";
+    if (!this.#hasSelection(now)) {
+      this.#selection = sent;
+      this.#fastest.clear();
+    }
     if (this.#sent.length > ROUNDS_UNCONFIRMED_MAX) {
       this.#sent.shift();
     }
@@ -85,7 +118,11 @@ export class HeartbeatRounds {
    */
   echo(from: DatacenterId, round: number): void {
     if (!(round <= this.#round)) {
-      broken(`${from} echoed round ${round}, broadcast were ${this.#round}`);
+      broken(`${from} echoed round ${round}, but the latest is ${this.#round}`);
+    }
+    const oldest = this.#sent[0];
+    if (oldest !== undefined && oldest.round <= this.#selection.round && this.#selection.round <= round) {
+      this.#fastest.add(from);
     }
     this.#echoes.set(from, Math.max(this.#echoes.get(from) ?? 0, round));
   }
@@ -111,7 +148,12 @@ export class HeartbeatRounds {
     this.#sent = [];
     this.#confirmedAtMs = NEVER;
     this.#echoes.clear();
+    this.#selection = NO_ROUND;
     return sequences;
+  }
+
+  #hasSelection(now: InstantMs): boolean {
+    return now < this.#selection.sentAtMs + READ_BROADCAST_INTERVAL_MS;
   }
 }
 

@@ -1,7 +1,7 @@
 // How a leader confirms its leadership for reads (thesis §6.4): by a heartbeat round, or by a lease from earlier
 // rounds.
 import type { ConfirmedRead } from "./ready.ts";
-import { broadcastHeartbeat } from "./replication.ts";
+import { broadcastHeartbeat, sendHeartbeat } from "./replication.ts";
 import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
@@ -23,8 +23,25 @@ export function isReadRoundDue(state: RaftState, role: LeaderRole): boolean {
 
 /** Broadcasts a heartbeat round, which covers the waiting reads. */
 export function startRound(state: RaftState, role: LeaderRole): void {
-  state.rounds.start(state.now, isCommitIndexKnown(state, role) ? state.log.commitIndex : null);
+  state.rounds.start(state.now, isCommitIndexKnown(state, role) ? state.log.commitIndex : null, "broadcast");
   broadcastHeartbeat(state, role);
+  confirmReads(state);
+}
+
+/** Starts a round for the waiting reads: a thrifty one shortly after a broadcast. Precondition: isReadRoundDue. */
+export function startReadRound(state: RaftState, role: LeaderRole): void {
+  const { rounds, now } = state;
+  const quorum = rounds.findThriftyQuorum(now, state.configuration, state.id);
+  if (quorum === undefined) {
+    startRound(state, role);
+    return;
+  }
+  rounds.start(now, state.log.commitIndex, "thrifty");
+  for (const [follower, progress] of role.progress) {
+    if (quorum.has(follower)) {
+      sendHeartbeat(state, follower, progress, rounds.round);
+    }
+  }
   confirmReads(state);
 }
 

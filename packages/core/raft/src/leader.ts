@@ -5,7 +5,7 @@ import { votersOf } from "./configuration.ts";
 import { becomeFollower } from "./follower.ts";
 import { FollowerProgress } from "./follower-progress.ts";
 import { appendEntry } from "./leader-append.ts";
-import { confirmReads, isReadRoundDue, startRound } from "./leader-reads.ts";
+import { confirmReads, isReadRoundDue, startReadRound, startRound } from "./leader-reads.ts";
 import { abortTransferOnTimeout, continueTransfer, endTransferTo } from "./leadership-transfer.ts";
 import type { AppendResponse, HeartbeatResponse } from "./message.ts";
 import { majorityValue } from "./quorum.ts";
@@ -53,12 +53,17 @@ export function tickLeader(state: RaftState, role: LeaderRole): void {
     becomeFollower(state, { term: state.term, leader: null });
     return;
   }
-  if (state.now >= role.heartbeatAtMs) {
+  if (state.now >= heartbeatDueAtMs(state, role)) {
     startRound(state, role);
     untrackRemoved(state, role);
   }
   abortTransferOnTimeout(state, role);
   role.isSendDue = true;
+}
+
+/** When the next broadcast is due: the periodic one, or an earlier one because a thrifty round got no quorum. */
+export function heartbeatDueAtMs(state: RaftState, role: LeaderRole): number {
+  return Math.min(role.heartbeatAtMs, state.rounds.broadcastDueAtMs);
 }
 
 /** Leaving the idle state starts a heartbeat round at once. */
@@ -72,7 +77,7 @@ export function setLeaderIdle(state: RaftState, role: LeaderRole, isIdle: boolea
 /** Sends what has accumulated since the last takeReady: a read round, if reads are waiting, and entries. */
 export function flushLeader(state: RaftState, role: LeaderRole): void {
   if (isReadRoundDue(state, role)) {
-    startRound(state, role);
+    startReadRound(state, role);
   }
   if (role.isSendDue) {
     role.isSendDue = false;

@@ -40,6 +40,12 @@ export const TAIL_BYTES_MAX = 16 * MIB;
 export const READ_ROUNDS_IN_FLIGHT_MAX = 64;
 
 /**
+ * In a stream of reads, the interval between rounds that go to all followers, in ms; those in between go to a bare majority.
+ * It also bounds how long a read waits for a follower that fails. Reads that are further apart cost the followers little.
+ */
+export const READ_BROADCAST_INTERVAL_MS = 10;
+
+/**
  * Rounds whose send times are kept until a majority has echoed them. Heartbeats alone need an election timeout's worth,
  * ten or twenty. Beyond the limit the oldest is dropped, since a later round also confirms it.
  */

@@ -141,7 +141,13 @@ function sendSnapshotNotice(state: RaftState, follower: DatacenterId, progress: 
   state.send({ kind: "snapshot_notice", from: state.id, to: follower, term: state.term, index, indexTerm });
 }
 
-function sendHeartbeat(state: RaftState, follower: DatacenterId, progress: FollowerProgress, round: number): void {
+/** `round` is the number to echo, or COMMIT_NOTICE_ROUND. */
+export function sendHeartbeat(
+  state: RaftState,
+  follower: DatacenterId,
+  progress: FollowerProgress,
+  round: number,
+): void {
   const commitIndex = createLogIndex(Math.min(state.log.commitIndex, progress.matchIndex));
   progress.recordSentCommit(commitIndex, commitIndex);
   state.send({

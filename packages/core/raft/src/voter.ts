@@ -15,7 +15,7 @@ import { type Configuration, createConfiguration, type Membership } from "./conf
 import { loadConfigurations } from "./configuration-history.ts";
 import type { Entry } from "./entry.ts";
 import { followLeader } from "./follower.ts";
-import { advanceCommit, durableIndexOf, flushLeader, setLeaderIdle, tickLeader } from "./leader.ts";
+import { advanceCommit, durableIndexOf, flushLeader, heartbeatDueAtMs, setLeaderIdle, tickLeader } from "./leader.ts";
 import { appendEntry, isOverloaded } from "./leader-append.ts";
 import { askRead, isCommitIndexKnown, isReadRoundDue } from "./leader-reads.ts";
 import { beginTransfer, continueTransfer } from "./leadership-transfer.ts";
@@ -132,7 +132,7 @@ class RaftVoter implements Raft {
     }
     const giveUpAtMs = role.transfer?.giveUpAtMs ?? Number.POSITIVE_INFINITY;
     const sendAtMs = sendDueAtMs(this.#state, role);
-    return createInstantMs(Math.min(role.heartbeatAtMs, role.quorumCheckAtMs, giveUpAtMs, sendAtMs));
+    return createInstantMs(Math.min(heartbeatDueAtMs(this.#state, role), role.quorumCheckAtMs, giveUpAtMs, sendAtMs));
   }
 
   tick(now: InstantMs): void {
