@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { rmSync } from "node:fs";
 import { mustExist } from "@kvorum/base";
 import { DurationHistogram, medianOf } from "@kvorum/measurements";
-import { connectAdmin, type NodeStatus, type OperatorConnection } from "@kvorum/protocol";
+import { type AdminConnection, connectAdmin, type NodeStatus } from "@kvorum/protocol";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { datacentersOf, findPreset } from "@kvorum/wan";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -22,7 +22,7 @@ const SAMPLES = 7;
 
 const opened = new AsyncDisposableStack();
 const clients = new Map<string, Kv>();
-let admins: readonly OperatorConnection[];
+let admins: readonly AdminConnection[];
 let network: HostNetwork;
 let cluster: ProtectedCluster;
 let token: string;

@@ -85,10 +85,11 @@ test("audit: a client far away that reads back what it wrote breaks read-your-wr
     clientId: singapore.clientId,
     group: { clientRegion: "asia-southeast1", source: "sdk", clientName: "shop" },
     versionsMissed: 1,
-    missed: { key: '["cart",7]', writer: singapore.clientId },
+    key: '["cart",7]',
+    writer: singapore.clientId,
   });
-  expect(bytesToHex(example.missed.versionstamp)).toBe(versionstamp);
-  expect(example.readAtMs - example.missed.committedAtMs).toBeCloseTo(example.stalenessMs, 3);
+  expect(bytesToHex(example.versionstamp)).toBe(versionstamp);
+  expect(example.readAtMs - example.committedAtMs).toBeCloseTo(example.stalenessMs, 3);
 });
 
 test("audit: reading at the leader and then far away violates monotonic reads, regardless of the writer", async () => {
@@ -108,7 +109,7 @@ test("audit: reading at the leader and then far away violates monotonic reads, r
     ['["cart"]', 1, 1, 0, 1],
     ['["cart"]', 1, 1, 0, 0],
   ]);
-  expect(audit.examples.map(({ kind, missed }) => [kind, missed.writer])).toEqual([
+  expect(audit.examples.map(({ kind, writer }) => [kind, writer])).toEqual([
     ["monotonic_reads", home.clientId],
     ["stale", home.clientId],
     ["stale", home.clientId],
@@ -130,7 +131,7 @@ test("audit: a watch far away that shows something old is an eventual read, with
   const audit = mustExist(audits.get("asia-southeast1-a"), "the audit").take(NONE_WAITS);
   expect(countsOf(audit)).toEqual([['["cart"]', 2, 1, 0, 1]]);
   expect(audit.groups[0]?.group).toMatchObject({ readKind: "watch", clientName: "shop" });
-  expect(audit.examples.map(({ kind, missed }) => [kind, missed.writer])).toEqual([
+  expect(audit.examples.map(({ kind, writer }) => [kind, writer])).toEqual([
     ["monotonic_reads", home.clientId],
     ["stale", home.clientId],
   ]);

@@ -9,10 +9,10 @@ import {
   parseRegion,
 } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
-import type { AuditCalls, AuditPlan, NodeAudit } from "@kvorum/protocol";
+import type { AuditPlan, NodeAudit } from "@kvorum/protocol";
 import { expect, test } from "vitest";
 import { createPaint } from "../output/paint.ts";
-import { type AuditConnections, startAudit, stopAudit, takeAudit } from "./cluster-audit.ts";
+import { type AuditCalls, type AuditConnections, startAudit, stopAudit, takeAudit } from "./cluster-audit.ts";
 import { reportAudit } from "./report-audit.ts";
 
 const PLAN: AuditPlan = { auditId: "audit-1", prefixParts: 1, examplesMax: 10 };
@@ -102,15 +102,14 @@ const example = {
   group,
   clientId: shop,
   readAtMs: createWallMs(STARTED_AT_MS + 100),
-  position: { epoch: createEpoch(0), index: createLogIndex(4) },
+  readEpoch: createEpoch(0),
+  readIndex: createLogIndex(4),
   stalenessMs: 60,
   versionsMissed: 3,
-  missed: {
-    key: '["cart",7]',
-    versionstamp: createVersionstamp({ epoch: createEpoch(0), index: createLogIndex(5), position: 0 }),
-    committedAtMs: createWallMs(STARTED_AT_MS + 40),
-    writer: shop,
-  },
+  key: '["cart",7]',
+  versionstamp: createVersionstamp({ epoch: createEpoch(0), index: createLogIndex(5), position: 0 }),
+  committedAtMs: createWallMs(STARTED_AT_MS + 40),
+  writer: shop,
 };
 
 test("takeAudit: waits for reads served before the call, but not for later ones", async () => {

@@ -79,10 +79,10 @@ function worstOf(examples: readonly FoundExample[]): readonly FoundExample[] {
 }
 
 function sentenceOf(example: FoundExample): string {
-  const { group, datacenter, readAtMs, stalenessMs, versionsMissed, missed } = example;
+  const { group, datacenter, readAtMs, stalenessMs, versionsMissed, key, committedAtMs } = example;
   const [did, see] = group.readKind === "watch" ? ["showed", "show"] : ["read", "see"];
-  const read = `${readerOf(example)} ${did} ${missed.key} from ${group.clientRegion} at ${datacenter}, ${formatTime(readAtMs)}`;
-  const committed = `committed ${formatTime(missed.committedAtMs)}`;
+  const read = `${readerOf(example)} ${did} ${key} from ${group.clientRegion} at ${datacenter}, ${formatTime(readAtMs)}`;
+  const committed = `committed ${formatTime(committedAtMs)}`;
   const writer = writerOf(example);
   switch (example.kind) {
     case "read_your_writes":
@@ -140,8 +140,7 @@ function notesOn({ silent, restarted, waiting }: ClusterAudit, findings: AuditFi
   ];
 }
 
-function writerOf({ writerName, missed, clientId, group }: FoundExample): string {
-  const { writer } = missed;
+function writerOf({ writerName, writer, clientId, group }: FoundExample): string {
   // A KV Connect client has no id, so its name identifies it.
   const isItsOwn = clientId === null ? writerName !== null && writerName === group.clientName : writer === clientId;
   if (isItsOwn) {

@@ -3,13 +3,15 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Answered } from "@kvorum/cluster";
-import type { AuditCalls, AuditPlan, NodeAudit } from "@kvorum/protocol";
+import type { AdminConnection, AuditPlan, NodeAudit } from "@kvorum/protocol";
 import {
   AUDIT_EXAMPLES_DEFAULT,
   AUDIT_LATE_START_MS,
   AUDIT_POLL_INTERVAL_MS,
   AUDIT_VERDICTS_MS_MAX,
 } from "../limits.ts";
+
+export type AuditCalls = Pick<AdminConnection, "startAudit" | "stopAudit" | "takeAudit">;
 
 /** A subset of ClusterConnections. */
 export interface AuditConnections {

@@ -109,14 +109,14 @@ function groupDocument({ group, staleness, ...counts }: AuditedReads): object {
 }
 
 function exampleDocument({ kind, group, datacenter, clientId, writerName, ...read }: FoundExample): object {
-  const { readAtMs, position, stalenessMs, versionsMissed, missed } = read;
+  const { readAtMs, readEpoch, readIndex, stalenessMs, versionsMissed, ...missed } = read;
   return {
     kind,
     ...group,
     datacenter,
     clientId,
     readAt: new Date(readAtMs).toISOString(),
-    readAtEntry: position,
+    readAtEntry: { epoch: readEpoch, index: readIndex },
     stalenessMs,
     versionsMissed,
     missed: {

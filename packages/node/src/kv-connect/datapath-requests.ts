@@ -22,13 +22,13 @@ import {
   WATCH_KEYS_MAX,
 } from "@kvorum/keyspace";
 import type { AtomicWrite, Check, EncodedValue, Enqueue, Mutation, ReadRange, ValueEncoding } from "@kvorum/kv";
-import {
-  type AtomicWriteMessage,
-  decodeRequest,
-  type EnqueueMessage,
-  type KvValueMessage,
-  type MutationMessage,
-} from "./datapath-schema.ts";
+import { decodeRequest } from "./datapath-schema.ts";
+import type {
+  AtomicWrite as AtomicWriteMessage,
+  Enqueue as EnqueueMessage,
+  KvValue as KvValueMessage,
+  Mutation as MutationMessage,
+} from "./gen/datapath.ts";
 import { CLOCK_TOLERANCE_MS, EXPIRE_AT_MS_MAX } from "./limits.ts";
 
 const KEY_TOO_LONG = "A key exceeds the key size limit.";

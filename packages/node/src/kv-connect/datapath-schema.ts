@@ -1,59 +1,16 @@
-// The data-path messages: proto/kvconnect/datapath.proto, loaded at run time, with hand-written types for the objects
-// that protobufjs produces.
+// The data-path messages: proto/kvconnect/datapath.proto, loaded at run time.
 import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
+import type { AtomicWrite, SnapshotRead, Watch } from "./gen/datapath.ts";
 import { requireWireFormat } from "./wire-format.ts";
 
 const PROTO_FILE = fileURLToPath(new URL("../../../../proto/kvconnect/datapath.proto", import.meta.url));
 const PACKAGE = "com.deno.kv.datapath";
 
-interface SnapshotReadMessage {
-  readonly ranges: readonly {
-    readonly start: Uint8Array;
-    readonly end: Uint8Array;
-    readonly limit: number;
-    readonly reverse: boolean;
-  }[];
-}
-
-export interface KvValueMessage {
-  readonly data: Uint8Array;
-  readonly encoding: number;
-}
-
-export interface MutationMessage {
-  readonly key: Uint8Array;
-  readonly value: KvValueMessage | null;
-  readonly mutationType: number;
-  /** An int64 as a decimal string. */
-  readonly expireAtMs: string;
-  readonly sumMin: Uint8Array;
-  readonly sumMax: Uint8Array;
-  readonly sumClamp: boolean;
-}
-
-export interface EnqueueMessage {
-  readonly payload: Uint8Array;
-  /** An int64 as a decimal string. */
-  readonly deadlineMs: string;
-  readonly keysIfUndelivered: readonly Uint8Array[];
-  readonly backoffSchedule: readonly number[];
-}
-
-export interface AtomicWriteMessage {
-  readonly checks: readonly { readonly key: Uint8Array; readonly versionstamp: Uint8Array }[];
-  readonly mutations: readonly MutationMessage[];
-  readonly enqueues: readonly EnqueueMessage[];
-}
-
-interface WatchMessage {
-  readonly keys: readonly { readonly key: Uint8Array }[];
-}
-
 interface Requests {
-  readonly SnapshotRead: SnapshotReadMessage;
-  readonly AtomicWrite: AtomicWriteMessage;
-  readonly Watch: WatchMessage;
+  readonly SnapshotRead: SnapshotRead;
+  readonly AtomicWrite: AtomicWrite;
+  readonly Watch: Watch;
 }
 
 const MESSAGES = [
@@ -88,7 +45,7 @@ function load(): Readonly<Record<MessageName, protobuf.Type>> {
 export function decodeRequest<Name extends keyof Requests>(name: Name, bytes: Uint8Array): Requests[Name] {
   const type = typeOf(name);
   requireWireFormat(bytes, type);
-  // Enums stay numeric, so that values missing from the schema can be detected.
+  // Enums stay numeric, so that values missing from the schema can be detected. An int64 is a decimal string.
   return type.toObject(type.decode(bytes), { defaults: true, arrays: true, longs: String }) as Requests[Name];
 }
 

@@ -1,15 +1,19 @@
 // The eventual reads of one audit group: counts, and one example per kind of finding.
 import { createWallMs, type InstantMs } from "@kvorum/base";
-import type { AuditExample, AuditGroup, AuditGroupTotals, AuditMissedVersion, AuditStaleRead } from "@kvorum/protocol";
+import type { AuditExample, AuditGroup, AuditGroupTotals, AuditMissedVersion } from "@kvorum/protocol";
 import type { Clock } from "@kvorum/replica";
 import { keyText } from "./audit-key-text.ts";
 import { DurationHistogram } from "./duration-histogram.ts";
 import type { MissedVersion, ReadVerdict } from "./read-verdict.ts";
 
 export type GuaranteeViolations = Pick<ReadVerdict, "readYourWrites" | "monotonicReads">;
+/** The fields that an example and an open read have in common. */
+type StaleRead = Pick<AuditExample, "readAtMs" | "readEpoch" | "readIndex" | "stalenessMs" | "versionsMissed">;
 type Kind = AuditExample["kind"];
 
 export class AuditedGroup {
+  /** Its index among the groups of the audit. */
+  readonly index: number;
   readonly #group: AuditGroup;
   readonly #clock: Pick<Clock, "now" | "wallNow">;
   readonly #examples = new Map<Kind, AuditExample>();
@@ -21,12 +25,12 @@ export class AuditedGroup {
   #readYourWrites = 0;
   #monotonicReads = 0;
 
-  constructor(group: AuditGroup, clock: Pick<Clock, "now" | "wallNow">) {
+  constructor(group: AuditGroup, index: number, clock: Pick<Clock, "now" | "wallNow">) {
+    this.index = index;
     this.#group = group;
     this.#clock = clock;
   }
 
-  /** @param promises the session guarantees that the read violated */
   add(verdict: ReadVerdict, { readYourWrites, monotonicReads }: GuaranteeViolations): void {
     this.#reads += 1;
     const { missed } = verdict;
@@ -67,8 +71,9 @@ export class AuditedGroup {
     return [...this.#examples.values()];
   }
 
-  staleRead({ readAtMs, position, stalenessMs, versionsMissed }: ReadVerdict): AuditStaleRead {
-    return { group: this.#group, readAtMs: this.#wallOf(readAtMs), position, stalenessMs, versionsMissed };
+  staleRead({ readAtMs, position, stalenessMs, versionsMissed }: ReadVerdict): StaleRead {
+    const { epoch: readEpoch, index: readIndex } = position;
+    return { readAtMs: this.#wallOf(readAtMs), readEpoch, readIndex, stalenessMs, versionsMissed };
   }
 
   missedVersion({ key, versionstamp, commitAtMs, writer }: MissedVersion): AuditMissedVersion {
@@ -83,7 +88,13 @@ export class AuditedGroup {
 
   #keep(kind: Kind, verdict: ReadVerdict, missed: MissedVersion): void {
     const clientId = verdict.audit?.clientId ?? null;
-    this.#examples.set(kind, { kind, ...this.staleRead(verdict), clientId, missed: this.missedVersion(missed) });
+    this.#examples.set(kind, {
+      kind,
+      group: this.#group,
+      clientId,
+      ...this.staleRead(verdict),
+      ...this.missedVersion(missed),
+    });
   }
 
   #wallOf(at: InstantMs): AuditExample["readAtMs"] {

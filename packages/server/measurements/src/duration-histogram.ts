@@ -1,10 +1,12 @@
 // Duration distributions, recorded as HDR histograms in whole microseconds and read in ms. Three significant digits
 // give a precision of 0.1 %.
-import type { EncodedHistogram } from "@kvorum/protocol";
 // Avoids the library's index, which instantiates WebAssembly at load. That fails under Jest's jsdom.
 import { decompress, doDecode } from "hdr-histogram-js/dist/JsHistogram.encoding.js";
 import type { JsHistogram as HdrHistogram } from "hdr-histogram-js/dist/JsHistogram.js";
 import { constructorFromBucketSize } from "hdr-histogram-js/dist/JsHistogramFactory.js";
+
+/** HdrHistogram V2 compressed, base64, of microseconds; empty string: nothing recorded. */
+type EncodedHistogram = string;
 
 const COUNT_BITS = 64;
 const SIGNIFICANT_DIGITS = 3;

@@ -1,15 +1,8 @@
 // Merges the audit results of all nodes, since any node may serve a client. For clients that send no context, one
 // node's responses are checked against the reads that another served.
-import type { ClientId, DatacenterId } from "@kvorum/base";
+import { type ClientId, type DatacenterId, mustExist } from "@kvorum/base";
 import { versionstampToHex } from "@kvorum/keyspace";
-import type {
-  AuditExample,
-  AuditGroup,
-  AuditGroupTotals,
-  AuditMissedVersion,
-  AuditOpenRead,
-  NodeAudit,
-} from "@kvorum/protocol";
+import type { AuditExample, AuditGroup, AuditGroupTotals, AuditMissedVersion, NodeAudit } from "@kvorum/protocol";
 import { DeliveredResponses, findViolations } from "./delivered-responses.ts";
 import { DurationHistogram } from "./duration-histogram.ts";
 
@@ -42,8 +35,11 @@ export interface AuditFindings {
   readonly examples: readonly FoundExample[];
   /** Summed over all groups. */
   readonly totals: AuditTotals;
+  /** Reads that were checked, but are in no group and no total because a node reached its limit of groups. */
   readonly readsUngrouped: number;
+  /** Reads that a node did not check, so it is unknown whether they were stale. */
   readonly readsUnjudged: number;
+  /** Stale reads that were not compared with other nodes' responses, so a violation may be missing from the totals. */
   readonly readsUncompared: number;
 }
 
@@ -58,14 +54,14 @@ export function mergeAudits(audits: readonly NodeAudit[]): AuditFindings {
       reads.add(datacenter, totals);
     }
   }
-  const foundHere = violationsAcross(audits);
-  for (const { kind, group } of foundHere) {
+  const crossNode = crossNodeViolations(audits);
+  for (const { kind, group } of crossNode) {
     merged.get(JSON.stringify(group))?.addViolation(kind);
   }
   const groups = [...merged.values()].sort(byFindings);
   return {
     groups,
-    examples: examplesOf(audits, foundHere),
+    examples: examplesOf(audits, crossNode),
     totals: {
       reads: sumOf(groups, ({ reads }) => reads),
       stale: sumOf(groups, ({ stale }) => stale),
@@ -80,40 +76,37 @@ export function mergeAudits(audits: readonly NodeAudit[]): AuditFindings {
 
 type PlacedExample = AuditExample & Pick<FoundExample, "datacenter">;
 
-/** Cross-node violations, deduplicated. */
-function violationsAcross(audits: readonly NodeAudit[]): readonly PlacedExample[] {
-  const nodes = audits.map(({ told }) => new DeliveredResponses(told));
-  return audits.flatMap(({ datacenter, openReads }) =>
+/** The violations that only another node's responses reveal. Those that the serving node has counted are skipped. */
+function crossNodeViolations(audits: readonly NodeAudit[]): readonly PlacedExample[] {
+  const nodes = audits.map(({ told: responses }) => new DeliveredResponses(responses));
+  return audits.flatMap(({ datacenter, groups, openReads }) =>
     openReads.flatMap((read) => {
-      const broken = findViolations(read, nodes);
-      const found = (kind: AuditExample["kind"], missed: AuditMissedVersion): PlacedExample => {
-        const { group, readAtMs, position, stalenessMs, versionsMissed }: AuditOpenRead = read;
-        return { kind, group, clientId: null, readAtMs, position, stalenessMs, versionsMissed, missed, datacenter };
-      };
+      const violated = findViolations(read, nodes);
+      const { readAtMs, readEpoch, readIndex, stalenessMs, versionsMissed } = read;
+      const { group } = mustExist(groups[read.group], "the group of an open read");
+      const common = { group, datacenter, clientId: null, readAtMs, readEpoch, readIndex, stalenessMs, versionsMissed };
+      const example = (kind: AuditExample["kind"], missed: AuditMissedVersion | null): PlacedExample[] =>
+        missed === null ? [] : [{ kind, ...common, ...missed }];
       return [
-        ...(broken.readYourWrites === null || read.readYourWrites
-          ? []
-          : [found("read_your_writes", broken.readYourWrites)]),
-        ...(broken.monotonicReads === null || read.monotonicReads
-          ? []
-          : [found("monotonic_reads", broken.monotonicReads)]),
+        ...example("read_your_writes", read.readYourWrites ? null : violated.readYourWrites),
+        ...example("monotonic_reads", read.monotonicReads ? null : violated.monotonicReads),
       ];
     }),
   );
 }
 
 /** One example per group and kind of violation is enough. */
-function examplesOf(audits: readonly NodeAudit[], foundHere: readonly PlacedExample[]): readonly FoundExample[] {
+function examplesOf(audits: readonly NodeAudit[], crossNode: readonly PlacedExample[]): readonly FoundExample[] {
   const examples = new Map<string, PlacedExample>();
   const ofNodes = audits.flatMap(({ datacenter, examples: kept }) => kept.map((each) => ({ ...each, datacenter })));
-  for (const example of [...ofNodes, ...foundHere]) {
+  for (const example of [...ofNodes, ...crossNode]) {
     const name = JSON.stringify([example.datacenter, example.kind, example.group]);
     examples.set(name, examples.get(name) ?? example);
   }
   const writerNameOf = writerNames(audits);
   return [...examples.values()]
-    .map((example) => ({ ...example, writerName: writerNameOf(example.missed) }))
-    .sort(byWeight);
+    .map((example) => ({ ...example, writerName: writerNameOf(example) }))
+    .sort(violationsThenStalest);
 }
 
 /** A client's name is user-supplied, or recorded by the node that acknowledged its commit. */
@@ -125,7 +118,7 @@ function writerNames(audits: readonly NodeAudit[]): (missed: AuditMissedVersion)
     }
   }
   const byCommit = new Map<string, string>();
-  for (const { kind, client, versionstamp } of audits.flatMap(({ told }) => told)) {
+  for (const { kind, client, versionstamp } of audits.flatMap(({ told: responses }) => responses)) {
     if (kind === "acknowledged") {
       byCommit.set(versionstampToHex(versionstamp), client);
     }
@@ -173,7 +166,7 @@ function sumOf<Item>(items: readonly Item[], of: (item: Item) => number): number
   return items.reduce((sum, item) => sum + of(item), 0);
 }
 
-/** Violations before merely stale reads, then the staler read first. */
-export function byWeight(one: AuditExample, other: AuditExample): number {
+/** Sorts violations of a session guarantee before reads that are only stale, and within each, the stalest read first. */
+export function violationsThenStalest(one: AuditExample, other: AuditExample): number {
   return Number(one.kind === "stale") - Number(other.kind === "stale") || other.stalenessMs - one.stalenessMs;
 }

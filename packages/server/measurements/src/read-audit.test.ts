@@ -49,7 +49,9 @@ test("ReadAudit: a stale read is reported with wall-clock times, whenever its ve
     readAtMs: 1_700_000_000_100,
     stalenessMs: 60,
     versionsMissed: 3,
-    missed: { key: '["cart",7]', committedAtMs: 1_700_000_000_040, writer: WRITER },
+    key: '["cart",7]',
+    committedAtMs: 1_700_000_000_040,
+    writer: WRITER,
   });
 });
 

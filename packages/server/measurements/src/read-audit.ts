@@ -20,7 +20,7 @@ import type { Clock } from "@kvorum/replica";
 import { prefixText } from "./audit-key-text.ts";
 import { AuditedGroup } from "./audited-group.ts";
 import { AUDIT_GROUPS_MAX } from "./limits.ts";
-import { byWeight } from "./merge-audits.ts";
+import { violationsThenStalest } from "./merge-audits.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
 import { RememberedClients } from "./remembered-clients.ts";
 
@@ -111,7 +111,7 @@ export class ReadAudit {
     if (known !== undefined) {
       count(verdict, known, audit);
     } else if (audit.groups.size < AUDIT_GROUPS_MAX) {
-      const added = new AuditedGroup(group, this.#options.clock);
+      const added = new AuditedGroup(group, audit.groups.size, this.#options.clock);
       audit.groups.set(name, added);
       count(verdict, added, audit);
     } else {
@@ -138,7 +138,7 @@ export class ReadAudit {
       groups: groups.map(({ totals }) => totals),
       examples: groups
         .flatMap(({ examples }) => examples)
-        .sort(byWeight)
+        .sort(violationsThenStalest)
         .slice(0, audit.plan.examplesMax),
       ...audit.clients.notes,
     };

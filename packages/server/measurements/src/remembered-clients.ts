@@ -30,6 +30,7 @@ export class RememberedClients {
     if (found.readYourWrites === null || found.monotonicReads === null) {
       this.#keepOpen({
         ...group.staleRead(verdict),
+        group: group.index,
         client: name,
         knownUntilMs,
         missed: verdict.missedVersions.map((version) => group.missedVersion(version)),

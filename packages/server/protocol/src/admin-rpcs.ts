@@ -1,44 +1,18 @@
-// The RPCs of the Admin service, one row each: its message codecs and its timeout. The operator's connection and the node's service
-// are both built from this table, and take their types from it. admin.proto describes the fields.
-
-import {
-  createEpoch,
-  createLogIndex,
-  type DatacenterId,
-  EPOCH_MAX,
-  KvorumError,
-  LOG_INDEX_MAX,
-  parseDatacenterId,
-  parseRegion,
-} from "@kvorum/base";
-import type { LinkChange } from "@kvorum/wan";
-import {
-  commitRecordFromMessage,
-  commitRecordToMessage,
-  linkChangeFromMessage,
-  linkChangeToMessage,
-  linkMeasurementFromMessage,
-  linkMeasurementToMessage,
-  measurementsFromMessage,
-  measurementsToMessage,
-  wanChangeFromMessage,
-  wanChangeToMessage,
-} from "./admin-messages.ts";
-import { auditFromMessage, auditPlanFromMessage, auditToMessage } from "./audit-messages.ts";
-import type { AuditPlan } from "./audit-types.ts";
-import {
-  branchApplyProgressFromMessage,
-  branchApplyProgressToMessage,
-  branchCommandFromMessage,
-  branchCommandToMessage,
-  branchFromMessage,
-  branchToMessage,
-  logPositionFromMessage,
-} from "./branch-messages.ts";
-import type { CommitRecord, LinkMeasurement } from "./connections.ts";
-import type { AdminDefinition } from "./gen/kvorum/v1/Admin.ts";
-import { type JournalCursor, journalPageFromMessage, journalPageToMessage } from "./journal-messages.ts";
-import { plainBytes } from "./key-message.ts";
+// The RPCs of the Admin service, one row each. The operator's connection and the node's service are both built from this table, and
+// take their types from it. An RPC takes and returns its generated messages, unless its row converts them.
+import { type DatacenterId, KvorumError } from "@kvorum/base";
+import { adminCodecOf, type MessageCodec } from "./admin-codec.ts";
+import type { MemberAddress, NodeStatus } from "./connections.ts";
+import type {
+  Admin,
+  Branch,
+  BranchCommand,
+  ControlResponse,
+  EndedEpoch,
+  JournalCursor,
+  LinkMeasurement,
+  Observation as ObservationMessage,
+} from "./gen/admin.ts";
 import {
   APPLY_BRANCH_TIMEOUT_MS,
   CONTROL_TIMEOUT_MS,
@@ -48,62 +22,54 @@ import {
   READ_BRANCH_TIMEOUT_MS,
   READ_COMMITS_TIMEOUT_MS,
   READ_STATE_TIMEOUT_MS,
+  TRACED_INDEXES_MAX,
 } from "./limits.ts";
 import { nodeStatusFromMessage, nodeStatusToMessage } from "./node-status-message.ts";
-import { type ObserveRequest, observationFromMessage, observationToMessage } from "./observation.ts";
-import type {
-  BranchCommand,
-  BranchInfo,
-  EpochTailBatch,
-  Fork,
-  LogPosition,
-  LogRequest,
-  MemberAddress,
-  NodeLogPage,
-} from "./operator-types.ts";
-import { type QueueQuery, queueInspectionFromMessage, queueInspectionToMessage } from "./queue-inspection.ts";
-import { stateChunkFromMessage, stateChunkToMessage } from "./state-messages.ts";
-import { tracedIndexesFromMessage, tracesFromMessage, tracesToMessage } from "./trace-messages.ts";
+import { queueInspectionFromMessage, queueInspectionToMessage } from "./queue-inspection.ts";
+import type { RpcKind } from "./services.ts";
+
+export type Observation = Omit<ObservationMessage, "status"> & { readonly status: NodeStatus };
+
+/** `ended` is absent, except from beginEpoch at a node of a recent release. */
+export type LogPosition = Omit<ControlResponse, "ended"> & { readonly ended?: EndedEpoch };
 
 /** Encodes what the sender has, and decodes the message into what the receiver gets. */
-type Codec<Sent, Message, Decoded, Received> = readonly [(value: Sent) => Message, (message: Decoded) => Received];
+type Codec<Sent, Message, Received> = readonly [(value: Sent) => Message, (message: Message) => Received];
 
-type MethodName = keyof { [Name in keyof AdminDefinition as string extends Name ? never : Name]: Name } & string;
-type MessageCodec<Name extends MethodName, Side extends "request" | "response", Sent, Received> = Codec<
-  Sent,
-  Parameters<AdminDefinition[Name][`${Side}Serialize`]>[0],
-  ReturnType<AdminDefinition[Name][`${Side}Deserialize`]>,
-  Received
->;
+// biome-ignore lint/suspicious/noConfusingVoidType: an empty message is neither passed nor returned
+type ValueOf<Message> = keyof Message extends never ? void : Message;
 
-interface Rpc<Name extends MethodName, Argument, Request, Result, Response> {
+interface Rpc<Name extends keyof Admin, Argument, Request, Result, Response> {
   /** For error messages: what was attempted. */
   readonly attempt: string | ((argument: NoInfer<Argument>) => string);
   /** Default: ADMIN_TIMEOUT_MS_DEFAULT. */
   readonly timeoutMs?: number | ((argument: NoInfer<Argument>) => number);
-  /** Absent: the message is empty. */
-  readonly request?: MessageCodec<Name, "request", Argument, Request>;
-  readonly response?: MessageCodec<Name, "response", Result, Response>;
+  readonly request?: Codec<Argument, Admin[Name]["request"], Request>;
+  readonly response?: Codec<Result, Admin[Name]["response"], Response>;
 }
 
-/** `duplex` is called like `unary`, but the calls of a connection share one stream. */
-type RpcKind = "unary" | "duplex" | "stream";
-
+/** A `duplex` RPC is called like a `unary` one, but the calls of a connection share one stream. */
 function rowOf<Kind extends RpcKind>(kind: Kind) {
-  return <Name extends MethodName, Argument = void, Request = void, Result = void, Response = void>(
+  return <
+    Name extends keyof Admin,
+    Argument = ValueOf<Admin[Name]["request"]>,
+    Request = ValueOf<Admin[Name]["request"]>,
+    Result = ValueOf<Admin[Name]["response"]>,
+    Response = ValueOf<Admin[Name]["response"]>,
+  >(
     name: Name,
     rpc: Rpc<Name, Argument, Request, Result, Response>,
-  ): AdminRpc<Kind, Argument, Request, Result, Response> => ({ kind, name, ...rpc });
+  ) => ({ kind, name, ...rpc }) as AdminRpc<Kind, Argument, Request, Result, Response>;
 }
 
 /** A row, without the types of its messages. */
 export interface AdminRpc<Kind = RpcKind, Argument = unknown, Request = unknown, Result = unknown, Response = unknown> {
   readonly kind: Kind;
-  readonly name: MethodName;
+  readonly name: keyof Admin;
   readonly attempt: string | ((argument: Argument) => string);
   readonly timeoutMs?: number | ((argument: Argument) => number);
-  readonly request?: Codec<Argument, unknown, never, Request>;
-  readonly response?: Codec<Result, unknown, never, Response>;
+  readonly request?: Codec<Argument, unknown, Request>;
+  readonly response?: Codec<Result, unknown, Response>;
 }
 
 const unary = rowOf("unary");
@@ -111,40 +77,19 @@ const duplex = rowOf("duplex");
 const stream = rowOf("stream");
 
 const POSITION = [
-  ({ ended, ...position }: LogPosition) =>
-    ended === undefined ? position : { ...position, ended: { ...ended, voters: [...ended.voters] } },
-  logPositionFromMessage,
+  (position: LogPosition): ControlResponse => ({ ended: null, ...position }),
+  ({ ended, ...position }: ControlResponse): LogPosition => (ended === null ? position : { ...position, ended }),
 ] as const;
 
 const BRANCH_ID = [(id: string) => ({ id }), ({ id }: { readonly id: string }) => id] as const;
 
-type Ids = readonly DatacenterId[];
-
 /** Every call throws KvorumError unreachable or deadline_exceeded; one for the leader throws not_leader at other nodes. */
 export const ADMIN_RPCS = {
   getStatus: unary("GetStatus", { attempt: "get status", response: [nodeStatusToMessage, nodeStatusFromMessage] }),
-  configureWan: unary("ConfigureWan", {
-    attempt: "configure WAN",
-    request: [wanChangeToMessage, wanChangeFromMessage],
-    response: [
-      ({ enabled, active }: { enabled: boolean; active: readonly LinkChange[] }) => ({
-        enabled,
-        active: active.map(linkChangeToMessage),
-      }),
-      ({ enabled, active }) => ({ enabled, active: active.map(linkChangeFromMessage) }),
-    ],
-  }),
-  configureAdversary: unary("ConfigureAdversary", {
-    attempt: "configure the adversary",
-    request: [
-      ({ boundMs }: { boundMs: number | null }) => (boundMs === null ? {} : { boundMs }),
-      ({ boundMs }) => boundMs ?? null,
-    ],
-  }),
-  configureDisk: unary("ConfigureDisk", {
-    attempt: "configure the disk",
-    request: [(settings: { flushDelayMs: number }) => settings, ({ flushDelayMs }) => flushDelayMs],
-  }),
+  configureWan: unary("ConfigureWan", { attempt: "configure WAN" }),
+  configureAdversary: unary("ConfigureAdversary", { attempt: "configure the adversary" }),
+  /** @throws KvorumError invalid_argument — the delay is too long */
+  configureDisk: unary("ConfigureDisk", { attempt: "configure the disk" }),
   /** Starts PAUSE_LEAD_MS after the response. @throws KvorumError invalid_argument — longer than PAUSE_MS_MAX */
   pause: unary("Pause", {
     attempt: "pause",
@@ -154,77 +99,59 @@ export const ADMIN_RPCS = {
     attempt: "measure links",
     timeoutMs: (options) => (options?.timeoutMs ?? MEASURE_TIMEOUT_MS_DEFAULT) + MEASURE_GRACE_MS,
     request: [
-      (options: { samples?: number; timeoutMs?: number } | undefined) => options ?? {},
+      (options: { samples?: number; timeoutMs?: number } | undefined) => ({ samples: 0, timeoutMs: 0, ...options }),
       ({ samples, timeoutMs }) => ({
         samples: samples || MEASURE_SAMPLES_DEFAULT,
         timeoutMs: timeoutMs || MEASURE_TIMEOUT_MS_DEFAULT,
       }),
     ],
-    response: [
-      (links: readonly LinkMeasurement[]) => ({ links: links.map(linkMeasurementToMessage) }),
-      ({ links }) => links.map(linkMeasurementFromMessage),
-    ],
+    response: [(links: readonly LinkMeasurement[]) => ({ links }), ({ links }) => links],
   }),
-  takeFigures: unary("TakeFigures", {
-    attempt: "take measurements",
-    request: [(options: { reset: boolean }) => options, ({ reset }) => ({ reset })],
-    response: [measurementsToMessage, measurementsFromMessage],
-  }),
+  takeFigures: unary("TakeFigures", { attempt: "take measurements" }),
   readJournal: unary("ReadJournal", {
     attempt: "read the journal",
-    request: [(cursor: JournalCursor | null) => ({ cursor }), ({ cursor }): JournalCursor | null => cursor],
-    response: [journalPageToMessage, journalPageFromMessage],
+    request: [(cursor: JournalCursor | null) => ({ cursor }), ({ cursor }) => cursor],
   }),
   /** @throws KvorumError internal — the node runs a release before 0.4 */
   observe: duplex("Observe", {
     attempt: "observe the node",
-    request: [(request: ObserveRequest) => request, (request): ObserveRequest => request],
-    response: [observationToMessage, observationFromMessage],
+    response: [
+      (observation: Observation) => ({ ...observation, status: nodeStatusToMessage(observation.status) }),
+      (message): Observation => ({ ...message, status: nodeStatusFromMessage(message.status) }),
+    ],
   }),
+  /** Only recent entries have traces. @throws KvorumError invalid_argument — more than TRACED_INDEXES_MAX */
   traceEntries: unary("TraceEntries", {
     attempt: "trace entries",
-    request: [(indexes: readonly number[]) => ({ indexes: [...indexes] }), tracedIndexesFromMessage],
-    response: [tracesToMessage, tracesFromMessage],
+    request: [(indexes: readonly number[]) => ({ indexes }), ({ indexes }) => validTracedIndexes(indexes)],
   }),
   /** Committed writes in log order, in batches; without `toIndex`, up to the applied index. */
   readCommits: stream("ReadCommits", {
     attempt: "read commits",
     timeoutMs: READ_COMMITS_TIMEOUT_MS,
     request: [
-      (range: { fromIndex: number; toIndex?: number }) => range,
+      (range: { fromIndex: number; toIndex?: number }) => ({ toIndex: 0, ...range }),
       ({ fromIndex, toIndex }) => ({ fromIndex, toIndex: toIndex || null }),
-    ],
-    response: [
-      ({ commits, appliedIndex }: { commits: readonly CommitRecord[]; appliedIndex: number }) => ({
-        commits: commits.map(commitRecordToMessage),
-        appliedIndex,
-      }),
-      ({ commits, appliedIndex }) => ({ commits: commits.map(commitRecordFromMessage), appliedIndex }),
     ],
   }),
 
-  startAudit: unary("StartAudit", {
-    attempt: "start an audit",
-    request: [(plan: AuditPlan) => plan, auditPlanFromMessage],
-  }),
+  /** Discards the running audit, if any. */
+  startAudit: unary("StartAudit", { attempt: "start an audit" }),
+  /** Reads already served still get their verdict. Does nothing if no audit is running. */
   stopAudit: unary("StopAudit", { attempt: "stop the audit" }),
-  takeAudit: unary("TakeAudit", { attempt: "take the audit", response: [auditToMessage, auditFromMessage] }),
+  takeAudit: unary("TakeAudit", { attempt: "take the audit" }),
 
   /** Resolves when the configuration is committed. @throws KvorumError change_in_flight — another change is in progress */
   changeConfiguration: unary("ChangeConfiguration", {
     attempt: "change the configuration",
     timeoutMs: CONTROL_TIMEOUT_MS,
-    request: [
-      ({ voters, learners }: { voters: Ids; learners: Ids }) => ({ voters: [...voters], learners: [...learners] }),
-      ({ voters, learners }) => ({ voters: voters.map(parseDatacenterId), learners: learners.map(parseDatacenterId) }),
-    ],
     response: POSITION,
   }),
   /** Resolves when the node is no longer the leader. @throws KvorumError change_in_flight */
   transferLeadership: unary("TransferLeadership", {
     attempt: (to) => `transfer the leadership to ${to}`,
     timeoutMs: CONTROL_TIMEOUT_MS,
-    request: [(to: DatacenterId) => ({ to }), ({ to }) => parseDatacenterId(to)],
+    request: [(to: DatacenterId) => ({ to }), ({ to }) => to],
     response: POSITION,
   }),
   /**
@@ -234,16 +161,12 @@ export const ADMIN_RPCS = {
   beginEpoch: unary("BeginEpoch", {
     attempt: "begin an epoch",
     timeoutMs: CONTROL_TIMEOUT_MS,
-    request: [
-      ({ voters, isPrimaryDown }: { voters: Ids; isPrimaryDown: boolean }) => ({ voters: [...voters], isPrimaryDown }),
-      ({ voters, isPrimaryDown }) => ({ voters: voters.map(parseDatacenterId), isPrimaryDown }),
-    ],
     response: POSITION,
   }),
   /** At a voter: it leaves the current epoch permanently. */
   fence: unary("Fence", {
     attempt: "fence a voter",
-    request: [(claimant: DatacenterId) => ({ claimant }), ({ claimant }) => parseDatacenterId(claimant)],
+    request: [(claimant: DatacenterId) => ({ claimant }), ({ claimant }) => claimant],
     response: POSITION,
   }),
   /** Registers a datacenter with the node. Idempotent. */
@@ -257,8 +180,8 @@ export const ADMIN_RPCS = {
         httpAddress: http,
       }),
       ({ datacenter, region, grpcAddress, httpAddress }): MemberAddress => ({
-        datacenter: parseDatacenterId(datacenter),
-        region: parseRegion(region),
+        datacenter,
+        region,
         grpc: grpcAddress,
         http: httpAddress,
       }),
@@ -268,42 +191,30 @@ export const ADMIN_RPCS = {
   /** @throws KvorumError invalid_argument — the datacenter is still in the configuration */
   removeMember: unary("RemoveMember", {
     attempt: (datacenter) => `remove ${datacenter}`,
-    request: [(datacenter: DatacenterId) => ({ datacenter }), ({ datacenter }) => parseDatacenterId(datacenter)],
+    request: [(datacenter: DatacenterId) => ({ datacenter }), ({ datacenter }) => datacenter],
   }),
 
   listBranches: unary("ListBranches", {
     attempt: "list branches",
-    response: [
-      (branches: readonly BranchInfo[]) => ({ branches: branches.map(branchToMessage) }),
-      ({ branches }) => branches.map(branchFromMessage),
-    ],
+    response: [(branches: readonly Branch[]) => ({ branches }), ({ branches }) => branches],
   }),
   /** Commands in log order. @throws KvorumError invalid_argument — the node has no such branch */
   readBranch: stream("ReadBranch", {
     attempt: (id) => `read branch ${id}`,
     timeoutMs: READ_BRANCH_TIMEOUT_MS,
     request: BRANCH_ID,
-    response: [
-      (commands: readonly BranchCommand[]) => ({ commands: commands.map(branchCommandToMessage) }),
-      ({ commands }) => commands.map(branchCommandFromMessage),
-    ],
+    response: [(commands: readonly BranchCommand[]) => ({ commands }), ({ commands }) => commands],
   }),
   /** Reapplies the commands in order, each with its original bytes and commit id. The last value is the total. */
   applyBranch: stream("ApplyBranch", {
     attempt: (id) => `apply branch ${id}`,
     timeoutMs: APPLY_BRANCH_TIMEOUT_MS,
     request: BRANCH_ID,
-    response: [branchApplyProgressToMessage, branchApplyProgressFromMessage],
   }),
   /** From the log and branches. No batches: the node cannot determine which entries it had. */
   readEpochTail: stream("ReadEpochTail", {
     attempt: ({ epoch, forkIndex }) => `read epoch ${epoch} after ${forkIndex}`,
     timeoutMs: READ_BRANCH_TIMEOUT_MS,
-    request: [({ epoch, forkIndex }: Fork) => ({ epoch, forkIndex }), forkFromMessage],
-    response: [
-      ({ commitIndex, frames }: EpochTailBatch) => ({ commitIndex, frames: [...frames] }),
-      ({ commitIndex, frames }): EpochTailBatch => ({ commitIndex, frames: frames.map(plainBytes) }),
-    ],
   }),
 
   /**
@@ -314,33 +225,12 @@ export const ADMIN_RPCS = {
   readState: stream("ReadState", {
     attempt: "read the state",
     timeoutMs: READ_STATE_TIMEOUT_MS,
-    response: [stateChunkToMessage, stateChunkFromMessage],
   }),
   /** @throws KvorumError resource_exhausted, replica_diverged, data_corrupt — another node may be able to answer */
-  readLog: unary("ReadLog", {
-    attempt: "read the log",
-    request: [(request: LogRequest) => request, validLogRequest],
-    response: [
-      (page: NodeLogPage) => ({
-        ...page,
-        ancestors: [...page.ancestors],
-        lineage: [...page.lineage],
-        frames: [...page.frames],
-      }),
-      (page): NodeLogPage => ({
-        ...page,
-        lineage: page.lineage.map((step) => ({
-          epoch: createEpoch(step.epoch),
-          startIndex: createLogIndex(step.startIndex),
-        })),
-        frames: page.frames.map(plainBytes),
-      }),
-    ],
-  }),
+  readLog: unary("ReadLog", { attempt: "read the log" }),
   /** @throws KvorumError permission_denied — the token may not read the database */
   inspectQueue: unary("InspectQueue", {
     attempt: "inspect the queue",
-    request: [(query: QueueQuery) => query, (query): QueueQuery => query],
     response: [queueInspectionToMessage, queueInspectionFromMessage],
   }),
 };
@@ -382,20 +272,22 @@ export type AdminHandlers = {
     : never;
 };
 
-function forkFromMessage({ epoch, forkIndex }: { readonly epoch: number; readonly forkIndex: number }): Fork {
-  if (epoch > EPOCH_MAX || forkIndex > LOG_INDEX_MAX) {
-    throw new KvorumError(
-      "invalid_argument",
-      `cannot read epoch ${epoch} after ${forkIndex}: name an epoch up to ${EPOCH_MAX} and an index up to ${LOG_INDEX_MAX}`,
-    );
+/** The whole conversion of one side of an RPC: that of its row, if any, and that of its message. */
+export function codecOf(row: AdminRpc, side: "request" | "response"): MessageCodec {
+  const { isEmpty, encode, decode } = adminCodecOf(row.name, side === "request" ? "Request" : "Response");
+  if (isEmpty) {
+    return { isEmpty, encode: () => ({}), decode: () => undefined };
   }
-  return { epoch: createEpoch(epoch), forkIndex: createLogIndex(forkIndex) };
+  const [toMessage, fromMessage] = row[side] ?? [(value) => value, (message) => message];
+  return { isEmpty, encode: (value) => encode(toMessage(value)), decode: (message) => fromMessage(decode(message)) };
 }
 
-function validLogRequest(request: LogRequest): LogRequest {
-  const index = request.archived?.index ?? 0;
-  if (index > LOG_INDEX_MAX) {
-    throw new KvorumError("invalid_argument", `an archived index is at most ${LOG_INDEX_MAX}, found ${index}`);
+function validTracedIndexes(indexes: readonly number[]): readonly number[] {
+  if (indexes.length > TRACED_INDEXES_MAX) {
+    throw new KvorumError(
+      "invalid_argument",
+      `at most ${TRACED_INDEXES_MAX} entries are traced at once, found ${indexes.length}`,
+    );
   }
-  return request;
+  return indexes;
 }

@@ -14,7 +14,7 @@ import {
   times,
 } from "@kvorum/base";
 import { type AuditMetadata, CLIENT_ID_BYTES, clientIdFromBytes, type SequenceRange } from "@kvorum/kv";
-import type { AuditWords__Output as AuditMetadataMessage } from "./gen/kvorum/v1/AuditWords.ts";
+import type { AuditWords as AuditMetadataMessage } from "./gen/kv.ts";
 import { bookmarkFromMessage } from "./versionstamp-message.ts";
 
 const HAS_CLIENT_ID = 1;

@@ -1,16 +1,15 @@
 // Converts the unary messages that list and drop databases to and from operations and outcomes.
 import { KvorumError } from "@kvorum/base";
 import type { DatabaseInfo, Operation } from "@kvorum/kv";
-import type { DropDatabaseRequest__Output as DropDatabaseRequest } from "./gen/kvorum/v1/DropDatabaseRequest.ts";
-import type { ListDatabasesRequest__Output as ListDatabasesRequest } from "./gen/kvorum/v1/ListDatabasesRequest.ts";
-import type { ListDatabasesResponse } from "./gen/kvorum/v1/ListDatabasesResponse.ts";
+import type { DropDatabaseRequest, ListDatabasesRequest, ListDatabasesResponse } from "./gen/kv.ts";
 import { timeoutMsFromMessage } from "./request-fields.ts";
+import type { MessageInit } from "./services.ts";
 
 export function operationFromListDatabases(request: ListDatabasesRequest): Operation {
   return { kind: "list_databases", timeoutMs: timeoutMsFromMessage(request) };
 }
 
-export function databasesToMessage(databases: readonly DatabaseInfo[]): ListDatabasesResponse {
+export function databasesToMessage(databases: readonly DatabaseInfo[]): MessageInit<ListDatabasesResponse> {
   return { databases: databases.map((database) => ({ ...database })) };
 }
 

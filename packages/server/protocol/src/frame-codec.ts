@@ -2,7 +2,7 @@
 // lone operation, proto-loader's generic codec takes several us per frame and this one takes 1 us. The bytes are
 // identical.
 import { assert } from "@kvorum/base";
-import type { PeerFrame__Output } from "./gen/kvorum/v1/PeerFrame.ts";
+import type { PeerFrame as PeerFrameMessage } from "./gen/replication.ts";
 import { readVarint, skip, take } from "./protobuf-reader.ts";
 
 /** The encoder and decoder that a gRPC method needs. */
@@ -45,7 +45,7 @@ export const sessionFrameCodec: FrameCodec<PackedFrame, PackedFrame> = {
   decode: readSessionFrame,
 };
 
-export const peerFrameCodec: FrameCodec<PeerFrame, PeerFrame__Output> = {
+export const peerFrameCodec: FrameCodec<PeerFrame, PeerFrameMessage> = {
   encode: ({ packed, sentAtMs, unfinished, sharedUse, history }) => {
     const optionalBytes = fieldBytes(sharedUse) + fieldBytes(history);
     const frame = Buffer.allocUnsafe(fieldBytes(packed) + 1 + DOUBLE_BYTES + 2 + optionalBytes);
@@ -106,8 +106,12 @@ function readSessionFrame(bytes: Buffer): PackedFrame {
   return frame;
 }
 
-function readPeerFrame(bytes: Buffer): PeerFrame__Output {
-  const frame: PeerFrame__Output = { packed: EMPTY, sentAtMs: 0, unfinished: false };
+function readPeerFrame(bytes: Buffer): PeerFrameMessage {
+  const frame: { -readonly [Field in keyof PeerFrameMessage]: PeerFrameMessage[Field] } = {
+    packed: EMPTY,
+    sentAtMs: 0,
+    unfinished: false,
+  };
   for (const cursor = { bytes, at: 0 }; cursor.at < bytes.length; ) {
     const tag = readVarint(cursor);
     if (tag === PACKED_TAG) {

@@ -1,26 +1,22 @@
 // The committed types of src/gen are those of proto/.
 import { execFileSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import protobuf from "protobufjs";
 import { expect, test } from "vitest";
-
-const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
-
-function filesIn(directory: string): Readonly<Record<string, string>> {
-  const names = globSync("**/*.ts", { cwd: directory }).sort();
-  return Object.fromEntries(names.map((name) => [name, readFileSync(join(directory, name), "utf8")]));
-}
+import { ADMIN_TYPES } from "./admin-types.ts";
+import { PROTO_FILES } from "./services.ts";
 
 test("generated types: a fresh run of npm run generate changes nothing", () => {
-  const directory = mkdtempSync(join(tmpdir(), "kvorum-gen-"));
-  try {
-    execFileSync(process.execPath, [join(ROOT, "tools/generate-proto.mjs"), "--out", directory]);
-    const fresh = filesIn(directory);
-    expect(Object.keys(fresh).length).toBeGreaterThan(10);
-    expect(filesIn(join(ROOT, "packages/server/protocol/src/gen"))).toEqual(fresh);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  const generator = fileURLToPath(new URL("../../../../tools/generate-proto.ts", import.meta.url));
+  expect(() => execFileSync(process.execPath, [generator, "--check"], { stdio: "pipe" })).not.toThrow();
+});
+
+test("generated types: every path with a domain type is in admin.proto", () => {
+  const root = protobuf.loadSync(PROTO_FILES.map(({ path }) => path));
+  const unknown = [...ADMIN_TYPES.keys()].filter((path) => {
+    const [message = "", field] = path.split(".");
+    const { fields } = root.lookupType(`kvorum.v1.${message}`);
+    return field !== undefined && !(field in fields);
+  });
+  expect(unknown).toEqual([]);
 });

@@ -1,79 +1,76 @@
-export type { OperatorConnection } from "./admin-connection.ts";
-export { connectAdmin } from "./admin-connection.ts";
+export { type AdminConnection, connectAdmin } from "./admin-connection.ts";
 export {
-  clusterViewToMessage,
-  commitRecordToMessage,
-  linkChangeToMessage,
-  linkMeasurementToMessage,
-  measurementsToMessage,
-  wanChangeFromMessage,
-} from "./admin-messages.ts";
-export { ADMIN_RPCS, type AdminHandlers, type AdminRpc } from "./admin-rpcs.ts";
-export { auditPlanFromMessage, auditToMessage } from "./audit-messages.ts";
-export type {
-  AuditCalls,
-  AuditExample,
-  AuditGroup,
-  AuditGroupTotals,
-  AuditMissedVersion,
-  AuditOpenRead,
-  AuditPlan,
-  AuditResponse,
-  AuditStaleRead,
-  EncodedHistogram,
-  NodeAudit,
-} from "./audit-types.ts";
-export { branchApplyProgressToMessage, branchCommandToMessage, branchToMessage } from "./branch-messages.ts";
+  ADMIN_RPCS,
+  type AdminHandlers,
+  type AdminRpc,
+  codecOf,
+  type LogPosition,
+  type Observation,
+} from "./admin-rpcs.ts";
+export { isStateTable } from "./admin-types.ts";
 export { CONNECTION_REASONS } from "./client/call-error.ts";
 export { type ClientAccess, type ClientTls, completeAccess } from "./client/client-access.ts";
 export { reserveLookupThreads, socketLookup } from "./client/host-lookup.ts";
 export { connectKv } from "./client/kv-connection.ts";
 export type {
-  AdminConnection,
-  ArchiveStatus,
   CatchUp,
   ClusterView,
-  CommitRecord,
   DatacenterAddress,
-  EntryTrace,
   KvConnection,
   KvConnectionOptions,
-  LinkMeasurement,
-  NodeEvent,
-  NodeMeasurements,
-  NodeRuntime,
+  MemberAddress,
   NodeStatus,
-  NodeTraces,
   Pong,
-  RpoExposure,
-  SentMessages,
   SessionEvents,
   SessionStream,
-  SettingsDifference,
-  StaleReadCounts,
 } from "./connections.ts";
 export { databasesToMessage, operationFromDropDatabase, operationFromListDatabases } from "./database-messages.ts";
 export { type DialOptions, dial } from "./dial.ts";
 export { encodeFileDescriptor } from "./file-descriptor.ts";
-export type { KvHandlers as KvServiceHandlers } from "./gen/kvorum/v1/Kv.ts";
-export type { PeerFrame as PeerFrameInput, PeerFrame__Output as PeerFrame } from "./gen/kvorum/v1/PeerFrame.ts";
-export type { ReplicationHandlers as ReplicationServiceHandlers } from "./gen/kvorum/v1/Replication.ts";
 export type {
-  SessionFrame as SessionFrameInput,
-  SessionFrame__Output as SessionFrame,
-} from "./gen/kvorum/v1/SessionFrame.ts";
-export type { TokensHandlers as TokenServiceHandlers } from "./gen/kvorum/v1/Tokens.ts";
-export type { WatchRequest__Output as WatchRequest } from "./gen/kvorum/v1/WatchRequest.ts";
-export type { WatchResponse } from "./gen/kvorum/v1/WatchResponse.ts";
-export {
-  type JournalCursor,
-  type JournalEntry,
-  type JournalPage,
-  type JournalQuorum,
-  type JournalRead,
-  type JournalStep,
-  journalPageToMessage,
-} from "./journal-messages.ts";
+  ApplyBranchProgress as BranchApplyProgress,
+  ArchivePosition,
+  ArchiveStatus,
+  Audit as NodeAudit,
+  AuditExample,
+  AuditGroup,
+  AuditGroupFigures as AuditGroupTotals,
+  AuditMissedVersion,
+  AuditOpenRead,
+  AuditTold as AuditResponse,
+  Branch as BranchInfo,
+  BranchCommand,
+  CommitRecord,
+  EntryTrace,
+  EpochTailBatch,
+  Figures as NodeMeasurements,
+  InspectQueueRequest as QueueQuery,
+  JournalCursor,
+  JournalEntry,
+  JournalPage,
+  JournalQuorum,
+  JournalRead,
+  JournalStep,
+  LinkMeasurement,
+  LogPage as NodeLogPage,
+  NodeEvent,
+  NodeRuntime,
+  ObserveRequest,
+  ReadEpochTailRequest as Fork,
+  ReadLogRequest as LogRequest,
+  RpoExposure,
+  SentMessages,
+  SettingsDifference,
+  StaleReadFigures as StaleReadCounts,
+  StartAuditRequest as AuditPlan,
+  StateChunk,
+  StatePosition,
+  StateRow,
+  TraceEntriesResponse as NodeTraces,
+} from "./gen/admin.ts";
+export type { DiscoverResponse, Kv as KvService, SessionFrame, WatchRequest, WatchResponse } from "./gen/kv.ts";
+export type { PeerFrame } from "./gen/replication.ts";
+export type { Tokens as TokenService } from "./gen/tokens.ts";
 export {
   AUDIT_PREFIX_PARTS_MAX,
   CONNECTION_WINDOW_BYTES,
@@ -97,8 +94,6 @@ export {
   FRAME_PARTS_KEY,
   SESSION_PINGS_KEY,
 } from "./metadata-keys.ts";
-export { nodeStatusToMessage } from "./node-status-message.ts";
-export type { Observation, ObserveRequest } from "./observation.ts";
 export {
   decodeOperations,
   encodeOperations,
@@ -107,21 +102,6 @@ export {
   writeOperation,
 } from "./operation-codec.ts";
 export { findOptions, readOptions, writeOptions } from "./operation-options.ts";
-export type {
-  ArchivePosition,
-  BranchApplyProgress,
-  BranchCommand,
-  BranchInfo,
-  EpochTailBatch,
-  Fork,
-  LogPosition,
-  LogRequest,
-  MemberAddress,
-  NodeLogPage,
-  StateChunk,
-  StatePosition,
-  StateRow,
-} from "./operator-types.ts";
 export {
   createPlaceMemory,
   decodeOutcomes,
@@ -132,7 +112,7 @@ export {
   readOutcome,
   writeOutcome,
 } from "./outcome-codec.ts";
-export { type QueueInspection, type QueueQuery, queueInspectionToMessage } from "./queue-inspection.ts";
+export type { QueueInspection } from "./queue-inspection.ts";
 export {
   operationFromFinishMessages,
   operationFromKeepMessages,
@@ -145,9 +125,7 @@ export {
   snapshotReadToMessage,
   watchToMessage,
 } from "./read-messages.ts";
-export { loadServices, PROTO_FILES, type ProtocolServices } from "./services.ts";
-export { isStateTable, stateChunkToMessage } from "./state-messages.ts";
+export { type HandlersOf, loadServices, type MessageInit, PROTO_FILES, type ProtocolServices } from "./services.ts";
 export { errorFromStatus, errorToStatus } from "./status-codes.ts";
 export { connectTokens, grantFromMessage, grantToMessage, type TokenConnection } from "./token-connection.ts";
-export { tracedIndexesFromMessage, tracesToMessage } from "./trace-messages.ts";
 export { atomicWriteToMessage, operationFromAtomicWrite } from "./write-messages.ts";

@@ -1,9 +1,8 @@
 // Keys in unary messages: encoded as Deno KV does, or as typed parts for clients that do not know that encoding.
 import { KvorumError } from "@kvorum/base";
 import { decodeKey, encodeKey, type Key, type KeyPart } from "@kvorum/keyspace";
-import type { Key__Output as KeyMessage } from "./gen/kvorum/v1/Key.ts";
-import type { KeyPart__Output as KeyPartMessage, KeyPart as KeyPartMessageInput } from "./gen/kvorum/v1/KeyPart.ts";
-import type { KeyParts as KeyPartsMessageInput } from "./gen/kvorum/v1/KeyParts.ts";
+import type { Key as KeyMessage, KeyPart as KeyPartMessage, KeyParts as KeyPartsMessage } from "./gen/kv.ts";
+import type { MessageInit } from "./services.ts";
 
 const BIGINT_PATTERN = /^-?[0-9]+$/;
 /** The digits of the largest key bigint (255 bytes), plus a sign. Longer text is rejected before parsing. */
@@ -46,7 +45,7 @@ export function keyBoundFromMessage(message: KeyMessage | null, field: string): 
  * The parts of a stored key; null if the bytes are not a valid key (a range bound written as a key by a session
  * client).
  */
-export function keyPartsToMessage(encoded: Uint8Array): KeyPartsMessageInput | null {
+export function keyPartsToMessage(encoded: Uint8Array): MessageInit<KeyPartsMessage> | null {
   let key: Key;
   try {
     key = decodeKey(encoded);
@@ -78,7 +77,7 @@ function partFromMessage(message: KeyPartMessage): KeyPart {
   return BigInt(message.bigint);
 }
 
-function partToMessage(part: KeyPart): KeyPartMessageInput {
+function partToMessage(part: KeyPart): MessageInit<KeyPartMessage> {
   if (part instanceof Uint8Array) {
     return { bytes: part };
   }

@@ -1,16 +1,7 @@
 // Admin.InspectQueue: its domain types and their protobuf messages.
-import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
+import type { DatacenterId } from "@kvorum/base";
 import type { QueueContents } from "@kvorum/kv";
-import type { InspectQueueResponse, InspectQueueResponse__Output } from "./gen/kvorum/v1/InspectQueueResponse.ts";
-import { plainBytes } from "./key-message.ts";
-import { versionstampFromMessage } from "./versionstamp-message.ts";
-
-export interface QueueQuery {
-  readonly database: string;
-  readonly messagesMax: number;
-  /** If set, a non-leader fails with `not_leader`, without scanning. */
-  readonly leaderOnly: boolean;
-}
+import type { InspectQueueResponse } from "./gen/admin.ts";
 
 /** A database's queue in the applied state of one replica. */
 export interface QueueInspection extends QueueContents {
@@ -30,20 +21,14 @@ export function queueInspectionToMessage({ counts, messages, ...source }: QueueI
   };
 }
 
-export function queueInspectionFromMessage(response: InspectQueueResponse__Output): QueueInspection {
+export function queueInspectionFromMessage(response: InspectQueueResponse): QueueInspection {
   const { ready, delayed, inFlight, messages, ...source } = response;
   return {
     ...source,
-    datacenter: parseDatacenterId(source.datacenter),
     counts: { ready, delayed, inFlight },
     messages: messages.map(({ inFlight: isInFlight, ...message }) => {
       const waiting = message.dueAtMs <= source.readAtMs ? "ready" : "delayed";
-      return {
-        ...message,
-        state: isInFlight ? "inFlight" : waiting,
-        versionstamp: versionstampFromMessage(message.versionstamp, "messages.versionstamp"),
-        payload: plainBytes(message.payload),
-      };
+      return { ...message, state: isInFlight ? "inFlight" : waiting };
     }),
   };
 }

@@ -1,11 +1,14 @@
 // Converts a queue listener's unary messages to and from queue steps and deliveries.
 import type { Delivery, DeliveryId, Operation } from "@kvorum/kv";
-import type { DeliveryId__Output as DeliveryIdMessage } from "./gen/kvorum/v1/DeliveryId.ts";
-import type { FinishMessagesRequest__Output as FinishMessagesRequest } from "./gen/kvorum/v1/FinishMessagesRequest.ts";
-import type { KeepMessagesRequest__Output as KeepMessagesRequest } from "./gen/kvorum/v1/KeepMessagesRequest.ts";
-import type { TakeMessagesRequest__Output as TakeMessagesRequest } from "./gen/kvorum/v1/TakeMessagesRequest.ts";
-import type { TakeMessagesResponse } from "./gen/kvorum/v1/TakeMessagesResponse.ts";
+import type {
+  DeliveryId as DeliveryIdMessage,
+  FinishMessagesRequest,
+  KeepMessagesRequest,
+  TakeMessagesRequest,
+  TakeMessagesResponse,
+} from "./gen/kv.ts";
 import { databaseFromMessage, timeoutMsFromMessage } from "./request-fields.ts";
+import type { MessageInit } from "./services.ts";
 import { versionstampFromMessage } from "./versionstamp-message.ts";
 
 type QueueOperation = Extract<Operation, { readonly kind: "queue" }>;
@@ -44,7 +47,7 @@ export function operationFromFinishMessages(request: FinishMessagesRequest): Que
   };
 }
 
-export function takeMessagesToMessage(deliveries: readonly Delivery[]): TakeMessagesResponse {
+export function takeMessagesToMessage(deliveries: readonly Delivery[]): MessageInit<TakeMessagesResponse> {
   return { deliveries: deliveries.map(({ payload, ...id }) => ({ id, payload })) };
 }
 

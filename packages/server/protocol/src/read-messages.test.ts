@@ -2,7 +2,7 @@
 import { createEpoch, createLogIndex } from "@kvorum/base";
 import { createVersionstamp, POSITION_MAX } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
-import type { SnapshotReadRequest__Output as SnapshotReadRequest } from "./gen/kvorum/v1/SnapshotReadRequest.ts";
+import type { SnapshotReadRequest } from "./gen/kv.ts";
 import { operationFromSnapshotRead, operationFromWatch } from "./read-messages.ts";
 
 function request(fields: Partial<SnapshotReadRequest>): SnapshotReadRequest {

@@ -3,17 +3,20 @@ import { KvorumError } from "@kvorum/base";
 import { singleKeyRange } from "@kvorum/keyspace";
 import type { Consistency, KvEntry, Operation, Outcome, Provenance, ReadRange, WatchOperation } from "@kvorum/kv";
 import { auditWordsFromMessage } from "./audit-metadata-codec.ts";
-import type { Entry as EntryMessage } from "./gen/kvorum/v1/Entry.ts";
-import type { KeyResult } from "./gen/kvorum/v1/KeyResult.ts";
-import type { Provenance as ProvenanceMessage } from "./gen/kvorum/v1/Provenance.ts";
-import type { ReadRange__Output as ReadRangeMessage } from "./gen/kvorum/v1/ReadRange.ts";
-import type { SnapshotReadRequest__Output as SnapshotReadRequest } from "./gen/kvorum/v1/SnapshotReadRequest.ts";
-import type { SnapshotReadResponse } from "./gen/kvorum/v1/SnapshotReadResponse.ts";
-import type { WatchRequest__Output as WatchRequest } from "./gen/kvorum/v1/WatchRequest.ts";
-import type { WatchResponse } from "./gen/kvorum/v1/WatchResponse.ts";
+import type {
+  Entry as EntryMessage,
+  KeyResult,
+  Provenance as ProvenanceMessage,
+  ReadRange as ReadRangeMessage,
+  SnapshotReadRequest,
+  SnapshotReadResponse,
+  WatchRequest,
+  WatchResponse,
+} from "./gen/kv.ts";
 import { keyBoundFromMessage, keyFromMessage, keyPartsToMessage } from "./key-message.ts";
 import { ENTRY_OVERHEAD_BYTES, RANGE_LIMIT_DEFAULT, RANGES_DEFAULT_BYTES_MAX } from "./limits.ts";
 import { databaseFromMessage, timeoutMsFromMessage } from "./request-fields.ts";
+import type { MessageInit } from "./services.ts";
 import { encodingToMessage } from "./value-message.ts";
 import { bookmarkFromMessage } from "./versionstamp-message.ts";
 
@@ -41,7 +44,10 @@ export function operationFromSnapshotRead(request: SnapshotReadRequest): ReadOpe
 }
 
 /** Ranges without a limit are truncated, so that a client with gRPC's default message limit can receive the response. */
-export function snapshotReadToMessage(outcome: ReadOutcome, request: SnapshotReadRequest): SnapshotReadResponse {
+export function snapshotReadToMessage(
+  outcome: ReadOutcome,
+  request: SnapshotReadRequest,
+): MessageInit<SnapshotReadResponse> {
   const keys = outcome.ranges.slice(0, request.keys.length).map(keyResultToMessage);
   let freeBytes = RANGES_DEFAULT_BYTES_MAX;
   const fits = (entry: KvEntry, position: number): boolean => {
@@ -78,7 +84,7 @@ export function operationFromWatch(request: WatchRequest, timeoutMs: number): Wa
   };
 }
 
-export function watchToMessage({ ranges, provenance }: ReadOutcome): WatchResponse {
+export function watchToMessage({ ranges, provenance }: ReadOutcome): MessageInit<WatchResponse> {
   return { keys: ranges.map(keyResultToMessage), provenance: provenanceToMessage(provenance) };
 }
 
@@ -111,7 +117,7 @@ function rangeFromMessage(message: ReadRangeMessage, index: number): ReadRange {
   };
 }
 
-function keyResultToMessage([entry]: readonly KvEntry[]): KeyResult {
+function keyResultToMessage([entry]: readonly KvEntry[]): MessageInit<KeyResult> {
   return entry === undefined ? {} : { entry: entryToMessage(entry) };
 }
 
@@ -120,7 +126,7 @@ function entryBytesMax({ key, value }: KvEntry): number {
   return 6 * key.length + value.data.length + ENTRY_OVERHEAD_BYTES;
 }
 
-function entryToMessage(entry: KvEntry): EntryMessage {
+function entryToMessage(entry: KvEntry): MessageInit<EntryMessage> {
   return {
     key: entry.key,
     value: { encoding: encodingToMessage(entry.value.encoding), data: entry.value.data },
@@ -129,7 +135,7 @@ function entryToMessage(entry: KvEntry): EntryMessage {
   };
 }
 
-function provenanceToMessage(provenance: Provenance): ProvenanceMessage {
+function provenanceToMessage(provenance: Provenance): MessageInit<ProvenanceMessage> {
   return {
     region: provenance.region,
     datacenter: provenance.datacenter,

@@ -1,21 +1,66 @@
-// The gRPC services of proto/, loaded at run time. tools/generate-proto.mjs generates their types from the same files.
+// The gRPC services of proto/, loaded at run time. tools/generate-proto.ts generates their types from the same files.
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type * as grpc from "@grpc/grpc-js";
 import { type MethodDefinition, makeClientConstructor } from "@grpc/grpc-js";
 import { mustExist } from "@kvorum/base";
 import protobuf from "protobufjs";
 import { type FrameCodec, peerFrameCodec, sessionFrameCodec } from "./frame-codec.ts";
-import type { ProtoGrpcType as AdminProto } from "./gen/admin.ts";
-import type { ProtoGrpcType as KvProto } from "./gen/kv.ts";
-import type { ProtoGrpcType as ReplicationProto } from "./gen/replication.ts";
-import type { ProtoGrpcType as TokensProto } from "./gen/tokens.ts";
+import type { Admin } from "./gen/admin.ts";
+import type { Kv } from "./gen/kv.ts";
+import type { Replication } from "./gen/replication.ts";
+import type { Tokens } from "./gen/tokens.ts";
+
+/** A message as its sender writes it: any field may be omitted. */
+export type MessageInit<Message> = Message extends Uint8Array
+  ? Uint8Array
+  : Message extends object
+    ? { readonly [Field in keyof Message]?: MessageInit<Message[Field]> }
+    : Message;
+
+/** What each kind of RPC looks like to its client and to its server. */
+interface RpcShapes<Request, Response> {
+  unary: {
+    call: (
+      request: MessageInit<Request>,
+      ...rest: [...CallSettings, done: grpc.requestCallback<Response>]
+    ) => grpc.ClientUnaryCall;
+    handler: grpc.handleUnaryCall<Request, MessageInit<Response>>;
+  };
+  stream: {
+    call: (request: MessageInit<Request>, ...rest: CallSettings) => grpc.ClientReadableStream<Response>;
+    handler: grpc.handleServerStreamingCall<Request, MessageInit<Response>>;
+  };
+  duplex: {
+    call: (...rest: CallSettings) => grpc.ClientDuplexStream<MessageInit<Request>, Response>;
+    handler: grpc.handleBidiStreamingCall<Request, MessageInit<Response>>;
+  };
+}
+type CallSettings = [] | [grpc.Metadata | grpc.CallOptions] | [grpc.Metadata, grpc.CallOptions];
+type ShapeOf<Rpc> = Rpc extends { kind: infer Kind extends RpcKind; request: infer Request; response: infer Response }
+  ? RpcShapes<Request, Response>[Kind]
+  : never;
+
+export type RpcKind = keyof RpcShapes<unknown, unknown>;
+export type HandlersOf<Service> = grpc.UntypedServiceImplementation & {
+  readonly [Name in keyof Service]: ShapeOf<Service[Name]>["handler"];
+};
+
+interface ClientConstructor<Service> {
+  new (
+    ...args: ConstructorParameters<typeof grpc.Client>
+  ): grpc.Client & {
+    readonly [Name in keyof Service & string as Name | Uncapitalize<Name>]: ShapeOf<Service[Name]>["call"];
+  };
+  readonly service: { readonly [Name in keyof Service]: MethodDefinition<unknown, unknown> };
+}
 
 /** Client constructors (each with its `service` definition). */
 export interface ProtocolServices {
-  readonly Kv: KvProto["kvorum"]["v1"]["Kv"];
-  readonly Replication: ReplicationProto["kvorum"]["v1"]["Replication"];
-  readonly Admin: AdminProto["kvorum"]["v1"]["Admin"];
-  readonly Tokens: TokensProto["kvorum"]["v1"]["Tokens"];
+  readonly Kv: ClientConstructor<Kv>;
+  readonly Replication: ClientConstructor<Replication>;
+  readonly Admin: ClientConstructor<Admin>;
+  readonly Tokens: ClientConstructor<Tokens>;
 }
 
 const PROTO_DIRECTORY = fileURLToPath(new URL("../../../../proto/", import.meta.url));
@@ -25,32 +70,32 @@ export const PROTO_FILES = ["kv", "replication", "admin", "tokens"]
   .map((name) => ({ name, path: join(PROTO_DIRECTORY, name) }));
 
 /**
- * The run-time representation of messages; must match tools/generate-proto.mjs. uint64 fields are numbers: indexes stay
+ * The run-time representation of messages; must match tools/generate-proto.ts. uint64 fields are numbers: indexes stay
  * below 2^48 and sequences below 2^53, and external input is validated when converted to domain types.
  */
-const LOADER_OPTIONS: protobuf.IConversionOptions = {
-  longs: Number,
-  enums: String,
-  defaults: true,
-  oneofs: true,
-};
+export const LOADER_OPTIONS: protobuf.IConversionOptions = { longs: Number, enums: String, defaults: true };
 
 const FRAME_CODECS: Readonly<Record<string, FrameCodec<never, unknown>>> = {
   SessionFrame: sessionFrameCodec,
   PeerFrame: peerFrameCodec,
 };
 
-let loaded: ProtocolServices | undefined;
+let loaded: { readonly root: protobuf.Root; readonly services: ProtocolServices } | undefined;
 
 /**
  * Loads the services. The files are parsed at the first call (about 25 ms), so a program that never dials skips that.
  */
 export function loadServices(): ProtocolServices {
   loaded ??= load();
-  return loaded;
+  return loaded.services;
 }
 
-function load(): ProtocolServices {
+export function findMethod(service: keyof ProtocolServices, name: string): protobuf.Method | undefined {
+  loaded ??= load();
+  return loaded.root.lookupService(`kvorum.v1.${service}`).methods[name];
+}
+
+function load(): NonNullable<typeof loaded> {
   const root = new protobuf.Root();
   root.loadSync(PROTO_FILES.map(({ path }) => path)).resolveAll();
   const clientOf = (name: keyof ProtocolServices): unknown => {
@@ -61,7 +106,8 @@ function load(): ProtocolServices {
     );
   };
   const names = ["Kv", "Replication", "Admin", "Tokens"] as const;
-  return Object.fromEntries(names.map((name) => [name, clientOf(name)])) as unknown as ProtocolServices;
+  const services = Object.fromEntries(names.map((name) => [name, clientOf(name)]));
+  return { root, services: services as unknown as ProtocolServices };
 }
 
 function definitionOf(service: string, method: protobuf.Method): MethodDefinition<unknown, unknown> {

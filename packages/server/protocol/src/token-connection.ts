@@ -2,11 +2,11 @@
 import { type Grant, type KeptToken, parseGrant } from "@kvorum/access";
 import type { ClientAccess } from "./client/client-access.ts";
 import { dial } from "./dial.ts";
-import type { ListTokensResponse__Output } from "./gen/kvorum/v1/ListTokensResponse.ts";
-import type { TokenGrant, TokenGrant__Output } from "./gen/kvorum/v1/TokenGrant.ts";
+import type { ListTokensResponse, TokenGrant } from "./gen/tokens.ts";
 import { type CallAttempt, callUnary } from "./grpc-call.ts";
 import { ADMIN_TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { OpenCalls } from "./open-calls.ts";
+import type { MessageInit } from "./services.ts";
 import { loadServices } from "./services.ts";
 
 export interface TokenConnection extends Disposable {
@@ -32,7 +32,7 @@ export function connectTokens(address: string, access: ClientAccess = {}): Token
     revoke: (name) =>
       callUnary(attempt("revoke a token"), (options, done) => client.revokeToken({ name }, options, done)),
     list: async () => {
-      const { grants } = await callUnary<ListTokensResponse__Output>(attempt("list the tokens"), (options, done) =>
+      const { grants } = await callUnary<ListTokensResponse>(attempt("list the tokens"), (options, done) =>
         client.listTokens({}, options, done),
       );
       return grants.map(grantFromMessage);
@@ -44,12 +44,12 @@ export function connectTokens(address: string, access: ClientAccess = {}): Token
   };
 }
 
-export function grantToMessage({ name, rights, databases, expiresAtMs }: Grant): TokenGrant {
+export function grantToMessage({ name, rights, databases, expiresAtMs }: Grant): MessageInit<TokenGrant> {
   return { name, rights: [...rights], databases: [...databases], ...(expiresAtMs === null ? {} : { expiresAtMs }) };
 }
 
 /** @throws KvorumError invalid_argument — see parseGrant */
-export function grantFromMessage(message: TokenGrant__Output | null): Grant {
+export function grantFromMessage(message: TokenGrant | null): Grant {
   const { name = "", rights = [], databases = [], expiresAtMs = null } = message ?? {};
   return parseGrant({ name, rights, databases, expiresAtMs });
 }

@@ -1,7 +1,7 @@
 // Values in unary messages.
 import { KvorumError } from "@kvorum/base";
 import type { EncodedValue, ValueEncoding } from "@kvorum/kv";
-import type { Value__Output as ValueMessage } from "./gen/kvorum/v1/Value.ts";
+import type { Value as ValueMessage } from "./gen/kv.ts";
 import { plainBytes } from "./key-message.ts";
 
 const ENCODING_NAMES = {

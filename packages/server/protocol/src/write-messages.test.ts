@@ -2,17 +2,19 @@
 import { createEpoch, createLogIndex, createWallMs } from "@kvorum/base";
 import { createVersionstamp, encodeKey } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
-import type { AtomicWriteRequest__Output as AtomicWriteRequest } from "./gen/kvorum/v1/AtomicWriteRequest.ts";
-import type { Enqueue__Output as EnqueueMessage } from "./gen/kvorum/v1/Enqueue.ts";
-import type { Key__Output as KeyMessage } from "./gen/kvorum/v1/Key.ts";
-import type { Mutation__Output as MutationMessage } from "./gen/kvorum/v1/Mutation.ts";
+import type {
+  AtomicWriteRequest,
+  Enqueue as EnqueueMessage,
+  Key as KeyMessage,
+  Mutation as MutationMessage,
+} from "./gen/kv.ts";
 import { operationFromFinishMessages, operationFromKeepMessages, operationFromTakeMessages } from "./queue-messages.ts";
 import { operationFromAtomicWrite } from "./write-messages.ts";
 
 const NOW = createWallMs(1_000_000);
 const KEY = encodeKey(["a"]);
 const NONE = Buffer.alloc(0);
-const key: KeyMessage = { form: "encoded", encoded: Buffer.from(KEY) };
+const key: KeyMessage = { encoded: Buffer.from(KEY) };
 const value = { encoding: "VALUE_ENCODING_LE64", data: Buffer.alloc(8) } as const;
 const operand = { encoding: "le64", data: new Uint8Array(8) };
 

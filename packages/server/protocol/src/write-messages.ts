@@ -14,16 +14,19 @@ import {
   type Outcome,
   type SumBounds,
 } from "@kvorum/kv";
-import type { AtomicWriteRequest__Output as AtomicWriteRequest } from "./gen/kvorum/v1/AtomicWriteRequest.ts";
-import type { AtomicWriteResponse } from "./gen/kvorum/v1/AtomicWriteResponse.ts";
-import type { Check__Output as CheckMessage } from "./gen/kvorum/v1/Check.ts";
-import type { CommitId__Output as CommitIdMessage } from "./gen/kvorum/v1/CommitId.ts";
-import type { Enqueue__Output as EnqueueMessage } from "./gen/kvorum/v1/Enqueue.ts";
-import type { Mutation__Output as MutationMessage } from "./gen/kvorum/v1/Mutation.ts";
-import type { SetMutation__Output as SetMessage } from "./gen/kvorum/v1/SetMutation.ts";
-import type { SumMutation__Output as SumMessage } from "./gen/kvorum/v1/SumMutation.ts";
+import type {
+  AtomicWriteRequest,
+  AtomicWriteResponse,
+  Check as CheckMessage,
+  CommitId as CommitIdMessage,
+  Enqueue as EnqueueMessage,
+  Mutation as MutationMessage,
+  SetMutation as SetMessage,
+  SumMutation as SumMessage,
+} from "./gen/kv.ts";
 import { keyFromMessage, plainBytes } from "./key-message.ts";
 import { databaseFromMessage, timeoutMsFromMessage } from "./request-fields.ts";
+import type { MessageInit } from "./services.ts";
 import { valueFromMessage } from "./value-message.ts";
 import { versionstampFromMessage } from "./versionstamp-message.ts";
 
@@ -53,7 +56,7 @@ export function operationFromAtomicWrite(request: AtomicWriteRequest, now: WallM
   return hasTimes(write) && !hasAbsoluteTime ? { ...commit, timesFromMs: now } : commit;
 }
 
-export function atomicWriteToMessage(outcome: CommitOutcome): AtomicWriteResponse {
+export function atomicWriteToMessage(outcome: CommitOutcome): MessageInit<AtomicWriteResponse> {
   if (outcome.kind === "check_failed") {
     return { ok: false, failedChecks: [...outcome.failedChecks] };
   }

@@ -1,6 +1,6 @@
 // Admin calls to individual nodes, each over its own connection.
 import { KvorumError, mustExist } from "@kvorum/base";
-import { connectAdmin, type OperatorConnection } from "@kvorum/protocol";
+import { type AdminConnection, connectAdmin } from "@kvorum/protocol";
 import { type ClusterRecord, type DatacenterRecord, type FoundNode, grpcAddressOf } from "./cluster-record.ts";
 import { findRefusal, isGone } from "./refusal.ts";
 import { isServing } from "./serving.ts";
@@ -8,7 +8,7 @@ import { isServing } from "./serving.ts";
 /** Runs one exchange with a node and closes the connection whatever happens. */
 export async function withAdmin<T>(
   node: DatacenterRecord,
-  exchange: (admin: OperatorConnection) => Promise<T>,
+  exchange: (admin: AdminConnection) => Promise<T>,
 ): Promise<T> {
   const admin = connectAdmin(grpcAddressOf(node), node.access?.());
   try {
@@ -25,7 +25,7 @@ export async function withAdmin<T>(
 export async function callNode<T>(
   record: ClusterRecord,
   node: DatacenterRecord,
-  exchange: (admin: OperatorConnection) => Promise<T>,
+  exchange: (admin: AdminConnection) => Promise<T>,
 ): Promise<T | null> {
   const isRemote = record.site.kind === "hosts";
   for (let mayRetry = !isRemote; ; mayRetry = false) {

@@ -1,7 +1,7 @@
 // Admin connections to every node for the duration of one command, reused for polling while a change is in flight.
 
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
-import { connectAdmin, type LogPosition, type NodeStatus, type OperatorConnection } from "@kvorum/protocol";
+import { type AdminConnection, connectAdmin, type LogPosition, type NodeStatus } from "@kvorum/protocol";
 import type { ControlRequest } from "@kvorum/replica";
 import type { ClusterClock } from "../cluster.ts";
 import { HOST_DIAL_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "../limits.ts";
@@ -24,7 +24,7 @@ export interface Answered<Answer> {
 export class ClusterConnections implements Operator, Disposable {
   readonly clock: ClusterClock = liveClock;
   readonly #record: ClusterRecord;
-  readonly #connections: ReadonlyMap<DatacenterId, OperatorConnection>;
+  readonly #connections: ReadonlyMap<DatacenterId, AdminConnection>;
   /** Other hosts that were not asked for their status yet. */
   readonly #undialed: Set<DatacenterId>;
 
@@ -40,7 +40,7 @@ export class ClusterConnections implements Operator, Disposable {
   }
 
   /** Dialed at its first call. */
-  of(datacenter: DatacenterId): OperatorConnection {
+  of(datacenter: DatacenterId): AdminConnection {
     return mustExist(this.#connections.get(datacenter), `the connection to ${datacenter}`);
   }
 
@@ -62,7 +62,7 @@ export class ClusterConnections implements Operator, Disposable {
 
   /** Asks every node at once. @throws KvorumError — as findRefusal finds it, when some node refuses and none answers */
   async askAll<Answer>(
-    call: (connection: OperatorConnection, datacenter: DatacenterId) => Promise<Answer>,
+    call: (connection: AdminConnection, datacenter: DatacenterId) => Promise<Answer>,
   ): Promise<readonly Answered<Answer>[]> {
     const answers = await Promise.all(
       this.#record.datacenters.map(async (node): Promise<Answered<Answer>> => {

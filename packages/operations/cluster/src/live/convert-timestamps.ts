@@ -1,12 +1,12 @@
 // A connection to a remote node that converts the timestamps of events, traces and audits to this machine's clocks, so
 // that they can be compared with each other and with clients' observations.
 import { createInstantMs, createWallMs } from "@kvorum/base";
-import type { JournalPage, NodeAudit, NodeMeasurements, NodeTraces, OperatorConnection } from "@kvorum/protocol";
+import type { AdminConnection, JournalPage, NodeAudit, NodeMeasurements, NodeTraces } from "@kvorum/protocol";
 import { CLOCK_OFFSET_AGE_MS_MAX } from "../limits.ts";
 import { type ClockOffset, measureClockOffset } from "./clock-offset.ts";
 import { liveClock } from "./live-clock.ts";
 
-export function convertTimestamps(admin: OperatorConnection): OperatorConnection {
+export function convertTimestamps(admin: AdminConnection): AdminConnection {
   let known: { readonly offset: ClockOffset; readonly atMs: number } | null = null;
   // Await the response first: the call may close a metrics window, which must not be delayed.
   const shifted = async <T>(asked: Promise<T>, shift: (answer: T, offset: ClockOffset) => T): Promise<T> => {
@@ -62,7 +62,7 @@ function shiftTraces(answer: NodeTraces, { monotonicMs }: ClockOffset): NodeTrac
   return { ...answer, traces };
 }
 
-type Missed = NodeAudit["examples"][number]["missed"];
+type Missed = NodeAudit["openReads"][number]["missed"][number];
 
 /** Assumes the latest acknowledgement and earliest read that the error allows, to avoid false violations. */
 function shiftAudit(audit: NodeAudit, { monotonicMs, wallMs, errorMs }: ClockOffset): NodeAudit {
@@ -80,7 +80,7 @@ function shiftAudit(audit: NodeAudit, { monotonicMs, wallMs, errorMs }: ClockOff
     examples: audit.examples.map((read) => ({
       ...read,
       readAtMs: createWallMs(read.readAtMs - wallMs),
-      missed: shiftMissed(read.missed),
+      committedAtMs: createWallMs(read.committedAtMs - wallMs),
     })),
     told: audit.told.map((told) => ({ ...told, atMs: createInstantMs(told.atMs - monotonicMs + uncertaintyMs) })),
     openReads: audit.openReads.map((read) => ({

@@ -1,201 +1,853 @@
-import type * as grpc from '@grpc/grpc-js';
-import type { MessageTypeDefinition } from '@grpc/proto-loader';
+// Generated from proto/kvorum/v1/admin.proto by tools/generate-proto.ts. Do not edit.
+import type { ClientId, DatacenterId, Epoch, InstantMs, LogIndex, Region, Term, WallMs } from "@kvorum/base";
+import type { Versionstamp } from "@kvorum/keyspace";
+import type { LinkChange, WanChange } from "@kvorum/wan";
 
-import type { AddMemberRequest as _kvorum_v1_AddMemberRequest, AddMemberRequest__Output as _kvorum_v1_AddMemberRequest__Output } from './kvorum/v1/AddMemberRequest.ts';
-import type { AdminClient as _kvorum_v1_AdminClient, AdminDefinition as _kvorum_v1_AdminDefinition } from './kvorum/v1/Admin.ts';
-import type { ApplyBranchProgress as _kvorum_v1_ApplyBranchProgress, ApplyBranchProgress__Output as _kvorum_v1_ApplyBranchProgress__Output } from './kvorum/v1/ApplyBranchProgress.ts';
-import type { ApplyBranchRequest as _kvorum_v1_ApplyBranchRequest, ApplyBranchRequest__Output as _kvorum_v1_ApplyBranchRequest__Output } from './kvorum/v1/ApplyBranchRequest.ts';
-import type { ArchivePosition as _kvorum_v1_ArchivePosition, ArchivePosition__Output as _kvorum_v1_ArchivePosition__Output } from './kvorum/v1/ArchivePosition.ts';
-import type { ArchiveStatus as _kvorum_v1_ArchiveStatus, ArchiveStatus__Output as _kvorum_v1_ArchiveStatus__Output } from './kvorum/v1/ArchiveStatus.ts';
-import type { Audit as _kvorum_v1_Audit, Audit__Output as _kvorum_v1_Audit__Output } from './kvorum/v1/Audit.ts';
-import type { AuditExample as _kvorum_v1_AuditExample, AuditExample__Output as _kvorum_v1_AuditExample__Output } from './kvorum/v1/AuditExample.ts';
-import type { AuditGroup as _kvorum_v1_AuditGroup, AuditGroup__Output as _kvorum_v1_AuditGroup__Output } from './kvorum/v1/AuditGroup.ts';
-import type { AuditGroupFigures as _kvorum_v1_AuditGroupFigures, AuditGroupFigures__Output as _kvorum_v1_AuditGroupFigures__Output } from './kvorum/v1/AuditGroupFigures.ts';
-import type { AuditMissedVersion as _kvorum_v1_AuditMissedVersion, AuditMissedVersion__Output as _kvorum_v1_AuditMissedVersion__Output } from './kvorum/v1/AuditMissedVersion.ts';
-import type { AuditOpenRead as _kvorum_v1_AuditOpenRead, AuditOpenRead__Output as _kvorum_v1_AuditOpenRead__Output } from './kvorum/v1/AuditOpenRead.ts';
-import type { AuditTold as _kvorum_v1_AuditTold, AuditTold__Output as _kvorum_v1_AuditTold__Output } from './kvorum/v1/AuditTold.ts';
-import type { BeginEpochRequest as _kvorum_v1_BeginEpochRequest, BeginEpochRequest__Output as _kvorum_v1_BeginEpochRequest__Output } from './kvorum/v1/BeginEpochRequest.ts';
-import type { Branch as _kvorum_v1_Branch, Branch__Output as _kvorum_v1_Branch__Output } from './kvorum/v1/Branch.ts';
-import type { BranchBatch as _kvorum_v1_BranchBatch, BranchBatch__Output as _kvorum_v1_BranchBatch__Output } from './kvorum/v1/BranchBatch.ts';
-import type { BranchCommand as _kvorum_v1_BranchCommand, BranchCommand__Output as _kvorum_v1_BranchCommand__Output } from './kvorum/v1/BranchCommand.ts';
-import type { CatchUp as _kvorum_v1_CatchUp, CatchUp__Output as _kvorum_v1_CatchUp__Output } from './kvorum/v1/CatchUp.ts';
-import type { ChangeConfigurationRequest as _kvorum_v1_ChangeConfigurationRequest, ChangeConfigurationRequest__Output as _kvorum_v1_ChangeConfigurationRequest__Output } from './kvorum/v1/ChangeConfigurationRequest.ts';
-import type { CommitBatch as _kvorum_v1_CommitBatch, CommitBatch__Output as _kvorum_v1_CommitBatch__Output } from './kvorum/v1/CommitBatch.ts';
-import type { CommitRecord as _kvorum_v1_CommitRecord, CommitRecord__Output as _kvorum_v1_CommitRecord__Output } from './kvorum/v1/CommitRecord.ts';
-import type { Configuration as _kvorum_v1_Configuration, Configuration__Output as _kvorum_v1_Configuration__Output } from './kvorum/v1/Configuration.ts';
-import type { ConfigureAdversaryRequest as _kvorum_v1_ConfigureAdversaryRequest, ConfigureAdversaryRequest__Output as _kvorum_v1_ConfigureAdversaryRequest__Output } from './kvorum/v1/ConfigureAdversaryRequest.ts';
-import type { ConfigureAdversaryResponse as _kvorum_v1_ConfigureAdversaryResponse, ConfigureAdversaryResponse__Output as _kvorum_v1_ConfigureAdversaryResponse__Output } from './kvorum/v1/ConfigureAdversaryResponse.ts';
-import type { ConfigureDiskRequest as _kvorum_v1_ConfigureDiskRequest, ConfigureDiskRequest__Output as _kvorum_v1_ConfigureDiskRequest__Output } from './kvorum/v1/ConfigureDiskRequest.ts';
-import type { ConfigureDiskResponse as _kvorum_v1_ConfigureDiskResponse, ConfigureDiskResponse__Output as _kvorum_v1_ConfigureDiskResponse__Output } from './kvorum/v1/ConfigureDiskResponse.ts';
-import type { ConfigureWanRequest as _kvorum_v1_ConfigureWanRequest, ConfigureWanRequest__Output as _kvorum_v1_ConfigureWanRequest__Output } from './kvorum/v1/ConfigureWanRequest.ts';
-import type { ConfigureWanResponse as _kvorum_v1_ConfigureWanResponse, ConfigureWanResponse__Output as _kvorum_v1_ConfigureWanResponse__Output } from './kvorum/v1/ConfigureWanResponse.ts';
-import type { ControlResponse as _kvorum_v1_ControlResponse, ControlResponse__Output as _kvorum_v1_ControlResponse__Output } from './kvorum/v1/ControlResponse.ts';
-import type { Divergence as _kvorum_v1_Divergence, Divergence__Output as _kvorum_v1_Divergence__Output } from './kvorum/v1/Divergence.ts';
-import type { EndedEpoch as _kvorum_v1_EndedEpoch, EndedEpoch__Output as _kvorum_v1_EndedEpoch__Output } from './kvorum/v1/EndedEpoch.ts';
-import type { EntryTrace as _kvorum_v1_EntryTrace, EntryTrace__Output as _kvorum_v1_EntryTrace__Output } from './kvorum/v1/EntryTrace.ts';
-import type { EpochTailBatch as _kvorum_v1_EpochTailBatch, EpochTailBatch__Output as _kvorum_v1_EpochTailBatch__Output } from './kvorum/v1/EpochTailBatch.ts';
-import type { FenceRequest as _kvorum_v1_FenceRequest, FenceRequest__Output as _kvorum_v1_FenceRequest__Output } from './kvorum/v1/FenceRequest.ts';
-import type { Figures as _kvorum_v1_Figures, Figures__Output as _kvorum_v1_Figures__Output } from './kvorum/v1/Figures.ts';
-import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest__Output as _kvorum_v1_GetStatusRequest__Output } from './kvorum/v1/GetStatusRequest.ts';
-import type { Histogram as _kvorum_v1_Histogram, Histogram__Output as _kvorum_v1_Histogram__Output } from './kvorum/v1/Histogram.ts';
-import type { HistoryAncestor as _kvorum_v1_HistoryAncestor, HistoryAncestor__Output as _kvorum_v1_HistoryAncestor__Output } from './kvorum/v1/HistoryAncestor.ts';
-import type { InspectQueueRequest as _kvorum_v1_InspectQueueRequest, InspectQueueRequest__Output as _kvorum_v1_InspectQueueRequest__Output } from './kvorum/v1/InspectQueueRequest.ts';
-import type { InspectQueueResponse as _kvorum_v1_InspectQueueResponse, InspectQueueResponse__Output as _kvorum_v1_InspectQueueResponse__Output } from './kvorum/v1/InspectQueueResponse.ts';
-import type { JournalCursor as _kvorum_v1_JournalCursor, JournalCursor__Output as _kvorum_v1_JournalCursor__Output } from './kvorum/v1/JournalCursor.ts';
-import type { JournalEntry as _kvorum_v1_JournalEntry, JournalEntry__Output as _kvorum_v1_JournalEntry__Output } from './kvorum/v1/JournalEntry.ts';
-import type { JournalPage as _kvorum_v1_JournalPage, JournalPage__Output as _kvorum_v1_JournalPage__Output } from './kvorum/v1/JournalPage.ts';
-import type { JournalQuorum as _kvorum_v1_JournalQuorum, JournalQuorum__Output as _kvorum_v1_JournalQuorum__Output } from './kvorum/v1/JournalQuorum.ts';
-import type { JournalRead as _kvorum_v1_JournalRead, JournalRead__Output as _kvorum_v1_JournalRead__Output } from './kvorum/v1/JournalRead.ts';
-import type { JournalStep as _kvorum_v1_JournalStep, JournalStep__Output as _kvorum_v1_JournalStep__Output } from './kvorum/v1/JournalStep.ts';
-import type { LineageStep as _kvorum_v1_LineageStep, LineageStep__Output as _kvorum_v1_LineageStep__Output } from './kvorum/v1/LineageStep.ts';
-import type { LinkChange as _kvorum_v1_LinkChange, LinkChange__Output as _kvorum_v1_LinkChange__Output } from './kvorum/v1/LinkChange.ts';
-import type { LinkCounters as _kvorum_v1_LinkCounters, LinkCounters__Output as _kvorum_v1_LinkCounters__Output } from './kvorum/v1/LinkCounters.ts';
-import type { LinkMeasurement as _kvorum_v1_LinkMeasurement, LinkMeasurement__Output as _kvorum_v1_LinkMeasurement__Output } from './kvorum/v1/LinkMeasurement.ts';
-import type { ListBranchesRequest as _kvorum_v1_ListBranchesRequest, ListBranchesRequest__Output as _kvorum_v1_ListBranchesRequest__Output } from './kvorum/v1/ListBranchesRequest.ts';
-import type { ListBranchesResponse as _kvorum_v1_ListBranchesResponse, ListBranchesResponse__Output as _kvorum_v1_ListBranchesResponse__Output } from './kvorum/v1/ListBranchesResponse.ts';
-import type { LogPage as _kvorum_v1_LogPage, LogPage__Output as _kvorum_v1_LogPage__Output } from './kvorum/v1/LogPage.ts';
-import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from './kvorum/v1/MeasureLinksRequest.ts';
-import type { MeasureLinksResponse as _kvorum_v1_MeasureLinksResponse, MeasureLinksResponse__Output as _kvorum_v1_MeasureLinksResponse__Output } from './kvorum/v1/MeasureLinksResponse.ts';
-import type { MemberRegion as _kvorum_v1_MemberRegion, MemberRegion__Output as _kvorum_v1_MemberRegion__Output } from './kvorum/v1/MemberRegion.ts';
-import type { NodeEvent as _kvorum_v1_NodeEvent, NodeEvent__Output as _kvorum_v1_NodeEvent__Output } from './kvorum/v1/NodeEvent.ts';
-import type { NodeHistory as _kvorum_v1_NodeHistory, NodeHistory__Output as _kvorum_v1_NodeHistory__Output } from './kvorum/v1/NodeHistory.ts';
-import type { NodeRuntime as _kvorum_v1_NodeRuntime, NodeRuntime__Output as _kvorum_v1_NodeRuntime__Output } from './kvorum/v1/NodeRuntime.ts';
-import type { NodeStatus as _kvorum_v1_NodeStatus, NodeStatus__Output as _kvorum_v1_NodeStatus__Output } from './kvorum/v1/NodeStatus.ts';
-import type { Observation as _kvorum_v1_Observation, Observation__Output as _kvorum_v1_Observation__Output } from './kvorum/v1/Observation.ts';
-import type { ObserveRequest as _kvorum_v1_ObserveRequest, ObserveRequest__Output as _kvorum_v1_ObserveRequest__Output } from './kvorum/v1/ObserveRequest.ts';
-import type { OtherHistory as _kvorum_v1_OtherHistory, OtherHistory__Output as _kvorum_v1_OtherHistory__Output } from './kvorum/v1/OtherHistory.ts';
-import type { PauseRequest as _kvorum_v1_PauseRequest, PauseRequest__Output as _kvorum_v1_PauseRequest__Output } from './kvorum/v1/PauseRequest.ts';
-import type { PauseResponse as _kvorum_v1_PauseResponse, PauseResponse__Output as _kvorum_v1_PauseResponse__Output } from './kvorum/v1/PauseResponse.ts';
-import type { PendingMessage as _kvorum_v1_PendingMessage, PendingMessage__Output as _kvorum_v1_PendingMessage__Output } from './kvorum/v1/PendingMessage.ts';
-import type { ReadBranchRequest as _kvorum_v1_ReadBranchRequest, ReadBranchRequest__Output as _kvorum_v1_ReadBranchRequest__Output } from './kvorum/v1/ReadBranchRequest.ts';
-import type { ReadCommitsRequest as _kvorum_v1_ReadCommitsRequest, ReadCommitsRequest__Output as _kvorum_v1_ReadCommitsRequest__Output } from './kvorum/v1/ReadCommitsRequest.ts';
-import type { ReadEpochTailRequest as _kvorum_v1_ReadEpochTailRequest, ReadEpochTailRequest__Output as _kvorum_v1_ReadEpochTailRequest__Output } from './kvorum/v1/ReadEpochTailRequest.ts';
-import type { ReadJournalRequest as _kvorum_v1_ReadJournalRequest, ReadJournalRequest__Output as _kvorum_v1_ReadJournalRequest__Output } from './kvorum/v1/ReadJournalRequest.ts';
-import type { ReadLogRequest as _kvorum_v1_ReadLogRequest, ReadLogRequest__Output as _kvorum_v1_ReadLogRequest__Output } from './kvorum/v1/ReadLogRequest.ts';
-import type { ReadStateRequest as _kvorum_v1_ReadStateRequest, ReadStateRequest__Output as _kvorum_v1_ReadStateRequest__Output } from './kvorum/v1/ReadStateRequest.ts';
-import type { RegionLease as _kvorum_v1_RegionLease, RegionLease__Output as _kvorum_v1_RegionLease__Output } from './kvorum/v1/RegionLease.ts';
-import type { Removal as _kvorum_v1_Removal, Removal__Output as _kvorum_v1_Removal__Output } from './kvorum/v1/Removal.ts';
-import type { RemoveMemberRequest as _kvorum_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _kvorum_v1_RemoveMemberRequest__Output } from './kvorum/v1/RemoveMemberRequest.ts';
-import type { RemoveMemberResponse as _kvorum_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _kvorum_v1_RemoveMemberResponse__Output } from './kvorum/v1/RemoveMemberResponse.ts';
-import type { RpoExposure as _kvorum_v1_RpoExposure, RpoExposure__Output as _kvorum_v1_RpoExposure__Output } from './kvorum/v1/RpoExposure.ts';
-import type { SentMessages as _kvorum_v1_SentMessages, SentMessages__Output as _kvorum_v1_SentMessages__Output } from './kvorum/v1/SentMessages.ts';
-import type { SettingsDifference as _kvorum_v1_SettingsDifference, SettingsDifference__Output as _kvorum_v1_SettingsDifference__Output } from './kvorum/v1/SettingsDifference.ts';
-import type { SnapshotProgress as _kvorum_v1_SnapshotProgress, SnapshotProgress__Output as _kvorum_v1_SnapshotProgress__Output } from './kvorum/v1/SnapshotProgress.ts';
-import type { StaleReadFigures as _kvorum_v1_StaleReadFigures, StaleReadFigures__Output as _kvorum_v1_StaleReadFigures__Output } from './kvorum/v1/StaleReadFigures.ts';
-import type { StartAuditRequest as _kvorum_v1_StartAuditRequest, StartAuditRequest__Output as _kvorum_v1_StartAuditRequest__Output } from './kvorum/v1/StartAuditRequest.ts';
-import type { StartAuditResponse as _kvorum_v1_StartAuditResponse, StartAuditResponse__Output as _kvorum_v1_StartAuditResponse__Output } from './kvorum/v1/StartAuditResponse.ts';
-import type { StateChunk as _kvorum_v1_StateChunk, StateChunk__Output as _kvorum_v1_StateChunk__Output } from './kvorum/v1/StateChunk.ts';
-import type { StatePosition as _kvorum_v1_StatePosition, StatePosition__Output as _kvorum_v1_StatePosition__Output } from './kvorum/v1/StatePosition.ts';
-import type { StateRow as _kvorum_v1_StateRow, StateRow__Output as _kvorum_v1_StateRow__Output } from './kvorum/v1/StateRow.ts';
-import type { StopAuditRequest as _kvorum_v1_StopAuditRequest, StopAuditRequest__Output as _kvorum_v1_StopAuditRequest__Output } from './kvorum/v1/StopAuditRequest.ts';
-import type { StopAuditResponse as _kvorum_v1_StopAuditResponse, StopAuditResponse__Output as _kvorum_v1_StopAuditResponse__Output } from './kvorum/v1/StopAuditResponse.ts';
-import type { TakeAuditRequest as _kvorum_v1_TakeAuditRequest, TakeAuditRequest__Output as _kvorum_v1_TakeAuditRequest__Output } from './kvorum/v1/TakeAuditRequest.ts';
-import type { TakeFiguresRequest as _kvorum_v1_TakeFiguresRequest, TakeFiguresRequest__Output as _kvorum_v1_TakeFiguresRequest__Output } from './kvorum/v1/TakeFiguresRequest.ts';
-import type { TraceEntriesRequest as _kvorum_v1_TraceEntriesRequest, TraceEntriesRequest__Output as _kvorum_v1_TraceEntriesRequest__Output } from './kvorum/v1/TraceEntriesRequest.ts';
-import type { TraceEntriesResponse as _kvorum_v1_TraceEntriesResponse, TraceEntriesResponse__Output as _kvorum_v1_TraceEntriesResponse__Output } from './kvorum/v1/TraceEntriesResponse.ts';
-import type { TransferLeadershipRequest as _kvorum_v1_TransferLeadershipRequest, TransferLeadershipRequest__Output as _kvorum_v1_TransferLeadershipRequest__Output } from './kvorum/v1/TransferLeadershipRequest.ts';
-
-type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
-  new(...args: ConstructorParameters<Constructor>): Subtype;
-};
-
-export interface ProtoGrpcType {
-  kvorum: {
-    v1: {
-      AddMemberRequest: MessageTypeDefinition<_kvorum_v1_AddMemberRequest, _kvorum_v1_AddMemberRequest__Output>
-      Admin: SubtypeConstructor<typeof grpc.Client, _kvorum_v1_AdminClient> & { service: _kvorum_v1_AdminDefinition }
-      ApplyBranchProgress: MessageTypeDefinition<_kvorum_v1_ApplyBranchProgress, _kvorum_v1_ApplyBranchProgress__Output>
-      ApplyBranchRequest: MessageTypeDefinition<_kvorum_v1_ApplyBranchRequest, _kvorum_v1_ApplyBranchRequest__Output>
-      ArchivePosition: MessageTypeDefinition<_kvorum_v1_ArchivePosition, _kvorum_v1_ArchivePosition__Output>
-      ArchiveStatus: MessageTypeDefinition<_kvorum_v1_ArchiveStatus, _kvorum_v1_ArchiveStatus__Output>
-      Audit: MessageTypeDefinition<_kvorum_v1_Audit, _kvorum_v1_Audit__Output>
-      AuditExample: MessageTypeDefinition<_kvorum_v1_AuditExample, _kvorum_v1_AuditExample__Output>
-      AuditGroup: MessageTypeDefinition<_kvorum_v1_AuditGroup, _kvorum_v1_AuditGroup__Output>
-      AuditGroupFigures: MessageTypeDefinition<_kvorum_v1_AuditGroupFigures, _kvorum_v1_AuditGroupFigures__Output>
-      AuditMissedVersion: MessageTypeDefinition<_kvorum_v1_AuditMissedVersion, _kvorum_v1_AuditMissedVersion__Output>
-      AuditOpenRead: MessageTypeDefinition<_kvorum_v1_AuditOpenRead, _kvorum_v1_AuditOpenRead__Output>
-      AuditTold: MessageTypeDefinition<_kvorum_v1_AuditTold, _kvorum_v1_AuditTold__Output>
-      BeginEpochRequest: MessageTypeDefinition<_kvorum_v1_BeginEpochRequest, _kvorum_v1_BeginEpochRequest__Output>
-      Branch: MessageTypeDefinition<_kvorum_v1_Branch, _kvorum_v1_Branch__Output>
-      BranchBatch: MessageTypeDefinition<_kvorum_v1_BranchBatch, _kvorum_v1_BranchBatch__Output>
-      BranchCommand: MessageTypeDefinition<_kvorum_v1_BranchCommand, _kvorum_v1_BranchCommand__Output>
-      CatchUp: MessageTypeDefinition<_kvorum_v1_CatchUp, _kvorum_v1_CatchUp__Output>
-      ChangeConfigurationRequest: MessageTypeDefinition<_kvorum_v1_ChangeConfigurationRequest, _kvorum_v1_ChangeConfigurationRequest__Output>
-      CommitBatch: MessageTypeDefinition<_kvorum_v1_CommitBatch, _kvorum_v1_CommitBatch__Output>
-      CommitRecord: MessageTypeDefinition<_kvorum_v1_CommitRecord, _kvorum_v1_CommitRecord__Output>
-      Configuration: MessageTypeDefinition<_kvorum_v1_Configuration, _kvorum_v1_Configuration__Output>
-      ConfigureAdversaryRequest: MessageTypeDefinition<_kvorum_v1_ConfigureAdversaryRequest, _kvorum_v1_ConfigureAdversaryRequest__Output>
-      ConfigureAdversaryResponse: MessageTypeDefinition<_kvorum_v1_ConfigureAdversaryResponse, _kvorum_v1_ConfigureAdversaryResponse__Output>
-      ConfigureDiskRequest: MessageTypeDefinition<_kvorum_v1_ConfigureDiskRequest, _kvorum_v1_ConfigureDiskRequest__Output>
-      ConfigureDiskResponse: MessageTypeDefinition<_kvorum_v1_ConfigureDiskResponse, _kvorum_v1_ConfigureDiskResponse__Output>
-      ConfigureWanRequest: MessageTypeDefinition<_kvorum_v1_ConfigureWanRequest, _kvorum_v1_ConfigureWanRequest__Output>
-      ConfigureWanResponse: MessageTypeDefinition<_kvorum_v1_ConfigureWanResponse, _kvorum_v1_ConfigureWanResponse__Output>
-      ControlResponse: MessageTypeDefinition<_kvorum_v1_ControlResponse, _kvorum_v1_ControlResponse__Output>
-      Divergence: MessageTypeDefinition<_kvorum_v1_Divergence, _kvorum_v1_Divergence__Output>
-      EndedEpoch: MessageTypeDefinition<_kvorum_v1_EndedEpoch, _kvorum_v1_EndedEpoch__Output>
-      EntryTrace: MessageTypeDefinition<_kvorum_v1_EntryTrace, _kvorum_v1_EntryTrace__Output>
-      EpochTailBatch: MessageTypeDefinition<_kvorum_v1_EpochTailBatch, _kvorum_v1_EpochTailBatch__Output>
-      FenceRequest: MessageTypeDefinition<_kvorum_v1_FenceRequest, _kvorum_v1_FenceRequest__Output>
-      Figures: MessageTypeDefinition<_kvorum_v1_Figures, _kvorum_v1_Figures__Output>
-      GetStatusRequest: MessageTypeDefinition<_kvorum_v1_GetStatusRequest, _kvorum_v1_GetStatusRequest__Output>
-      Histogram: MessageTypeDefinition<_kvorum_v1_Histogram, _kvorum_v1_Histogram__Output>
-      HistoryAncestor: MessageTypeDefinition<_kvorum_v1_HistoryAncestor, _kvorum_v1_HistoryAncestor__Output>
-      InspectQueueRequest: MessageTypeDefinition<_kvorum_v1_InspectQueueRequest, _kvorum_v1_InspectQueueRequest__Output>
-      InspectQueueResponse: MessageTypeDefinition<_kvorum_v1_InspectQueueResponse, _kvorum_v1_InspectQueueResponse__Output>
-      JournalCursor: MessageTypeDefinition<_kvorum_v1_JournalCursor, _kvorum_v1_JournalCursor__Output>
-      JournalEntry: MessageTypeDefinition<_kvorum_v1_JournalEntry, _kvorum_v1_JournalEntry__Output>
-      JournalPage: MessageTypeDefinition<_kvorum_v1_JournalPage, _kvorum_v1_JournalPage__Output>
-      JournalQuorum: MessageTypeDefinition<_kvorum_v1_JournalQuorum, _kvorum_v1_JournalQuorum__Output>
-      JournalRead: MessageTypeDefinition<_kvorum_v1_JournalRead, _kvorum_v1_JournalRead__Output>
-      JournalStep: MessageTypeDefinition<_kvorum_v1_JournalStep, _kvorum_v1_JournalStep__Output>
-      LineageStep: MessageTypeDefinition<_kvorum_v1_LineageStep, _kvorum_v1_LineageStep__Output>
-      LinkChange: MessageTypeDefinition<_kvorum_v1_LinkChange, _kvorum_v1_LinkChange__Output>
-      LinkCounters: MessageTypeDefinition<_kvorum_v1_LinkCounters, _kvorum_v1_LinkCounters__Output>
-      LinkMeasurement: MessageTypeDefinition<_kvorum_v1_LinkMeasurement, _kvorum_v1_LinkMeasurement__Output>
-      ListBranchesRequest: MessageTypeDefinition<_kvorum_v1_ListBranchesRequest, _kvorum_v1_ListBranchesRequest__Output>
-      ListBranchesResponse: MessageTypeDefinition<_kvorum_v1_ListBranchesResponse, _kvorum_v1_ListBranchesResponse__Output>
-      LogPage: MessageTypeDefinition<_kvorum_v1_LogPage, _kvorum_v1_LogPage__Output>
-      MeasureLinksRequest: MessageTypeDefinition<_kvorum_v1_MeasureLinksRequest, _kvorum_v1_MeasureLinksRequest__Output>
-      MeasureLinksResponse: MessageTypeDefinition<_kvorum_v1_MeasureLinksResponse, _kvorum_v1_MeasureLinksResponse__Output>
-      MemberRegion: MessageTypeDefinition<_kvorum_v1_MemberRegion, _kvorum_v1_MemberRegion__Output>
-      NodeEvent: MessageTypeDefinition<_kvorum_v1_NodeEvent, _kvorum_v1_NodeEvent__Output>
-      NodeHistory: MessageTypeDefinition<_kvorum_v1_NodeHistory, _kvorum_v1_NodeHistory__Output>
-      NodeRuntime: MessageTypeDefinition<_kvorum_v1_NodeRuntime, _kvorum_v1_NodeRuntime__Output>
-      NodeStatus: MessageTypeDefinition<_kvorum_v1_NodeStatus, _kvorum_v1_NodeStatus__Output>
-      Observation: MessageTypeDefinition<_kvorum_v1_Observation, _kvorum_v1_Observation__Output>
-      ObserveRequest: MessageTypeDefinition<_kvorum_v1_ObserveRequest, _kvorum_v1_ObserveRequest__Output>
-      OtherHistory: MessageTypeDefinition<_kvorum_v1_OtherHistory, _kvorum_v1_OtherHistory__Output>
-      PauseRequest: MessageTypeDefinition<_kvorum_v1_PauseRequest, _kvorum_v1_PauseRequest__Output>
-      PauseResponse: MessageTypeDefinition<_kvorum_v1_PauseResponse, _kvorum_v1_PauseResponse__Output>
-      PendingMessage: MessageTypeDefinition<_kvorum_v1_PendingMessage, _kvorum_v1_PendingMessage__Output>
-      ReadBranchRequest: MessageTypeDefinition<_kvorum_v1_ReadBranchRequest, _kvorum_v1_ReadBranchRequest__Output>
-      ReadCommitsRequest: MessageTypeDefinition<_kvorum_v1_ReadCommitsRequest, _kvorum_v1_ReadCommitsRequest__Output>
-      ReadEpochTailRequest: MessageTypeDefinition<_kvorum_v1_ReadEpochTailRequest, _kvorum_v1_ReadEpochTailRequest__Output>
-      ReadJournalRequest: MessageTypeDefinition<_kvorum_v1_ReadJournalRequest, _kvorum_v1_ReadJournalRequest__Output>
-      ReadLogRequest: MessageTypeDefinition<_kvorum_v1_ReadLogRequest, _kvorum_v1_ReadLogRequest__Output>
-      ReadStateRequest: MessageTypeDefinition<_kvorum_v1_ReadStateRequest, _kvorum_v1_ReadStateRequest__Output>
-      RegionLease: MessageTypeDefinition<_kvorum_v1_RegionLease, _kvorum_v1_RegionLease__Output>
-      Removal: MessageTypeDefinition<_kvorum_v1_Removal, _kvorum_v1_Removal__Output>
-      RemoveMemberRequest: MessageTypeDefinition<_kvorum_v1_RemoveMemberRequest, _kvorum_v1_RemoveMemberRequest__Output>
-      RemoveMemberResponse: MessageTypeDefinition<_kvorum_v1_RemoveMemberResponse, _kvorum_v1_RemoveMemberResponse__Output>
-      RpoExposure: MessageTypeDefinition<_kvorum_v1_RpoExposure, _kvorum_v1_RpoExposure__Output>
-      SentMessages: MessageTypeDefinition<_kvorum_v1_SentMessages, _kvorum_v1_SentMessages__Output>
-      SettingsDifference: MessageTypeDefinition<_kvorum_v1_SettingsDifference, _kvorum_v1_SettingsDifference__Output>
-      SnapshotProgress: MessageTypeDefinition<_kvorum_v1_SnapshotProgress, _kvorum_v1_SnapshotProgress__Output>
-      StaleReadFigures: MessageTypeDefinition<_kvorum_v1_StaleReadFigures, _kvorum_v1_StaleReadFigures__Output>
-      StartAuditRequest: MessageTypeDefinition<_kvorum_v1_StartAuditRequest, _kvorum_v1_StartAuditRequest__Output>
-      StartAuditResponse: MessageTypeDefinition<_kvorum_v1_StartAuditResponse, _kvorum_v1_StartAuditResponse__Output>
-      StateChunk: MessageTypeDefinition<_kvorum_v1_StateChunk, _kvorum_v1_StateChunk__Output>
-      StatePosition: MessageTypeDefinition<_kvorum_v1_StatePosition, _kvorum_v1_StatePosition__Output>
-      StateRow: MessageTypeDefinition<_kvorum_v1_StateRow, _kvorum_v1_StateRow__Output>
-      StopAuditRequest: MessageTypeDefinition<_kvorum_v1_StopAuditRequest, _kvorum_v1_StopAuditRequest__Output>
-      StopAuditResponse: MessageTypeDefinition<_kvorum_v1_StopAuditResponse, _kvorum_v1_StopAuditResponse__Output>
-      TakeAuditRequest: MessageTypeDefinition<_kvorum_v1_TakeAuditRequest, _kvorum_v1_TakeAuditRequest__Output>
-      TakeFiguresRequest: MessageTypeDefinition<_kvorum_v1_TakeFiguresRequest, _kvorum_v1_TakeFiguresRequest__Output>
-      TraceEntriesRequest: MessageTypeDefinition<_kvorum_v1_TraceEntriesRequest, _kvorum_v1_TraceEntriesRequest__Output>
-      TraceEntriesResponse: MessageTypeDefinition<_kvorum_v1_TraceEntriesResponse, _kvorum_v1_TraceEntriesResponse__Output>
-      TransferLeadershipRequest: MessageTypeDefinition<_kvorum_v1_TransferLeadershipRequest, _kvorum_v1_TransferLeadershipRequest__Output>
-    }
-  }
+export interface Admin {
+  readonly GetStatus: { kind: "unary"; request: Record<never, never>; response: NodeStatus };
+  readonly ConfigureWan: { kind: "unary"; request: WanChange; response: ConfigureWanResponse };
+  readonly ConfigureAdversary: { kind: "unary"; request: ConfigureAdversaryRequest; response: Record<never, never> };
+  readonly ConfigureDisk: { kind: "unary"; request: ConfigureDiskRequest; response: Record<never, never> };
+  readonly Pause: { kind: "unary"; request: PauseRequest; response: Record<never, never> };
+  readonly MeasureLinks: { kind: "unary"; request: MeasureLinksRequest; response: MeasureLinksResponse };
+  readonly TakeFigures: { kind: "unary"; request: TakeFiguresRequest; response: Figures };
+  readonly ReadJournal: { kind: "unary"; request: ReadJournalRequest; response: JournalPage };
+  readonly Observe: { kind: "duplex"; request: ObserveRequest; response: Observation };
+  readonly ReadCommits: { kind: "stream"; request: ReadCommitsRequest; response: CommitBatch };
+  readonly TraceEntries: { kind: "unary"; request: TraceEntriesRequest; response: TraceEntriesResponse };
+  readonly StartAudit: { kind: "unary"; request: StartAuditRequest; response: Record<never, never> };
+  readonly StopAudit: { kind: "unary"; request: Record<never, never>; response: Record<never, never> };
+  readonly TakeAudit: { kind: "unary"; request: Record<never, never>; response: Audit };
+  readonly ChangeConfiguration: { kind: "unary"; request: ChangeConfigurationRequest; response: ControlResponse };
+  readonly TransferLeadership: { kind: "unary"; request: TransferLeadershipRequest; response: ControlResponse };
+  readonly BeginEpoch: { kind: "unary"; request: BeginEpochRequest; response: ControlResponse };
+  readonly Fence: { kind: "unary"; request: FenceRequest; response: ControlResponse };
+  readonly AddMember: { kind: "unary"; request: AddMemberRequest; response: ControlResponse };
+  readonly RemoveMember: { kind: "unary"; request: RemoveMemberRequest; response: Record<never, never> };
+  readonly ListBranches: { kind: "unary"; request: Record<never, never>; response: ListBranchesResponse };
+  readonly ReadBranch: { kind: "stream"; request: ReadBranchRequest; response: BranchBatch };
+  readonly ApplyBranch: { kind: "stream"; request: ApplyBranchRequest; response: ApplyBranchProgress };
+  readonly ReadEpochTail: { kind: "stream"; request: ReadEpochTailRequest; response: EpochTailBatch };
+  readonly ReadState: { kind: "stream"; request: Record<never, never>; response: StateChunk };
+  readonly ReadLog: { kind: "unary"; request: ReadLogRequest; response: LogPage };
+  readonly InspectQueue: { kind: "unary"; request: InspectQueueRequest; response: InspectQueueResponse };
 }
 
+export interface NodeStatus {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+  /** leader | follower | candidate | pre_candidate | learner */
+  readonly role: "leader" | "follower" | "candidate" | "pre_candidate" | "learner";
+  readonly term: number;
+  readonly epoch: number;
+  /** empty: unknown */
+  readonly leader: DatacenterId | null;
+  readonly lastIndex: number;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  /** absent: unknown */
+  readonly freshnessAgeMs: number | null;
+  readonly lagEntries: number;
+  readonly lagBytes: number;
+  /** hex, of the state at applied_index */
+  readonly stateDigest: string;
+  readonly primaryRegion: Region;
+  readonly wanEnabled: boolean;
+  /** datacenter a learner pulls from */
+  readonly shipSource: DatacenterId | null;
+  readonly pid: number;
+  readonly version: string;
+  readonly uptimeMs: number;
+  /** in effect at this node */
+  readonly configuration: Configuration;
+  /** the entry that set it; 0: the initial one */
+  readonly configurationIndex: number;
+  /** ascending; the last is the current epoch */
+  readonly lineage: readonly LineageStep[];
+  /** of the log; earlier entries were compacted */
+  readonly firstIndex: number;
+  readonly logBytes: number;
+  /** absent: off */
+  readonly regionLease: RegionLease | null;
+  /** absent: none was seen */
+  readonly diverged: Divergence | null;
+  /** absent: this replica is not catching up */
+  readonly catchUp: CatchUp | null;
+  /** a voter that lost its disk and does not vote yet */
+  readonly isRecovering: boolean;
+  /** of the other regions that this voter has heard of; empty at a learner */
+  readonly rpoExposure: readonly RpoExposure[];
+  /** eventual reads not yet checked */
+  readonly readsAwaitingVerdict: number;
+  /** the maximum deliberate staleness of eventual reads; absent: off */
+  readonly adversaryBoundMs: number | null;
+  /** age of the latest direct or relayed contact with the leader; absent: none */
+  readonly silenceMs: number | null;
+  /** to each other datacenter since the process began */
+  readonly sentMessages: readonly SentMessages[];
+  /** it accepts no entries until space is free */
+  readonly isDiskFull: boolean;
+  readonly runtime: NodeRuntime | null;
+  /** absent: the node is empty and has joined no cluster */
+  readonly history: NodeHistory | null;
+  /** in the configuration, but not in the node's settings */
+  readonly unknownMembers: readonly string[];
+  /** of the configuration, according to the log; empty until the log has the regions */
+  readonly members: readonly MemberRegion[];
+  /** absent: the node serves */
+  readonly removal: Removal | null;
+  readonly settingsDifferences: readonly SettingsDifference[];
+}
+
+export interface MemberRegion {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+}
+
+/** A node of the same history has reported that the cluster continues without this node. */
+export interface Removal {
+  /** the node that reported it */
+  readonly datacenter: string;
+  /** the position that it had applied */
+  readonly epoch: number;
+  readonly index: number;
+}
+
+/** Something that a node's settings say about the cluster, and that the node ignores because the log says otherwise. */
+export interface SettingsDifference {
+  readonly found: string;
+  /** makes that change to the cluster */
+  readonly command: string;
+}
+
+/** The history of a node's data: its cluster since that was created or restored. The summary is up to a second old. */
+export interface NodeHistory {
+  readonly id: string;
+  /** the last applied entry */
+  readonly lastIndex: number;
+  /** the last applied write, Unix time; 0: none */
+  readonly lastCommitAtMs: number;
+  /** the state without free pages */
+  readonly sizeBytes: number;
+  /** the members towards which the cluster is provisional */
+  readonly unconfirmed: readonly string[];
+  /** those that the node has heard from recently, and the one that stopped it */
+  readonly others: readonly OtherHistory[];
+}
+
+/** The summary is as in NodeHistory. It is all 0 for a node of release 0.3.0 or earlier. */
+export interface OtherHistory {
+  readonly id: string;
+  readonly lastIndex: number;
+  readonly lastCommitAtMs: number;
+  readonly sizeBytes: number;
+  /** the name under which its node called or answered */
+  readonly datacenter: string;
+}
+
+/** A node's startup and run-time settings, and its clocks. */
+export interface NodeRuntime {
+  readonly cluster: string;
+  /** the clock of its events and traces */
+  readonly monotonicAtMs: number;
+  /** Unix time */
+  readonly wallAtMs: number;
+  /** 0: off */
+  readonly regionLeaseMs: number;
+  readonly links: ConfigureWanResponse;
+  readonly flushDelayMs: number;
+  /** beyond loopback without TLS or tokens, which only its old data directory permits */
+  readonly isExposedByUpgrade: boolean;
+  /** why the TLS files on disk are not in use; empty: they are */
+  readonly tlsRejection: string;
+  /** a port closed a connection for its limit within the last minute */
+  readonly isAtConnectionLimit: boolean;
+  /** the latest that it promised in a forced failover; 0: none */
+  readonly promisedEpoch: number;
+  /** the claimant of that epoch */
+  readonly promisedTo: string;
+  /** differs after every restore from backup; 0: never restored */
+  readonly historyId: number;
+  /** repairs of a corrupt state since the process started */
+  readonly stateRepairs: number;
+  /** the last checkpoint did not fit on the disk */
+  readonly isCheckpointFailing: boolean;
+  /** of the last applied entry, Unix time; 0: unknown */
+  readonly leaderTimeMs: number;
+  /** the highest age_ms of `archives`; 0: no archiver has reported */
+  readonly archiveAgeMs: number;
+  readonly archives: readonly ArchiveStatus[];
+}
+
+/** What the archiver of one destination last reported to this node. */
+export interface ArchiveStatus {
+  readonly destination: string;
+  /** since its newest restorable point; infinite: it has none */
+  readonly ageMs: number;
+  /** since the report; infinite: none since the cluster was restored */
+  readonly silenceMs: number;
+  /** empty: none */
+  readonly problem: string;
+}
+
+export interface PauseRequest {
+  /** a minute at most */
+  readonly durationMs: number;
+}
+
+/** The number of messages that a node sent to another datacenter, by purpose. */
+export interface SentMessages {
+  readonly to: DatacenterId;
+  /** Raft appends and their responses */
+  readonly append: number;
+  /** committed entries for learners */
+  readonly ship: number;
+  /** operations forwarded to the leader */
+  readonly request: number;
+  /** their outcomes */
+  readonly answer: number;
+  /** idle traffic */
+  readonly heartbeat: number;
+  /** elections, leases, claims */
+  readonly other: number;
+}
+
+/** What a region would lose if this one failed now: commits not known to be durable there. */
+export interface RpoExposure {
+  readonly region: Region;
+  readonly entries: number;
+  /** an upper bound */
+  readonly bytes: number;
+  /** of the oldest such commit, 0 when there is none; absent: unknown */
+  readonly ageMs: number | null;
+}
+
+export interface Configuration {
+  readonly voters: readonly DatacenterId[];
+  /** the previous voters, during a change */
+  readonly outgoing: readonly DatacenterId[];
+  readonly learners: readonly DatacenterId[];
+}
+
+export interface LineageStep {
+  readonly epoch: Epoch;
+  readonly startIndex: LogIndex;
+}
+
+export interface RegionLease {
+  readonly held: boolean;
+  readonly expiresInMs: number;
+}
+
+/** This replica's state differs from the others' at an index, so it has stopped serving. */
+export interface Divergence {
+  readonly index: number;
+  /** digests */
+  readonly own: string;
+  readonly others: string;
+}
+
+export interface CatchUp {
+  /** from the log */
+  readonly behindEntries: number | null;
+  readonly snapshot: SnapshotProgress | null;
+}
+
+export interface SnapshotProgress {
+  readonly rows: number;
+  /** approximate */
+  readonly rowsTotal: number;
+}
+
+export interface ConfigureWanResponse {
+  readonly enabled: boolean;
+  /** all active changes */
+  readonly active: readonly LinkChange[];
+}
+
+export interface ConfigureAdversaryRequest {
+  /** absent: off */
+  readonly boundMs: number | null;
+}
+
+export interface ConfigureDiskRequest {
+  /** 0: no added delay */
+  readonly flushDelayMs: number;
+}
+
+export interface MeasureLinksRequest {
+  /** per link, 0 means 15 */
+  readonly samples: number;
+  /** 0 means 6000 */
+  readonly timeoutMs: number;
+}
+
+export interface LinkMeasurement {
+  readonly from: DatacenterId;
+  readonly to: DatacenterId;
+  readonly configuredRttMs: number;
+  /** median; absent: no response */
+  readonly measuredRttMs: number | null;
+  readonly samples: number;
+  readonly roundTripsMs: readonly number[];
+}
+
+export interface MeasureLinksResponse {
+  readonly links: readonly LinkMeasurement[];
+}
+
+export interface TakeFiguresRequest {
+  /** after taking */
+  readonly reset: boolean;
+}
+
+export interface StaleReadFigures {
+  readonly clientRegion: Region;
+  /** eventual reads checked */
+  readonly reads: number;
+  readonly stale: number;
+  /** of the stale ones */
+  readonly staleness: string;
+  readonly versionsMissedMax: number;
+  /** text of the first part of the keys, or "(other)" */
+  readonly keyPrefix: string;
+}
+
+export interface Figures {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+  /** learners: commit time -> applied */
+  readonly replicationLag: string;
+  /** learners: commit time -> received */
+  readonly shipLag: string;
+  /** learners: commit time -> flushed */
+  readonly durableLag: string;
+  /** leader: append -> durable in two datacenters */
+  readonly quorum: string;
+  readonly entriesApplied: number;
+  readonly entriesWithoutCommitTime: number;
+  readonly staleReads: readonly StaleReadFigures[];
+  /** leader; 0 when it acknowledged nothing */
+  readonly datacentersDurableAtAckMin: number;
+  readonly commitsAcknowledged: number;
+  /** in order */
+  readonly events: readonly NodeEvent[];
+  /** older ones, past a bound */
+  readonly eventsDropped: number;
+  /** the last reset, by the clock of the events */
+  readonly windowStartedAtMs: number;
+  /** since the process started; never reset */
+  readonly inboundLinks: readonly LinkCounters[];
+}
+
+/** The `next` of the previous page, which lets the node discard that page. Absent: start now. */
+export interface ReadJournalRequest {
+  readonly cursor: JournalCursor | null;
+}
+
+export interface JournalCursor {
+  /** identifies the process */
+  readonly openedAtMs: number;
+  readonly sequence: number;
+}
+
+/** Times are by the clock of the events. */
+export interface JournalPage {
+  readonly next: JournalCursor;
+  /** nothing was lost since the cursor */
+  readonly isContinuous: boolean;
+  readonly hasMore: boolean;
+  readonly asOfMs: number;
+  readonly steps: readonly JournalStep[];
+  readonly entries: readonly JournalEntry[];
+  readonly reads: readonly JournalRead[];
+  readonly inboundLinks: readonly LinkCounters[];
+  readonly quorums: readonly JournalQuorum[];
+}
+
+/** An entry that became durable at a majority of voters, at the leader. */
+export interface JournalQuorum {
+  readonly atMs: number;
+  /** since it was appended */
+  readonly quorumMs: number;
+}
+
+export interface ObserveRequest {
+  /** as in ReadJournalRequest */
+  readonly cursor: JournalCursor | null;
+  /** 0: no commits */
+  readonly commitsFromIndex: number;
+}
+
+export interface Observation {
+  readonly status: NodeStatus;
+  readonly journal: JournalPage;
+  /** only from a leader; whole entries, up to a limit */
+  readonly commits: readonly CommitRecord[];
+  /** how long the node waited for a CPU at each sampled wake-up since the previous observation */
+  readonly schedulingDelaysMs: readonly number[];
+}
+
+/** How far the replica has got. */
+export interface JournalStep {
+  /** received, flushed, applied; snapshot: it began to fetch one */
+  readonly kind: string;
+  readonly epoch: number;
+  readonly index: number;
+  readonly atMs: number;
+  readonly isLearner: boolean;
+}
+
+/** An applied entry. */
+export interface JournalEntry {
+  readonly epoch: number;
+  readonly index: number;
+  /** NaN: unknown */
+  readonly commitAtMs: number;
+  readonly sizeBytes: number;
+  /** leader, follower, learner */
+  readonly role: string;
+  /** each a database name, a line feed and a key; a dropped database has no key. Empty at a learner */
+  readonly keys: readonly Uint8Array[];
+}
+
+/** An eventual read. */
+export interface JournalRead {
+  readonly atMs: number;
+  /** of its region, its first key and the position that it saw */
+  readonly fingerprint: number;
+}
+
+/** Totals of the emulated link from another datacenter. */
+export interface LinkCounters {
+  readonly from: DatacenterId;
+  readonly bytes: number;
+  /** time that its bandwidth was in use, also by links that share it */
+  readonly busyMs: number;
+  /** held back by senders now, because the bandwidth is used up */
+  readonly waitingBytes: number;
+  /** 0: unlimited */
+  readonly bandwidthBytesPerSecond: number;
+}
+
+/** Timestamped by the machine's monotonic clock, which all its processes share. */
+export interface NodeEvent {
+  readonly atMs: number;
+  readonly name: string;
+  /** a JSON object */
+  readonly details: Readonly<Record<string, unknown>>;
+}
+
+export interface TraceEntriesRequest {
+  readonly indexes: readonly number[];
+}
+
+/** Times on the machine's shared monotonic clock; absent: the step did not happen here, or is no longer recorded. */
+export interface EntryTrace {
+  readonly index: number;
+  /** by this node as the leader */
+  readonly appendedAtMs: number | null;
+  /** by this node as a learner */
+  readonly receivedAtMs: number | null;
+  /** durable in this datacenter */
+  readonly flushedAtMs: number | null;
+  /** durable in two datacenters, as this node as the leader learned */
+  readonly committedAtMs: number | null;
+  /** visible to readers here */
+  readonly appliedAtMs: number | null;
+}
+
+export interface TraceEntriesResponse {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+  /** in request order */
+  readonly traces: readonly EntryTrace[];
+}
+
+export interface ReadCommitsRequest {
+  readonly fromIndex: number;
+  /** inclusive; 0 means the applied index */
+  readonly toIndex: number;
+}
+
+export interface CommitRecord {
+  readonly versionstamp: Versionstamp;
+  /** empty: none was given */
+  readonly clientId: ClientId | null;
+  readonly sequence: number;
+  /** sequences that this client no longer retries: a late one is rejected */
+  readonly finishedBelow: number;
+}
+
+export interface CommitBatch {
+  readonly commits: readonly CommitRecord[];
+  readonly appliedIndex: number;
+}
+
+export interface ChangeConfigurationRequest {
+  readonly voters: readonly DatacenterId[];
+  readonly learners: readonly DatacenterId[];
+}
+
+export interface TransferLeadershipRequest {
+  readonly to: DatacenterId;
+}
+
+export interface BeginEpochRequest {
+  readonly voters: readonly DatacenterId[];
+  /** asserted by the operator: do not wait for the old primary region */
+  readonly isPrimaryDown: boolean;
+}
+
+export interface FenceRequest {
+  readonly claimant: DatacenterId;
+}
+
+export interface AddMemberRequest {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+  /** host:port */
+  readonly grpcAddress: string;
+  /** http://host:port */
+  readonly httpAddress: string;
+}
+
+/** The log position when the request completed. */
+export interface ControlResponse {
+  readonly epoch: Epoch;
+  /** BeginEpoch: the last one that both epochs have in common. Otherwise the commit index */
+  readonly index: LogIndex;
+  /** BeginEpoch: the epoch that ended */
+  readonly ended: EndedEpoch | null;
+}
+
+export interface EndedEpoch {
+  readonly epoch: Epoch;
+  /** according to the log at the fork */
+  readonly voters: readonly DatacenterId[];
+  readonly wereVotersChanging: boolean;
+}
+
+export interface RemoveMemberRequest {
+  readonly datacenter: DatacenterId;
+}
+
+/** A log suffix abandoned by a forced failover, as stored on one node. */
+export interface Branch {
+  /** the same at every node that keeps the branch */
+  readonly id: string;
+  /** the epoch of its entries */
+  readonly epoch: Epoch;
+  /** the last entry shared with the surviving lineage */
+  readonly forkIndex: LogIndex;
+  readonly lastIndex: LogIndex;
+  /** what this node knew to be committed; later entries may never have been acknowledged */
+  readonly commitIndex: LogIndex;
+  readonly bytes: number;
+  /** Unix time */
+  readonly quarantinedAtMs: WallMs;
+  /** of the entries it holds; after fork_index + 1 where the log had been compacted */
+  readonly firstIndex: LogIndex;
+}
+
+export interface ReadEpochTailRequest {
+  /** the epoch that ended */
+  readonly epoch: Epoch;
+  /** its last index in the surviving lineage */
+  readonly forkIndex: LogIndex;
+}
+
+export interface EpochTailBatch {
+  /** what this node knew to be committed in that epoch */
+  readonly commitIndex: number;
+  /** entries as the log has them, without a gap */
+  readonly frames: readonly Uint8Array[];
+}
+
+export interface ListBranchesResponse {
+  readonly branches: readonly Branch[];
+}
+
+export interface ReadBranchRequest {
+  readonly id: string;
+}
+
+export interface BranchCommand {
+  /** that it had on the branch */
+  readonly versionstamp: Versionstamp;
+  /** as encoded in the log */
+  readonly command: Uint8Array;
+  /** Unix time */
+  readonly leaderTimeMs: WallMs;
+}
+
+export interface BranchBatch {
+  readonly commands: readonly BranchCommand[];
+}
+
+export interface ApplyBranchRequest {
+  readonly id: string;
+}
+
+export interface ApplyBranchProgress {
+  readonly applied: number;
+  /** a key was changed since: nothing was written */
+  readonly checkFailed: number;
+  /** the client had already retried it, or the branch was already applied */
+  readonly alreadyThere: number;
+  readonly refused: number;
+  /** the reason for the last rejection; empty: none */
+  readonly refusal: string | null;
+}
+
+/** The position of the state: its last applied entry. */
+export interface StatePosition {
+  readonly cluster: string;
+  readonly datacenter: DatacenterId;
+  readonly epoch: Epoch;
+  readonly index: LogIndex;
+  readonly term: Term;
+  /** Unix time */
+  readonly leaderTimeMs: WallMs;
+  /** approximate */
+  readonly rows: number;
+  /** the destinations to which the cluster is archived */
+  readonly archives: readonly string[];
+}
+
+export interface StateRow {
+  readonly table: "records" | "databases" | "queue" | "timers" | "dedup" | "meta";
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+export interface StateChunk {
+  /** in the first chunk only */
+  readonly position: StatePosition | null;
+  readonly rows: readonly StateRow[];
+  /** CRC-32 of the rows */
+  readonly checksum: number;
+  /** of all chunks up to this one */
+  readonly chainedChecksum: number;
+  readonly isLast: boolean;
+}
+
+export interface StartAuditRequest {
+  /** the same at every node; a node that returns another id, or none, missed the start request */
+  readonly auditId: string;
+  /** key parts that make a group, 0..8 */
+  readonly prefixParts: number;
+  /** per node, 0..1000 */
+  readonly examplesMax: number;
+}
+
+/** What the eventual reads of one group have in common. */
+export interface AuditGroup {
+  /** empty: the default one */
+  readonly database: string;
+  /** the first parts of the keys, as text; several prefixes are joined by " + " */
+  readonly keyPrefix: string;
+  readonly clientRegion: Region;
+  /** sdk | grpc | kv-connect | peer */
+  readonly source: "sdk" | "grpc" | "kv-connect" | "peer";
+  /** empty: none was given */
+  readonly clientName: string;
+  /** empty: unknown */
+  readonly callSite: string;
+  /** read | watch; empty: read. Each update that a watch delivers counts as a read */
+  readonly readKind: "read" | "watch";
+}
+
+export interface AuditGroupFigures {
+  readonly group: AuditGroup;
+  readonly reads: number;
+  readonly stale: number;
+  /** of the stale ones */
+  readonly staleness: string;
+  readonly versionsMissedMax: number;
+  /** reads that missed an acknowledged write of their own client */
+  readonly readYourWrites: number;
+  /** reads that missed a version that their client had already seen */
+  readonly monotonicReads: number;
+}
+
+/** A version that a read missed. */
+export interface AuditMissedVersion {
+  /** as text */
+  readonly key: string;
+  readonly versionstamp: Versionstamp;
+  /** Unix time */
+  readonly committedAtMs: WallMs;
+  /** client id; empty: the commit named no client, or the leader wrote it */
+  readonly writer: ClientId | null;
+}
+
+/** A stale read whose client sends no session context. It violates session guarantees if any node had already acknowledged a missed version to that client, or answered it from a state that contained one. */
+export interface AuditOpenRead {
+  /** its index in Audit.groups */
+  readonly group: number;
+  readonly client: string;
+  /** responses delivered up to this time count; on the machine's shared monotonic clock */
+  readonly knownUntilMs: InstantMs;
+  /** Unix time */
+  readonly readAtMs: WallMs;
+  readonly readEpoch: Epoch;
+  readonly readIndex: LogIndex;
+  readonly stalenessMs: number;
+  readonly versionsMissed: number;
+  /** the first of them */
+  readonly missed: readonly AuditMissedVersion[];
+  /** already counted from its own node's responses */
+  readonly readYourWrites: boolean;
+  /** likewise */
+  readonly monotonicReads: boolean;
+}
+
+/** What a response of this node revealed to such a client. */
+export interface AuditTold {
+  readonly client: string;
+  /** acknowledged: the client's commit | saw: the state that served one of its reads */
+  readonly kind: "acknowledged" | "saw";
+  /** of the commit, or of the state that a read came from */
+  readonly versionstamp: Versionstamp;
+  /** on the machine's shared monotonic clock */
+  readonly atMs: InstantMs;
+}
+
+/** One stale read, and a version that it should have shown. */
+export interface AuditExample {
+  /** stale | read_your_writes | monotonic_reads */
+  readonly kind: "stale" | "read_your_writes" | "monotonic_reads";
+  readonly group: AuditGroup;
+  /** of the reader; empty: none was given */
+  readonly clientId: ClientId | null;
+  /** Unix time */
+  readonly readAtMs: WallMs;
+  /** the last entry visible to the read */
+  readonly readEpoch: Epoch;
+  readonly readIndex: LogIndex;
+  readonly stalenessMs: number;
+  readonly versionsMissed: number;
+  /** as text */
+  readonly key: string;
+  /** of the missed version */
+  readonly versionstamp: Versionstamp;
+  /** Unix time */
+  readonly committedAtMs: WallMs;
+  /** client id; empty: the commit named no client, or the leader wrote it */
+  readonly writer: ClientId | null;
+}
+
+export interface Audit {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+  /** none | running | stopped; none: this process never started an audit */
+  readonly status: "none" | "running" | "stopped";
+  /** absent: none */
+  readonly plan: StartAuditRequest | null;
+  /** Unix time */
+  readonly startedAtMs: WallMs;
+  /** how long the oldest unchecked read has waited; absent: none */
+  readonly openForMs: number | null;
+  /** checked, but in no group because of the limit */
+  readonly readsUngrouped: number;
+  /** dropped unchecked because of the limit */
+  readonly readsUnjudged: number;
+  readonly groups: readonly AuditGroupFigures[];
+  /** violations first, then the stalest */
+  readonly examples: readonly AuditExample[];
+  /** in chronological order */
+  readonly told: readonly AuditTold[];
+  readonly openReads: readonly AuditOpenRead[];
+  /** stale reads not kept in open_reads because of the limit, so not compared with other nodes' responses */
+  readonly readsUncompared: number;
+}
+
+export interface InspectQueueRequest {
+  /** empty: the default one */
+  readonly database: string;
+  /** at most 1000; 0: only count */
+  readonly messagesMax: number;
+  /** any other node refuses with not_leader */
+  readonly leaderOnly: boolean;
+}
+
+export interface InspectQueueResponse {
+  readonly datacenter: DatacenterId;
+  readonly isLeader: boolean;
+  readonly epoch: number;
+  readonly appliedIndex: number;
+  /** the node's wall clock */
+  readonly readAtMs: number;
+  /** due at read_at_ms, and not taken */
+  readonly ready: number;
+  readonly delayed: number;
+  readonly inFlight: number;
+  /** those in flight, then the others in delivery order; at most 2 MiB of payloads */
+  readonly messages: readonly PendingMessage[];
+}
+
+export interface PendingMessage {
+  /** of the commit that enqueued it */
+  readonly versionstamp: Versionstamp;
+  /** among that commit's enqueues */
+  readonly position: number;
+  readonly inFlight: boolean;
+  /** in flight: when its lease expires */
+  readonly dueAtMs: number;
+  readonly deliveries: number;
+  /** including the one in flight */
+  readonly attemptsLeft: number;
+  /** a V8 value */
+  readonly payload: Uint8Array;
+}
+
+export interface ReadLogRequest {
+  /** 0: no entries */
+  readonly fromIndex: number;
+  /** absent: nothing to report */
+  readonly archived: ArchivePosition | null;
+}
+
+export interface ArchivePosition {
+  /** as in LogPage; a node of another history ignores the position */
+  readonly history: string;
+  /** the last archived entry */
+  readonly index: number;
+  /** every commit up to this Unix time can be restored; 0: none can */
+  readonly restorableAtMs: number;
+  /** a node keeps one position for each; empty from release 0.3 */
+  readonly destination: string;
+  /** what is failing; empty: nothing */
+  readonly problem: string;
+  /** the node forgets the destination, whatever its history */
+  readonly isRetired: boolean;
+}
+
+export interface LogPage {
+  readonly cluster: string;
+  /** an opaque id, which differs between clusters and after every restore. Empty: nothing has been written yet */
+  readonly history: string;
+  /** of the applied entries */
+  readonly lineage: readonly LineageStep[];
+  /** a from_index before it gets no entries */
+  readonly firstIndex: number;
+  readonly appliedIndex: number;
+  /** at applied_index */
+  readonly stateDigest: string;
+  /** no commit acknowledged before this Unix time is after applied_index; 0: unknown */
+  readonly completeAtMs: number;
+  /** consecutive entries of one epoch, up to about two megabytes */
+  readonly frames: readonly Uint8Array[];
+  /** the parent first; empty: never restored, or restored by release 0.3.0 or earlier */
+  readonly ancestors: readonly HistoryAncestor[];
+  /** of the first write or of the restore, Unix time; 0: unknown */
+  readonly startedAtMs: number;
+}
+
+/** A history from which another was restored, and the last position taken from it. */
+export interface HistoryAncestor {
+  readonly history: string;
+  readonly epoch: number;
+  readonly index: number;
+}

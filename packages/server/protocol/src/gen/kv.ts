@@ -1,109 +1,358 @@
-import type * as grpc from '@grpc/grpc-js';
-import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
+// Generated from proto/kvorum/v1/kv.proto by tools/generate-proto.ts. Do not edit.
 
-import type { AtomicWriteRequest as _kvorum_v1_AtomicWriteRequest, AtomicWriteRequest__Output as _kvorum_v1_AtomicWriteRequest__Output } from './kvorum/v1/AtomicWriteRequest.ts';
-import type { AtomicWriteResponse as _kvorum_v1_AtomicWriteResponse, AtomicWriteResponse__Output as _kvorum_v1_AtomicWriteResponse__Output } from './kvorum/v1/AtomicWriteResponse.ts';
-import type { AuditWords as _kvorum_v1_AuditWords, AuditWords__Output as _kvorum_v1_AuditWords__Output } from './kvorum/v1/AuditWords.ts';
-import type { Backoff as _kvorum_v1_Backoff, Backoff__Output as _kvorum_v1_Backoff__Output } from './kvorum/v1/Backoff.ts';
-import type { Check as _kvorum_v1_Check, Check__Output as _kvorum_v1_Check__Output } from './kvorum/v1/Check.ts';
-import type { CommitId as _kvorum_v1_CommitId, CommitId__Output as _kvorum_v1_CommitId__Output } from './kvorum/v1/CommitId.ts';
-import type { DatabaseInfo as _kvorum_v1_DatabaseInfo, DatabaseInfo__Output as _kvorum_v1_DatabaseInfo__Output } from './kvorum/v1/DatabaseInfo.ts';
-import type { DatacenterInfo as _kvorum_v1_DatacenterInfo, DatacenterInfo__Output as _kvorum_v1_DatacenterInfo__Output } from './kvorum/v1/DatacenterInfo.ts';
-import type { DeleteMutation as _kvorum_v1_DeleteMutation, DeleteMutation__Output as _kvorum_v1_DeleteMutation__Output } from './kvorum/v1/DeleteMutation.ts';
-import type { Delivery as _kvorum_v1_Delivery, Delivery__Output as _kvorum_v1_Delivery__Output } from './kvorum/v1/Delivery.ts';
-import type { DeliveryId as _kvorum_v1_DeliveryId, DeliveryId__Output as _kvorum_v1_DeliveryId__Output } from './kvorum/v1/DeliveryId.ts';
-import type { DiscoverRequest as _kvorum_v1_DiscoverRequest, DiscoverRequest__Output as _kvorum_v1_DiscoverRequest__Output } from './kvorum/v1/DiscoverRequest.ts';
-import type { DiscoverResponse as _kvorum_v1_DiscoverResponse, DiscoverResponse__Output as _kvorum_v1_DiscoverResponse__Output } from './kvorum/v1/DiscoverResponse.ts';
-import type { DropDatabaseRequest as _kvorum_v1_DropDatabaseRequest, DropDatabaseRequest__Output as _kvorum_v1_DropDatabaseRequest__Output } from './kvorum/v1/DropDatabaseRequest.ts';
-import type { DropDatabaseResponse as _kvorum_v1_DropDatabaseResponse, DropDatabaseResponse__Output as _kvorum_v1_DropDatabaseResponse__Output } from './kvorum/v1/DropDatabaseResponse.ts';
-import type { Enqueue as _kvorum_v1_Enqueue, Enqueue__Output as _kvorum_v1_Enqueue__Output } from './kvorum/v1/Enqueue.ts';
-import type { Entry as _kvorum_v1_Entry, Entry__Output as _kvorum_v1_Entry__Output } from './kvorum/v1/Entry.ts';
-import type { FinishMessagesRequest as _kvorum_v1_FinishMessagesRequest, FinishMessagesRequest__Output as _kvorum_v1_FinishMessagesRequest__Output } from './kvorum/v1/FinishMessagesRequest.ts';
-import type { FinishMessagesResponse as _kvorum_v1_FinishMessagesResponse, FinishMessagesResponse__Output as _kvorum_v1_FinishMessagesResponse__Output } from './kvorum/v1/FinishMessagesResponse.ts';
-import type { KeepMessagesRequest as _kvorum_v1_KeepMessagesRequest, KeepMessagesRequest__Output as _kvorum_v1_KeepMessagesRequest__Output } from './kvorum/v1/KeepMessagesRequest.ts';
-import type { KeepMessagesResponse as _kvorum_v1_KeepMessagesResponse, KeepMessagesResponse__Output as _kvorum_v1_KeepMessagesResponse__Output } from './kvorum/v1/KeepMessagesResponse.ts';
-import type { Key as _kvorum_v1_Key, Key__Output as _kvorum_v1_Key__Output } from './kvorum/v1/Key.ts';
-import type { KeyPart as _kvorum_v1_KeyPart, KeyPart__Output as _kvorum_v1_KeyPart__Output } from './kvorum/v1/KeyPart.ts';
-import type { KeyParts as _kvorum_v1_KeyParts, KeyParts__Output as _kvorum_v1_KeyParts__Output } from './kvorum/v1/KeyParts.ts';
-import type { KeyResult as _kvorum_v1_KeyResult, KeyResult__Output as _kvorum_v1_KeyResult__Output } from './kvorum/v1/KeyResult.ts';
-import type { KvClient as _kvorum_v1_KvClient, KvDefinition as _kvorum_v1_KvDefinition } from './kvorum/v1/Kv.ts';
-import type { ListDatabasesRequest as _kvorum_v1_ListDatabasesRequest, ListDatabasesRequest__Output as _kvorum_v1_ListDatabasesRequest__Output } from './kvorum/v1/ListDatabasesRequest.ts';
-import type { ListDatabasesResponse as _kvorum_v1_ListDatabasesResponse, ListDatabasesResponse__Output as _kvorum_v1_ListDatabasesResponse__Output } from './kvorum/v1/ListDatabasesResponse.ts';
-import type { Mutation as _kvorum_v1_Mutation, Mutation__Output as _kvorum_v1_Mutation__Output } from './kvorum/v1/Mutation.ts';
-import type { OperandMutation as _kvorum_v1_OperandMutation, OperandMutation__Output as _kvorum_v1_OperandMutation__Output } from './kvorum/v1/OperandMutation.ts';
-import type { PingRequest as _kvorum_v1_PingRequest, PingRequest__Output as _kvorum_v1_PingRequest__Output } from './kvorum/v1/PingRequest.ts';
-import type { PingResponse as _kvorum_v1_PingResponse, PingResponse__Output as _kvorum_v1_PingResponse__Output } from './kvorum/v1/PingResponse.ts';
-import type { Provenance as _kvorum_v1_Provenance, Provenance__Output as _kvorum_v1_Provenance__Output } from './kvorum/v1/Provenance.ts';
-import type { RangeResult as _kvorum_v1_RangeResult, RangeResult__Output as _kvorum_v1_RangeResult__Output } from './kvorum/v1/RangeResult.ts';
-import type { ReadRange as _kvorum_v1_ReadRange, ReadRange__Output as _kvorum_v1_ReadRange__Output } from './kvorum/v1/ReadRange.ts';
-import type { SequenceRange as _kvorum_v1_SequenceRange, SequenceRange__Output as _kvorum_v1_SequenceRange__Output } from './kvorum/v1/SequenceRange.ts';
-import type { SessionFrame as _kvorum_v1_SessionFrame, SessionFrame__Output as _kvorum_v1_SessionFrame__Output } from './kvorum/v1/SessionFrame.ts';
-import type { SetMutation as _kvorum_v1_SetMutation, SetMutation__Output as _kvorum_v1_SetMutation__Output } from './kvorum/v1/SetMutation.ts';
-import type { SnapshotReadRequest as _kvorum_v1_SnapshotReadRequest, SnapshotReadRequest__Output as _kvorum_v1_SnapshotReadRequest__Output } from './kvorum/v1/SnapshotReadRequest.ts';
-import type { SnapshotReadResponse as _kvorum_v1_SnapshotReadResponse, SnapshotReadResponse__Output as _kvorum_v1_SnapshotReadResponse__Output } from './kvorum/v1/SnapshotReadResponse.ts';
-import type { SumMutation as _kvorum_v1_SumMutation, SumMutation__Output as _kvorum_v1_SumMutation__Output } from './kvorum/v1/SumMutation.ts';
-import type { TakeMessagesRequest as _kvorum_v1_TakeMessagesRequest, TakeMessagesRequest__Output as _kvorum_v1_TakeMessagesRequest__Output } from './kvorum/v1/TakeMessagesRequest.ts';
-import type { TakeMessagesResponse as _kvorum_v1_TakeMessagesResponse, TakeMessagesResponse__Output as _kvorum_v1_TakeMessagesResponse__Output } from './kvorum/v1/TakeMessagesResponse.ts';
-import type { Value as _kvorum_v1_Value, Value__Output as _kvorum_v1_Value__Output } from './kvorum/v1/Value.ts';
-import type { WatchRequest as _kvorum_v1_WatchRequest, WatchRequest__Output as _kvorum_v1_WatchRequest__Output } from './kvorum/v1/WatchRequest.ts';
-import type { WatchResponse as _kvorum_v1_WatchResponse, WatchResponse__Output as _kvorum_v1_WatchResponse__Output } from './kvorum/v1/WatchResponse.ts';
-
-type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
-  new(...args: ConstructorParameters<Constructor>): Subtype;
-};
-
-export interface ProtoGrpcType {
-  kvorum: {
-    v1: {
-      AtomicWriteRequest: MessageTypeDefinition<_kvorum_v1_AtomicWriteRequest, _kvorum_v1_AtomicWriteRequest__Output>
-      AtomicWriteResponse: MessageTypeDefinition<_kvorum_v1_AtomicWriteResponse, _kvorum_v1_AtomicWriteResponse__Output>
-      AuditWords: MessageTypeDefinition<_kvorum_v1_AuditWords, _kvorum_v1_AuditWords__Output>
-      Backoff: MessageTypeDefinition<_kvorum_v1_Backoff, _kvorum_v1_Backoff__Output>
-      Check: MessageTypeDefinition<_kvorum_v1_Check, _kvorum_v1_Check__Output>
-      CommitId: MessageTypeDefinition<_kvorum_v1_CommitId, _kvorum_v1_CommitId__Output>
-      Consistency: EnumTypeDefinition
-      DatabaseInfo: MessageTypeDefinition<_kvorum_v1_DatabaseInfo, _kvorum_v1_DatabaseInfo__Output>
-      DatacenterInfo: MessageTypeDefinition<_kvorum_v1_DatacenterInfo, _kvorum_v1_DatacenterInfo__Output>
-      DeleteMutation: MessageTypeDefinition<_kvorum_v1_DeleteMutation, _kvorum_v1_DeleteMutation__Output>
-      Delivery: MessageTypeDefinition<_kvorum_v1_Delivery, _kvorum_v1_Delivery__Output>
-      DeliveryId: MessageTypeDefinition<_kvorum_v1_DeliveryId, _kvorum_v1_DeliveryId__Output>
-      DiscoverRequest: MessageTypeDefinition<_kvorum_v1_DiscoverRequest, _kvorum_v1_DiscoverRequest__Output>
-      DiscoverResponse: MessageTypeDefinition<_kvorum_v1_DiscoverResponse, _kvorum_v1_DiscoverResponse__Output>
-      DropDatabaseRequest: MessageTypeDefinition<_kvorum_v1_DropDatabaseRequest, _kvorum_v1_DropDatabaseRequest__Output>
-      DropDatabaseResponse: MessageTypeDefinition<_kvorum_v1_DropDatabaseResponse, _kvorum_v1_DropDatabaseResponse__Output>
-      Enqueue: MessageTypeDefinition<_kvorum_v1_Enqueue, _kvorum_v1_Enqueue__Output>
-      Entry: MessageTypeDefinition<_kvorum_v1_Entry, _kvorum_v1_Entry__Output>
-      FinishMessagesRequest: MessageTypeDefinition<_kvorum_v1_FinishMessagesRequest, _kvorum_v1_FinishMessagesRequest__Output>
-      FinishMessagesResponse: MessageTypeDefinition<_kvorum_v1_FinishMessagesResponse, _kvorum_v1_FinishMessagesResponse__Output>
-      KeepMessagesRequest: MessageTypeDefinition<_kvorum_v1_KeepMessagesRequest, _kvorum_v1_KeepMessagesRequest__Output>
-      KeepMessagesResponse: MessageTypeDefinition<_kvorum_v1_KeepMessagesResponse, _kvorum_v1_KeepMessagesResponse__Output>
-      Key: MessageTypeDefinition<_kvorum_v1_Key, _kvorum_v1_Key__Output>
-      KeyPart: MessageTypeDefinition<_kvorum_v1_KeyPart, _kvorum_v1_KeyPart__Output>
-      KeyParts: MessageTypeDefinition<_kvorum_v1_KeyParts, _kvorum_v1_KeyParts__Output>
-      KeyResult: MessageTypeDefinition<_kvorum_v1_KeyResult, _kvorum_v1_KeyResult__Output>
-      Kv: SubtypeConstructor<typeof grpc.Client, _kvorum_v1_KvClient> & { service: _kvorum_v1_KvDefinition }
-      ListDatabasesRequest: MessageTypeDefinition<_kvorum_v1_ListDatabasesRequest, _kvorum_v1_ListDatabasesRequest__Output>
-      ListDatabasesResponse: MessageTypeDefinition<_kvorum_v1_ListDatabasesResponse, _kvorum_v1_ListDatabasesResponse__Output>
-      Mutation: MessageTypeDefinition<_kvorum_v1_Mutation, _kvorum_v1_Mutation__Output>
-      OperandMutation: MessageTypeDefinition<_kvorum_v1_OperandMutation, _kvorum_v1_OperandMutation__Output>
-      PingRequest: MessageTypeDefinition<_kvorum_v1_PingRequest, _kvorum_v1_PingRequest__Output>
-      PingResponse: MessageTypeDefinition<_kvorum_v1_PingResponse, _kvorum_v1_PingResponse__Output>
-      Provenance: MessageTypeDefinition<_kvorum_v1_Provenance, _kvorum_v1_Provenance__Output>
-      RangeResult: MessageTypeDefinition<_kvorum_v1_RangeResult, _kvorum_v1_RangeResult__Output>
-      ReadRange: MessageTypeDefinition<_kvorum_v1_ReadRange, _kvorum_v1_ReadRange__Output>
-      SequenceRange: MessageTypeDefinition<_kvorum_v1_SequenceRange, _kvorum_v1_SequenceRange__Output>
-      SessionFrame: MessageTypeDefinition<_kvorum_v1_SessionFrame, _kvorum_v1_SessionFrame__Output>
-      SetMutation: MessageTypeDefinition<_kvorum_v1_SetMutation, _kvorum_v1_SetMutation__Output>
-      SnapshotReadRequest: MessageTypeDefinition<_kvorum_v1_SnapshotReadRequest, _kvorum_v1_SnapshotReadRequest__Output>
-      SnapshotReadResponse: MessageTypeDefinition<_kvorum_v1_SnapshotReadResponse, _kvorum_v1_SnapshotReadResponse__Output>
-      SumMutation: MessageTypeDefinition<_kvorum_v1_SumMutation, _kvorum_v1_SumMutation__Output>
-      TakeMessagesRequest: MessageTypeDefinition<_kvorum_v1_TakeMessagesRequest, _kvorum_v1_TakeMessagesRequest__Output>
-      TakeMessagesResponse: MessageTypeDefinition<_kvorum_v1_TakeMessagesResponse, _kvorum_v1_TakeMessagesResponse__Output>
-      Value: MessageTypeDefinition<_kvorum_v1_Value, _kvorum_v1_Value__Output>
-      ValueEncoding: EnumTypeDefinition
-      WatchRequest: MessageTypeDefinition<_kvorum_v1_WatchRequest, _kvorum_v1_WatchRequest__Output>
-      WatchResponse: MessageTypeDefinition<_kvorum_v1_WatchResponse, _kvorum_v1_WatchResponse__Output>
-    }
-  }
+export interface Kv {
+  readonly SnapshotRead: { kind: "unary"; request: SnapshotReadRequest; response: SnapshotReadResponse };
+  readonly AtomicWrite: { kind: "unary"; request: AtomicWriteRequest; response: AtomicWriteResponse };
+  readonly Watch: { kind: "stream"; request: WatchRequest; response: WatchResponse };
+  readonly TakeMessages: { kind: "unary"; request: TakeMessagesRequest; response: TakeMessagesResponse };
+  readonly KeepMessages: { kind: "unary"; request: KeepMessagesRequest; response: Record<never, never> };
+  readonly FinishMessages: { kind: "unary"; request: FinishMessagesRequest; response: Record<never, never> };
+  readonly ListDatabases: { kind: "unary"; request: ListDatabasesRequest; response: ListDatabasesResponse };
+  readonly DropDatabase: { kind: "unary"; request: DropDatabaseRequest; response: Record<never, never> };
+  readonly Session: { kind: "duplex"; request: SessionFrame; response: SessionFrame };
+  readonly Discover: { kind: "unary"; request: Record<never, never>; response: DiscoverResponse };
+  readonly Ping: { kind: "unary"; request: Record<never, never>; response: PingResponse };
 }
 
+/** One part of a key, in the order in which types sort. */
+export interface KeyPart {
+  readonly bytes?: Buffer;
+  readonly string?: string;
+  /** decimal digits, an optional minus first */
+  readonly bigint?: string;
+  readonly number?: number;
+  readonly boolean?: boolean;
+}
+
+export interface KeyParts {
+  readonly parts: readonly KeyPart[];
+}
+
+export interface Key {
+  /** the tuple encoding of Deno KV: docs/reference/wire.md */
+  readonly encoded?: Buffer;
+  readonly parts?: KeyParts;
+}
+
+export interface Value {
+  /** required */
+  readonly encoding: "VALUE_ENCODING_UNSPECIFIED" | "VALUE_ENCODING_V8" | "VALUE_ENCODING_LE64" | "VALUE_ENCODING_BYTES";
+  readonly data: Buffer;
+}
+
+export interface Entry {
+  /** encoded */
+  readonly key: Buffer;
+  readonly value: Value | null;
+  /** 10 bytes */
+  readonly versionstamp: Buffer;
+  /** the same key, decoded */
+  readonly keyParts: KeyParts | null;
+}
+
+export interface ReadRange {
+  /** required; inclusive */
+  readonly start: Key | null;
+  /** required; exclusive */
+  readonly end: Key | null;
+  /** 1..1000; 0 means 100, or fewer if the response would exceed 4 MiB */
+  readonly limit: number;
+  readonly reverse: boolean;
+}
+
+export interface SnapshotReadRequest {
+  /** at most 10 with ranges together */
+  readonly keys: readonly Key[];
+  readonly ranges: readonly ReadRange[];
+  readonly consistency: "CONSISTENCY_UNSPECIFIED" | "CONSISTENCY_STRONG" | "CONSISTENCY_EVENTUAL" | "CONSISTENCY_SESSION" | "CONSISTENCY_BOUNDED";
+  /** 0 means 5000 */
+  readonly timeoutMs: number;
+  /** The highest versionstamp that the session has seen: of its commits, and of the provenance of its reads. 10 bytes; empty: it has seen nothing. */
+  readonly bookmark: Buffer;
+  /** 0..3600000 */
+  readonly maxStalenessMs: number;
+  /** empty: the default one */
+  readonly database: string;
+  /** absent: the client's sessions are not audited */
+  readonly audit: AuditWords | null;
+}
+
+/** Client context that lets an audit attribute a stale read (docs/guides/audit.md). */
+export interface AuditWords {
+  /** of its commit ids; empty: it uses none */
+  readonly clientId: Buffer;
+  /** at most 64 characters */
+  readonly clientName: string;
+  /** at most 256 characters, like "src/cart.ts:42" */
+  readonly callSite: string;
+  /** Commits acknowledged before the read was sent, ascending, at most 32. A read that misses one is a violation. */
+  readonly acknowledged: readonly SequenceRange[];
+  /** The highest provenance versionstamp of its earlier reads. Reading an older state is a violation. 10 bytes or empty. */
+  readonly seen: Buffer;
+}
+
+/** Both ends are inclusive. */
+export interface SequenceRange {
+  /** from 1 */
+  readonly first: number;
+  readonly last: number;
+}
+
+export interface KeyResult {
+  /** absent: no such key */
+  readonly entry: Entry | null;
+}
+
+export interface RangeResult {
+  readonly entries: readonly Entry[];
+  /** the range may have further entries: continue after the last one */
+  readonly more: boolean;
+}
+
+export interface Provenance {
+  readonly region: string;
+  readonly datacenter: string;
+  readonly versionstamp: Buffer;
+  /** absent: unknown */
+  readonly ageMs?: number;
+  readonly strong: boolean;
+}
+
+export interface SnapshotReadResponse {
+  /** in request order */
+  readonly keys: readonly KeyResult[];
+  /** in request order */
+  readonly ranges: readonly RangeResult[];
+  readonly provenance: Provenance | null;
+}
+
+export interface Check {
+  readonly key: Key | null;
+  /** 10 bytes; empty: the key must not exist */
+  readonly versionstamp: Buffer;
+}
+
+export interface Mutation {
+  readonly set?: SetMutation;
+  readonly delete?: DeleteMutation;
+  readonly sum?: SumMutation;
+  readonly min?: OperandMutation;
+  readonly max?: OperandMutation;
+  /** Appends one part to the key: the commit's versionstamp, as a string of 20 hex digits. */
+  readonly setVersionstamped?: SetMutation;
+}
+
+export interface SetMutation {
+  readonly key: Key | null;
+  readonly value: Value | null;
+  /** ms since 1970 */
+  readonly expireAtMs?: number;
+  /** from when the node reads the request */
+  readonly expireInMs?: number;
+}
+
+export interface DeleteMutation {
+  readonly key: Key | null;
+}
+
+/** Adds to the current value; an absent key is set to the operand. Clears any expiry. */
+export interface SumMutation {
+  readonly key: Key | null;
+  /** LE64, wrapping around at 2^64, or a V8 number or bigint */
+  readonly operand: Value | null;
+  /** V8 */
+  readonly min: Buffer;
+  /** V8 */
+  readonly max: Buffer;
+  /** clamp a result to the bounds; otherwise the write is rejected */
+  readonly clamp: boolean;
+}
+
+export interface OperandMutation {
+  readonly key: Key | null;
+  /** LE64 */
+  readonly operand: Value | null;
+}
+
+/** A message for the queue of the database. */
+export interface Enqueue {
+  /** V8 */
+  readonly payload: Buffer;
+  /** ms since 1970 */
+  readonly deliverAtMs?: number;
+  /** from when the node reads the request; at most 30 days */
+  readonly delayMs?: number;
+  /** the payload is written there when every attempt has failed */
+  readonly keysIfUndelivered: readonly Key[];
+  /** absent: attempts after 0.1, 1, 5, 30 and 60 s */
+  readonly backoff: Backoff | null;
+}
+
+/** Retry delays after failed attempts. Once they are exhausted, the message is undelivered. */
+export interface Backoff {
+  readonly pausesMs: readonly number[];
+}
+
+/** Makes a retry after an unknown outcome safe: applied once per (client_id, sequence). */
+export interface CommitId {
+  /** 16 random bytes */
+  readonly clientId: Buffer;
+  /** from 1 */
+  readonly sequence: number;
+  /** required, 1 to sequence; results of lower sequences may be forgotten */
+  readonly finishedBelow: number;
+}
+
+export interface AtomicWriteRequest {
+  readonly checks: readonly Check[];
+  readonly mutations: readonly Mutation[];
+  readonly commitId: CommitId | null;
+  /** 0 means 5000 */
+  readonly timeoutMs: number;
+  /** empty: the default one; created by its first write */
+  readonly database: string;
+  readonly enqueues: readonly Enqueue[];
+}
+
+export interface AtomicWriteResponse {
+  readonly ok: boolean;
+  /** 10 bytes when ok */
+  readonly versionstamp: Buffer;
+  /** indexes when not ok */
+  readonly failedChecks: readonly number[];
+  /** held the commit on disk when it was acknowledged */
+  readonly datacentersDurable: number;
+}
+
+export interface WatchRequest {
+  /** at most 10 */
+  readonly keys: readonly Key[];
+  /** Unspecified means session. Strong: the leader answers, with what a strong read would see. Not bounded. */
+  readonly consistency: "CONSISTENCY_UNSPECIFIED" | "CONSISTENCY_STRONG" | "CONSISTENCY_EVENTUAL" | "CONSISTENCY_SESSION" | "CONSISTENCY_BOUNDED";
+  /** as in SnapshotReadRequest */
+  readonly bookmark: Buffer;
+  /** empty: the default one */
+  readonly database: string;
+  /** as in SnapshotReadRequest */
+  readonly audit: AuditWords | null;
+}
+
+export interface WatchResponse {
+  /** every one, in request order */
+  readonly keys: readonly KeyResult[];
+  readonly provenance: Provenance | null;
+}
+
+/** Identifies one delivery of a message; a redelivery has a different id. */
+export interface DeliveryId {
+  /** of the commit that enqueued it */
+  readonly versionstamp: Buffer;
+  /** among the enqueues of that commit */
+  readonly position: number;
+  /** the delivery count, from 1 */
+  readonly delivery: number;
+}
+
+export interface Delivery {
+  readonly id: DeliveryId | null;
+  /** V8 */
+  readonly payload: Buffer;
+}
+
+export interface TakeMessagesRequest {
+  /** 0 means 1 */
+  readonly messagesMax: number;
+  /** how long to wait for a message; 0 means 5000 */
+  readonly timeoutMs: number;
+  /** empty: the default one */
+  readonly database: string;
+}
+
+export interface TakeMessagesResponse {
+  /** none: none was due in time */
+  readonly deliveries: readonly Delivery[];
+}
+
+export interface KeepMessagesRequest {
+  readonly deliveries: readonly DeliveryId[];
+  /** 0 means 5000 */
+  readonly timeoutMs: number;
+  /** empty: the default one */
+  readonly database: string;
+}
+
+export interface FinishMessagesRequest {
+  /** removed permanently */
+  readonly done: readonly DeliveryId[];
+  /** redelivered after their next backoff delay, or undelivered */
+  readonly failed: readonly DeliveryId[];
+  /** 0 means 5000 */
+  readonly timeoutMs: number;
+  /** empty: the default one */
+  readonly database: string;
+}
+
+export interface ListDatabasesRequest {
+  /** 0 means 5000 */
+  readonly timeoutMs: number;
+}
+
+export interface DatabaseInfo {
+  /** empty: the default one */
+  readonly name: string;
+  readonly records: number;
+  /** keys and values */
+  readonly bytes: number;
+}
+
+export interface ListDatabasesResponse {
+  readonly databases: readonly DatabaseInfo[];
+}
+
+export interface DropDatabaseRequest {
+  /** required; empty: the default one */
+  readonly database?: string;
+  /** 0 means 5000 */
+  readonly timeoutMs: number;
+}
+
+/** `packed` holds operations (client to node) or outcomes (node to client). If it is empty, the frame is a ping of the node, or the client's answer. A node pings only a session with the metadata `kvorum-session-pings`, when a keep-alive is late. */
+export interface SessionFrame {
+  readonly packed: Buffer;
+  /** Of traced operations, each: varint request id, string traceparent. Absent when none is traced. */
+  readonly traces?: Buffer;
+  /** Of operations with durations or that ask for expiries, each: varint request id, options. Absent when none has any. */
+  readonly options?: Buffer;
+}
+
+export interface DatacenterInfo {
+  readonly datacenter: string;
+  readonly region: string;
+  readonly grpcAddress: string;
+  readonly httpAddress: string;
+  readonly voter: boolean;
+}
+
+export interface DiscoverResponse {
+  readonly cluster: string;
+  readonly primaryRegion: string;
+  /** empty: unknown */
+  readonly leader: string;
+  readonly datacenters: readonly DatacenterInfo[];
+  /** datacenter */
+  readonly answeredBy: string;
+  /** The id of the node's history, which differs between clusters and after every restore; empty: none yet. A node refuses the operations of a Session whose metadata `kvorum-client-history` names another. */
+  readonly history: string;
+  /** The node has recently heard from a node of another history, so a client should compare the responses of all its addresses. */
+  readonly hearsOtherHistory: boolean;
+}
+
+export interface PingResponse {
+  readonly datacenter: string;
+  /** currently accepts operations */
+  readonly ready: boolean;
+  /** datacenter; empty: unknown to the responding node */
+  readonly leader: string;
+  /** as in DiscoverResponse */
+  readonly history: string;
+}

@@ -1,19 +1,20 @@
-import type * as grpc from '@grpc/grpc-js';
-import type { MessageTypeDefinition } from '@grpc/proto-loader';
+// Generated from proto/kvorum/v1/replication.proto by tools/generate-proto.ts. Do not edit.
 
-import type { PeerFrame as _kvorum_v1_PeerFrame, PeerFrame__Output as _kvorum_v1_PeerFrame__Output } from './kvorum/v1/PeerFrame.ts';
-import type { ReplicationClient as _kvorum_v1_ReplicationClient, ReplicationDefinition as _kvorum_v1_ReplicationDefinition } from './kvorum/v1/Replication.ts';
-
-type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
-  new(...args: ConstructorParameters<Constructor>): Subtype;
-};
-
-export interface ProtoGrpcType {
-  kvorum: {
-    v1: {
-      PeerFrame: MessageTypeDefinition<_kvorum_v1_PeerFrame, _kvorum_v1_PeerFrame__Output>
-      Replication: SubtypeConstructor<typeof grpc.Client, _kvorum_v1_ReplicationClient> & { service: _kvorum_v1_ReplicationDefinition }
-    }
-  }
+export interface Replication {
+  readonly Append: { kind: "duplex"; request: PeerFrame; response: PeerFrame };
+  readonly Ship: { kind: "duplex"; request: PeerFrame; response: PeerFrame };
+  readonly Forward: { kind: "duplex"; request: PeerFrame; response: PeerFrame };
 }
 
+/** A batch of messages encoded by packages/server/protocol, or a part of a large frame. The receiver holds it until sent_at_ms + the emulated delay of the link. */
+export interface PeerFrame {
+  readonly packed: Buffer;
+  /** sender's monotonic clock */
+  readonly sentAtMs: number;
+  /** The frame continues in the next message of the stream. Only sent to peers that advertise reassembly with `kvorum-frame-parts` in call or initial metadata. */
+  readonly unfinished: boolean;
+  /** In place of messages, and not delayed: the sender's use of an emulated bandwidth that the receiver shares. Encoded by packages/server/transport. */
+  readonly sharedUse?: Buffer;
+  /** The identity of the sender's data, from this frame on. Absent: as before on this stream. Encoded by packages/server/transport. */
+  readonly history?: Buffer;
+}

@@ -1,29 +1,31 @@
-import type * as grpc from '@grpc/grpc-js';
-import type { MessageTypeDefinition } from '@grpc/proto-loader';
+// Generated from proto/kvorum/v1/tokens.proto by tools/generate-proto.ts. Do not edit.
 
-import type { AddTokenRequest as _kvorum_v1_AddTokenRequest, AddTokenRequest__Output as _kvorum_v1_AddTokenRequest__Output } from './kvorum/v1/AddTokenRequest.ts';
-import type { ListTokensRequest as _kvorum_v1_ListTokensRequest, ListTokensRequest__Output as _kvorum_v1_ListTokensRequest__Output } from './kvorum/v1/ListTokensRequest.ts';
-import type { ListTokensResponse as _kvorum_v1_ListTokensResponse, ListTokensResponse__Output as _kvorum_v1_ListTokensResponse__Output } from './kvorum/v1/ListTokensResponse.ts';
-import type { RevokeTokenRequest as _kvorum_v1_RevokeTokenRequest, RevokeTokenRequest__Output as _kvorum_v1_RevokeTokenRequest__Output } from './kvorum/v1/RevokeTokenRequest.ts';
-import type { TokenGrant as _kvorum_v1_TokenGrant, TokenGrant__Output as _kvorum_v1_TokenGrant__Output } from './kvorum/v1/TokenGrant.ts';
-import type { TokensClient as _kvorum_v1_TokensClient, TokensDefinition as _kvorum_v1_TokensDefinition } from './kvorum/v1/Tokens.ts';
-import type { TokensChanged as _kvorum_v1_TokensChanged, TokensChanged__Output as _kvorum_v1_TokensChanged__Output } from './kvorum/v1/TokensChanged.ts';
-
-type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
-  new(...args: ConstructorParameters<Constructor>): Subtype;
-};
-
-export interface ProtoGrpcType {
-  kvorum: {
-    v1: {
-      AddTokenRequest: MessageTypeDefinition<_kvorum_v1_AddTokenRequest, _kvorum_v1_AddTokenRequest__Output>
-      ListTokensRequest: MessageTypeDefinition<_kvorum_v1_ListTokensRequest, _kvorum_v1_ListTokensRequest__Output>
-      ListTokensResponse: MessageTypeDefinition<_kvorum_v1_ListTokensResponse, _kvorum_v1_ListTokensResponse__Output>
-      RevokeTokenRequest: MessageTypeDefinition<_kvorum_v1_RevokeTokenRequest, _kvorum_v1_RevokeTokenRequest__Output>
-      TokenGrant: MessageTypeDefinition<_kvorum_v1_TokenGrant, _kvorum_v1_TokenGrant__Output>
-      Tokens: SubtypeConstructor<typeof grpc.Client, _kvorum_v1_TokensClient> & { service: _kvorum_v1_TokensDefinition }
-      TokensChanged: MessageTypeDefinition<_kvorum_v1_TokensChanged, _kvorum_v1_TokensChanged__Output>
-    }
-  }
+export interface Tokens {
+  readonly AddToken: { kind: "unary"; request: AddTokenRequest; response: Record<never, never> };
+  readonly RevokeToken: { kind: "unary"; request: RevokeTokenRequest; response: Record<never, never> };
+  readonly ListTokens: { kind: "unary"; request: Record<never, never>; response: ListTokensResponse };
 }
 
+export interface TokenGrant {
+  readonly name: string;
+  /** read, write, monitor, operate */
+  readonly rights: readonly string[];
+  /** "" is the default database; a name that ends in * matches by prefix. */
+  readonly databases: readonly string[];
+  /** Since 1970. Absent: never. */
+  readonly expiresAtMs?: number;
+}
+
+export interface AddTokenRequest {
+  readonly grant: TokenGrant | null;
+  /** SHA-256 of the token, which the caller generates: "kvorum_", its name, "_", 64 random hex digits. */
+  readonly hash: Buffer;
+}
+
+export interface RevokeTokenRequest {
+  readonly name: string;
+}
+
+export interface ListTokensResponse {
+  readonly grants: readonly TokenGrant[];
+}

@@ -2,7 +2,14 @@
 import type { Metadata, ServerDuplexStream, UntypedServiceImplementation } from "@grpc/grpc-js";
 import type { Guard } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import { ADMIN_RPCS, type AdminHandlers, type AdminRpc, errorToStatus, type QueueQuery } from "@kvorum/protocol";
+import {
+  ADMIN_RPCS,
+  type AdminHandlers,
+  type AdminRpc,
+  codecOf,
+  errorToStatus,
+  type QueueQuery,
+} from "@kvorum/protocol";
 import { tokenFrom } from "./caller.ts";
 import { serverStream, untilTakenOrCancelled } from "./server-stream.ts";
 import { unary } from "./unary.ts";
@@ -16,9 +23,10 @@ export function createAdminService(
   streams: Set<{ end(): void }>,
 ): UntypedServiceImplementation {
   const methods = Object.entries(ADMIN_RPCS).map(([key, row]) => {
-    const { kind, name, request, response } = row as AdminRpc;
-    const handle = (message: never) => Reflect.get(admin, key)(request?.[1](message));
-    const encode = (result: unknown): unknown => response?.[0](result) ?? {};
+    const { kind, name } = row as AdminRpc;
+    const { decode } = codecOf(row as AdminRpc, "request");
+    const { encode } = codecOf(row as AdminRpc, "response");
+    const handle = (message: never) => Reflect.get(admin, key)(decode(message));
     const serve = async (message: never, { metadata }: { readonly metadata: Metadata }): Promise<unknown> => {
       // The gate sees only the metadata at the start of a call: neither the database, nor that a token was revoked since.
       if (name === "InspectQueue") {

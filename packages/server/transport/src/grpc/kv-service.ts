@@ -4,10 +4,12 @@ import { createWallMs, KvorumError } from "@kvorum/base";
 import type { ClientSource, Operation, Outcome } from "@kvorum/kv";
 import {
   atomicWriteToMessage,
-  clusterViewToMessage,
+  type ClusterView,
+  type DiscoverResponse,
   databasesToMessage,
   errorToStatus,
-  type KvServiceHandlers,
+  type HandlersOf,
+  type KvService,
   operationFromAtomicWrite,
   operationFromDropDatabase,
   operationFromFinishMessages,
@@ -43,7 +45,7 @@ export interface KvServiceOptions {
   readonly connections: Pick<ClientConnections, "ping">;
 }
 
-export function createKvService(options: KvServiceOptions): KvServiceHandlers {
+export function createKvService(options: KvServiceOptions): HandlersOf<KvService> {
   const { services, intake, identity } = options;
   const callerOf = (call: Call, source: ClientSource = "grpc"): Caller =>
     callerFrom(call, source, { region: identity.region, emulatedWan: options.emulatedWan });
@@ -83,7 +85,7 @@ export function createKvService(options: KvServiceOptions): KvServiceHandlers {
 
 function queueHandlers(
   ask: (call: Call, parse: () => Operation) => Promise<Outcome>,
-): Pick<KvServiceHandlers, "TakeMessages" | "KeepMessages" | "FinishMessages"> {
+): Pick<HandlersOf<KvService>, "TakeMessages" | "KeepMessages" | "FinishMessages"> {
   return {
     TakeMessages: unary(async (request, call) => {
       const outcome = await ask(call, () => operationFromTakeMessages(request));
@@ -149,4 +151,14 @@ function openSession({ intake, sessions, connections }: KvServiceOptions, call: 
     sessions.delete(session);
     held.end();
   });
+}
+
+function clusterViewToMessage({ datacenters, leader, ...same }: ClusterView): DiscoverResponse {
+  return {
+    history: "",
+    hearsOtherHistory: false,
+    ...same,
+    leader: leader ?? "",
+    datacenters: datacenters.map(({ grpc, http, ...place }) => ({ ...place, grpcAddress: grpc, httpAddress: http })),
+  };
 }

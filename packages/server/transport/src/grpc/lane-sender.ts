@@ -3,7 +3,7 @@
 // bounded in bytes, and excess messages are dropped.
 import type { Metadata } from "@grpc/grpc-js";
 import type { InstantMs } from "@kvorum/base";
-import { FRAME_PARTS_KEY, type PeerFrameInput } from "@kvorum/protocol";
+import { FRAME_PARTS_KEY, type MessageInit, type PeerFrame } from "@kvorum/protocol";
 import type { History, PeerMessage } from "@kvorum/replica";
 import { encodeSharedUse, type SharedUse } from "../emulated-wan/shared-use.ts";
 import { LANE_QUEUE_BYTES_MAX, LANE_SOCKET_BYTES, PEER_FRAME_BYTES } from "../limits.ts";
@@ -14,7 +14,7 @@ import { historyToFrame } from "./peer-history.ts";
 /** The subset of a gRPC stream's writable side that a lane uses. */
 export interface FrameStream {
   /** `onTaken` is called when the socket has accepted the frame. */
-  write(frame: PeerFrameInput, onTaken: () => void): unknown;
+  write(frame: MessageInit<PeerFrame>, onTaken: () => void): unknown;
 }
 
 export interface LaneSenderOptions {

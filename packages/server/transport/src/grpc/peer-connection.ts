@@ -15,8 +15,8 @@ import {
   KEEPALIVE_INTERVAL_MS,
   KEEPALIVE_TIMEOUT_MS,
   loadServices,
+  type MessageInit,
   type PeerFrame,
-  type PeerFrameInput,
   type ProtocolServices,
 } from "@kvorum/protocol";
 import type { History, PeerLane, PeerMessage } from "@kvorum/replica";
@@ -35,7 +35,7 @@ import { advertiseHistory } from "./peer-history.ts";
 import { advertiseVersion } from "./peer-version.ts";
 
 type ReplicationClient = InstanceType<ProtocolServices["Replication"]>;
-type LaneCall = ClientDuplexStream<PeerFrameInput, PeerFrame>;
+type LaneCall = ClientDuplexStream<MessageInit<PeerFrame>, PeerFrame>;
 
 export interface PeerConnectionOptions {
   readonly cluster: string;

@@ -4,7 +4,7 @@
 import { Metadata, type ServerDuplexStream } from "@grpc/grpc-js";
 import { peerName, type ServerTls } from "@kvorum/access";
 import { assert, type DatacenterId, type InstantMs, KvorumError, parseDatacenterId } from "@kvorum/base";
-import { FRAME_PARTS_KEY, type PeerFrame, type PeerFrameInput } from "@kvorum/protocol";
+import { FRAME_PARTS_KEY, type MessageInit, type PeerFrame } from "@kvorum/protocol";
 import {
   type History,
   type HistoryGate,
@@ -28,7 +28,7 @@ import { PeerConnection } from "./peer-connection.ts";
 import { advertisedHistoryOf, historyFromFrame, historyFromText, historyToText } from "./peer-history.ts";
 import { advertiseVersion, negotiateVersion } from "./peer-version.ts";
 
-export type AcceptedLane = ServerDuplexStream<PeerFrame, PeerFrameInput>;
+export type AcceptedLane = ServerDuplexStream<PeerFrame, MessageInit<PeerFrame>>;
 
 /** Receives from the server the streams that peers open. */
 export interface PeerInbox {

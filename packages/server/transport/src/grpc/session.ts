@@ -9,12 +9,12 @@ import type { Gateway, Outcome } from "@kvorum/kv";
 import {
   decodeOperations,
   errorToStatus,
+  type MessageInit,
   type OperationItem,
   type OutcomeItem,
   packOutcomes,
   SESSION_FRAME_BYTES,
   type SessionFrame,
-  type SessionFrameInput,
 } from "@kvorum/protocol";
 import {
   FRAME_OVERHEAD_BYTES,
@@ -27,7 +27,7 @@ import type { OnRejected } from "../operation-intake.ts";
 import type { Caller } from "./caller.ts";
 import { UNREAD_LIMIT_EXCEEDED } from "./unread-responses.ts";
 
-export type SessionCall = ServerDuplexStream<SessionFrame, SessionFrameInput>;
+export type SessionCall = ServerDuplexStream<SessionFrame, MessageInit<SessionFrame>>;
 
 export class Session {
   readonly #call: SessionCall;

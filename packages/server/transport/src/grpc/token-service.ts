@@ -3,13 +3,13 @@ import type { Metadata } from "@grpc/grpc-js";
 import type { Guard, TokenTable } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import type { TokenId } from "@kvorum/kv";
-import { grantFromMessage, grantToMessage, type TokenServiceHandlers } from "@kvorum/protocol";
+import { grantFromMessage, grantToMessage, type HandlersOf, type TokenService } from "@kvorum/protocol";
 import { tokenFrom } from "./caller.ts";
 import { unary } from "./unary.ts";
 
 export type TokenHandlers = Pick<TokenTable, "add" | "revoke" | "list">;
 
-export function createTokenService(tokens: TokenHandlers, guard: Guard): TokenServiceHandlers {
+export function createTokenService(tokens: TokenHandlers, guard: Guard): HandlersOf<TokenService> {
   // The leader checks it again, so that a revoked token cannot add its own successor through a node that lags.
   const callerOf = (metadata: Metadata): TokenId | undefined => {
     const verdict = guard.authorize(tokenFrom(metadata), { rights: ["operate"] });

@@ -7,6 +7,7 @@ import { KvorumError } from "@kvorum/base";
 import { isWatchChange, type Outcome, type WatchOperation, watchAfter } from "@kvorum/kv";
 import {
   errorToStatus,
+  type MessageInit,
   operationFromWatch,
   type WatchRequest,
   type WatchResponse,
@@ -17,7 +18,7 @@ import type { OperationIntake } from "../operation-intake.ts";
 import { type Caller, departure } from "./caller.ts";
 import { errorFromOutcome, outcomeBytes, receive, submit } from "./exchange.ts";
 
-export type WatchCall = ServerWritableStream<WatchRequest, WatchResponse>;
+export type WatchCall = ServerWritableStream<WatchRequest, MessageInit<WatchResponse>>;
 type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;
 
 export class WatchStream {

@@ -111,9 +111,9 @@ const FAKE_AUDIT_GROUP: AuditGroup = {
 };
 
 const FAKE_STALE_READ = {
-  group: FAKE_AUDIT_GROUP,
   readAtMs: createWallMs(1_700_000_000_100.5),
-  position: { epoch: createEpoch(0), index: createLogIndex(6) },
+  readEpoch: createEpoch(0),
+  readIndex: createLogIndex(6),
   stalenessMs: 12.5,
   versionsMissed: 1,
 } as const;
@@ -150,13 +150,15 @@ const FAKE_AUDIT: NodeAudit = {
       kind: "read_your_writes",
       ...FAKE_STALE_READ,
       clientId: parseClientId("ad".repeat(16)),
-      missed: FAKE_MISSED,
+      group: FAKE_AUDIT_GROUP,
+      ...FAKE_MISSED,
     },
   ],
   told: [{ client: "shop", kind: "saw", versionstamp: FAKE_MISSED.versionstamp, atMs: createInstantMs(99.25) }],
   openReads: [
     {
       ...FAKE_STALE_READ,
+      group: 0,
       client: "shop",
       knownUntilMs: createInstantMs(100.5),
       missed: [FAKE_MISSED],
@@ -220,12 +222,12 @@ function createFakeAdmin(): AdminHandlers {
   return {
     getStatus: () => FAKE_STATUS,
     configureWan: ({ enabled = false, changes = [] }) => ({ enabled, active: changes }),
-    configureAdversary: (boundMs) => {
+    configureAdversary: ({ boundMs }) => {
       if (boundMs !== null) {
         throw new KvorumError("invalid_argument", `${boundMs} ms are too many`);
       }
     },
-    configureDisk: (flushDelayMs) => {
+    configureDisk: ({ flushDelayMs }) => {
       if (flushDelayMs > 0) {
         throw new KvorumError("invalid_argument", `${flushDelayMs} ms are too long`);
       }
@@ -349,7 +351,9 @@ const JOURNAL_PAGE = {
   hasMore: false,
   asOfMs: 9.5,
   steps: [{ kind: "applied", epoch: 1, index: 7, atMs: 8.25, isLearner: true }],
-  entries: [{ epoch: 1, index: 7, commitAtMs: Number.NaN, sizeBytes: 90, role: "leader", keys: [Buffer.of(10, 1)] }],
+  entries: [
+    { epoch: 1, index: 7, commitAtMs: Number.NaN, sizeBytes: 90, role: "leader", keys: [Uint8Array.of(10, 1)] },
+  ],
   reads: [{ atMs: 9.25, fingerprint: 0xffff_fffe }],
   inboundLinks: [],
 };

@@ -89,18 +89,18 @@ function staleExample(
   { datacenter }: NodeAudit,
   { originWallMs, clientNameOf }: StaleReadsOptions,
 ): StaleExample {
-  const { group, missed, position } = example;
+  const { group, readEpoch: epoch, readIndex: index, writer } = example;
   const sinceStartMs = (atMs: number): number => atMs - originWallMs;
   return {
-    key: missed.key,
+    key: example.key,
     clientRegion: group.clientRegion,
     reader: group.clientName || shortId(example.clientId) || "unknown",
     datacenter,
     readAtMs: sinceStartMs(example.readAtMs),
-    readAtVersionstamp: versionstampToHex(createVersionstamp({ ...position, position: 0 })),
-    newerVersionstamp: versionstampToHex(missed.versionstamp),
-    committedAtMs: sinceStartMs(missed.committedAtMs),
-    writer: missed.writer === null ? null : (clientNameOf(missed.writer) ?? shortId(missed.writer)),
+    readAtVersionstamp: versionstampToHex(createVersionstamp({ epoch, index, position: 0 })),
+    newerVersionstamp: versionstampToHex(example.versionstamp),
+    committedAtMs: sinceStartMs(example.committedAtMs),
+    writer: writer === null ? null : (clientNameOf(writer) ?? shortId(writer)),
     stalenessMs: example.stalenessMs,
     versionsMissed: example.versionsMissed,
     violation: VIOLATIONS[example.kind],

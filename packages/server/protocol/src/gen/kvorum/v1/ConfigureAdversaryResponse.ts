@@ -1,8 +1,0 @@
-// Original file: kvorum/v1/admin.proto
-
-
-export interface ConfigureAdversaryResponse {
-}
-
-export interface ConfigureAdversaryResponse__Output {
-}

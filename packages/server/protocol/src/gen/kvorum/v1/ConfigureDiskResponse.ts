@@ -1,8 +1,0 @@
-// Original file: kvorum/v1/admin.proto
-
-
-export interface ConfigureDiskResponse {
-}
-
-export interface ConfigureDiskResponse__Output {
-}

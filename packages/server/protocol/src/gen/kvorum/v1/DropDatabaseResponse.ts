@@ -1,8 +1,0 @@
-// Original file: kvorum/v1/kv.proto
-
-
-export interface DropDatabaseResponse {
-}
-
-export interface DropDatabaseResponse__Output {
-}

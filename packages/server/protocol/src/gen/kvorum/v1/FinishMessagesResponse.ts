@@ -1,8 +1,0 @@
-// Original file: kvorum/v1/kv.proto
-
-
-export interface FinishMessagesResponse {
-}
-
-export interface FinishMessagesResponse__Output {
-}

@@ -1,8 +1,0 @@
-// Original file: kvorum/v1/admin.proto
-
-
-export interface GetStatusRequest {
-}
-
-export interface GetStatusRequest__Output {
-}

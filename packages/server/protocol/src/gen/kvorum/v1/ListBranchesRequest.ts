@@ -1,8 +1,0 @@
-// Original file: kvorum/v1/admin.proto
-
-
-export interface ListBranchesRequest {
-}
-
-export interface ListBranchesRequest__Output {
-}

@@ -1,8 +1,0 @@
-// Original file: kvorum/v1/admin.proto
-
-
-export interface StartAuditResponse {
-}
-
-export interface StartAuditResponse__Output {
-}

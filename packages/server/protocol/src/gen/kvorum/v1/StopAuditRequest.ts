@@ -1,8 +1,0 @@
-// Original file: kvorum/v1/admin.proto
-
-
-export interface StopAuditRequest {
-}
-
-export interface StopAuditRequest__Output {
-}

@@ -1,8 +1,0 @@
-// Original file: kvorum/v1/admin.proto
-
-
-export interface StopAuditResponse {
-}
-
-export interface StopAuditResponse__Output {
-}
