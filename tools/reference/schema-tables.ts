@@ -136,7 +136,9 @@ function linkedTypeText(schema: Schema, path: string, sections: Sections): strin
   if (objects.length === 0) {
     return typeText(schema);
   }
-  const others = forms.filter((form) => form.properties === undefined).map(typeText);
+  const others = forms
+    .filter((form) => form.properties === undefined)
+    .map((form) => linkedTypeText(form, `${path} as a list`, sections));
   return [...others, `[object](#${anchorOf(addSection(sections, path, objects))})`].join(" or ");
 }
 

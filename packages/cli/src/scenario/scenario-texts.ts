@@ -30,10 +30,11 @@ export function workloadText(workload: Workload): string {
 
 function rateText({ ratePerSecond, ramp = [], rampRepeatsEvery }: Workload): string {
   const period = rampRepeatsEvery === undefined ? "" : `, repeated every ${formatExactMs(rampRepeatsEvery)},`;
-  const rates = ramp.map((point) => point.ratePerSecond);
-  if (rates.length > LISTED_POINTS_MAX) {
+  const source = "file" in ramp ? ` of ${ramp.file}` : "";
+  const rates = ("file" in ramp ? (ramp.read?.points ?? []) : ramp).map((point) => point.ratePerSecond);
+  if (rates.length > LISTED_POINTS_MAX || source !== "") {
     const [least, most] = [Math.min(...rates), Math.max(...rates)].map((rate) => formatNumber(rate));
-    return `${least} to ${most} a second in ${formatCount(rates.length, "point")}${period}`;
+    return `${least} to ${most} a second in ${formatCount(rates.length, "point")}${source}${period}`;
   }
   return `${ratePerSecond ?? rates.join(" → ")} a second${period}`;
 }

@@ -14,6 +14,15 @@ export {
   type Run,
   type SlowDisks,
 } from "./cluster.ts";
+export {
+  CSV_DELIMITERS,
+  type CsvCell,
+  type CsvRows,
+  failAtCell,
+  isAggregateLabel,
+  isBlankCell,
+  parseCsv,
+} from "./csv.ts";
 export { hasRecovered, isHealthy, toleratesDiskLoss } from "./faults/cluster-health.ts";
 export type {
   CertificateSummary,

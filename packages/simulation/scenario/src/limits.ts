@@ -43,6 +43,8 @@ export const FAULT_REPEATS_MAX = 100;
 export const RANDOM_FAULTS_MAX = 50;
 /** Points of a ramp: a week at steps of 30 s has 20,161. A YAML file can hold as many. */
 export const RAMP_POINTS_MAX = 25_000;
+/** The CSV file of a ramp: a week at one-minute steps, with a hundred columns. Reading this much takes a few seconds. */
+export const RAMP_FILE_BYTES_MAX = 16 * 1024 * 1024;
 /** Points of a ramp with all its repetitions, which a run holds in memory: 100 in every minute of a week. */
 export const RAMP_REPEATED_POINTS_MAX = 1_008_000;
 /** Accounts of a bank: its snapshot is one read of them all, and the store reads ten keys at a time. */

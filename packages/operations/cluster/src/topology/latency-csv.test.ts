@@ -47,6 +47,12 @@ test.for([
   ["from,to,min,max\na,b,10,20\n", /cannot tell which columns/],
   ["from,to,latency_us\na,b,10\n", /row 1, column 3: expected round-trip times in ms/],
   ["from,to,ms\na,b,10\na,c,slow\n", /row 3, column 3: expected a time/],
+  ["from,to,ms\na,b,slow\na,c,10\nb,c,20\n", /row 2, column 3: expected a time in ms, found "slow"/],
+  ["from,to,ms\nd,e,12O\na,c,10\nb,c,20\n", /row 2, column 3: expected a time in ms, found "12O"/],
+  ["a,b,-5\na,c,10\nb,c,20\n", /row 1, column 3: expected a time in ms, found "-5"/],
+  ["from,to,ms\n,b,5\na,c,10\nb,c,20\n", /row 2, column 1: expected the name of a region/],
+  [",a,b\nb,slow,\nc,10,20\n", /row 2, column 2: expected a time in ms, found "slow"/],
+  [",a,b\nc,1O,2O\nd,10,20\n", /row 2, column 2: expected a time in ms, found "1O"/],
   [",a,a\nc,10,20\n", /from c to a is given twice/],
   [",a\nc,10,20\n", /row 1, column 3: expected the name of a region/],
 ] as const)("latency CSV: refuses %j", ([text, message]) => {

@@ -1,11 +1,17 @@
 // Parses a table of round-trip times as spreadsheets and queries save it: a matrix, or one pair of regions per row.
-import { configError, RTT_MS_MAX, type TopologyFiles } from "@kvorum/wan";
-import Papa from "papaparse";
+import { RTT_MS_MAX, type TopologyFiles } from "@kvorum/wan";
+import {
+  type CsvCell as Cell,
+  CSV_DELIMITERS,
+  failAtCell,
+  isAggregateLabel,
+  isBlankCell,
+  parseCsv,
+  type CsvRows as Rows,
+} from "../csv.ts";
 import { regionOfLabel } from "./region-label.ts";
 
 type Latencies = ReturnType<TopologyFiles["readLatencies"]>;
-type Rows = readonly (readonly string[])[];
-type Cell = readonly [row: number, column: number];
 type Fail = (cell: Cell, message: string) => never;
 
 /** Where a table has its times, each with its two labels. */
@@ -26,10 +32,8 @@ interface Layout {
 const NUMBER = /^(\d+(?:([.,])\d+)?)\s*(?:ms)?$/i;
 /** Its comma may be a thousands separator, unless another cell has a decimal comma. */
 const THOUSANDS = /^[1-9],\d{3}(?!\d)/;
-const BLANK = /^(?:|[-–—x/]|n\/?a|#n\/a)$/i;
-/** The label of a row or column that a spreadsheet has calculated from the others. */
-const AGGREGATE =
-  /^(?:(?:grand|sub|row|column) ?)?(?:totals?|sum|average|avg|mean|median|min|minimum|max|maximum|count|overall|all)(?:$|[ .:(])| total$/i;
+/** How far a header is searched for above rows without a readable time. It bounds the work on a file of text. */
+const UNREADABLE_ROWS_MAX = 20;
 /** Headings that decide between several columns of a table of pairs, the most specific first. */
 const HEADINGS = {
   from: [/(?:from|source|src|send|origin).*region|region ?(?:a|1|from)$/, /from|source|src|send|origin/],
@@ -44,16 +48,12 @@ const OTHER_UNIT = /\b(?:s|secs?|seconds|us|usecs?|micros|microseconds|ns|nanose
  * @throws KvorumError invalid_config — with the row and the column
  */
 export function parseLatencyCsv(text: string, fileName: string, known: readonly string[]): Latencies {
-  const fail: Fail = ([row, column], message) => {
-    throw configError([{ place: `${fileName}, row ${row + 1}, column ${column + 1}`, message }]);
-  };
-  const readings = [",", ";", "\t"].map((delimiter) =>
-    Papa.parse<string[]>(text, { delimiter }).data.map((cells) => cells.map((cell) => cell.trim())),
-  );
+  const fail: Fail = (cell, message) => failAtCell(fileName, cell, message);
+  const readings = CSV_DELIMITERS.map((delimiter) => parseCsv(text, fileName, delimiter));
   const pairs = readings.find(isPairTable);
   const { rows, entries } = pairs === undefined ? readMatrix(readings, fail) : readPairs(pairs, fail);
   const textAt = ([row, column]: Cell): string => rows[row]?.[column] ?? "";
-  const isAggregate = (cell: Cell): boolean => AGGREGATE.test(textAt(cell)) && !known.includes(textAt(cell));
+  const isAggregate = (cell: Cell): boolean => isAggregateLabel(textAt(cell)) && !known.includes(textAt(cell));
   const labels = new Map<string, string>();
   const regionAt = (cell: Cell): string => {
     const region =
@@ -63,7 +63,7 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
   };
   const given = new Map<string, { a: string; b: string; rttMs: number }>();
   let decimalMark: string | undefined;
-  const times = entries.filter((it) => !(BLANK.test(textAt(it.time)) || isAggregate(it.from) || isAggregate(it.to)));
+  const times = entries.filter((it) => !(isBlankCell(textAt(it.time)) || isAggregate(it.from) || isAggregate(it.to)));
   for (const { from, to, time } of times) {
     const cell = textAt(time);
     const [, digits = "", mark] = NUMBER.exec(cell) ?? fail(time, `expected a time in ms, found "${cell}"`);
@@ -97,7 +97,7 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
 
 /** A cell with another delimiter in it comes from splitting at the wrong one. */
 function isLabel(cell: string): boolean {
-  return /^[\p{Letter}(][^;\t]*$/u.test(cell) && !BLANK.test(cell);
+  return /^[\p{Letter}(][^;\t]*$/u.test(cell) && !isBlankCell(cell);
 }
 
 function isPairRow(cells: readonly string[]): boolean {
@@ -106,7 +106,7 @@ function isPairRow(cells: readonly string[]): boolean {
 
 function isPairTable(rows: Rows): boolean {
   const withNumbers = rows.filter(
-    (cells) => cells.some((cell) => NUMBER.test(cell)) && !cells.some((cell) => AGGREGATE.test(cell)),
+    (cells) => cells.some((cell) => NUMBER.test(cell)) && !cells.some((cell) => isAggregateLabel(cell)),
   );
   return 2 * withNumbers.filter(isPairRow).length > withNumbers.length;
 }
@@ -115,7 +115,12 @@ function isPairTable(rows: Rows): boolean {
 function readPairs(rows: Rows, fail: Fail): Table {
   const width = rows.findLast(isPairRow)?.length;
   const first = rows.findIndex((cells) => isPairRow(cells) && cells.length === width);
-  const header = rows.slice(0, first).findLastIndex((cells) => cells.filter(isLabel).length >= 3);
+  const names = new Set(rows.filter(isPairRow).flatMap((cells) => cells.filter(isLabel)));
+  // A row whose time or region cannot be read is data too, and must not pass for a heading or a title.
+  const isData = (cells: readonly string[]): boolean =>
+    isPairRow(cells) ||
+    (cells.length === width && cells.some((cell) => names.has(cell)) && cells.filter(Boolean).length >= 2);
+  const header = rows.slice(0, first).findLastIndex((cells) => cells.filter(isLabel).length >= 3 && !isData(cells));
   const headingOf = (column: number): string =>
     (rows[header]?.[column] ?? "")
       .replace(/([a-z])([A-Z])/g, "$1 $2")
@@ -143,7 +148,7 @@ function readPairs(rows: Rows, fail: Fail): Table {
       `expected round-trip times in ms, found the heading "${rows[header]?.[time]}"; convert the column`,
     );
   }
-  const start = rows.findIndex((cells, row) => row > header && isPairRow(cells));
+  const start = rows.findIndex((cells, row) => row > header && (isData(cells) || /^[-+]?\d/.test(cells[time] ?? "")));
   return {
     rows,
     entries: [...rows.keys()].slice(start).map((row) => ({ from: [row, from], to: [row, to], time: [row, time] })),
@@ -174,8 +179,20 @@ function findLayout(rows: Rows): Layout | undefined {
   const hasNumber = (cells: readonly string[]): boolean => cells.slice(1).some((cell) => NUMBER.test(cell));
   const first = rows.findIndex((cells, at) => at > 0 && hasNumber(cells));
   const labels = rows[first]?.findIndex((cell) => cell !== "") ?? -1;
-  const hasText = (cells: readonly string[]): boolean => cells.slice(labels + 1).some((cell) => !BLANK.test(cell));
-  const header = labels < 0 ? -1 : rows.slice(0, first).findLastIndex(hasText);
+  const hasText = (cells: readonly string[]): boolean => cells.slice(labels + 1).some((cell) => !isBlankCell(cell));
+  const above = labels < 0 ? [] : rows.slice(0, first);
+  // A first row whose times cannot be read has text too. Its label is a column of the header, or its cells begin like numbers.
+  const isData = (cells: readonly string[], row: number): boolean =>
+    isLabel(cells[labels] ?? "") &&
+    above
+      .slice(Math.max(0, row - UNREADABLE_ROWS_MAX), row)
+      .some(
+        (earlier) =>
+          hasText(earlier) &&
+          (earlier.includes(cells[labels] ?? "", labels + 1) ||
+            cells.slice(labels + 1).some((it) => /^[-+~<>]?\d/.test(it))),
+      );
+  const header = above.findLastIndex((cells, row) => hasText(cells) && !isData(cells, row));
   const columns = rows[header]?.slice(labels + 1).filter((cell) => cell !== "").length;
   return columns === undefined ? undefined : { rows, header, labels, columns };
 }

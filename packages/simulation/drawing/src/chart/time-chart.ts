@@ -25,6 +25,8 @@ export interface TimeChartOptions {
   readonly scale: "linear" | "logarithmic";
   /** Where the axis of time ends. */
   readonly endMs: number;
+  /** If set, the axis shows dates: time 0 is this many ms after the epoch, in UTC. */
+  readonly calendarStartMs?: number | undefined;
   readonly bands: readonly FaultBand[];
   readonly series: readonly TimeSeries[];
 }
@@ -55,7 +57,7 @@ export function TimeChart(options: TimeChartOptions): Markup | null {
   return markup`<svg class="chart" viewBox="0 ${-height} ${PLOT.width} ${PLOT.height + height}" role="img" aria-label="${options.description}">
 ${marks}
 ${valueLines(scale, unit)}
-${timeTicks(endMs)}
+${timeTicks(options)}
 ${series.map((one) => line(one, endMs, (value) => scale.shareOf(value / size)))}
 </svg>`;
 }
@@ -68,14 +70,39 @@ function durationUnitOf(durationMs: number): readonly [unit: string, unitMs: num
   return durationMs >= 2_000 ? ["s", 1_000] : ["ms", 1];
 }
 
-function timeTicks(endMs: number): readonly Markup[] {
+function timeTicks({ endMs, calendarStartMs }: TimeChartOptions): readonly Markup[] {
+  const foot = PLOT.height - PLOT.bottom;
+  return (calendarStartMs === undefined ? elapsedTicks(endMs) : dateTicks(calendarStartMs, endMs)).map(
+    ([atMs, label]) => {
+      const x = xOf(atMs / endMs);
+      return markup`<line class="grid" x1="${x}" x2="${x}" y1="${foot}" y2="${foot + 4}"/>
+<text class="tick" x="${x}" y="${foot + 22}" text-anchor="${x > PLOT.width - PLOT.left ? "end" : "middle"}">${label}</text>`;
+    },
+  );
+}
+
+type Tick = readonly [atMs: number, label: string];
+
+function elapsedTicks(endMs: number): readonly Tick[] {
   const [unit, unitMs] = durationUnitOf(endMs);
   const ticks = ticksTo(endMs / unitMs).filter((tick) => tick * unitMs <= endMs);
-  const foot = PLOT.height - PLOT.bottom;
-  return ticks.map((tick, i) => {
-    const x = xOf((tick * unitMs) / endMs);
-    return markup`<line class="grid" x1="${x}" x2="${x}" y1="${foot}" y2="${foot + 4}"/>
-<text class="tick" x="${x}" y="${foot + 22}" text-anchor="${x > PLOT.width - PLOT.left ? "end" : "middle"}">${i === ticks.length - 1 ? `${tick} ${unit}` : tick}</text>`;
+  return ticks.map((tick, i) => [tick * unitMs, i === ticks.length - 1 ? `${tick} ${unit}` : `${tick}`]);
+}
+
+const DAY_MS = 86_400_000;
+/** Each divides a day, so that ticks fall on round times. */
+const DATE_STEPS_MS = [1, 5, 15, 60, 300, 900, 3_600, 10_800, 21_600, 43_200].map((seconds) => 1_000 * seconds);
+/** Labels that fit side by side. */
+const DATE_TICKS_MAX = 6;
+
+/** Midnight shows the date, and other ticks the time. */
+function dateTicks(startMs: number, endMs: number): readonly Tick[] {
+  const stepMs = DATE_STEPS_MS.find((it) => endMs / it <= DATE_TICKS_MAX) ?? DAY_MS;
+  const firstMs = Math.ceil(startMs / stepMs) * stepMs - startMs;
+  return Array.from({ length: Math.ceil((endMs - firstMs) / stepMs) }, (_, i) => {
+    const atMs = firstMs + i * stepMs;
+    const [, day, month, , clock = ""] = new Date(startMs + atMs).toUTCString().split(" ");
+    return [atMs, clock === "00:00:00" ? `${Number(day)} ${month}` : clock.slice(0, stepMs < 60_000 ? 8 : 5)];
   });
 }
 

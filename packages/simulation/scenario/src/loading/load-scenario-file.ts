@@ -14,12 +14,15 @@ import {
   parseYamlFile,
   type Topology,
 } from "@kvorum/wan";
-import { loadScenario, type PlayedScenario } from "../run/load-scenario.ts";
+import { RAMP_FILE_BYTES_MAX } from "../limits.ts";
+import { hasRampFile, type PlayedScenario, scenarioFromInput, scenarioFromYaml } from "../run/load-scenario.ts";
+import type { RateTable, ReadRateTable } from "../schema/ramp-files.ts";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { applySettings } from "../sweep/apply-settings.ts";
 import type { Settings } from "../sweep/setting-values.ts";
 import { libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
+import { readRateTable } from "./read-rate-table.ts";
 
 const KVORUM_MODULE = /^kvorum(?:\/|$)/;
 /** In a clone kvorum itself is TypeScript, which is left to Node. */
@@ -37,6 +40,8 @@ export interface LoadedScenario {
   readonly topology: Topology;
   /** The file as it was read: a pipe cannot be read again. */
   readonly text: string;
+  /** Reads each file of a ramp once, so that all points of a sweep share it. */
+  readonly readTable: ReadRateTable;
 }
 
 /**
@@ -51,8 +56,8 @@ export async function loadScenarioFile(file: string): Promise<LoadedScenario> {
 
 /** @throws KvorumError invalid_argument — an unknown path, or a value that makes the scenario invalid */
 export function withSettings(loaded: LoadedScenario, settings: Settings): LoadedScenario {
-  const { input, topology, play } = loaded;
-  const source = { input, topology, isPlayed: play !== null };
+  const { input, topology, play, readTable } = loaded;
+  const source = { input, topology, isPlayed: play !== null, readTable };
   return { ...loaded, ...applySettings(source, settings, (name) => loadTopologySetting(loaded.file, name)) };
 }
 
@@ -71,14 +76,29 @@ export function shownPath(file: string): string {
 function loadYaml(file: string): LoadedScenario {
   const name = shownPath(file);
   const text = readTextFile(file, name);
-  const scenario = loadScenario(text, name);
   const yaml = parseYamlFile(text, name);
+  const readTable = tableReaderBeside(file);
+  const scenario = scenarioFromYaml(yaml, readTable);
   const fail = (problems: readonly ConfigProblem[]): never => {
     throw yaml.errorOf(problems);
   };
   const topology = withClientsOf(scenario, topologyOfYaml(file, scenario, fail));
   const problems = findRegionProblems(scenario, topology);
-  return problems.length > 0 ? fail(problems) : { file, scenario, input: yaml.value, play: null, topology, text };
+  return problems.length > 0
+    ? fail(problems)
+    : { file, scenario, input: yaml.value, play: null, topology, text, readTable };
+}
+
+function tableReaderBeside(scenarioFile: string): ReadRateTable {
+  const tables = new Map<string, RateTable>();
+  return ({ file, column }) => {
+    const key = JSON.stringify([file, column]);
+    const path = resolve(dirname(scenarioFile), file);
+    const table =
+      tables.get(key) ?? readRateTable(readTextFile(path, shownPath(path), RAMP_FILE_BYTES_MAX), file, column);
+    tables.set(key, table);
+    return table;
+  };
 }
 
 function topologyOfYaml(
@@ -109,7 +129,10 @@ function topologyNamed(file: string, name: string, fail: (message: string) => ne
 }
 
 async function loadModule(file: string): Promise<LoadedScenario> {
-  const { scenario, input, play } = playedFrom(await importModule(file), file);
+  const played = playedFrom(await importModule(file), file);
+  const { input, play } = played;
+  const readTable = tableReaderBeside(file);
+  const scenario = hasRampFile(input) ? scenarioFromInput(input, readTable) : played.scenario;
   const named =
     typeof scenario.topology === "string"
       ? topologyNamed(file, scenario.topology, (message) => {
@@ -124,7 +147,7 @@ async function loadModule(file: string): Promise<LoadedScenario> {
   if (problem !== undefined) {
     throw new KvorumError("invalid_config", `${shownPath(file)}: ${problem.path.join(".")}: ${problem.message}`);
   }
-  return { file, scenario, input, play, topology, text: readTextFile(file, shownPath(file)) };
+  return { file, scenario, input, play, topology, text: readTextFile(file, shownPath(file)), readTable };
 }
 
 async function importModule(file: string): Promise<unknown> {

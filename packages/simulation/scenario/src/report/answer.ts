@@ -1,5 +1,5 @@
 // What every format says first: the times above a threshold that the scenario asks for, and a run's episodes, or else what its clients typically saw.
-import { formatCount, formatExactMs } from "@kvorum/base";
+import { formatCount, formatExactMs, formatNumber } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { EPISODES_SHOWN_MAX } from "../limits.ts";
 import { wilsonBounds } from "./bounds.ts";
@@ -9,7 +9,7 @@ import { type EpisodeText, episodeText, periodText } from "./episode-text.ts";
 import { type Episode, episodesOf } from "./episodes.ts";
 import { comparedPhasesOf, mediansOf } from "./medians.ts";
 import { REGION_METRICS, regionOf } from "./metrics.ts";
-import type { PhaseRow, Report } from "./report.ts";
+import type { PhaseRow, RampFileRow, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import { bottleneckLine } from "./summary.ts";
 import { formatTimeAbove, type TimeAboveRow, thresholdText } from "./time-above.ts";
@@ -50,6 +50,7 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
     unaffectedSentence(report, episodes),
   ].filter((sentence) => sentence !== "");
   const headline = leading.length === 0 ? (sentences.shift() ?? "") : "";
+  sentences.push(...(report.rampFiles ?? []).map(rampFileSentence));
   return headline === "" && sentences.length === 0 ? leading : [...leading, { headline, detail: sentences.join(" ") }];
 }
 
@@ -103,6 +104,16 @@ function timeAboveParagraph(row: TimeAboveRow, report: Report): Paragraph {
     headline: `${subject} was ${time.high === 0 ? "never " : ""}above ${thresholdText(row)}${time.high === 0 ? "" : ` for ${howLong}`}.`,
     detail: sentences.filter(Boolean).join(" "),
   };
+}
+
+function rampFileSentence(ramp: RampFileRow): string {
+  const { file, column, multiplier, startsAt, points, missingPoints, missing, ratePerSecondMax } = ramp;
+  const start = startsAt.replace(
+    /T(.{8})(.*)/,
+    (_, clock, zone) => ` ${clock}${zone && ` UTC${zone.replace("Z", "")}`}`,
+  );
+  const filled = `; ${missingPoints} of its ${formatCount(points, "point")} ${missingPoints === 1 ? "was" : "were"} missing and ${missing === "zero" ? "set to zero" : "interpolated"}`;
+  return `The traffic is ${multiplier === 1 ? "" : `${multiplier} times `}"${column}" of ${file} from ${start}, up to ${formatNumber(ratePerSecondMax)} a second${missingPoints === 0 ? "" : filled}.`;
 }
 
 /** From the workloads that check whether a client reads its own writes. */

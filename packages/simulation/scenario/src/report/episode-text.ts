@@ -7,6 +7,7 @@ import type { Bounds } from "./bounds.ts";
 import { countText, listText } from "./cells.ts";
 import { type Episode, failedMsOf, loadEndMsOf, type Period, periodOfOverload } from "./episodes.ts";
 import { EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
+import { momentText } from "./moments.ts";
 import type { Report, Saturation } from "./report.ts";
 import { findResult, peakLagOf } from "./results.ts";
 import { growthText, resourceOf } from "./summary.ts";
@@ -54,12 +55,17 @@ function sentence(clauses: readonly string[]): string {
 }
 
 /** The times of a sampled run are those of its blocks and steps. */
-export function periodText({ fromMs, toMs }: Period, { scale }: Report): string {
+export function periodText({ fromMs, toMs }: Period, report: Report): string {
   const isLong = (toMs === Infinity ? fromMs : toMs) >= CLOCK_FROM_MS;
   const clock = (atMs: number): string =>
     toMs - fromMs >= CLOCK_FROM_MS ? formatClock(atMs + 30_000).slice(0, -3) : formatClock(atMs);
-  const format = isLong ? clock : formatMoment;
-  return `from ${scale === undefined ? "" : "about "}${format(fromMs)} ${toMs === Infinity ? "until the end" : `to ${format(toMs)}`}`;
+  const date = (atMs: number): string =>
+    toMs - fromMs >= CLOCK_FROM_MS ? momentText(atMs + 30_000, report).slice(0, -3) : momentText(atMs, report);
+  const format = report.rampFiles === undefined ? (isLong ? clock : formatMoment) : date;
+  const from = format(fromMs);
+  // The end repeats the date only if it is on another day.
+  const to = toMs === Infinity ? "until the end" : `to ${format(toMs).replace(/^[A-Z].* /.exec(from)?.[0] ?? "", "")}`;
+  return `from ${report.scale === undefined ? "" : "about "}${from} ${to}`;
 }
 
 function lossClauses({ losses }: Episode, report: Report): readonly string[] {

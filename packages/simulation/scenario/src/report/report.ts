@@ -131,6 +131,27 @@ const schedulingSchema = z
   .readonly();
 export type Scheduling = z.output<typeof schedulingSchema>;
 
+/** A workload's ramp from a file. The points are not stored. */
+const rampFileSchema = z
+  .strictObject({
+    workload: z.string(),
+    /** As the scenario names it. */
+    file: z.string(),
+    column: z.string(),
+    perMs: ms,
+    multiplier: z.number(),
+    /** The file's time at the start of the load, with a zone if the file has one. */
+    startsAt: z.iso.datetime({ local: true, offset: true }),
+    stepMs: ms,
+    points: countOf,
+    /** Those of the points that the file lacks, and what replaced them. */
+    missingPoints: countOf,
+    missing: z.enum(["interpolate", "zero"]).nullable(),
+    ratePerSecondMax: z.number(),
+  })
+  .readonly();
+export type RampFileRow = z.output<typeof rampFileSchema>;
+
 const roleSchema = z.enum(["leader", "follower", "candidate", "pre_candidate", "learner"]);
 
 const topologySchema = z
@@ -190,6 +211,8 @@ export const reportSchema = z
     versions: z.strictObject({ kvorum: z.string(), node: z.string() }).readonly(),
     /** The command that reproduces this run. */
     command: z.string(),
+    /** Absent if there are none. Text and charts show times as dates of the first. */
+    rampFiles: z.array(rampFileSchema).readonly().optional(),
     topology: topologySchema,
     links: z.array(linkSchema).readonly(),
     /** Empty: no link was overloaded in a recorded phase. Absent from the reports of earlier releases. */

@@ -1,10 +1,11 @@
 // The verdict and the details of a run as plain sentences, for the terminal, Markdown and the page.
 
-import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/base";
+import { formatBytes, formatCount, formatMs, formatNumber, formatPercent } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { isAmongFailures } from "./caveats.ts";
 import { countText, percentText, resultText } from "./cells.ts";
 import { isMeasured } from "./metrics.ts";
+import { momentText } from "./moments.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
 import { findResult, peakLagOf, type Result } from "./results.ts";
@@ -55,10 +56,10 @@ export function detailsOf(report: Report): readonly { readonly label: string; re
   const stale = report.staleGroups.filter((group) => group.stale > 0).map((it) => staleGroupLine(it, report));
   const more = stale.length - STALE_GROUPS_MAX;
   return [
-    { label: "outage", lines: report.outages.map(outageLine) },
-    { label: "overload", lines: (report.saturation ?? []).map(saturationLine) },
+    { label: "outage", lines: report.outages.map((it) => outageLine(it, report)) },
+    { label: "overload", lines: (report.saturation ?? []).map((it) => saturationLine(it, report)) },
     { label: "recovery", lines: notableRecoveries(report).map((recovery) => recoveryLine(report, recovery)) },
-    { label: "failover", lines: report.failovers.map(failoverLine) },
+    { label: "failover", lines: report.failovers.map((it) => failoverLine(it, report)) },
     {
       label: "stale",
       lines: [
@@ -91,12 +92,12 @@ export function resourceOf({ from, to, resource }: Saturation): string {
 }
 
 /** One line per overload: what was full, when, and how fast lag grew. */
-function saturationLine(row: Saturation): string {
+function saturationLine(row: Saturation, report: Report): string {
   const { phase, fromMs, toMs, resource, bytesPerSecond } = row;
   const when =
     fromMs === undefined || toMs === undefined
       ? `in phase ${phase}`
-      : `from ${formatMoment(fromMs)} to ${formatMoment(toMs)}`;
+      : `from ${momentText(fromMs, report)} to ${momentText(toMs, report)}`;
   return resource === undefined
     ? `${resourceOf(row)} was full ${when} at ${withMargin(row, "bytesPerSecond", bytesPerSecond, rateText)}, and lag grew by ${growthText(row)}`
     : `${resourceOf(row)} was full ${when}`;
@@ -240,30 +241,30 @@ function recoveryLine(report: Report, recovery: Recovery): string {
   return `${region} ${caughtUp}: peak lag ${formatRange(peak, formatMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
 }
 
-export function faultTitle({ faults }: Report, { fault, name }: Recovery): string {
-  const { kind = "fault", atMs = 0, endedAtMs = null } = faults[fault] ?? {};
-  return `${name ?? kind} (${formatMoment(atMs)} to ${endedAtMs === null ? "the end" : formatMoment(endedAtMs)})`;
+export function faultTitle(report: Report, { fault, name }: Recovery): string {
+  const { kind = "fault", atMs = 0, endedAtMs = null } = report.faults[fault] ?? {};
+  return `${name ?? kind} (${momentText(atMs, report)} to ${endedAtMs === null ? "the end" : momentText(endedAtMs, report)})`;
 }
 
 /** One line per outage: its duration, start and breakdown. */
-function outageLine(outage: Outage): string {
+function outageLine(outage: Outage, report: Report): string {
   const { region, atMs, rtoMs, detectMs, electMs, firstCommitMs, fault } = outage;
   const cause = ` (${fault === null ? "" : `${fault}, `}seen from ${region})`;
   if (rtoMs === null) {
-    return `no write from ${formatMoment(atMs)} until the end${cause}`;
+    return `no write from ${momentText(atMs, report)} until the end${cause}`;
   }
   const parts = [
     ...(detectMs === null ? [] : [`detect ${withMargin(outage, "detectMs", detectMs, formatMs)}`]),
     ...(electMs === null ? [] : [`elect ${withMargin(outage, "electMs", electMs, formatMs)}`]),
     ...(firstCommitMs === null ? [] : [`first commit ${withMargin(outage, "firstCommitMs", firstCommitMs, formatMs)}`]),
   ];
-  return `no write for ${withMargin(outage, "rtoMs", rtoMs, formatMs)} from ${formatMoment(atMs)}${cause}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`;
+  return `no write for ${withMargin(outage, "rtoMs", rtoMs, formatMs)} from ${momentText(atMs, report)}${cause}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`;
 }
 
 /** One line per failover: where to, and what it cost. */
-function failoverLine(row: FailoverRow): string {
+function failoverLine(row: FailoverRow, report: Report): string {
   const { atMs, toRegion, forced, epoch, certificate } = row;
-  const what = `${forced ? "forced" : "planned"} to ${toRegion} at ${formatMoment(atMs)}, epoch ${epoch}`;
+  const what = `${forced ? "forced" : "planned"} to ${toRegion} at ${momentText(atMs, report)}, epoch ${epoch}`;
   if (certificate === null) {
     return `${what}: nothing lost`;
   }

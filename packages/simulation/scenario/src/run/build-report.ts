@@ -23,11 +23,13 @@ import {
   leaveUnchecked,
   type Measured,
   type PhaseRow,
+  type RampFileRow,
   type Report,
   type ReportTopology,
 } from "../report/report.ts";
 import type { WorkloadRow } from "../report/trace-schema.ts";
 import type { Uncertainty } from "../report/uncertainty.ts";
+import { workloadNamesOf } from "../schema/checked-scenario.ts";
 import { PLAY } from "../schema/expectation-checks.ts";
 import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -52,6 +54,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   const rttMs = (a: string, b: string): number => matrix.settings(a, b).rttMs;
   const measured = metricsOf(subject, findings, rttMs);
   const warnings = warningsOf(scenario, cluster.topology, findings);
+  const rampFiles = rampFilesOf(scenario);
   return {
     schemaVersion: 1,
     scenario: scenario.name,
@@ -68,6 +71,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...(warnings.length > 0 && { warnings }),
     versions: { kvorum: subject.version, node: versions.node },
     command: subject.command,
+    ...(rampFiles.length > 0 && { rampFiles }),
     ...measured,
     ...(findings.failovers.some(({ forced }) => forced) && { quarantinedIn: findings.spaceTimeTraces.quarantinedIn }),
     consistency: findings.consistency,
@@ -81,6 +85,19 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
       ...runChecks(findings),
     ],
   };
+}
+
+function rampFilesOf(scenario: Scenario): readonly RampFileRow[] {
+  return scenario.workloads.flatMap(({ ramp }, i) => {
+    if (ramp === undefined || !("file" in ramp) || ramp.read === null) {
+      return [];
+    }
+    const { file, per: perMs, multiplier, missing = null } = ramp;
+    const { heading: column, points, ...facts } = ramp.read;
+    const ratePerSecondMax = Math.max(...points.map(({ ratePerSecond }) => ratePerSecond));
+    const workload = workloadNamesOf(scenario)[i] ?? "";
+    return { workload, file, column, perMs, multiplier, ...facts, points: points.length, missing, ratePerSecondMax };
+  });
 }
 
 function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rttMs: CheckedMetrics["rttMs"]): Measured {

@@ -1,8 +1,9 @@
 // Parses and validates a scenario. Errors give the location of each problem.
 import { KvorumError } from "@kvorum/base";
 import { parseYamlFile, schemaProblems } from "@kvorum/wan";
+import type { ReadRateTable } from "../schema/ramp-files.ts";
 import type { ScenarioInput } from "../schema/scenario-fields.ts";
-import { playedScenarioSchema, type Scenario, scenarioSchema } from "../schema/scenario-schema.ts";
+import { type Scenario, scenarioSchemaOf } from "../schema/scenario-schema.ts";
 import type { Stage } from "./stage.ts";
 
 /**
@@ -12,8 +13,12 @@ import type { Stage } from "./stage.ts";
  *   one line per problem, each `file:line:column: path: message`
  */
 export function loadScenario(text: string, fileName = "scenario.yaml"): Scenario {
-  const file = parseYamlFile(text, fileName);
-  const parsed = scenarioSchema.safeParse(file.value);
+  return scenarioFromYaml(parseYamlFile(text, fileName));
+}
+
+/** @throws KvorumError invalid_config */
+export function scenarioFromYaml(file: ReturnType<typeof parseYamlFile>, readTable?: ReadRateTable): Scenario {
+  const parsed = scenarioSchemaOf({ isPlayed: false, readTable }).safeParse(file.value);
   if (!parsed.success) {
     throw file.errorOf(schemaProblems(parsed.error.issues, file.value));
   }
@@ -38,10 +43,30 @@ export interface PlayedScenario {
  * });
  */
 export function defineScenario(input: ScenarioInput, play: PlayedScenario["play"]): PlayedScenario {
-  const parsed = playedScenarioSchema.safeParse(input);
+  if (!hasRampFile(input)) {
+    return { scenario: scenarioFromInput(input), input, play };
+  }
+  // Only the loader of the module knows the directory of its files, and validates the input with them.
+  return {
+    get scenario() {
+      return scenarioFromInput(input);
+    },
+    input,
+    play,
+  };
+}
+
+/** The input may be anything, since it is not validated yet. */
+export function hasRampFile(input: ScenarioInput | undefined): boolean {
+  return Array.isArray(input?.workloads) && input.workloads.some((workload) => workload?.ramp?.file !== undefined);
+}
+
+/** Of a TypeScript scenario. @throws KvorumError invalid_config */
+export function scenarioFromInput(input: ScenarioInput, readTable?: ReadRateTable): Scenario {
+  const parsed = scenarioSchemaOf({ isPlayed: true, readTable }).safeParse(input);
   if (!parsed.success) {
     const problems = schemaProblems(parsed.error.issues, input).map(({ message }) => message);
     throw new KvorumError("invalid_config", `scenario ${input.name}: ${problems.join("\n")}`);
   }
-  return { scenario: parsed.data, input, play };
+  return parsed.data;
 }

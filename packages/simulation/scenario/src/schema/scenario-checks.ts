@@ -3,6 +3,7 @@ import { formatDuration } from "@kvorum/base";
 import type { z } from "zod";
 import { DURATION_MS_MAX, RAMP_REPEATED_POINTS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
+import { pointsOf } from "../workload/load-schema.ts";
 import { type CheckedScenario, type ReportProblem, requireOneOf, workloadNamesOf } from "./checked-scenario.ts";
 import { checkExpectation } from "./expectation-checks.ts";
 import { phasesOf } from "./phases.ts";
@@ -76,7 +77,8 @@ function checkRates({ scenario, plan }: CheckedScenario, reportProblem: ReportPr
   const expected = scenario.workloads.map((workload) => expectedArrivals(workload, plan.phases));
   for (const [index, { perSecondMax }] of expected.entries()) {
     if (perSecondMax > RATE_PER_SECOND_MAX) {
-      const found = `${Math.round(perSecondMax)} operations per second with the load of its phase`;
+      const { ramp } = scenario.workloads[index] ?? {};
+      const found = `${Math.round(perSecondMax)} operations per second with ${ramp !== undefined && "file" in ramp ? `the per and multiplier of its ramp and ` : ""}the load of its phase`;
       reportProblem(["workloads", index], `${found}, the limit is ${RATE_PER_SECOND_MAX}`);
     }
   }
@@ -88,12 +90,13 @@ function checkRamps({ scenario, plan }: CheckedScenario, reportProblem: ReportPr
     if (periodMs === undefined) {
       return [];
     }
-    const repeatsMax = Math.floor(RAMP_REPEATED_POINTS_MAX / (ramp?.length ?? 1));
+    const points = pointsOf(ramp);
+    const repeatsMax = Math.floor(RAMP_REPEATED_POINTS_MAX / points.length);
     const problem =
-      (ramp?.at(-1)?.atMs ?? periodMs) >= periodMs
+      (points.at(-1)?.atMs ?? periodMs) >= periodMs
         ? "it needs a ramp whose last point is before the end of the period"
         : plan.totalMs / periodMs > repeatsMax &&
-          `a ramp of ${ramp?.length} points repeats at most ${repeatsMax} times`;
+          `a ramp of ${points.length} points repeats at most ${repeatsMax} times`;
     return problem ? [{ index, problem }] : [];
   });
   for (const { index, problem } of problems) {

@@ -100,7 +100,9 @@ export const scenarioFields = z.strictObject({
       "on virtual time, simulate about one part in this many, and estimate the rest; 1: every operation; default: by the size of the run",
     ),
   warmup: durationText.prefault("0s").describe("load before anything is recorded"),
-  duration: positiveDurationText.optional().describe("measured time; instead of phases"),
+  duration: positiveDurationText
+    .optional()
+    .describe("measured time; instead of phases; default with a ramp from a file: its length"),
   phases: z
     .array(phaseSchema)
     .min(1)

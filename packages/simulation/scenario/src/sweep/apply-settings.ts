@@ -13,7 +13,7 @@ import {
   withDatacenter,
 } from "@kvorum/wan";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
-import { playedScenarioSchema, type Scenario, scenarioSchema } from "../schema/scenario-schema.ts";
+import { type Scenario, scenarioSchemaOf } from "../schema/scenario-schema.ts";
 import { LINK_PATH, mustFindSetting, type ScenarioSource } from "./setting-paths.ts";
 import type { Settings, SettingValue } from "./setting-values.ts";
 
@@ -53,7 +53,7 @@ export function applySettings(
   }
   const found = checkTopology(document.topology);
   const checked = found.ok ? found.topology : refuse(found.problems);
-  const parsed = (source.isPlayed ? playedScenarioSchema : scenarioSchema).safeParse(document);
+  const parsed = scenarioSchemaOf(source).safeParse(document);
   const scenario = parsed.success ? parsed.data : refuse(schemaProblems(parsed.error.issues, document));
   const topology = withClientsOf(scenario, checked);
   const problems = findRegionProblems(scenario, topology);

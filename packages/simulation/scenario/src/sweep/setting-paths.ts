@@ -2,14 +2,12 @@
 import { KvorumError } from "@kvorum/base";
 import { clientRegionsOf, datacentersOf, nearestName, type Topology, topologySchema } from "@kvorum/wan";
 import { z } from "zod";
-import { scenarioJsonSchema } from "../schema/scenario-schema.ts";
+import { type SchemaOptions, scenarioJsonSchema } from "../schema/scenario-schema.ts";
 
 /** A scenario as it was written, with its topology resolved. */
-export interface ScenarioSource {
+export interface ScenarioSource extends SchemaOptions {
   readonly input: unknown;
   readonly topology: Topology;
-  /** It is a TypeScript scenario with a play. */
-  readonly isPlayed: boolean;
 }
 
 export interface Setting {
@@ -116,7 +114,8 @@ function formsOf(schema: JsonSchema): readonly JsonSchema[] {
 /** Of the forms of a union, a written object has the one with its `kind` and its required fields. */
 function fits({ properties = {}, required = [] }: JsonSchema, value: unknown): boolean {
   if (typeof value !== "object") {
-    return true;
+    // A workload with a constant rate has no ramp whose multiplier `*` could set.
+    return !required.includes("file");
   }
   const isOtherKind = ([name, schema]: readonly [string, JsonSchema]): boolean =>
     schema.const !== undefined && (fieldOf(value, name) ?? schema.const) !== schema.const;

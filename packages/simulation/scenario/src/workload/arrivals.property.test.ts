@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { placedPhase } from "../testing/sim-context.ts";
 import { type ArrivalRate, createArrivals, type LoadPhase } from "./arrivals.ts";
+import { pointsOf } from "./load-schema.ts";
 
 // A failing property prints its seed and path; fc.assert(…, { seed, path }) replays it.
 
@@ -65,9 +66,10 @@ function rateAt({ ratePerSecond, ramp }: ArrivalRate, atMs: number): number {
   if (ramp === undefined) {
     return ratePerSecond ?? 0;
   }
-  let rate = ramp[0]?.ratePerSecond ?? 0;
-  for (const [i, point] of ramp.entries()) {
-    const next = ramp[i + 1];
+  const points = pointsOf(ramp);
+  let rate = points[0]?.ratePerSecond ?? 0;
+  for (const [i, point] of points.entries()) {
+    const next = points[i + 1];
     if (atMs >= point.atMs) {
       const share = next === undefined ? 0 : Math.min(1, (atMs - point.atMs) / (next.atMs - point.atMs));
       rate = point.ratePerSecond + share * ((next?.ratePerSecond ?? 0) - point.ratePerSecond);

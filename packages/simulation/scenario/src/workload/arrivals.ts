@@ -1,11 +1,11 @@
 // Generates open-loop arrival times, independent of responses.
 //
-// The rate is piecewise linear, with a bend at each ramp point and a step where a phase changes the load. Arrivals are
+// The rate is piecewise linear, with a bend at each ramp point and a step where a phase or a row of a file changes the load. Arrivals are
 // found by inverting its integral, which is exact: in a Poisson process of any rate, the integral between two arrivals
 // is exponential with mean one, and with fixed arrivals it is one.
 import type { Prng } from "@kvorum/base";
 import { countBefore } from "../count-before.ts";
-import type { RampPoint } from "./load-schema.ts";
+import { pointsOf, type RampFile, type RampPoint } from "./load-schema.ts";
 
 /** A part of the load, by ms since its start. */
 export interface LoadPhase {
@@ -19,7 +19,7 @@ export interface LoadPhase {
 export interface ArrivalRate {
   /** Exactly one of the two is set. */
   readonly ratePerSecond?: number | undefined;
-  readonly ramp?: readonly RampPoint[] | undefined;
+  readonly ramp?: readonly RampPoint[] | RampFile | undefined;
   /** In ms; longer than the time of the ramp's last point. */
   readonly rampRepeatsEvery?: number | undefined;
   /** poisson: exponential gaps, as independent users make them. fixed: equal gaps after a random first one. */
@@ -123,34 +123,40 @@ function piecesOf(rate: ArrivalRate, phase: LoadPhase): readonly Piece[] {
   const endMs = phase.fromMs + phase.durationMs;
   const ramp = pointsAround(rate, phase);
   const bends = ramp.map(({ atMs }) => atMs).filter((atMs) => atMs > phase.fromMs && atMs < endMs);
+  const isHeld = rate.ramp !== undefined && "file" in rate.ramp;
   const borders = [phase.fromMs, ...bends, endMs];
-  const rateAt = (atMs: number): number => (perSecondAt(ramp, atMs) * phase.load) / 1_000;
+  const rateAt = (atMs: number): number => (perSecondAt(ramp, atMs, isHeld) * phase.load) / 1_000;
   return borders.slice(1).map((toMs, i) => {
     const fromMs = borders[i] ?? toMs;
-    return { fromMs, toMs, fromRate: rateAt(fromMs), toRate: rateAt(toMs) };
+    return { fromMs, toMs, fromRate: rateAt(fromMs), toRate: rateAt(isHeld ? fromMs : toMs) };
   });
 }
 
-/** With the repetitions that the phase needs. A constant rate is one point. */
+/** The points within the phase and their two neighbors, with the repetitions that it needs. A constant rate is one point. */
 function pointsAround(
   { ratePerSecond = 0, ramp, rampRepeatsEvery }: ArrivalRate,
-  phase: LoadPhase,
+  { fromMs, durationMs }: LoadPhase,
 ): readonly RampPoint[] {
+  const points = ramp === undefined ? [{ atMs: 0, ratePerSecond }] : pointsOf(ramp);
+  const near = (startMs: number): readonly RampPoint[] => {
+    const passed = (limitMs: number): number => countBefore(points, ({ atMs }) => startMs + atMs <= limitMs);
+    return points
+      .slice(Math.max(0, passed(fromMs) - 1), passed(fromMs + durationMs) + 1)
+      .map((point) => ({ ...point, atMs: startMs + point.atMs }));
+  };
   if (ramp === undefined || rampRepeatsEvery === undefined) {
-    return ramp ?? [{ atMs: 0, ratePerSecond }];
+    return near(0);
   }
-  const first = Math.floor(phase.fromMs / rampRepeatsEvery) - 1;
-  const last = Math.ceil((phase.fromMs + phase.durationMs) / rampRepeatsEvery);
-  return Array.from({ length: last - first + 1 }, (_, i) => (first + i) * rampRepeatsEvery).flatMap((startMs) =>
-    ramp.map((point) => ({ ...point, atMs: startMs + point.atMs })),
-  );
+  const first = Math.floor(fromMs / rampRepeatsEvery) - 1;
+  const last = Math.ceil((fromMs + durationMs) / rampRepeatsEvery);
+  return Array.from({ length: last - first + 1 }, (_, i) => (first + i) * rampRepeatsEvery).flatMap(near);
 }
 
 /** Constant before the first point and after the last. */
-function perSecondAt(ramp: readonly RampPoint[], atMs: number): number {
+function perSecondAt(ramp: readonly RampPoint[], atMs: number, isHeld: boolean): number {
   const passed = countBefore(ramp, (point) => point.atMs <= atMs);
   const [before, after] = [ramp[passed - 1], ramp[passed]];
-  if (before === undefined || after === undefined) {
+  if (before === undefined || after === undefined || isHeld) {
     return (before ?? after)?.ratePerSecond ?? 0;
   }
   const share = (atMs - before.atMs) / (after.atMs - before.atMs);

@@ -1,8 +1,9 @@
 // A number from report.json on the page. It carries its path, so that a test can compare the page with the file.
 
-import { formatMoment, formatMs } from "@kvorum/base";
+import { formatMs } from "@kvorum/base";
 import { type Markup, markup } from "@kvorum/drawing";
 import { type Context, createContext, Fragment, h } from "preact";
+import { type Dated, momentText } from "../moments.ts";
 import { type UncertainRow, withMargin } from "../uncertainty.ts";
 
 export interface MetricOptions {
@@ -10,19 +11,19 @@ export interface MetricOptions {
   readonly path: string;
   readonly value: number;
   /** Displayed as it is. Without it, the number is formatted and gets its uncertainty. */
-  readonly text?: string;
+  readonly text?: string | ((report: Dated) => string);
   readonly format?: (value: number) => string;
 }
 
-/** The report of the page, in which a number finds its uncertainty. */
-export const PAGE_REPORT: Context<UncertainRow> = createContext<UncertainRow>({});
+/** The report of the page, in which a number finds its uncertainty, and a time its date. */
+export const PAGE_REPORT: Context<UncertainRow & Dated> = createContext<UncertainRow & Dated>({});
 
 export function metricValue({ path, value, text, format }: MetricOptions): Markup {
-  const children = (report: UncertainRow): string => {
+  const children = (report: UncertainRow & Dated): string => {
     // The row of a number is the innermost element of an array on its path.
     const [, rowPath = "", name = ""] = /^(?:(.*\d)\]\.)?(.*)$/.exec(path) ?? [];
     const row = rowPath.split(/\W+/).reduce((parent: UncertainRow, key) => Reflect.get(parent, key) ?? parent, report);
-    return text ?? withMargin(row, name, value, format);
+    return (typeof text === "function" ? text(report) : text) ?? withMargin(row, name, value, format);
   };
   return markup`<span class="figure" data-path="${path}" data-value="${value}">${h(Fragment, null, h(PAGE_REPORT.Consumer, { children }))}</span>`;
 }
@@ -34,7 +35,7 @@ export function duration(path: string, valueMs: number): Markup {
 
 /** A time since the start of the load. */
 export function moment(path: string, atMs: number): Markup {
-  return metricValue({ path, value: atMs, text: formatMoment(atMs) });
+  return metricValue({ path, value: atMs, text: (report) => momentText(atMs, report) });
 }
 
 export function count(path: string, value: number): Markup {

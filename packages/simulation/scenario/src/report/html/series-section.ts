@@ -1,6 +1,6 @@
 // Time series of the run, with faults and episodes as bands: latency, throughput, replication lag and exposure.
 
-import { formatExactMs, formatMoment, formatMs, formatNumber } from "@kvorum/base";
+import { formatExactMs, formatMs, formatNumber } from "@kvorum/base";
 import {
   datacenterClass,
   type FaultBand,
@@ -15,6 +15,7 @@ import {
 import { medianOf } from "@kvorum/measurements";
 import { OPERATION_TIMEOUT_MS, SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../../limits.ts";
 import { episodesOf } from "../episodes.ts";
+import { calendarStartMsOf, momentText } from "../moments.ts";
 import type { Report } from "../report.ts";
 import type { ClientPoint, ExposurePoint, ReplicaPoint } from "../series-schema.ts";
 import type { FaultRow } from "../trace-schema.ts";
@@ -48,7 +49,7 @@ export function leadingCharts(report: Report): readonly Markup[] {
   );
   const [first = null, ...others] = chartsOf(report)
     .slice(0, LEADING_CHARTS)
-    .map((chart) => chartFigure(chart, frame));
+    .map((chart) => chartFigure(chart, frame, report));
   const key = faults.length > LEGEND_FAULTS_MAX ? markup`<li>Numbers are <a href="#series">faults</a></li>` : faults;
   return first === null
     ? []
@@ -62,9 +63,9 @@ export function seriesSection(report: Report): Markup | null {
     return null;
   }
   const frame = frameOf(report);
-  return markup`<p class="note">Time since the load began. Letters are episodes. ${report.faults.length === 0 ? "There were no faults." : "Numbers are the faults of this list:"}</p>
+  return markup`<p class="note">${report.rampFiles === undefined ? "Time since the load began" : `Times are those of ${report.rampFiles[0]?.file}`}. Letters are episodes. ${report.faults.length === 0 ? "There were no faults." : "Numbers are the faults of this list:"}</p>
 ${faultList(report)}
-<div class="charts">${charts.map((chart) => chartFigure(chart, frame))}</div>`;
+<div class="charts">${charts.map((chart) => chartFigure(chart, frame, report))}</div>`;
 }
 
 /** By its rank: A to Z, then numbered. */
@@ -90,18 +91,20 @@ function chartsOf(report: Report): readonly Chart[] {
     .sort((a, b) => rankOf(a) - rankOf(b));
 }
 
-function frameOf(report: Report): Pick<TimeChartOptions, "endMs" | "bands"> {
+type Frame = Pick<TimeChartOptions, "endMs" | "bands" | "calendarStartMs">;
+
+function frameOf(report: Report): Frame {
   const endMs = endOfRunMs(report);
   const episodes = episodesOf(report).map(
     ({ fromMs, toMs }, rank): FaultBand => ({
       kind: "episode",
       label: episodeLabel(rank),
-      title: `episode from ${formatMoment(fromMs)}`,
+      title: `episode from ${momentText(fromMs, report)}`,
       fromMs,
       toMs: Math.min(toMs, endMs),
     }),
   );
-  return { endMs, bands: [...episodes, ...faultBands(report)] };
+  return { endMs, calendarStartMs: calendarStartMsOf(report), bands: [...episodes, ...faultBands(report)] };
 }
 
 interface Chart extends Pick<TimeChartOptions, "unit" | "scale" | "series"> {
@@ -109,31 +112,31 @@ interface Chart extends Pick<TimeChartOptions, "unit" | "scale" | "series"> {
   readonly note: string;
 }
 
-function chartFigure({ heading, note, ...drawn }: Chart, frame: Pick<TimeChartOptions, "endMs" | "bands">): Markup {
+function chartFigure({ heading, note, ...drawn }: Chart, frame: Frame, report: Report): Markup {
   return markup`<figure>
 <figcaption><strong>${heading}</strong> ${note}</figcaption>
 ${TimeChart({ description: `${heading} over time`, ...drawn, ...frame })}
 ${legend(drawn.series)}
-${unseenTable(drawn.series, drawn.unit)}
+${unseenTable(drawn.series, drawn.unit, report)}
 </figure>`;
 }
 
 /** The text alternative of a chart: each curve's range and peak. */
-function unseenTable(series: readonly TimeSeries[], unit: string): Markup {
+function unseenTable(series: readonly TimeSeries[], unit: string, report: Report): Markup {
   return markup`<div class="unseen"><table>
 <thead><tr><th>Curve${unit === "ms" ? "" : `, in ${unit}`}</th><th>min</th><th>median</th><th>max</th><th>max at</th></tr></thead>
-<tbody>${series.filter(hasValues).map((one) => curveRow(one, unit === "ms" ? formatMs : formatNumber))}</tbody>
+<tbody>${series.filter(hasValues).map((one) => curveRow(one, unit === "ms" ? formatMs : formatNumber, report))}</tbody>
 </table></div>`;
 }
 
-function curveRow({ label, points }: TimeSeries, format: (value: number) => string): Markup {
+function curveRow({ label, points }: TimeSeries, format: (value: number) => string, report: Report): Markup {
   const known = points
     .flatMap(([atMs, value]) => (value === null ? [] : [{ atMs, value }]))
     .sort((a, b) => a.value - b.value);
   const most = known.at(-1);
   const values = [known[0]?.value, medianOf(known.map(({ value }) => value)), most?.value];
   const cells = values.map((value) => markup`<td>${format(value ?? 0)}</td>`);
-  return markup`<tr><th scope="row">${label}</th>${cells}<td>${formatMoment(most?.atMs ?? 0)}</td></tr>`;
+  return markup`<tr><th scope="row">${label}</th>${cells}<td>${momentText(most?.atMs ?? 0, report)}</td></tr>`;
 }
 
 function legend(series: readonly TimeSeries[]): Markup {
@@ -278,7 +281,7 @@ function faultBands(report: Report): readonly FaultBand[] {
           {
             kind: "fault" as const,
             label: String(i + 1),
-            title: titleOf(fault),
+            title: titleOf(fault, report),
             fromMs: fault.atMs,
             toMs: fault.endedAtMs ?? fault.atMs,
           },
@@ -298,8 +301,8 @@ function faultItem(fault: FaultRow, i: number): Markup {
   return markup`<li><strong>${nameOf(fault)}</strong>, ${moment(`faults[${i}].atMs`, atMs)}${until}${detail === "" ? "" : `: ${detail}`}${failure === null ? null : markup` <span class="bad">(not done: ${failure})</span>`}</li>`;
 }
 
-function titleOf(fault: FaultRow): string {
-  return `${nameOf(fault)}, from ${formatMoment(fault.atMs)}`;
+function titleOf(fault: FaultRow, report: Report): string {
+  return `${nameOf(fault)}, from ${momentText(fault.atMs, report)}`;
 }
 
 function nameOf({ kind, target, name }: FaultRow): string {
