@@ -36,16 +36,20 @@ export function clusterAdvice(situation: Situation): readonly string[] {
   const nodes = status.datacenters.flatMap(({ node }) => node ?? []);
   const histories = historyProblems(nodes, situation).flatMap(({ detail, remedy }) => [detail, remedy]);
   // Advice about the leader and the voters would mix the clusters.
-  return groupByHistory(nodes).length > 1 ? histories : [...histories, ...availabilityAdvice(situation)];
+  return groupByHistory(nodes).length > 1
+    ? histories
+    : [...histories, ...(writeAdvice(situation) ?? degradationAdvice(situation))];
 }
 
-function availabilityAdvice(situation: Situation): readonly string[] {
-  const { status, clusterFlag } = situation;
-  const region = status.primaryRegion;
+/** Why the primary region cannot write, and then what to do, one per line; null if no cause is known. */
+export function writeAdvice(situation: Situation): readonly string[] | null {
+  const region = situation.status.primaryRegion;
   const obstacle = obstacleTo({ region, isForecast: false }, situation);
-  if (obstacle !== null) {
-    return [describeObstacle(obstacle, region, situation), ...remedyFor(obstacle, situation)];
-  }
+  return obstacle && [describeObstacle(obstacle, region, situation), ...remedyFor(obstacle, situation)];
+}
+
+function degradationAdvice(situation: Situation): readonly string[] {
+  const { status, clusterFlag } = situation;
   const cutOff = regionsCutOff(situation).map((name) => `${name} is cut off (${commandFor(situation, "fault heal")})`);
   return [...cutOff, ...downAdvice(status.datacenters, clusterFlag)];
 }

@@ -28,8 +28,11 @@ export interface Situation {
 /** @param named the value of --cluster */
 export async function readSituation(known: ClusterRecord, named: string | undefined): Promise<Situation> {
   const record = known.site.reread(known); // membership may have changed
+  return situationOf(record, await readClusterStatus(record), named);
+}
+
+export function situationOf(record: ClusterRecord, status: ClusterStatus, named: string | undefined): Situation {
   const { topology, settings } = record;
-  const status = await readClusterStatus(record);
   const isOnHosts = record.site.kind === "hosts";
   const nodes = status.datacenters.flatMap(({ node }) => node ?? []);
   return {

@@ -3,6 +3,7 @@
 import { LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { ADVERSARY_BOUND_MS_MAX } from "@kvorum/replica";
 import { type Command, Option } from "commander";
+import { describeAdversary } from "../advice/node-problems.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
@@ -45,9 +46,6 @@ async function configure(
 ): Promise<CommandReport> {
   await using cluster = new LiveCluster(mustFindCluster(context.directory, options.cluster));
   await cluster.setAdversary(adversaryBoundMs);
-  const text =
-    adversaryBoundMs === null
-      ? "the adversary is off\n"
-      : `the adversary is on: eventual reads miss what was committed in the last ${adversaryBoundMs} ms\n`;
+  const text = adversaryBoundMs === null ? "the adversary is off\n" : `${describeAdversary(adversaryBoundMs)}\n`;
   return { document: { ok: true, adversaryBoundMs }, text };
 }

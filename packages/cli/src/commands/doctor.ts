@@ -1,7 +1,6 @@
 // kvorum doctor: checks this machine and leftovers of earlier clusters, or diagnoses a running cluster.
 import { mustFindCluster } from "@kvorum/cluster";
 import type { Command } from "commander";
-import { clusterFlagOf } from "../advice/situation.ts";
 import { tlsFileFindings } from "../doctor/access-findings.ts";
 import { DOCTOR_CHECKS, type Finding } from "../doctor/checks.ts";
 import { clusterFindings } from "../doctor/cluster-findings.ts";
@@ -43,7 +42,7 @@ async function checkMachine(context: CliContext): Promise<readonly Finding[]> {
 }
 
 async function checkCluster({ directory }: CliContext, named: string): Promise<readonly Finding[]> {
-  return clusterFindings(await examineCluster(mustFindCluster(directory, named)), clusterFlagOf(named));
+  return clusterFindings(await examineCluster(mustFindCluster(directory, named), named));
 }
 
 function formatFinding({ name, verdict, detail, remedy }: Finding, paint: Paint): string {

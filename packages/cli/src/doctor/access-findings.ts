@@ -3,11 +3,11 @@
 import { resolve } from "node:path";
 import { checkTlsFiles, hasPeerName, peerName } from "@kvorum/access";
 import { counted, KvorumError } from "@kvorum/base";
+import type { Problem } from "../advice/node-problems.ts";
 import { CERTIFICATE_DAYS_MIN, DAY_MS } from "../limits.ts";
-import type { Finding } from "./checks.ts";
+import { type Finding, findingsOf } from "./checks.ts";
 import type { Examination, Examined } from "./examine-cluster.ts";
 import type { PortProbe } from "./probe-port.ts";
-import { findingsOf, type Problem } from "./problems.ts";
 
 type Causes = readonly (readonly [code: RegExp, what: string, remedy: string])[];
 

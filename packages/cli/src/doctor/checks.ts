@@ -8,6 +8,7 @@ import { KvorumError } from "@kvorum/base";
 import { findFreePorts, findLeftovers, NODE_PROGRAM, temporaryStartDirectory } from "@kvorum/cluster";
 import { medianOf } from "@kvorum/measurements";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
+import { mergeProblems, type Problem } from "../advice/node-problems.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { FSYNC_SLOW_MS, MEMORY_NEEDED_BYTES } from "../limits.ts";
 
@@ -144,4 +145,17 @@ async function checkDocker(): Promise<Finding> {
 /** Extracts the error message from a stack trace. */
 function errorLine(text: string): string {
   return text.split("\n").find((line) => /^\w*Error\b/.test(line)) ?? text.trim();
+}
+
+/** @param good the message if there is no problem; null: no message, because the check could not run */
+export function findingsOf(name: string, problems: readonly Problem[], good: string | null): readonly Finding[] {
+  if (problems.length === 0) {
+    return good === null ? [] : [{ name, verdict: "good", detail: good, remedy: null }];
+  }
+  return mergeProblems(problems).map(({ verdict, where, what, remedy }) => ({
+    name,
+    verdict,
+    detail: `${where}: ${what}`,
+    remedy,
+  }));
 }

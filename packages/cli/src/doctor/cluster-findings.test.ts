@@ -1,7 +1,10 @@
-import { createEpoch, createLogIndex, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { createEpoch, createLogIndex, KvorumError, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { describeRecord } from "@kvorum/cluster";
 import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import type { NodeStatus } from "@kvorum/protocol";
+import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import { needsPrimaryDown } from "../advice/lost-regions.ts";
 import { VERSION } from "../version.ts";
 import { clusterFindings } from "./cluster-findings.ts";
 import type { Examined } from "./examine-cluster.ts";
@@ -18,6 +21,25 @@ const TRUSTED = {
   expiresAtMs: 1e10,
 } as const;
 
+function findingsFor(datacenters: readonly Examined[]): ReturnType<typeof clusterFindings> {
+  const topology = mustExist(findPreset("deploy"), "the preset");
+  const answers = datacenters.map(({ datacenter, status }) => ({ datacenter, answer: status ?? null }));
+  const located = datacenters.map(({ datacenter, status }) => ({
+    node: { datacenter, region: status?.region ?? topology.primaryRegion },
+    pid: null,
+    state: "running" as const,
+  }));
+  const status = describeRecord({ topology, configuration: null }, located, answers);
+  const situation = { topology, status, changes: [], startCommand: null, clusterFlag: "", isOnHosts: true };
+  const nodes = datacenters.flatMap((node) => node.status ?? []);
+  return clusterFindings({
+    id: "ours",
+    atMs: 0,
+    datacenters,
+    situation: { ...situation, needsPrimaryDown: needsPrimaryDown(nodes, 3) },
+  });
+}
+
 function errorOutput(printed: Partial<NodeStatus>, found: Partial<Examined> = {}): string {
   const configuration = { voters: [datacenter], outgoing: [], learners: [] };
   const status = nodeStatus({
@@ -28,10 +50,7 @@ function errorOutput(printed: Partial<NodeStatus>, found: Partial<Examined> = {}
     members,
     ...printed,
   });
-  return clusterFindings(
-    { id: "ours", regions: 3, atMs: 0, datacenters: [{ datacenter, probes: [TRUSTED], status, ...found }] },
-    "",
-  )
+  return findingsFor([{ datacenter, probes: [TRUSTED], status, ...found }])
     .filter(({ remedy }) => remedy !== null)
     .map(
       ({ verdict, name, detail, remedy }) => `${verdict} ${name}: ${detail}${name === "failover" ? `; ${remedy}` : ""}`,
@@ -127,7 +146,7 @@ function failures(nodes: Record<string, Partial<NodeStatus>>): string {
     });
     return { datacenter: place.datacenter, probes: [], status };
   });
-  return clusterFindings({ id: "ours", regions: 3, atMs: 0, datacenters }, "")
+  return findingsFor(datacenters)
     .filter(({ verdict }) => verdict === "bad")
     .map(({ name, detail, remedy }) => `${name}: ${detail}; ${remedy}`)
     .join("\n");
@@ -168,4 +187,18 @@ test("clusterFindings: a node that counts other members than the leader, or does
     /^members: eu-a: has other members/,
   );
   expect(beside({ unknownMembers: [us] })).toMatch(/^members: eu-a: its settings lack the members us-a/);
+});
+
+test("clusterFindings: a lost primary region gets the advice of status, unless its voters only deny access", () => {
+  const voters = ["a", "b", "c"].map((letter) => parseDatacenterId(`us-east4-${letter}`));
+  const learner = { datacenter: parseDatacenterId("europe-west3-a"), region: parseRegion("europe-west3") };
+  const configuration = { voters, outgoing: [], learners: [learner.datacenter] };
+  const status = nodeStatus({ ...learner, role: "learner", primaryRegion: parseRegion("us-east4"), configuration });
+  const remedyWith = (voter: Partial<Examined>): string | null | undefined =>
+    findingsFor([
+      ...voters.map((name) => ({ datacenter: name, probes: [], ...voter })),
+      { datacenter: learner.datacenter, probes: [], status },
+    ]).find(({ name }) => name === "leader")?.remedy;
+  expect(remedyWith({})).toMatch(/^us-east4 is down; .*kvorum failover --to europe-west3 --force$/);
+  expect(remedyWith({ failure: new KvorumError("unauthenticated", "no") })).toMatch(/^first get access/);
 });

@@ -1,13 +1,13 @@
 // Derives the doctor's findings from a cluster's responses, one pure function per check.
 
-import { formatSeconds } from "@kvorum/base";
-import { findOtherMemberLists, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
+import { formatSeconds, KvorumError } from "@kvorum/base";
+import { findOtherMemberLists, groupByHistory } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
-import { CLOCK_TOLERANCE_MS, describeRemoval, findLeader } from "@kvorum/replica";
+import { CLOCK_TOLERANCE_MS, findLeader } from "@kvorum/replica";
+import { writeAdvice } from "../advice/advice.ts";
 import { historyProblems, seenHistories } from "../advice/history-problems.ts";
-import { lostMajorityAdvice, needsPrimaryDown } from "../advice/lost-regions.ts";
 import { findMissingVoters } from "../advice/missing-voters.ts";
-import { replaceDiskAdvice } from "../advice/replace-disk.ts";
+import { type NodeProblem, nodeProblems, type Problem } from "../advice/node-problems.ts";
 import {
   describeUnfinishedFailover,
   findUnfinishedFailover,
@@ -17,15 +17,15 @@ import { CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
 import { VERSION } from "../version.ts";
 import { accessFindings } from "./access-findings.ts";
 import { archiveFindings } from "./archive-findings.ts";
-import type { Finding } from "./checks.ts";
-import type { Examination } from "./examine-cluster.ts";
-import { findingsOf, type Problem } from "./problems.ts";
+import { type Finding, findingsOf } from "./checks.ts";
+import type { Examination, Examined } from "./examine-cluster.ts";
 
 interface Answers extends Examination {
   /** At least one. */
   readonly statuses: readonly NodeStatus[];
   /** Suffix that points a command at this cluster. */
   readonly clusterFlag: string;
+  readonly problemsOf: (check: NodeProblem["check"]) => readonly Problem[];
 }
 
 const CHECKS = [
@@ -50,20 +50,23 @@ const CHECKS = [
 const CHECKS_ACROSS_HISTORIES = [versions, history, clocks, disks, faults];
 
 /** In display order. If the cluster is inaccessible, only the reason. */
-export function clusterFindings(examination: Examination, clusterFlag: string): readonly Finding[] {
+export function clusterFindings(examination: Examination): readonly Finding[] {
+  const { clusterFlag } = examination.situation;
   const responses = examination.datacenters.flatMap(({ status }) => status ?? []);
   // A removed node says nothing about the cluster's health, and is reported under "members".
   const serving = responses.filter(({ removal }) => removal === null);
   const statuses = serving.length > 0 ? serving : responses;
   const checks = statuses.length === 0 ? [] : groupByHistory(statuses).length > 1 ? CHECKS_ACROSS_HISTORIES : CHECKS;
+  const problems = nodeProblems(responses, clusterFlag);
+  const problemsOf = (name: string): readonly Problem[] => problems.filter(({ check }) => check === name);
   return [
     ...accessFindings(examination),
-    ...checks.flatMap((check) => check({ ...examination, statuses, clusterFlag })),
+    ...checks.flatMap((check) => check({ ...examination, statuses, clusterFlag, problemsOf })),
   ];
 }
 
-function members({ id, datacenters, statuses, clusterFlag }: Answers): readonly Finding[] {
-  const problems: Problem[] = [];
+function members({ id, datacenters, statuses, clusterFlag, problemsOf }: Answers): readonly Finding[] {
+  const problems = [...problemsOf("members")];
   const configuration = findLeader(statuses)?.configuration;
   const taking = configuration && [...configuration.voters, ...configuration.outgoing, ...configuration.learners];
   for (const { datacenter: where, status } of datacenters) {
@@ -82,10 +85,7 @@ function members({ id, datacenters, statuses, clusterFlag }: Answers): readonly 
         what: `of cluster ${cluster}, not ${id}`,
         remedy: 'make "id" and KVORUM_CLUSTER the same',
       });
-    } else if (status?.removal) {
-      const remedy = `stop it and keep its data, or restart it with the whole topology and run: kvorum datacenter add NAME${clusterFlag}`;
-      problems.push({ verdict: "warning", where, what: describeRemoval(status.removal), remedy });
-    } else if (taking?.includes(where) === false) {
+    } else if (taking?.includes(where) === false && !status?.removal) {
       const remedy = `remove it from the cluster file, or: kvorum datacenter add NAME${clusterFlag}`;
       problems.push({ verdict: "warning", where, what: "neither a voter nor a learner", remedy });
     }
@@ -164,23 +164,20 @@ function versions({ statuses }: Answers): readonly Finding[] {
   return findingsOf("versions", problems, VERSION);
 }
 
-function history({ statuses, regions, clusterFlag }: Answers): readonly Finding[] {
-  const problems = historyProblems(statuses, { clusterFlag, needsPrimaryDown: needsPrimaryDown(statuses, regions) });
+function history({ statuses, situation }: Answers): readonly Finding[] {
+  const problems = historyProblems(statuses, situation);
   const [only] = seenHistories(statuses);
   return problems.length > 0
     ? problems.map((problem) => ({ name: "history", ...problem }))
     : findingsOf("history", [], only === undefined ? null : `every node that responds has history ${only.id}`);
 }
 
-function failover({ statuses, regions, clusterFlag }: Answers): readonly Finding[] {
+function failover({ statuses, situation }: Answers): readonly Finding[] {
   const unfinished = findUnfinishedFailover(statuses);
   if (unfinished === null) {
     return [];
   }
-  const remedy = finishFailoverAdvice(unfinished, {
-    needsPrimaryDown: needsPrimaryDown(statuses, regions),
-    clusterFlag,
-  });
+  const remedy = finishFailoverAdvice(unfinished, situation);
   return [{ name: "failover", verdict: "bad", detail: describeUnfinishedFailover(unfinished), remedy }];
 }
 
@@ -206,61 +203,46 @@ function voters({ statuses, clusterFlag }: Answers): readonly Finding[] {
   return [{ name: "voters", verdict: "bad", detail, remedy: `kvorum failover --to ${leading.region}${clusterFlag}` }];
 }
 
-function leader({ statuses, clusterFlag }: Answers): readonly Finding[] {
+function leader(answers: Answers): readonly Finding[] {
   const name = "leader";
-  const leading = findLeader(statuses);
-  const lostMajority = lostMajorityAdvice(statuses, clusterFlag);
-  if (leading === undefined) {
-    const remedy =
-      lostMajority ??
-      `bring back a majority of the voters; if their region is lost: kvorum failover --to REGION --force${clusterFlag}`;
-    return [{ name, verdict: "bad", detail: "no reachable node is the leader", remedy }];
+  const leading = findLeader(answers.statuses);
+  if (leading !== undefined && leading.lease?.held !== false) {
+    return findingsOf(name, [], `${leading.datacenter}, term ${leading.term}, epoch ${leading.epoch}`);
   }
-  const { datacenter, lease, term, epoch } = leading;
-  return lease?.held === false
-    ? [
-        {
-          name,
-          verdict: "bad",
-          detail: `${datacenter} has no region lease, and acknowledges nothing`,
-          remedy: lostMajority ?? "restore its links to a majority of the regions",
-        },
-      ]
-    : findingsOf(name, [], `${datacenter}, term ${term}, epoch ${epoch}`);
+  const [detail, ifCauseUnknown] =
+    leading === undefined
+      ? ["no reachable node is the leader", "unless an election is in progress, check the links between the voters"]
+      : [
+          `${leading.datacenter} has no region lease, and acknowledges nothing`,
+          "restore its links to a majority of the regions",
+        ];
+  return [{ name, verdict: "bad", detail, remedy: findWriteAdvice(answers) ?? ifCauseUnknown }];
 }
 
-function lag({ statuses }: Answers): readonly Finding[] {
+/** The advice of `status` and of errors. It assumes that a node without a status is down, and that the cluster file is right. */
+function findWriteAdvice({ datacenters, situation }: Answers): string | undefined {
+  const isDenied = ({ probes, failure }: Examined): boolean =>
+    probes[0]?.kind === "untrusted" || failure?.code === "unauthenticated" || failure?.code === "permission_denied";
+  if (datacenters.some((node) => node.status === undefined && isDenied(node))) {
+    return "first get access to every node: one that denies it may be the leader";
+  }
+  try {
+    return writeAdvice(situation)?.join("; ");
+  } catch (error) {
+    return `first correct the cluster file: ${KvorumError.from(error).message}`;
+  }
+}
+
+function lag({ statuses, problemsOf }: Answers): readonly Finding[] {
+  const known = problemsOf("lag");
+  const old = statuses.flatMap(({ datacenter: where, freshnessAgeMs: ageMs }): Problem[] => {
+    const what = ageMs === null ? "state of unknown age" : `state ${Math.round(ageMs / 1000)} s old`;
+    return (ageMs !== null && ageMs <= DOCTOR_AGE_MS_MAX) || known.some((problem) => problem.where === where)
+      ? []
+      : [{ verdict: "warning", where, what, remedy: "check its links to the leader, and its disk" }];
+  });
   const oldestMs = Math.max(...statuses.map(({ freshnessAgeMs }) => freshnessAgeMs ?? 0));
-  return findingsOf(
-    "lag",
-    statuses.flatMap((status) => lagProblems(status, statuses)),
-    `no state is older than ${Math.ceil(oldestMs)} ms`,
-  );
-}
-
-function lagProblems(
-  { datacenter: where, diverged, catchUp, isRecovering, freshnessAgeMs }: NodeStatus,
-  statuses: readonly NodeStatus[],
-): readonly Problem[] {
-  if (diverged !== null) {
-    const what = isStoppedByHistory({ diverged })
-      ? `stopped when it met history ${diverged.others}`
-      : `diverged at index ${diverged.index}`;
-    const replaced = statuses.filter((status) => status.diverged !== null).map(({ datacenter }) => datacenter);
-    const remedy = isStoppedByHistory({ diverged })
-      ? "keep its data, which may exist nowhere else"
-      : replaceDiskAdvice(replaced, statuses);
-    return [{ verdict: "bad", where, what, remedy }];
-  }
-  if (catchUp !== null || isRecovering) {
-    const remedy = "wait for it before you stop another datacenter; if it does not finish, check its link and its disk";
-    return [{ verdict: "bad", where, what: "catching up", remedy }];
-  }
-  if (freshnessAgeMs !== null && freshnessAgeMs <= DOCTOR_AGE_MS_MAX) {
-    return [];
-  }
-  const what = freshnessAgeMs === null ? "state of unknown age" : `state ${Math.round(freshnessAgeMs / 1000)} s old`;
-  return [{ verdict: "warning", where, what, remedy: "check its links to the leader, and its disk" }];
+  return findingsOf("lag", [...known, ...old], `no state is older than ${Math.ceil(oldestMs)} ms`);
 }
 
 /** Links to a datacenter that is not listening add no information. */
@@ -328,48 +310,21 @@ function leaderTime({ statuses }: Answers): readonly Finding[] {
   return [{ name: "leader time", verdict: "bad", detail, remedy: "upgrade and start every datacenter" }];
 }
 
-function disks({ statuses }: Answers): readonly Finding[] {
-  const problems = statuses.flatMap(({ datacenter: where, isDiskFull, runtime }): Problem[] =>
-    [
-      {
-        isFound: isDiskFull,
-        what: "full",
-        remedy: "delete data, enlarge the disk or remove other files; writes then resume",
-      },
-      {
-        isFound: runtime?.isCheckpointFailing,
-        what: "no space for a checkpoint, so the log is not compacted",
-        remedy: "delete data or enlarge the disk",
-      },
-      {
-        isFound: (runtime?.stateRepairs ?? 0) > 0,
-        what: "its state was corrupt, and was repaired",
-        remedy: "check its disk and memory; a restart clears this finding",
-      },
-    ].flatMap(({ isFound, what, remedy }) => (isFound ? [{ verdict: "bad", where, what, remedy }] : [])),
-  );
-  return findingsOf("disks", problems, "none is full");
+function disks({ problemsOf }: Answers): readonly Finding[] {
+  return findingsOf("disks", problemsOf("disks"), "none is full");
 }
 
-function faults({ statuses, clusterFlag }: Answers): readonly Finding[] {
-  const problems: Problem[] = [];
-  for (const { datacenter: where, runtime, adversaryBoundMs } of statuses) {
-    if (runtime !== undefined && (runtime.links.active.length > 0 || runtime.flushDelayMs > 0)) {
-      problems.push({
+function faults({ statuses, clusterFlag, problemsOf }: Answers): readonly Finding[] {
+  const remedy = `kvorum fault heal${clusterFlag}`;
+  const injected = statuses
+    .filter(({ runtime }) => runtime !== undefined && (runtime.links.active.length > 0 || runtime.flushDelayMs > 0))
+    .map(
+      ({ datacenter: where }): Problem => ({
         verdict: "warning",
         where,
         what: "links or disk have injected faults",
-        remedy: `kvorum fault heal${clusterFlag}`,
-      });
-    }
-    if (adversaryBoundMs !== null) {
-      problems.push({
-        verdict: "warning",
-        where,
-        what: "eventual reads are held back on purpose",
-        remedy: `kvorum adversary off${clusterFlag}`,
-      });
-    }
-  }
-  return findingsOf("faults", problems, "none is active");
+        remedy,
+      }),
+    );
+  return findingsOf("faults", [...injected, ...problemsOf("faults")], "none is active");
 }

@@ -4,17 +4,20 @@ import {
   type ClockOffset,
   type ClusterRecord,
   type DatacenterRecord,
+  describeRecord,
+  locateNodes,
   measureClockOffset,
   withAdmin,
 } from "@kvorum/cluster";
 import type { LinkMeasurement, NodeStatus } from "@kvorum/protocol";
+import { type Situation, situationOf } from "../advice/situation.ts";
 import { DOCTOR_LINK_SAMPLES, DOCTOR_TIMEOUT_MS } from "../limits.ts";
 import { type PortProbe, probeHandshake } from "./probe-port.ts";
 
 export interface Examination {
   readonly id: string;
-  /** How many the topology has. */
-  readonly regions: number;
+  /** Of the same responses as `datacenters`. */
+  readonly situation: Situation;
   /** By the wall clock. */
   readonly atMs: number;
   readonly datacenters: readonly Examined[];
@@ -31,12 +34,16 @@ export interface Examined {
   readonly failure?: KvorumError;
 }
 
-export async function examineCluster({ id, topology, datacenters }: ClusterRecord): Promise<Examination> {
+/** @param named the value of --cluster */
+export async function examineCluster(record: ClusterRecord, named: string): Promise<Examination> {
+  const atMs = Date.now();
+  const [located, datacenters] = await Promise.all([locateNodes(record), Promise.all(record.datacenters.map(examine))]);
+  const answers = datacenters.map(({ datacenter, status }) => ({ datacenter, answer: status ?? null }));
   return {
-    id,
-    regions: topology.regions.length,
-    atMs: Date.now(),
-    datacenters: await Promise.all(datacenters.map(examine)),
+    id: record.id,
+    atMs,
+    datacenters,
+    situation: situationOf(record, describeRecord(record, located, answers), named),
   };
 }
 

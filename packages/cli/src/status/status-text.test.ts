@@ -77,3 +77,28 @@ test("formatStatus: a partitioned region is labelled as cut off, not as unknown"
   expect(text).toContain("asia-southeast1 is cut off (kvorum fault heal)\n");
   expect(text).toMatch(/asia-southeast1-a .* cut off/);
 });
+
+test("formatStatus: a pending configuration change names both sets of voters", () => {
+  const configuration = { voters: [parseDatacenterId("dc-b")], outgoing: [parseDatacenterId("dc-a")], learners: [] };
+  expect(formatStatus(situationWith({ configuration }), createPaint(false))).toContain(
+    "membership change in progress: voters dc-a become dc-b\n",
+  );
+});
+
+test("formatStatus: a silent datacenter is called a learner only while the configuration has it", () => {
+  const silent = datacenter("europe-west3", { node: null, learner: true });
+  const textWith = (learners: ClusterStatus["configuration"]["learners"]): string => {
+    const configuration = { voters: [parseDatacenterId("us-east4-a")], outgoing: [], learners };
+    const datacenters = [datacenter("us-east4"), silent];
+    return formatStatus(situationWith({ configuration, datacenters }), createPaint(false));
+  };
+  expect(textWith([silent.datacenter])).toMatch(/europe-west3-a +learner silent/);
+  expect(textWith([])).toMatch(/europe-west3-a +not a member, silent/);
+});
+
+test("formatStatus: a node's problem is followed by its remedy", () => {
+  const full = datacenter("us-east4", { node: nodeStatus({ isDiskFull: true }) });
+  expect(formatStatus(situationWith({ datacenters: [full] }), createPaint(false))).toContain(
+    "dc-a: its disk is full\n  delete data, enlarge the disk",
+  );
+});

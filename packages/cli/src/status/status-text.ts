@@ -4,11 +4,11 @@ import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
 import type { RpoExposure } from "@kvorum/protocol";
 import type { Column } from "@kvorum/scenario/table";
 import { clusterAdvice } from "../advice/advice.ts";
+import { mergeProblems, nodeProblems } from "../advice/node-problems.ts";
 import { regionsCutOff } from "../advice/obstacle.ts";
 import type { Situation } from "../advice/situation.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
-import { statusNotes } from "./status-notes.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "datacenter", align: "left" },
@@ -25,14 +25,25 @@ const COLUMNS: readonly Column[] = [
 export function formatStatus(situation: Situation, paint: Paint): string {
   const found = situation.status;
   const cutOff = silentRegions(situation);
-  const rows = found.datacenters.map((datacenter) => formatRow(datacenter, cutOff, paint));
+  const rows = found.datacenters.map((datacenter) => formatRow(datacenter, found, cutOff, paint));
   const leader = found.leader === null ? paint.bad("none") : paint.good(found.leader);
-  const up = found.datacenters.filter(({ node }) => node !== null).length;
-  const summary = `leader ${leader} · term ${found.term} · epoch ${found.epoch} · primary region ${found.primaryRegion} · ${up} of ${rows.length} datacenters up`;
-  const notes = [...clusterAdvice(situation), ...statusNotes(found)].map((note) => `${paint.warning(note)}\n`);
+  const nodes = found.datacenters.flatMap(({ node }) => node ?? []);
+  const summary = `leader ${leader} · term ${found.term} · epoch ${found.epoch} · primary region ${found.primaryRegion} · ${nodes.length} of ${rows.length} datacenters up`;
+  const notes = [
+    ...[...clusterAdvice(situation), ...formatChange(found)].map((note) => `${paint.warning(note)}\n`),
+    ...mergeProblems(nodeProblems(nodes, situation.clusterFlag)).map(
+      ({ where, what, remedy }) => `${paint.warning(`${where}: ${what}`)}\n  ${paint.faint(remedy)}\n`,
+    ),
+  ];
   const asides = [formatLease(found), formatExposures(found, cutOff)].filter((line) => line !== null);
   const faint = asides.map((line) => `${paint.faint(line)}\n`).join("");
   return `${summary}\n${faint}\n${formatTable(COLUMNS, rows, paint)}${notes.join("")}`;
+}
+
+function formatChange({ configuration: { voters, outgoing } }: ClusterStatus): readonly string[] {
+  return outgoing.length === 0
+    ? []
+    : [`membership change in progress: voters ${outgoing.join(", ")} become ${voters.join(", ")}`];
 }
 
 /** Regions that receive no new entries: a partitioned one, or all others if the primary is partitioned. */
@@ -80,19 +91,22 @@ function formatExposure(region: Region, exposures: readonly RpoExposure[], cutOf
 
 function formatRow(
   { datacenter, region, process, node, lagEntries, learner, refusal }: DatacenterStatus,
+  { configuration }: ClusterStatus,
   cutOff: readonly Region[],
   paint: Paint,
 ): readonly string[] {
   if (node === null) {
     const silence = refusal === undefined ? "silent" : "no access";
     const state = process === "paused" ? paint.warning("paused") : paint.bad(process === "gone" ? "down" : silence);
-    return [datacenter, `${learner ? "learner" : "voter"} ${state}`, "", "", "", "", "", ""];
+    // A datacenter outside the configuration was removed, or is in the cluster file and has not been added yet.
+    const nonVoter = configuration.learners.includes(datacenter) ? "learner" : "not a member,";
+    return [datacenter, `${learner ? nonVoter : "voter"} ${state}`, "", "", "", "", "", ""];
   }
   if (node.diverged !== null || node.removal !== null) {
     // It follows no leader, so it has neither a lag nor an age.
     return [
       datacenter,
-      paint.bad("stopped"),
+      paint.bad(node.removal === null ? "stopped" : "removed"),
       `${node.lastIndex}`,
       `${node.commitIndex}`,
       `${node.appliedIndex}`,

@@ -73,7 +73,7 @@ export {
   nameOfCluster,
   speaksTls,
 } from "./live/cluster-record.ts";
-export { readClusterStatus } from "./live/cluster-status.ts";
+export { describeRecord, readClusterStatus } from "./live/cluster-status.ts";
 export { COMPOSE_CLUSTER, readComposeCluster } from "./live/containers/compose-cluster.ts";
 export { findComposeLeftover } from "./live/containers/compose-leftover.ts";
 export { ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";

@@ -2,8 +2,8 @@
 import { learnersOf, votersOf } from "@kvorum/wan";
 import type { ClusterStatus } from "../cluster.ts";
 import { type DatacenterAnswer, describeCluster } from "../operator/describe-cluster.ts";
-import { locateNodes } from "./call-nodes.ts";
-import { ClusterConnections } from "./cluster-connections.ts";
+import { type LocatedNode, locateNodes } from "./call-nodes.ts";
+import { type Answered, ClusterConnections } from "./cluster-connections.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 
 /**
@@ -18,10 +18,20 @@ export async function readClusterStatus(record: ClusterRecord): Promise<ClusterS
 
 /** The same over existing connections, for polling. */
 export async function readStatusOver(connections: ClusterConnections, record: ClusterRecord): Promise<ClusterStatus> {
-  const { topology, configuration } = record;
   const located = await locateNodes(record);
   const running = located.filter(({ state }) => state === "running").map(({ node }) => node.datacenter);
   const answers = await connections.askAll(async (_, id) => (running.includes(id) ? connections.statusOf(id) : null));
+  return describeRecord(record, located, answers);
+}
+
+/** The status from responses that the caller has collected. */
+export function describeRecord(
+  { topology, configuration }: Pick<ClusterRecord, "topology" | "configuration">,
+  located: readonly (Omit<LocatedNode, "node"> & {
+    readonly node: Pick<LocatedNode["node"], "datacenter" | "region">;
+  })[],
+  answers: readonly Omit<Answered<DatacenterAnswer["node"]>, "answered">[],
+): ClusterStatus {
   const answered = located.map(({ node: { datacenter, region }, pid, state }): DatacenterAnswer => {
     const { answer = null, refusal } = answers.find((one) => one.datacenter === datacenter) ?? {};
     return { datacenter, region, pid, process: state, node: answer, ...(refusal && { refusal: refusal.message }) };

@@ -1,0 +1,47 @@
+import { createEpoch, parseDatacenterId } from "@kvorum/base";
+import { nodeStatus } from "@kvorum/cluster/testing/node-status";
+import type { NodeStatus } from "@kvorum/protocol";
+import { expect, test } from "vitest";
+import { mergeProblems, nodeProblems } from "./node-problems.ts";
+
+const B = parseDatacenterId("dc-b");
+
+function problemsOf(...nodes: readonly NodeStatus[]): readonly string[] {
+  return mergeProblems(nodeProblems(nodes, "")).map(({ where, what }) => `${where}: ${what}`);
+}
+
+test("nodeProblems: a healthy cluster has none", () => {
+  expect(problemsOf(nodeStatus())).toEqual([]);
+});
+
+test("nodeProblems: names a replica's catch-up source, and a snapshot's progress, capped at completion", () => {
+  const snapshot = (rows: number): NodeStatus =>
+    nodeStatus({ datacenter: B, catchUp: { kind: "snapshot", rows, rowsTotal: 100 } });
+  expect(problemsOf(snapshot(43))).toEqual(["dc-b: catching up: snapshot 43 %"]);
+  expect(problemsOf(snapshot(104))).toEqual(["dc-b: catching up: snapshot 100 %"]);
+  const log = nodeStatus({ catchUp: { kind: "log", behindEntries: 7 } });
+  expect(problemsOf(log)).toEqual(["dc-a: catching up: 7 entries behind"]);
+});
+
+test("nodeProblems: an adversary is named once, with the datacenters where it is on", () => {
+  const [on, off] = [nodeStatus({ adversaryBoundMs: 2_000 }), nodeStatus({ datacenter: B })];
+  const what = "the adversary is on: eventual reads miss what was committed in the last 2000 ms";
+  expect(problemsOf(on, { ...off, adversaryBoundMs: 2_000 })).toEqual([`dc-a, dc-b: ${what}`]);
+  expect(problemsOf(on, off)).toEqual([`dc-a: ${what}`]);
+});
+
+test("nodeProblems: divergence names the index, and keeps the data unless another copy is healthy", () => {
+  expect(nodeProblems([nodeStatus({ diverged: { index: 9, own: "aa", others: "bb" } })], "")).toMatchObject([
+    {
+      what: "diverged at index 9 (state digest aa, the others have bb); it has stopped serving",
+      remedy: "keep the data of dc-a: no other copy is known to be healthy",
+    },
+  ]);
+});
+
+test("nodeProblems: recovery says what it means, and an old epoch names the epoch", () => {
+  expect(problemsOf(nodeStatus({ isRecovering: true }), nodeStatus({ datacenter: B, epoch: createEpoch(1) }))).toEqual([
+    "dc-a: lost its disk, and does not vote while it is catching up",
+    "dc-a: still in epoch 0",
+  ]);
+});

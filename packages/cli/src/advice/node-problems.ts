@@ -1,0 +1,94 @@
+// What is wrong with each node, according to its status, and what to do about it. `kvorum status` and `kvorum doctor` both print these.
+import { type ClusterNodeStatus, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
+import { describeRemoval } from "@kvorum/replica";
+import { replaceDiskAdvice } from "./replace-disk.ts";
+
+export interface Problem {
+  readonly verdict: "warning" | "bad";
+  /** A datacenter, a link, or the cluster. */
+  readonly where: string;
+  readonly what: string;
+  readonly remedy: string;
+}
+
+export interface NodeProblem extends Problem {
+  /** The doctor's check that reports it. */
+  readonly check: "members" | "lag" | "disks" | "faults";
+}
+
+const WAIT = "wait for it before you stop another datacenter; if it does not finish, check its link and its disk";
+
+/** In the order of the nodes; empty for a healthy cluster. */
+export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: string): readonly NodeProblem[] {
+  // The epochs of different histories cannot be compared.
+  const epoch = groupByHistory(nodes).length > 1 ? 0 : Math.max(...nodes.map((node) => node.epoch));
+  const problems: NodeProblem[] = [];
+  for (const node of nodes) {
+    const { datacenter: where, removal, diverged, catchUp, runtime, adversaryBoundMs } = node;
+    const add = (verdict: Problem["verdict"], check: NodeProblem["check"], what: string, remedy: string): void =>
+      void problems.push({ verdict, check, where, what, remedy });
+    if (removal !== null) {
+      const remedy = `stop it and keep its data, or restart it with the whole topology and run: kvorum datacenter add NAME${clusterFlag}`;
+      add("warning", "members", describeRemoval(removal), remedy);
+      continue;
+    }
+    if (diverged !== null && isStoppedByHistory(node)) {
+      const what = `has stopped serving history ${diverged.own}, because it met history ${diverged.others}`;
+      add("bad", "lag", what, "keep its data, which may exist nowhere else");
+    } else if (diverged !== null) {
+      const what = `diverged at index ${diverged.index} (state digest ${diverged.own}, the others have ${diverged.others}); it has stopped serving`;
+      const replaced = nodes.filter((other) => other.diverged !== null).map(({ datacenter }) => datacenter);
+      add("bad", "lag", what, replaceDiskAdvice(replaced, nodes));
+    } else if (node.isRecovering) {
+      add("bad", "lag", "lost its disk, and does not vote while it is catching up", WAIT);
+    }
+    if (catchUp !== null && diverged === null) {
+      add("bad", "lag", `catching up: ${formatCatchUp(catchUp)}`, WAIT);
+    }
+    if (node.epoch < epoch) {
+      add("warning", "lag", `still in epoch ${node.epoch}`, "check its links to the leader");
+    }
+    if (node.isDiskFull) {
+      add(
+        "bad",
+        "disks",
+        "its disk is full",
+        "delete data, enlarge the disk or remove other files; writes then resume",
+      );
+    }
+    if (runtime?.isCheckpointFailing === true) {
+      add("bad", "disks", "no space for a checkpoint, so the log is not compacted", "delete data or enlarge the disk");
+    }
+    if ((runtime?.stateRepairs ?? 0) > 0) {
+      const remedy = "check its disk and memory; a restart clears this finding";
+      add("bad", "disks", "its state was corrupt, and was repaired", remedy);
+    }
+    if (adversaryBoundMs !== null) {
+      add("warning", "faults", describeAdversary(adversaryBoundMs), `kvorum adversary off${clusterFlag}`);
+    }
+  }
+  return problems;
+}
+
+/** Merges identical problems into one, whose `where` lists their places. */
+export function mergeProblems(problems: readonly Problem[]): readonly Problem[] {
+  return [...Map.groupBy(problems, ({ what }) => what).values()].flatMap((same) =>
+    same.slice(0, 1).map((first) => ({ ...first, where: [...new Set(same.map(({ where }) => where))].join(", ") })),
+  );
+}
+
+export function describeAdversary(boundMs: number): string {
+  return `the adversary is on: eventual reads miss what was committed in the last ${boundMs} ms`;
+}
+
+function formatCatchUp(catchUp: NonNullable<ClusterNodeStatus["catchUp"]>): string {
+  switch (catchUp.kind) {
+    case "log":
+      return `${catchUp.behindEntries} entries behind`;
+    case "snapshot": {
+      // The total is an estimate: the source's state continues changing while it is counted.
+      const share = catchUp.rowsTotal === 0 ? 1 : Math.min(1, catchUp.rows / catchUp.rowsTotal);
+      return `snapshot ${Math.floor(share * 100)} %`;
+    }
+  }
+}
