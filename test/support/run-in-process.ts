@@ -3,6 +3,7 @@
 import type { CliContext } from "../../packages/cli/src/frame/cli-context.ts";
 import { runProgram } from "../../packages/cli/src/frame/run-program.ts";
 import { createPaint } from "../../packages/cli/src/output/paint.ts";
+import { createProgressLine } from "../../packages/cli/src/output/progress-line.ts";
 import { createProgram } from "../../packages/cli/src/program.ts";
 import { type CommandResult, documentOf, type Workplace } from "./kvorum.ts";
 
@@ -21,6 +22,7 @@ export async function runInProcess({ directory }: Workplace, ...words: readonly 
     stderr: sinkTo("stderr"),
     paint: createPaint(false),
     errorPaint: createPaint(false),
+    progress: createProgressLine(sinkTo("stderr"), createPaint(false)),
     colour: false,
     shared: null,
     setExitCode: (code) => {

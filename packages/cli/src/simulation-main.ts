@@ -5,23 +5,21 @@ import { Command } from "commander";
 import { createRunCommand } from "./commands/run.ts";
 import { createSimCommand } from "./commands/sim.ts";
 import { createSweepCommand } from "./commands/sweep.ts";
-import { createCliContext, type ExitCode } from "./frame/cli-context.ts";
-import { runProgram } from "./frame/run-program.ts";
+import type { CliContext, ExitCode } from "./frame/cli-context.ts";
+import { runMain } from "./frame/run-program.ts";
 import { VERSION } from "./version.ts";
 
 /** Never throws. */
-export async function main(argv: readonly string[]): Promise<ExitCode> {
-  let exitCode: ExitCode = 0;
-  const context = createCliContext((code) => {
-    exitCode = code;
-  });
-  const program = new Command("kvorum")
+export function main(argv: readonly string[]): Promise<ExitCode> {
+  return runMain(createProgram, argv);
+}
+
+function createProgram(context: CliContext): Command {
+  return new Command("kvorum")
     .version(VERSION)
     .addCommand(createRunCommand(context))
     .addCommand(createSweepCommand(context))
     .addCommand(createSimCommand(context));
-  await runProgram(context, program, argv);
-  return exitCode;
 }
 
 /** A scenario that is a program imports kvorum's sources, whose classes are not those of a bundle. */

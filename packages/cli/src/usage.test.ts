@@ -32,6 +32,7 @@ async function run(words: readonly string[]): Promise<Said> {
     }),
     paint: createPaint(false),
     errorPaint: createPaint(false),
+    progress: { show: () => {}, clear: () => {} },
     colour: false,
     shared: null,
     setExitCode: (code) => {

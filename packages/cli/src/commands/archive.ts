@@ -15,8 +15,7 @@ import { counted, findDurationMs, formatDurationInWords } from "@kvorum/base";
 import { type ClusterClock, mustFindCluster } from "@kvorum/cluster";
 import { InvalidArgumentError, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand, writeReport } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runInterruptible, writeReport } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
 import { ARCHIVE_RETENTION_MS_MIN } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
@@ -53,11 +52,9 @@ export function createArchiveCommand(context: CliContext): CliCommand {
       .argument("<archive>", "s3://BUCKET/PREFIX, with the standard AWS variables; or a directory")
       .sharedOptions("json")
       .examples(`kvorum archive ${name} s3://bucket/prefix`, `kvorum archive ${name} ./archive`)
-      .action(async (location: string, options: Options) => {
-        using interruption = new Interruption();
-        const { signal } = interruption;
-        await runCommand(context, { ...options, interruption }, () => work(context, location, { ...options, signal }));
-      });
+      .action((location: string, options: Options) =>
+        runInterruptible(context, options, ({ signal }) => work(context, location, { ...options, signal })),
+      );
   return new CliCommand("archive")
     .description("back up continuously, so that `kvorum restore --to` can return to any point in time")
     .examples("kvorum archive run s3://bucket/prefix", "kvorum archive list s3://bucket/prefix")

@@ -4,8 +4,7 @@ import { ClusterConnections, mustFindCluster } from "@kvorum/cluster";
 import { AUDIT_PREFIX_PARTS_MAX } from "@kvorum/protocol";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand, examplesText, integerBetween } from "../input/options.ts";
 import { AUDIT_MIN_AGE_MS_MAX, AUDIT_PREFIX_PARTS_DEFAULT } from "../limits.ts";
@@ -70,10 +69,9 @@ function createReportCommand(context: CliContext): CliCommand {
       ).choices(["stale", "violations"] satisfies Finding[]),
     )
     .examples("kvorum audit report --min-age 50", "kvorum audit report --fail-on violations")
-    .action(async (options: ReportOptions) => {
-      using interruption = new Interruption();
-      await runCommand(context, { ...options, interruption }, () => report(context, options, interruption.signal));
-    });
+    .action((options: ReportOptions) =>
+      runInterruptible(context, options, ({ signal }) => report(context, options, signal)),
+    );
 }
 
 type Finding = NonNullable<ReportOptions["failOn"]>;

@@ -20,9 +20,8 @@ import { resolveOutputPath, STDOUT_PATH } from "@kvorum/runtime/files";
 import type { Command } from "commander";
 import { embeddedOption, findStore, readStoreState, type StoreOptions } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { createTransferProgress } from "../frame/transfer-progress.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
+import { showTransfer } from "../frame/transfer-progress.ts";
 import { CliCommand } from "../input/options.ts";
 
 interface BackupOptions extends OutputOptions, StoreOptions {
@@ -48,13 +47,12 @@ export function createBackupCommand(context: CliContext): Command {
 }
 
 async function runBackup(context: CliContext, target: string, options: BackupOptions): Promise<void> {
-  using interruption = new Interruption();
   tuneGarbageCollector();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async ({ signal }) => {
     const path = resolveOutputPath(context.directory, target);
     assertTarget(context, path, options);
     const save = (chunks: AsyncIterable<StateChunk>): Promise<WrittenBackup> =>
-      takeBackup(context, { path, chunks, signal: interruption.signal });
+      takeBackup(context, { path, chunks, signal });
     const store = await findStore(context, options, { mayCreate: false });
     if (store !== undefined) {
       return report(context, await save(readStoreState(store)));
@@ -100,17 +98,13 @@ interface BackupJob {
 }
 
 async function takeBackup(context: CliContext, { path, chunks, signal }: BackupJob): Promise<WrittenBackup> {
-  const progress = createTransferProgress(context, "saved");
-  try {
-    return await writeBackup({
-      chunks,
-      nameFor: (position) => (path === STDOUT_PATH ? path : mustBeNew(fileIn(path, position))),
-      signal,
-      onProgress: (rows, rowsTotal) => progress.show(rows, rowsTotal === 0 ? null : Math.min(1, rows / rowsTotal)),
-    });
-  } finally {
-    progress.clear();
-  }
+  return await writeBackup({
+    chunks,
+    nameFor: (position) => (path === STDOUT_PATH ? path : mustBeNew(fileIn(path, position))),
+    signal,
+    onProgress: (rows, rowsTotal) =>
+      showTransfer(context, "saved", rows, rowsTotal === 0 ? null : Math.min(1, rows / rowsTotal)),
+  }).finally(context.progress.clear);
 }
 
 /** A path that ends in a slash is a directory, created if missing. */

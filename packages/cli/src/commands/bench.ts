@@ -6,11 +6,9 @@ import { type OutputFile, openOutputFile, resolveOutputPath } from "@kvorum/runt
 import type { Column } from "@kvorum/scenario/table";
 import { Argument, type Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand, integerBetween } from "../input/options.ts";
 import { BENCH_RECORDS_MAX, DAY_MS } from "../limits.ts";
-import { createProgressLine } from "../output/progress-line.ts";
 import { formatTable } from "../output/table.ts";
 
 const PARTS = ["cluster", "kv-connect", "embedded", "growth", "tls", "bulk"] as const;
@@ -80,8 +78,7 @@ export function createBenchCommand(context: CliContext): Command {
 }
 
 async function runBenchCommand(context: CliContext, part: Part, options: BenchCommandOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async (interruption) => {
     const { quick = false, large = false, goClient = false, records: recordCounts = [], chart } = options;
     const misplaced = PART_OPTIONS.find((option) => option.part !== part && options[option.key] !== undefined);
     if (misplaced !== undefined) {
@@ -89,14 +86,11 @@ async function runBenchCommand(context: CliContext, part: Part, options: BenchCo
     }
     const chartFile = chart === undefined ? null : openOutputFile(resolveOutputPath(context.directory, chart), "w");
     context.stderr.write(`this takes about ${counted(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
-    const progress = createProgressLine(context.stderr, context.errorPaint);
-    const onProgress = (message: string): void => progress.show(message, null);
     const report = await measure(
       part,
-      { quick, large, goClient, recordCounts, interruption, onProgress },
+      { quick, large, goClient, recordCounts, interruption, onProgress: context.progress.show },
       chartFile,
     ).finally(() => chartFile?.abort());
-    progress.clear();
     return describe(context, report);
   });
 }

@@ -20,7 +20,6 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { CliCommand, integerBetween } from "../input/options.ts";
 import { BRANCH_LIMIT_DEFAULT, BRANCH_LIMIT_MAX } from "../limits.ts";
-import { createProgressLine } from "../output/progress-line.ts";
 import { formatTable } from "../output/table.ts";
 
 interface BranchOptions extends OutputOptions {
@@ -107,17 +106,16 @@ function createApplyCommand(context: CliContext): CliCommand {
 
 async function apply(context: CliContext, record: ClusterRecord, id: string): Promise<CommandReport> {
   const branch = await mustFindBranch(record, id);
-  const line = createProgressLine(context.stderr, context.errorPaint);
   const total = await withKeeper(record, branch, async (admin) => {
     let last: BranchApplyProgress | undefined;
     for await (const progress of admin.applyBranch(id)) {
       last = progress;
       const done = progress.applied + progress.checkFailed + progress.alreadyThere + progress.refused;
       // An entry may hold many commands or none, so the fraction of entries is the best progress estimate.
-      line.show(`applying ${id}`, Math.min(1, done / (branch.lastIndex - branch.firstIndex + 1)));
+      context.progress.show(`applying ${id}`, Math.min(1, done / (branch.lastIndex - branch.firstIndex + 1)));
     }
     return last;
-  }).finally(() => line.clear());
+  });
   const complete = total !== undefined && total.checkFailed + total.refused === 0;
   return {
     document: { ok: complete, id, ...total },

@@ -6,8 +6,7 @@ import { type Command, Option } from "commander";
 import { openAddress, pageMessages } from "../console/console-address.ts";
 import { showCluster } from "../console/show-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type OutputOptions, runCommand, writeReport } from "../frame/run-command.ts";
+import { type OutputOptions, runInterruptible, writeReport } from "../frame/run-command.ts";
 import { CliCommand, integerBetween } from "../input/options.ts";
 import { PORT_MAX } from "../limits.ts";
 
@@ -51,21 +50,19 @@ function portOption(): Option {
 }
 
 async function runConsole(context: CliContext, options: ConsoleOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async ({ signal }) => {
     const record = mustFindCluster(context.directory, options.cluster);
     await using shown = await showCluster(context, record, options.port ?? null);
-    await serveUntilInterrupted(context, { ...options, url: shown.url, signal: interruption.signal });
+    await serveUntilInterrupted(context, { ...options, url: shown.url, signal });
     return null;
   });
 }
 
 async function runPlayground(context: CliContext, options: PageOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async ({ signal }) => {
     const { servePlayground } = await import("@kvorum/console/server");
     await using shown = await servePlayground({ port: options.port ?? null, onMessage: pageMessages(context) });
-    await serveUntilInterrupted(context, { ...options, url: shown.url, signal: interruption.signal });
+    await serveUntilInterrupted(context, { ...options, url: shown.url, signal });
     return null;
   });
 }

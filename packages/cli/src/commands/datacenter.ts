@@ -16,10 +16,8 @@ import {
 } from "@kvorum/cluster";
 import { requireLeader } from "../advice/advise.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
-import { createProgressLine } from "../output/progress-line.ts";
 
 interface DatacenterOptions extends OutputOptions {
   readonly cluster?: string;
@@ -130,8 +128,7 @@ async function change(
   options: DatacenterOptions,
   work: (run: ChangeRun) => Promise<CommandReport>,
 ): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async ({ signal }) => {
     const record = mustFindCluster(context.directory, options.cluster);
     if (record.site.kind === "containers") {
       throw new KvorumError(
@@ -140,16 +137,7 @@ async function change(
       );
     }
     await requireLeader(record, options.cluster);
-    const progress = createProgressLine(context.stderr, context.errorPaint);
-    try {
-      return await work({
-        record,
-        signal: interruption.signal,
-        onProgress: (message) => progress.show(message, null),
-      });
-    } finally {
-      progress.clear();
-    }
+    return await work({ record, signal, onProgress: context.progress.show });
   });
 }
 

@@ -5,8 +5,7 @@ import { type Command, Option } from "commander";
 import { DATA_DIRECTORY_DEFAULT } from "../dev/limits.ts";
 import type { DevOptions } from "../dev/run-dev.ts";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { runCommand } from "../frame/run-command.ts";
+import { runInterruptible } from "../frame/run-command.ts";
 import { CliCommand, collect, integerBetween } from "../input/options.ts";
 import { PORT_MAX } from "../limits.ts";
 
@@ -59,9 +58,8 @@ export function createDevCommand(context: CliContext): Command {
       "kvorum dev --baseline races.baseline.json -- npm run test:e2e",
     )
     .action(async (command: readonly string[], options: DevOptions) => {
-      using interruption = new Interruption();
       let exitCode = 0;
-      await runCommand(context, { ...options, interruption }, async () => {
+      await runInterruptible(context, options, async (interruption) => {
         // Loaded on demand, so that other commands start sooner.
         const { runDev } = await import("../dev/run-dev.ts");
         exitCode = await runDev({ context, command, options, interruption });

@@ -23,9 +23,8 @@ import { parseKeyText } from "@kvorum/sdk/value-text";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { createTransferProgress } from "../frame/transfer-progress.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
+import { showTransfer } from "../frame/transfer-progress.ts";
 import {
   addBatchConsistencyOptions,
   batchConsistencyFrom,
@@ -59,9 +58,10 @@ export function createExportCommand(context: CliContext): CliCommand {
 }
 
 async function runExport(context: CliContext, file: string, options: ExportOptions): Promise<void> {
-  using interruption = new Interruption();
   tuneGarbageCollector();
-  await runCommand(context, options, () => exportTo(context, file, { ...options, signal: interruption.signal }));
+  await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, ({ signal }) =>
+    exportTo(context, file, { ...options, signal }),
+  );
 }
 
 async function exportTo(
@@ -129,7 +129,6 @@ interface Exported {
 /** Writes whole lines, each batch after the previous one has drained, so a slow reader applies backpressure. */
 async function writeLines(context: CliContext, writing: Writing): Promise<Exported> {
   const { target, batches, header, position, signal } = writing;
-  const progress = createTransferProgress(context, "exported");
   const isResumable = target.seekableFd !== null;
   let records = position?.records ?? 0;
   try {
@@ -137,7 +136,7 @@ async function writeLines(context: CliContext, writing: Writing): Promise<Export
     for await (const lines of batches) {
       await writeChunk(target, lines.join(""), signal);
       records += lines.length;
-      progress.show(records);
+      showTransfer(context, "exported", records);
       if (signal.aborted) {
         return { records, isWhole: false, isResumable };
       }
@@ -146,7 +145,7 @@ async function writeLines(context: CliContext, writing: Writing): Promise<Export
     await target.close();
     return { records, isWhole: true, isResumable };
   } finally {
-    progress.clear();
+    context.progress.clear();
     await target.abort({ keepPartial: isResumable && records > 0 });
   }
 }

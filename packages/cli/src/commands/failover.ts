@@ -11,11 +11,9 @@ import { findUnfinishedFailover } from "../advice/unfinished-failover.ts";
 import { certificateDocument } from "../branch/certificate-document.ts";
 import { formatFailover } from "../branch/failover-text.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
-import { createProgressLine } from "../output/progress-line.ts";
 
 interface FailoverOptions extends OutputOptions {
   readonly cluster?: string;
@@ -35,10 +33,9 @@ export function createFailoverCommand(context: CliContext): Command {
     )
     .sharedOptions("cluster", "json")
     .examples("kvorum failover --to europe-west3", "kvorum failover --to europe-west3 --force --json")
-    .action(async (options: FailoverOptions) => {
-      using interruption = new Interruption();
-      await runCommand(context, { ...options, interruption }, () => failover(context, options, interruption.signal));
-    });
+    .action((options: FailoverOptions) =>
+      runInterruptible(context, options, ({ signal }) => failover(context, options, signal)),
+    );
 }
 
 async function failover(context: CliContext, options: FailoverOptions, signal: AbortSignal): Promise<CommandReport> {
@@ -57,8 +54,7 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
     const remedy = lostMajorityAdvice(nodes, clusterFlagOf(options.cluster)) ?? "kvorum status shows the other regions";
     throw new KvorumError("invalid_argument", `${to} is already the primary region`, { remedy });
   }
-  const progress = createProgressLine(context.stderr, context.errorPaint);
-  const run = { signal, onProgress: (message: string) => progress.show(message, null) };
+  const run = { signal, onProgress: context.progress.show };
   try {
     const { force, primaryDown: isPrimaryDown } = options;
     return report(context, await cluster.failOver({ to, force, isPrimaryDown }, run), options);
@@ -66,8 +62,6 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
     const { code, message } = KvorumError.from(error);
     const remedy = code === "epoch_refused" ? lostMajorityAdvice(nodes, clusterFlagOf(options.cluster)) : null;
     throw remedy === null ? error : new KvorumError(code, message, { remedy, cause: error });
-  } finally {
-    progress.clear();
   }
 }
 

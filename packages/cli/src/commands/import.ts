@@ -11,9 +11,8 @@ import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/e
 import { denoInput, fileInput, type ImportInput, pipeInput } from "../data/import-input.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { ClientOptions } from "../frame/client.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { createTransferProgress } from "../frame/transfer-progress.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
+import { showTransfer } from "../frame/transfer-progress.ts";
 import { CliCommand } from "../input/options.ts";
 
 type ImportOptions = ClientOptions &
@@ -42,9 +41,10 @@ export function createImportCommand(context: CliContext): Command {
 }
 
 async function runImport(context: CliContext, file: string, options: ImportOptions): Promise<void> {
-  using interruption = new Interruption();
   tuneGarbageCollector();
-  await runCommand(context, options, () => importFrom(context, file, { ...options, signal: interruption.signal }));
+  await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, ({ signal }) =>
+    importFrom(context, file, { ...options, signal }),
+  );
 }
 
 async function importFrom(
@@ -122,22 +122,19 @@ async function run<Position extends { readonly records: number }>(
   write: Write,
 ): Promise<CommandReport> {
   const { memory } = input;
-  const progress = createTransferProgress(context, "imported");
   let written = 0;
   try {
     await importRecords(input.records, {
       ...write,
       onWritten: async (records, position) => {
         written += records;
-        progress.show(position.records, input.fractionRead());
+        showTransfer(context, "imported", position.records, input.fractionRead());
         await memory?.writer.note(memory.positionAt(position));
       },
     });
   } catch (error) {
     await memory?.writer.settle();
     throw error;
-  } finally {
-    progress.clear();
   }
   await (write.signal.aborted ? memory?.writer.settle() : memory?.writer.remove());
   return report(input, { written, isInterrupted: write.signal.aborted });

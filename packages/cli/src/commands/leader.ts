@@ -5,10 +5,8 @@ import { findLeader } from "@kvorum/replica";
 import type { Command } from "commander";
 import { requireLeader } from "../advice/advise.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
-import { createProgressLine } from "../output/progress-line.ts";
 
 interface LeaderOptions extends OutputOptions {
   readonly cluster?: string;
@@ -21,10 +19,9 @@ export function createLeaderCommand(context: CliContext): Command {
     .option("--to <datacenter>", "the voter to transfer leadership to")
     .sharedOptions("cluster", "json")
     .examples("kvorum leader", "kvorum leader --to us-east4-b")
-    .action(async (options: LeaderOptions) => {
-      using interruption = new Interruption();
-      await runCommand(context, { ...options, interruption }, () => leader(context, options, interruption.signal));
-    });
+    .action((options: LeaderOptions) =>
+      runInterruptible(context, options, ({ signal }) => leader(context, options, signal)),
+    );
 }
 
 async function leader(context: CliContext, options: LeaderOptions, signal: AbortSignal): Promise<CommandReport> {
@@ -34,9 +31,7 @@ async function leader(context: CliContext, options: LeaderOptions, signal: Abort
   if (options.to !== undefined) {
     const to = mustFindDatacenter(record, parseDatacenterId(options.to)).datacenter;
     await requireLeader(record, options.cluster);
-    const progress = createProgressLine(context.stderr, context.errorPaint);
-    await transferLeadershipTo(connections, to, { signal, onProgress: (message) => progress.show(message, null) });
-    progress.clear();
+    await transferLeadershipTo(connections, to, { signal, onProgress: context.progress.show });
   }
   const now = findLeader(await connections.mustGetStatuses());
   if (now === undefined) {

@@ -18,8 +18,7 @@ import { PAUSE_MS_MAX } from "@kvorum/protocol";
 import { FLUSH_DELAY_MS_MAX } from "@kvorum/storage";
 import { Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
 import { CliCommand } from "../input/options.ts";
 
@@ -71,9 +70,8 @@ export function createProcessFaultCommands(context: CliContext): readonly CliCom
       .argument("<place>", "a datacenter, such as us-east4-a, or a region for all of its datacenters")
       .examples(`kvorum fault ${fault.kind} us-east4-a`, `kvorum fault ${fault.kind} us-east4`)
       .action(async (name: string, options: ProcessFaultOptions) => {
-        using interruption = new Interruption();
-        await runCommand(context, options, () =>
-          inject(context, fault, { name, options, signal: interruption.signal }),
+        await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, ({ signal }) =>
+          inject(context, fault, { name, options, signal }),
         );
       }),
   );

@@ -10,8 +10,7 @@ import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
 import { CLIENT_OPTIONS, CliCommand, collect, integerBetween } from "../input/options.ts";
 import { LISTEN_PAUSE_MS, LISTEN_POLL_MS } from "../limits.ts";
@@ -83,10 +82,9 @@ export function createListenCommand(context: CliContext): Command {
 }
 
 async function runListen(context: CliContext, options: ListenOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, options, () =>
+  await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, ({ signal }) =>
     withClient(context, { ...options, isLongRunning: true }, async (_kv, _call, submitter) => {
-      await listen(context, submitter, { ...options, signal: interruption.signal });
+      await listen(context, submitter, { ...options, signal });
       return null;
     }),
   );

@@ -6,10 +6,9 @@ import { KvorumError, shellWord } from "@kvorum/base";
 import { type ClusterRecord, loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import type { Interruption } from "../frame/interruption.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand, seedOption } from "../input/options.ts";
-import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
 
 export interface RestoreOptions extends OutputOptions {
   readonly data: string;
@@ -61,8 +60,7 @@ export function createRestoreCommand(context: CliContext): Command {
 }
 
 async function runRestore(context: CliContext, file: string, options: RestoreOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async (interruption) => {
     if (options.embedded === true) {
       return await restoreStore(context, {
         ...options,
@@ -88,14 +86,13 @@ async function restoreStore(
 ): Promise<CommandReport> {
   const { prepareRestoredStore, openSource } = await import("@kvorum/backup/restore");
   const { directory } = context;
-  const progress = createProgressLine(context.stderr, context.errorPaint);
   const restored = await prepareRestoredStore({
     ...options,
     open: (target) =>
-      openSource({ ...options, startDirectory: directory, onProgress: replayProgress(context, progress) }, target),
+      openSource({ ...options, startDirectory: directory, onProgress: replayProgress(context) }, target),
     startDirectory: directory,
     onProgress: () => {},
-  }).finally(progress.clear);
+  });
   const store = resolve(directory, options.dataDirectory);
   return {
     document: { ok: true, store, ...documentOf(restored) },
@@ -110,7 +107,7 @@ export async function restoreBackup(
 ): Promise<PreparedCluster> {
   // Storage is loaded on demand, so that other commands start faster.
   const { prepareRestoredCluster, openSource } = await import("@kvorum/backup/restore");
-  const progress = createProgressLine(context.stderr, context.errorPaint);
+  const { progress } = context;
   try {
     return await prepareRestoredCluster({
       open: (target) =>
@@ -119,7 +116,7 @@ export async function restoreBackup(
             ...options,
             startDirectory: context.directory,
             signal: options.interruption.signal,
-            onProgress: replayProgress(context, progress),
+            onProgress: replayProgress(context),
           },
           target,
         ),
@@ -138,10 +135,7 @@ export async function restoreBackup(
 }
 
 /** A terminal is redrawn for every percent, and a log gets a line for every ten. */
-function replayProgress(
-  { stderr }: CliContext,
-  progress: ProgressLine,
-): (step: "base" | "log", fraction: number) => void {
+function replayProgress({ stderr, progress }: CliContext): (step: "base" | "log", fraction: number) => void {
   let shown = "";
   return (step, fraction) => {
     const message = step === "base" ? "reading the base" : "replaying the log";

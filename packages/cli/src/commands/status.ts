@@ -15,8 +15,7 @@ import type { Column } from "@kvorum/scenario/table";
 import { type Command, Option } from "commander";
 import { readSituation } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
@@ -66,14 +65,13 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
 }
 
 async function runWatch(context: CliContext, options: StatusOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, options, async () => {
+  await runInterruptible(context, options, async ({ signal }) => {
     const record = mustFindCluster(context.directory, options.cluster);
     // Loads the histogram library on demand.
     const { watchStatus } = await import("../status/watch-status.ts");
     await watchStatus(context, record, {
       json: options.json ?? false,
-      signal: interruption.signal,
+      signal,
       named: options.cluster,
     });
     return null;

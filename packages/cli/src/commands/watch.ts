@@ -5,8 +5,7 @@ import { formatKey, formatValueInLine, parseKeyText } from "@kvorum/sdk/value-te
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, formatProvenance, withClient } from "../frame/client.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { sessionOf } from "../input/consistency-options.ts";
 import { CLIENT_OPTIONS, CliCommand, integerBetween } from "../input/options.ts";
 
@@ -41,9 +40,8 @@ export function createWatchCommand(context: CliContext): Command {
 }
 
 async function runWatch(context: CliContext, keyTexts: readonly string[], options: WatchOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, options, async () => {
-    await watch(context, keyTexts, { ...options, signal: interruption.signal });
+  await runInterruptible(context, { ...options, printsErrorIfInterrupted: true }, async ({ signal }) => {
+    await watch(context, keyTexts, { ...options, signal });
     return null;
   });
 }

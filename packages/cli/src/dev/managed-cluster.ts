@@ -14,7 +14,6 @@ import {
 } from "@kvorum/cluster";
 import type { Topology } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
-import { createProgressLine } from "../output/progress-line.ts";
 import { DATA_DIRECTORY_DEFAULT } from "./limits.ts";
 
 export interface ManagedClusterOptions {
@@ -38,7 +37,7 @@ export async function startManagedCluster(
   const { topology, dataDirectory, signal, onKillable } = options;
   const named = resolve(context.directory, dataDirectory);
   const isNew = !existsSync(followDataLink(named));
-  const progress = createProgressLine(context.stderr, context.errorPaint);
+  const { progress } = context;
   try {
     if (named === resolve(context.directory, DATA_DIRECTORY_DEFAULT)) {
       await linkDataDirectory(named, basename(context.directory));
@@ -46,7 +45,7 @@ export async function startManagedCluster(
     const { record } = await launchCluster({
       ...{ startDirectory: context.directory, topology, dataDirectory, signal },
       ...{ seed: 1, wan: true, adversaryBoundMs: null, settings: {}, detached: false },
-      onProgress: (message) => progress.show(message, null),
+      onProgress: progress.show,
       onRecord: (started) => onKillable(() => killNow(started)),
     });
     const stop = async (): Promise<void> => {

@@ -194,7 +194,9 @@ async function finishRecording(
     const path = resolve(context.directory, ACTIONS_PATH);
     const actions = options.baseline !== undefined && existsSync(path) ? path : undefined;
     try {
-      const result = await searchProject(context, { recording, actions, baseline, options, signal });
+      const result = await searchProject(context, { recording, actions, baseline, options, signal }).finally(
+        context.progress.clear,
+      );
       terminal.out.write(`\n${result.text}`);
       return result.exitCode === 0;
     } catch (error) {

@@ -2,6 +2,7 @@
 import type { ClusterRecord } from "@kvorum/cluster";
 import type { Submitter } from "@kvorum/sdk";
 import { createPaint, type Paint } from "../output/paint.ts";
+import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
 import { sinkFrom, type TextSink } from "../output/sink.ts";
 
 /**
@@ -19,6 +20,8 @@ export interface CliContext {
   readonly paint: Paint;
   /** For stderr. */
   readonly errorPaint: Paint;
+  /** On stderr. runCommand clears it; a command that prints before it ends clears it first. */
+  readonly progress: ProgressLine;
   /** Whether stdout takes ANSI colours. */
   readonly colour: boolean;
   readonly setExitCode: (code: ExitCode) => void;
@@ -43,13 +46,15 @@ export function createCliContext(setExitCode: (code: ExitCode) => void): CliCont
   const stderr = sinkFrom(process.stderr);
   const colourAllowed = (process.env.NO_COLOR ?? "") === "";
   const colour = colourAllowed && stdout.isTty;
+  const errorPaint = createPaint(colourAllowed && stderr.isTty);
   return {
     directory: process.cwd(),
     stdout,
     stderr,
     colour,
     paint: createPaint(colour),
-    errorPaint: createPaint(colourAllowed && stderr.isTty),
+    errorPaint,
+    progress: createProgressLine(stderr, errorPaint),
     setExitCode,
     shared: null,
   };

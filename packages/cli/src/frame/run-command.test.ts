@@ -24,6 +24,7 @@ async function run(options: Parameters<typeof runCommand>[1], work: () => Promis
     }),
     paint: createPaint(false),
     errorPaint: createPaint(false),
+    progress: { show: () => {}, clear: () => {} },
     colour: false,
     shared: null,
     setExitCode: (code) => {

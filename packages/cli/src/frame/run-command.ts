@@ -1,8 +1,8 @@
 // Wraps every command. Results go to stdout, as text or one JSON document. Errors go to stderr as text, and with --json
 // also to stdout as a document. Both determine the exit code.
 import { ERROR_CODES, type ErrorCode, escapeControls, KvorumError } from "@kvorum/base";
-import type { CliContext } from "./cli-context.ts";
-import type { Interruption } from "./interruption.ts";
+import type { CliContext, ExitCode } from "./cli-context.ts";
+import { Interruption } from "./interruption.ts";
 
 /** A command's result. */
 export interface CommandReport {
@@ -11,7 +11,7 @@ export interface CommandReport {
   /** Human-readable output; ends with a newline unless empty. */
   readonly text: string;
   /** 1 when the command ran and a check that it makes failed. */
-  readonly exitCode?: 0 | 1;
+  readonly exitCode?: ExitCode;
 }
 
 export interface OutputOptions {
@@ -24,26 +24,43 @@ export interface OpenDocument {
   missing: string | null;
 }
 
-/** Runs `work` and reports its result; null means that it has already reported. Never throws. */
+export interface RunOptions extends OutputOptions {
+  readonly openDocument?: OpenDocument;
+  /** An error after Ctrl-C is printed as it is, because it says what was done. Otherwise only "interrupted" is printed. */
+  readonly printsErrorIfInterrupted?: boolean;
+}
+
+/** Runs `work`, clears its progress line and reports its result; null means that it has already reported. Never throws. */
 export async function runCommand(
   context: CliContext,
-  options: OutputOptions & { readonly interruption?: Interruption; readonly openDocument?: OpenDocument },
+  options: RunOptions,
   work: () => Promise<CommandReport | null>,
+  signal?: AbortSignal,
 ): Promise<void> {
   try {
-    const report = await work();
+    const report = await work().finally(context.progress.clear);
     if (report !== null) {
       writeReport(context, options, report);
     }
     context.setExitCode(report?.exitCode ?? 0);
   } catch (thrown) {
-    if (options.interruption?.signal.aborted) {
+    if (signal?.aborted && options.printsErrorIfInterrupted !== true) {
       reportInterruption(context, options);
       return;
     }
     const { json = false, openDocument } = options;
     reportError(context, { json, error: errorFrom(thrown), openDocument });
   }
+}
+
+/** As runCommand, for work that shuts down gracefully on Ctrl-C. For other commands, Ctrl-C ends the process. */
+export async function runInterruptible(
+  context: CliContext,
+  options: RunOptions,
+  work: (interruption: Interruption) => Promise<CommandReport | null>,
+): Promise<void> {
+  using interruption = new Interruption();
+  await runCommand(context, options, () => work(interruption), interruption.signal);
 }
 
 /** Writes a report at once, for a command that continues afterwards. */

@@ -2,7 +2,7 @@
 import { KvorumError } from "@kvorum/base";
 import { nearestName } from "@kvorum/wan";
 import { type Command, CommanderError } from "commander";
-import type { CliContext } from "./cli-context.ts";
+import { type CliContext, createCliContext, type ExitCode } from "./cli-context.ts";
 import { reportError } from "./run-command.ts";
 
 /** What other tools call these commands. Spelling alone would suggest another one: `status` for `start`, `dev` for `del`. */
@@ -16,6 +16,19 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
 
 /** Values that begin like an option. Commander recognizes only negative numbers. */
 const NEGATIVE_VALUE = /^-(?:\d+n|Infinity|\d{6}-\S+Z)$/;
+
+/** Runs one command with the context of this process. Never throws. */
+export async function runMain(
+  createProgram: (context: CliContext) => Command,
+  argv: readonly string[],
+): Promise<ExitCode> {
+  let exitCode: ExitCode = 0;
+  const context = createCliContext((code) => {
+    exitCode = code;
+  });
+  await runProgram(context, createProgram(context), argv);
+  return exitCode;
+}
 
 /** Never throws: the exit code reports the outcome. */
 export async function runProgram(context: CliContext, program: Command, argv: readonly string[]): Promise<void> {

@@ -3,10 +3,10 @@ import type { Paint } from "./paint.ts";
 import type { TextSink } from "./sink.ts";
 
 export interface ProgressLine {
-  /** @param fraction the fraction completed, 0..1; null while unknown */
-  show(message: string, fraction: number | null): void;
-  /** Clears the line: what is written next starts at its beginning. */
-  clear(): void;
+  /** @param fraction the fraction completed, 0..1; null or absent while unknown */
+  readonly show: (message: string, fraction?: number | null) => void;
+  /** Clears the line, if it is shown: what is written next starts at its beginning. */
+  readonly clear: () => void;
 }
 
 const BAR_CHARACTERS = 24;
@@ -17,13 +17,20 @@ export function createProgressLine(sink: TextSink, paint: Paint): ProgressLine {
 }
 
 function createRedrawnLine(sink: TextSink, paint: Paint): ProgressLine {
+  let isShown = false;
   return {
-    show: (message, fraction) => {
+    show: (message, fraction = null) => {
+      isShown = true;
       const bar = fraction === null ? "" : `${formatBar(fraction, paint)} `;
       const width = sink.columns - (fraction === null ? 0 : BAR_COLUMNS + 1) - 1;
       sink.write(`${bar}${message.slice(0, width)}`, { before: CLEAR_LINE });
     },
-    clear: () => sink.write("", { before: CLEAR_LINE }),
+    clear: () => {
+      if (isShown) {
+        sink.write("", { before: CLEAR_LINE });
+      }
+      isShown = false;
+    },
   };
 }
 

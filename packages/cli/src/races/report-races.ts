@@ -30,9 +30,8 @@ import {
   type Timeouts,
 } from "@kvorum/supervisor/races";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
+import type { ProgressLine } from "../output/progress-line.ts";
 import { writeRacePage } from "./race-page.ts";
 
 export interface BaselineOptions {
@@ -76,14 +75,12 @@ export async function reportRaces(
   options: RacesOptions,
   timeouts?: Timeouts,
 ): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async ({ signal }) => {
     const { directory } = context;
     const sources = findSources(directory, path);
     assertWritable(directory, sources, options);
     const baseline = loadBaseline(directory, options);
     const recording = sources.recording === undefined ? undefined : await readRecording(sources.recording);
-    const { signal } = interruption;
     return await searchProject(context, { recording, actions: sources.actions, baseline, options, signal, timeouts });
   });
 }
@@ -118,27 +115,22 @@ export async function searchProject(context: CliContext, search: ProjectSearch):
   const request = { runs, seed, timeMs: time, accept };
   // A limit on time would make the result of a gate depend on the machine's load.
   const timeMs = options.baseline === undefined ? (time ?? RACES_TIME_MS_DEFAULT) : undefined;
-  const line = createProgressLine(context.stderr, context.errorPaint);
-  const onProgress = (progress: RaceProgress): void => showProgress(line, progress);
-  try {
-    // A session without requests says nothing about a project that has a file of actions.
-    const isSkipped = recording === undefined || (recording.requests.length === 0 && actions !== undefined);
-    const job = { directory, request: { ...request, timeMs }, signal, onProgress };
-    const replayed = isSkipped ? undefined : await searchRecording({ ...job, recording });
-    const fileJob = { ...job, request, runtime, timeouts, onProgress: context.stderr.isTty ? onProgress : () => {} };
-    const listed = actions === undefined ? undefined : await searchFile(actions, fileJob);
-    const merged = mergeRaceReports(
-      [replayed, listed].flatMap((result) => result?.report ?? []),
-      accept,
-    );
-    const report = baseline && !options.updateBaseline ? compareWithBaseline(merged, baseline, directory) : merged;
-    const written = await writeResult(directory, { report, cases: replayed?.cases ?? [] }, options, listed?.runtime);
-    return options.updateBaseline && options.baseline !== undefined
-      ? await updateBaseline(directory, options.baseline, { report, request, written })
-      : written;
-  } finally {
-    line.clear();
-  }
+  const onProgress = (progress: RaceProgress): void => showProgress(context.progress, progress);
+  // A session without requests says nothing about a project that has a file of actions.
+  const isSkipped = recording === undefined || (recording.requests.length === 0 && actions !== undefined);
+  const job = { directory, request: { ...request, timeMs }, signal, onProgress };
+  const replayed = isSkipped ? undefined : await searchRecording({ ...job, recording });
+  const fileJob = { ...job, request, runtime, timeouts, onProgress: context.stderr.isTty ? onProgress : () => {} };
+  const listed = actions === undefined ? undefined : await searchFile(actions, fileJob);
+  const merged = mergeRaceReports(
+    [replayed, listed].flatMap((result) => result?.report ?? []),
+    accept,
+  );
+  const report = baseline && !options.updateBaseline ? compareWithBaseline(merged, baseline, directory) : merged;
+  const written = await writeResult(directory, { report, cases: replayed?.cases ?? [] }, options, listed?.runtime);
+  return options.updateBaseline && options.baseline !== undefined
+    ? await updateBaseline(directory, options.baseline, { report, request, written })
+    : written;
 }
 
 async function updateBaseline(

@@ -58,6 +58,7 @@ function createContext(outcome: Outcome): CliContext {
     stderr: sink(() => {}),
     paint: createPaint(false),
     errorPaint: createPaint(false),
+    progress: { show: () => {}, clear: () => {} },
     colour: false,
     shared: null,
     setExitCode: (code) => {

@@ -6,8 +6,7 @@ import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { createRunView } from "./run-view.ts";
 
 interface CalibrateOptions extends OutputOptions {
@@ -17,8 +16,7 @@ interface CalibrateOptions extends OutputOptions {
 }
 
 export async function runCalibrateCommand(context: CliContext, options: CalibrateOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async (interruption) => {
     const { directory } = context;
     const topology =
       options.file === undefined

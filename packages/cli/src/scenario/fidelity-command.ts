@@ -8,8 +8,7 @@ import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
 import type { Column } from "@kvorum/scenario/table";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
 import { runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
@@ -27,8 +26,7 @@ export interface FidelityOptions extends OutputOptions {
 }
 
 export async function runFidelityCommand(context: CliContext, options: FidelityOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async (interruption) => {
     const written = await loadScenarioFile(options.file);
     const machine = options.machine && topologyFilesIn(context.directory).readMachine(options.machine);
     const loaded = machine ? { ...written, topology: { ...written.topology, machine } } : written;

@@ -15,8 +15,7 @@ import {
 } from "@kvorum/scenario";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { type ClockedRun, runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
 
@@ -39,8 +38,7 @@ const INTERRUPTED = "interrupted: shutting down; press Ctrl-C again to exit imme
 
 /** Runs the file and reports; exit code 1 when a check failed or the run was interrupted. */
 export async function runScenarioCommand(context: CliContext, options: ScenarioOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async (interruption) => {
     const loaded = await loadScenarioFile(options.file);
     const out = resolve(context.directory, options.out ?? `reports/${loaded.scenario.name}`);
     requireOutputDirectory(out);

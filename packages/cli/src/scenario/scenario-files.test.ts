@@ -39,6 +39,7 @@ function context(): CliContext {
     stderr: silent,
     paint,
     errorPaint: paint,
+    progress: { show: () => {}, clear: () => {} },
     colour: false,
     setExitCode: () => {},
     shared: null,

@@ -18,11 +18,9 @@ import { checkTitle } from "@kvorum/scenario/check-title";
 import type { Column } from "@kvorum/scenario/table";
 import type { SeedRange } from "@kvorum/simulator/corpus";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";
 import { SCENARIO_RUNS_MAX, SCENARIO_SEEDS_MAX } from "../limits.ts";
-import { createProgressLine } from "../output/progress-line.ts";
 import { formatTable } from "../output/table.ts";
 import type { SeedTask } from "./seed-worker.ts";
 
@@ -44,15 +42,13 @@ interface SeedsFound {
 }
 
 export async function runSeedsCommand(context: CliContext, options: SeedsOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async ({ signal }) => {
     requireOutputDirectory(resolve(context.directory, options.out ?? "reports"));
     for (const file of options.files) {
       refusePipe(file, "--seeds");
     }
     const seeds = seedsFor(options.files.length, options.seeds);
     const tasks = options.files.flatMap((file) => seeds.map((seed): SeedTask => ({ file, seed })));
-    const progress = createProgressLine(context.stderr, context.errorPaint);
     const startedAtMs = performance.now();
     const found = new ScenarioResults(context, { ...options, seeds: seeds.length });
     await using pool = new WorkerPool<SeedTask, Report>({
@@ -61,14 +57,14 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
     });
     await pool.run({
       tasks,
-      signal: interruption.signal,
+      signal,
       describe: ({ file, seed }) => `${file}, seed ${seed}`,
       onResult: async (task, report) => {
         await found.take(task, report);
-        progress.show(`running ${tasks.length} seeds`, found.ended / tasks.length);
+        context.progress.show(`running ${tasks.length} seeds`, found.ended / tasks.length);
       },
     });
-    progress.clear();
+    context.progress.clear();
     return describe(context, {
       found: await found.all(),
       wallMs: Math.round(performance.now() - startedAtMs),

@@ -12,6 +12,7 @@ const context: CliContext = {
   stderr: silent,
   paint: createPaint(false),
   errorPaint: createPaint(false),
+  progress: { show: () => {}, clear: () => {} },
   colour: false,
   setExitCode: () => {},
   shared: null,

@@ -12,7 +12,6 @@ import {
 import type { CliContext } from "../frame/cli-context.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";
 import { SIM_PROGRESS_LINES } from "../limits.ts";
-import { createProgressLine } from "../output/progress-line.ts";
 
 export interface CorpusOptions {
   readonly seeds: SeedRange;
@@ -23,8 +22,7 @@ export interface CorpusOptions {
 
 /** Writes progress and each failure to stderr as it occurs. After an abort it says where to resume, and throws. */
 export async function runCorpus(context: CliContext, { seeds, jobs, taskOf, signal }: CorpusOptions): Promise<Corpus> {
-  const { stderr, errorPaint } = context;
-  const progress = createProgressLine(stderr, errorPaint);
+  const { stderr, errorPaint, progress } = context;
   const total = countSeeds(seeds);
   const seedsPerUpdate = stderr.isTty ? 1 : Math.ceil(total / SIM_PROGRESS_LINES);
   const pending = new Set(Array.from({ length: total }, (_, i) => seeds.first + i));

@@ -35,11 +35,10 @@ import {
 } from "@kvorum/simulator/corpus";
 import { RUN_MINUTES_DEFAULT } from "@kvorum/simulator/limits";
 import { linesOf, readUtf8 } from "../data/read-utf8.ts";
-import type { CliContext, ExitCode } from "../frame/cli-context.ts";
+import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
-import { type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { SHRINK_MS_MAX } from "../limits.ts";
-import { createProgressLine } from "../output/progress-line.ts";
 import { VERSION } from "../version.ts";
 import { runCorpus } from "./run-corpus.ts";
 import { reportCorpus, reportSeed, type SimReport } from "./sim-report.ts";
@@ -70,28 +69,9 @@ export async function runSimCommand(context: CliContext, options: SimOptions): P
   const { seeds } = options;
   if (seeds === undefined) {
     // A single run never yields to the event loop, so Ctrl-C must keep its default action.
-    return printReport(context, options, () => simulate(context, options));
+    return runCommand(context, options, () => simulate(context, options));
   }
-  using interruption = new Interruption();
-  await printReport(context, { ...options, interruption }, () =>
-    runRange(context, options, seeds, interruption.signal),
-  );
-}
-
-async function printReport(
-  context: CliContext,
-  options: OutputOptions & { readonly interruption?: Interruption },
-  work: () => Promise<SimReport>,
-): Promise<void> {
-  let exitCode: ExitCode = 0;
-  await runCommand(context, options, async () => {
-    const report = await work();
-    exitCode = report.exitCode;
-    return { document: report.document, text: report.text };
-  });
-  if (exitCode !== 0) {
-    context.setExitCode(exitCode);
-  }
+  await runInterruptible(context, options, ({ signal }) => runRange(context, options, seeds, signal));
 }
 
 function simulate(context: CliContext, options: SimOptions): Promise<SimReport> {
@@ -152,7 +132,7 @@ async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Si
 /** Returns the shortest test case so far on timeout or Ctrl-C. */
 async function shrinkInTime(context: CliContext, failed: RunResult): Promise<ShrunkRun> {
   using interruption = new Interruption();
-  const progress = createProgressLine(context.stderr, context.errorPaint);
+  const { progress } = context;
   const startAtMs = performance.now();
   const shrunk = await shrinkRun(failed, {
     shouldContinue: async ({ plan, runs }) => {

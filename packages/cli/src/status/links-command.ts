@@ -4,8 +4,7 @@ import { ClusterConnections, type ClusterRecord, mustFindCluster, runningNodes }
 import { isLinkAsConfigured, type LinkRow, measureLinks } from "@kvorum/scenario";
 import type { Column } from "@kvorum/scenario/table";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 
@@ -22,8 +21,7 @@ interface CheckedLink extends LinkRow {
 
 /** With `check`, exit code 1 when a link is out of tolerance. */
 export async function runLinksCommand(context: CliContext, options: LinksOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, () => links(context, options, interruption.signal));
+  await runInterruptible(context, options, ({ signal }) => links(context, options, signal));
 }
 
 async function links(context: CliContext, options: LinksOptions, signal: AbortSignal): Promise<CommandReport> {

@@ -6,7 +6,7 @@ import { type Settings, type SweepPoint, settingsText, summarizePoint } from "@k
 import type { CliContext } from "../frame/cli-context.ts";
 import type { Interruption } from "../frame/interruption.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";
-import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
+import type { ProgressLine } from "../output/progress-line.ts";
 import { runLive } from "../scenario/run-on-clock.ts";
 import type { SeedTask } from "../scenario/seed-worker.ts";
 
@@ -34,7 +34,7 @@ export class PointRunner implements AsyncDisposable {
   constructor(context: CliContext, options: PointRunnerOptions) {
     this.#context = context;
     this.#options = options;
-    this.#progress = createProgressLine(context.stderr, context.errorPaint);
+    this.#progress = context.progress;
   }
 
   /** @returns the points in the order given; null when interrupted */

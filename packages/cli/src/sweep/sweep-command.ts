@@ -19,8 +19,7 @@ import {
 } from "@kvorum/scenario/sweep";
 import type { SeedRange } from "@kvorum/simulator/corpus";
 import type { CliContext } from "../frame/cli-context.ts";
-import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
 import { refusePipe, seedsFor } from "../scenario/seeds-command.ts";
 import { planSweep, type SweepPlan, type SweepQuestion } from "./plan-sweep.ts";
@@ -37,8 +36,7 @@ const DEFAULT_SEEDS = { sim: 3, live: 1 };
 
 /** Failed expectations are a result, not an error: the exit code is 1 only when the sweep was interrupted. */
 export async function runSweepCommand(context: CliContext, name: string, options: SweepOptions): Promise<void> {
-  using interruption = new Interruption();
-  await runCommand(context, { ...options, interruption }, async () => {
+  await runInterruptible(context, options, async (interruption) => {
     const file = findScenario(context.directory, name);
     refusePipe(file, "a sweep");
     const loaded = await loadScenarioFile(file);

@@ -77,8 +77,9 @@ export class VirtualTimeline {
   }
 
   /**
-   * A zero-delay loop would hang silently, so it is reported as a broken invariant. Unlike in a burst of any size, each
-   * of its events is caused by the previous one.
+   * Events that keep scheduling each other without delay would hang the simulation, so such a loop is reported as a broken
+   * invariant. The limit is on `generation`, the length of the chain of events in which each scheduled the next. A limit on the
+   * number of events would also reject many independent events at one instant, which are harmless.
    */
   #passTo({ atMs, generation }: ScheduledEvent): void {
     if (atMs - this.#movedAtMs > STANDSTILL_MS) {
