@@ -1,4 +1,5 @@
 // Decides whether the calls of a finding show that a change is safe. Where they do not, the finding states only its cost.
+import { sumOf } from "@kvorum/base";
 import {
   ATOMIC_WRITE_BYTES_MAX,
   ATOMIC_WRITE_KEY_BYTES_MAX,
@@ -61,9 +62,9 @@ export function adviseWrites(writes: Calls, all: Calls, readSource: ReadSource):
   const keys = writes.flatMap(({ event }) => (event.kind === "write" ? event.keys : []));
   const keyBytes = keys.join("").length / 2;
   const fits =
-    sumOf(writes, "entries") <= MUTATIONS_MAX &&
+    sumOf(writes, (call) => call.entries) <= MUTATIONS_MAX &&
     keyBytes <= ATOMIC_WRITE_KEY_BYTES_MAX &&
-    keyBytes + sumOf(writes, "valueBytes") <= ATOMIC_WRITE_BYTES_MAX;
+    keyBytes + sumOf(writes, (call) => call.valueBytes) <= ATOMIC_WRITE_BYTES_MAX;
   // What follows a checked commit may depend on its result. A key that is written twice, such as a lock, is meant to be seen in between.
   const isUnconditional = writes.every(({ event }) => event.kind === "write" && event.checkedKeys.length === 0);
   const isLoop = new Set(writes.map(({ frames }) => frames.join())).size < writes.length;
@@ -116,7 +117,7 @@ export function adviseRepeatedRead(reads: Calls, all: Calls): Advice | undefined
 }
 
 export function adviseListBatches(batches: Calls, all: Calls): Advice | undefined {
-  const roundTrips = Math.floor(sumOf(batches, "entries") / LIST_BATCH_ENTRIES_DEFAULTED_MAX) + 1;
+  const roundTrips = Math.floor(sumOf(batches, (call) => call.entries) / LIST_BATCH_ENTRIES_DEFAULTED_MAX) + 1;
   return roundTrips < batches.length && spanOf(batches, all).every(isRead) && isUninterrupted(batches, all)
     ? { text: `use batchSize: ${LIST_BATCH_ENTRIES_DEFAULTED_MAX}`, roundTrips }
     : undefined;
@@ -145,8 +146,4 @@ function spanOf(calls: Calls, all: Calls): Calls {
 
 function isRead({ event }: Call): boolean {
   return event.kind === "read";
-}
-
-function sumOf(calls: Calls, field: "entries" | "valueBytes"): number {
-  return calls.reduce((sum, call) => sum + call[field], 0);
 }

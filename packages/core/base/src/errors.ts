@@ -262,3 +262,8 @@ export function isTransient(code: ErrorCode): boolean {
 export function isError(thrown: unknown): thrown is Error {
   return thrown instanceof Error || Object.prototype.toString.call(thrown) === "[object Error]";
 }
+
+/** The `code` of any thrown error, such as "ENOENT"; undefined if it has none. */
+export function codeOf(thrown: unknown): unknown {
+  return isError(thrown) && "code" in thrown ? thrown.code : undefined;
+}

@@ -80,3 +80,8 @@ export function formatClock(atMs: number): string {
     .map((part) => String(Math.floor(part)).padStart(2, "0"))
     .join(":");
 }
+
+/** `a`, `a and b`, `a, b and c`. */
+export function formatList(items: readonly string[]): string {
+  return items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
+}

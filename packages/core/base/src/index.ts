@@ -23,15 +23,18 @@ export {
   compareBytes,
   concatBytes,
   copyBytes,
+  dataViewOf,
   equalBytes,
   hexToBytes,
   isUint8Array,
+  plainBytes,
   successorOf,
 } from "./bytes.ts";
 export { crc32Of } from "./checksum.ts";
 export { decodeText, detectEncoding, type ForeignLine, findForeignLine, type TextEncoding } from "./decode-text.ts";
 export { DURATION_PATTERN, findDurationMs, formatDuration, formatDurationInWords } from "./duration.ts";
 export {
+  codeOf,
   ERROR_CODES,
   type ErrorCode,
   type ErrorCodeInfo,
@@ -49,6 +52,7 @@ export {
   formatCount,
   formatExactMs,
   formatLatency,
+  formatList,
   formatMoment,
   formatMs,
   formatNumber,
@@ -57,12 +61,12 @@ export {
   formatSeconds,
 } from "./format.ts";
 export { VOTERS_MAX } from "./limits.ts";
+export { countBefore, sumOf, times } from "./lists.ts";
 export { createPrng, type Prng } from "./prng.ts";
 export { recreated } from "./recreated.ts";
 export { RunningHash } from "./running-hash.ts";
 export { shareInstanceof } from "./share-instanceof.ts";
 export { sharedBytes, sharedCopy, sharedUtf8 } from "./shared-bytes.ts";
 export { addMs, createInstantMs, createWallMs, type InstantMs, type WallMs } from "./time.ts";
-export { times } from "./times.ts";
 export { escapeControls, shellWord } from "./user-text.ts";
 export { WeightedSemaphore } from "./weighted-semaphore.ts";

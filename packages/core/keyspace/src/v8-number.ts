@@ -7,7 +7,7 @@
 //   U varint         an unsigned integer of 32 bits
 //   N 8 bytes        a double, little-endian
 //   Z varint, bytes  a bigint: sign in the lowest bit, length in bytes above it; magnitude in 64-bit digits, little-endian
-import { assert, bytesToHex, concatBytes, hexToBytes } from "@kvorum/base";
+import { assert, bytesToHex, concatBytes, dataViewOf, hexToBytes } from "@kvorum/base";
 
 const HEADER_TAG = 0xff;
 /** The format that is written: every reader of format 16 also reads 15. */
@@ -43,7 +43,7 @@ export function findV8Number(data: Uint8Array): number | bigint | undefined {
     case TAG_UINT32:
       return mapDefined(findVarint(body), ({ value }) => value);
     case TAG_DOUBLE:
-      return body.length < DOUBLE_BYTES ? undefined : viewOf(body).getFloat64(0, true);
+      return body.length < DOUBLE_BYTES ? undefined : dataViewOf(body).getFloat64(0, true);
     case TAG_BIGINT:
       return findBigint(body);
   }
@@ -59,7 +59,7 @@ function encodeDouble(value: number): Uint8Array {
   const data = new Uint8Array(HEADER_BYTES + 1 + DOUBLE_BYTES);
   data.set([HEADER_TAG, FORMAT, TAG_DOUBLE]);
   // Canonicalize NaN: its bit pattern differs between engines.
-  viewOf(data).setFloat64(HEADER_BYTES + 1, Number.isNaN(value) ? Number.NaN : value, true);
+  dataViewOf(data).setFloat64(HEADER_BYTES + 1, Number.isNaN(value) ? Number.NaN : value, true);
   return data;
 }
 
@@ -114,8 +114,4 @@ function varintOf(value: number): readonly number[] {
 
 function mapDefined<T>(found: T | undefined, map: (found: T) => number): number | undefined {
   return found === undefined ? undefined : map(found);
-}
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -2,7 +2,7 @@
 // bytes, and anything else by V8's structured clone. Values are opaque to the store.
 //
 // The serializer depends on the runtime, so it is injected as a port.
-import { isUint8Array, KvorumError, sharedCopy } from "@kvorum/base";
+import { dataViewOf, isUint8Array, KvorumError, sharedCopy } from "@kvorum/base";
 import { isKvU64, KvU64 } from "./kv-u64.ts";
 import { U64_VALUE_BYTES, VALUE_BYTES_MAX } from "./limits.ts";
 
@@ -79,7 +79,7 @@ function decodeU64(data: Uint8Array): KvU64 {
   if (data.length !== U64_VALUE_BYTES) {
     throw new KvorumError("invalid_argument", `a KvU64 has ${U64_VALUE_BYTES} bytes, found ${data.length}`);
   }
-  return new KvU64(new DataView(data.buffer, data.byteOffset, data.byteLength).getBigUint64(0, true));
+  return new KvU64(dataViewOf(data).getBigUint64(0, true));
 }
 
 function decodeV8(data: Uint8Array, serializer: ValueSerializer): unknown {

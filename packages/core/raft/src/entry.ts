@@ -9,6 +9,7 @@ import {
   createLogIndex,
   createTerm,
   createWallMs,
+  dataViewOf,
   type Epoch,
   KvorumError,
   type LogIndex,
@@ -70,7 +71,7 @@ export function decodeEntry(frame: Uint8Array): Entry {
       `an entry frame has at least ${ENTRY_HEADER_BYTES} bytes, found ${frame.length}`,
     );
   }
-  const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
+  const view = dataViewOf(frame);
   const stored = view.getUint32(0);
   const computed = crc32Of(frame.subarray(4));
   if (stored !== computed) {
@@ -99,7 +100,7 @@ export function decodeEntry(frame: Uint8Array): Entry {
 
 /** Reads a frame's index and term without verifying its checksum, for scanning many frames. */
 export function peekEntry(frame: Uint8Array): Pick<Entry, "index" | "term"> {
-  const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
+  const view = dataViewOf(frame);
   return { index: createLogIndex(readUint48(view, 14)), term: createTerm(readUint48(view, 8)) };
 }
 

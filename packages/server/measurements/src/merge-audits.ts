@@ -1,6 +1,6 @@
 // Merges the audit results of all nodes, since any node may serve a client. For clients that send no context, one
 // node's responses are checked against the reads that another served.
-import { type ClientId, type DatacenterId, mustExist } from "@kvorum/base";
+import { type ClientId, type DatacenterId, mustExist, sumOf } from "@kvorum/base";
 import { versionstampToHex } from "@kvorum/keyspace";
 import type { AuditExample, AuditGroup, AuditGroupTotals, AuditMissedVersion, NodeAudit } from "@kvorum/protocol";
 import { DeliveredResponses, findViolations } from "./delivered-responses.ts";
@@ -160,10 +160,6 @@ class MutableReads implements AuditedReads {
 function byFindings(one: AuditedReads, other: AuditedReads): number {
   const violations = (reads: AuditedReads): number => reads.readYourWrites + reads.monotonicReads;
   return violations(other) - violations(one) || other.stale - one.stale || other.reads - one.reads;
-}
-
-function sumOf<Item>(items: readonly Item[], of: (item: Item) => number): number {
-  return items.reduce((sum, item) => sum + of(item), 0);
 }
 
 /** Sorts violations of a session guarantee before reads that are only stale, and within each, the stalest read first. */

@@ -1,5 +1,5 @@
 // Bytes prefixed with a CRC-32, for records other than entry frames, which have their own.
-import { concatBytes, crc32Of, KvorumError } from "@kvorum/base";
+import { concatBytes, crc32Of, dataViewOf, KvorumError } from "@kvorum/base";
 
 const CHECKSUM_BYTES = 4;
 
@@ -18,7 +18,7 @@ export function checkedBody(bytes: Uint8Array, what: string): Uint8Array {
   if (bytes.length < CHECKSUM_BYTES) {
     throw new KvorumError("data_corrupt", `a ${what} has at least ${CHECKSUM_BYTES} bytes, found ${bytes.length}`);
   }
-  const stored = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0);
+  const stored = dataViewOf(bytes).getUint32(0);
   const body = bytes.subarray(CHECKSUM_BYTES);
   const computed = crc32Of(body);
   if (stored !== computed) {

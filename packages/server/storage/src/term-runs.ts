@@ -1,6 +1,6 @@
 // An in-memory, run-length encoded index of a log's terms. Memory grows with the number of elections, not entries, and
 // votes and appends need no disk read for `termAt`.
-import { assert, broken, createLogIndex, createTerm, type LogIndex, type Term } from "@kvorum/base";
+import { assert, broken, countBefore, createLogIndex, createTerm, type LogIndex, type Term } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 
 interface TermRun {
@@ -87,19 +87,9 @@ export class TermRuns {
 
   /** The run that contains `index`. Most reads hit the newest run; the rest use binary search. */
   #runOf(index: number): number {
-    let low = 0;
-    let high = this.#runs.length - 1;
-    if ((this.#runs[high]?.startIndex ?? 0) <= index) {
-      return high;
-    }
-    while (low < high) {
-      const middle = (low + high + 1) >>> 1;
-      if ((this.#runs[middle]?.startIndex ?? 0) <= index) {
-        low = middle;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return low;
+    const newest = this.#runs.length - 1;
+    return (this.#runs[newest]?.startIndex ?? 0) <= index
+      ? newest
+      : countBefore(this.#runs, (run) => run.startIndex <= index, 1) - 1;
   }
 }

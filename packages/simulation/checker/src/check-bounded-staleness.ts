@@ -1,7 +1,7 @@
 // Bounded staleness: a read with bound b sees every write acknowledged at least b before its invocation.
+import { countBefore } from "@kvorum/base";
 import { type CommittedHistory, decidableReads } from "./committed-history.ts";
 import { type CompletedOperation, describeOperation } from "./completed-operation.ts";
-import { countWhile } from "./count-while.ts";
 import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 export interface BoundedStalenessOptions {
@@ -73,6 +73,6 @@ class Acknowledgements {
 
   /** Strictly before `timeNs`; null when nothing was. */
   newestBefore(timeNs: number): Acknowledgement | null {
-    return this.#newest[countWhile(this.#atNs, (atNs) => atNs < timeNs) - 1] ?? null;
+    return this.#newest[countBefore(this.#atNs, (atNs) => atNs < timeNs) - 1] ?? null;
   }
 }

@@ -4,8 +4,7 @@
 // Position 0 is the empty store, and each step leads to the next position. A step is a commit, or a lineage switch that
 // undoes the writes unique to the previous lineage. A key's versions are the ranges of positions between the steps that
 // changed it. All lookups are binary searches.
-import { mustExist } from "@kvorum/base";
-import { countWhile } from "./count-while.ts";
+import { countBefore, mustExist } from "@kvorum/base";
 import type { KeyObservation } from "./history.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
 import { type TimelineStep, timelineStepsOf } from "./timeline-steps.ts";
@@ -51,7 +50,7 @@ export class StateTimeline {
 
   /** The position of a replica that has applied everything up to a versionstamp of its lineage. */
   positionAt(versionstamp: string): number {
-    return countWhile(this.#steps, ({ bound }) => bound <= versionstamp);
+    return countBefore(this.#steps, ({ bound }) => bound <= versionstamp);
   }
 
   /** A key's versions, ascending; the first begins at position 0. */
@@ -61,7 +60,7 @@ export class StateTimeline {
 
   versionAt(key: string, position: number): KeyVersion {
     const versions = this.versionsOf(key);
-    const index = countWhile(versions, (version) => version.position <= position) - 1;
+    const index = countBefore(versions, (version) => version.position <= position) - 1;
     return mustExist(versions[index], `the version of ${key} at position ${position}`);
   }
 
@@ -69,7 +68,7 @@ export class StateTimeline {
   nextChange(keys: readonly string[], position: number): number | null {
     const changes = keys.flatMap((key) => {
       const versions = this.versionsOf(key);
-      const next = versions[countWhile(versions, (version) => version.position <= position)];
+      const next = versions[countBefore(versions, (version) => version.position <= position)];
       return next === undefined ? [] : [next.position];
     });
     return changes.length === 0 ? null : Math.min(...changes);
@@ -115,7 +114,7 @@ export class StateTimeline {
     const versions = this.versionsOf(observation.key);
     const indexes = this.#indexesOf(observation);
     const endOf = (index: number): number => versions[index + 1]?.position ?? Number.POSITIVE_INFINITY;
-    for (let i = countWhile(indexes, (index) => endOf(index) <= low); i < indexes.length; i++) {
+    for (let i = countBefore(indexes, (index) => endOf(index) <= low); i < indexes.length; i++) {
       const version = versions[indexes[i] ?? 0];
       if (version !== undefined && matches(version, observation)) {
         return Math.max(low, version.position);

@@ -1,5 +1,5 @@
 // Turns a finished round trip of the SDK into an event of the request profile.
-import { bytesToHex } from "@kvorum/base";
+import { bytesToHex, sumOf } from "@kvorum/base";
 import { singleKeyRange, versionstampToHex } from "@kvorum/keyspace";
 import { isForLeader, type KvEntry, type Operation, type Outcome, type ReadRange } from "@kvorum/kv";
 import type { CallEvent, ReadEvent } from "@kvorum/profile";
@@ -78,8 +78,4 @@ function coveredRange(
     end: bytesToHex(last !== undefined && !reverse ? singleKeyRange(last).end : end),
     entries: entries.length,
   };
-}
-
-function sumOf<T>(items: readonly T[], size: (item: T) => number): number {
-  return items.reduce((sum, item) => sum + size(item), 0);
 }

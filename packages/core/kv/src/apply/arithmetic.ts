@@ -1,5 +1,6 @@
 // Computes sum, min and max with Deno KV's rules and error messages. Pure: the current value is an argument.
 
+import { dataViewOf } from "@kvorum/base";
 import { encodeV8Number, findV8Number } from "@kvorum/keyspace";
 import type { EncodedValue, Mutation, SumBounds } from "../operations/command.ts";
 
@@ -136,7 +137,7 @@ function encodeSummand(summand: Summand): EncodedValue {
 }
 
 function decodeU64(data: Uint8Array): bigint {
-  return new DataView(data.buffer, data.byteOffset, data.byteLength).getBigUint64(0, true);
+  return dataViewOf(data).getBigUint64(0, true);
 }
 
 function encodeU64(value: bigint): Uint8Array {

@@ -2,7 +2,7 @@
 // versionstamp · [f64 expiry] · value. The value's bytes are stored as the client wrote them.
 //
 // Its key is u32 database number, then the client's key, so each database, including a dropped one, is one range.
-import { copyBytes, createWallMs, equalBytes, KvorumError, sharedBytes, type WallMs } from "@kvorum/base";
+import { copyBytes, createWallMs, dataViewOf, equalBytes, KvorumError, sharedBytes, type WallMs } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import { codeOfEncoding, findEncoding } from "../codec/value-encoding-code.ts";
 import type { EncodedValue } from "../operations/command.ts";
@@ -27,7 +27,7 @@ export function encodeRecord(record: StoredRecord, expireAtMs: WallMs | null): U
   bytes.set(record.versionstamp, VERSIONSTAMP_OFFSET);
   if (expireAtMs !== null) {
     bytes[1] |= EXPIRES;
-    viewOf(bytes).setFloat64(EXPIRY_OFFSET, expireAtMs);
+    dataViewOf(bytes).setFloat64(EXPIRY_OFFSET, expireAtMs);
   }
   bytes.set(record.value.data, valueOffset);
   return bytes;
@@ -67,7 +67,7 @@ export function recordMetadata(bytes: Uint8Array): {
   readonly expireAtMs: WallMs | null;
 } {
   const valueOffset = valueOffsetOf(bytes);
-  const expireAtMs = valueOffset === EXPIRY_OFFSET ? null : createWallMs(viewOf(bytes).getFloat64(EXPIRY_OFFSET));
+  const expireAtMs = valueOffset === EXPIRY_OFFSET ? null : createWallMs(dataViewOf(bytes).getFloat64(EXPIRY_OFFSET));
   return { valueBytes: bytes.length - valueOffset, expireAtMs };
 }
 
@@ -96,8 +96,4 @@ function valueOffsetOf(bytes: Uint8Array): number {
     );
   }
   return valueOffset;
-}
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -4,7 +4,7 @@ import { type FileHandle, open, stat } from "node:fs/promises";
 import { addAbortSignal, type Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
-import { KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
 import { assertBackup, FILE_BEGINNING_BYTES, isGzip, STDIN_PATHS, writeFailure } from "@kvorum/runtime/files";
 import { BACKUP_CHUNK_BYTES_MAX, BACKUP_HEADER_BYTES } from "../limits.ts";
@@ -108,7 +108,7 @@ async function openSeekable(file: string, signal: AbortSignal | undefined): Prom
   // An error of either stream reaches the reader of `gunzip`.
   pipeline(handle.createReadStream({ start: 0 }), gunzip).catch(() => undefined);
   return await copyToSpool(gunzip, signal).catch((error: unknown) => {
-    const isDamaged = error instanceof Error && "code" in error && String(error.code).startsWith("Z_");
+    const isDamaged = String(codeOf(error)).startsWith("Z_");
     throw isDamaged
       ? refusalOf(file, new KvorumError("data_corrupt", `its gzip stream is damaged: ${error.message}`))
       : error;

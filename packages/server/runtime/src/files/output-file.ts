@@ -21,7 +21,7 @@ import { PassThrough, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 import { createGzip, gunzipSync, constants as zlib } from "node:zlib";
-import { KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import { AtomicFile, OWNER_ONLY_MODE, READABLE_MODE } from "./atomic-file.ts";
 import { assertReplaceable, isGzip } from "./file-kind.ts";
 import { noSuchPlace, writeFailure } from "./write-failure.ts";
@@ -190,7 +190,7 @@ function createStdoutSink(): Writable {
   return new Writable({
     write: (chunk: Buffer, _encoding, done) => {
       // A closed pipe (`| head`) interrupts the command, and is not a write error.
-      process.stdout.write(chunk, (error) => done(error && "code" in error && error.code === "EPIPE" ? null : error));
+      process.stdout.write(chunk, (error) => done(codeOf(error) === "EPIPE" ? null : error));
     },
   });
 }

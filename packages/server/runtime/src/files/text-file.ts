@@ -1,7 +1,7 @@
 // Reads user-supplied text, detecting its encoding and gzip compression, from a file or a pipe such as /dev/stdin.
 import { closeSync, openSync, readSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
-import { decodeText, KvorumError } from "@kvorum/base";
+import { codeOf, decodeText, KvorumError } from "@kvorum/base";
 import { assertText, isGzip } from "./file-kind.ts";
 
 /** Size limit of a hand-written file: the two million characters allowed for YAML (@kvorum/wan), also in UTF-16. */
@@ -88,8 +88,4 @@ function reasonOf(name: string, cause: unknown): string {
     default:
       return `${name} cannot be read`;
   }
-}
-
-function codeOf(error: unknown): unknown {
-  return error instanceof Error && "code" in error ? error.code : undefined;
 }

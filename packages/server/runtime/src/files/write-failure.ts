@@ -1,5 +1,5 @@
 // Maps file write failures to command errors.
-import { KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 
 /** The file cannot be created. */
 export function noSuchPlace(path: string, cause: unknown): KvorumError {
@@ -8,6 +8,6 @@ export function noSuchPlace(path: string, cause: unknown): KvorumError {
 
 /** A write to an open file failed. */
 export function writeFailure(path: string, cause: unknown): KvorumError {
-  const isFull = cause instanceof Error && "code" in cause && (cause.code === "ENOSPC" || cause.code === "EDQUOT");
+  const isFull = codeOf(cause) === "ENOSPC" || codeOf(cause) === "EDQUOT";
   return new KvorumError(isFull ? "disk_full" : "disk_failed", `${path} could not be written completely`, { cause });
 }

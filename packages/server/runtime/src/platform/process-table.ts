@@ -1,4 +1,5 @@
 // What the operating system tells about another process. Without /proc that is only whether its pid is in use.
+import { codeOf } from "@kvorum/base";
 import { readProc } from "./read-proc.ts";
 
 export interface ProcessInfo {
@@ -53,7 +54,7 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ESRCH") {
+    if (codeOf(error) !== "ESRCH") {
       throw error;
     }
   }
@@ -64,6 +65,6 @@ function isInUse(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "EPERM";
+    return codeOf(error) === "EPERM";
   }
 }

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type DatacenterId, isError, KvorumError } from "@kvorum/base";
+import { codeOf, type DatacenterId, KvorumError } from "@kvorum/base";
 import { replaceFile } from "../disk/synced-file.ts";
 
 /** A directory never changes owner, since its log holds one replica's promises. */
@@ -78,7 +78,7 @@ export async function readIdentity(directory: string): Promise<string | undefine
   try {
     return await readFile(pathIn(directory), "utf8");
   } catch (error) {
-    if (isError(error) && "code" in error && error.code === "ENOENT") {
+    if (codeOf(error) === "ENOENT") {
       return undefined;
     }
     throw error;

@@ -4,7 +4,7 @@
 import { rmSync, statSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { isError, KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { isRunning, NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
 import { LOCK_POLL_INTERVAL_MS, LOCK_WAIT_MS } from "../limits.ts";
@@ -98,7 +98,7 @@ async function readMark(path: string): Promise<LockMark | undefined> {
   try {
     return parseMark(await readFile(path, "utf8"));
   } catch (error) {
-    if (isError(error) && "code" in error && error.code === "ENOENT") {
+    if (codeOf(error) === "ENOENT") {
       return undefined;
     }
     throw error;

@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { closeSync, constants, existsSync, openSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { isError, KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { LOCK_ATTEMPTS_MAX, LOCK_BACKOFF_MS_MAX } from "../limits.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "../lmdb/environment.ts";
@@ -132,7 +132,7 @@ function openLocking(directory: string): number | null {
     const lockFlags = process.platform === "darwin" ? O_EXLOCK | constants.O_NONBLOCK : 0;
     return openSync(directory, constants.O_RDONLY | lockFlags);
   } catch (error) {
-    const code = isError(error) && "code" in error ? error.code : undefined;
+    const code = codeOf(error);
     return code === "EAGAIN" ? null : openSync(directory, constants.O_RDONLY);
   }
 }

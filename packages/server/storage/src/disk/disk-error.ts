@@ -1,7 +1,7 @@
 // Maps operating system and LMDB disk errors to kvorum's error codes.
 import { statfsSync } from "node:fs";
 import { constants } from "node:os";
-import { isError, KvorumError } from "@kvorum/base";
+import { codeOf, isError, KvorumError } from "@kvorum/base";
 import { DISK_FULL_FREE_BYTES_MAX } from "../limits.ts";
 
 /** LMDB's error codes (lmdb.h): a corrupt page, a missing page, and a file that is not an LMDB file. */
@@ -48,10 +48,6 @@ export async function commitErrorOf(thrown: unknown): Promise<unknown> {
     }
   }
   return thrown;
-}
-
-function codeOf(thrown: unknown): unknown {
-  return isError(thrown) && "code" in thrown ? thrown.code : undefined;
 }
 
 /** LMDB reports a short write on a full disk as EIO (measured on tmpfs and ext4). The free space identifies that case. */

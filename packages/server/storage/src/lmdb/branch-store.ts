@@ -8,13 +8,14 @@ import {
   assert,
   ByteReader,
   ByteWriter,
+  codeOf,
   concatBytes,
   createEpoch,
   createLogIndex,
   createWallMs,
-  isError,
   KvorumError,
   type LogIndex,
+  plainBytes,
 } from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
 import type { Branch, BranchStore } from "@kvorum/replica";
@@ -29,7 +30,6 @@ import { StoreStatus } from "../store-status.ts";
 import { DATA_FILE, isCutShort } from "./data-file.ts";
 import { BINARY, type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 import { ENTRY_KEY_END, entryKeyFromIndex } from "./log-keys.ts";
-import { plainBytes } from "./plain-bytes.ts";
 
 type Table = Database<Uint8Array, Uint8Array>;
 
@@ -203,7 +203,7 @@ async function exists(path: string): Promise<boolean> {
     await access(path);
     return true;
   } catch (error) {
-    if (isError(error) && "code" in error && error.code === "ENOENT") {
+    if (codeOf(error) === "ENOENT") {
       return false;
     }
     throw error;

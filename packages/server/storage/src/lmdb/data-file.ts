@@ -1,7 +1,7 @@
 // Validates LMDB's file before opening it, because lmdb-js 3.5.6 crashes on a non-LMDB file (SIGSEGV, measured). Checks
 // the two meta pages (mdb.c, MDB_meta).
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { isError, KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
 
 export const DATA_FILE = "data.mdb";
@@ -74,7 +74,7 @@ function openIfThere(path: string): number | undefined {
   try {
     return openSync(path, "r");
   } catch (error) {
-    if (isError(error) && "code" in error && error.code === "ENOENT") {
+    if (codeOf(error) === "ENOENT") {
       return undefined;
     }
     throw error;

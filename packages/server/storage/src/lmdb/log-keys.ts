@@ -1,4 +1,5 @@
 // Keys of the log's tree: the metadata records first, then the entries in index order.
+import { dataViewOf } from "@kvorum/base";
 
 const RECORD_PREFIX = 0;
 const ENTRY_PREFIX = 1;
@@ -23,6 +24,6 @@ export function entryKeyFromIndex(index: number): Uint8Array {
 }
 
 export function indexFromEntryKey(key: Uint8Array): number {
-  const view = new DataView(key.buffer, key.byteOffset, key.byteLength);
+  const view = dataViewOf(key);
   return view.getUint16(1) * 2 ** 32 + view.getUint32(3);
 }

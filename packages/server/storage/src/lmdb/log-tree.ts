@@ -1,6 +1,6 @@
 // Reads and verifies the log's records and entries in its LMDB tree. Callers decide which lie between the log's base
 // and end.
-import { createLogIndex, KvorumError, type LogIndex } from "@kvorum/base";
+import { createLogIndex, KvorumError, type LogIndex, plainBytes } from "@kvorum/base";
 import { decodeEntry, type Entry, type HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";
 import { decodeHardState, INITIAL_HARD_STATE } from "../hard-state-codec.ts";
@@ -16,7 +16,6 @@ import {
   indexFromEntryKey,
   LINEAGE_KEY,
 } from "./log-keys.ts";
-import { plainBytes } from "./plain-bytes.ts";
 
 /** Every read throws KvorumError data_corrupt for bytes that fail their checksum. */
 export class LogTree {

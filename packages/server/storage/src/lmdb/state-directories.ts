@@ -10,7 +10,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { constants, copyFile, mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { assert, isError, KvorumError } from "@kvorum/base";
+import { assert, codeOf, KvorumError } from "@kvorum/base";
 import { isThisBoot, readBootId, readVolumeId, syncDirectory } from "@kvorum/runtime/platform";
 import { replaceFile, syncFile } from "../disk/synced-file.ts";
 import { DamagedStates } from "./damaged-states.ts";
@@ -257,7 +257,7 @@ async function readPointer(directory: string): Promise<StatePointer | undefined>
   try {
     return parsePointer(path, await readFile(path, "utf8"));
   } catch (error) {
-    if (isError(error) && "code" in error && error.code === "ENOENT") {
+    if (codeOf(error) === "ENOENT") {
       return undefined;
     }
     throw error;

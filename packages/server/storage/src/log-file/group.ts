@@ -5,7 +5,7 @@
 //
 // At most one group is unflushed at a time, so only the last can be torn. The mark locates groups after a damaged
 // region, and user data never matches it.
-import { crc32Of, sharedBytes } from "@kvorum/base";
+import { crc32Of, dataViewOf, sharedBytes } from "@kvorum/base";
 
 export const MARK_BYTES = 8;
 const NUMBER_OFFSET = MARK_BYTES;
@@ -88,7 +88,7 @@ function groupAt(bytes: Uint8Array, offset: number, mark: Uint8Array): Group | n
 }
 
 function isWhole({ header, body }: Group): boolean {
-  const view = new DataView(header.buffer, header.byteOffset, header.byteLength);
+  const view = dataViewOf(header);
   return view.getUint32(CHECKSUM_OFFSET) === checksumOf(header, body);
 }
 

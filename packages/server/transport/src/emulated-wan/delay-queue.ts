@@ -1,4 +1,5 @@
 // A node's queue of delayed messages. All links share it and its single alarm.
+import { countBefore } from "@kvorum/base";
 import { type AlarmTimers, createAlarm, EARLY_MS_MAX } from "./alarm.ts";
 import { DELIVERIES_PER_ITERATION_MAX, HELD_BYTES_MAX, HELD_MESSAGE_OVERHEAD_BYTES } from "./limits.ts";
 
@@ -71,17 +72,6 @@ export class DelayQueue {
    * The position after all messages due by this time. Usually near the end: link delays differ, but time is monotonic.
    */
   #positionAfter(deliverAtMs: number): number {
-    let low = 0;
-    let high = this.#held.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const message = this.#held[middle];
-      if (message !== undefined && message.deliverAtMs <= deliverAtMs) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return countBefore(this.#held, (message) => message.deliverAtMs <= deliverAtMs);
   }
 }

@@ -1,5 +1,5 @@
 // Estimates the wire size of entries, rows, keys and values in peer messages, without encoding them.
-import type { InstantMs } from "@kvorum/base";
+import { type InstantMs, sumOf } from "@kvorum/base";
 import type { AtomicWrite, KvEntry, Mutation, Operation, Outcome, QueueStep } from "@kvorum/kv";
 import type { Entry, RaftMessage } from "@kvorum/raft";
 import type { CommitReport, Lineage, PeerMessage, StateRow } from "@kvorum/replica";
@@ -63,11 +63,11 @@ export function lineageBytes({ lineage }: { readonly lineage: Lineage }): number
 }
 
 export function rowsBytes({ rows }: { readonly rows: readonly StateRow[] }): number {
-  return sum(rows, (row) => row.key.length + row.value.length + ROW_HEAD_BYTES);
+  return sumOf(rows, (row) => row.key.length + row.value.length + ROW_HEAD_BYTES);
 }
 
 function framesBytes(entries: readonly Entry[]): number {
-  return sum(entries, (entry) => LENGTH_BYTES + entry.frame.length);
+  return sumOf(entries, (entry) => LENGTH_BYTES + entry.frame.length);
 }
 
 export function operationBytes({ operation }: { readonly operation: Operation }): number {
@@ -75,9 +75,9 @@ export function operationBytes({ operation }: { readonly operation: Operation })
     case "commit":
       return writeBytes(operation.write);
     case "read":
-      return sum(operation.ranges, (range) => range.start.length + range.end.length);
+      return sumOf(operation.ranges, (range) => range.start.length + range.end.length);
     case "watch":
-      return sum(operation.keys, (key) => key.length + FIELDS_BYTES);
+      return sumOf(operation.keys, (key) => key.length + FIELDS_BYTES);
     case "queue":
       return stepBytes(operation.step);
     case "list_databases":
@@ -88,10 +88,10 @@ export function operationBytes({ operation }: { readonly operation: Operation })
 
 function writeBytes({ checks, mutations, enqueues = [] }: AtomicWrite): number {
   return (
-    sum(checks, (check) => check.key.length + FIELDS_BYTES) +
-    sum(mutations, mutationBytes) +
-    sum(enqueues, ({ payload, keysIfUndelivered }) => {
-      return payload.length + sum(keysIfUndelivered, (key) => key.length) + FIELDS_BYTES;
+    sumOf(checks, (check) => check.key.length + FIELDS_BYTES) +
+    sumOf(mutations, mutationBytes) +
+    sumOf(enqueues, ({ payload, keysIfUndelivered }) => {
+      return payload.length + sumOf(keysIfUndelivered, (key) => key.length) + FIELDS_BYTES;
     })
   );
 }
@@ -117,11 +117,11 @@ function stepBytes(step: QueueStep): number {
 export function outcomeBytes({ outcome }: { readonly outcome: Outcome }): number {
   switch (outcome.kind) {
     case "read":
-      return sum(outcome.ranges, entriesBytes);
+      return sumOf(outcome.ranges, entriesBytes);
     case "queue":
-      return sum(outcome.deliveries, ({ payload }) => payload.length + FIELDS_BYTES);
+      return sumOf(outcome.deliveries, ({ payload }) => payload.length + FIELDS_BYTES);
     case "databases":
-      return sum(outcome.databases, ({ name }) => name.length + FIELDS_BYTES);
+      return sumOf(outcome.databases, ({ name }) => name.length + FIELDS_BYTES);
     case "committed":
     case "check_failed":
     case "database_dropped":
@@ -131,9 +131,5 @@ export function outcomeBytes({ outcome }: { readonly outcome: Outcome }): number
 }
 
 function entriesBytes(entries: readonly KvEntry[]): number {
-  return sum(entries, (entry) => entry.key.length + entry.value.data.length + FIELDS_BYTES);
-}
-
-function sum<T>(items: readonly T[], bytesOf: (item: T) => number): number {
-  return items.reduce((total, item) => total + bytesOf(item), 0);
+  return sumOf(entries, (entry) => entry.key.length + entry.value.data.length + FIELDS_BYTES);
 }

@@ -1,6 +1,5 @@
 // The log and the replicas' positions at full size, as functions of time. Lag and age are horizontal distances between two of them.
-import { mustExist } from "@kvorum/base";
-import { countBefore } from "../count-before.ts";
+import { countBefore, mustExist } from "@kvorum/base";
 import { BLOCK } from "../sampling/limits.ts";
 import { type AbandonedLog, clamp, type Interval, type LogPoint, type ReplicaBacklog } from "../sampling/sample.ts";
 import { around, type Estimate, largerOf } from "./estimate.ts";

@@ -1,11 +1,11 @@
 // The operations of a region's clients at full size: their latencies, and how many failed.
-import { countBefore } from "../count-before.ts";
+import { countBefore, sumOf } from "@kvorum/base";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RegionMetrics } from "../report/region-schema.ts";
 import type { ClientPoint } from "../report/series-schema.ts";
 import { FAULT_SETTLE_MS } from "../sampling/limits.ts";
-import { type Block, lengthMsOf, type SampledOperation, type Stream, sumOf } from "../sampling/sample.ts";
+import { type Block, lengthMsOf, type SampledOperation, type Stream } from "../sampling/sample.ts";
 import { atMost, countMaxOf, type Estimate, type RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
 import { Population, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";

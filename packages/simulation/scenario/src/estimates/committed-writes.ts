@@ -1,8 +1,7 @@
 // How many of a writer's planned writes were committed in any interval. Its writes can fail while those of other regions succeed.
-import { mustExist } from "@kvorum/base";
-import { countBefore } from "../count-before.ts";
+import { countBefore, mustExist, sumOf } from "@kvorum/base";
 import type { Activity } from "../sampling/demand.ts";
-import { type Block, type Gap, type Interval, type SampledOperation, sumOf } from "../sampling/sample.ts";
+import type { Block, Gap, Interval, SampledOperation } from "../sampling/sample.ts";
 import type { SampledLoad } from "../sampling/sampled-load.ts";
 import { around, atMost, type Estimate, sumOfEstimates, times } from "./estimate.ts";
 

@@ -2,12 +2,12 @@
 //
 // A sample cannot contain the extremes of a longer run. Their range assumes that the tail of each window continues about exponentially, and
 // that the links can have a latency spike which no window had.
+import { sumOf } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import { CDF_POINTS } from "../limits.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
 import { PERCENTILE_SHARES, type Percentile } from "../report/metrics.ts";
 import { REACTION_MS, SPIKE_MS } from "../sampling/limits.ts";
-import { sumOf } from "../sampling/sample.ts";
 import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";
 import type { Population, Sample } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";

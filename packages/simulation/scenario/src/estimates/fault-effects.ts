@@ -1,10 +1,10 @@
 // Outages and lost writes at full size. Faults are simulated at the full write rate, so these are as observed, unless time was skipped during
 // an outage, or a forced failover abandoned a backlog from skipped time.
+import { sumOf } from "@kvorum/base";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { Report } from "../report/report.ts";
 import type { FailoverRow, Outage } from "../report/trace-schema.ts";
 import { REACTION_MS } from "../sampling/limits.ts";
-import { sumOf } from "../sampling/sample.ts";
 import { type OutageContext, outagesFrom } from "../traces/outages.ts";
 import { around, countMarginOf, type Estimate, RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
 import type { SampledRun } from "./sampled-run.ts";

@@ -4,7 +4,7 @@
 // estimator. Samples close in time are correlated, so variances are taken between blocks, not between samples (batch means). Where the two
 // windows of a gap differ by more than that, their difference is used instead, which covers slow changes. A percentile's range is that of
 // the share of samples below it, mapped through the distribution (Woodruff's method).
-import { countBefore } from "../count-before.ts";
+import { countBefore, sumOf } from "@kvorum/base";
 import { SPIKE_MS, STANDARD_ERRORS } from "../sampling/limits.ts";
 import {
   type Block,
@@ -13,7 +13,6 @@ import {
   type Interval,
   lengthMsOf,
   similarWindowOf,
-  sumOf,
   type Window,
 } from "../sampling/sample.ts";
 import type { Estimate } from "./estimate.ts";

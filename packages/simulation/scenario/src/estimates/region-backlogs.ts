@@ -1,7 +1,6 @@
 // How far each region was behind at full size: data at risk over time, and the recovery from each fault.
-import type { Region } from "@kvorum/base";
+import { countBefore, type Region, sumOf } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
-import { countBefore } from "../count-before.ts";
 import { CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS, OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { worstReplica } from "../measurements/cluster-sampler.ts";
 import { peakExposureOf } from "../measurements/exposure.ts";
@@ -18,7 +17,6 @@ import {
   type LogPoint,
   lengthMsOf,
   similarWindowOf,
-  sumOf,
   type Window,
 } from "../sampling/sample.ts";
 import { stateOf } from "./backlog-curves.ts";

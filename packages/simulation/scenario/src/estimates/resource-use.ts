@@ -1,10 +1,11 @@
 // The use of links, CPUs and disks at full size, and the periods in which one of them was saturated.
+import { sumOf } from "@kvorum/base";
 import { MACHINE_SATURATION, SATURATION } from "../limits.ts";
 import { findSaturation } from "../measurements/find-saturation.ts";
 import type { LinkLog } from "../measurements/link-traffic.ts";
 import { machineSaturationOf } from "../measurements/machine-usage.ts";
 import type { LinkTraffic, MachineRow, Saturation } from "../report/report.ts";
-import { type CounterName, type Interval, type LogPoint, lengthMsOf, sumOf } from "../sampling/sample.ts";
+import { type CounterName, type Interval, type LogPoint, lengthMsOf } from "../sampling/sample.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
 import { stateOf } from "./backlog-curves.ts";
 import { around, atMost, type Estimate, RowUncertainty, times, widened } from "./estimate.ts";

@@ -1,7 +1,6 @@
 // A finished sampled run, as the estimates read it.
 
-import { mustExist } from "@kvorum/base";
-import { countBefore } from "../count-before.ts";
+import { countBefore, mustExist } from "@kvorum/base";
 import type { RunRecord } from "../measurements/run-record.ts";
 import type { FaultRow } from "../report/trace-schema.ts";
 import { FAILOVER_REACTION_MS, REACTION_MS } from "../sampling/limits.ts";

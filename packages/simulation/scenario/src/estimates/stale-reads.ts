@@ -2,15 +2,14 @@
 // that is observed. Where they were skipped, or a hit is too rare to be sampled, the read counts with its probability: 1 − (1 − p)^n, for
 // n missed writes under its key's prefix, of which a share p goes to its key.
 
-import { createPrng, mustExist, type Prng } from "@kvorum/base";
-import { countBefore } from "../count-before.ts";
+import { countBefore, createPrng, mustExist, type Prng, sumOf } from "@kvorum/base";
 import { MISSED_VERSIONS_MAX } from "../limits.ts";
 import { type Missed, MissedVersions } from "../measurements/missed-versions.ts";
 import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { RegionMetrics } from "../report/region-schema.ts";
 import { type KeyWriter, type WorkloadKey, workloadKeyOf } from "../sampling/key-model.ts";
 import { MISSED_EVENTS_MAX, RARELY_STALE } from "../sampling/limits.ts";
-import { type Block, type Interval, lengthMsOf, sumOf } from "../sampling/sample.ts";
+import { type Block, type Interval, lengthMsOf } from "../sampling/sample.ts";
 import { weightOf } from "./client-operations.ts";
 import { estimateDistribution } from "./distributions.ts";
 import {

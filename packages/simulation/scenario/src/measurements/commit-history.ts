@@ -1,8 +1,7 @@
 // Every entry that was committed during a run, with its commit time, including those that a forced failover abandoned. Where the
 // journals have gaps, a commit time is bounded by its neighbors and by what the entry's client saw.
-import type { Region } from "@kvorum/base";
+import { countBefore, type Region } from "@kvorum/base";
 import type { ClusterNodeStatus } from "@kvorum/cluster";
-import { countBefore } from "../count-before.ts";
 import { type Acknowledgement, epochOf, indexOf } from "../recording/acknowledged-writes.ts";
 import type { JournalReader, LoggedEntry } from "./journal-reader.ts";
 import type { Position } from "./replica-record.ts";

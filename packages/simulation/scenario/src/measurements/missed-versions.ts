@@ -1,6 +1,6 @@
 // Finds the versions that a read missed: those of the keys it covered that were committed before it, and not in the state it saw.
+import { countBefore } from "@kvorum/base";
 import { journalKeyOf } from "@kvorum/measurements";
-import { countBefore } from "../count-before.ts";
 import { MISSED_VERSIONS_MAX } from "../limits.ts";
 import { type EventualRead, keyTextOf } from "../recording/eventual-reads.ts";
 import type { CommitBound, CommitHistory, Span } from "./commit-history.ts";

@@ -1,7 +1,6 @@
 // What one datacenter's journal has told: how far the replica was at any time, and when it served reads.
-import type { DatacenterId, Region } from "@kvorum/base";
+import { countBefore, type DatacenterId, type Region } from "@kvorum/base";
 import type { JournalPage, JournalStep } from "@kvorum/protocol";
-import { countBefore } from "../count-before.ts";
 
 export interface Position {
   readonly epoch: number;

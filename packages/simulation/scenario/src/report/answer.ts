@@ -1,10 +1,10 @@
 // What every format says first: the times above a threshold that the scenario asks for, and a run's episodes, or else what its clients typically saw.
-import { formatCount, formatExactMs, formatNumber } from "@kvorum/base";
+import { formatCount, formatExactMs, formatList, formatNumber } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { EPISODES_SHOWN_MAX } from "../limits.ts";
 import { wilsonBounds } from "./bounds.ts";
 import { isAmongFailures } from "./caveats.ts";
-import { listText, resultText } from "./cells.ts";
+import { resultText } from "./cells.ts";
 import { type EpisodeText, episodeText, periodText } from "./episode-text.ts";
 import { type Episode, episodesOf } from "./episodes.ts";
 import { comparedPhasesOf, mediansOf } from "./medians.ts";
@@ -125,8 +125,8 @@ function sessionSentences({ workloads }: Report): readonly string[] {
   const times = (missing ?? []).map(
     ({ name, counts }) => `${formatCount(counts.readYourWrites ?? 0, "time")} in ${name}`,
   );
-  const never = others?.length ? `, and never in ${listText(others.map(({ name }) => name))}` : "";
-  return times.length === 0 ? [] : [`A read missed its client's own write ${listText(times)}${never}.`];
+  const never = others?.length ? `, and never in ${formatList(others.map(({ name }) => name))}` : "";
+  return times.length === 0 ? [] : [`A read missed its client's own write ${formatList(times)}${never}.`];
 }
 
 /** Compares the last phase before the first failover with the last one after all of them, so that no median pools both sides. */
@@ -147,7 +147,7 @@ function branchSentences({ quarantinedIn = [], topology }: Report): readonly str
   const places = [...new Set(quarantinedIn.map((datacenter) => placeOf(regionOf(topology, datacenter) ?? datacenter)))];
   return places.length === 0
     ? []
-    : [`${listText(places)} rejoined and quarantined the old branch, whose writes an operator can reapply.`];
+    : [`${formatList(places)} rejoined and quarantined the old branch, whose writes an operator can reapply.`];
 }
 
 /** What changed from the first phase to later ones, or else the reads and lag of the farthest region. */
@@ -230,7 +230,7 @@ function steadySentences(report: Report): readonly string[] {
   const lags = byRegion("replicationLagMs.p50").map((lag) => `${resultText(lag)} in ${placeOf(lag.region)}`);
   return [
     ...(farthest ? [`From ${placeOf(region)}, ${reads.join(", ")}${staleness}.`] : []),
-    ...(lags.length > 0 ? [`Replication lag is ${listText(lags.slice(0, EPISODES_SHOWN_MAX))}.`] : []),
+    ...(lags.length > 0 ? [`Replication lag is ${formatList(lags.slice(0, EPISODES_SHOWN_MAX))}.`] : []),
   ];
 }
 

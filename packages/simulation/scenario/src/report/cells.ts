@@ -47,8 +47,3 @@ export function percentText(percent: number): string {
     ? `${percent.toLocaleString("en-US", { maximumSignificantDigits: 2 })}%`
     : formatPercent(percent, 100);
 }
-
-/** `a`, `a and b`, `a, b and c`. */
-export function listText(items: readonly string[]): string {
-  return items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
-}

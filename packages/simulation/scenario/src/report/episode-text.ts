@@ -1,10 +1,10 @@
 // An episode in words. The first sentence has its worst effect and what coincided with it; the second has the rest, and the recovery.
-import { formatBytes, formatClock, formatMoment, formatMs } from "@kvorum/base";
+import { formatBytes, formatClock, formatList, formatMoment, formatMs } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
 import { placeOf } from "@kvorum/wan";
 import { EPISODE_DELAY_MS_MAX, SATURATION } from "../limits.ts";
 import type { Bounds } from "./bounds.ts";
-import { countText, listText } from "./cells.ts";
+import { countText } from "./cells.ts";
 import { type Episode, failedMsOf, loadEndMsOf, type Period, periodOfOverload } from "./episodes.ts";
 import { EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
 import { momentText } from "./moments.ts";
@@ -128,7 +128,7 @@ function failureClauses({ failures }: Episode, report: Report): readonly string[
       const rows = report.regions.filter(({ region }) => regions.includes(region));
       const codes = [...new Set(rows.flatMap(({ operations }) => Object.keys(operations.errors)))];
       const code = codes.length === 1 ? ` with ${codes[0]}` : "";
-      return `${report.scale === undefined ? "" : "about "}${countText(exactly(countOf(all)), "operation")} in ${listText(regions.map(placeOf))} failed${code} ${periodText(periodOfAll(all), report)}`;
+      return `${report.scale === undefined ? "" : "about "}${countText(exactly(countOf(all)), "operation")} in ${formatList(regions.map(placeOf))} failed${code} ${periodText(periodOfAll(all), report)}`;
     });
 }
 
@@ -148,7 +148,7 @@ function slowdownClauses({ slowdowns, losses }: Episode, report: Report): readon
   const { region, operations, slowMs, usualMs } = worst;
   const others = slowdowns.filter((it) => it.region !== region || it.operations !== operations);
   const names = [...Map.groupBy(others, (it) => it.operations)].map(
-    ([kind, own]) => `${kind} in ${listText([...new Set(own.map((it) => placeOf(it.region)))])}`,
+    ([kind, own]) => `${kind} in ${formatList([...new Set(own.map((it) => placeOf(it.region)))])}`,
   );
   return [
     `${operations} in ${placeOf(region)} took about ${formatMs(slowMs)} instead of ${formatMs(usualMs)} ${periodText(worst, report)}`,
@@ -171,7 +171,7 @@ function backlogClauses({ backlogs, recoveries, losses }: Episode, report: Repor
   }
   const { place, own, peak } = worst;
   const period = periodText({ fromMs: own[0]?.fromMs ?? 0, toMs: own.at(-1)?.toMs ?? Infinity }, report);
-  const more = listText(others.map((it) => `${it.place} by ${formatPeak(it.peak, formatMs)}`));
+  const more = formatList(others.map((it) => `${it.place} by ${formatPeak(it.peak, formatMs)}`));
   return [
     `${place} fell behind ${own.length > 1 ? `${own.length} times ` : ""}${period}, by ${formatPeak(peak, formatMs)}${more === "" || losses.length > 0 ? "" : ` (${more})`}`,
   ];
@@ -190,7 +190,7 @@ function replicaClause(episode: Episode, report: Report): string {
     }),
   );
   const peak = largest(peaks) ?? UNKNOWN;
-  const places = listText([...new Set(episode.recoveries.map(({ region }) => placeOf(region)))]);
+  const places = formatList([...new Set(episode.recoveries.map(({ region }) => placeOf(region)))]);
   return `a replica in ${places} fell behind ${periodText(episode, report)}, by ${formatPeak(peak, formatMs)}`;
 }
 
@@ -205,7 +205,7 @@ function overloadClause({ overloads, backlogs, outages, failures }: Episode, rep
     first.resource === undefined &&
     backlogs.length > 0 &&
     backlogs.every(({ region }) => region === regionOf(report.topology, first.to));
-  const clause = `${isOwnLink ? "its link" : listText(names)} ${names.length === 1 ? "was" : "were"} full`;
+  const clause = `${isOwnLink ? "its link" : formatList(names)} ${names.length === 1 ? "was" : "were"} full`;
   const toMs = Math.max(...overloads.map((row) => periodOfOverload(report, row).toMs));
   const isAlone = backlogs.length + outages.length + failures.length === 0;
   return isAlone ? `${clause} ${periodText({ ...periodOfOverload(report, first), toMs }, report)}` : clause;
@@ -215,7 +215,7 @@ function faultClauses({ faults }: Episode): readonly string[] {
   if (faults.length > FAULTS_NAMED_MAX) {
     return [`during ${faults.length} overlapping faults (${[...new Set(faults.map(({ kind }) => kind))].join(", ")})`];
   }
-  return faults.length === 0 ? [] : [`during ${listText([...new Set(faults.map(faultText))])}`];
+  return faults.length === 0 ? [] : [`during ${formatList([...new Set(faults.map(faultText))])}`];
 }
 
 /** The kinds whose name is not a noun that takes "of". */
@@ -263,7 +263,7 @@ function readClauses({ outages, failures, losses }: Episode, report: Report): re
     wereDelayed(it, outage, report),
   );
   const kinds = (wanted: boolean): string =>
-    listText([...(strong === wanted ? ["strong"] : []), ...(eventual === wanted ? ["eventual"] : [])]);
+    formatList([...(strong === wanted ? ["strong"] : []), ...(eventual === wanted ? ["eventual"] : [])]);
   const reads = [
     ...(kinds(true) === "" ? [] : [`${kinds(true)} reads waited too`]),
     ...(kinds(false) === "" ? [] : [`${kinds(false)} reads did not${kinds(true) === "" ? " wait" : ""}`]),
@@ -386,7 +386,7 @@ function unrecoveredClause({ outages }: Episode, { series, failovers }: Report):
   });
   return outage === undefined || writing.length === 0
     ? "the cluster had not recovered when the load ended"
-    : `when the load ended, writes from ${listText(writing.map(({ region }) => placeOf(region)))} succeeded, but ${placeOf(outage.region)} had not recovered`;
+    : `when the load ended, writes from ${formatList(writing.map(({ region }) => placeOf(region)))} succeeded, but ${placeOf(outage.region)} had not recovered`;
 }
 
 /** A resource that was still full when the load ended, so that the results depend on the length of the run. */

@@ -1,6 +1,6 @@
 // Follows the log and every replica's backlog at full size: from the simulated cluster during blocks, and with the fluid model across gaps.
 
-import { KvorumError, mustExist } from "@kvorum/base";
+import { KvorumError, mustExist, sumOf } from "@kvorum/base";
 import type { Cluster, PolledStatus, SamplingControls, Shipment } from "@kvorum/cluster";
 import { DEFAULT_SETTINGS } from "@kvorum/replica";
 import type { JournalReader } from "../measurements/journal-reader.ts";
@@ -17,7 +17,6 @@ import {
   type Interval,
   type LogPoint,
   lengthMsOf,
-  sumOf,
   type Window,
 } from "./sample.ts";
 import type { SimulatedLog } from "./simulated-log.ts";

@@ -1,6 +1,6 @@
 // Runs the load of one block, and counts what happened in it. Every write is simulated. A read that is not sampled still takes its
 // share of the links and of the CPU.
-import { mustExist, type Prng } from "@kvorum/base";
+import { mustExist, type Prng, sumOf } from "@kvorum/base";
 import type { Cluster, SamplingControls } from "@kvorum/cluster";
 import { IN_FLIGHT_MAX } from "../limits.ts";
 import type { RecordingListener } from "../recording/run-recorder.ts";
@@ -17,7 +17,6 @@ import {
   type SampledOperation,
   type SampledProbe,
   type Stream,
-  sumOf,
 } from "./sample.ts";
 import { simulatedShareOf } from "./window-plan.ts";
 

@@ -1,4 +1,5 @@
 // The load that a scenario asks for in any interval, by arithmetic.
+import { sumOf } from "@kvorum/base";
 import type { OperationKind } from "../recording/operation-kind.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -6,7 +7,7 @@ import { RateCurve } from "../workload/arrivals.ts";
 import type { KvWorkload } from "../workload/kinds/kv.ts";
 import { ACTION_KIND, type KvAction, sharesOf } from "../workload/kinds/kv-mix.ts";
 import { sizesFrom } from "../workload/value-sizes.ts";
-import { type Interval, type Stream, sumOf } from "./sample.ts";
+import type { Interval, Stream } from "./sample.ts";
 
 /** One action of one workload's mix. */
 export interface Activity {

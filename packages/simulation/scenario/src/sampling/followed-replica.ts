@@ -2,7 +2,7 @@
 //
 // The skipped bytes cross the simulated network as extra size of the entries that are shipped to it. So its link stays full and it stays
 // behind for as long as it would at full size, and clients see the effects of both.
-import type { DatacenterId } from "@kvorum/base";
+import { type DatacenterId, sumOf } from "@kvorum/base";
 import type { ClusterNodeStatus, SamplingControls, Shipment } from "@kvorum/cluster";
 import { SNAPSHOT_BYTES_PER_MS_MAX } from "@kvorum/replica";
 import type { Topology } from "@kvorum/wan";
@@ -10,7 +10,7 @@ import { SATURATION } from "../limits.ts";
 import type { ReplicaRecord } from "../measurements/replica-record.ts";
 import type { FluidReplica } from "./fluid-model.ts";
 import { ADDED_SENDING_MS_MAX, BEHIND_MS, DISCONNECTED_MS, DRAIN_ERROR, PACED_BYTES_PER_MS_MIN } from "./limits.ts";
-import { type Block, clamp, countIn, lengthMsOf, sumOf, type Window } from "./sample.ts";
+import { type Block, clamp, countIn, lengthMsOf, type Window } from "./sample.ts";
 
 interface FollowedReplicaOptions {
   readonly record: ReplicaRecord;

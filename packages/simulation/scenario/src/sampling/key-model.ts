@@ -1,11 +1,12 @@
 // What the skipped writes and the unwritten part of a preload mean for the data: which keys exist, and how often each is written.
+import { sumOf } from "@kvorum/base";
 import { decodeKey } from "@kvorum/keyspace";
 import { createKeyShares, type KeyShares } from "../workload/key-chooser.ts";
 import { isSequential, type KvWorkload, preloadedKeysOf } from "../workload/kinds/kv.ts";
 import { sizesFrom } from "../workload/value-sizes.ts";
 import type { Activity, Demand } from "./demand.ts";
 import { OVERHEAD_BYTES } from "./limits.ts";
-import { clamp, sumOf } from "./sample.ts";
+import { clamp } from "./sample.ts";
 
 export interface WorkloadKey {
   readonly prefix: string;

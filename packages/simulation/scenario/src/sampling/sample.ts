@@ -1,7 +1,7 @@
 // What a sampled run has observed. It simulates some of the scenario's time at the full write rate, in short blocks, and skips the gaps
 // between them. A window is a sequence of blocks in a steady state, and stands for the gaps next to it.
 // Unless a name says otherwise, times are scenario time: ms since the start of the load, including the gaps.
-import type { DatacenterId, Region } from "@kvorum/base";
+import { type DatacenterId, type Region, sumOf } from "@kvorum/base";
 import type { OperationKind } from "../recording/operation-kind.ts";
 
 export interface Interval {
@@ -77,10 +77,6 @@ export class Counters {
   add(name: CounterName, amount: number): void {
     this.#values.set(name, this.get(name) + amount);
   }
-}
-
-export function sumOf<T>(items: readonly T[], of: (item: T) => number): number {
-  return items.reduce((sum, item) => sum + of(item), 0);
 }
 
 export function countIn(window: Window, name: CounterName): number {

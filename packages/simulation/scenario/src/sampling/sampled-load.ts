@@ -1,6 +1,6 @@
 // The load of a sampled run. It simulates block after block, and skips ahead whenever the last blocks show a steady state. It stops in
 // time to simulate every fault, every change of phase, the peaks of the ramps, and the beginning and the end of every backlog.
-import { createPrng, KvorumError, mustExist, type Prng } from "@kvorum/base";
+import { createPrng, KvorumError, mustExist, type Prng, sumOf } from "@kvorum/base";
 import {
   type Cluster,
   ClusterPoller,
@@ -42,7 +42,6 @@ import {
   type Stream,
   type Success,
   similarWindowOf,
-  sumOf,
   type Window,
 } from "./sample.ts";
 import type { ScenarioClock } from "./scenario-clock.ts";

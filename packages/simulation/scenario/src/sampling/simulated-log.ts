@@ -1,10 +1,10 @@
 // The entries that the simulated cluster has committed, followed during a sampled run, and what a write adds to them.
-import { countBefore } from "../count-before.ts";
+import { countBefore, sumOf } from "@kvorum/base";
 import type { JournalReader } from "../measurements/journal-reader.ts";
 import type { Position } from "../measurements/replica-record.ts";
 import { type AcknowledgedWrites, epochOf, indexOf } from "../recording/acknowledged-writes.ts";
 import { OVERHEAD_BYTES } from "./limits.ts";
-import { clamp, sumOf } from "./sample.ts";
+import { clamp } from "./sample.ts";
 
 interface Entry {
   readonly commitAtMs: number;

@@ -1,4 +1,5 @@
 // How long the blocks, windows and gaps of a sampled run are, from its size.
+import { sumOf } from "@kvorum/base";
 import { VISIBILITY_PROBE_READS } from "../limits.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -17,7 +18,7 @@ import {
   WINDOW_BLOCKS_MIN,
   WINDOWS_AT_CONSTANT_RATE,
 } from "./limits.ts";
-import { clamp, type Interval, lengthMsOf, sumOf } from "./sample.ts";
+import { clamp, type Interval, lengthMsOf } from "./sample.ts";
 
 export interface WindowSize {
   readonly blockMs: number;

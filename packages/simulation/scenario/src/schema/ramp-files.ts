@@ -1,8 +1,7 @@
 // Turns the ramps that name a file into points, and gives the run their length if the scenario sets none. The caller reads the files.
 //
 // A row of an export is the mean of a period, so its rate is held until the next row. Interpolating between rows would shorten every peak.
-import { formatCount, formatDuration, formatExactMs, KvorumError } from "@kvorum/base";
-import { countBefore } from "../count-before.ts";
+import { countBefore, formatCount, formatDuration, formatExactMs, KvorumError } from "@kvorum/base";
 import { DURATION_MS_MAX, RAMP_POINTS_MAX } from "../limits.ts";
 import type { RampFile, RampPoint } from "../workload/load-schema.ts";
 import { findTimestamp, formatTimestamp } from "../workload/timestamp.ts";

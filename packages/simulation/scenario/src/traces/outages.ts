@@ -4,8 +4,8 @@
 // An outage begins when the first failed write was issued. It ends at the acknowledgement of the first later write that
 // succeeded and was followed by no failure for OUTAGE_CALM_MS, so that isolated successes do not split it. Its duration
 // is rtoMs, and the three parts add up to it.
+import { countBefore } from "@kvorum/base";
 import type { NodeMeasurements } from "@kvorum/protocol";
-import { countBefore } from "../count-before.ts";
 import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX, OUTAGE_UNEXPLAINED_MS_MIN } from "../limits.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { FaultRow, Outage } from "../report/trace-schema.ts";

@@ -3,8 +3,7 @@
 // The rate is piecewise linear, with a bend at each ramp point and a step where a phase or a row of a file changes the load. Arrivals are
 // found by inverting its integral, which is exact: in a Poisson process of any rate, the integral between two arrivals
 // is exponential with mean one, and with fixed arrivals it is one.
-import type { Prng } from "@kvorum/base";
-import { countBefore } from "../count-before.ts";
+import { countBefore, type Prng } from "@kvorum/base";
 import { pointsOf, type RampFile, type RampPoint } from "./load-schema.ts";
 
 /** A part of the load, by ms since its start. */

@@ -1,6 +1,6 @@
 // Chooses an operation's key from a seeded stream: uniform, skewed (zipf, hot-spot), or recently written (latest).
 
-import { assertNever, type Prng } from "@kvorum/base";
+import { assertNever, countBefore, type Prng } from "@kvorum/base";
 import { ZIPF_TABLE_KEYS_MAX } from "../limits.ts";
 import type { Keys } from "./keys-schema.ts";
 
@@ -103,15 +103,5 @@ function createHotSpotChooser({ count, hotKeys, hotPercent }: Keys, random: Prng
 
 /** The first rank whose cumulative probability exceeds `draw`, which is in [0, 1). */
 function rankOf(cumulative: Float64Array, draw: number): number {
-  let low = 0;
-  let high = cumulative.length - 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((cumulative[middle] ?? 1) > draw) {
-      high = middle;
-    } else {
-      low = middle + 1;
-    }
-  }
-  return low;
+  return countBefore(cumulative, (probability) => probability <= draw, 0, cumulative.length - 1);
 }

@@ -1,6 +1,6 @@
 // The simulator's record of every entry that any replica has applied. A replica that applies a different entry at the
 // same index and epoch violates log matching, or has lost a committed entry (Raft §5.3, §5.4.3).
-import { createLogIndex, type DatacenterId, type Epoch } from "@kvorum/base";
+import { createLogIndex, type DatacenterId, dataViewOf, type Epoch } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 import type { Lineage, LogStore } from "@kvorum/replica";
 import type { OnViolation } from "../trace/violation.ts";
@@ -93,5 +93,5 @@ export class CommittedLog {
 
 /** The frame's own checksum covers all of the entry. */
 function checksumOf({ frame }: Entry): number {
-  return new DataView(frame.buffer, frame.byteOffset, frame.byteLength).getUint32(0);
+  return dataViewOf(frame).getUint32(0);
 }

@@ -3,7 +3,7 @@
 // conflict.
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { codeOf, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
 import { createTopology } from "@kvorum/wan";
 import { z } from "zod";
@@ -53,7 +53,7 @@ export function readRecordDocument(directory: string): RecordDocument {
   try {
     return { ...recordSchema.parse(JSON.parse(readFileSync(file, "utf8"))), directory };
   } catch (cause) {
-    if (cause instanceof Error && "code" in cause && (cause.code === "ENOENT" || cause.code === "ENOTDIR")) {
+    if (codeOf(cause) === "ENOENT" || codeOf(cause) === "ENOTDIR") {
       throw new KvorumError("cluster_not_found", `${directory} holds no cluster: there is no ${RECORD_FILE} in it`);
     }
     throw new KvorumError("invalid_config", `${file} is not a cluster record that this version can read`, { cause });

@@ -1,6 +1,6 @@
 // Labels for regions and datacenters on the map and in its table.
 
-import { formatRoughMs } from "@kvorum/base";
+import { formatList, formatRoughMs } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { isStarting, type Role, type Scene, type SceneDatacenter } from "../../protocol/scene.ts";
 
@@ -78,12 +78,8 @@ export function headlineOf(scene: Scene | null): string {
   const following = served.filter((region) => !behindOf(scene, region).isMuch).map(placeOf);
   const lost = served.filter((region) => behindOf(scene, region).isMuch).map(placeOf);
   const sentences = [
-    `${primary} takes the writes${following.length === 0 ? "" : `, ${listText(following)} follow${following.length === 1 ? "s" : ""}`}.`,
-    ...(lost.length === 0 ? [] : [`${listText(lost)} ${lost.length === 1 ? "falls" : "fall"} behind.`]),
+    `${primary} takes the writes${following.length === 0 ? "" : `, ${formatList(following)} follow${following.length === 1 ? "s" : ""}`}.`,
+    ...(lost.length === 0 ? [] : [`${formatList(lost)} ${lost.length === 1 ? "falls" : "fall"} behind.`]),
   ];
   return sentences.join(" ");
-}
-
-function listText(names: readonly string[]): string {
-  return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
