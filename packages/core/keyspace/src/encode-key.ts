@@ -1,6 +1,6 @@
 // Encodes keys to bytes; see key-format.ts for the layout.
 
-import { compareBytes, concatBytes, hexToBytes, isUint8Array, KvorumError } from "@kvorum/base";
+import { concatBytes, hexToBytes, isUint8Array, KvorumError } from "@kvorum/base";
 import { writeFloat64 } from "./float64.ts";
 import {
   BIGINT_SHORT_BYTES_MAX,
@@ -25,14 +25,6 @@ const utf8Encoder = new TextEncoder();
  */
 export function encodeKey(key: Key): Uint8Array {
   return concatBytes(key.map(encodePart));
-}
-
-/**
- * Returns a negative number if `a` sorts before `b`, zero if they are equal, and a positive number otherwise.
- * @throws KvorumError invalid_argument — a key that cannot be encoded
- */
-export function compareKeys(a: Key, b: Key): number {
-  return compareBytes(encodeKey(a), encodeKey(b));
 }
 
 function encodePart(part: KeyPart): Uint8Array {

@@ -1,5 +1,5 @@
 export { decodeKey, decodeLeadingParts, isWholeKey } from "./decode-key.ts";
-export { compareKeys, encodeKey } from "./encode-key.ts";
+export { encodeKey } from "./encode-key.ts";
 export { AFTER_EVERY_PART, type Key, type KeyPart } from "./key-format.ts";
 export { KEY_PREFIX_OTHER, keyPrefixOf } from "./key-prefix.ts";
 export { isSingleKeyRange, type KeyRange, prefixRange, singleKeyRange } from "./key-range.ts";

@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { pack, type TupleItem } from "fdb-tuple";
 import { expect, test } from "vitest";
 import { decodeKey } from "./decode-key.ts";
-import { compareKeys, encodeKey } from "./encode-key.ts";
+import { encodeKey } from "./encode-key.ts";
 import type { Key, KeyPart } from "./key-format.ts";
 import { prefixRange } from "./key-range.ts";
 
@@ -51,7 +51,7 @@ test("encodeKey: preserves key order", () => {
     fc.property(key, key, (a, b) => {
       const expected = orderOfKeys(a, b);
       expect(Math.sign(compareBytes(encodeKey(a), encodeKey(b)))).toBe(expected);
-      expect(Math.sign(compareKeys(a, b))).toBe(expected);
+      expect(Math.sign(compareBytes(encodeKey(a), encodeKey(b)))).toBe(expected);
     }),
     { numRuns: 2_000 },
   );

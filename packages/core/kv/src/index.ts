@@ -59,7 +59,7 @@ export type {
   Provenance,
   TokenId,
 } from "./operations/operation.ts";
-export { DISCOVERY_MEDIA_TYPE, isForLeader } from "./operations/operation.ts";
+export { DISCOVERY_MEDIA_TYPE, failedOutcome, isForLeader, isLongPoll } from "./operations/operation.ts";
 export {
   attributesOfOperation,
   attributesOfOutcome,

@@ -1,8 +1,8 @@
 // The entry point for client operations of every protocol. Each operation is authorized separately, so revoking or
 // expiring a token ends its open streams and watches.
-import type { Gateway, Outcome } from "@kvorum/kv";
+import { failedOutcome, type Gateway, type Outcome } from "@kvorum/kv";
 import { coversDatabase, needOf } from "./grant.ts";
-import type { Authorization, Guard, Refusal } from "./guard.ts";
+import type { Authorization, Guard } from "./guard.ts";
 import { TOKEN_DATABASE } from "./token-table.ts";
 
 export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
@@ -11,7 +11,7 @@ export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
       const need = needOf(requested);
       const verdict = guard.authorize(context.token, need);
       if (!verdict.ok) {
-        onOutcome(outcomeOf(verdict));
+        onOutcome(failedOutcome(verdict.code, verdict.message));
         return;
       }
       const operation = verdict.id === undefined ? requested : { ...requested, tokenId: verdict.id };
@@ -29,7 +29,7 @@ export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
 
 function authorizedOutcome(outcome: Outcome, verdict: Authorization): Outcome {
   if (!verdict.ok) {
-    return outcomeOf(verdict);
+    return failedOutcome(verdict.code, verdict.message);
   }
   if (outcome.kind !== "databases") {
     return outcome;
@@ -38,8 +38,4 @@ function authorizedOutcome(outcome: Outcome, verdict: Authorization): Outcome {
     ({ name }) => name !== TOKEN_DATABASE && coversDatabase(verdict.grant, name),
   );
   return { kind: "databases", databases };
-}
-
-function outcomeOf({ code, message }: Refusal): Outcome {
-  return { kind: "failed", code, message, leader: null };
 }

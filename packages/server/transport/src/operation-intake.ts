@@ -2,7 +2,14 @@
 // new ones and lets accepted ones finish. Watches and takes fail immediately, so that their clients continue on another
 // node. Messages that such a take still receives are redelivered.
 import { KvorumError } from "@kvorum/base";
-import { type ClientContext, type Gateway, type Operation, type Outcome, validateOperation } from "@kvorum/kv";
+import {
+  type ClientContext,
+  type Gateway,
+  isLongPoll,
+  type Operation,
+  type Outcome,
+  validateOperation,
+} from "@kvorum/kv";
 
 const SHUTTING_DOWN: Outcome = {
   kind: "failed",
@@ -37,7 +44,7 @@ export class OperationIntake {
       return;
     }
     this.#inFlight += 1;
-    if (isWaiting(operation)) {
+    if (isLongPoll(operation)) {
       this.#submitWaiting(operation, context, onOutcome);
     } else {
       this.#gateway.submit(operation, context, (outcome) => this.#settle(outcome, onOutcome));
@@ -89,9 +96,4 @@ export class OperationIntake {
       return { kind: "failed", code, message, leader: null };
     }
   }
-}
-
-/** Whether the operation is a long poll, which may wait indefinitely and can be cancelled safely. */
-function isWaiting(operation: Operation): boolean {
-  return operation.kind === "watch" || (operation.kind === "queue" && operation.step.kind === "take");
 }

@@ -93,11 +93,6 @@ export function pairOperations(history: readonly HistoryEvent[]): readonly Compl
   return pairs.map(({ invocation, completion }, id) => operationOf(id, invocation, completion));
 }
 
-/** Whether `first` was completed before `second` was invoked. */
-export function precedes(first: CompletedOperation, second: CompletedOperation): boolean {
-  return first.completedOrder < second.invokedOrder;
-}
-
 /** `ok read of process c1 at 12.5 ms`: how a violation names an operation. */
 export function describeOperation(operation: CompletedOperation): string {
   const { f, process, invokedAtNs, completedAtNs, outcome } = operation;

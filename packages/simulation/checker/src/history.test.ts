@@ -1,6 +1,6 @@
 import { KvorumError } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { pairOperations, precedes } from "./completed-operation.ts";
+import { pairOperations } from "./completed-operation.ts";
 import type { HistoryEvent } from "./history.ts";
 import { decodeHistory, decodeHistoryEvent, encodeHistoryEvent } from "./history-codec.ts";
 import { createHistoryRecorder, type HistoryRecorder } from "./history-recorder.ts";
@@ -133,7 +133,7 @@ test("pairOperations: of events of equal time, the one recorded first happened f
     }),
   );
   const [first, second] = operations;
-  expect(first !== undefined && second !== undefined && precedes(first, second)).toBe(true);
+  expect(first?.completedOrder).toBeLessThan(second?.invokedOrder ?? -1);
 });
 
 test("pairOperations: a completion without invocation and a busy process are refused", () => {

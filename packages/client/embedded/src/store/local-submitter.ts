@@ -5,7 +5,7 @@
 // close().
 
 import { type ClientId, type DatacenterId, type ErrorCode, KvorumError } from "@kvorum/base";
-import type { Gateway, Operation, Outcome } from "@kvorum/kv";
+import { failedOutcome, type Gateway, type Operation, type Outcome } from "@kvorum/kv";
 import { realTime } from "@kvorum/runtime";
 import type { Submitter } from "@kvorum/sdk";
 import { pause, SYSTEM_CLOCK } from "@kvorum/sdk/remote";
@@ -50,12 +50,12 @@ export class LocalSubmitter implements Submitter {
 
   submit(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
     if (this.#end !== null) {
-      return Promise.resolve(failed(this.#end));
+      return Promise.resolve(failedOutcome(this.#end.code, this.#end.message));
     }
     return new Promise((resolve) => {
       const open: Open = { operation, answer: resolve };
       this.#begin(open);
-      const abort = (): void => this.#answer(open, failed({ code: "closed", message: "the caller has cancelled it" }));
+      const abort = (): void => this.#answer(open, failedOutcome("closed", "the caller has cancelled it"));
       signal?.addEventListener("abort", abort);
       const context = { clientRegion: LOCAL_REGION, isConnected: () => this.#open.has(open) };
       this.#options.gateway.submit(operation, context, (outcome) => {
@@ -104,11 +104,7 @@ export class LocalSubmitter implements Submitter {
     for (const open of [...this.#open]) {
       const isUnknown = open.operation.kind === "commit" || open.operation.kind === "drop_database";
       const what = `${open.operation.kind} in flight: ${end.message}`;
-      this.#answer(open, failed({ code: isUnknown ? "outcome_unknown" : end.code, message: what }));
+      this.#answer(open, failedOutcome(isUnknown ? "outcome_unknown" : end.code, what));
     }
   }
-}
-
-function failed({ code, message }: End): Outcome {
-  return { kind: "failed", code, message, leader: null };
 }

@@ -1,6 +1,6 @@
 // Classifies failures: whether to retry, whether a commit may have been applied, and which error the caller gets.
 import { type ErrorCode, isTransient } from "@kvorum/base";
-import type { Outcome } from "@kvorum/kv";
+import { failedOutcome, type Outcome } from "@kvorum/kv";
 import { changesData, nameOfOperation, type PendingOperation } from "./pending-operation.ts";
 
 /** After these errors from a node, a commit may still be in the log; after any other it is not. */
@@ -26,10 +26,6 @@ export function leavesOutcomeUnknown(code: ErrorCode): boolean {
 
 export function isWorthTryingElsewhere(code: ErrorCode): boolean {
   return ELSEWHERE_CODES.has(code);
-}
-
-export function failedOutcome(code: ErrorCode, message: string): Outcome {
-  return { kind: "failed", code, message, leader: null };
 }
 
 /**

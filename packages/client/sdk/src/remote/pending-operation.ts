@@ -1,5 +1,5 @@
 // An operation from submit() until it is answered or abandoned.
-import type { AtomicWrite, Mutation, Operation, Outcome } from "@kvorum/kv";
+import { type AtomicWrite, isLongPoll, type Mutation, type Operation, type Outcome } from "@kvorum/kv";
 import type { Attempts } from "./attempts.ts";
 import type { CancelTimer } from "./client-clock.ts";
 
@@ -40,14 +40,9 @@ export class PendingOperation {
     this.operation = fields.operation;
     this.deadlineAtMs = fields.deadlineAtMs;
     this.resolve = fields.resolve;
-    this.poll = isPoll(fields.operation);
+    this.poll = isLongPoll(fields.operation);
     this.sizeBytes = fields.operation.kind === "commit" ? sizeOfWrite(fields.operation.write) : 0;
   }
-}
-
-/** Watches and takes are long polls: they return on an event or at their timeout. */
-export function isPoll(operation: Operation): boolean {
-  return operation.kind === "watch" || (operation.kind === "queue" && operation.step.kind === "take");
 }
 
 /** Whether the caller must know that an abandoned operation may have been applied. */

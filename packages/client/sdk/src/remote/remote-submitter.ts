@@ -7,7 +7,15 @@
 // Long polls do not use the in-flight slots of ordinary operations.
 
 import { assert, type ClientId, type DatacenterId, KvorumError, recreated } from "@kvorum/base";
-import { COMMIT_WINDOW_MAX, isForLeader, type Operation, type Outcome, type SequenceRange } from "@kvorum/kv";
+import {
+  COMMIT_WINDOW_MAX,
+  failedOutcome,
+  isForLeader,
+  isLongPoll,
+  type Operation,
+  type Outcome,
+  type SequenceRange,
+} from "@kvorum/kv";
 import { realTime } from "@kvorum/runtime";
 import {
   ATTEMPT_MS_MIN,
@@ -28,15 +36,9 @@ import type { CancelTimer, ClientClock } from "./client-clock.ts";
 import type { ClientLifecycle } from "./client-lifecycle.ts";
 import { CommitSequence } from "./commit-sequence.ts";
 import { CommitWindow } from "./commit-window.ts";
-import {
-  abandonedOutcome,
-  failedOutcome,
-  isRetryable,
-  isWorthTryingElsewhere,
-  leavesOutcomeUnknown,
-} from "./failure.ts";
+import { abandonedOutcome, isRetryable, isWorthTryingElsewhere, leavesOutcomeUnknown } from "./failure.ts";
 import { OperationQueue } from "./operation-queue.ts";
-import { changesData, isPoll, nameOfOperation, PendingOperation } from "./pending-operation.ts";
+import { changesData, nameOfOperation, PendingOperation } from "./pending-operation.ts";
 import { pause } from "./polling.ts";
 import type { RemoteDatacenter } from "./remote-datacenter.ts";
 import { ResponsiveClock } from "./responsive-clock.ts";
@@ -118,7 +120,7 @@ export class RemoteSubmitter implements Submitter {
     if (state.status !== "active") {
       this.#lifecycle.operationStarted();
     }
-    const refusal = isPoll(operation) ? this.#refusalOfPoll() : this.#refusal();
+    const refusal = isLongPoll(operation) ? this.#refusalOfPoll() : this.#refusal();
     if (refusal !== null) {
       return Promise.resolve(failedOutcome("resource_exhausted", refusal));
     }
@@ -181,7 +183,7 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #accept(operation: Operation, resolve: (outcome: Outcome) => void): PendingOperation {
-    const graceMs = isPoll(operation) ? POLL_GRACE_MS : 0;
+    const graceMs = isLongPoll(operation) ? POLL_GRACE_MS : 0;
     const deadlineAtMs = this.#clock.now() + operation.timeoutMs + graceMs;
     const pending = new PendingOperation({ operation, deadlineAtMs, resolve });
     this.#pending.add(pending);

@@ -3,5 +3,5 @@ export { bytesFrom, decodeJsonValue } from "./decode-json-value.ts";
 export { encodeJsonValue } from "./encode-json-value.ts";
 export { excerpt } from "./excerpt.ts";
 export { findForm, isJsonObject, type Json, type JsonObject } from "./json-form.ts";
-export { parseJson } from "./parse-json.ts";
+export { findJson, parseJson } from "./parse-json.ts";
 export { readableValueToJson, storedKeyToJson, storedValueFromJson, storedValueToJson } from "./stored-json.ts";

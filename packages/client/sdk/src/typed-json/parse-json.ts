@@ -19,6 +19,18 @@ export function parseJson(text: string): Json {
   return document;
 }
 
+/** As parseJson, but undefined for invalid JSON. */
+export function findJson(text: string): Json | undefined {
+  try {
+    return parseJson(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
 /** Includes the context that JSON.parse passes since V8 11.4, which TypeScript's library does not declare yet. */
 type Reviver = (name: string, value: Json, context: { readonly source?: string }) => Json;
 

@@ -1,7 +1,7 @@
 // Keys and values as a user types them: typed JSON (json-form.ts), JavaScript literals, or as format-value.ts prints them.
 import { KvorumError } from "@kvorum/base";
 import { convertNested, type Key } from "@kvorum/keyspace";
-import { decodeJsonKey, decodeJsonValue, excerpt, type Json, parseJson } from "../typed-json/index.ts";
+import { decodeJsonKey, decodeJsonValue, excerpt, findJson, type Json } from "../typed-json/index.ts";
 import { inspectNotationToJavaScript } from "./inspect-notation.ts";
 import { parseLiteral } from "./parse-literal.ts";
 
@@ -68,12 +68,6 @@ function parseText(text: string, what: keyof typeof REMEDIES): Json {
 
 /** JSON comes first, so that JavaScript's rules never change its meaning. */
 function parseJsonOrLiteral(text: string): Json {
-  try {
-    return parseJson(text);
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) {
-      throw error;
-    }
-    return parseLiteral(inspectNotationToJavaScript(text));
-  }
+  const json = findJson(text);
+  return json === undefined ? parseLiteral(inspectNotationToJavaScript(text)) : json;
 }

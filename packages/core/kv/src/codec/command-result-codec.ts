@@ -1,7 +1,7 @@
 // Encoding of a command's result, for the dedup table and the digest of the applied state.
 // u8 kind · for a commit 10 bytes versionstamp · for failed checks u16 count and u16 per index · for an invalid write
 // its message · for a queue step u16 count and the delivery ids, which identify the payloads.
-import type { ByteReader, ByteWriter } from "@kvorum/base";
+import { type ByteReader, type ByteWriter, times } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, versionstampFromBytes } from "@kvorum/keyspace";
 import type { CommandResult } from "../operations/command.ts";
 import { writeDeliveryId } from "./queue-step-codec.ts";
@@ -52,14 +52,8 @@ export function readResult(reader: ByteReader): CommandResult {
   switch (kind) {
     case KIND_COMMITTED:
       return { kind: "committed", versionstamp: versionstampFromBytes(reader.raw(VERSIONSTAMP_BYTES).slice()) };
-    case KIND_CHECK_FAILED: {
-      const count = reader.uint16();
-      const failedChecks: number[] = [];
-      for (let i = 0; i < count; i++) {
-        failedChecks.push(reader.uint16());
-      }
-      return { kind: "check_failed", failedChecks };
-    }
+    case KIND_CHECK_FAILED:
+      return { kind: "check_failed", failedChecks: times(reader.uint16(), () => reader.uint16()) };
     case KIND_SEQUENCE_REUSED:
       return { kind: "sequence_reused" };
     case KIND_INVALID:

@@ -168,3 +168,13 @@ export function isForLeader(operation: Operation): boolean {
       return true;
   }
 }
+
+/** Watches and takes are long polls: they return on an event or at their timeout, and can be cancelled safely. */
+export function isLongPoll(operation: Operation): boolean {
+  return operation.kind === "watch" || (operation.kind === "queue" && operation.step.kind === "take");
+}
+
+/** A failure that names no leader to retry at. */
+export function failedOutcome(code: ErrorCode, message: string): Outcome {
+  return { kind: "failed", code, message, leader: null };
+}

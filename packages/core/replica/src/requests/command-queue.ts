@@ -1,7 +1,7 @@
 // The leader's command queue (commits, queue steps, database drops). Pending commands become one entry per iteration
 // (group commit); their requests complete when the entry is applied.
 import { type DatacenterId, type LogIndex, mustExist, type Term, type WallMs } from "@kvorum/base";
-import { type CommandResult, encodeCommand, type Operation, type Outcome, withTimesFrom } from "@kvorum/kv";
+import { type CommandResult, encodeCommand, isLongPoll, type Operation, type Outcome, withTimesFrom } from "@kvorum/kv";
 import type { Proposal } from "@kvorum/raft";
 import type { ClusterVersion } from "../cluster/cluster-version.ts";
 import {
@@ -10,7 +10,7 @@ import {
   ENTRY_PAYLOAD_BYTES_MAX,
   REQUESTS_OPEN_BYTES_MAX,
 } from "../limits.ts";
-import { isLongPoll, nameOf, type Request } from "./request.ts";
+import { nameOf, type Request } from "./request.ts";
 
 interface Waiting {
   readonly request: Request;

@@ -11,10 +11,10 @@
 // finished; in the latter case the response arrives first. A node of an earlier version answers every inquiry, so
 // everything is resent to it.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
-import type { Operation, Outcome } from "@kvorum/kv";
+import { isLongPoll, type Operation, type Outcome } from "@kvorum/kv";
 import { FORWARD_QUIET_MS_MAX, LONG_POLL_FORWARD_MS } from "../limits.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
-import { failIfAbandoned, isChange, isLongPoll, nameOf, type Request } from "./request.ts";
+import { failIfAbandoned, isChange, nameOf, type Request } from "./request.ts";
 import { hasChanges } from "./watches.ts";
 
 export class Forwarder {

@@ -1,6 +1,14 @@
 // One client operation in flight at a node, from submit to its single response.
 import { addMs, type DatacenterId, type ErrorCode, type InstantMs, KvorumError, type Region } from "@kvorum/base";
-import type { AtomicWrite, ClientSource, Mutation, Operation, Outcome } from "@kvorum/kv";
+import {
+  type AtomicWrite,
+  type ClientSource,
+  failedOutcome,
+  isLongPoll,
+  type Mutation,
+  type Operation,
+  type Outcome,
+} from "@kvorum/kv";
 import { LONG_POLL_RESERVE_MS } from "../limits.ts";
 
 /** An operation's progress, which determines its outcome on timeout. */
@@ -107,11 +115,6 @@ export function failIfAbandoned(request: Request): boolean {
   return isAbandoned;
 }
 
-/** Whether an operation waits for an event, and returns the current result on timeout. */
-export function isLongPoll(operation: Operation): boolean {
-  return operation.kind === "watch" || (operation.kind === "queue" && operation.step.kind === "take");
-}
-
 /** Whether an operation has a lasting effect, so that its outcome is unknown without a response. */
 export function isChange(operation: Operation): boolean {
   switch (operation.kind) {
@@ -172,5 +175,5 @@ function sizeOfMutation(mutation: Mutation): number {
 /** Converts a thrown error to an outcome. */
 export function outcomeFromError(thrown: unknown): Outcome {
   const error = KvorumError.from(thrown);
-  return { kind: "failed", code: error.code, message: error.message, leader: null };
+  return failedOutcome(error.code, error.message);
 }

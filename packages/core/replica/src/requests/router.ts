@@ -13,7 +13,7 @@ import {
   recreated,
   type WallMs,
 } from "@kvorum/base";
-import type { AppliedEntry, Outcome } from "@kvorum/kv";
+import { type AppliedEntry, isLongPoll, type Outcome } from "@kvorum/kv";
 import type { ConfirmedRead } from "@kvorum/raft";
 import type { ClusterVersion } from "../cluster/cluster-version.ts";
 import { REQUEST_SWEEP_INTERVAL_MS, REQUESTS_OPEN_BYTES_MAX } from "../limits.ts";
@@ -24,7 +24,7 @@ import { type FindReadyAtMs, QueueWaiters } from "./queue-waiters.ts";
 import { type ReadContext, verifyConfirmedRead, verifyLocalRead } from "./read-context.ts";
 import { type Read, ReadQueue } from "./read-queue.ts";
 import type { PreparedResponse, ReadServer } from "./read-server.ts";
-import { isChange, isLongPoll, nameOf, type Request } from "./request.ts";
+import { isChange, nameOf, type Request } from "./request.ts";
 import { hasChanges, type VisibleChanges, Watches } from "./watches.ts";
 
 /** The leader as known to this node. */

@@ -18,10 +18,10 @@ import {
   decodeJsonKey,
   encodeJsonValue,
   excerpt,
+  findJson,
   isJsonObject,
   type Json,
   type JsonObject,
-  parseJson,
   storedKeyToJson,
   storedValueFromJson,
   storedValueToJson,
@@ -89,19 +89,11 @@ export function parseRecordsLine(text: string): RecordsLine {
 }
 
 function parseObject(text: string): JsonObject {
-  const document = parseDocument(text);
-  return isJsonObject(document) ? document : refuse("a record is a JSON object", text);
-}
-
-function parseDocument(text: string): Json {
-  try {
-    return parseJson(text);
-  } catch (cause) {
-    if (!(cause instanceof SyntaxError)) {
-      throw cause;
-    }
-    throw new KvorumError("invalid_argument", `not a record in JSON: ${excerpt(text.trim())}`, { cause });
+  const document = findJson(text);
+  if (document === undefined) {
+    throw new KvorumError("invalid_argument", `not a record in JSON: ${excerpt(text.trim())}`);
   }
+  return isJsonObject(document) ? document : refuse("a record is a JSON object", text);
 }
 
 function headerFrom(document: JsonObject): RecordsHeader {

@@ -1,5 +1,5 @@
 // Answers operations from the log. Wherever the consistency model allows several answers, a `Decide` picks one.
-import { assert, createWallMs, type ErrorCode, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { assert, createWallMs, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { createVersionstamp, isSameVersion, singleKeyRange, versionstampToHex } from "@kvorum/keyspace";
 import {
   type AtomicWrite,
@@ -7,6 +7,7 @@ import {
   type Delivery,
   type DeliveryId,
   dueTimers,
+  failedOutcome,
   type KvEntry,
   listDatabases,
   type Operation,
@@ -137,7 +138,7 @@ export class Store {
   #commit(write: AtomicWrite): Outcome {
     const result = this.log.append({ kind: "write", write }, this.nowMs);
     if (result.kind === "invalid") {
-      return failure("invalid_argument", result.message);
+      return failedOutcome("invalid_argument", result.message);
     }
     assert(result.kind === "committed" || result.kind === "check_failed", "a write commits or fails a check");
     return result.kind === "committed"
@@ -257,11 +258,7 @@ export class Store {
   }
 }
 
-export function failure(code: ErrorCode, message: string): Outcome {
-  return { kind: "failed", code, message, leader: null };
-}
-
-const BOOKMARK_LOST = failure("bookmark_lost", "the session has seen a write that a forced failover lost");
+const BOOKMARK_LOST = failedOutcome("bookmark_lost", "the session has seen a write that a forced failover lost");
 
 /** @param answers the default first */
 function pick(answers: readonly Answer[], kind: "stale" | "skip", decide: Decide): Answer {

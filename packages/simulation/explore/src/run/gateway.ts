@@ -1,10 +1,10 @@
 // Turns the SDK's operations into tasks of the scheduler, and injects faults when they are performed.
 import { partsOfVersionstamp } from "@kvorum/keyspace";
-import type { Delivery, Operation, Outcome } from "@kvorum/kv";
+import { type Delivery, failedOutcome, type Operation, type Outcome } from "@kvorum/kv";
 import type { KvCall } from "@kvorum/sdk";
 import { PARTITION_CALLS_MAX } from "../limits.ts";
 import { footprintOf } from "../model/footprint.ts";
-import { type Decide, type Deviation, failure, type Store } from "../model/store.ts";
+import type { Decide, Deviation, Store } from "../model/store.ts";
 import type { Actor } from "./actor.ts";
 import { NO_DEVIATION, type Scheduler } from "./scheduler.ts";
 import { isToPrimary, type Step, siteOf } from "./trace.ts";
@@ -37,9 +37,9 @@ export interface FailedCall {
   readonly fault: "lost-request" | "partition" | "lost-response" | "resend";
 }
 
-export const CLOSED = failure("closed", "the handle was closed");
-const UNKNOWN = failure("outcome_unknown", "the commit was sent, and no response arrived (injected by explore)");
-const UNREACHABLE = failure("unreachable", "the read got no response (injected by explore)");
+export const CLOSED = failedOutcome("closed", "the handle was closed");
+const UNKNOWN = failedOutcome("outcome_unknown", "the commit was sent, and no response arrived (injected by explore)");
+const UNREACHABLE = failedOutcome("unreachable", "the read got no response (injected by explore)");
 
 const COMMIT_FAULTS: Readonly<Record<Fault, readonly Deviation[]>> = {
   resend: [{ kind: "resend" }],
