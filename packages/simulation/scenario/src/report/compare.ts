@@ -9,16 +9,17 @@
 // DISTURBANCE_MS gives the error rate. A busy machine, which slows all samples, is not accounted for:
 // confirm a live result with a second run.
 
+import { formatMs } from "@kvorum/base";
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "../limits.ts";
 import { type Bounds, boundsOf, type Curve, wilsonBounds } from "./bounds.ts";
 import { isAmongFailures } from "./caveats.ts";
-import { compareEvents, type EventComparison } from "./compare-events.ts";
+import { resultText } from "./cells.ts";
 import { distributionOf, isMeasured, REGION_METRICS } from "./metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
 import type { Check, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
-import { scaled } from "./uncertainty.ts";
+import { scaled, withMargin } from "./uncertainty.ts";
 
 export interface PercentileComparison {
   readonly a: number;
@@ -57,6 +58,13 @@ export interface CheckComparison {
   readonly b: Check | null;
 }
 
+interface EventComparison {
+  readonly what: string;
+  /** As text, which tells what did not happen from what was not measured. */
+  readonly a: string;
+  readonly b: string;
+}
+
 export interface Comparison {
   /** Warnings about what makes the runs hard to compare, one sentence each. */
   readonly cautions: readonly string[];
@@ -73,6 +81,13 @@ export interface Comparison {
 
 /** Of the two-sample Kolmogorov-Smirnov test at 99 %: the largest difference of the shares, times √(1/n + 1/m). */
 const KS_99 = 1.63;
+
+const NONE = "none";
+const NOT_MEASURED = "not measured";
+/** Releases before 0.5 needed the availability probe, and their reports do not say whether it ran. */
+const PERHAPS_NOT_MEASURED = "not measured (or none, if it had a probe)";
+const NO_FAULT = "no fault";
+
 export function compareReports(a: Report, b: Report): Comparison {
   const sides = regionPairs(a, b).map(([rowA, rowB]): Sides => [sideOf(a, rowA), sideOf(b, rowB)]);
   const figures = sides.flatMap(metricComparisons);
@@ -265,4 +280,37 @@ function changedChecks(a: readonly Check[], b: readonly Check[]): readonly Check
   return names
     .map((name) => ({ name, a: findCheck(a, name), b: findCheck(b, name) }))
     .filter(({ a, b }) => a?.ok !== b?.ok && a?.notJudged === undefined && b?.notJudged === undefined);
+}
+
+/**
+ * Lists the rare events that happened in at least one run, side by side. They are never marked significant, since the
+ * variance of a single outage is unknown. Use an expectation to bound them.
+ */
+function compareEvents(a: Report, b: Report): readonly EventComparison[] {
+  const regions = [...new Set([...a.series.exposure, ...b.series.exposure].map(({ region }) => region))].sort();
+  const join = (what: string, name: string, region = ""): EventComparison => {
+    const [inA = NONE, inB = NONE] = [a, b].map((report) => {
+      const result = findResult(report, name, { region });
+      if (result === undefined) {
+        return name === "catchUpMs" && report.faults.length === 0 ? NO_FAULT : NOT_MEASURED;
+      }
+      return result.low === Infinity ? "still behind at the end" : result.high > 0 ? resultText(result) : NONE;
+    });
+    return { what, a: inA, b: inB };
+  };
+  return [
+    { what: "outages", a: outagesText(a), b: outagesText(b) },
+    join("lost writes", "durability.lost"),
+    ...regions.map((region) => join(`catch-up time of ${region}`, "catchUpMs", region)),
+    ...regions.map((region) => join(`peak age of data at risk in ${region}`, "rpoExposure.ageMs", region)),
+  ].filter((row) => [row.a, row.b].some((it) => ![NONE, NOT_MEASURED, PERHAPS_NOT_MEASURED, NO_FAULT].includes(it)));
+}
+
+function outagesText({ outages, backlogs, durability }: Report): string {
+  if (outages.length === 0) {
+    return durability.acknowledged === 0 ? NOT_MEASURED : backlogs === undefined ? PERHAPS_NOT_MEASURED : NONE;
+  }
+  return outages
+    .map((it) => (it.rtoMs === null ? "until the end" : withMargin(it, "rtoMs", it.rtoMs, formatMs)))
+    .join(", ");
 }
