@@ -108,7 +108,7 @@ async function openSeekable(file: string, signal: AbortSignal | undefined): Prom
   // An error of either stream reaches the reader of `gunzip`.
   pipeline(handle.createReadStream({ start: 0 }), gunzip).catch(() => undefined);
   return await copyToSpool(gunzip, signal).catch((error: unknown) => {
-    const isDamaged = String(codeOf(error)).startsWith("Z_");
+    const isDamaged = error instanceof Error && String(codeOf(error)).startsWith("Z_");
     throw isDamaged
       ? refusalOf(file, new KvorumError("data_corrupt", `its gzip stream is damaged: ${error.message}`))
       : error;
