@@ -61,6 +61,7 @@ test("sweep: --find lands at bandwidth divided by bytes per write", { tags: ["fu
   const { boundary } = await workplace.json<Sweep>("sweep", "pair", "--find", `${RATE}=2..20`, "--seeds", "1..1");
   expect(boundary).toMatchObject({ monotonic: true, value: expect.toSatisfy((rate: number) => rate > 9 && rate < 11) });
   expect(written(workplace, "html")).toContain(">saturated</text>");
+  expect(written(workplace, "html")).toMatch(/Values tried: 2, 5.6, [\d., ]+ Higher ones were not tried/);
 });
 
 test("sweep: --placement ranks the region of the clients first", { tags: ["full"] }, async () => {

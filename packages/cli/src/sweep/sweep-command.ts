@@ -12,8 +12,10 @@ import {
   findingsOf,
   magnitudeOf,
   orderPoints,
+  predictCapacity,
   renderSweepCsv,
   renderSweepPage,
+  type SettingValue,
   type Sweep,
   sweepColumns,
 } from "@kvorum/scenario/sweep";
@@ -86,11 +88,12 @@ async function execute(plan: SweepPlan, runner: PointRunner): Promise<Outcome> {
   if (plan.kind === "grid") {
     return { complete: (await runner.run(plan.points)) !== null, boundary: null };
   }
-  const boundary = await findBoundary(plan.range, async (values) => {
+  const evaluate = async (values: readonly SettingValue[]): Promise<readonly boolean[] | null> => {
     const points = await runner.run(values.map((value) => ({ [plan.path]: value })));
     // A saturated point meets a bound on lag only because the run is short.
     return points?.map(({ ok, saturated }) => ok && !saturated) ?? null;
-  });
+  };
+  const boundary = await findBoundary(plan.range, evaluate, () => predictCapacity(runner.finished, plan.path));
   return { complete: boundary !== null, boundary };
 }
 

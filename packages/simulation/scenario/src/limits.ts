@@ -20,7 +20,7 @@ export const UNSCALED = {
 } as const;
 /** On virtual time a run is sampled beyond this many operations, about a minute of CPU time. In a run of over an hour, heartbeats take as long. */
 export const SAMPLED_OPERATIONS_MIN = { short: 200_000, long: 20_000 } as const;
-/** The reads that a probe of the time to visible makes, about. */
+/** The reads that a probe of the time to visible makes when it polls densely, about. */
 export const VISIBILITY_PROBE_READS = 100;
 /** The ranks of a Zipf distribution that are tabulated, at 8 bytes each. An integral gives the others. */
 export const ZIPF_TABLE_KEYS_MAX = 1_000_000;
@@ -325,6 +325,10 @@ export const SWEEP_LOGARITHMIC_RATIO = 20;
 export const FIND_SCAN_POINTS = 6;
 /** A search ends when its interval is this share of its upper end: seeds differ by about as much. */
 export const FIND_PRECISION = 0.03;
+/** Values around a predicted capacity that a search tries before it bisects: the two next to it, and one more if they agree. */
+export const FIND_PREDICTED_POINTS_MAX = 3;
+/** A utilization counts as proportional to a setting if the setting accounts for this share of it. Other load is the rest. */
+export const FIND_PROPORTIONAL_SHARE_MIN = 0.75;
 /** Ends a search whose boundary is at zero, where no relative precision is reached. */
 export const FIND_BISECTIONS_MAX = 10;
 /** Sets of regions of one size from which the next size is grown: all of them, for up to four replicas among 13 regions. */

@@ -1,6 +1,7 @@
 export { PLACEMENTS_SIMULATED, SWEEP_POINTS_MAX } from "../limits.ts";
 export { applySettings, PLACEMENT_PATH, PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
 export { type Boundary, findBoundary } from "./find-boundary.ts";
+export { predictCapacity } from "./predict-capacity.ts";
 export { defaultCandidates, rankPlacements } from "./rank-placements.ts";
 export { mustFindSetting } from "./setting-paths.ts";
 export {

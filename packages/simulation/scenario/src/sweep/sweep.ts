@@ -96,13 +96,16 @@ function boundaryLines({ settings, points }: Sweep, boundary: Boundary): readonl
       ? [`No breaking point: the scenario passes ${where}. Widen the range, or add expectations.`]
       : [`No breaking point: the scenario fails ${where}.`, ...reasonsAt(values[0])];
   }
-  const { value, passes, monotonic, otherChanges } = boundary;
+  const { value, passes, monotonic, otherChanges, untriedAbove } = boundary;
   const direction = (magnitudeOf(value) ?? 0) > (magnitudeOf(passes) ?? 0) ? "rises" : "falls";
   const others = otherChanges.map(([low, high]) => `between ${low} and ${high}`).join(", and ");
+  const untried =
+    untriedAbove === undefined ? "" : " Higher ones were not tried, since they add load to a saturated cluster.";
   return [
     `The scenario begins to fail when ${path} ${direction} to ${value}; it passes at ${passes}.`,
     ...(monotonic ? [] : [`The result is not monotonic: the outcome also changes ${others}.`]),
     ...reasonsAt(value),
+    `Values tried: ${values.join(", ")}.${untried}`,
   ];
 }
 
