@@ -45,6 +45,21 @@ test("report: entries that a snapshot skips have their lag, and the reads that m
   expect(report.checks[0]?.ok).toBe(false);
 });
 
+test("report: time to visible is exact although probes poll sparsely, also after a partition", async () => {
+  const scenario = {
+    name: "polls",
+    duration: "6s",
+    probes: { timeToVisible: { ratePerSecond: 3 } },
+    workloads: [{ clientRegion: "far", ratePerSecond: 1, mix: { eventualRead: 100 }, keys: WRITERS.keys }],
+    timeline: [{ at: "1s", for: "2s", fault: { kind: "partition", a: "far" } }],
+  };
+  const { report, truth } = await runWithTruth(scenario, { topology: twoRegions({ bytesPerSecond: 1e7 }), seed: 1 });
+  const found = report.regions.find(({ region }) => region === "far")?.timeToVisibleMs;
+  const { earliestMs } = truth.visibility("far", 6_000);
+  expect(Number(found?.min) / Math.min(...earliestMs)).toBeCloseTo(1, 2);
+  expect(Number(found?.max) / Math.max(...earliestMs)).toBeCloseTo(1, 2);
+});
+
 test("report: a peak inside a ramp is saturation, with its time", async () => {
   const ramp = [5, 15, 5, 1].map((ratePerSecond, i) => ({ at: `${20 * i}s`, ratePerSecond }));
   const { saturation } = await runOnThinLink(1, 100_000, { duration: "70s", workloads: [{ ...WRITERS, ramp }] });

@@ -36,7 +36,7 @@ export async function expectReportToBeTrue(seed: number): Promise<Report> {
       lost,
     ]);
     if (lost === 0) {
-      // The probe polls, and pauses for 5 ms between the polls of overdue writes.
+      // Where a journal has a gap or a poll failed, the first poll that showed the write counts.
       expectDistribution(
         `time to visible in ${region}`,
         row.timeToVisibleMs,
