@@ -124,11 +124,6 @@ export const SHIP_CREDIT_INTERVAL_MS = 10;
 export const SHIP_SILENCE_MS_MAX = 1000;
 /** Timeout for a source's response to the first pull, in ms: allows for a slow link's round trip and a busy source. */
 export const SHIP_FIRST_ANSWER_MS_MAX = 3000;
-/**
- * The same for a trial over the WAN while a backlog arrives, in ms. Its response is a whole window of entries, and on a thin link each
- * trial that is given up delays the next.
- */
-export const SHIP_BACKLOG_TRIAL_MS_MAX = 10_000;
 /** A relay whose own source has been silent this long, in ms, is by-passed over the WAN. */
 export const SHIP_RELAY_AGE_MS_MAX = 2000;
 /**

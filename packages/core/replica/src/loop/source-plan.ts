@@ -57,7 +57,7 @@ export class SourcePlan {
     const bound = epochs.sourceBound;
     if (bound !== null) {
       const only = bound.source === null ? [] : [bound.source];
-      return { byPreference: only, voters: [...voters, ...only], siblings, relays: [] };
+      return { byPreference: only, voters: [...voters, ...only], siblings, relays: [], laterSiblings: [] };
     }
     const byPreference = sourcesByPreference({
       self,
@@ -68,8 +68,11 @@ export class SourcePlan {
     });
     const isEpochNew = lastAnnounced !== null && currentEpoch(membership.lineage) < lastAnnounced.epoch;
     const hint = laterAt ?? leaderless.removalSource ?? (isEpochNew ? lastAnnounced.by : null);
-    return hint === null || hint === self
-      ? { byPreference, voters, siblings, relays: relaysOf(self, siblings) }
-      : { byPreference: [...new Set([hint, ...byPreference])], voters: [...voters, hint], siblings, relays: [] };
+    if (hint !== null && hint !== self) {
+      const hinted = [...new Set([hint, ...byPreference])];
+      return { byPreference: hinted, voters: [...voters, hint], siblings, relays: [], laterSiblings: [] };
+    }
+    const relays = relaysOf(self, siblings);
+    return { byPreference, voters, siblings, relays, laterSiblings: siblings.slice(relays.length + 1) };
   }
 }

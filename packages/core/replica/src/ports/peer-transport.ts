@@ -161,7 +161,7 @@ export type ShipLaneMessage =
       readonly subscription: number;
       /**
        * `overloaded`: it may serve soon, for example once it has installed a snapshot. `not_a_source`: it is shutting down, has
-       * a full disk, has diverged, or has promised a later epoch.
+       * a full disk, has diverged, has promised a later epoch, or pulls from a sibling that it would normally serve.
        */
       readonly reason: "overloaded" | "not_a_source";
     }

@@ -12,9 +12,7 @@ export interface SourceCandidates {
   readonly members: readonly DatacenterId[];
 }
 
-/**
- * A later sibling in the order is a source only as a last resort, so no cycle can form among learners that are served.
- */
+/** A later sibling in the order is a source only as a last resort, since it may be pulling from this learner. */
 export function sourcesByPreference(candidates: SourceCandidates): readonly DatacenterId[] {
   const { self, siblings, voters, leader, members } = candidates;
   const first = leader === null || !voters.includes(leader) ? voters : [leader, ...voters];

@@ -19,7 +19,6 @@ import {
   DURABLE_REPORT_REPEAT_MS,
   IDLE_PROVEN_AGE_MS_MAX,
   PROGRESS_TIMEOUT_MS_MAX,
-  SHIP_BACKLOG_TRIAL_MS_MAX,
   SHIP_CREDIT_BYTES,
   SHIP_CREDIT_INTERVAL_MS,
   SHIP_FIRST_ANSWER_MS_MAX,
@@ -58,6 +57,8 @@ export interface SourceList {
   readonly relays: readonly DatacenterId[];
   /** The learners of this region. */
   readonly siblings: readonly DatacenterId[];
+  /** The siblings to which this learner normally relays. */
+  readonly laterSiblings: readonly DatacenterId[];
 }
 
 /** Where the learner's log ends. */
@@ -104,9 +105,8 @@ export class SourceFollower {
   #wakeAtMs: InstantMs;
   #isIdle = false;
   #hasLostSource = false;
-  #voters: readonly DatacenterId[] = [];
-  #relays: readonly DatacenterId[] = [];
-  #siblings: readonly DatacenterId[] = [];
+  /** As of the last tick. */
+  #sources: SourceList = { byPreference: [], voters: [], relays: [], siblings: [], laterSiblings: [] };
   readonly #timeout = new ProgressTimeout();
   /** Until then it pulls only from its relays; null unless it needs a snapshot. */
   #awaitsRelayUntilMs: InstantMs | null = null;
@@ -147,6 +147,11 @@ export class SourceFollower {
     }
     this.#active = null;
     this.#trial = null;
+  }
+
+  /** Whether the source is a learner of this region that would normally pull from this one. */
+  get followsLaterSibling(): boolean {
+    return this.#active !== null && this.#sources.laterSiblings.includes(this.#active.source);
   }
 
   /** A source timed out, and none has delivered since. */
@@ -190,7 +195,7 @@ export class SourceFollower {
    * WAN once, to the relay.
    */
   wantsSnapshotFrom(source: DatacenterId, now: InstantMs): boolean {
-    if (this.#relays.length === 0 || this.#relays.includes(source)) {
+    if (this.#sources.relays.length === 0 || this.#sources.relays.includes(source)) {
       return true;
     }
     this.#awaitsRelayUntilMs ??= addMs(now, SNAPSHOT_RELAY_WAIT_MS);
@@ -204,7 +209,11 @@ export class SourceFollower {
       this.#trial = null;
     } else if (message.subscription === this.#active?.id) {
       const { source } = this.#active;
-      if (this.#awaitsRelayUntilMs !== null && message.reason === "overloaded" && this.#relays.includes(source)) {
+      if (
+        this.#awaitsRelayUntilMs !== null &&
+        message.reason === "overloaded" &&
+        this.#sources.relays.includes(source)
+      ) {
         this.#awaitsRelayUntilMs = addMs(now, SNAPSHOT_RELAY_WAIT_MS);
         // The subscription stays unanswered, so its pull is repeated until the relay can serve it.
         Object.assign(this.#active, { startedAtMs: now, heardAtMs: now, broughtAtMs: now });
@@ -238,7 +247,7 @@ export class SourceFollower {
   /** Credit waits for the next heartbeat unless the window needs it, or the source is a voter, which derives RPO exposure from it. */
   flushed(bytes: number, now: InstantMs): void {
     this.#creditBytes += bytes;
-    if (this.#active !== null && this.#voters.includes(this.#active.source)) {
+    if (this.#active !== null && this.#sources.voters.includes(this.#active.source)) {
       this.#creditDueAtMs = this.#creditedAtMs + SHIP_CREDIT_INTERVAL_MS;
     }
     if (this.#creditBytes >= SHIP_CREDIT_BYTES || now >= this.#creditDueAtMs) {
@@ -255,7 +264,7 @@ export class SourceFollower {
     const { durableIndex } = this.#options.position();
     const last = this.#reports.get(voter);
     const isDue = last?.durableIndex !== durableIndex || now - last.atMs >= DURABLE_REPORT_REPEAT_MS;
-    if (isDue && active !== null && active.source !== voter && !this.#siblings.includes(active.source)) {
+    if (isDue && active !== null && active.source !== voter && !this.#sources.siblings.includes(active.source)) {
       this.#reports.set(voter, { durableIndex, atMs: now });
       // The voter does not know this subscription, so it only records the index.
       this.#options.transport.send(voter, {
@@ -286,11 +295,9 @@ export class SourceFollower {
       return;
     }
     this.#wakeAtMs = addMs(now, SHIP_HEARTBEAT_INTERVAL_MS);
-    const { byPreference, voters, relays, siblings } = this.#options.sources(view.leader);
+    this.#sources = this.#options.sources(view.leader);
+    const { byPreference, voters, relays } = this.#sources;
     const sources = now < (this.#awaitsRelayUntilMs ?? now) && relays.length > 0 ? relays : byPreference;
-    this.#voters = voters;
-    this.#relays = relays;
-    this.#siblings = siblings;
     this.#leaveSilentSources(view, voters);
     this.#repeatUnansweredPulls(now);
     if (this.#active === null) {
@@ -312,13 +319,15 @@ export class SourceFollower {
   }
 
   /**
-   * While a voter's backlog arrives over the WAN, only a relay may take over: another source would resend what is in flight. A learner
-   * of another region is only a fallback. It may be behind itself, so that the backlog would never end.
+   * While a backlog arrives over the WAN, from a voter or through a sibling that stands in for the relay, only a relay may take over:
+   * another source would resend what is in flight. A learner of another region is only a fallback. It may be behind itself, so that
+   * the backlog would never end.
    */
   #candidates(sources: readonly DatacenterId[], { source, announcedIndex }: Subscription): readonly DatacenterId[] {
     const hasBacklog = announcedIndex > this.#options.position().receivedIndex;
-    const isRemoteVoter = this.#voters.includes(source) && !this.#siblings.includes(source);
-    return hasBacklog && isRemoteVoter && sources.includes(source) ? [...this.#relays, source] : sources;
+    const isRemoteVoter = this.#sources.voters.includes(source) && !this.#sources.siblings.includes(source);
+    const keepsSource = hasBacklog && (isRemoteVoter || this.followsLaterSibling);
+    return keepsSource && sources.includes(source) ? [...this.#sources.relays, source] : sources;
   }
 
   /**
@@ -337,7 +346,7 @@ export class SourceFollower {
     }
     const failed = sources.slice(0, sources.indexOf(active.source));
     const relays =
-      active.announcedIndex > position().receivedIndex ? failed.filter((it) => this.#relays.includes(it)) : [];
+      active.announcedIndex > position().receivedIndex ? failed.filter((it) => this.#sources.relays.includes(it)) : [];
     const early = ranking.first(now - asOfMs > SHIP_RELAY_AGE_MS_MAX ? failed : relays);
     return early === undefined ? null : { ...this.#pull(early, now), isEarly: true };
   }
@@ -395,10 +404,11 @@ export class SourceFollower {
     }
   }
 
+  /** During a backlog, a response over the WAN may wait in the same queue as the entries. */
   #hasTimedOut(trial: Subscription, now: InstantMs): boolean {
     const hasBacklog = (this.#active?.announcedIndex ?? 0) > this.#options.position().receivedIndex;
-    return hasBacklog && !this.#siblings.includes(trial.source)
-      ? now - trial.heardAtMs > SHIP_BACKLOG_TRIAL_MS_MAX
+    return hasBacklog && !this.#sources.siblings.includes(trial.source)
+      ? now - trial.heardAtMs > this.#timeout.durationMs
       : isSilent(trial, now, SHIP_SILENCE_MS_MAX);
   }
 

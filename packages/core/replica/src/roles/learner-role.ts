@@ -119,13 +119,17 @@ export class LearnerRole implements CommittedLog {
   }
 
   get wakeAtMs(): InstantMs {
-    // Free space starts an iteration.
+    // A paused learner needs no timer: the replica runs a loop iteration when disk space becomes free.
     return this.#isPaused ? createInstantMs(Number.POSITIVE_INFINITY) : this.#follower.wakeAtMs;
   }
 
   /** Whether the learner lacks entries that it knows of, and is not receiving them. */
   get isStalled(): boolean {
     return this.#receivedIndex < this.#commitIndex && this.#follower.hasLostSource;
+  }
+
+  get followsLaterSibling(): boolean {
+    return this.#follower.followsLaterSibling;
   }
 
   /** NaN unless every entry known to be committed has been received. */

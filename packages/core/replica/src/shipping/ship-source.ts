@@ -220,8 +220,9 @@ export class ShipSource {
     const entries = log.entries(subscription.nextIndex, log.shippableIndex, bytesMax);
     const commitAtMs = entries.map((entry) => this.#options.commitTimes.at(entry.index));
     const sizeBytes = entries.reduce((sum, entry) => sum + entry.frame.length, 0);
-    const isLarge = sizeBytes > SHIP_UNANNOUNCED_BYTES_MAX;
-    if (isLarge && subscription.announcedIndex < subscription.nextIndex) {
+    // A heartbeat also precedes the first entries, so that even on a thin link the learner soon knows that this source is alive.
+    const needsHeartbeat = sizeBytes > SHIP_UNANNOUNCED_BYTES_MAX || subscription.announcedIndex === 0;
+    if (needsHeartbeat && subscription.announcedIndex < subscription.nextIndex) {
       this.#send(subscription, { entries: [], commitAtMs: [] }, state);
     }
     subscription.creditBytes -= sizeBytes;

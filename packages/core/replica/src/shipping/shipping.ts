@@ -111,7 +111,8 @@ export class Shipping {
       roles().isChangeRequested ||
       gracefulShutdown.isInProgress ||
       participation.isFallingBehind ||
-      participation.isFetching
+      participation.isFetching ||
+      this.#couldFormCycle
     ) {
       this.#entries.stop(this.#refusal);
     } else if (this.#entries.hasLearners) {
@@ -160,6 +161,15 @@ export class Shipping {
     this.#snapshots.closeAll();
   }
 
+  /**
+   * A learner that pulls from a later sibling serves no other learner. Every cycle among siblings would contain such a learner, and
+   * in a cycle each one waits for entries that the previous one only announces.
+   */
+  get #couldFormCycle(): boolean {
+    const { role } = this.#options.roles();
+    return role.kind === "learner" && role.followsLaterSibling;
+  }
+
   /** A replica that fetches or installs a snapshot can serve it soon, so its siblings need not fetch it across the WAN too. */
   get #refusal(): Refusal {
     const { participation, roles } = this.#options;
@@ -194,7 +204,7 @@ export class Shipping {
     }
     // A claimant needs what was promised to it, also from a log without an entry of the epoch that this replica last joined.
     const isOfUse = participation.part.kind === "frozen" || (membership.knowsItsEpoch && pull.epoch === role.epoch);
-    if (!isOfUse || !participation.isSourceFor(learner)) {
+    if (!isOfUse || !participation.isSourceFor(learner) || this.#couldFormCycle) {
       return { kind: "refuse", reason: this.#refusal };
     }
     switch (place.kind) {
