@@ -31,7 +31,7 @@ export const FLUSH_JITTER_SHARE = 0.5;
 /** Each disk draws one size of log files, in bytes: from a few groups, so that it often rolls over, to many blocks with tail copies. */
 export const LOG_FILE_BYTES_CHOICES: readonly number[] = [1_000, 6_000, 20_000, 100_000];
 
-/** The check of the catch-up rate. It takes 16 s of virtual time, so only one seed in `seeds` has it. */
+/** The check of the catch-up rate. It takes about 16 s of virtual time, so only one seed in `seeds` has it. */
 export const CATCH_UP = {
   seeds: 2,
   valueBytes: 10_000,
@@ -42,11 +42,14 @@ export const CATCH_UP = {
   burstEveryMs: 10,
   /** Long enough for the learners to give up their sources. */
   cutMs: 2_000,
-  /** Until the learners are back with their relay, and what they pulled from other sources meanwhile has arrived. */
-  reconnectMs: 5_000,
+  /**
+   * A change of source sends a window of entries twice, so the rate is measured once the sources have stayed the same for this
+   * long: longer than a learner waits for a source that is down.
+   */
+  settledMs: 3_500,
+  /** Time to find the final sources: a learner may first wait for two voters that are down, and for one more on trial. */
+  reconnectMsMax: 12_000,
   measuredMs: 8_000,
-  /** A relay that still pulls from a learner of another region returns to a voter, and discards what that learner has in flight. */
-  sourceChangeMs: 1_500,
   inFlightEntriesMax: 2,
   /** Of the expected rate. Entries arrive in batches, and the link also carries heartbeats. */
   shareMin: 0.8,

@@ -1,6 +1,6 @@
 // Liveness under load: once a link's capacity exceeds the demand, the backlog behind it shrinks at about their difference. The
 // faults of a run leave backlogs that drain in a round trip, so this builds one behind a thin link.
-import { mustExist } from "@kvorum/base";
+import { type DatacenterId, mustExist } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
 import type { Operation } from "@kvorum/kv";
 import type { Replica } from "@kvorum/replica";
@@ -59,16 +59,23 @@ export async function checkCatchUpRate({
     healAll: true,
     changes: [{ ...link, bandwidthBytesPerSecond: CATCH_UP.capacityBytesPerSecond }],
   });
-  await writeFor(CATCH_UP.reconnectMs, everyMs);
-  const before = { backlog: backlogOf(behind, leader), commitIndex: leader.status.commitIndex };
   const preferred = [...leader.status.configuration.voters, ...behind.map(({ status }) => status.datacenter)];
-  const isOnFallback = behind.some(
-    ({ status }) => status.shipSource !== null && !preferred.includes(status.shipSource),
-  );
+  const sourcesOf = (): readonly (DatacenterId | null)[] => behind.map(({ status }) => status.shipSource);
+  const healedAtMs = timeline.nowMs;
+  for (let changedAtMs = healedAtMs; timeline.nowMs < changedAtMs + CATCH_UP.settledMs; ) {
+    const earlier = sourcesOf();
+    await writeFor(everyMs, everyMs);
+    const isSettled = sourcesOf().every((source, i) => source === earlier[i] && preferred.some((it) => it === source));
+    changedAtMs = isSettled ? changedAtMs : timeline.nowMs;
+    if (changedAtMs > healedAtMs + CATCH_UP.reconnectMsMax) {
+      const message = `${CATCH_UP.reconnectMsMax} ms after a partition, ${region} has not settled on a voter as its source; its learners pull from ${sourcesOf().join(", ")}`;
+      return [{ judge: "catch-up-rate", message }];
+    }
+  }
+  const before = { backlog: backlogOf(behind, leader), commitIndex: leader.status.commitIndex };
   await writeFor(CATCH_UP.measuredMs, everyMs);
   const shrunk = before.backlog - backlogOf(behind, leader);
-  const usefulMs = CATCH_UP.measuredMs - (isOnFallback ? CATCH_UP.sourceChangeMs : 0);
-  const carried = (CATCH_UP.capacityBytesPerSecond * usefulMs) / 1e3 / CATCH_UP.valueBytes;
+  const carried = (CATCH_UP.capacityBytesPerSecond * CATCH_UP.measuredMs) / 1e3 / CATCH_UP.valueBytes;
   const expected = Math.min(
     before.backlog - CATCH_UP.inFlightEntriesMax,
     carried - (leader.status.commitIndex - before.commitIndex),
