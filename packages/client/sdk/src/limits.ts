@@ -130,3 +130,9 @@ assert(OPERATIONS_IN_FLIGHT_MAX <= COMMIT_WINDOW_MAX, "commits in flight fit the
 assert(SESSION_STUCK_MS < TIMEOUT_MS_DEFAULT, "an operation outlives a stuck session by default");
 assert(POLL_SWEEP_MS < TIME_UNHEARD_MS_MAX, "a check that is a little late counts in full");
 assert(DEADLINE_SWEEP_MS * 20 <= TIMEOUT_MS_DEFAULT, "deadlines are looked after often enough");
+
+/** A frame's outcomes are split only into parts of at least this many: a batch costs the cluster as much as dozens of operations. */
+export const OUTCOMES_PER_PART_MIN = 64;
+
+/** A frame is split if it answers more than this share of the operations in flight. Below it, the node has enough other work. */
+export const SPLIT_SHARE_MIN = 0.75;

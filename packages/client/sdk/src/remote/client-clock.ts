@@ -2,7 +2,11 @@
 import { realTime } from "@kvorum/runtime";
 
 /** The production clock. It keeps running while a test runner fakes timers. */
-export const SYSTEM_CLOCK: ClientClock = createClientClock({ ...realTime, performance: { now: realTime.nowMs } });
+export const SYSTEM_CLOCK: ClientClock = {
+  ...createClientClock({ ...realTime, performance: { now: realTime.nowMs } }),
+  // A tick that is requested by a microtask runs once the microtask queue is empty.
+  callAfterMicrotasks: (callback) => void Promise.resolve().then(() => realTime.nextTick?.(callback)),
+};
 
 /** Harmless after the timer has fired. */
 export type CancelTimer = () => void;
@@ -14,6 +18,11 @@ export interface ClientClock {
   callAfter(delayMs: number, callback: () => void, options?: { readonly unref: boolean }): CancelTimer;
   /** Calls back in a later iteration of the event loop. */
   callSoon(callback: () => void): void;
+  /**
+   * Calls back when the code that awaited a promise resolved just before has run, and before any I/O. Absent on virtual time,
+   * where that code takes no time.
+   */
+  readonly callAfterMicrotasks?: ((callback: () => void) => void) | undefined;
 }
 
 interface Timers extends Pick<typeof globalThis, "setTimeout" | "clearTimeout" | "setImmediate"> {

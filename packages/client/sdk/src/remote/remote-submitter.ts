@@ -248,7 +248,7 @@ export class RemoteSubmitter implements Submitter {
     }
     const session: Session = new Session({
       target,
-      clock: { nowMs: () => this.#clock.now(), callSoon: (callback) => this.#timers.callSoon(callback) },
+      clock: { ...this.#timers, nowMs: () => this.#clock.now() },
       handlers: {
         onOutcome: (pending, outcome) => this.#onOutcome(pending, outcome, target),
         onEnd: (end) => this.#onSessionEnd(target, end),

@@ -3,10 +3,20 @@
 //
 // Batching adapts without a timer: a single operation is sent immediately, and a busier process has longer iterations
 // and larger frames.
+//
+// Callers that each wait for an outcome before their next operation would form a single batch, which is at either the client
+// or the node while the other is idle. So a frame with most of the outcomes in flight is delivered in two parts, and the
+// operations that follow from the first part are sent before the second is delivered.
 import { type DatacenterId, KvorumError, recreated } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
-import type { SessionStream } from "@kvorum/protocol";
-import { LIVENESS_TIMEOUT_MS, SESSION_SILENT_MS, SESSION_STUCK_MS } from "../limits.ts";
+import type { OutcomeItem, SessionStream } from "@kvorum/protocol";
+import {
+  LIVENESS_TIMEOUT_MS,
+  OUTCOMES_PER_PART_MIN,
+  SESSION_SILENT_MS,
+  SESSION_STUCK_MS,
+  SPLIT_SHARE_MIN,
+} from "../limits.ts";
 import type { ClientClock } from "./client-clock.ts";
 import type { PendingOperation } from "./pending-operation.ts";
 import type { RemoteDatacenter } from "./remote-datacenter.ts";
@@ -35,12 +45,14 @@ export class Session {
   readonly datacenter: DatacenterId;
   readonly #target: RemoteDatacenter;
   readonly #handlers: SessionHandlers;
-  readonly #clock: Pick<ClientClock, "nowMs" | "callSoon">;
+  readonly #clock: ClientClock;
   readonly #stream: SessionStream;
   #unanswered = new Map<number, PendingOperation>();
   /** How many of those are not long polls, and so expect a prompt response. */
   #unansweredSoon = 0;
   #unsent: { readonly requestId: number; readonly operation: Operation }[] = [];
+  /** Received and not yet delivered; held for at most the rest of the event loop iteration. */
+  #secondPart: readonly OutcomeItem[] = [];
   #requestIdNext = 1;
   #ended = false;
   /** When the node was last heard from, or when the wait for it began. */
@@ -52,7 +64,7 @@ export class Session {
   constructor(options: {
     readonly target: RemoteDatacenter;
     readonly handlers: SessionHandlers;
-    readonly clock: Pick<ClientClock, "nowMs" | "callSoon">;
+    readonly clock: ClientClock;
   }) {
     this.datacenter = options.target.datacenter;
     this.#target = options.target;
@@ -117,6 +129,7 @@ export class Session {
       return;
     }
     this.close();
+    this.#deliverSecondPart();
     const lost = [...this.#unanswered.values()];
     for (const pending of lost) {
       this.#drop(pending);
@@ -153,10 +166,44 @@ export class Session {
     }
   }
 
-  #receive(outcomes: readonly { readonly requestId: number; readonly outcome: Outcome }[]): void {
+  #receive(outcomes: readonly OutcomeItem[]): void {
     this.#heardAtMs = this.#clock.nowMs();
     this.#hasOverdueResponses = false;
     this.#liveness = { status: "unknown" };
+    this.#deliverSecondPart();
+    const { callAfterMicrotasks } = this.#clock;
+    if (callAfterMicrotasks === undefined) {
+      this.#deliver(outcomes);
+      return;
+    }
+    const isSplit =
+      outcomes.length >= 2 * OUTCOMES_PER_PART_MIN && outcomes.length > SPLIT_SHARE_MIN * this.#unansweredSoon;
+    const firstCount = isSplit ? outcomes.length >> 1 : outcomes.length;
+    const unsentBefore = this.#unsent.length;
+    this.#secondPart = outcomes.slice(firstCount);
+    this.#deliver(outcomes.slice(0, firstCount));
+    callAfterMicrotasks(() => {
+      // Independent requests, as a web server's, are followed by none, and gain nothing from a delay.
+      const hasFollowUps = this.#unsent.length - unsentBefore >= firstCount / 2;
+      if (hasFollowUps) {
+        // Flushed now, they reach the socket before the event loop runs anything else.
+        this.#flush();
+      } else {
+        this.#deliverSecondPart();
+      }
+    });
+    if (isSplit) {
+      this.#clock.callSoon(() => this.#deliverSecondPart());
+    }
+  }
+
+  #deliverSecondPart(): void {
+    const outcomes = this.#secondPart;
+    this.#secondPart = [];
+    this.#deliver(outcomes);
+  }
+
+  #deliver(outcomes: readonly OutcomeItem[]): void {
     for (const { requestId, outcome } of outcomes) {
       const pending = this.#unanswered.get(requestId);
       if (pending !== undefined) {
