@@ -146,12 +146,16 @@ export class KvSession {
   ): Promise<KvCommitResult | KvCommitError> {
     const timeoutMs = this.timeoutOf(options);
     const { database } = this;
-    const outcome = await this.submit(call, {
+    const { checks, mutations, enqueues } = write;
+    const commit = {
       kind: "commit",
-      write: { commitId: null, ...write, database },
+      write: { commitId: null, checks, mutations, enqueues, database },
       timeoutMs,
-      ...(hasTimes(write) && { timesFromMs: createWallMs(fromMs) }),
-    });
+    } as const;
+    const outcome = await this.submit(
+      call,
+      hasTimes(write) ? { ...commit, timesFromMs: createWallMs(fromMs) } : commit,
+    );
     if (outcome.kind === "check_failed") {
       return { ok: false };
     }

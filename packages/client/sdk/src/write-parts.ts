@@ -44,7 +44,8 @@ export function gatherSet(
     const expireAtMs = expireAtMsFrom(expireIn, nowMs);
     const { key: encodedKey, versionstamped } = encodeSetKey(key);
     const kind = versionstamped ? "set_versionstamped" : "set";
-    return { kind, key: encodedKey, value: encoded, ...(expireAtMs === undefined ? {} : { expireAtMs }) };
+    const mutation = { kind, key: encodedKey, value: encoded } as const;
+    return expireAtMs === undefined ? mutation : { ...mutation, expireAtMs };
   };
 }
 

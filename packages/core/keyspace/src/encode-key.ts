@@ -14,8 +14,8 @@ import {
 } from "./key-format.ts";
 import { KEY_BIGINT_BYTES_MAX } from "./limits.ts";
 
-/** Below this many characters a loop over ASCII is quicker than TextEncoder. */
-const SHORT_TEXT_CHARACTERS = 48;
+/** Numbers and plain ASCII strings, the usual parts, are written straight into the key. Others are encoded beforehand. */
+type PreparedPart = number | string | Uint8Array;
 
 const utf8Encoder = new TextEncoder();
 
@@ -24,15 +24,32 @@ const utf8Encoder = new TextEncoder();
  * @throws KvorumError invalid_argument — a part of an unsupported type, or a bigint of more than 255 bytes
  */
 export function encodeKey(key: Key): Uint8Array {
-  return concatBytes(key.map(encodePart));
+  const parts = key.map(preparePart);
+  const encoded = new Uint8Array(parts.reduce((sum: number, part) => sum + sizeOf(part), 0));
+  let offset = 0;
+  for (const part of parts) {
+    if (typeof part === "number") {
+      writeNumber(part, encoded, offset);
+    } else if (typeof part === "string") {
+      writePlainAscii(part, encoded, offset);
+    } else {
+      encoded.set(part, offset);
+    }
+    offset += sizeOf(part);
+  }
+  return encoded;
 }
 
-function encodePart(part: KeyPart): Uint8Array {
+function sizeOf(part: PreparedPart): number {
+  return typeof part === "number" ? 1 + NUMBER_BYTES : part.length + (typeof part === "string" ? 2 : 0);
+}
+
+function preparePart(part: KeyPart): PreparedPart {
   switch (typeof part) {
     case "string":
-      return encodeEscaped(TAG.string, encodeUtf8(part));
+      return isPlainAscii(part) ? part : encodeEscaped(TAG.string, utf8Encoder.encode(part));
     case "number":
-      return encodeNumber(part);
+      return part;
     case "bigint":
       return encodeBigint(part);
     case "boolean":
@@ -65,38 +82,41 @@ function encodeEscaped(tag: number, bytes: Uint8Array): Uint8Array {
   return encoded;
 }
 
-function encodeUtf8(text: string): Uint8Array {
-  if (text.length > SHORT_TEXT_CHARACTERS) {
-    return utf8Encoder.encode(text);
-  }
-  const bytes = new Uint8Array(text.length);
+/** Whether each character is one byte that needs no escape. */
+function isPlainAscii(text: string): boolean {
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
-    if (unit >= 0x80) {
-      return utf8Encoder.encode(text);
+    if (unit === 0 || unit >= 0x80) {
+      return false;
     }
-    bytes[i] = unit;
   }
-  return bytes;
+  return true;
 }
 
-function encodeNumber(value: number): Uint8Array {
-  const encoded = new Uint8Array(1 + NUMBER_BYTES);
-  encoded[0] = TAG.number;
+/** The terminating zero is already there. */
+function writePlainAscii(text: string, target: Uint8Array, offset: number): void {
+  target[offset] = TAG.string;
+  for (let i = 0; i < text.length; i++) {
+    target[offset + 1 + i] = text.charCodeAt(i);
+  }
+}
+
+function writeNumber(value: number, target: Uint8Array, offset: number): void {
+  const start = offset + 1;
+  target[offset] = TAG.number;
   if (Number.isNaN(value)) {
     // NaN bit patterns are engine-specific: a key must not depend on them.
-    encoded[1] = 0x7f;
-    encoded[2] = 0xf8;
+    target[start] = 0x7f;
+    target[start + 1] = 0xf8;
   } else {
-    writeFloat64(value, encoded, 1);
+    writeFloat64(value, target, start);
   }
-  const first = encoded[1] ?? 0;
+  const first = target[start] ?? 0;
   if (first >= SIGN_BIT) {
-    complement(encoded, 1);
+    complement(target, start, start + NUMBER_BYTES);
   } else {
-    encoded[1] = first ^ SIGN_BIT;
+    target[start] = first ^ SIGN_BIT;
   }
-  return encoded;
 }
 
 function encodeBigint(value: bigint): Uint8Array {

@@ -38,8 +38,8 @@ export const ESCAPE = 0xff;
 export const AFTER_EVERY_PART = 0xff;
 
 /** Flips every bit from offset `from` on, in place, so that negative numbers of larger magnitude sort first. */
-export function complement(bytes: Uint8Array, from: number): void {
-  for (let i = from; i < bytes.length; i++) {
+export function complement(bytes: Uint8Array, from: number, end: number = bytes.length): void {
+  for (let i = from; i < end; i++) {
     bytes[i] = (bytes[i] as number) ^ 0xff;
   }
 }

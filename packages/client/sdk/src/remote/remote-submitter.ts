@@ -269,8 +269,13 @@ export class RemoteSubmitter implements Submitter {
     }
     assert(sequence !== null, "an admitted commit has its sequence");
     const commitId = { clientId: this.clientId, sequence, finishedBelow: this.#sequence.finishedBelow };
+    const write = { ...operation.write, commitId };
+    // A rest pattern is slow, so it is used only where there is an encoded command to drop: that lacks the commit id.
+    if (operation.command === undefined) {
+      return { ...operation, write, timeoutMs };
+    }
     const { command: _command, ...commit } = operation;
-    return { ...commit, write: { ...operation.write, commitId }, timeoutMs };
+    return { ...commit, write, timeoutMs };
   }
 
   #onOutcome(pending: PendingOperation, outcome: Outcome, target: RemoteDatacenter): void {

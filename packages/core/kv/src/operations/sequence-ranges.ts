@@ -19,6 +19,12 @@ export class SequenceRanges {
   }
 
   add(sequence: number): void {
+    // Nearly every commit extends the newest range, which needs one copy instead of five.
+    const newest = this.#ranges.at(-1);
+    if (newest?.last === sequence - 1) {
+      this.#ranges = this.#ranges.with(-1, { first: newest.first, last: sequence });
+      return;
+    }
     if (includesSequence(this.#ranges, sequence)) {
       return;
     }
