@@ -139,13 +139,16 @@ function describe({ paint }: CliContext, { beside, rows, skipped }: BenchReport)
     { title: beside, align: "right" },
     { title: "ratio", align: "right" },
   ];
-  const cells = rows.map(({ name, unit, value, floor, ratio }) => [
+  const cells = rows.map(({ name, unit, value, floor, ratio, isAboutLevel }) => [
     name,
     `${formatMetric(value)} ${unit}`,
     floor === null ? "" : `${formatMetric(floor)} ${unit}`,
-    ratio === null ? "" : `${ratio.toFixed(2)} ×`,
+    ratio === null ? "" : `${isAboutLevel ? "about level, " : ""}${ratio.toFixed(2)} ×`,
   ]);
-  const notes = skipped.map((sentence) => `skipped: ${sentence}\n`).join("");
+  const legend = rows.some(({ isAboutLevel }) => isAboutLevel)
+    ? "about level: the ratios of the rounds fell on both sides of 1\n"
+    : "";
+  const notes = legend + skipped.map((sentence) => `skipped: ${sentence}\n`).join("");
   return { document: { beside, rows, skipped }, text: `${formatTable(columns, cells, paint)}${notes}` };
 }
 

@@ -10,6 +10,8 @@ export interface BenchRow {
   readonly floor: number | null;
   /** value / floor. */
   readonly ratio: number | null;
+  /** Present if the ratios of the interleaved rounds fell on both sides of 1, so that the run shows no difference. */
+  readonly isAboutLevel?: true;
 }
 
 export interface BenchReport {

@@ -47,8 +47,8 @@ export interface SideBySidePlan {
   /** Interleaved windows per side: odd, since the median is reported. */
   readonly rounds: number;
   /**
-   * Operations per side before each level, at 1 in flight and at more. The JIT counts operations, not seconds, and needs over
-   * 10,000 lone ones.
+   * Operations per side before each level, at 1 in flight and at more. V8 optimizes a function after a number of calls, not of
+   * seconds: at 1 in flight, the write path reaches its full speed only after more than 10,000 operations.
    */
   readonly warmOperations?: { readonly alone: number; readonly together: number };
 }

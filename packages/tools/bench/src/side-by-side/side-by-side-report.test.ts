@@ -36,3 +36,18 @@ test("sideBySideReport: without the peer a result has no baseline, and the repor
     expect(row).toMatchObject({ floor: null, ratio: null });
   }
 });
+
+test("sideBySideReport: a ratio is about level only if its rounds fall on both sides of 1", () => {
+  const kvorum = [roundsOf(700, 1_200, 1_400), roundsOf(1_010, 1_020, 1_030), roundsOf(900, 950, 990)];
+  const peer = kvorum.map(() => roundsOf(1_000, 1_000, 1_000));
+  const { rows } = sideBySideReport([{ operation: "set", name: "set", levels: [1, 16, 64], kvorum, peer }], {
+    beside: "peer",
+    skipped: [],
+  });
+  expect(rows.filter(({ isAboutLevel }) => isAboutLevel).map(({ name }) => name)).toEqual([
+    "set, 1 in flight",
+    "set, 1 in flight, p50",
+    "set, 1 in flight, p99",
+  ]);
+  expect(rows[0]?.ratio).toBe(1.2);
+});

@@ -1,6 +1,6 @@
 // The report of two interleaved programs: each kvorum result next to the peer's.
 import { assert, mustExist } from "@kvorum/base";
-import { type BenchReport, comparedRows } from "../bench-row.ts";
+import { type BenchReport, type BenchRow, comparedRows } from "../bench-row.ts";
 import type { Rate } from "../closed-loop.ts";
 import type { SideRounds } from "./measure-side-by-side.ts";
 
@@ -9,18 +9,17 @@ export function sideBySideReport(
   rounds: readonly SideRounds[],
   { beside, skipped }: Pick<BenchReport, "beside" | "skipped">,
 ): BenchReport {
-  return {
-    beside,
-    rows: rounds.flatMap(({ name, levels, kvorum, peer }) =>
-      comparedRows({
-        what: name,
-        levels,
-        rates: kvorum.map(medianRate),
-        baselines: peer?.map(medianRate) ?? null,
-      }),
-    ),
-    skipped,
-  };
+  return { beside, rows: rounds.flatMap(rowsOf), skipped };
+}
+
+function rowsOf({ name, levels, kvorum, peer }: SideRounds): readonly BenchRow[] {
+  const rowsFrom = (pick: (rates: readonly Rate[]) => Rate): readonly BenchRow[] =>
+    comparedRows({ what: name, levels, rates: kvorum.map(pick), baselines: peer?.map(pick) ?? null });
+  const byRound = (kvorum[0] ?? []).map((_, round) => rowsFrom((rates) => mustExist(rates[round], `round ${round}`)));
+  return rowsFrom(medianRate).map((row, i) => {
+    const ratios = byRound.flatMap((rows) => rows[i]?.ratio ?? []);
+    return Math.min(...ratios) <= 1 && Math.max(...ratios) >= 1 ? { ...row, isAboutLevel: true } : row;
+  });
 }
 
 export function medianRate(rates: readonly Rate[]): Rate {
