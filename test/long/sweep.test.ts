@@ -64,6 +64,33 @@ test("sweep: --find lands at bandwidth divided by bytes per write", { tags: ["fu
   expect(written(workplace, "html")).toMatch(/Values tried: 2, 5.6, [\d., ]+ Higher ones were not tried/);
 });
 
+test("sweep: --find says how much growth an objective survives, although it allows saturation", {
+  tags: ["full"],
+}, async () => {
+  await using workplace = new Workplace();
+  const counts = [10, 25, 5, 5, 5, 5].map((count, i) => `${1_777_939_200 + 5 * i},${count}`);
+  writeFileSync(join(workplace.directory, "writes.csv"), counts.join("\n"));
+  writeFileSync(
+    join(workplace.directory, "pair.yaml"),
+    `${SCENARIO.replace("duration: 10s\n", "").replace("east, ratePerSecond: 5", "west, ramp: { file: writes.csv, per: 5s }")}
+expectations: [{ metric: timeAboveMs, of: replicationLagMs, region: east, threshold: 1s, atMost: 8s }]`,
+  );
+  const { stdout } = await workplace.run(
+    "sweep",
+    "pair",
+    "--find",
+    "workloads.0.ramp.multiplier=1..4",
+    "--seeds",
+    "1..1",
+  );
+  // At 3.2 times, the peak sends 16 writes a second. Lag passes 1 s after 2.6 s. The 31 writes that wait at its end drain at 6.7 a
+  // second, so a write waits under 1 s again after 3.2 s, and is applied 1 s later: 6.6 s in all. At 3.6 times, it is 8.5 s.
+  const [, multiplier] =
+    /The objective survives ([\d.]+) times the traffic in the file, which is \d+% growth/.exec(stdout) ?? [];
+  expect(Number(multiplier)).toSatisfy((it: number) => it > 3.2 && it < 3.6);
+  expect(stdout).toContain("ok, saturated");
+});
+
 test("sweep: --placement ranks the region of the clients first", { tags: ["full"] }, async () => {
   await using workplace = createWorkplace("east");
   const { stdout } = await workplace.run("sweep", "pair", "--placement");

@@ -10,6 +10,7 @@ import {
   type Boundary,
   findBoundary,
   findingsOf,
+  isPassing,
   magnitudeOf,
   orderPoints,
   predictCapacity,
@@ -90,8 +91,7 @@ async function execute(plan: SweepPlan, runner: PointRunner): Promise<Outcome> {
   }
   const evaluate = async (values: readonly SettingValue[]): Promise<readonly boolean[] | null> => {
     const points = await runner.run(values.map((value) => ({ [plan.path]: value })));
-    // A saturated point meets a bound on lag only because the run is short.
-    return points?.map(({ ok, saturated }) => ok && !saturated) ?? null;
+    return points?.map(isPassing) ?? null;
   };
   const boundary = await findBoundary(plan.range, evaluate, () => predictCapacity(runner.finished, plan.path));
   return { complete: boundary !== null, boundary };

@@ -7,6 +7,10 @@ import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 export const DURATION_MS_MAX = 7 * 24 * 3_600_000;
 /** Operations per second of one workload, including its phase's load factor: far more than one leader can serve. */
 export const RATE_PER_SECOND_MAX = 1_000_000;
+/** Per second, of all workloads together: several times what a leader serves. A simulated second of either takes about 20 s and 1 GB. */
+export const WRITE_RATE_MAX = { writes: 100_000, bytes: 250e6 } as const;
+/** Bytes of stored values from which a run on virtual time is sampled, and the most that it takes if it cannot be. Memory is about three times that. */
+export const STORED_BYTES = { sampledMin: 500e6, max: 4e9 } as const;
 /** The most that a run of every operation can take. */
 export const UNSCALED = {
   /** Probes count as operations only beyond this duration. */

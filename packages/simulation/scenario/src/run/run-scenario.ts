@@ -34,6 +34,7 @@ import { ScenarioClock } from "../sampling/scenario-clock.ts";
 import { intervalIn, isRecordedAt, planRun, type RunPlan } from "../schema/run-plan.ts";
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
+import { requireMemory } from "../schema/volume.ts";
 import { Timeline } from "../timeline/timeline.ts";
 import { collectTraces } from "../traces/collect-traces.ts";
 import { buildReport } from "./build-report.ts";
@@ -77,6 +78,8 @@ export async function runScenario(options: RunOptions): Promise<Report> {
   checkScenarioRegions(options.scenario, options.cluster.topology);
   if (options.cluster.sampling === undefined) {
     requireScale(options.scenario, 1);
+  } else if (!options.scenario.sampling.startsWith("by_") || options.play !== undefined) {
+    requireMemory(options.scenario.workloads, planRun(options.scenario));
   }
   const run = new Run(options);
   return await run.execute();

@@ -128,7 +128,7 @@ function readRamp(source: Source, lengthMs: number): RampFile {
   const { ramp, table, stepMs, startMs, endMs } = source;
   const timeText = (atMs: number): string => formatTimestamp({ atMs, offsetMs: table.offsetMs });
   if (startMs < (table.rows[0]?.atMs ?? 0) || startMs >= endMs || startMs + lengthMs > endMs + stepMs / 2) {
-    const needed = `${timeText(startMs)} to ${timeText(startMs + Math.max(0, lengthMs))}`;
+    const needed = startMs >= endMs ? timeText(startMs) : `${timeText(startMs)} to ${timeText(startMs + lengthMs)}`;
     refuse(
       ramp,
       `${coverageText(source)}, but the run needs ${needed}; change from or the duration, or set rampRepeatsEvery`,

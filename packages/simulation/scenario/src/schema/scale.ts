@@ -1,9 +1,10 @@
 // Decides whether a scenario is sampled: a run that is too large to simulate whole estimates its results from parts of it.
-import { SAMPLED_OPERATIONS_MIN, UNSCALED, VISIBILITY_PROBE_READS } from "../limits.ts";
+import { SAMPLED_OPERATIONS_MIN, STORED_BYTES, UNSCALED, VISIBILITY_PROBE_READS } from "../limits.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { sizesFrom } from "../workload/value-sizes.ts";
 import type { CheckedScenario, ReportProblem } from "./checked-scenario.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
+import { storedBytesOf } from "./volume.ts";
 
 /** What a stored key takes in memory beside its value, in bytes. */
 const KEY_BYTES = 100;
@@ -26,7 +27,9 @@ export function scalingOf(checked: Sized): Scaling {
   const preloadShare = preloadShareOf(scenario);
   const scale = Math.ceil(Math.max(excess, 1 / preloadShare));
   const isLarge =
-    excess > 1 || operations > SAMPLED_OPERATIONS_MIN[plan.totalMs > UNSCALED.durationMsMax ? "long" : "short"];
+    excess > 1 ||
+    storedBytesOf(scenario.workloads, plan) > STORED_BYTES.sampledMin ||
+    operations > SAMPLED_OPERATIONS_MIN[plan.totalMs > UNSCALED.durationMsMax ? "long" : "short"];
   if (isLarge && scenario.scale === undefined && scenario.workloads.every(({ kind }) => kind === "kv")) {
     return { scale, sampling: "by_size" };
   }

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { loadScenario } from "../run/load-scenario.ts";
 import { MINIMAL, problemsOf } from "../testing/minimal-scenario.ts";
+import { runText } from "../testing/run-text.ts";
 
 /** The workload of MINIMAL with one line replaced. */
 function workloadBut(line: string, instead: string): string {
@@ -28,6 +29,16 @@ test.for([
     "x.yaml:4:5: workloads[0]: 2000000 operations per second with the load of its phase, the limit is 1000000",
   ],
   [
+    "a million writes a second",
+    workloadBut("ratePerSecond: 10", "ratePerSecond: 1000000"),
+    "workloads: their peaks add up to 1,000,000 writes a second, and the limit is 100,000 writes",
+  ],
+  [
+    "a gigabyte of values a second",
+    workloadBut("ratePerSecond: 10", "ratePerSecond: 20000\n    valueSizeBytes: 50000"),
+    "workloads: their peaks add up to 1.0 GB a second, and the limit is 250 MB",
+  ],
+  [
     "a level beside a mix that has its own",
     workloadBut("    keys", "    readConsistency: session\n    keys"),
     "x.yaml:7:22: workloads[0].readConsistency: a mix sets its own read consistency",
@@ -44,6 +55,14 @@ test.for([
   ],
 ] as const)("checkScenario: %s is refused", ([, text, message]) => {
   expect(problemsOf(text)).toEqual([expect.stringContaining(message)]);
+});
+
+test("checkScenario: few writes whose values would not fit in memory are sampled, and refused with a scale of 1", async () => {
+  const text = workloadBut("ratePerSecond: 10", "ratePerSecond: 3000\n    valueSizeBytes: 60000").replace("10s", "1m");
+  const manyKeys = text.replace("count: 10", "count: 1000000");
+  expect([text, manyKeys].map((it) => loadScenario(it).sampling)).toEqual(["none", "by_size"]);
+  const topology = { name: "t", primaryRegion: "us-east4", regions: [{ region: "us-east4", datacenters: ["a"] }] };
+  await expect(runText(`${manyKeys}scale: 1`, topology)).rejects.toThrow("would store 10.8 GB");
 });
 
 test("checkScenario: a workload counts for the phases in which it is active, and a ramp by its integral", () => {

@@ -11,6 +11,7 @@ import { planRun } from "./run-plan.ts";
 import { checkScale } from "./scale.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 import { checkTimeline } from "./timeline-checks.ts";
+import { checkWriteRates } from "./volume.ts";
 
 export function checkScenario(scenario: ScenarioFields, context: z.RefinementCtx, isPlayed: boolean): void {
   const reportProblem: ReportProblem = (path, message) =>
@@ -21,7 +22,6 @@ export function checkScenario(scenario: ScenarioFields, context: z.RefinementCtx
   checkWork(checked, reportProblem);
   if (checkRamps(checked, reportProblem)) {
     checkRates(checked, reportProblem);
-    checkScale(checked, reportProblem);
   }
   checkTimeline(checked, reportProblem);
   for (const [index, expectation] of scenario.expectations.entries()) {
@@ -73,14 +73,19 @@ function checkWork({ scenario, isPlayed }: CheckedScenario, reportProblem: Repor
   }
 }
 
-function checkRates({ scenario, plan }: CheckedScenario, reportProblem: ReportProblem): void {
+function checkRates(checked: CheckedScenario, reportProblem: ReportProblem): void {
+  const { scenario, plan } = checked;
   const expected = scenario.workloads.map((workload) => expectedArrivals(workload, plan.phases));
   for (const [index, { perSecondMax }] of expected.entries()) {
-    if (perSecondMax > RATE_PER_SECOND_MAX) {
+    if (!(perSecondMax <= RATE_PER_SECOND_MAX)) {
       const { ramp } = scenario.workloads[index] ?? {};
       const found = `${Math.round(perSecondMax)} operations per second with ${ramp !== undefined && "file" in ramp ? `the per and multiplier of its ramp and ` : ""}the load of its phase`;
       reportProblem(["workloads", index], `${found}, the limit is ${RATE_PER_SECOND_MAX}`);
     }
+  }
+  if (expected.every(({ perSecondMax }) => perSecondMax <= RATE_PER_SECOND_MAX)) {
+    checkWriteRates(checked, reportProblem);
+    checkScale(checked, reportProblem);
   }
 }
 

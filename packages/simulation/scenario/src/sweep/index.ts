@@ -15,5 +15,5 @@ export {
 } from "./setting-values.ts";
 export { findingsOf, orderPoints, type Sweep } from "./sweep.ts";
 export { renderSweepPage } from "./sweep-page.ts";
-export { type SweepPoint, summarizePoint } from "./sweep-point.ts";
+export { isPassing, type SweepPoint, summarizePoint } from "./sweep-point.ts";
 export { renderSweepCsv, sweepColumns } from "./sweep-table.ts";

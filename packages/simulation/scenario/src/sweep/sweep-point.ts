@@ -86,6 +86,11 @@ export function findMetric({ metrics }: SweepPoint, name: string, region = ""): 
   return metrics.find((metric) => metric.name === name && metric.region === region);
 }
 
+/** A saturated point meets a bound on lag only because the run is short, unless the scenario says for how long it accepts that. */
+export function isPassing(point: SweepPoint): boolean {
+  return point.ok && (!point.saturated || findMetric(point, "timeAboveMs") !== undefined);
+}
+
 export function isUnboundedAt({ unbounded }: SweepPoint, name: string): boolean {
   return unbounded.some((metric) => metric.name === name && metric.region === "");
 }

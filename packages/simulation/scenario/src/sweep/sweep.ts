@@ -3,12 +3,14 @@
 import { formatCount, formatMs, formatPercent } from "@kvorum/base";
 import { placeOf } from "@kvorum/wan";
 import { checkTitle } from "../report/check-title.ts";
+import { formatTimeAbove } from "../report/time-above.ts";
+import { formatRange } from "../report/uncertainty.ts";
 import { PLACEMENT_PATH, PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
 import type { Boundary } from "./find-boundary.ts";
 import type { PlacementRanking } from "./rank-placements.ts";
 import { magnitudeOf, type SettingValue } from "./setting-values.ts";
 import { SWEEP_METRICS } from "./sweep-metrics.ts";
-import { findMetric, isUnboundedAt, type SweepPoint } from "./sweep-point.ts";
+import { findMetric, isPassing, isUnboundedAt, type SweepPoint } from "./sweep-point.ts";
 
 export interface Sweep {
   readonly schemaVersion: 1;
@@ -69,7 +71,7 @@ export function findingsOf(sweep: Sweep): readonly string[] {
   const busy = points.find((point) => point.busy !== null)?.busy ?? null;
   return [
     ...(complete ? [] : ["The sweep stopped early; only finished points are shown."]),
-    ...(boundary === null ? [] : boundaryLines(sweep, boundary)),
+    ...(boundary === null ? [] : [...survivalLines(sweep, boundary), ...boundaryLines(sweep, boundary)]),
     ...(isPlacement(sweep) ? placementLines(points) : []),
     ...failedOperationLines(sweep),
     ...gainLines(sweep),
@@ -82,8 +84,31 @@ export function findingsOf(sweep: Sweep): readonly string[] {
 }
 
 /** A word or two for a table. */
-export function outcomeText({ saturated, ok, failures }: SweepPoint): string {
+export function outcomeText(point: SweepPoint): string {
+  const { saturated, ok, failures } = point;
+  if (saturated && findMetric(point, "timeAboveMs") !== undefined) {
+    return `${isPassing(point) ? "ok" : "fails"}, saturated`;
+  }
   return saturated ? "saturated" : !ok ? "fails" : failures.length > 0 ? "some seeds fail" : "ok";
+}
+
+/** What an objective on the time above a threshold still tolerates. A ramp's multiplier is growth over the traffic in its file. */
+function survivalLines({ settings, points }: Sweep, boundary: Boundary): readonly string[] {
+  const { path = "", values = [] } = settings[0] ?? {};
+  const value = boundary.outcome === "found" ? boundary.passes : values.at(-1);
+  const point = points.find((it) => it.values[path] === value && isPassing(it));
+  const time = point && findMetric(point, "timeAboveMs");
+  if (time === undefined) {
+    return [];
+  }
+  const percent = Math.round(100 * (Number(value) - 1));
+  const least = boundary.outcome === "found" ? "" : "at least ";
+  const growth = `${least}${value} times the traffic in the file, which is ${percent < 0 ? `${-percent}% less` : `${percent}% growth`}`;
+  const { mean, low, high } = time;
+  const timeText = formatRange({ value: mean, low: low ?? mean, high: high ?? mean }, formatTimeAbove);
+  return [
+    `The objective survives ${path.endsWith("ramp.multiplier") ? growth : `${path}=${value}`}, with ${timeText} above its threshold.`,
+  ];
 }
 
 function boundaryLines({ settings, points }: Sweep, boundary: Boundary): readonly string[] {
