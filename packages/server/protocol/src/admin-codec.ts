@@ -1,9 +1,8 @@
 // Converts between the objects of protobufjs and the generated types of Admin messages, as admin-types.ts says. It runs outside
 // gRPC's deserializer, which would report an invalid name as an internal error.
-import { mustExist } from "@kvorum/base";
+import { mustExist, plainBytes } from "@kvorum/base";
 import protobuf from "protobufjs";
 import { findAdminType, isRequired, pathOf } from "./admin-types.ts";
-import { plainBytes } from "./key-message.ts";
 import { findMethod, LOADER_OPTIONS } from "./services.ts";
 
 export interface MessageCodec {

@@ -1,5 +1,5 @@
 // Keys in unary messages: encoded as Deno KV does, or as typed parts for clients that do not know that encoding.
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, plainBytes } from "@kvorum/base";
 import { decodeKey, encodeKey, type Key, type KeyPart } from "@kvorum/keyspace";
 import type { Key as KeyMessage, KeyPart as KeyPartMessage, KeyParts as KeyPartsMessage } from "./gen/kv.ts";
 import type { MessageInit } from "./services.ts";
@@ -53,11 +53,6 @@ export function keyPartsToMessage(encoded: Uint8Array): MessageInit<KeyPartsMess
     return null;
   }
   return { parts: key.map(partToMessage) };
-}
-
-/** A Buffer as a plain Uint8Array over the same bytes. */
-export function plainBytes(buffer: Buffer): Uint8Array {
-  return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength);
 }
 
 function partFromMessage(message: KeyPartMessage): KeyPart {

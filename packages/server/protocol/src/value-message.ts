@@ -1,8 +1,7 @@
 // Values in unary messages.
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, plainBytes } from "@kvorum/base";
 import type { EncodedValue, ValueEncoding } from "@kvorum/kv";
 import type { Value as ValueMessage } from "./gen/kv.ts";
-import { plainBytes } from "./key-message.ts";
 
 const ENCODING_NAMES = {
   v8: "VALUE_ENCODING_V8",

@@ -1,8 +1,7 @@
 // Versionstamps in unary messages: 10 bytes, or empty if there is none.
-import { createEpoch, createLogIndex, KvorumError } from "@kvorum/base";
+import { createEpoch, createLogIndex, KvorumError, plainBytes } from "@kvorum/base";
 import { partsOfVersionstamp, VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import type { Bookmark } from "@kvorum/kv";
-import { plainBytes } from "./key-message.ts";
 
 /** The bookmark of a session that has seen nothing. */
 const NOTHING_SEEN: Bookmark = { epoch: createEpoch(0), index: createLogIndex(0) };

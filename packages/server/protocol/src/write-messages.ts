@@ -1,5 +1,5 @@
 // Converts the unary messages of an atomic write to and from a commit and its outcome.
-import { createWallMs, KvorumError, type WallMs } from "@kvorum/base";
+import { createWallMs, KvorumError, plainBytes, type WallMs } from "@kvorum/base";
 import { QUEUE_BACKOFF_MS_DEFAULT } from "@kvorum/keyspace";
 import {
   type AtomicWrite,
@@ -24,7 +24,7 @@ import type {
   SetMutation as SetMessage,
   SumMutation as SumMessage,
 } from "./gen/kv.ts";
-import { keyFromMessage, plainBytes } from "./key-message.ts";
+import { keyFromMessage } from "./key-message.ts";
 import { databaseFromMessage, timeoutMsFromMessage } from "./request-fields.ts";
 import type { MessageInit } from "./services.ts";
 import { valueFromMessage } from "./value-message.ts";
