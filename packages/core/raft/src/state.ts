@@ -33,12 +33,16 @@ export interface Asking {
 
 export interface CatchingUp {
   readonly phase: "catching_up";
-  /** The highest term in the responses, and its possible leaders that have discarded this voter's acknowledgements. */
+  /** The highest term in the responses. */
   readonly term: Term;
+  /**
+   * The responders that lead `term`, or may still come to. If one of them does, it has discarded or never received this
+   * voter's earlier acknowledgements, so its commits do not rely on the lost disk.
+   */
   readonly leadersOfTerm: ReadonlySet<DatacenterId>;
-  /** The greatest commit index in the responses. */
+  /** The commit index that this voter must reach before it has caught up: the greatest in the responses. */
   readonly commitIndexMin: LogIndex;
-  /** The most up-to-date log among the responders. */
+  /** The log that a candidate must at least have to get this voter's vote: the most up-to-date among the responders. */
   readonly logEndMin: LogEnd;
 }
 

@@ -15,7 +15,7 @@ export const STORED_BYTES = { sampledMin: 500e6, max: 4e9 } as const;
 export const UNSCALED = {
   /** Probes count as operations only beyond this duration. */
   durationMsMax: 3_600_000,
-  /** Of one workload: about the most that one event loop can start on schedule. */
+  /** The rate of one workload: about the most operations that one event loop can start on schedule. */
   ratePerSecondMax: 20_000,
   /** Every acknowledged versionstamp is kept until the log has been compared. */
   operationsMax: 2_000_000,
@@ -109,9 +109,9 @@ export const LINK_STAGGER_MS = 100;
 export const LINK_TOLERANCE_MS = 1;
 export const LINK_TOLERANCE_FRACTION = 0.02;
 
-/** What makes a link saturated. Each minimum is more than a queue with a steady state fluctuates. */
+/** The conditions under which a link is saturated. Each minimum exceeds the fluctuation of a stable queue. */
 export const SATURATION = {
-  /** It is busy for this share of the time: on a busy machine, stalled senders leave gaps even on an overloaded link. */
+  /** The link sends for this share of the time. Below 1, because stalled senders leave gaps even on an overloaded link. */
   fullShare: 0.9,
   pauseMsMax: 500,
   /** Its backlog grows by this much sending time, in ms, and by this many entries. */
@@ -128,7 +128,7 @@ export const BUSY_LINK_SHARE_MIN = 0.5;
 
 /** Between two reads of a node's journal, in ms: at most this much is lost if the node dies unannounced. */
 export const JOURNAL_INTERVAL_MS = 250;
-/** For one read, in ms. A paused node responds when it resumes, or to a later read. */
+/** The timeout of one read of a journal, in ms. A paused node responds when it resumes, or to a later read. */
 export const JOURNAL_TIMEOUT_MS = 2_000;
 /** A fault waits this long for the journals, in ms: those of a process that it kills are lost. */
 export const JOURNAL_FLUSH_MS_MAX = 50;
@@ -147,7 +147,7 @@ export const EPISODE_LAG_MS_MIN = 500;
  * to this duration. Jitter, a lost packet or a garbage collection causes less.
  */
 export const SLOWDOWN = { factorMin: 2, addedMsMin: 20, durationMsMin: 600 } as const;
-/** What begins up to this long after a fault has ended belongs to its episode, in ms: a restart ends before its effects begin. */
+/** An effect that begins within this many ms of a fault's end belongs to its episode: a restart ends before its effects begin. */
 export const EPISODE_DELAY_MS_MAX = 1_000;
 
 /** The operations that every live node serves before the links are checked. */
@@ -185,7 +185,10 @@ export const BUSY_WAKE_DELAY_MS = 3;
 
 /** How long a replica that lacks the last commit may make no progress before the run is marked, in ms. */
 export const QUIESCE_TIMEOUT_MS = 15_000;
-/** One that makes progress is waited for up to this many times as long as the load took: a link at a fifth of the demand. */
+/**
+ * The run waits for a replica that makes progress for at most this multiple of the duration of the load. That suffices for
+ * a link whose capacity is a fifth of the demand.
+ */
 export const QUIESCE_LOADS_MAX = 4;
 /** Polling interval for the replicas' applied indexes, in ms. */
 export const QUIESCE_POLL_MS = 50;

@@ -174,7 +174,11 @@ function withReleasedIds(found: readonly Occurrence[], accept: readonly string[]
   });
 }
 
-/** An id accepts its cause in its action, however that shows. The same mistake in another action is new, as is an overwrite of another record by another call. */
+/**
+ * Whether accepting one anomaly also accepts another with the same cause. It does if both occur in the same action,
+ * whatever their symptoms. The exception is two overwrites that differ in both the record and the call: those are separate
+ * races.
+ */
 function isAcceptedWith(accepted: Anomaly, other: Anomaly): boolean {
   const isOtherOverwrite =
     isOverwrite(accepted) && isOverwrite(other) && other.keyName !== accepted.keyName && other.call !== accepted.call;

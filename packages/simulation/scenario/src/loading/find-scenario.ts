@@ -6,7 +6,7 @@ import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
 /** The directory of the bundled scenarios. */
 export const LIBRARY_DIRECTORY: string = join(KVORUM_DIRECTORY, "scenarios");
 
-/** Of scenarios that are programs. */
+/** The suffixes of scenarios that are programs. */
 export const MODULE_SUFFIXES: readonly string[] = [".ts", ".js", ".mjs"];
 const SUFFIXES = [".yaml", ...MODULE_SUFFIXES];
 const BARE_NAME = /^[a-z0-9][a-z0-9-]*$/;

@@ -18,7 +18,10 @@ export class BoundedDurations {
     return this.#inexact.length;
   }
 
-  /** What a report shows: an inexact sample counts at its upper bound, or without one at the time that it is known to exceed. */
+  /**
+   * The histogram that a report shows. An inexact sample counts at its upper bound, or at its lower bound if it has no
+   * upper one.
+   */
   get shown(): DurationHistogram {
     return this.#with(({ lowMs, highMs }) => (Number.isFinite(highMs) ? highMs : lowMs > 0 ? lowMs : null));
   }

@@ -21,7 +21,7 @@ export interface Commit extends Position {
 /** Which end of an uncertain commit time to use. The earliest makes a replica look worse. */
 export type CommitBound = "earliestMs" | "latestMs";
 
-/** Of the history's commits, `to` excluded. Never empty. */
+/** A range of positions in the history's commits, `to` excluded. Never empty. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -79,7 +79,7 @@ export class CommitHistory {
     return index >= commit.index && (epoch === commit.epoch || (epoch > commit.epoch && !commit.isAbandoned));
   }
 
-  /** What was committed before this time and is not at this position. Abandoned commits count until the next epoch begins. */
+  /** The commits before `atMs` that a replica at `position` lacks. Abandoned commits count until the next epoch begins. */
   missedBy(position: Position, atMs: number, bound: CommitBound): readonly Span[] {
     return this.#epochs.flatMap((span, i) => {
       const isOver =

@@ -33,7 +33,7 @@ export function exposureSeriesOf(record: RunRecord, plan: RunPlan): Series["expo
   });
 }
 
-/** Null if it was the primary region all that time. */
+/** The most data at risk for the region in a period. Null if the region was the primary throughout. */
 export function peakExposureOf(record: RunRecord, region: Region, fromMs: number, toMs: number): Exposure | null {
   const samples = peakTimesOf(record, region, fromMs, toMs).flatMap(
     (atMs) => exposureBefore(record, region, atMs) ?? [],

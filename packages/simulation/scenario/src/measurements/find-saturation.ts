@@ -8,10 +8,10 @@ import { type LinkInterval, type LinkLog, ratesOf } from "./link-traffic.ts";
 import type { ReplicaRecord } from "./replica-record.ts";
 import type { RunRecord } from "./run-record.ts";
 
-/** What waits for a link at one time. */
+/** The data that is queued for a link at one instant. */
 interface Queued {
   readonly bytes: number;
-  /** Of the receiver's backlog; infinite for other traffic, whose messages are not counted. */
+  /** The entries in the receiver's backlog; infinite for other traffic, whose messages are not counted. */
   readonly entries: number;
 }
 
@@ -89,7 +89,7 @@ class LinkSaturation {
     });
   }
 
-  /** Null unless it is more than a queue with a steady state fluctuates. */
+  /** The largest growth of the queue in the period; null if a stable queue could fluctuate that much. */
   #largestRise(
     period: readonly LinkInterval[],
     queuedAt: (interval: LinkInterval, end: 0 | 1) => Queued,

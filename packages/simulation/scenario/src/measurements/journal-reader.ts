@@ -85,7 +85,7 @@ export class JournalReader {
     );
   }
 
-  /** The same, at a moment that must not be delayed: it does not wait for a datacenter that is slow to respond. */
+  /** Like readAll, but does not wait for a datacenter that is slow to respond. For callers that must stay on schedule. */
   async readResponsive(): Promise<void> {
     const done = new AbortController();
     void this.readAll().then(() => done.abort());

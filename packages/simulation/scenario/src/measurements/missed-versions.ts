@@ -16,7 +16,7 @@ export class MissedVersions {
   readonly #history: CommitHistory;
   /** Positions in the history, ascending. */
   readonly #writesByKey = new Map<string, number[]>();
-  /** Those of the commits whose keys are unknown. */
+  /** The positions of the commits whose keys are unknown. */
   readonly #unknown: number[] = [];
   #sortedKeys: readonly string[] | null = null;
 
@@ -34,12 +34,12 @@ export class MissedVersions {
     }
   }
 
-  /** What it is certain to have missed, if it was served no earlier than this. */
+  /** The versions that the read certainly missed, if it was served at `servedAtMs` or later. */
   atLeast(read: EventualRead, servedAtMs: number): Missed {
     return this.#find(read, servedAtMs, "latestMs");
   }
 
-  /** What it can have missed, if it was served no later than this. */
+  /** The versions that the read may have missed, if it was served at `servedAtMs` or earlier. */
   atMost(read: EventualRead, servedAtMs: number): Missed {
     const missed = this.#find(read, servedAtMs, "earliestMs");
     return read.index < this.#history.base.index

@@ -115,7 +115,7 @@ function peakLagMsOf(record: RunRecord, replicas: readonly ReplicaRecord[], from
   );
 }
 
-/** Of the most advanced of these replicas. */
+/** The lag of the most advanced of these replicas just before `atMs`. */
 function lagBeforeMs({ history }: RunRecord, replicas: readonly ReplicaRecord[], atMs: number): number {
   return Math.min(
     ...replicas.map((replica) => history.backlogOf(replica.positionBefore("furthest", atMs), atMs).ageMs),

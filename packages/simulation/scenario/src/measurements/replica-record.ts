@@ -49,7 +49,7 @@ export class ReplicaRecord {
     return this.#asOfMs >= atMs;
   }
 
-  /** Those up to this time, including the time since the last page. */
+  /** The gaps in the journal up to `atMs`. The time since the journal's last page counts as one. */
   gapsUntil(atMs: number): readonly Gap[] {
     return this.reaches(atMs) ? this.#gaps : [...this.#gaps, { fromMs: this.#asOfMs, through: EVERYTHING }];
   }

@@ -6,7 +6,7 @@ import type { PlacedPhase } from "../schema/run-plan.ts";
 /** The load during which probes run. */
 export interface ProbeSchedule {
   readonly plan: { readonly phases: readonly PlacedPhase[] };
-  /** Its start, by the clock. */
+  /** The start of the load, by the cluster's clock. */
   readonly originAtMs: number;
   /** In a sampled run, the schedule follows this clock, and the probes in the time that it skips are left out. */
   readonly scenarioClock?: ClusterClock | undefined;

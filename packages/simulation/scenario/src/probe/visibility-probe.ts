@@ -35,7 +35,7 @@ interface Client {
 
 interface Reader extends Client {
   overdue: Target[];
-  /** Those that a forced failover lost. */
+  /** The probes whose writes a forced failover lost. */
   readonly lost: Target[];
   polling: Promise<void> | null;
   /** When the previous poll for the overdue probes was sent; null if it failed. */

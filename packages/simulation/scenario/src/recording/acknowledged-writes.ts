@@ -23,7 +23,7 @@ export type LoggedCommit = Omit<CommitRecord, "versionstamp"> & { readonly versi
 /** The commits of a run in log order. */
 export interface FinalLog extends AsyncIterable<LoggedCommit> {
   readonly isComplete: boolean;
-  /** Whether its entry was compacted before it could be read. */
+  /** Whether the commit's entry was compacted before it could be read. */
   isUnread(versionstamp: string): boolean;
 }
 

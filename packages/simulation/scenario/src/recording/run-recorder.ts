@@ -49,9 +49,9 @@ export interface RecordingListener {
 /** Mutable; written by the run's workloads and probes. */
 export class RunRecorder {
   listener: RecordingListener | null = null;
-  /** With times by the run's clock. They show an outage if there is no availability probe. */
+  /** Without an availability probe, outages are derived from these. Times are by the run's clock. */
   readonly failedWrites: { region: Region; sentAtMs: number; failedAtMs: number; code: ErrorCode }[] = [];
-  /** In the order of the queries; undefined for one on lag. */
+  /** One element per query of a time above a threshold, in their order; undefined for a query on lag. */
   readonly intervalCounts: readonly (IntervalCounts | undefined)[];
   readonly #phases: readonly RecordedPhase[];
   readonly #bucketMs: number;

@@ -234,7 +234,7 @@ function steadySentences(report: Report): readonly string[] {
   ];
 }
 
-/** What faults and episodes did not cause. Only a count that is certainly zero is called so. */
+/** Names the kinds of harm that did not occur. A count is reported as zero only if its upper bound is zero. */
 function unaffectedSentence(report: Report, episodes: readonly Episode[]): string {
   const injected = report.faults.filter(({ failure }) => failure === null).length;
   const isZero = (name: string): boolean => findResult(report, name)?.high === 0;

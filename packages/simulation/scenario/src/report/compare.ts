@@ -79,7 +79,10 @@ export interface Comparison {
   readonly isDifferent: boolean;
 }
 
-/** Of the two-sample Kolmogorov-Smirnov test at 99 %: the largest difference of the shares, times √(1/n + 1/m). */
+/**
+ * The critical value of the two-sample Kolmogorov-Smirnov test at 99 %. Two distributions differ if their CDFs are further
+ * apart than this times √(1/n + 1/m).
+ */
 const KS_99 = 1.63;
 
 const NONE = "none";

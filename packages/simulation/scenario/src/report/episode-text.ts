@@ -294,7 +294,10 @@ function wereDelayed(
     : Math.max(...risesMs) >= DELAY_SHARE_MIN * durationMs;
 }
 
-/** What the worst backlog meant for the region's readers and for a failover to it. An outage or a loss says more than these. */
+/**
+ * Describes the worst backlog's effect on the region's readers and on a failover to it. Empty if the episode has an outage
+ * or lost writes, which matter more.
+ */
 function riskClauses({ backlogs, outages, losses }: Episode, report: Report): readonly string[] {
   const [worst] = backlogs.toSorted((a, b) => b.peakLagMs - a.peakLagMs);
   if (worst === undefined || outages.length + losses.length > 0) {

@@ -30,7 +30,7 @@ interface Parts {
   readonly recoveries: Recovery;
 }
 
-/** Its period covers its effects. Each list is in the order of time. */
+/** Faults and effects that overlap in time. The period covers all the effects, and each list is sorted by time. */
 export type Episode = Period & { readonly [Kind in keyof Parts]: readonly Parts[Kind][] };
 
 type Part = Period & { readonly kind: keyof Parts; readonly row: Parts[keyof Parts] };

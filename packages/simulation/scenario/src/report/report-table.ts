@@ -14,7 +14,7 @@ export interface ReportTableOptions {
   readonly color: boolean;
   /** Columns of the terminal: sentences are wrapped there. The tables themselves take up to 100. */
   readonly width: number;
-  /** Also every episode and check, p99, and what each fault and workload did: more than a screen. */
+  /** Whether to add every episode and check, p99, and what each fault and workload did. That takes more than a screen. */
   readonly details: boolean;
 }
 

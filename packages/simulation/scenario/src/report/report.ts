@@ -48,7 +48,7 @@ const saturationSchema = linkTrafficSchema
     fromMs: ms.optional(),
     toMs: ms.optional(),
     lagGrowthMsPerSecond: z.number(),
-    /** Set if it is not a link that is full, but a part of the datacenter that `from` and `to` name. */
+    /** Set if a datacenter's CPU or disk was overloaded instead of a link. `from` and `to` then both name that datacenter. */
     resource: resourceSchema.optional(),
   })
   .readonly();
@@ -59,13 +59,13 @@ const linkSchema = z
     from: z.string(),
     to: z.string(),
     configuredRttMs: ms,
-    /** Set if that is estimated from distance. */
+    /** Set if `configuredRttMs` is estimated from distance. */
     isEstimated: z.literal(true).optional(),
     /** The median; null if there was no response. */
     measuredRttMs: ms.nullable(),
     /** For a low-bandwidth link: the transmission time that a round trip may add. */
     transmissionMs: ms.optional(),
-    /** Of a link whose median is off: its fastest round trip in any attempt. */
+    /** The fastest round trip in any attempt. Set only if the median is outside the tolerance. */
     fastestRttMs: ms.optional(),
     /** Of the recorded phases. Absent from the reports of earlier releases. */
     ...z.object(trafficFields).partial().shape,
@@ -76,7 +76,10 @@ export type LinkRow = z.output<typeof linkSchema>;
 const checkSchema = z
   .strictObject({
     name: z.string(),
-    /** False if it failed. True if it passed or is inconclusive, in which case `notJudged` is set. */
+    /**
+     * False only if the check failed. An inconclusive check is also `ok`, so that it does not fail the run: use
+     * `outcomeOf` to tell it from a pass.
+     */
     ok: z.boolean(),
     detail: z.string(),
     /** Why the check is inconclusive. */
@@ -179,7 +182,10 @@ const phaseSchema = z
     fromMs: ms,
     toMs: ms,
     recorded: z.boolean(),
-    /** Empty if it was not recorded. An entry counts in the phase of its commit, and a read in that in which it was served. */
+    /**
+     * Empty if the phase was not recorded. An entry belongs to the phase in which it committed, and a read to the phase in
+     * which it was served.
+     */
     regions: z.array(regionMetricsSchema).readonly(),
     links: z.array(linkTrafficSchema.readonly()).readonly().optional(),
   })

@@ -11,7 +11,7 @@ const clientPoint = z
     atMs: ms,
     succeeded: countOf,
     failed: countOf,
-    /** Of the bucket; null: none ended in it. */
+    /** Percentiles of the operations that ended in this bucket; null if there were none. */
     writeMsP50: ms.nullable(),
     writeMsP99: ms.nullable(),
     strongReadMsP50: ms.nullable(),
@@ -25,7 +25,7 @@ export type ClientPoint = z.output<typeof clientPoint>;
 const replicaPoint = z
   .strictObject({
     atMs: ms,
-    /** Null: it does not answer. */
+    /** Null: the replica does not respond. */
     lagEntries: countOf.nullable(),
     /** Null: unknown. */
     freshnessAgeMs: ms.nullable(),

@@ -26,11 +26,11 @@ export type FaultRow = z.output<typeof faultSchema>;
 /** What a fault cost a region, from its injection until the region's slowest datacenter had caught up. */
 export const recoverySchema = z
   .strictObject({
-    /** Its position in `faults`, and its name. */
+    /** The fault's position in `faults`, and its name. */
     fault: countOf,
     name: z.string().nullable(),
     region: z.string(),
-    /** From the end of the fault; null: it did not catch up while the load ran. */
+    /** Counted from the end of the fault; null: the region did not catch up while the load ran. */
     catchUpMs: ms.nullable(),
     peakLagMs: ms,
     /** Whether that peak was well above the normal lag. Absent from the reports of earlier releases. */

@@ -3,7 +3,7 @@ import { formatNumber } from "@kvorum/base";
 import { z } from "zod";
 import type { Bounds } from "./bounds.ts";
 
-/** By a number's path within its row, such as `writeMs.p99`: the ends of its range; null: there is no upper bound. */
+/** Maps a number's path within its row, such as `writeMs.p99`, to its range [low, high]. A null high means no upper bound. */
 export const rangesSchema = z.record(z.string(), z.tuple([z.number(), z.number().nullable()]).readonly()).readonly();
 
 /**

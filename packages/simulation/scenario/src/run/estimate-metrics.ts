@@ -27,7 +27,7 @@ import type { Findings } from "./findings.ts";
 export interface MetricContext extends Pick<Measured, "links" | "durability" | "workloads"> {
   readonly findings: Findings;
   readonly outages: OutageContext;
-  /** Of the probe, or derived from the writes of the workloads. */
+  /** The availability probe's samples, or samples derived from the workloads' writes. */
   readonly availability: readonly AvailabilitySample[];
   readonly predict: Prediction;
   readonly rttMs: (a: string, b: string) => number;

@@ -26,7 +26,7 @@ export interface ParticipantsOptions {
 
 export class Participants {
   readonly writes = new AcknowledgedWrites();
-  /** Those of the probes are left out. */
+  /** The eventual reads of the run, without the probes' reads. */
   readonly reads: EventualReads;
   readonly drivers: readonly WorkloadDriver[];
   /** Null when the scenario has none. */

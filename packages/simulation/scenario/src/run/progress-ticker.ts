@@ -4,7 +4,7 @@ import type { ClusterClock } from "@kvorum/cluster";
 import type { Progress, RunStep } from "./progress.ts";
 
 export interface ProgressTickerOptions {
-  /** Of the load. */
+  /** The duration of the load. */
   readonly totalMs: number;
   readonly everyMs: number;
   readonly clock: ClusterClock;

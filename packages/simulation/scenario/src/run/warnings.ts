@@ -66,7 +66,10 @@ function rateWarnings({ workloads }: Scenario, { phases }: RunPlan): readonly st
       ];
 }
 
-/** Of the links that carry the load: from the primary region, and from clients to their nearest region. */
+/**
+ * Warns of estimated round-trip times on the links that carry the load: from the primary region, and from clients to their
+ * nearest region.
+ */
 function estimateWarnings({ workloads }: Scenario, topology: Topology): readonly string[] {
   const { settings } = createLatencyMatrix(topology);
   const placed = topology.regions.map(({ region }) => region);

@@ -23,7 +23,7 @@ export interface TimedEvent {
   readonly name: string;
 }
 
-/** In the order of time, of samples in the order in which they were issued. */
+/** Returns the outages in the order of time. Precondition: the samples are in the order in which they were issued. */
 export function outagesFrom(
   samples: readonly AvailabilitySample[],
   { region, events, faults }: OutageContext,

@@ -6,7 +6,7 @@ import type { AuditExample, AuditGroupTotals, NodeAudit } from "@kvorum/protocol
 import { PROBE_KEY_PART, STALE_EXAMPLES_MAX } from "../limits.ts";
 import type { StaleExample, StaleGroup } from "../report/trace-schema.ts";
 
-/** Of the clients in a region. */
+/** The violations of session guarantees that the clients of one region saw. */
 export interface RegionViolations {
   readonly region: string;
   readonly readYourWrites: number;
@@ -14,7 +14,7 @@ export interface RegionViolations {
 }
 
 export interface StaleReadsOptions {
-  /** Of one audit, from every node that answered. */
+  /** The results of one audit, from every node that responded. */
   readonly audits: readonly NodeAudit[];
   /** The start of the load in wall-clock time, which audits use. */
   readonly originWallMs: number;

@@ -1,7 +1,7 @@
 // Selects writes of typical latency as candidates for the diagram of a representative write.
 //
-// They are taken from the whole run. A leader's traces are lost when it crashes, so the writes after the last crash
-// have complete traces whether or not they are typical.
+// A leader loses its traces when it crashes, so some candidates will have none. The candidates are therefore spread over
+// the whole run. Taking the latest writes instead would find complete traces, but their latency may not be typical.
 import { medianOf } from "@kvorum/measurements";
 import { SPACE_TIME_CANDIDATES, SPACE_TIME_RECENT_ENTRIES } from "../limits.ts";
 import { type AcknowledgedWrites, type Acknowledgement, indexOf } from "../recording/acknowledged-writes.ts";

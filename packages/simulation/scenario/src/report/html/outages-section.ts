@@ -39,7 +39,7 @@ ${bar(outage, longestMs)}
 ${partsLine(outage, path)}</li>`;
 }
 
-/** One bar of parts that follow each other; without an election, of one part. */
+/** Draws an outage as one bar with a segment per stage. An outage without an election has a single segment. */
 function bar(outage: Outage, longestMs: number): Markup | null {
   if (outage.rtoMs === null) {
     return null;

@@ -174,7 +174,7 @@ function reproductionSection(report: Report): Markup {
 <p class="note">Seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} fixes the schedule, the keys and the emulated links; ${report.mode === "live" ? "real processes add their own timing" : "virtual time repeats exactly"}.</p>`;
 }
 
-/** What it was made of. */
+/** Names the scenario, topology and versions that produced the report. */
 function footer(report: Report): Markup {
   return markup`<footer>${report.scenario} · topology ${report.topology.name} · started ${report.startedAt} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · kvorum ${report.versions.kvorum} · Node ${report.versions.node}</footer>`;
 }

@@ -73,7 +73,7 @@ export function episodeLabel(rank: number): string {
   return "ABCDEFGHIJKLMNOPQRSTUVWXYZ"[rank] ?? `E${rank + 1}`;
 }
 
-/** Those that have values; first those in which the worst episode shows. */
+/** The charts that have values. Those that show the worst episode come first. */
 function chartsOf(report: Report): readonly Chart[] {
   const [worst] = episodesOf(report);
   const leading = [
