@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { ROOT } from "../support/run-tool.ts";
 import type { Mutant } from "./mutant.ts";
 
-/** Ends a mutant that loops forever, in ms; far more than a whole search takes on a busy machine. */
-const TIMEOUT_MS = 600_000;
+/** Ends a mutant that loops forever, in ms; far more than a whole search takes at the low priority that .ci/run gives it. */
+const TIMEOUT_MS = 1_800_000;
 
 /**
  * @returns the failed test or seed; null if the mutant survived

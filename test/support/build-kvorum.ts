@@ -5,6 +5,8 @@ import { SAMPLE_GRPC_PORT } from "../../packages/operations/cluster/src/limits.t
 import { claimPortOf } from "../../packages/operations/cluster/src/live/processes/free-ports.ts";
 import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
 
+const CLAIM_RETRY_MS = 100;
+
 /** Called by vitest for each project, before the first test file. `.ci/run` builds once for all its suites. */
 export function setup(): void {
   claimSamplePorts();
@@ -24,9 +26,9 @@ export function setup(): void {
 
 /** Every test's `kvorum up` would prefer the same ports, and take them while another test restarts its cluster. */
 function claimSamplePorts(): void {
-  // An error means that another project of this run, or another run, has claimed them.
+  // An error means that another project of this run, or another run, has claimed them. That run may end first.
   createServer()
-    .on("error", () => undefined)
+    .on("error", () => setTimeout(claimSamplePorts, CLAIM_RETRY_MS).unref())
     .listen(claimPortOf(SAMPLE_GRPC_PORT), "127.0.0.1")
     .unref();
 }
