@@ -61,7 +61,7 @@ const sharedModules = { isolate: false, setupFiles: ["test/support/restore-globa
 const processWorkers = { sequence: { groupOrder: 1 }, maxWorkers: 3 };
 
 /** Vitest starts the largest files first. These are small, but take so long that one worker would run them after all others. */
-const LONGEST_FILES = /\/test\/(simulation\/generated-runs|long\/docs)\.test\.ts$/;
+const LONGEST_FILES = /\/test\/(simulation\/(generated-runs|mutants|sampled-accuracy)|long\/docs)\.test\.ts$/;
 
 class LongestFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
