@@ -1,5 +1,5 @@
 // Scenario faults on real processes: they show in the nodes' status, and healing removes them completely.
-import { readFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import {
@@ -40,10 +40,6 @@ afterAll(async () => {
 async function stateOf(datacenter: DatacenterId): Promise<string | undefined> {
   const found = await record.site.find(record);
   return found[record.datacenters.findIndex((node) => node.datacenter === datacenter)]?.state;
-}
-
-function kept(file: string): unknown {
-  return JSON.parse(readFileSync(join(record.directory, file), "utf8"));
 }
 
 async function changesAt(datacenter: DatacenterId): Promise<readonly unknown[]> {
@@ -94,8 +90,8 @@ test("live cluster: healing everything leaves no link and no disk slow", async (
   await kv.set(["slow"], 1);
   expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(FLUSH_MS);
   await inflict({ kind: "heal", a: null, b: null });
-  expect(kept("disks.json")).toEqual({});
-  expect(kept("wan.json")).toEqual({ enabled: true, active: [] });
+  expect(await cluster.slowDisks()).toEqual({});
+  expect(await cluster.links()).toEqual({ enabled: true, active: [] });
 });
 
 test("live cluster: a leadership transfer changes the leader, and graceful restarts keep the membership", async () => {
@@ -131,22 +127,43 @@ test.each([[[A]], [[C]], [[A, B]]])(
   },
 );
 
-test("live cluster: a change keeps the saved settings when every node answers as if it had just started", async () => {
+test("live cluster: a change restores the saved links at nodes that have lost them, or have others", async () => {
   await inflict({ kind: "heal", a: null, b: null }, { kind: "slow-link", a: B, b: C, rttMs: 5 });
-  await configureDirectly([A, B, C], { enabled: false, healAll: true });
+  await configureDirectly([A, B], { enabled: false, healAll: true });
+  await configureDirectly([C], { changes: [{ from: A, to: C, bothWays: true, rttMs: 9 }] });
   await inflict({ kind: "slow-link", a: A, b: B, rttMs: 7 });
-  expect(await cluster.links()).toMatchObject({ enabled: true, active: [{ rttMs: 5 }, { rttMs: 7 }] });
-  await configureDirectly([A, B, C], { enabled: true });
+  const expected = { enabled: true, active: [{ rttMs: 5 }, { rttMs: 7 }] };
+  for (const node of record.datacenters) {
+    expect(await withAdmin(node, (admin) => admin.configureWan({}))).toMatchObject(expected);
+  }
 });
 
-test.each([
-  ["one node missed its end is not saved", [A], [{ rttMs: 7 }]],
-  ["another program sent it to all is saved", [A, B, C], [{ rttMs: 5 }, { rttMs: 7 }]],
-])("live cluster: a fault that is reported because %s", async (_, datacenters, active) => {
+test("live cluster: concurrent commands lose no fault", async () => {
   await inflict({ kind: "heal", a: null, b: null });
-  await configureDirectly(datacenters, { changes: [{ from: B, to: C, bothWays: true, rttMs: 5 }] });
-  await inflict({ kind: "slow-link", a: A, b: B, rttMs: 7 });
-  expect(await cluster.links()).toMatchObject({ active });
+  await using other = new LiveCluster(record);
+  await Promise.all([
+    cluster.inflict({ kind: "slow-link", a: A, b: B, rttMs: 7 }),
+    other.inflict({ kind: "slow-link", a: B, b: C, rttMs: 5 }),
+  ]);
+  expect((await cluster.links()).active).toHaveLength(2);
+  expect(await Promise.all([A, B, C].map(changesAt))).toEqual(Array(3).fill((await cluster.links()).active));
+});
+
+test("live cluster: a node starts with the faults that release 0.4.0 saved, without being sent them", async () => {
+  const links = { enabled: true, active: [{ from: A, to: B, bothWays: true, rttMs: 3 }] };
+  const files = { "wan.json": links, "disks.json": { [A]: 2 }, "adversary.json": { boundMs: 50 } };
+  rmSync(join(record.directory, "faults.json"));
+  for (const [name, content] of Object.entries(files)) {
+    writeFileSync(join(record.directory, name), JSON.stringify(content));
+  }
+  const node = mustFindDatacenter(record, A);
+  await record.site.restart(record, node, new AbortController().signal);
+  expect(await withAdmin(node, (admin) => admin.getStatus(5_000))).toMatchObject({
+    adversaryBoundMs: 50,
+    runtime: { links, flushDelayMs: 2 },
+  });
+  expect([await cluster.links(), await cluster.slowDisks()]).toEqual([links, { [A]: 2 }]);
+  await cluster.setAdversary(null);
 });
 
 test("live cluster: the link faults of a removed datacenter end with it, so the others can restart", async () => {

@@ -17,6 +17,7 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settings
   seed: "Random seed for the emulated WAN and election timeouts.",
   adversaryBoundMs: "Start with the adversary on: eventual reads miss writes that are more recent than this.",
   wanEnabled: "Emulate the topology's latency on all links (default: false).",
+  faultsFile: "The faults to start with, as `kvorum fault` saves them. `kvorum up` sets it.",
   configuration:
     "The voters and learners of a new cluster; an existing one has them in its log. By default the primary region's datacenters vote.",
   reads: "How the leader confirms strong reads: by a quorum round, or by a lease, which assumes bounded clock drift.",

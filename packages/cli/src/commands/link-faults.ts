@@ -1,6 +1,5 @@
 // kvorum fault partition | isolate | slow | loss | bandwidth | heal: link faults. A place is a region or a datacenter.
 // Healing a place's links also heals its disks.
-import { KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,
   datacentersAt,
@@ -9,15 +8,9 @@ import {
   LiveCluster,
   locateNodes,
   mustFindCluster,
+  requireLinkEnds,
 } from "@kvorum/cluster";
-import {
-  BANDWIDTH_BYTES_PER_SECOND_MIN,
-  clientRegionsOf,
-  datacentersOf,
-  placeSuggestion,
-  RTT_MS_MAX,
-  type Topology,
-} from "@kvorum/wan";
+import { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "@kvorum/wan";
 import { Option } from "commander";
 import { downAdvice } from "../advice/advice.ts";
 import { clusterFlagOf } from "../advice/situation.ts";
@@ -36,7 +29,7 @@ export function createLinkFaultCommands(context: CliContext): readonly CliComman
   const inflict = (name: string, options: LinkFaultOptions, action: LinkAction): Promise<void> =>
     runCommand(context, options, async () => {
       const record = mustFindCluster(context.directory, options.cluster);
-      requirePlaces(record.topology, action);
+      requireLinkEnds(record.topology, action);
       await using cluster = new LiveCluster(record);
       await cluster.inflict(action);
       // Without a place its disks are healed as well.
@@ -119,16 +112,4 @@ async function findStoppedNodes(record: ClusterRecord, named: string | undefined
   const located = await locateNodes(record);
   const processes = located.map(({ node: { datacenter }, state }) => ({ datacenter, process: state }));
   return downAdvice(processes, clusterFlagOf(named));
-}
-
-/** Checked here so that a typing mistake is a usage error with the names to choose from. */
-function requirePlaces(topology: Topology, { a, b }: LinkAction): void {
-  const places: readonly string[] = [...datacentersOf(topology), ...clientRegionsOf(topology)];
-  const unknown = [a, b].filter((name) => name !== null).find((name) => !places.includes(name));
-  if (unknown !== undefined) {
-    throw new KvorumError(
-      "invalid_argument",
-      `no region or datacenter ${JSON.stringify(unknown)}; ${placeSuggestion(unknown, places)}`,
-    );
-  }
 }

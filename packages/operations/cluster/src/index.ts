@@ -24,6 +24,7 @@ export {
   parseCsv,
 } from "./csv.ts";
 export { hasRecovered, isHealthy, toleratesDiskLoss } from "./faults/cluster-health.ts";
+export { FaultCalls } from "./faults/fault-calls.ts";
 export type {
   CertificateSummary,
   FailoverAttempt,
@@ -49,14 +50,19 @@ export {
   requireControls,
   resolveFault,
 } from "./faults/faults.ts";
-export { type LinkDirection, linkFault } from "./faults/link-fault.ts";
-export { datacentersIn, drawLink, drawOne, type Place, type Places } from "./faults/targets.ts";
+export {
+  datacentersIn,
+  drawLink,
+  drawOne,
+  type Place,
+  type Places,
+  requireLinkEnds,
+  requirePlace,
+} from "./faults/targets.ts";
 export { HOST_PAUSE_MS_DEFAULT, VOTERS_TO_LOSE_ONE_MIN } from "./limits.ts";
-export { linksFromStatus } from "./live/active-faults.ts";
-export { configureAdversary } from "./live/adversary-settings.ts";
+export { linksFromStatus, readWanSettings } from "./live/active-faults.ts";
 export { awaitReady } from "./live/await-ready.ts";
 export { type LocatedNode, locateNodes, runningNodes, withAdmin } from "./live/call-nodes.ts";
-export { catchUpNode } from "./live/catch-up-node.ts";
 export type { ChangeRun } from "./live/change-run.ts";
 export { findOtherMemberLists } from "./live/change-run.ts";
 export { type ClockOffset, measureClockOffset } from "./live/clock-offset.ts";
@@ -78,7 +84,6 @@ export { COMPOSE_CLUSTER, readComposeCluster } from "./live/containers/compose-c
 export { findComposeLeftover } from "./live/containers/compose-leftover.ts";
 export { ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
 export { attachmentsOf } from "./live/containers/network-attachments.ts";
-export { configureDisks, readSlowDisks } from "./live/disk-settings.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";
 export { findRunningClusters, mustFindCluster } from "./live/find-cluster.ts";
 export { admitDatacenter } from "./live/hosts/admit-datacenter.ts";
@@ -110,7 +115,6 @@ export { watchCluster } from "./live/processes/watch-cluster.ts";
 export { promoteDatacenter } from "./live/promote-datacenter.ts";
 export { removeFromCluster } from "./live/remove-from-cluster.ts";
 export { isServing } from "./live/serving.ts";
-export { configureWan, readWanSettings } from "./live/wan-settings.ts";
 export { certifyLater } from "./operator/certificate.ts";
 export {
   ClusterPoller,

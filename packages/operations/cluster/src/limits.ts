@@ -37,6 +37,8 @@ export const SAMPLE_GRPC_PORT = 7_400;
 export const SAMPLE_HTTP_PORT = 8_400;
 /** 128 bits. */
 export const ACCESS_TOKEN_BYTES = 16;
+/** A lock on the saved faults that is older was left by a killed command: its holder only writes one small file. */
+export const FAULTS_LOCK_MS_MAX = 5_000;
 /** Deadline of one Admin call, in ms. */
 export const ADMIN_TIMEOUT_MS = 5_000;
 /** A status call to a live node on this machine; a paused one must not hold up the table. */

@@ -14,9 +14,9 @@ export {
   type MachineLoad,
   type SlowDisks,
 } from "./cluster.ts";
+export { FaultCalls, type LinkDirection } from "./faults/fault-calls.ts";
 export type { FaultControls, FaultEffect, SimControls } from "./faults/fault-controls.ts";
-export { type FaultAction, injectFault } from "./faults/faults.ts";
-export { type LinkDirection, linkFault } from "./faults/link-fault.ts";
+export { type FaultAction, faultActionSchema, injectFault, isOnEveryCluster } from "./faults/faults.ts";
 export { voterLogFromTail } from "./operator/certificate.ts";
 export { describeCluster } from "./operator/describe-cluster.ts";
 export { findNewest } from "./operator/find-newest.ts";

@@ -125,6 +125,7 @@ export {
   snapshotReadToMessage,
   watchToMessage,
 } from "./read-messages.ts";
+export type { SavedFaults } from "./saved-faults.ts";
 export { type HandlersOf, loadServices, type MessageInit, PROTO_FILES, type ProtocolServices } from "./services.ts";
 export { errorFromStatus, errorToStatus } from "./status-codes.ts";
 export { connectTokens, grantFromMessage, grantToMessage, type TokenConnection } from "./token-connection.ts";

@@ -2,7 +2,7 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mustExist } from "@kvorum/base";
-import { type ClusterRecord, catchUpNode, type FoundNode, type Site } from "@kvorum/cluster";
+import { type ClusterRecord, datacentersAt, type FoundNode, type Site } from "@kvorum/cluster";
 import type { Topology } from "@kvorum/wan";
 import type { ContainerState, StartedDatacenter } from "./started-datacenter.ts";
 
@@ -21,7 +21,7 @@ export interface ContainerClusterParts {
   readonly datacenters: readonly StartedDatacenter[];
 }
 
-/** The cluster's record. Its directory holds the settings for nodes that are down, and is removed with the cluster. */
+/** The cluster's record. Its directory holds the saved faults, and is removed with the cluster. */
 export function recordOf(parts: ContainerClusterParts): ClusterRecord {
   const { id, topology, seed, accessToken, datacenters } = parts;
   return {
@@ -52,19 +52,16 @@ function siteOf({ emulatedWan, datacenters }: ContainerClusterParts): Site {
     startsWithWan: emulatedWan,
     find: () => Promise.all(datacenters.map(async (datacenter) => PROCESSES[await datacenter.state()])),
     whyOutOfReach: async () => null,
+    findInstance: async ({ id }) => id,
     pause: (_, { datacenter }) => started(datacenter).pause(),
-    resume: async (record, { datacenter }) => {
-      await started(datacenter).resume();
-      await catchUpNode(record, datacenter);
-    },
+    resume: (_, { datacenter }) => started(datacenter).resume(),
+    stop: (_, { datacenter }) => started(datacenter).stop(),
     kill: (_, { datacenter }) => started(datacenter).kill(),
-    restart: async (record, { datacenter }) => {
-      await started(datacenter).restart();
-      await catchUpNode(record, datacenter);
-    },
-    wipe: async (record, { datacenter }) => {
-      await started(datacenter).wipe();
-      await catchUpNode(record, datacenter);
+    restart: (_, { datacenter }) => started(datacenter).restart(),
+    wipe: (_, { datacenter }) => started(datacenter).wipe(),
+    setConnected: async (record, place, isConnected) => {
+      const nodes = datacentersAt(record, place).map(({ datacenter }) => started(datacenter));
+      await Promise.all(nodes.map((node) => (isConnected ? node.reconnect() : node.disconnect())));
     },
     dataDirectoryOf: () => null,
     reread: (record) => record,

@@ -1,8 +1,8 @@
 // One datacenter of a container cluster: its container, addresses and controls.
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
-import { type DatacenterRecord, EMPTY_DATA } from "@kvorum/cluster";
-import { type AdminConnection, connectAdmin, type NodeStatus } from "@kvorum/protocol";
+import { type DatacenterRecord, EMPTY_DATA, withAdmin } from "@kvorum/cluster";
+import type { AdminConnection, NodeStatus } from "@kvorum/protocol";
 import { getContainerRuntimeClient, type StartedNetwork, type StartedTestContainer } from "testcontainers";
 import {
   CONTAINER_START_TIMEOUT_MS,
@@ -82,17 +82,14 @@ export class StartedDatacenter {
    * Uses a new connection per call: one that outlives a restart would back off before reconnecting.
    * @internal
    */
-  async withAdmin<T>(exchange: (admin: AdminConnection) => Promise<T>): Promise<T> {
-    const admin = connectAdmin(this.grpcAddress);
-    try {
-      return await exchange(admin);
-    } finally {
-      admin.close();
-    }
+  withAdmin<T>(exchange: (admin: AdminConnection) => Promise<T>): Promise<T> {
+    return withAdmin(this.record, exchange);
   }
 
-  pause(): Promise<void> {
-    return this.#do("pause", (container) => container.pause());
+  async pause(): Promise<void> {
+    if ((await this.state()) === "running") {
+      await this.#do("pause", (container) => container.pause());
+    }
   }
 
   resume(): Promise<void> {
@@ -135,13 +132,22 @@ export class StartedDatacenter {
 
   async disconnect(): Promise<void> {
     const network = await this.#engineNetwork();
-    await this.#do("disconnect", ({ id }) => network.disconnect({ Container: id, Force: true }));
+    if (await this.#isConnected()) {
+      await this.#do("disconnect", ({ id }) => network.disconnect({ Container: id, Force: true }));
+    }
   }
 
   async reconnect(): Promise<void> {
     const network = await this.#engineNetwork();
     const EndpointConfig = { Aliases: [this.datacenter] };
-    await this.#do("reconnect", ({ id }) => network.connect({ Container: id, EndpointConfig }));
+    if (!(await this.#isConnected())) {
+      await this.#do("reconnect", ({ id }) => network.connect({ Container: id, EndpointConfig }));
+    }
+  }
+
+  async #isConnected(): Promise<boolean> {
+    const { NetworkSettings } = await (await this.#engineContainer()).inspect();
+    return this.#network.getName() in NetworkSettings.Networks;
   }
 
   async #do(name: string, action: (container: EngineContainer) => Promise<unknown>): Promise<void> {

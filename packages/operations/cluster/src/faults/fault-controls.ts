@@ -6,6 +6,12 @@ import type { LinkChange, WanChange } from "@kvorum/wan";
 
 type Datacenters = readonly DatacenterId[];
 
+export interface FaultLifetime {
+  /** The planned duration, if there is one. */
+  readonly forMs: number | undefined;
+  onHeal(cleanup: () => void): void;
+}
+
 export interface FaultControls {
   readonly datacenters: Datacenters;
   changeLinks(change: WanChange): Promise<void>;
@@ -20,10 +26,12 @@ export interface FaultControls {
   wipe(datacenters: Datacenters): Promise<void>;
   transferLeadership(to: DatacenterId | null): Promise<void>;
   failOver(to: Region, force: boolean, isPrimaryDown?: boolean): Promise<FaultEffect>;
+  /** Shuts nodes down gracefully. Skips those that are already down. */
+  stop?(datacenters: Datacenters, lifetime: FaultLifetime): Promise<void>;
   setWallOffset?(datacenters: Datacenters, offsetMs: number): Promise<void>;
   /** Fills disks until this much is free; null frees the space again. */
   fillDisks?(datacenters: Datacenters, freeBytes: number | null): Promise<void>;
-  /** Attaches the containers of a region or datacenter to their networks, or detaches them. */
+  /** Connects a region or datacenter to the network of its peers, or disconnects it. Idempotent. */
   setConnected?(place: string, isConnected: boolean): Promise<void>;
   readonly virtual?: SimControls;
   readonly simulator?: SimulatorControls;
@@ -53,10 +61,8 @@ interface SimDatacenterControls {
     readonly replica: Replica | null;
     readonly stores: { readonly log: LogStore };
     readonly isPaused: boolean;
-    readonly isStopping: boolean;
   } | null;
   start(): Promise<void>;
-  stop(): Promise<void>;
   kill(): Promise<void>;
   /** Leaves the node down. */
   wipe(): Promise<void>;

@@ -1,7 +1,7 @@
 // The definition of a fault kind. Each kind is one file in kinds/, exported from kinds/index.ts.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { z } from "zod";
-import type { FaultControls, FaultEffect } from "./fault-controls.ts";
+import type { FaultControls, FaultEffect, FaultLifetime } from "./fault-controls.ts";
 import type { LinkEnds, Places } from "./targets.ts";
 
 export interface FaultKind<Action, Step, Undo, Need extends keyof FaultControls> {
@@ -34,12 +34,6 @@ export interface FaultKind<Action, Step, Undo, Need extends keyof FaultControls>
     /** If false when the fault is due, it is skipped. */
     isPossible?(action: Action, controls: Required<Pick<FaultControls, Need>>): boolean;
   };
-}
-
-export interface FaultLifetime {
-  /** The planned duration, if there is one. */
-  readonly forMs: number | undefined;
-  onHeal(cleanup: () => void): void;
 }
 
 /** Random choices. The planner decides how they are distributed. */

@@ -2,8 +2,8 @@
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import type { Topology } from "@kvorum/wan";
 import { z } from "zod";
-import type { FaultControls, FaultEffect } from "./fault-controls.ts";
-import type { FaultKind, FaultLifetime } from "./fault-kind.ts";
+import type { FaultControls, FaultEffect, FaultLifetime } from "./fault-controls.ts";
+import type { FaultKind } from "./fault-kind.ts";
 import * as kinds from "./kinds/index.ts";
 import type { Places } from "./targets.ts";
 
@@ -15,6 +15,16 @@ export type FaultAction = Readonly<z.output<Definition["action"]>>;
 export type PlannedFault = z.output<NonNullable<Definition["step"]>>;
 export type FaultName = FaultAction["kind"];
 type AnyKind = FaultKind<FaultAction, PlannedFault, FaultAction, keyof FaultControls>;
+
+/** Where the optional controls exist. */
+const AVAILABLE_ON: Partial<Record<keyof FaultControls, string>> = {
+  setWallOffset: "local processes or a simulated cluster (kvorum run --on sim)",
+  stop: "a simulated cluster (kvorum run --on sim)",
+  fillDisks: "a simulated cluster (kvorum run --on sim)",
+  setConnected: "containers (--cluster compose); elsewhere use partition",
+  virtual: "a simulated cluster (kvorum run --on sim)",
+  simulator: "the simulator (kvorum sim)",
+};
 
 // Sorted, because bundlers differ in how they order a module's exports.
 const DEFINITIONS: readonly Definition[] = Object.values(kinds).sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
@@ -28,17 +38,11 @@ export const RANDOM_FAULT_NAMES: readonly FaultName[] = DEFINITIONS.filter(({ st
 
 export const faultActionSchema: z.ZodType<FaultAction> = unionOf(DEFINITIONS.map(({ action }) => action));
 export const plannedFaultSchema: z.ZodType<PlannedFault, z.input<NonNullable<Definition["step"]>>> = unionOf(
-  DEFINITIONS.flatMap(({ step }) => step ?? []),
+  DEFINITIONS.flatMap(({ step, needs }) => {
+    const requirements = needs.flatMap((need) => AVAILABLE_ON[need] ?? []).map((where) => `; requires ${where}`);
+    return step?.describe(`${step.description}${requirements.join("")}`) ?? [];
+  }),
 );
-
-/** Where the optional controls exist. */
-const AVAILABLE_ON: Partial<Record<keyof FaultControls, string>> = {
-  setWallOffset: "local processes or a simulated cluster (kvorum run --on sim)",
-  fillDisks: "a simulated cluster (kvorum run --on sim)",
-  setConnected: "containers (--cluster compose); elsewhere use partition",
-  virtual: "a simulated cluster (kvorum run --on sim)",
-  simulator: "the simulator (kvorum sim)",
-};
 
 /** Its methods take only faults of that kind. */
 export function faultKind(name: FaultName): AnyKind {
@@ -47,6 +51,11 @@ export function faultKind(name: FaultName): AnyKind {
     throw new KvorumError("invalid_argument", `unknown fault ${name}; the kinds are ${FAULT_NAMES.join(", ")}`);
   }
   return kind;
+}
+
+/** Whether the kind needs no optional control. */
+export function isOnEveryCluster(name: FaultName): boolean {
+  return faultKind(name).needs.every((need) => !(need in AVAILABLE_ON));
 }
 
 /** @throws KvorumError invalid_argument — the cluster cannot inject this kind */
@@ -61,14 +70,19 @@ export function requireControls(name: FaultName, controls: FaultControls): asser
 }
 
 /** Injects once and keeps no record; FaultRunner also heals. Aborting `signal` runs the kind's cleanup. */
-export async function injectFault(
+export async function injectFault(...parameters: Parameters<typeof startFault>): Promise<FaultEffect> {
+  return (await startFault(...parameters)) ?? { kind: "done" };
+}
+
+/** Like injectFault, but what fails at once throws synchronously. */
+export function startFault(
   action: FaultAction,
   controls: FaultControls,
   { signal, forMs }: { readonly signal?: AbortSignal; readonly forMs?: number | undefined } = {},
-): Promise<FaultEffect> {
+): ReturnType<AnyKind["inject"]> {
   requireControls(action.kind, controls);
   const lifetime: FaultLifetime = { forMs, onHeal: (cleanup) => signal?.addEventListener("abort", () => cleanup()) };
-  return (await faultKind(action.kind).inject(action, controls, lifetime)) ?? { kind: "done" };
+  return faultKind(action.kind).inject(action, controls, lifetime);
 }
 
 /** Whether a fault of this kind stays active until it is healed. */

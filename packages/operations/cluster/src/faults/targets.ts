@@ -1,6 +1,6 @@
 // The targets of faults, datacenters or links: in an action, in a scenario file, and as text.
-import { type DatacenterId, mustExist, type Prng, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { datacentersOf, type Topology } from "@kvorum/wan";
+import { type DatacenterId, KvorumError, mustExist, type Prng, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { clientRegionsOf, datacentersOf, placeSuggestion, type Topology } from "@kvorum/wan";
 import { z } from "zod";
 import { FAULT_TARGETS_MAX, PLACE_CHARACTERS_MAX } from "../limits.ts";
 
@@ -55,8 +55,27 @@ export function datacentersIn(topology: Topology, name: Place | null): readonly 
   );
 }
 
+/** @throws KvorumError invalid_argument — an end is not a place of the topology */
+export function requireLinkEnds(topology: Topology, { a, b }: Readonly<Record<"a" | "b", Place | null>>): void {
+  for (const end of [a, b].filter((name) => name !== null)) {
+    requirePlace(end, [...datacentersOf(topology), ...clientRegionsOf(topology)]);
+  }
+}
+
+/** @throws KvorumError invalid_argument — with the names to choose from */
+export function requirePlace(name: Place, places: readonly Place[]): void {
+  if (!places.includes(name)) {
+    const message = `no region or datacenter ${JSON.stringify(name)}; ${placeSuggestion(String(name), places)}`;
+    throw new KvorumError("invalid_argument", message);
+  }
+}
+
 export function linkText({ a, b }: LinkEnds): string {
   return `${a} and ${b ?? "everyone else"}`;
+}
+
+export function directionText({ a, b, oneWay }: LinkEnds & { readonly oneWay?: boolean | undefined }): string {
+  return oneWay ? `from ${a} to ${b ?? "everyone else"}` : `between ${linkText({ a, b })}`;
 }
 
 /** "us-east4-a is", "us-east4-a, us-east4-b are". */

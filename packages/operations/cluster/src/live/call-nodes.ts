@@ -19,8 +19,8 @@ export async function withAdmin<T>(
 }
 
 /**
- * Like withAdmin, but returns null for a node that is starting or has exited; it gets the setting once it serves again.
- * A remote node restarts without its settings. The exchange must be idempotent: it may be retried.
+ * Like withAdmin, but returns null for a node that is starting or has exited; a local one gets the saved faults when it starts.
+ * A remote node restarts without its faults. The exchange must be idempotent: it may be retried.
  */
 export async function callNode<T>(
   record: ClusterRecord,

@@ -18,7 +18,7 @@ export interface DatacenterRecord {
 
 export interface ClusterRecord {
   readonly id: string;
-  /** Absolute. Holds the settings sent to the nodes and, for a process cluster, the data. */
+  /** Absolute. Holds the saved faults and, for a process cluster, the data. */
   readonly directory: string;
   /** The user named the directory with --data: `down` keeps it. */
   readonly keepsData: boolean;
@@ -118,6 +118,8 @@ export interface Site {
   readonly startsWithWan: boolean;
   /** Every datacenter, in the order of the record. */
   find(record: ClusterRecord): Promise<readonly FoundNode[]>;
+  /** An id that a later cluster in the same directory does not have; null if the nodes cannot be restarted from here. */
+  findInstance(record: ClusterRecord): Promise<string | null>;
   /** Why processes cannot be signalled or started from here; null if they can. */
   whyOutOfReach(): Promise<string | null>;
   /** Freezes it; on another host for `forMs` only. @throws KvorumError unreachable — it does not run */
@@ -130,6 +132,8 @@ export interface Site {
   restart(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void>;
   /** Ends it, empties its disk and starts it again; returns when it serves. `signal` ends the waiting. */
   wipe(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void>;
+  /** Shuts it down gracefully; returns when it has exited. */
+  readonly stop?: (record: ClusterRecord, node: DatacenterRecord) => Promise<void>;
   /** Takes effect at the node's next start. */
   readonly setWallOffset?: (record: ClusterRecord, node: DatacenterRecord, offsetMs: number) => Promise<void>;
   /** @throws KvorumError invalid_argument — no such region or datacenter */

@@ -6,7 +6,7 @@
 
 import type { DatacenterId, Region } from "@kvorum/base";
 import { Kv, openSubmitter } from "@kvorum/sdk";
-import type { Topology, WanChange } from "@kvorum/wan";
+import type { Topology } from "@kvorum/wan";
 import {
   auditOf,
   type ClientOptions,
@@ -30,10 +30,17 @@ import { forceFailover } from "../operator/forced-failover.ts";
 import { failedOver } from "../operator/lost-writes-summary.ts";
 import { DEFAULT_RUN } from "../operator/operator.ts";
 import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
-import { linksFromStatus, slowDisksFromStatus } from "./active-faults.ts";
-import { configureAdversary } from "./adversary-settings.ts";
+import {
+  catchUpNodes,
+  configureAdversary,
+  configureDisks,
+  configureWan,
+  findSavedFaults,
+  linksFromStatus,
+  readWanSettings,
+  slowDisksFromStatus,
+} from "./active-faults.ts";
 import { locateNodes } from "./call-nodes.ts";
-import { catchUpNode } from "./catch-up-node.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 import {
   addressesOf,
@@ -44,11 +51,9 @@ import {
   type Site,
 } from "./cluster-record.ts";
 import { readStatusOver } from "./cluster-status.ts";
-import { configureDisks, readSlowDisks } from "./disk-settings.ts";
 import { LiveOperator } from "./failover/live-operator.ts";
 import { failOverAsPlanned, recordPrimaryRegion } from "./failover/planned-failover.ts";
 import { liveClock } from "./live-clock.ts";
-import { configureWan, readWanSettings } from "./wan-settings.ts";
 
 /** Closing it closes its connections; the cluster keeps running. */
 export class LiveCluster implements Cluster {
@@ -82,11 +87,14 @@ export class LiveCluster implements Cluster {
   }
 
   async links(): Promise<LinksInForce> {
-    return this.#isOnHosts ? linksFromStatus(await this.status()) : readWanSettings(this.#initial);
+    return (await findSavedFaults(this.#initial)) === null
+      ? linksFromStatus(await this.status())
+      : readWanSettings(this.#initial);
   }
 
   async slowDisks(): Promise<SlowDisks> {
-    return this.#isOnHosts ? slowDisksFromStatus(await this.status()) : readSlowDisks(this.#initial);
+    const saved = await findSavedFaults(this.#initial);
+    return saved === null ? slowDisksFromStatus(await this.status()) : (saved.slowDisks ?? {});
   }
 
   async openClient(options: ClientOptions): Promise<ClusterKv> {
@@ -169,9 +177,15 @@ export class LiveCluster implements Cluster {
   faultControls(given: Partial<FaultRun> = {}): FaultControls {
     const run = { ...DEFAULT_RUN, ...given };
     const { signal } = run;
-    const { setWallOffset, setConnected } = this.#initial.site;
+    const { setWallOffset, setConnected, stop } = this.#initial.site;
     return {
       ...(setConnected && { setConnected: (place, isConnected) => setConnected(this.record, place, isConnected) }),
+      ...(stop && {
+        stop: async (datacenters) => {
+          const alive = await this.#only(datacenters, (state) => state !== "gone");
+          await this.#each(alive, (_, record, node) => stop(record, node));
+        },
+      }),
       ...(setWallOffset && {
         setWallOffset: async (datacenters, offsetMs) => {
           await this.#each(datacenters, (_, record, node) => setWallOffset(record, node, offsetMs));
@@ -180,10 +194,8 @@ export class LiveCluster implements Cluster {
         },
       }),
       datacenters: this.record.datacenters.map(({ datacenter }) => datacenter),
-      changeLinks: (change) => this.#changeLinks(change),
-      slowDisks: async (datacenters, flushMs) => {
-        await this.#inOrder(() => configureDisks(this.record, datacenters, flushMs));
-      },
+      changeLinks: (change) => this.#inOrder(() => configureWan(this.record, change)),
+      slowDisks: (datacenters, flushMs) => this.#inOrder(() => configureDisks(this.record, datacenters, flushMs)),
       kill: async (datacenters) => {
         const alive = await this.#only(datacenters, (state) => state !== "gone");
         await this.#each(alive, (site, record, node) => site.kill(record, node));
@@ -192,7 +204,7 @@ export class LiveCluster implements Cluster {
       resume: async (datacenters) => {
         const paused = await this.#only(datacenters, (state) => this.#isOnHosts || state === "paused");
         await this.#each(paused, (site, record, node) => site.resume(record, node));
-        await this.#catchUp(this.#isOnHosts ? [] : paused);
+        await this.#catchUp(paused);
       },
       restart: async (datacenters, { stopFirst }) => {
         const meant = await this.#only(datacenters, (state) => stopFirst || this.#isOnHosts || state === "gone");
@@ -219,12 +231,6 @@ export class LiveCluster implements Cluster {
     }
   }
 
-  #changeLinks(change: WanChange): Promise<void> {
-    return this.#inOrder(async () => {
-      await configureWan(this.record, change);
-    });
-  }
-
   /** Filters datacenters by process state. */
   async #only(
     datacenters: readonly DatacenterId[],
@@ -249,9 +255,15 @@ export class LiveCluster implements Cluster {
     }
   }
 
-  /** A link change may have been in flight while they restarted: resend it now that it is saved. */
+  /** A container starts without the saved faults, and a paused node has missed the changes. */
   #catchUp(datacenters: readonly DatacenterId[]): Promise<void> {
-    return this.#inOrder(() => this.#each(datacenters, (_, record, { datacenter }) => catchUpNode(record, datacenter)));
+    const { record } = this;
+    return this.#inOrder(() =>
+      catchUpNodes(
+        record,
+        datacenters.map((id) => mustFindDatacenter(record, id)),
+      ),
+    );
   }
 
   #inOrder<T>(tell: () => Promise<T>): Promise<T> {

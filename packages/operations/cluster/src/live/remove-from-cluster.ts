@@ -1,11 +1,11 @@
 // Removes a datacenter from a running cluster: first from the configuration, then from its peers' member lists.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
+import { pruneLinkFaults } from "./active-faults.ts";
 import { callNode } from "./call-nodes.ts";
 import { awaitMembersAgreed, type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { mustFindDatacenter } from "./cluster-record.ts";
 import { withoutMember } from "./membership.ts";
-import { pruneWanSettings } from "./wan-settings.ts";
 
 /** Fewer voters cannot tolerate the loss of one. */
 const VOTERS_SAFE_MIN = 3;
@@ -27,7 +27,7 @@ export async function removeFromCluster(
   });
   await stop?.();
   const shrunk = withoutMember(changed, datacenter);
-  await pruneWanSettings(changed, shrunk.topology);
+  await pruneLinkFaults(changed, shrunk.topology);
   await shrunk.site.saveMembership(shrunk);
   // A node that is down learns of the removal from the log, and only keeps an unused address.
   const agreed = await awaitMembersAgreed({ ...run, record: shrunk });

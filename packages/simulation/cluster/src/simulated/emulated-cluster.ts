@@ -1,12 +1,12 @@
 // The API of kvorum/testing: a SimCluster as an application's tests use it, with places named by strings.
 
 import { createInstantMs, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { DEFAULT_RUN, type LinkDirection, linkFault, transferLeadershipTo } from "@kvorum/cluster/portable";
+import { DEFAULT_RUN, FaultCalls, transferLeadershipTo } from "@kvorum/cluster/portable";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { LostWrites } from "@kvorum/replica";
 import { findLeader } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
-import { type LinkChange, regionOf, type Topology, type WanChange } from "@kvorum/wan";
+import type { LinkChange, Topology, WanChange } from "@kvorum/wan";
 import { type DatacenterStatus, statusesOf } from "./datacenter-status.ts";
 import type { SimCluster } from "./sim-cluster.ts";
 import { type SimDatacenter, slowDisksOf } from "./sim-datacenter.ts";
@@ -30,12 +30,8 @@ export type ObservedDatacenter = Pick<
   "id" | "region" | "status" | "failure" | "isPaused" | "configuredRttMs" | "measureLink" | "commitRecords" | "branches"
 >;
 
-/**
- * Created by createCluster(). A place is a region or a datacenter.
- *
- * Methods that take a place throw KvorumError invalid_argument if it is unknown.
- */
-export class EmulatedCluster {
+/** Created by createCluster(). */
+export class EmulatedCluster extends FaultCalls<void> {
   readonly topology: Topology;
   readonly #cluster: SimCluster;
   readonly #clients: Kv[] = [];
@@ -44,6 +40,8 @@ export class EmulatedCluster {
 
   /** @internal Use createCluster(). */
   constructor(cluster: SimCluster) {
+    // The simulated controls act, and throw, before they return their promise.
+    super(cluster, (start) => void start());
     this.topology = cluster.topology;
     this.#cluster = cluster;
   }
@@ -146,76 +144,9 @@ export class EmulatedCluster {
     return slowDisksOf(this.#cluster.datacenters);
   }
 
-  /** Applies link changes like the methods below, several at once. Healing links this way does not heal disks. */
+  /** Applies link changes directly, several at once. Healing links this way does not heal disks. */
   changeLinks(change: WanChange): void {
     this.#cluster.network.change(change);
-  }
-
-  /** Partitions two places from each other; without `b`, `a` from everything outside it. */
-  partition(a: string, b?: string | null, options?: LinkDirection): void {
-    this.changeLinks({ changes: [linkFault("partition", [a, b], options)] });
-  }
-
-  /** Partitions a place from the rest of the cluster. Links within a region, including its clients', are unaffected. */
-  isolate(place: string): void {
-    this.partition(place);
-  }
-
-  /** Sets the round-trip time in ms between two places, or between one and everything outside it. */
-  slow(a: string, b: string | null, options: number | { readonly rttMs: number }): void {
-    this.changeLinks({ changes: [linkFault("slow", [a, b], options)] });
-  }
-
-  /** Sets packet loss (0 to 100 percent) between two places, or between one and everything outside it. */
-  loss(a: string, b: string | null, options: number | (LinkDirection & { readonly percent: number })): void {
-    this.changeLinks({ changes: [linkFault("loss", [a, b], options)] });
-  }
-
-  /** Limits the bandwidth in bytes per second between two places, or between one and everything outside it. */
-  bandwidth(
-    a: string,
-    b: string | null,
-    options: number | (LinkDirection & { readonly bytesPerSecond: number }),
-  ): void {
-    this.changeLinks({ changes: [linkFault("bandwidth", [a, b], options)] });
-  }
-
-  /** Cuts the datacenters of a place off from all other datacenters. Unlike after isolate(), clients still reach them. */
-  disconnect(place: string): void {
-    this.#setDisconnected(place, true);
-  }
-
-  /** Ends the partitions between the datacenters of a place and the others. */
-  reconnect(place: string): void {
-    this.#setDisconnected(place, false);
-  }
-
-  /**
-   * Adds this delay in ms to every flush at a place, across restarts; null removes it.
-   * @throws KvorumError invalid_argument — more than 10,000 ms
-   */
-  slowDisk(place: string, flushMs: number | null): void {
-    for (const datacenter of this.#datacentersAt(place)) {
-      datacenter.slowDisk(flushMs ?? 0);
-    }
-  }
-
-  /**
-   * Removes the link and disk faults of a region or datacenter. Without arguments it removes all of them, and resumes paused
-   * replication. With `other` it heals only the links between the two.
-   */
-  heal(place?: string, other?: string): void {
-    if (place === undefined) {
-      this.changeLinks({ healAll: true });
-    } else {
-      this.changeLinks({ changes: [{ from: place, to: other ?? null, bothWays: true, heal: true }] });
-    }
-    if (other === undefined) {
-      const healed = place === undefined ? this.#cluster.datacenters : this.#datacentersIn(place);
-      for (const datacenter of healed) {
-        datacenter.slowDisk(0);
-      }
-    }
   }
 
   /**
@@ -227,41 +158,6 @@ export class EmulatedCluster {
     for (const datacenter of this.#cluster.datacenters) {
       datacenter.configureAdversary(boundMs);
     }
-  }
-
-  /** Pauses the processes of a place. Timers and incoming messages are queued until they resume. */
-  pause(place: string): void {
-    for (const datacenter of this.#datacentersAt(place)) {
-      datacenter.pause();
-    }
-  }
-
-  /** Resumes paused processes. Queued timers and messages are delivered in the order in which they were due. */
-  resume(place: string): void {
-    for (const datacenter of this.#datacentersAt(place)) {
-      datacenter.resume();
-    }
-  }
-
-  /** Shuts down the processes of a place gracefully: each transfers leadership and completes its in-flight requests. */
-  async stop(place: string): Promise<void> {
-    await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.stop()));
-  }
-
-  /** Kills the processes of a place. Memory and unflushed writes are lost. */
-  async kill(place: string): Promise<void> {
-    await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.kill()));
-  }
-
-  /** Starts the nodes of a place that are down, on their existing disks. They serve once they have caught up. */
-  async restart(place: string): Promise<void> {
-    await this.#cluster.start(this.#datacentersAt(place));
-  }
-
-  /** Kills the processes of a place, erases their disks, and restarts them. */
-  async wipe(place: string): Promise<void> {
-    await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.wipe()));
-    await this.restart(place);
   }
 
   /**
@@ -304,31 +200,11 @@ export class EmulatedCluster {
     return this.close();
   }
 
-  #setDisconnected(place: string, partitioned: boolean): void {
-    const changes = this.#datacentersAt(place).flatMap(({ id: from }) =>
-      this.#cluster.datacenters.flatMap(({ id: to }) => (to === from ? [] : { from, to, bothWays: true, partitioned })),
-    );
-    this.changeLinks({ changes });
-  }
-
   #newClientName(name: string): string {
     if (this.#clientNames.has(name)) {
       throw new KvorumError("invalid_argument", `there is a client named ${name} already`);
     }
     this.#clientNames.add(name);
     return `client named ${name}`;
-  }
-
-  /** Empty for a client-only region. */
-  #datacentersIn(place: string): readonly SimDatacenter[] {
-    return this.#cluster.datacenters.filter(({ id, region }) => id === place || region === place);
-  }
-
-  #datacentersAt(place: string): readonly SimDatacenter[] {
-    const found = this.#datacentersIn(place);
-    if (found.length === 0) {
-      regionOf(this.topology, parseDatacenterId(place)); // throws, listing the valid names
-    }
-    return found;
   }
 }

@@ -19,9 +19,16 @@ export function faultControlsOf(cluster: SimParts): FaultControls {
   };
   return {
     datacenters: cluster.datacenters.map(({ id }) => id),
-    changeLinks: async (change) => cluster.network.change(change),
+    // Not async, so that an invalid change throws synchronously.
+    changeLinks: (change) => Promise.resolve(cluster.network.change(change)),
+    setConnected: async (place, isConnected) => cluster.network.setConnected(place, isConnected),
     slowDisks: (ids, flushMs) => each(ids, (datacenter) => datacenter.slowDisk(flushMs)),
     kill: (ids) => each(ids, (datacenter) => datacenter.kill()),
+    stop: async (ids, { onHeal }) => {
+      const nodes = ids.map((id) => cluster.datacenter(id));
+      onHeal(() => nodes.filter(({ process }) => process?.isStopping).map((node) => node.kill()));
+      await Promise.all(nodes.map((node) => node.stop()));
+    },
     pause: (ids) => each(ids, (datacenter) => datacenter.pause()),
     resume: (ids) => each(ids, (datacenter) => datacenter.resume()),
     wipe: (ids) => each(ids, (datacenter) => datacenter.wipe().then(() => cluster.start([datacenter]))),

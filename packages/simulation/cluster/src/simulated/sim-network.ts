@@ -69,6 +69,7 @@ export class SimNetwork {
   readonly #peers: MemoryNetwork;
   readonly #random: Prng;
   readonly #regionOf: ReadonlyMap<string, Region>;
+  readonly #disconnected = new Set<string>();
   readonly #shippingPaused = new Set<Region>();
   /** The history gate of each datacenter's latest process. */
   readonly #gates = new Map<DatacenterId, HistoryGate>();
@@ -224,6 +225,13 @@ export class SimNetwork {
     };
   }
 
+  /** Like a container without its peers' network, a disconnected datacenter exchanges messages only with clients. */
+  setConnected(place: string, isConnected: boolean): void {
+    for (const id of [...this.#regionOf.keys()].filter((other) => this.#isIn(other, place))) {
+      this.#disconnected[isConnected ? "delete" : "add"](id);
+    }
+  }
+
   /** Peer connections dialed by `from` deliver nothing and lose nothing. @returns ends the fault */
   stallConnections(links: Links): () => void {
     return this.#peers.standStill((dialer, acceptor) => this.#matches(links, dialer, acceptor));
@@ -278,6 +286,9 @@ export class SimNetwork {
   }
 
   #isHeldBack(from: DatacenterId, to: DatacenterId, message: PeerMessage): boolean {
+    if (this.#disconnected.size > 0 && (this.#disconnected.has(from) || this.#disconnected.has(to))) {
+      return true;
+    }
     return (
       this.#shippingPaused.size > 0 &&
       SHIPPED.has(message.kind) &&

@@ -2,20 +2,20 @@
 import { BANDWIDTH_BYTES_PER_SECOND_MIN } from "@kvorum/wan";
 import { z } from "zod";
 import { defineFault } from "../fault-kind.ts";
-import { linkEnds, linkTargets, linkText, resolveLink } from "../targets.ts";
+import { directionText, linkEnds, linkTargets, resolveLink } from "../targets.ts";
 
 const kind = z.literal("bandwidth");
 const bytesPerSecond = z.number().min(BANDWIDTH_BYTES_PER_SECOND_MIN).describe("the capacity of the link");
 
 export const bandwidth = defineFault({
-  action: z.strictObject({ kind, ...linkEnds, bytesPerSecond }),
+  action: z.strictObject({ kind, ...linkEnds, bytesPerSecond, oneWay: z.boolean().optional() }),
   step: z.strictObject({ kind, ...linkTargets, bytesPerSecond }).describe("limits the bandwidth between a and b"),
   resolve: (step, places) => resolveLink(step, places),
   needs: ["changeLinks"],
-  describe: (action) => `the links between ${linkText(action)} carry ${action.bytesPerSecond} bytes a second`,
+  describe: (action) => `the links ${directionText(action)} carry ${action.bytesPerSecond} bytes a second`,
   detail: ({ bytesPerSecond }) => `${bytesPerSecond} bytes per second`,
-  inject: ({ a, b, bytesPerSecond }, { changeLinks }) =>
-    changeLinks({ changes: [{ from: a, to: b, bothWays: true, bandwidthBytesPerSecond: bytesPerSecond }] }),
+  inject: ({ a, b, bytesPerSecond, oneWay }, { changeLinks }) =>
+    changeLinks({ changes: [{ from: a, to: b, bothWays: !oneWay, bandwidthBytesPerSecond: bytesPerSecond }] }),
   undo: ({ a, b }) => ({ kind: "heal", a, b }),
   draw: (draw) => ({
     kind: kind.value,

@@ -13,12 +13,11 @@ export const heal = defineFault({
   resolve: ({ kind, target }, places) => ({ kind, a: target === undefined ? null : places.at(target), b: null }),
   needs: ["datacenters", "changeLinks", "slowDisks"],
   describe: ({ a, b }) => (a === null ? "all links are healed" : `the links between ${linkText({ a, b })} are healed`),
-  inject: async ({ a, b }, controls) => {
-    if (a === null) {
-      await controls.changeLinks({ healAll: true });
-      await controls.slowDisks(controls.datacenters, 0);
-    } else {
-      await controls.changeLinks({ changes: [{ from: a, to: b, bothWays: true, heal: true }] });
-    }
-  },
+  // Not async: a simulated cluster heals synchronously, and throws synchronously.
+  inject: ({ a, b }, controls): Promise<void> =>
+    a === null
+      ? Promise.all([controls.changeLinks({ healAll: true }), controls.slowDisks(controls.datacenters, 0)]).then(
+          () => {},
+        )
+      : controls.changeLinks({ changes: [{ from: a, to: b, bothWays: true, heal: true }] }),
 });

@@ -9,13 +9,9 @@ export const stop = defineFault({
   action: z.strictObject({ kind, datacenters }),
   step: z.strictObject({ kind, target }).describe("shuts processes down gracefully; `for` restarts them"),
   resolve: (step, places) => resolveTarget(step, places),
-  needs: ["virtual"],
+  needs: ["stop"],
   describe: ({ datacenters }) => `${subjectText(datacenters)} shut down`,
-  inject: async ({ datacenters }, { virtual }, { onHeal }) => {
-    const nodes = datacenters.map((id) => virtual.datacenter(id));
-    onHeal(() => nodes.filter(({ process }) => process?.isStopping).map((node) => node.kill()));
-    await Promise.all(nodes.map((node) => node.stop()));
-  },
+  inject: ({ datacenters }, controls, lifetime) => controls.stop(datacenters, lifetime),
   undo: ({ datacenters }) => ({ kind: "restart", datacenters, stopFirst: false }),
   draw: (draw) => ({ kind: kind.value, datacenters: [draw.datacenter()] }),
   // Rarer than other kinds: graceful shutdowns make a run calmer.

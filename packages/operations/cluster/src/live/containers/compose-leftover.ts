@@ -1,5 +1,4 @@
-// Local state kept for containers that restart. `docker compose down` does not remove it, and new containers of the
-// same name must not inherit the old ones' faults.
+// The saved faults of containers that no longer exist: `docker compose down` does not remove them.
 import { existsSync } from "node:fs";
 import { readComposeCluster } from "./compose-cluster.ts";
 import { canReachEngine, hasContainers } from "./compose-containers.ts";

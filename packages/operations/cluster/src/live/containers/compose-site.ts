@@ -1,8 +1,6 @@
-// Datacenters in containers, which the engine pauses, kills and starts. A container restarts with the emulated WAN
-// enabled (docker-compose.yml); active link faults are reapplied to it.
+// Datacenters in containers, which the engine pauses, kills and starts.
 import { KvorumError } from "@kvorum/base";
 import { FREEZE_ATTEMPTS_MAX, NODE_START_TIMEOUT_MS } from "../../limits.ts";
-import { catchUpNode } from "../catch-up-node.ts";
 import type { ClusterRecord, DatacenterRecord, FoundNode, ProcessState, Site } from "../cluster-record.ts";
 import { readClusterStatus } from "../cluster-status.ts";
 import { waitUntilServing } from "../serving.ts";
@@ -36,6 +34,18 @@ export class ComposeSite implements Site {
     );
   }
 
+  /** The id of the network between regions, which lasts until `docker compose down`. */
+  async findInstance(): Promise<string | null> {
+    const { side, wanNetwork } = this.project;
+    const inspect = ["network", "inspect", "--format", "{{.Id}}", wanNetwork];
+    return side === "inside"
+      ? null
+      : await runDocker(...inspect).then(
+          (id) => id.trim(),
+          () => null,
+        );
+  }
+
   async whyOutOfReach(): Promise<string | null> {
     return (await canReachEngine(this.project))
       ? null
@@ -46,22 +56,21 @@ export class ComposeSite implements Site {
     await freeze(await mustFindContainerId(this.project, datacenter));
   }
 
-  async resume(record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {
+  async resume(_record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {
     await runDocker("unpause", await mustFindContainerId(this.project, datacenter));
-    await catchUpNode(record, datacenter);
   }
 
   async kill(_record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {
     await runDocker("kill", await mustFindContainerId(this.project, datacenter));
   }
 
-  async restart(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void> {
+  async restart(_record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void> {
     const id = await mustFindContainerId(this.project, node.datacenter);
     if ((await this.#stateOf(node)) === "paused") {
       await runDocker("unpause", id);
     }
     await runDocker("restart", id);
-    await awaitServing(record, node, signal);
+    await awaitServing(node, signal);
   }
 
   async wipe(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void> {
@@ -72,7 +81,7 @@ export class ComposeSite implements Site {
     }
     await emptyData(id);
     await runDocker("start", id);
-    await awaitServing(record, node, signal);
+    await awaitServing(node, signal);
   }
 
   readonly setConnected = async (record: ClusterRecord, place: string, isConnected: boolean): Promise<void> => {
@@ -112,11 +121,10 @@ async function freeze(id: string): Promise<void> {
   }
 }
 
-async function awaitServing(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void> {
+async function awaitServing(node: DatacenterRecord, signal: AbortSignal): Promise<void> {
   if (!(await waitUntilServing(node, signal))) {
     throw new KvorumError("unreachable", `${node.datacenter} was not ready within ${NODE_START_TIMEOUT_MS} ms`);
   }
-  await catchUpNode(record, node.datacenter);
 }
 
 /**

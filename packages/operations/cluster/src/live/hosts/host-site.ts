@@ -10,6 +10,7 @@ export const HOST_SITE: Site = {
   kind: "hosts",
   startsWithWan: false,
   find: async ({ datacenters }) => datacenters.map(() => TAKEN_FOR_RUNNING),
+  findInstance: async () => null,
   whyOutOfReach: async () => "the datacenters run on other hosts",
   pause,
   resume,

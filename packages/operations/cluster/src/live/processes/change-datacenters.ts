@@ -2,7 +2,6 @@
 import { mkdir, rm } from "node:fs/promises";
 import type { DatacenterId, Region } from "@kvorum/base";
 import { runningNodes, withAdmin } from "../call-nodes.ts";
-import { catchUpNode } from "../catch-up-node.ts";
 import { awaitMembersAgreed, type ChangeRun, changeConfiguration, configurationFrom, without } from "../change-run.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import {
@@ -49,7 +48,6 @@ export async function addDatacenter(
     await announceMember(record, node);
     onProgress(`starting ${datacenter}`);
     await startNode(grown, node, { signal: run.signal });
-    await catchUpNode(grown, datacenter);
   } catch (error) {
     await undo(record, node);
     throw error;

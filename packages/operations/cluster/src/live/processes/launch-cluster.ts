@@ -9,11 +9,10 @@ import { requireOutputDirectory } from "@kvorum/runtime/files";
 import { refuseUnfinishedRestore } from "@kvorum/storage";
 import type { ClusterStatus } from "../../cluster.ts";
 import { PORT_ATTEMPTS_MAX } from "../../limits.ts";
-import { configureAdversary, forgetAdversary } from "../adversary-settings.ts";
+import { configureAdversary, configureWan } from "../active-faults.ts";
 import { awaitReady } from "../await-ready.ts";
 import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
-import { forgetSlowDisks } from "../disk-settings.ts";
-import { configureWan } from "../wan-settings.ts";
+import { saveFaults } from "../saved-faults.ts";
 import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
 import { clearStopping } from "./cluster-processes.ts";
 import { prepareProgram } from "./compiled-code.ts";
@@ -80,6 +79,8 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     // The launcher owns even a detached cluster during start-up, so that it is not mistaken for an orphan.
     await writeClusterRecord({ ...record, launcherPid: process.pid });
     await clearStopping(record);
+    // A restarted cluster has no faults.
+    await saveFaults(record, () => ({ instance: record.id }));
     await writePointerIfNeeded(record, options.startDirectory);
     await excludeFromGit(join(options.startDirectory, ".kvorum"));
     options.onProgress(`starting ${record.datacenters.length} datacenters`);
@@ -87,9 +88,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     options.onProgress("waiting for a leader");
     const status = await awaitReady(record, options.signal);
     options.onProgress(`switching the emulated WAN ${options.wan ? "on" : "off"}`);
-    await configureWan(record, { enabled: options.wan, healAll: true, seed: options.seed });
-    await forgetAdversary(record);
-    await forgetSlowDisks(record);
+    await configureWan(record, { enabled: options.wan, seed: options.seed });
     if (options.adversaryBoundMs !== null) {
       await configureAdversary(record, options.adversaryBoundMs);
     }

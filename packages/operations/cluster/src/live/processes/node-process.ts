@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { isErrorCode, KvorumError } from "@kvorum/base";
 import { CONTROL_DIRECTORY_VARIABLE, clearControlFiles, hasProcessTable } from "@kvorum/runtime/platform";
 import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
+import { faultsFileOf, migrateSavedFaults } from "../saved-faults.ts";
 import { waitUntilServing } from "../serving.ts";
 import { writePid } from "./cluster-processes.ts";
 import { nodeEnvironment } from "./compiled-code.ts";
@@ -39,15 +40,20 @@ export async function startNode(
   if (usesControlFiles) {
     clearControlFiles(paths.control);
   }
+  await migrateSavedFaults(record);
   const environment = nodeEnvironment();
   const stderr = openSync(paths.stderr, "w");
-  const child = spawn(process.execPath, [NODE_PROGRAM, "--config", paths.config], {
-    cwd: paths.directory,
-    detached: true,
-    windowsHide: true,
-    env: usesControlFiles ? { ...environment, [CONTROL_DIRECTORY_VARIABLE]: paths.control } : environment,
-    stdio: ["ignore", stderr, stderr, ...(record.launcherPid === process.pid ? (["ipc"] as const) : [])],
-  });
+  const child = spawn(
+    process.execPath,
+    [NODE_PROGRAM, "--config", paths.config, "--faults-file", faultsFileOf(record)],
+    {
+      cwd: paths.directory,
+      detached: true,
+      windowsHide: true,
+      env: usesControlFiles ? { ...environment, [CONTROL_DIRECTORY_VARIABLE]: paths.control } : environment,
+      stdio: ["ignore", stderr, stderr, ...(record.launcherPid === process.pid ? (["ipc"] as const) : [])],
+    },
+  );
   closeSync(stderr);
   const ended = new AbortController();
   child.once("exit", () => ended.abort());

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
 import { NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, REMOVE_RETRIES_MAX, SIGNAL_POLL_MS } from "../../limits.ts";
-import { catchUpNode } from "../catch-up-node.ts";
 import type { ClusterRecord, DatacenterRecord, ProcessState, Site } from "../cluster-record.ts";
 import { readClusterStatus } from "../cluster-status.ts";
 import { withConfiguration } from "../membership.ts";
@@ -20,15 +19,13 @@ export const PROCESS_SITE: Site = {
   // A cluster elects its first leader without emulated latency, which is enabled afterwards.
   startsWithWan: false,
   find: async (record) => record.datacenters.map(({ datacenter }) => findProcess(record, datacenter)),
+  findInstance: async ({ id }) => id,
   whyOutOfReach: async () => null,
   pause: async (record, node) => {
     mustSignal(record, node, "SIGSTOP");
     await waitUntil(record, node, { state: "paused", timeoutMs: NODE_KILL_TIMEOUT_MS });
   },
-  resume: async (record, node) => {
-    mustSignal(record, node, "SIGCONT");
-    await catchUpNode(record, node.datacenter);
-  },
+  resume: async (record, node) => mustSignal(record, node, "SIGCONT"),
   kill: async (record, node) => {
     mustSignal(record, node, "SIGKILL");
     await waitUntil(record, node, { state: "gone", timeoutMs: NODE_KILL_TIMEOUT_MS });
@@ -38,7 +35,6 @@ export const PROCESS_SITE: Site = {
     signalNode(record, node.datacenter, "SIGCONT");
     await waitUntil(record, node, { state: "gone", timeoutMs: NODE_STOP_TIMEOUT_MS });
     await startNode(record, node, { signal });
-    await catchUpNode(record, node.datacenter);
   },
   wipe: async (record, node, signal) => {
     const { data } = pathsOf(record, node.datacenter);
@@ -54,7 +50,6 @@ export const PROCESS_SITE: Site = {
       ),
     );
     await startNode(record, node, { signal });
-    await catchUpNode(record, node.datacenter);
   },
   setWallOffset: (record, node, wallOffsetMs) => writeNodeConfig(record, node, { wallOffsetMs }),
   dataDirectoryOf: (record, datacenter) => pathsOf(record, datacenter).data,

@@ -1,0 +1,66 @@
+// The file with the faults that a local cluster should have. A node process reads it before it serves.
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { mkdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import type { SavedFaults } from "@kvorum/protocol";
+import { writeJsonAtomic } from "@kvorum/runtime/files";
+import { FAULTS_LOCK_MS_MAX, SIGNAL_POLL_MS } from "../limits.ts";
+import type { ClusterRecord } from "./cluster-record.ts";
+
+type Directory = Pick<ClusterRecord, "directory">;
+
+/** Release 0.4.0 saved each part of the document in a file of its own. */
+const OLD_FILES = { links: "wan.json", slowDisks: "disks.json", adversary: "adversary.json" };
+
+export function faultsFileOf({ directory }: Directory): string {
+  return join(directory, "faults.json");
+}
+
+export function readSavedFaults(cluster: Directory): SavedFaults {
+  const old = Object.fromEntries(findOldFiles(cluster).map(([part, file]) => [part, readJson(file)]));
+  return { ...(existsSync(faultsFileOf(cluster)) && readJson(faultsFileOf(cluster))), ...old };
+}
+
+/** Replaces the document. A lock orders concurrent commands, so that neither loses the other's fault. */
+export async function saveFaults(cluster: Directory, update: (saved: SavedFaults) => SavedFaults): Promise<void> {
+  const lock = `${faultsFileOf(cluster)}.lock`;
+  await mkdir(cluster.directory, { recursive: true });
+  await acquire(lock);
+  try {
+    await writeJsonAtomic(faultsFileOf(cluster), update(readSavedFaults(cluster)));
+    await Promise.all(findOldFiles(cluster).map(([, file]) => rm(file, { force: true })));
+  } finally {
+    await rm(lock, { recursive: true, force: true });
+  }
+}
+
+/** Moves the faults that release 0.4.0 saved into the file that nodes read. */
+export async function migrateSavedFaults(cluster: Directory): Promise<void> {
+  if (findOldFiles(cluster).length > 0) {
+    await saveFaults(cluster, (saved) => saved);
+  }
+}
+
+async function acquire(lock: string): Promise<void> {
+  for (;;) {
+    try {
+      return await mkdir(lock);
+    } catch (error) {
+      if (Object(error).code !== "EEXIST") {
+        throw error;
+      }
+    }
+    const ageMs = Date.now() - (statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now());
+    await (Math.abs(ageMs) > FAULTS_LOCK_MS_MAX ? rm(lock, { recursive: true, force: true }) : delay(SIGNAL_POLL_MS));
+  }
+}
+
+function findOldFiles({ directory }: Directory): readonly (readonly [part: string, file: string])[] {
+  const files = Object.entries(OLD_FILES).map(([part, name]) => [part, join(directory, name)] as const);
+  return files.filter(([, file]) => existsSync(file));
+}
+
+function readJson(file: string): object {
+  return JSON.parse(readFileSync(file, "utf8"));
+}
