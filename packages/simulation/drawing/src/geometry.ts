@@ -5,12 +5,13 @@ export interface Point {
   readonly y: number;
 }
 
-export interface Box {
-  readonly left: number;
-  readonly top: number;
+export interface Size {
   readonly width: number;
   readonly height: number;
 }
+
+/** Positioned by its centre. */
+export interface Box extends Point, Size {}
 
 /** Enough digits for a drawing. */
 export function roundTo100(value: number): number {

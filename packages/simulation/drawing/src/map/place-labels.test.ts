@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { placeLabels } from "./place-labels.ts";
 
-const FRAME = { left: 0, top: 0, width: 720, height: 300 };
+const FRAME = { width: 720, height: 300 };
 
 test("placeLabels: a label is to the right of its point", () => {
   expect(placeLabels([{ x: 100, y: 100, radius: 5, text: "Iowa" }], FRAME)).toEqual([

@@ -1,6 +1,7 @@
 // Places each label on the first free one of its point's four sides. If none is free, as in a dense group, the label
-// goes to the right anyway.
-import type { Box, Point } from "../geometry.ts";
+// goes where it covers the least.
+import type { Box, Point, Size } from "../geometry.ts";
+import { freestOf, isFree } from "./free-space.ts";
 
 export interface LabelledPoint extends Point {
   /** The radius of the marker that the label is placed beside. */
@@ -20,18 +21,14 @@ const LINE_HEIGHT = 20;
 const GAP = 5;
 
 /** One label per point, in their order; each stays inside the frame. */
-export function placeLabels(points: readonly LabelledPoint[], frame: Box): readonly PlacedLabel[] {
-  const taken: Box[] = points.map(({ x, y, radius }) => ({
-    left: x - radius,
-    top: y - radius,
-    width: 2 * radius,
-    height: 2 * radius,
-  }));
+export function placeLabels(points: readonly LabelledPoint[], frame: Size): readonly PlacedLabel[] {
+  const taken: Box[] = points.map(({ x, y, radius }) => ({ x, y, width: 2 * radius, height: 2 * radius }));
   return points.map((point, i) => {
     const sides = sidesOf(point);
     const others = taken.filter((_, position) => position !== i);
-    const free = sides.find((side) => isInside(boxOf(side), frame) && !others.some((box) => isOver(boxOf(side), box)));
-    const chosen = free ?? sides[0];
+    const boxes = sides.map(boxOf);
+    const best = boxes.find((box) => isFree(box, others, frame)) ?? freestOf(boxes, others);
+    const chosen = sides.find((_, side) => boxes[side] === best) ?? sides[0];
     taken.push(boxOf(chosen));
     return chosen;
   });
@@ -49,17 +46,7 @@ function sidesOf({ x, y, radius, text }: LabelledPoint): readonly [PlacedLabel, 
 
 function boxOf({ x, y, text, anchor }: PlacedLabel): Box {
   const width = text.length * CHARACTER_WIDTH;
-  const left = { start: x, middle: x - width / 2, end: x - width }[anchor];
-  return { left, top: y - LINE_HEIGHT * 0.8, width, height: LINE_HEIGHT };
-}
-
-function isInside(box: Box, frame: Box): boolean {
-  const isInWidth = box.left >= frame.left && box.left + box.width <= frame.left + frame.width;
-  return isInWidth && box.top >= frame.top && box.top + box.height <= frame.top + frame.height;
-}
-
-function isOver(a: Box, b: Box): boolean {
-  const isApart =
-    a.left + a.width <= b.left || b.left + b.width <= a.left || a.top + a.height <= b.top || b.top + b.height <= a.top;
-  return !isApart;
+  const middle = { start: x + width / 2, middle: x, end: x - width / 2 }[anchor];
+  // The y of a text is its baseline.
+  return { x: middle, y: y - LINE_HEIGHT * 0.3, width, height: LINE_HEIGHT };
 }

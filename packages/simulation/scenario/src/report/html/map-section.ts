@@ -52,7 +52,7 @@ export function regionMap(
   });
   const primary = placed.get(primaryRegion);
   const replicated = points.filter(({ region, datacenters }) => region !== primaryRegion && datacenters.length > 0);
-  return markup`<svg class="map" viewBox="${frame.left} ${frame.top} ${frame.width} ${frame.height}" role="img" aria-label="Map: ${points.map(({ text }) => text).join(", ")}">
+  return markup`<svg class="map" viewBox="0 0 ${frame.width} ${frame.height}" role="img" aria-label="Map: ${points.map(({ text }) => text).join(", ")}">
 ${Land()}
 ${primary === undefined ? null : replicated.map((to) => markup`<path class="way" d="${arcBetween(primary, to).path}"/>`)}
 ${points.map((point) => markup`<g class="${regionClass(regions, point.region)}">${regionMark(point, point.region === primaryRegion)}</g>`)}

@@ -1,9 +1,17 @@
 // Pixel positions on the map: the visible part of the world, and each region's datacenters in a ring around its clients.
-import { type Arc, arcBetween, layOutMap, type Point, ringAround } from "@kvorum/drawing";
+import {
+  type Arc,
+  arcBetween,
+  type Box,
+  freestOf,
+  layOutMap,
+  type Point,
+  ringAround,
+  type Size,
+  spreadApart,
+} from "@kvorum/drawing";
 import { placeOf, type Topology } from "@kvorum/wan";
-import { type Box, freestOf, spotsAround } from "./free-space.ts";
-import { type ClientRegion, type PlacedRegion, placeClientRegions } from "./placed-regions.ts";
-import { type Extent, spreadApart } from "./spread-apart.ts";
+import { type ClientRegion, type PlacedRegion, placeClientRegions, spotsAround } from "./placed-regions.ts";
 
 /** Between two regions with datacenters. */
 export interface PlacedLink {
@@ -14,20 +22,13 @@ export interface PlacedLink {
   readonly label: Point;
 }
 
-export interface MapLayout {
-  readonly width: number;
-  readonly height: number;
+export interface MapLayout extends Size {
   /** With datacenters. */
   readonly regions: readonly PlacedRegion[];
   readonly clientRegions: readonly ClientRegion[];
   readonly links: readonly PlacedLink[];
   /** Transform from world units to pixels: scale, then translate. */
   readonly view: { readonly scale: number; readonly x: number; readonly y: number };
-}
-
-interface MapSize {
-  readonly width: number;
-  readonly height: number;
 }
 
 /** Space for a region's name and lag below its circle. */
@@ -40,17 +41,19 @@ const LINK_LABEL = { widthMin: 50, widthMax: 120, height: 26 };
 /** A datacenter with the space around it. */
 const DATACENTER_WIDTH = 31;
 const GAP = 8;
+/** How far the label moves the centre of a region's space below its circle's. */
+const LABEL_OFFSET = (LABEL_HEIGHT - GAP) / 2;
 
 /** Regions with datacenters determine the viewport. Client-only regions outside it are placed at its edge. */
-export function layoutMap(topology: Topology, size: MapSize): MapLayout {
+export function layoutMap(topology: Topology, size: Size): MapLayout {
   const rings = topology.regions.map(({ datacenters }) => ringOf(datacenters.length, size));
   const circles = rings.map((ring) => ring + DATACENTER_WIDTH / 2);
   const places = layOutMap([...topology.regions.map(({ region }) => region), ...topology.clientRegions], 0).regions;
   const worldSpots = topology.regions.map(({ region }) => places.get(region) ?? { x: 0, y: 0 });
   const view = viewOf(worldSpots, size, Math.max(...circles));
   const inPixels = ({ x, y }: Point): Point => ({ x: x * view.scale + view.x, y: y * view.scale + view.y });
-  const markers = worldSpots.map((spot, i) => ({ ...inPixels(spot), extent: extentOf(circles[i] ?? 0) }));
-  const spots = spreadApart(markers, size);
+  const spaces = worldSpots.map((spot, i) => spaceOf(inPixels(spot), circles[i] ?? 0));
+  const spots = spreadApart(spaces, size).map(({ x, y }) => ({ x, y: y - LABEL_OFFSET }));
   const regions = topology.regions.map(({ region, datacenters }, i): PlacedRegion => {
     const spot = spots[i] ?? { x: 0, y: 0 };
     const around = ringAround(spot, { count: datacenters.length, radius: rings[i] ?? 0 });
@@ -87,7 +90,7 @@ function boxesOfRegion({ x, y, radius }: PlacedRegion): readonly Box[] {
   ];
 }
 
-function boxOfLabel({ x, y }: Point, { width }: MapSize): Box {
+function boxOfLabel({ x, y }: Point, { width }: Size): Box {
   const { widthMin, widthMax, height } = LINK_LABEL;
   return { x, y, width: Math.min(widthMax, Math.max(widthMin, width / 8)), height };
 }
@@ -98,7 +101,7 @@ const LABEL_SHARES = Array.from({ length: 17 }, (_, i) => 0.5 + (i % 2 === 0 ? 1
 function labelled(
   links: readonly Omit<PlacedLink, "label">[],
   taken: readonly Box[],
-  size: MapSize,
+  size: Size,
 ): readonly PlacedLink[] {
   const written = [...taken];
   return links.map((link) => {
@@ -111,18 +114,18 @@ function labelled(
 }
 
 /** The radius of the ring of datacenters around a region's clients. */
-function ringOf(datacenters: number, { width }: MapSize): number {
+function ringOf(datacenters: number, { width }: Size): number {
   const ring = Math.min(26, Math.max(21, width / 38));
   return datacenters === 1 ? DATACENTER_WIDTH / 4 : Math.max(ring, (datacenters * DATACENTER_WIDTH) / (2 * Math.PI));
 }
 
-function extentOf(radius: number): Extent {
-  const aside = Math.max(radius, LABEL_WIDTH / 2);
-  return { left: aside, right: aside, above: radius + GAP, below: radius + LABEL_HEIGHT };
+/** The space that a region needs, with its label. */
+function spaceOf({ x, y }: Point, radius: number): Box {
+  return { x, y: y + LABEL_OFFSET, width: Math.max(2 * radius, LABEL_WIDTH), height: GAP + 2 * radius + LABEL_HEIGHT };
 }
 
 /** The closest zoom that contains every region and its label. */
-function viewOf(spots: readonly Point[], { width, height }: MapSize, radius: number): MapLayout["view"] {
+function viewOf(spots: readonly Point[], { width, height }: Size, radius: number): MapLayout["view"] {
   const [xs, ys] = [spots.map(({ x }) => x), spots.map(({ y }) => y)];
   const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
   const space = { x: width - Math.max(LABEL_WIDTH, width / 5), y: height - 2 * radius - LABEL_HEIGHT - height / 8 };

@@ -1,8 +1,7 @@
 // Regions as they are placed on the map. Those that have only clients get a label where there is space.
 import type { DatacenterId, Region } from "@kvorum/base";
-import type { Point } from "@kvorum/drawing";
+import { type Box, freestOf, isFree, moveInside, type Point, ringAround, type Size } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
-import { type Box, coveredOf, freestOf, spotsAround } from "./free-space.ts";
 
 export interface PlacedDatacenter extends Point {
   readonly datacenter: DatacenterId;
@@ -26,11 +25,6 @@ export interface ClientRegion extends PlacedRegion {
   readonly isNamed: boolean;
 }
 
-interface MapSize {
-  readonly width: number;
-  readonly height: number;
-}
-
 const RADIUS = 4;
 /** Wide enough for a finger or an unsteady hand. */
 const TARGET = 24;
@@ -39,12 +33,14 @@ const CHARACTER_WIDTH = 7;
 /** On a wide map, the lower left corner lists the active faults. */
 const CORNER: Box = { x: 170, y: 0, width: 340, height: 64 };
 const CORNER_WIDTH_MIN = 500;
+/** The maximum displacement from the ideal position, and its steps. */
+const [RINGS, RING_PX, RING_SPOTS] = [14, 8, 12];
 
 /** @param spots geographic positions, in the order of the regions @param taken boxes already occupied */
 export function placeClientRegions(
   regions: readonly Region[],
   spots: readonly Point[],
-  { taken, size }: { readonly taken: readonly Box[]; readonly size: MapSize },
+  { taken, size }: { readonly taken: readonly Box[]; readonly size: Size },
 ): readonly ClientRegion[] {
   const written = [
     ...taken,
@@ -58,7 +54,7 @@ export function placeClientRegions(
   return regions.map((region, i) => {
     const spot = free[i] ?? { x: 0, y: 0 };
     const name = placeOf(region);
-    const space = nameBoxes(spot, name).find(({ box }) => isInside(box, size) && coveredOf(box, written) === 0);
+    const space = nameBoxes(spot, name).find(({ box }) => isFree(box, written, size));
     if (space !== undefined) {
       written.push(space.box);
     }
@@ -79,21 +75,18 @@ function nameBoxes(
   ];
 }
 
-function isInside({ x, width }: Box, size: MapSize): boolean {
-  return x - width / 2 >= 0 && x + width / 2 <= size.width;
-}
-
 function targetAt({ x, y }: Point): Box {
   return { x, y, width: TARGET, height: TARGET };
 }
 
 /** Candidate boxes: the geographic position, clamped to the map, and then positions at increasing distance. */
-function targetsAround(spot: Point, size: MapSize): readonly Box[] {
-  const nearest = inside(spot, size);
-  return [nearest, ...spotsAround(nearest).map((at) => inside(at, size))].map(targetAt);
+function targetsAround(spot: Point, size: Size): readonly Box[] {
+  const nearest = moveInside(targetAt(spot), size);
+  return [nearest, ...spotsAround(nearest).map((at) => moveInside(targetAt(at), size))];
 }
 
-function inside({ x, y }: Point, { width, height }: MapSize): Point {
-  const margin = TARGET / 2;
-  return { x: Math.min(width - margin, Math.max(margin, x)), y: Math.min(height - margin, Math.max(margin, y)) };
+/** Nearer ones first. */
+export function spotsAround(spot: Point): readonly Point[] {
+  const radii = Array.from({ length: RINGS }, (_, ring) => (ring + 1) * RING_PX);
+  return radii.flatMap((radius) => ringAround(spot, { count: RING_SPOTS, radius }));
 }
