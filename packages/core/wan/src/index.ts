@@ -15,7 +15,7 @@ export { LinkQueue } from "./link-queue.ts";
 export { nearestName } from "./nearest-name.ts";
 export { checkTopology, createTopology, parseTopology, type TopologyFiles } from "./parse-topology.ts";
 export { PRESET_NAMES, type TopologyInput } from "./preset-files.ts";
-export { findPreset } from "./presets.ts";
+export { findPreset, mustFindPreset } from "./presets.ts";
 export { CLOUD_REGIONS, findCloud, findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
 export { ESTIMATE_ERROR_PERCENT } from "./region-rtt.ts";
 export { schemaProblems } from "./schema-problems.ts";

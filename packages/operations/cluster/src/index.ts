@@ -80,10 +80,8 @@ export {
   speaksTls,
 } from "./live/cluster-record.ts";
 export { describeRecord, readClusterStatus } from "./live/cluster-status.ts";
-export { COMPOSE_CLUSTER, readComposeCluster } from "./live/containers/compose-cluster.ts";
-export { findComposeLeftover } from "./live/containers/compose-leftover.ts";
-export { ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
-export { attachmentsOf } from "./live/containers/network-attachments.ts";
+export { COMPOSE_CLUSTER, findComposeLeftover, readComposeCluster } from "./live/containers/compose-cluster.ts";
+export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";
 export { findRunningClusters, mustFindCluster } from "./live/find-cluster.ts";
 export { admitDatacenter } from "./live/hosts/admit-datacenter.ts";
@@ -94,15 +92,18 @@ export { liveClock } from "./live/live-clock.ts";
 export { LiveCluster } from "./live/live-cluster.ts";
 export type { NodeSettings } from "./live/node-settings.ts";
 export { addDatacenter, removeDatacenter } from "./live/processes/change-datacenters.ts";
-export { createRecord, planCluster } from "./live/processes/cluster-plan.ts";
+export { createRecord, listForeignFiles, planCluster } from "./live/processes/cluster-plan.ts";
 export { findProcess } from "./live/processes/cluster-processes.ts";
-export { type ClustersToStop, findClustersToStop, type SkippedCluster } from "./live/processes/clusters-to-stop.ts";
+export {
+  type ClustersToStop,
+  findClustersToStop,
+  findLeftovers,
+  type SkippedCluster,
+} from "./live/processes/clusters-to-stop.ts";
 export { followDataLink, linkDataDirectory } from "./live/processes/data-link.ts";
 export { pathsOf } from "./live/processes/datacenter-paths.ts";
-export { listForeignFiles } from "./live/processes/foreign-files.ts";
 export { findFreePorts } from "./live/processes/free-ports.ts";
 export { type LaunchedCluster, launchCluster } from "./live/processes/launch-cluster.ts";
-export { findLeftovers } from "./live/processes/leftovers.ts";
 export { NODE_PROGRAM } from "./live/processes/node-process.ts";
 export { PROCESS_SITE } from "./live/processes/process-site.ts";
 export { ProjectAddress } from "./live/processes/project-address.ts";

@@ -1,7 +1,6 @@
-export type { ClusterStatus, DatacenterStatus } from "./cluster-status.ts";
 export { kvorumImage } from "./image.ts";
 export { KvorumCluster, type KvorumClusterOptions } from "./kvorum-cluster.ts";
-export { KvorumContainer } from "./kvorum-container.ts";
+export { KvorumContainer, StartedKvorumContainer } from "./kvorum-container.ts";
 export type { ContainerState, StartedDatacenter } from "./started-datacenter.ts";
+export type { ClusterStatus, DatacenterStatus } from "./started-kvorum-cluster.ts";
 export { StartedKvorumCluster } from "./started-kvorum-cluster.ts";
-export { StartedKvorumContainer } from "./started-kvorum-container.ts";

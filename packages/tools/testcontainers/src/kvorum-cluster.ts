@@ -4,9 +4,9 @@
 // network, which has no name resolution, so disconnecting a datacenter from its peers leaves its clients connected. The
 // ports are chosen before the start and are stable across restarts, so clients can reconnect.
 import { randomBytes } from "node:crypto";
-import { type DatacenterId, KvorumError } from "@kvorum/base";
+import type { DatacenterId } from "@kvorum/base";
 import { awaitReady } from "@kvorum/cluster";
-import { datacentersOf, findPreset, PRESET_NAMES, regionOf, type Topology } from "@kvorum/wan";
+import { datacentersOf, mustFindPreset, regionOf, type Topology } from "@kvorum/wan";
 import {
   GenericContainer,
   getContainerRuntimeClient,
@@ -123,17 +123,6 @@ export class KvorumCluster {
     );
     return new StartedDatacenter({ datacenter, region: regionOf(this.#topology, datacenter), container, network });
   }
-}
-
-function mustFindPreset(name: string): Topology {
-  const preset = findPreset(name);
-  if (preset === undefined) {
-    throw new KvorumError(
-      "invalid_argument",
-      `no topology ${JSON.stringify(name)}; there are ${PRESET_NAMES.join(", ")}`,
-    );
-  }
-  return preset;
 }
 
 /** Created directly: testcontainers' own class does not support labels. */

@@ -1,10 +1,10 @@
 // A single datacenter in a container, for tests that need no WAN latency, or only between clients and the server.
 import { parseRegion } from "@kvorum/base";
-import { GenericContainer, Wait } from "testcontainers";
+import { type Kv, type OpenKvOptions, openKv } from "@kvorum/sdk";
+import { AbstractStartedContainer, GenericContainer, type StartedTestContainer, Wait } from "testcontainers";
 import { Claim } from "./claim.ts";
 import { ensureImage, explainStartFailure, kvorumImage } from "./image.ts";
 import { CONTAINER_START_TIMEOUT_MS, GRPC_PORT, HTTP_PORT, UNPROTECTED } from "./limits.ts";
-import { StartedKvorumContainer } from "./started-kvorum-container.ts";
 import { topologyFile } from "./topology-file.ts";
 
 /**
@@ -74,4 +74,43 @@ export class KvorumContainer extends GenericContainer {
 function leads(health: string): boolean {
   const state: unknown = JSON.parse(health);
   return typeof state === "object" && state !== null && "role" in state && state.role === "leader";
+}
+
+/** A datacenter that runs in a container. */
+export class StartedKvorumContainer extends AbstractStartedContainer {
+  readonly #claim: Claim | null;
+
+  /**
+   * @param claim removes it when this process dies; null disables that
+   * @internal Use KvorumContainer.start().
+   */
+  constructor(container: StartedTestContainer, claim: Claim | null) {
+    super(container);
+    this.#claim = claim;
+  }
+
+  /** host:port of gRPC, for openKv() and other gRPC clients on this machine. Changes after restart(). */
+  getGrpcAddress(): string {
+    return `${this.getHost()}:${this.getMappedPort(GRPC_PORT)}`;
+  }
+
+  /**
+   * Base URL of `/healthz`, `/metrics` and KV Connect. Pass it to Deno.openKv(); append `/db/NAME` or `/:memory:` for
+   * another database. Changes after restart().
+   */
+  getHttpUrl(): string {
+    return `http://${this.getHost()}:${this.getMappedPort(HTTP_PORT)}`;
+  }
+
+  /**
+   * Opens a client, which the caller must close. With the emulated WAN, its region determines its latency.
+   * @throws KvorumError unreachable — the datacenter does not respond in time
+   */
+  openKv(options?: OpenKvOptions): Promise<Kv> {
+    return openKv(this.getGrpcAddress(), options);
+  }
+
+  protected override async containerStopped(): Promise<void> {
+    this.#claim?.release();
+  }
 }

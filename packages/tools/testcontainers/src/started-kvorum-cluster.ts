@@ -1,15 +1,17 @@
 // A running container cluster: opens clients, reports status, and injects faults.
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
+import type { Region } from "@kvorum/base";
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { type ClusterRecord, FaultCalls, LiveCluster, readWanSettings, requirePlace } from "@kvorum/cluster";
+import type { NodeStatus } from "@kvorum/protocol";
+import { findLeader } from "@kvorum/replica";
 import { type Kv, type OpenKvOptions, openKv } from "@kvorum/sdk";
 import { clientRegionsOf, createLatencyMatrix, datacentersOf, type LinkChange } from "@kvorum/wan";
 import type { StartedNetwork } from "testcontainers";
 import type { Claim } from "./claim.ts";
-import { type ClusterStatus, readClusterStatus } from "./cluster-status.ts";
 import { LEADER_TIMEOUT_MS, POLL_INTERVAL_MS } from "./limits.ts";
-import type { StartedDatacenter } from "./started-datacenter.ts";
+import type { ContainerState, StartedDatacenter } from "./started-datacenter.ts";
 
 export interface StartedKvorumClusterParts {
   /** The record used to operate the cluster. */
@@ -17,6 +19,20 @@ export interface StartedKvorumClusterParts {
   readonly claim: Claim;
   readonly network: StartedNetwork;
   readonly datacenters: readonly StartedDatacenter[];
+}
+
+export interface DatacenterStatus {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+  readonly container: ContainerState;
+  /** null: it did not answer within a second. */
+  readonly node: NodeStatus | null;
+}
+
+export interface ClusterStatus {
+  /** The leader of the latest term in the latest epoch among the responses; null if there is none. */
+  readonly leader: DatacenterId | null;
+  readonly datacenters: readonly DatacenterStatus[];
 }
 
 /** Created by KvorumCluster.start(). */
@@ -126,4 +142,18 @@ export class StartedKvorumCluster extends FaultCalls<Promise<void>> implements A
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
+}
+
+/** The status of every datacenter of a cluster. */
+async function readClusterStatus(datacenters: readonly StartedDatacenter[]): Promise<ClusterStatus> {
+  const statuses = await Promise.all(datacenters.map(readStatus));
+  const leader = findLeader(statuses.flatMap(({ node }) => (node === null ? [] : [node])));
+  return { leader: leader?.datacenter ?? null, datacenters: statuses };
+}
+
+async function readStatus(started: StartedDatacenter): Promise<DatacenterStatus> {
+  const { datacenter, region } = started;
+  const container = await started.state();
+  const node = container === "running" ? await started.status() : null;
+  return { datacenter, region, container, node };
 }

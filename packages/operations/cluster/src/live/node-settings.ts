@@ -8,8 +8,8 @@ export const nodeSettingsSchema = z.object({
   regionLeaseMs: z.number().int().exactOptional(),
   /** In-flight client operations that a node accepts before it rejects more. */
   operationsOpenMax: z.number().int().exactOptional(),
-  /** Log retained for learners that are offline. */
   pauseTimers: z.boolean().exactOptional(),
+  /** Log retained for learners that are offline. */
   logKeptBytes: z.number().int().exactOptional(),
 });
 

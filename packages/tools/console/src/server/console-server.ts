@@ -5,15 +5,18 @@ import type { ProfileSource } from "@kvorum/profile";
 import type { Hono } from "hono";
 import { bearerAuth } from "hono/bearer-auth";
 import { bodyLimit } from "hono/body-limit";
+import { z } from "zod";
 import { ClusterController } from "../controller/cluster-controller.ts";
 import { DataBrowser } from "../data/data-browser.ts";
 import type { Update } from "../protocol/update.ts";
+import type { UserAction } from "../protocol/user-action.ts";
+import { userActionSchema } from "../protocol/user-action-schema.ts";
 import { addDataRoutes, addProfileRoutes, addRaceRoutes, type RaceSource } from "./api-routes.ts";
-import { parseCommand } from "./command-schema.ts";
-import { COMMAND_BYTES_MAX, TOKEN_BYTES } from "./limits.ts";
+import { COMMAND_BYTES_MAX, TOKEN_BYTES, TYPED_CHARACTERS_MAX } from "./limits.ts";
 import { listenOnLoopback } from "./loopback-server.ts";
 import { OnDemandTask } from "./on-demand-task.ts";
 import { addPage, createGuardedApp, type PageOptions } from "./page-app.ts";
+import { parseBody } from "./parse-body.ts";
 import { Subscribers } from "./subscribers.ts";
 import { UpdateHistory } from "./update-history.ts";
 
@@ -33,6 +36,11 @@ export interface RunningConsole extends AsyncDisposable {
   /** For reporting a scenario that the CLI command itself runs on the cluster. */
   readonly scenarios: Pick<ClusterController["scenarios"], "begin" | "progress" | "end" | "fail">;
 }
+
+const command = z.strictObject({
+  kind: z.literal("act", { error: "a running cluster accepts only actions, not playback commands" }),
+  act: userActionSchema({ textCharactersMax: TYPED_CHARACTERS_MAX, scenarioCharactersMax: COMMAND_BYTES_MAX }),
+});
 
 /** @throws KvorumError port_busy — the requested port is in use */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
@@ -88,4 +96,9 @@ function addCommandRoute(app: Hono, controller: ClusterController): void {
 /** A live clock cannot be paused and has no end. */
 function timeOf({ nowMs }: ClusterController): Update {
   return { kind: "time", time: { atMs: nowMs, endMs: nowMs, speed: 1, isVirtual: false, traceHash: null } };
+}
+
+/** @throws KvorumError invalid_argument — not a valid command for a live cluster */
+function parseCommand(body: string): UserAction {
+  return parseBody(command, body).act;
 }

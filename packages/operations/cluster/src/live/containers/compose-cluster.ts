@@ -1,6 +1,6 @@
 // The cluster of docker-compose.yml. Its start writes no record: deploy/compose/cluster.json lists the datacenters'
 // addresses, from this machine and from inside the container networks.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
@@ -8,6 +8,7 @@ import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
 import { z } from "zod";
 import { loadTopology } from "../../topology/load-topology.ts";
 import type { ClusterRecord } from "../cluster-record.ts";
+import { canReachEngine, hasContainers } from "./compose-containers.ts";
 import { ComposeSite } from "./compose-site.ts";
 
 /** Its name for `--cluster`. */
@@ -55,4 +56,16 @@ export function readComposeCluster(): ClusterRecord & { readonly site: ComposeSi
     })),
     site: new ComposeSite({ ...file.compose, side }),
   };
+}
+
+/**
+ * `docker compose down` does not remove the saved faults.
+ * @returns their directory, if the project has no containers, not even stopped ones; null also if the engine is unreachable.
+ */
+export async function findComposeLeftover(): Promise<string | null> {
+  const { directory, site } = readComposeCluster();
+  if (!existsSync(directory) || !(await canReachEngine(site.project))) {
+    return null;
+  }
+  return (await hasContainers(site.project)) ? null : directory;
 }

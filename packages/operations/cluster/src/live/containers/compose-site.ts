@@ -1,5 +1,5 @@
 // Datacenters in containers, which the engine pauses, kills and starts.
-import { KvorumError } from "@kvorum/base";
+import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { FREEZE_ATTEMPTS_MAX, NODE_START_TIMEOUT_MS } from "../../limits.ts";
 import type { ClusterRecord, DatacenterRecord, FoundNode, ProcessState, Site } from "../cluster-record.ts";
 import { readClusterStatus } from "../cluster-status.ts";
@@ -13,10 +13,14 @@ import {
   reconnect,
 } from "./compose-containers.ts";
 import { runDocker } from "./docker.ts";
-import { attachmentsOf } from "./network-attachments.ts";
 
 /** Empties the volume of a datacenter, in its image. */
 export const EMPTY_DATA = `const fs = require("node:fs"); for (const name of fs.readdirSync("/data")) fs.rmSync("/data/" + name, { recursive: true });`;
+
+export interface Attachment {
+  readonly datacenter: DatacenterId;
+  readonly network: string;
+}
 
 export class ComposeSite implements Site {
   readonly kind = "containers";
@@ -147,4 +151,31 @@ async function requireRoleOfTopology(record: ClusterRecord, { datacenter, region
 async function emptyData(id: string): Promise<void> {
   const image = (await runDocker("inspect", "--format", "{{.Config.Image}}", id)).trim();
   await runDocker("run", "--rm", "--volumes-from", id, "--entrypoint", "node", image, "-e", EMPTY_DATA);
+}
+
+/**
+ * What the disconnect fault removes: for a region, the network between regions; for a datacenter, also that of its region.
+ * @throws KvorumError invalid_argument — no such place
+ */
+export function attachmentsOf(
+  record: ClusterRecord,
+  { project, wanNetwork }: ComposeProject,
+  place: string,
+): readonly Attachment[] {
+  const inRegion = record.datacenters.filter(({ region }) => region === place);
+  const named = record.datacenters.filter(({ datacenter }) => datacenter === place);
+  const plugs = [
+    ...inRegion.map(({ datacenter }) => ({ datacenter, network: wanNetwork })),
+    ...named.flatMap(({ datacenter, region }) =>
+      [wanNetwork, `${project}_${region}`].map((network) => ({ datacenter, network })),
+    ),
+  ];
+  if (plugs.length === 0) {
+    const places = [...new Set(record.datacenters.flatMap(({ region, datacenter }) => [region, datacenter]))];
+    throw new KvorumError(
+      "invalid_argument",
+      `no place ${JSON.stringify(place)}; the cluster has ${places.join(", ")}`,
+    );
+  }
+  return plugs;
 }

@@ -1,6 +1,7 @@
 // Plans a cluster before it starts: its id, directory, datacenters and ports.
 
 import { randomBytes } from "node:crypto";
+import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import { findLockHolder } from "@kvorum/storage";
@@ -11,7 +12,6 @@ import type { NodeSettings } from "../node-settings.ts";
 import { isClusterAlive } from "./cluster-processes.ts";
 import { followDataLink } from "./data-link.ts";
 import { pathsOf } from "./datacenter-paths.ts";
-import { listForeignFiles } from "./foreign-files.ts";
 import { findFreePorts } from "./free-ports.ts";
 import { PROCESS_SITE, readClusterRecord } from "./process-site.ts";
 import type { ProjectAddress } from "./project-address.ts";
@@ -52,6 +52,9 @@ export interface ClusterPlan {
   /** The earlier cluster, whose ports are reused if free; null if there is none. */
   readonly earlier: ClusterRecord | null;
 }
+
+/** A fresh volume has lost+found, and hidden files such as .gitkeep are never touched. */
+const HARMLESS_NAME = /^(?:\.|lost\+found$)/;
 
 /**
  * Plans a new cluster, or resumes the one in the data directory.
@@ -167,4 +170,22 @@ function placementsOf(topology: Topology): readonly { readonly datacenter: Datac
   return topology.regions.flatMap(({ region, datacenters }) =>
     datacenters.map((datacenter) => ({ datacenter, region })),
   );
+}
+
+/**
+ * A cluster overwrites and deletes files in its directory, so it starts only in one that holds nothing else.
+ * @returns what keeps `directory` from counting as empty, sorted; nothing if it does not exist.
+ * @throws KvorumError invalid_argument — it is a file
+ */
+export function listForeignFiles(directory: string): readonly string[] {
+  const stats = statSync(directory, { throwIfNoEntry: false });
+  if (stats === undefined) {
+    return [];
+  }
+  if (!stats.isDirectory()) {
+    throw new KvorumError("invalid_argument", `nothing can be written to ${directory}: it is a file, not a directory`);
+  }
+  return readdirSync(directory)
+    .filter((name) => !HARMLESS_NAME.test(name))
+    .sort();
 }

@@ -1,6 +1,5 @@
-import { createTopology, PRESET_NAMES, type Topology } from "@kvorum/wan";
+import { createTopology, mustFindPreset, PRESET_NAMES, type Topology } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { mustFindPreset } from "../testing/staged-updates.ts";
 import { layoutMap, type MapLayout } from "./map-layout.ts";
 import type { PlacedRegion } from "./placed-regions.ts";
 

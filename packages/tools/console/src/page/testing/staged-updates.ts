@@ -1,15 +1,7 @@
 // Updates of a healthy cluster of seven datacenters.
-import { findPreset, type Topology } from "@kvorum/wan";
+import { mustFindPreset, type Topology } from "@kvorum/wan";
 import type { Role, Scene, SceneDatacenter } from "../../protocol/scene.ts";
 import type { Flow, Update } from "../../protocol/update.ts";
-
-export function mustFindPreset(name: string): Topology {
-  const topology = findPreset(name);
-  if (topology === undefined) {
-    throw new Error(`no preset ${name}`);
-  }
-  return topology;
-}
 
 export const TOPOLOGY: Topology = mustFindPreset("deploy");
 

@@ -2,8 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { readComposeCluster } from "./compose-cluster.ts";
-import { findComposeLeftover } from "./compose-leftover.ts";
+import { findComposeLeftover, readComposeCluster } from "./compose-cluster.ts";
 
 let root = "";
 
