@@ -1,7 +1,6 @@
 // Writes and reads a base: a backup in parts.
 import { gunzipSync } from "node:zlib";
 import { concatBytes, KvorumError } from "@kvorum/base";
-import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
 import {
@@ -10,6 +9,7 @@ import {
   decodeChunkHead,
   decodeHeader,
   decodeRows,
+  describeState,
   encodeChunk,
   encodeHeader,
 } from "../file/backup-format.ts";
@@ -57,7 +57,7 @@ export async function writeBase(
     totals.rows += chunk.rows.length;
     totals.chunks += 1;
     totals.bytes += bytes.length;
-    const { cluster, datacenter, epoch, index, term, leaderTimeMs } = position;
+    const { epoch, index } = position;
     const name = objectName(history, "bases", [epoch, index, timeOf(position), takenAtMs]);
     if (pendingBytes >= ARCHIVE_PART_BYTES || chunk.isLast) {
       await store.create(`${name}/part-${parts++}`, compress(concatBytes(pending.splice(0))));
@@ -65,22 +65,9 @@ export async function writeBase(
     }
     if (chunk.isLast) {
       await confirm(position);
-      const versionstamp = versionstampToHex(createVersionstamp({ epoch, index, position: POSITION_MAX }));
-      const takenAt = new Date(takenAtMs).toISOString();
       // The node may not have had this archiver's first report yet.
       const archives = [...new Set([store.destination, ...position.archives])];
-      const header = {
-        cluster,
-        datacenter,
-        takenAt,
-        versionstamp,
-        epoch,
-        index,
-        term,
-        leaderTimeMs,
-        archives,
-        ...totals,
-      };
+      const header = { ...describeState(position, takenAtMs), archives, ...totals };
       await store.create(`${name}/header-${parts}`, encodeHeader(header));
       return { name, epoch, index, atMs: timeOf(position), takenAtMs, parts };
     }

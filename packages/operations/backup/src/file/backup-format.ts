@@ -16,7 +16,8 @@ import {
   KvorumError,
   parseDatacenterId,
 } from "@kvorum/base";
-import { isStateTable, type StateRow } from "@kvorum/protocol";
+import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
+import { isStateTable, type StatePosition, type StateRow } from "@kvorum/protocol";
 import { z } from "zod";
 import { BACKUP_HEADER_BYTES } from "../limits.ts";
 
@@ -62,6 +63,18 @@ export interface BackupChunk {
 
 /** Bytes before the rows of a chunk. */
 export const CHUNK_HEAD_BYTES = 8;
+
+/** The part of the metadata that says which state a backup holds. */
+export function describeState(
+  position: StatePosition,
+  takenAtMs: number,
+): Omit<BackupMetadata, "rows" | "chunks" | "bytes" | "checksum"> {
+  const { cluster, datacenter, epoch, index, term, leaderTimeMs, archives } = position;
+  const takenAt = new Date(takenAtMs).toISOString();
+  // As in a read's provenance: covers every commit of the entry.
+  const versionstamp = versionstampToHex(createVersionstamp({ epoch, index, position: POSITION_MAX }));
+  return { cluster, datacenter, takenAt, versionstamp, epoch, index, term, leaderTimeMs, archives };
+}
 
 export function encodeHeader(facts: BackupMetadata): Uint8Array {
   const block = Buffer.alloc(BACKUP_HEADER_BYTES, " ");

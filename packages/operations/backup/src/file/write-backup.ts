@@ -2,12 +2,11 @@
 import { write } from "node:fs";
 import { promisify } from "node:util";
 import { KvorumError } from "@kvorum/base";
-import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
 import { type OutputFile, openOutputFile, writeChunk, writeFailure } from "@kvorum/runtime/files";
 import { BACKUP_HEADER_BYTES } from "../limits.ts";
-import { type BackupMetadata, encodeChunk, encodeHeader } from "./backup-format.ts";
+import { type BackupMetadata, describeState, encodeChunk, encodeHeader } from "./backup-format.ts";
 import { openSpool, type Spool } from "./spool.ts";
 
 export interface BackupWriting {
@@ -129,18 +128,8 @@ class Draft {
   }
 
   #facts(): BackupMetadata {
-    const { cluster, datacenter, epoch, index, term, leaderTimeMs, archives } = this.#position;
     return {
-      cluster,
-      datacenter,
-      takenAt: new Date().toISOString(),
-      // As in a read's provenance: covers every commit of the entry.
-      versionstamp: versionstampToHex(createVersionstamp({ epoch, index, position: POSITION_MAX })),
-      epoch,
-      index,
-      term,
-      leaderTimeMs,
-      archives,
+      ...describeState(this.#position, Date.now()),
       rows: this.rows,
       chunks: this.#chunks,
       bytes: this.#bytes,
