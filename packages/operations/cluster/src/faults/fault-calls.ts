@@ -1,9 +1,14 @@
 // The fault methods of the test clusters. Each builds a FaultAction, so a call means the same on a simulated cluster and on containers.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import { datacentersOf, schemaProblems } from "@kvorum/wan";
-import type { Cluster } from "../cluster.ts";
+import { datacentersOf, schemaProblems, type Topology } from "@kvorum/wan";
+import type { FaultControls } from "./fault-controls.ts";
 import { type FaultAction, faultActionSchema, startFault } from "./faults.ts";
 import { datacentersIn, requireLinkEnds, requirePlace } from "./targets.ts";
+
+interface TestCluster {
+  readonly topology: Topology;
+  faultControls(): FaultControls;
+}
 
 /** The direction of a link fault. */
 export interface LinkDirection {
@@ -16,11 +21,11 @@ export interface LinkDirection {
  * cluster, and must be awaited on containers. Every method throws KvorumError invalid_argument for an unknown place or an amount out of range.
  */
 export abstract class FaultCalls<Applied extends void | Promise<void>> {
-  readonly #cluster: Pick<Cluster, "topology" | "faultControls">;
+  readonly #cluster: TestCluster;
   readonly #apply: (start: () => Promise<unknown>) => Applied;
 
   /** @internal `apply` calls `start`, and decides whether the caller waits for it. */
-  constructor(cluster: Pick<Cluster, "topology" | "faultControls">, apply: (start: () => Promise<unknown>) => Applied) {
+  constructor(cluster: TestCluster, apply: (start: () => Promise<unknown>) => Applied) {
     this.#cluster = cluster;
     this.#apply = apply;
   }
