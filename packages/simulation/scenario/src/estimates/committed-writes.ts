@@ -1,11 +1,11 @@
 // How many of a writer's planned writes were committed in any interval. Its writes can fail while those of other regions succeed.
 import { countBefore, mustExist, sumOf } from "@kvorum/base";
 import type { Activity } from "../sampling/demand.ts";
-import type { Block, Gap, Interval, SampledOperation } from "../sampling/sample.ts";
+import { type Block, type GapPart, type Interval, type SampledOperation } from "../sampling/sample.ts";
 import type { SampledLoad } from "../sampling/sampled-load.ts";
 import { around, atMost, type Estimate, sumOfEstimates, times } from "./estimate.ts";
 
-/** A block or a gap. */
+/** A block, or a part of a gap. */
 interface Part {
   readonly fromMs: number;
   readonly successShare: Estimate;
@@ -17,10 +17,10 @@ export class CommittedWrites {
 
   /** @param dueIn the simulated operations that were due in a block */
   constructor({ demand, blocks, gaps }: SampledLoad, dueIn: (block: Block) => readonly SampledOperation[]) {
-    const intervals = [...blocks, ...gaps].sort((a, b) => a.fromMs - b.fromMs);
-    const shareIn = (interval: Block | Gap, { stream, kind, workload }: Activity): Estimate | null => {
-      if ("successes" in interval) {
-        const { share, error } = mustExist(interval.successes.get(stream), "a writer's success");
+    const intervals = [...blocks, ...gaps.flatMap(({ parts }) => parts)].sort((a, b) => a.fromMs - b.fromMs);
+    const shareIn = (interval: Block | GapPart, { stream, kind, workload }: Activity): Estimate | null => {
+      if ("window" in interval) {
+        const { share, error } = mustExist(interval.window.successes.get(stream), "a writer's success");
         return atMost(around(share, error), 1);
       }
       const own = dueIn(interval).filter((it) => it.kind === kind && it.region === workload.clientRegion);

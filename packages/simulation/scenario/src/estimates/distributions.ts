@@ -83,7 +83,7 @@ function tailsOf(
   const { samples, factor } = population.windows;
   // A calculated value has its own range.
   const windows = samples.map((all) => all.flatMap(({ low, high }) => (low === high ? low : [])).sort((a, b) => a - b));
-  const count = sumOf(windows, ({ length }) => length) / 2;
+  const count = sumOf(windows, ({ length }) => length);
   // The time to visible is the difference of two longer times. A local operation can have to wait for one other.
   const spikeIn = (sorted: readonly number[]): number =>
     (sorted.at(-1) ?? 0) > LOCAL_MS_MAX || name === "timeToVisibleMs" ? SPIKE_MS : 0;

@@ -1,21 +1,15 @@
 // All operations or entries of one kind in a part of the run, estimated from those that were simulated.
 //
-// A block stands for itself. A gap has a known amount of traffic, and each window next to it stands for an equal part of that: a ratio
-// estimator. Samples close in time are correlated, so variances are taken between blocks, not between samples (batch means). Where the two
-// windows of a gap differ by more than that, their difference is used instead, which covers slow changes. A percentile's range is that of
+// A block stands for itself. Skipped time has a known amount of traffic, which is assigned to the windows that match it. A window's
+// samples are weighted by that traffic over its own: a ratio estimator. Samples close in time are correlated, so variances are taken
+// between blocks, not between samples (batch means). Where two windows that stand for the same time differ by more than that, their
+// difference is used instead, which covers slow changes and the error of interpolating between loads. A percentile's range is that of
 // the share of samples below it, mapped through the distribution (Woodruff's method).
-import { countBefore, sumOf } from "@kvorum/base";
+import { countBefore, mustExist, sumOf } from "@kvorum/base";
 import { SPIKE_MS, STANDARD_ERRORS } from "../sampling/limits.ts";
-import {
-  type Block,
-  clamp,
-  type Gap,
-  type Interval,
-  lengthMsOf,
-  similarWindowOf,
-  type Window,
-} from "../sampling/sample.ts";
+import { type Block, clamp, type Interval, lengthMsOf, type Window } from "../sampling/sample.ts";
 import type { Estimate } from "./estimate.ts";
+import type { MatchedPart } from "./match-windows.ts";
 
 /** `weight`: the operations of its block that it stands for. */
 export interface Sample extends Estimate {
@@ -26,17 +20,15 @@ export interface PopulationSource<S extends Sample> {
   /** The traffic of a block, and that of skipped time in the same unit. */
   readonly trafficOf: (block: Block) => number;
   readonly trafficIn: (skipped: Interval) => number;
-  /** @param nextMs set if the samples stand for a gap; each call gives another time in it, distributed as its traffic is */
+  /** @param nextMs set if the samples stand for skipped time; each call gives another time in it, distributed as its traffic is */
   readonly samplesOf: (block: Block, nextMs: (() => number) | null) => readonly S[];
 }
 
-/** The blocks and gaps of a run, and the part of it that is estimated. */
+/** The simulated and the skipped time of a run, and the intervals that are estimated. */
 export interface Scope {
   readonly blocks: readonly Block[];
-  readonly gaps: readonly Gap[];
+  readonly skipped: readonly MatchedPart[];
   readonly intervals: readonly Interval[];
-  /** Whether operations have a cause to fail in the gap. */
-  readonly isAtRisk: (gap: Gap) => boolean;
 }
 
 interface Cell<S> {
@@ -45,16 +37,29 @@ interface Cell<S> {
   readonly block: Block;
 }
 
+/** A window, and the skipped traffic that it stands for. */
 interface Stratum<S> {
   readonly traffic: number;
-  readonly windows: readonly (readonly Cell<S>[])[];
+  readonly cells: readonly Cell<S>[];
+}
+
+/** Skipped time with the traffic in it that one window stands for. */
+interface Portion extends Interval {
+  readonly traffic: number;
+}
+
+/** How the skipped traffic of a scope is divided among the windows. */
+interface Assignment {
+  readonly portions: Map<Window, Portion[]>;
+  /** By pairs of windows: the traffic to which their difference applies as an error. */
+  readonly errorTraffic: Map<Window, Map<Window, number>>;
+  unsampled: number;
+  unsampledAtRisk: number;
 }
 
 /** Values, ascending, with the share of the weight at or below each. */
 type Curve = readonly (readonly [value: number, share: number])[];
 
-/** The parts of a gap within which its traffic counts as constant. */
-const GAP_PARTS = 8;
 /** Multiples of this, modulo 1, cover the unit interval evenly for any number of them. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 /** Values within 0.05% share a bucket. */
@@ -63,18 +68,20 @@ const BUCKETS_PER_LOG = 2_000;
 const UNSEEN_MAX = 3;
 
 export class Population<S extends Sample> {
-  /** The traffic of gaps that no window had a sample of. */
-  readonly unsampled: number = 0;
+  /** The skipped traffic that no window had a sample of. */
+  readonly unsampled: number;
   /** The part of that traffic during which operations had a cause to fail. */
-  readonly unsampledAtRisk: number = 0;
+  readonly unsampledAtRisk: number;
   /** The number of operations or entries. */
   readonly size: number;
   readonly intervals: readonly Interval[];
   readonly #own: readonly Cell<S>[];
-  readonly #strata: Stratum<S>[] = [];
+  readonly #strata: ReadonlyMap<Window, Stratum<S>>;
+  readonly #errorTraffic: Assignment["errorTraffic"];
   readonly #curves = new Map<keyof Estimate, Curve>();
 
-  constructor({ blocks, gaps, intervals, isAtRisk }: Scope, source: PopulationSource<S>) {
+  constructor(scope: Scope, source: PopulationSource<S>) {
+    const { blocks, intervals } = scope;
     this.intervals = intervals;
     const cellOf = (block: Block, nextMs: (() => number) | null): Cell<S> => ({
       samples: source.samplesOf(block, nextMs),
@@ -84,24 +91,16 @@ export class Population<S extends Sample> {
     const positionsOf = ({ fromMs, toMs }: Interval): number[] =>
       [fromMs, toMs].map((atMs) => countBefore(blocks, (block) => block.fromMs < atMs));
     this.#own = intervals.flatMap((it) => blocks.slice(...positionsOf(it))).map((block) => cellOf(block, null));
-    const hasTraffic = (window: Window): boolean => sumOf(window, source.trafficOf) > 0;
-    for (const gap of gaps) {
-      for (const { fromMs, toMs } of intervals.filter((it) => it.fromMs < gap.toMs && gap.fromMs < it.toMs)) {
-        const skipped = { fromMs: Math.max(fromMs, gap.fromMs), toMs: Math.min(toMs, gap.toMs) };
-        const traffic = source.trafficIn(skipped);
-        const windows =
-          traffic === 0
-            ? []
-            : (gap.windows.some(hasTraffic) ? gap.windows : [similarWindowOf(gaps, gap)]).filter(hasTraffic);
-        if (windows.length === 0) {
-          this.unsampled += traffic;
-          this.unsampledAtRisk += isAtRisk(gap) ? traffic : 0;
-          continue;
-        }
-        const nextMs = timesIn(skipped, source.trafficIn);
-        this.#strata.push({ traffic, windows: windows.map((window) => window.map((block) => cellOf(block, nextMs))) });
-      }
-    }
+    const { portions, errorTraffic, unsampled, unsampledAtRisk } = assignTraffic(scope, source);
+    this.#strata = new Map(
+      [...portions].map(([window, own]) => {
+        const nextMs = timesIn(own);
+        return [window, { traffic: sumOf(own, (it) => it.traffic), cells: window.map((it) => cellOf(it, nextMs)) }];
+      }),
+    );
+    this.#errorTraffic = errorTraffic;
+    this.unsampled = unsampled;
+    this.unsampledAtRisk = unsampledAtRisk;
     this.size = this.sum(() => 1);
   }
 
@@ -140,9 +139,7 @@ export class Population<S extends Sample> {
 
   /** The largest share of the population that a kind of sample can have if the windows had none. */
   get unseenShare(): number {
-    const cells = [
-      ...new Map(this.#strata.flatMap(({ windows }) => windows.flat()).map((it) => [it.block, it])).values(),
-    ];
+    const cells = [...new Map(this.#windowCells.flat().map((it) => [it.block, it])).values()];
     // A latency spike affects all samples of its time, so these are no independent trials.
     const trialsIn = (list: readonly Cell<S>[]): number =>
       sumOf(list, (it) => Math.min(it.samples.length, lengthMsOf(it.block) / SPIKE_MS));
@@ -180,18 +177,17 @@ export class Population<S extends Sample> {
 
   /** The samples of each window, and how many times as much traffic the run has as the windows. */
   get windows(): { readonly samples: readonly (readonly S[])[]; readonly factor: number } {
-    const windows = this.#strata.length === 0 ? [this.#own] : this.#strata.flatMap((stratum) => stratum.windows);
+    const windows = this.#strata.size === 0 ? [this.#own] : this.#windowCells;
+    const simulated = sumOf(this.#own, ({ samples }) => samples.length);
     return {
       samples: windows.map((cells) => cells.flatMap(({ samples }) => samples)),
-      factor: Math.max(
-        1,
-        this.size /
-          Math.max(
-            1,
-            sumOf(this.#own, ({ samples }) => samples.length),
-          ),
-      ),
+      factor: Math.max(1, this.size / Math.max(1, simulated)),
     };
+  }
+
+  /** Of the windows that stand for some traffic. */
+  get #windowCells(): readonly (readonly Cell<S>[])[] {
+    return [...this.#strata.values()].filter(({ traffic }) => traffic > 0).map(({ cells }) => cells);
   }
 
   get #unsampledShare(): number {
@@ -214,9 +210,9 @@ export class Population<S extends Sample> {
       }
     };
     visitAll(this.#own, 1);
-    for (const { traffic, windows } of this.#strata) {
-      for (const cells of windows) {
-        visitAll(cells, traffic / windows.length / sumOf(cells, (cell) => cell.traffic));
+    for (const { traffic, cells } of this.#strata.values()) {
+      if (traffic > 0) {
+        visitAll(cells, traffic / sumOf(cells, (cell) => cell.traffic));
       }
     }
   }
@@ -241,39 +237,90 @@ export class Population<S extends Sample> {
       });
   }
 
+  /** The variance of the difference between the estimated sum and the sum in a run of every operation. */
   #varianceOf(of: (sample: S) => number): number {
     const sumIn = ({ samples }: Cell<S>): number => sumOf(samples, (sample) => sample.weight * of(sample));
+    // Both runs vary in the simulated time. The square of the difference between consecutive blocks estimates twice a block's variance.
     const own = this.#own.map(sumIn);
-    let ofRun = own.reduce((sum, it, i) => sum + (it - (own[i - 1] ?? it)) ** 2, 0);
-    let [within, between] = [0, 0];
-    for (const { traffic, windows } of this.#strata) {
-      const ratios = windows.map((cells) => {
-        const sums = cells.map((cell) => ({ sum: sumIn(cell), traffic: cell.traffic }));
-        const sampled = sumOf(sums, (it) => it.traffic);
-        const ratio = sumOf(sums, (it) => it.sum) / sampled;
-        const squares = (sumOf(sums, (it) => (it.sum - ratio * it.traffic) ** 2) * cells.length) / (cells.length - 1);
-        // A window between two gaps counts in both, which doubles its part of the variance.
-        within += (squares * (traffic / sampled) ** 2) / windows.length;
-        ofRun += (traffic * (squares / sampled + ratio ** 2)) / windows.length;
-        return ratio;
-      });
-      between += (traffic * (Math.max(...ratios) - Math.min(...ratios))) ** 2 / 2;
+    let betweenRuns = own.reduce((sum, it, i) => sum + (it - (own[i - 1] ?? it)) ** 2, 0);
+    let withinWindows = 0;
+    const ratios = new Map<Window, number>();
+    for (const [window, { traffic, cells }] of this.#strata) {
+      const sums = cells.map((cell) => ({ sum: sumIn(cell), traffic: cell.traffic }));
+      const sampled = sumOf(sums, (it) => it.traffic);
+      const ratio = sumOf(sums, (it) => it.sum) / sampled;
+      const squares = (sumOf(sums, (it) => (it.sum - ratio * it.traffic) ** 2) * cells.length) / (cells.length - 1);
+      withinWindows += squares * (traffic / sampled) ** 2;
+      // The skipped traffic of the other run is a Poisson number of samples.
+      betweenRuns += traffic * (squares / sampled + ratio ** 2);
+      ratios.set(window, ratio);
     }
-    return ofRun + Math.max(within, between);
+    const betweenWindows = sumOf([...this.#errorTraffic], ([a, others]) =>
+      sumOf([...others], ([b, traffic]) => (traffic * ((ratios.get(a) ?? 0) - (ratios.get(b) ?? 0))) ** 2 / 2),
+    );
+    return betweenRuns + Math.max(withinWindows, betweenWindows);
   }
 }
 
-function timesIn(skipped: Interval, trafficIn: (interval: Interval) => number): () => number {
-  const partMs = lengthMsOf(skipped) / GAP_PARTS;
-  const totals = Array.from({ length: GAP_PARTS }, (_, i) =>
-    trafficIn({ ...skipped, toMs: skipped.fromMs + (i + 1) * partMs }),
-  );
+function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSource<Sample>, "samplesOf">): Assignment {
+  const assignment: Assignment = { portions: new Map(), errorTraffic: new Map(), unsampled: 0, unsampledAtRisk: 0 };
+  const { portions, errorTraffic } = assignment;
+  const ownTraffic = new Map<Window, number>();
+  const hasTraffic = (window: Window): boolean =>
+    entryOf(ownTraffic, window, () => sumOf(window, source.trafficOf)) > 0;
+  for (const interval of intervals) {
+    const first = countBefore(skipped, ({ toMs }) => toMs <= interval.fromMs);
+    const end = countBefore(skipped, ({ fromMs }) => fromMs < interval.toMs);
+    for (const part of skipped.slice(first, end)) {
+      const { near, far, farShare, errorShare } = part;
+      const [fromMs, toMs] = [Math.max(interval.fromMs, part.fromMs), Math.min(interval.toMs, part.toMs)];
+      const traffic = source.trafficIn({ fromMs, toMs });
+      if (traffic <= 0) {
+        continue;
+      }
+      const assign = (window: Window, share: number): void => {
+        entryOf(portions, window, () => []).push({ fromMs, toMs, traffic: share * traffic });
+      };
+      if (near !== far && hasTraffic(near) && hasTraffic(far)) {
+        assign(near, 1 - farShare);
+        assign(far, farShare);
+        const [a, b] = (near[0]?.fromMs ?? 0) < (far[0]?.fromMs ?? 0) ? [near, far] : [far, near];
+        const ofPairs = entryOf(errorTraffic, a, () => new Map<Window, number>());
+        ofPairs.set(b, (ofPairs.get(b) ?? 0) + errorShare * traffic);
+        continue;
+      }
+      const window = [near, farShare > 0 ? far : near, part.fallback].find(hasTraffic);
+      if (window === undefined) {
+        assignment.unsampled += traffic;
+        assignment.unsampledAtRisk += part.isAtRisk ? traffic : 0;
+      } else {
+        assign(window, 1);
+      }
+    }
+  }
+  return assignment;
+}
+
+/** The value of a key, which is created if the map lacks it. */
+function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value): Value {
+  const value = map.get(key) ?? create();
+  map.set(key, value);
+  return value;
+}
+
+/** Each call of the result gives another time in the portions, distributed as their traffic is. Precondition: there is one. */
+function timesIn(portions: readonly Portion[]): () => number {
+  let total = 0;
+  const totals = portions.map(({ traffic }) => {
+    total += traffic;
+    return total;
+  });
   let share = 0;
   return () => {
     share = (share + GOLDEN_RATIO) % 1;
-    const traffic = share * (totals.at(-1) ?? 0);
-    const part = countBefore(totals, (total) => total < traffic);
-    const [before = 0, after = 0] = [totals[part - 1], totals[part]];
-    return skipped.fromMs + (part + clamp((traffic - before) / (after - before), 0, 1)) * partMs;
+    const position = countBefore(totals, (it) => it < share * total);
+    const portion = mustExist(portions[position], "a portion of skipped time");
+    const before = totals[position - 1] ?? 0;
+    return portion.fromMs + lengthMsOf(portion) * clamp((share * total - before) / portion.traffic || 0, 0, 1);
   };
 }

@@ -189,13 +189,17 @@ function simulatedSaturation(run: SampledRun, links: readonly LinkLog[]): readon
   });
 }
 
-/** The longest period of each CPU and disk. A gap between two full blocks is part of it. */
+/** The longest period of each CPU and disk. Skipped time is part of it if the window with the nearest load ended full. */
 function machineSaturation({ record, load, plan }: SampledRun): readonly Saturation[] {
+  const skipped = load.gaps
+    .flatMap(({ parts }) => parts)
+    .flatMap(({ fromMs, toMs, window }) => window.blocks.slice(-1).map(({ counters }) => ({ fromMs, toMs, counters })));
+  const intervals = [...load.blocks, ...skipped].sort((a, b) => a.fromMs - b.fromMs);
   return record.replicas.flatMap(({ datacenter }) =>
     (["cpu", "disk"] as const).flatMap((resource) => {
       let sinceMs: number | null = null;
       let longest: (Interval & { readonly phase: string }) | null = null;
-      for (const { fromMs, toMs, counters } of load.blocks) {
+      for (const { fromMs, toMs, counters } of intervals) {
         const phase = plan.phases.findLast((it) => it.fromMs <= fromMs);
         sinceMs = phase?.recorded && counters.get(`${resource}Full ${datacenter}`) > 0 ? (sinceMs ?? fromMs) : null;
         if (

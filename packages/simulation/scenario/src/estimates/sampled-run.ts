@@ -3,12 +3,13 @@
 import { countBefore, mustExist } from "@kvorum/base";
 import type { RunRecord } from "../measurements/run-record.ts";
 import type { FaultRow } from "../report/trace-schema.ts";
-import { FAILOVER_REACTION_MS, REACTION_MS } from "../sampling/limits.ts";
-import { type Block, clamp, type Gap, type Interval } from "../sampling/sample.ts";
+import { BEHIND_MS, FAILOVER_REACTION_MS, REACTION_MS } from "../sampling/limits.ts";
+import { type Block, clamp, type Interval } from "../sampling/sample.ts";
 import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import { BacklogCurves } from "./backlog-curves.ts";
 import { CommittedWrites } from "./committed-writes.ts";
+import { type MatchedPart, matchWindows } from "./match-windows.ts";
 import type { Scope } from "./population.ts";
 
 interface SampledRunOptions {
@@ -29,6 +30,7 @@ export class SampledRun {
   readonly isLossy: boolean;
   readonly curves: BacklogCurves;
   readonly committed: CommittedWrites;
+  readonly #skipped: readonly MatchedPart[];
   /** When a datacenter stopped or changed its role. */
   readonly #roleChangesMs: readonly number[];
 
@@ -43,6 +45,12 @@ export class SampledRun {
       load,
       this.byBlock(load.runner.operations, (it) => it.dueAtClockMs),
     );
+    this.#skipped = matchWindows(load, {
+      behindAt: (atMs) =>
+        load.backlogs.replicas.map((it, i) => this.curves.backlogAt(i, atMs).ageMs.value > it.delayMs + BEHIND_MS),
+      isAtRisk: ({ isDegraded, fromMs, toMs }) =>
+        isDegraded || isLossy || faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity)),
+    });
     const { points } = this.curves;
     this.#roleChangesMs = points
       .filter(
@@ -85,11 +93,7 @@ export class SampledRun {
         toMs: Math.max(fromMs, Math.min(fromMs + durationMs, this.endMs)),
       }),
     );
-    const isAtRisk = ({ isDegraded, fromMs, toMs }: Gap): boolean =>
-      isDegraded ||
-      this.isLossy ||
-      this.faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity));
-    return { blocks: this.load.blocks, gaps: this.load.gaps, intervals, isAtRisk };
+    return { blocks: this.load.blocks, skipped: this.#skipped, intervals };
   }
 
   /** Converts a time of the cluster's clock. */

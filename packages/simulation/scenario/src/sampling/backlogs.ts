@@ -14,6 +14,8 @@ import {
   type Block,
   type Counters,
   clamp,
+  divide,
+  type GapPart,
   type Interval,
   type LogPoint,
   lengthMsOf,
@@ -33,6 +35,7 @@ interface BacklogsOptions {
 /** A gap, with the window before it and what is committed in any part of it. */
 export interface PlannedGap extends Interval {
   readonly window: Window;
+  readonly parts: readonly GapPart[];
   readonly growthIn: (interval: Interval) => Growth;
 }
 
@@ -376,7 +379,6 @@ function errorBytesOf({ fluid }: FollowedReplica): number {
   return Math.hypot(fluid.biasBytes, STANDARD_ERRORS * Math.sqrt(fluid.variance));
 }
 
-function stepsOf(gap: Interval): readonly Interval[] {
-  const atMs = (step: number): number => gap.fromMs + (step * lengthMsOf(gap)) / GAP_STEPS;
-  return Array.from({ length: GAP_STEPS }, (_, step) => ({ fromMs: atMs(step), toMs: atMs(step + 1) }));
+function stepsOf(gap: PlannedGap): readonly Interval[] {
+  return gap.parts.flatMap((part) => divide(part, lengthMsOf(gap) / GAP_STEPS));
 }

@@ -13,12 +13,20 @@ export const BLOCK = { operations: 1_000, durationMsMin: 100, durationMsMax: 500
 export const WINDOW_BLOCKS_MIN = 4;
 /** The windows of a run with constant rates. */
 export const WINDOWS_AT_CONSTANT_RATE = 12;
-/** Further windows for peaks and backlogs: available from the start, and over the run. A week of daily curves needs about 300. */
-export const EXTRA_WINDOWS = { initial: 80, overRun: 400 } as const;
+/** A load needs a window of its own if every window of its period differs by more than this share of some workload's peak rate. */
+export const LOAD_DISTANCE_MAX = 0.1;
+/**
+ * Further windows for levels of load and for changes of backlogs: per run, and for each fault or phase. One ramp has about ten levels,
+ * and one backlog takes about ten windows from its beginning to its end.
+ */
+export const EXTRA_WINDOWS = { load: { perRun: 20, perPeriod: 4 }, backlog: { perRun: 12, perPeriod: 8 } } as const;
 /** A rate above this multiple of the mean is a spike. A window takes at most this multiple of its share of the operations. */
 export const SPIKE_RATE_FACTOR = 2;
-/** Between two windows, a workload's rate changes by at most this share of its peak. */
-export const RATE_CHANGE_SHARE_MAX = 0.15;
+/**
+ * The parts of a run whose load counts as constant. Within one, a rate changes by at most this share of its peak. Every estimate visits
+ * each of them, so their number is limited: to two per minute of a week.
+ */
+export const LOAD_PARTS = { changeMax: 0.05, countMax: 20_160 } as const;
 
 /** The time from a change of rate to a window, in ms: the longest round trip. */
 export const LEAD_IN_MS = 500;

@@ -1,5 +1,5 @@
 // What a sampled run has observed. It simulates some of the scenario's time at the full write rate, in short blocks, and skips the gaps
-// between them. A window is a sequence of blocks in a steady state, and stands for the gaps next to it.
+// between them. A window is a sequence of blocks in a steady state, and stands for the skipped time that has about its load.
 // Unless a name says otherwise, times are scenario time: ms since the start of the load, including the gaps.
 import { type DatacenterId, type Region, sumOf } from "@kvorum/base";
 import type { OperationKind } from "../recording/operation-kind.ts";
@@ -29,6 +29,28 @@ export interface Block extends Interval {
 
 export type Window = readonly Block[];
 
+/** The rate of each workload that follows a ramp, as a share of its peak in the phase. Empty if all rates are constant. */
+export type Load = readonly number[];
+
+/** An interval in which the load is nearly constant. */
+export interface LoadPart extends Interval {
+  readonly load: Load;
+}
+
+/** A window that may stand for skipped time of its period. */
+export interface SteadyWindow extends LoadPart {
+  readonly blocks: Window;
+  readonly period: number;
+  /** By the streams that write. */
+  readonly successes: ReadonlyMap<Stream, Success>;
+  readonly writeCost: WriteCost;
+}
+
+export interface GapPart extends LoadPart {
+  /** Of the windows that were simulated before the gap, the one with the nearest load. */
+  readonly window: SteadyWindow;
+}
+
 export interface Gap extends Interval {
   /** Gaps with the same number have no fault and no change of phase between them. */
   readonly period: number;
@@ -36,8 +58,16 @@ export interface Gap extends Interval {
   readonly windows: Window[];
   /** A replica is behind or disconnected, or client operations are piling up. */
   readonly isDegraded: boolean;
-  /** By the streams that write. */
-  readonly successes: ReadonlyMap<Stream, Success>;
+  /** Consecutive, and covering all of it. */
+  readonly parts: readonly GapPart[];
+}
+
+/** What an acknowledged write adds to the log beside its value. It includes the attempts that conflicted. */
+export interface WriteCost {
+  readonly overheadBytes: number;
+  /** The standard error of that. */
+  readonly errorBytes: number;
+  readonly entries: number;
 }
 
 /** The share of a stream's operations that succeed, and its uncertainty: 1 if nothing is known. */
@@ -85,6 +115,13 @@ export function countIn(window: Window, name: CounterName): number {
 
 export function lengthMsOf({ fromMs, toMs }: Interval): number {
   return toMs - fromMs;
+}
+
+/** Divides a part into as few equal ones as the limit allows. */
+export function divide(part: LoadPart, lengthMsMax: number): readonly LoadPart[] {
+  const count = Math.ceil(lengthMsOf(part) / lengthMsMax);
+  const atMs = (i: number): number => part.fromMs + (i * lengthMsOf(part)) / count;
+  return Array.from({ length: count }, (_, i) => ({ fromMs: atMs(i), toMs: atMs(i + 1), load: part.load }));
 }
 
 export function clamp(value: number, low: number, high: number): number {

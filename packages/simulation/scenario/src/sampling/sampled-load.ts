@@ -1,6 +1,6 @@
 // The load of a sampled run. It simulates block after block, and skips ahead whenever the last blocks show a steady state. It stops in
-// time to simulate every fault, every change of phase, the peaks of the ramps, and the beginning and the end of every backlog.
-import { createPrng, KvorumError, mustExist, type Prng, sumOf } from "@kvorum/base";
+// time to simulate every fault, every change of phase, each level of load once, and the beginning and the end of the first backlogs.
+import { countBefore, createPrng, KvorumError, mustExist, type Prng, sumOf } from "@kvorum/base";
 import {
   type Cluster,
   ClusterPoller,
@@ -29,16 +29,21 @@ import {
   GAP_STEPS,
   LEAD_IN_MS,
   LEASE_LEFT_SHARE_MIN,
+  LOAD_DISTANCE_MAX,
+  LOAD_PARTS,
   OVERHEAD_BYTES,
-  RATE_CHANGE_SHARE_MAX,
   SPIKE_RATE_FACTOR,
 } from "./limits.ts";
+import { distanceBetween, findNearest, LoadLevels } from "./load-levels.ts";
 import {
   type Block,
   clamp,
   countIn,
   type Gap,
+  type GapPart,
+  type Interval,
   lengthMsOf,
+  type SteadyWindow,
   type Stream,
   type Success,
   similarWindowOf,
@@ -62,9 +67,18 @@ interface SampledLoadOptions {
   readonly signal: AbortSignal;
 }
 
+interface SampledPhase extends PlacedPhase {
+  readonly levels: LoadLevels;
+}
+
+/** Why a gap ends: for a new level of load, for a change of a backlog, or as planned. */
+type StopReason = keyof typeof EXTRA_WINDOWS | "schedule";
+
 export class SampledLoad {
   readonly blocks: Block[] = [];
   readonly gaps: Gap[] = [];
+  /** In the order of time. No two overlap. */
+  readonly windows: SteadyWindow[] = [];
   readonly demand: Demand;
   readonly keys: KeyModel;
   readonly runner: BlockRunner;
@@ -78,8 +92,9 @@ export class SampledLoad {
   #size: WindowSize;
   #nowMs = 0;
   #simulatedMs = 0;
-  /** The simulated time, counted in windows with their lead-in. */
-  #usedWindows = 0;
+  #stopReason: StopReason = "schedule";
+  /** The time that was simulated for each reason, counted in windows with their lead-in. */
+  readonly #usedWindows: Record<StopReason, number> = { load: 0, backlog: 0, schedule: 0 };
   /** The conditions under which the windows of the current period were taken. */
   #period = { number: 0, phase: "", faults: 0, leader: "" };
   #faultAtMs = Number.NEGATIVE_INFINITY;
@@ -136,8 +151,10 @@ export class SampledLoad {
     });
     try {
       for (const phase of plan.phases) {
+        const partsMax = Math.ceil((LOAD_PARTS.countMax * phase.durationMs) / plan.totalMs);
+        const levels = new LoadLevels(this.demand.workloads, phase, { partsMax, random: this.#random });
         while (this.#nowMs < phase.fromMs + phase.durationMs && !signal.aborted) {
-          await this.#runBlock(phase);
+          await this.#runBlock({ ...phase, levels });
         }
       }
       await this.runner.finish();
@@ -151,7 +168,7 @@ export class SampledLoad {
     this.backlogs.finish(await this.#poller.poll());
   }
 
-  async #runBlock(phase: PlacedPhase): Promise<void> {
+  async #runBlock(phase: SampledPhase): Promise<void> {
     this.#size = this.#windows.sizeAt(this.#nowMs);
     const { blockMs, windowMs, steadyWaitMsMax } = this.#size;
     const toMs = Math.min(this.#nowMs + blockMs, phase.fromMs + phase.durationMs);
@@ -160,7 +177,7 @@ export class SampledLoad {
     const polled = await this.#poller.poll();
     this.#nowMs = block.toMs;
     this.#simulatedMs += lengthMsOf(block);
-    this.#usedWindows += lengthMsOf(block) / (windowMs + LEAD_IN_MS);
+    this.#usedWindows[this.#stopReason] += lengthMsOf(block) / (windowMs + LEAD_IN_MS);
     this.blocks.push(block);
     this.#markFullMachines(block, polled);
     this.backlogs.observe(block, polled);
@@ -178,10 +195,11 @@ export class SampledLoad {
       return;
     }
     const [window, lastGap] = [this.#window, this.gaps.at(-1)];
+    const isQueueGrowing = this.#isQueueGrowingIn(window);
     if (lastGap?.period === this.#period.number && lastGap.windows.length === 1) {
       lastGap.windows.push(window);
+      this.windows.push(this.#describe(window, phase, isQueueGrowing));
     }
-    const isQueueGrowing = this.#isQueueGrowingIn(window);
     this.#isOverloaded &&= isQueueGrowing;
     // A machine that is full without a recent fault will stay full. Simulating that is expensive, and would change no result.
     const staysFull = this.#isMachineFullIn(window) && this.#nowMs - this.#faultAtMs > FAULT_EFFECT_MS_MAX;
@@ -257,34 +275,55 @@ export class SampledLoad {
     return isChanging || this.#isMachineFullIn(window) || (isLinkOverloaded && !isFailing);
   }
 
-  #skip(window: Window, phase: PlacedPhase, isQueueGrowing: boolean): void {
-    const conditions = {
-      period: this.#period.number,
-      isDegraded: isQueueGrowing || this.backlogs.isAnyBehindIn(window),
-    };
-    const successes = new Map(
-      this.demand.writes.map(({ stream }) => [
-        stream,
-        this.#successOf(stream, window, { ...conditions, isQueueGrowing }),
-      ]),
-    );
-    const gap = this.#planGap(window, phase, successes);
+  #skip(window: Window, phase: SampledPhase, isQueueGrowing: boolean): void {
+    const conditions = this.#conditionsIn(window, isQueueGrowing);
+    const steady = this.#describe(window, phase, isQueueGrowing);
+    const earlier = this.windows.filter(({ toMs }) => toMs <= steady.fromMs);
+    const gap = this.#planGap([...earlier, steady], phase);
+    // A steep ramp is simulated without gaps. Its windows are kept too, so that its repetitions can be skipped.
+    const isOnRamp = this.#stopReason === "load" && earlier.length === this.windows.length;
+    if (gap !== null || isOnRamp) {
+      this.windows.splice(earlier.length, Infinity, steady);
+      for (const block of isQueueGrowing ? window : []) {
+        block.isOverloaded = true;
+      }
+    }
     if (gap === null) {
       return;
     }
     const lastGap = this.gaps.at(-1);
     if (isQueueGrowing) {
       this.#isOverloaded = true;
-      for (const block of [...window, ...(lastGap?.period === this.#period.number ? (lastGap.windows[1] ?? []) : [])]) {
+      for (const block of lastGap?.period === this.#period.number ? (lastGap.windows[1] ?? []) : []) {
         block.isOverloaded = true;
       }
     }
     this.backlogs.skip(gap);
-    this.gaps.push({ fromMs: gap.fromMs, toMs: gap.toMs, ...conditions, successes, windows: [window] });
+    this.gaps.push({ fromMs: gap.fromMs, toMs: gap.toMs, ...conditions, parts: gap.parts, windows: [window] });
     this.#options.clock.skip(lengthMsOf(gap));
     this.#nowMs = gap.toMs;
     this.#settledAtMs = gap.toMs + this.#leadInMsAfter(window);
     this.#window = [];
+  }
+
+  #conditionsIn(window: Window, isQueueGrowing: boolean): Pick<Gap, "period" | "isDegraded"> {
+    return { period: this.#period.number, isDegraded: isQueueGrowing || this.backlogs.isAnyBehindIn(window) };
+  }
+
+  /** Precondition: the window ends now. */
+  #describe(blocks: Window, { levels }: SampledPhase, isQueueGrowing: boolean): SteadyWindow {
+    const conditions = { ...this.#conditionsIn(blocks, isQueueGrowing), isQueueGrowing };
+    const interval = { fromMs: this.#nowMs - sumOf(blocks, lengthMsOf), toMs: this.#nowMs };
+    // The writes of the last moment are not acknowledged yet.
+    const untilMs = this.#options.cluster.clock.nowMs() - LEAD_IN_MS;
+    return {
+      ...interval,
+      blocks,
+      period: conditions.period,
+      load: levels.loadIn(interval),
+      successes: new Map(this.demand.writes.map(({ stream }) => [stream, this.#successOf(stream, blocks, conditions)])),
+      writeCost: this.#simulated.writeCostIn(untilMs - lengthMsOf(interval), untilMs),
+    };
   }
 
   /** A gap that changes no rate and no backlog leaves the cluster in its steady state. */
@@ -294,9 +333,14 @@ export class SampledLoad {
       : 0;
   }
 
-  /** Null if the next window is due so soon that skipping would save little. */
-  #planGap(window: Window, phase: PlacedPhase, successes: Gap["successes"]): PlannedGap | null {
-    const { timeline, plan } = this.#options;
+  /**
+   * Null if the next window is due so soon that skipping would save little.
+   * @param windows those of the run so far; the last one ends now
+   */
+  #planGap(windows: readonly SteadyWindow[], phase: SampledPhase): PlannedGap | null {
+    const latest = mustExist(windows.at(-1), "a window");
+    const window = latest.blocks;
+    const { timeline } = this.#options;
     const { blockMs, windowMs } = this.#size;
     const { gapMsMax } = this.#windows;
     const fromMs = this.#nowMs;
@@ -308,39 +352,58 @@ export class SampledLoad {
     );
     const guardMs = LEAD_IN_MS + Math.min(slowestMs, 2 * OPERATION_TIMEOUT_MS);
     const endMs = Math.min(phase.fromMs + phase.durationMs, timeline.nextDueMs - guardMs) - cycleMs;
+    this.#stopReason = "schedule";
     if (gapMsMax === 0 || endMs - fromMs < cycleMs || (timeline.awaitsBacklog && this.backlogs.isAnyBehindIn(window))) {
       return null;
     }
-    const equalMs = (endMs - fromMs + cycleMs) / Math.ceil((endMs - fromMs + cycleMs) / (gapMsMax + cycleMs)) - cycleMs;
-    const gap = { fromMs, toMs: fromMs + equalMs, window, growthIn: this.#growthAfter(window, successes) };
-    // Gaps of random length do not fall into step with a repeated ramp.
-    const randomMs = ((0.5 + this.#random.float()) * plan.totalMs) / EXTRA_WINDOWS.overRun;
-    const toMs = this.#hasSpareWindows ? this.#findNextWindowMs(gap, cycleMs) : Math.min(gap.toMs, fromMs + randomMs);
-    return toMs - fromMs < Math.min(windowMs, equalMs) || equalMs < blockMs ? null : { ...gap, toMs: Math.floor(toMs) };
+    // The time until then is divided into equal gaps, with a window after each.
+    const leftMs = endMs - fromMs + cycleMs;
+    const equalMs = leftMs / Math.ceil(leftMs / (gapMsMax + cycleMs)) - cycleMs;
+    const ofPeriod = windows.filter(({ period }) => period === latest.period);
+    const gapUntil = (toMs: number): PlannedGap => {
+      const parts = phase.levels
+        .partsIn({ fromMs, toMs })
+        .map((part) => ({ ...part, window: findNearest(ofPeriod, part.load) ?? latest }));
+      return { fromMs, toMs, window, parts, growthIn: this.#growthIn(parts) };
+    };
+    const scheduledMs = fromMs + equalMs;
+    const loadMs = Math.min(scheduledMs, this.#findNewLoadMs(gapUntil(scheduledMs), phase.levels, cycleMs));
+    const toMs = this.#usedShareFor("backlog") < 1 ? this.#findBacklogChangeMs(loadMs, gapUntil, cycleMs) : loadMs;
+    this.#stopReason = toMs < loadMs ? "backlog" : toMs < scheduledMs ? "load" : "schedule";
+    return toMs - fromMs < Math.min(windowMs, equalMs) || equalMs < blockMs ? null : gapUntil(Math.floor(toMs));
   }
 
-  /** Without spare windows, as under a ramp that repeats thousands of times, windows are placed at random. */
-  get #hasSpareWindows(): boolean {
-    const forFaults = this.#period.number * (2 + FAULT_SETTLE_MS / this.#size.windowMs);
-    return (
-      this.#usedWindows <
-      EXTRA_WINDOWS.initial + forFaults + (EXTRA_WINDOWS.overRun * this.#nowMs) / this.#options.plan.totalMs
+  /** The share of the extra windows for this reason that were simulated. It can exceed 1. */
+  #usedShareFor(reason: keyof typeof EXTRA_WINDOWS): number {
+    const { perRun, perPeriod } = EXTRA_WINDOWS[reason];
+    return this.#usedWindows[reason] / (perRun + perPeriod * this.#period.number);
+  }
+
+  /** When the gap must end for a window at the peak of a ramp, or at a load that is far from those of all windows. */
+  #findNewLoadMs({ fromMs, parts }: PlannedGap, levels: LoadLevels, cycleMs: number): number {
+    // Several independent ramps have more combinations of rates than a run can simulate, so their levels become wider.
+    const distanceMax = LOAD_DISTANCE_MAX * Math.max(1, this.#usedShareFor("load")) ** 3;
+    const part = parts.find(({ load, window }) => distanceBetween(load, window.load) > distanceMax);
+    const atMs = Math.min(
+      part === undefined ? Infinity : (part.fromMs + part.toMs) / 2,
+      ...levels.peaksMs.filter((peakMs) => peakMs > fromMs),
     );
+    if (atMs === Infinity) {
+      return Infinity;
+    }
+    // A window is centred on that time, unless it would then reach into a spike.
+    const [before = 0, after = 0] = [atMs - cycleMs / 2, atMs].map((ms) =>
+      simulatedRateIn(this.demand, { fromMs: ms, toMs: ms + cycleMs / 2 }),
+    );
+    return atMs - (after > SPIKE_RATE_FACTOR * before ? cycleMs : cycleMs / 2);
   }
 
-  #findNextWindowMs(gap: PlannedGap, cycleMs: number): number {
-    const { fromMs } = gap;
-    const changesMs = this.demand.curves.map((curve) => {
-      const atMs = curve.nextChangeMs(fromMs, RATE_CHANGE_SHARE_MAX);
-      // A window is centred on the change, unless it would then reach into a spike.
-      const [before = 0, after = 0] = [atMs - cycleMs / 2, atMs].map((ms) =>
-        curve.countIn({ fromMs: ms, toMs: ms + cycleMs / 2 }),
-      );
-      return atMs - (after > SPIKE_RATE_FACTOR * before ? cycleMs : cycleMs / 2);
-    });
-    let toMs = Math.min(gap.toMs, ...changesMs);
+  /** When the gap must end for a window at the beginning or the end of a backlog; at the latest at `latestMs`. */
+  #findBacklogChangeMs(latestMs: number, gapUntil: (toMs: number) => PlannedGap, cycleMs: number): number {
+    const fromMs = this.#nowMs;
+    let toMs = latestMs;
     while (toMs - fromMs >= this.#size.windowMs) {
-      const change = this.backlogs.findChange({ ...gap, toMs });
+      const change = this.backlogs.findChange(gapUntil(toMs));
       if (change === null) {
         break;
       }
@@ -375,20 +438,16 @@ export class SampledLoad {
     return { share, error: Math.sqrt((share * (1 - share)) / trials) };
   }
 
-  /** What is committed if writes continue to succeed and to take space as in the window. */
-  #growthAfter(window: Window, successes: Gap["successes"]): PlannedGap["growthIn"] {
-    // The writes of the last moment are not acknowledged yet.
-    const untilMs = this.#options.cluster.clock.nowMs() - LEAD_IN_MS;
-    const cost = this.#simulated.writeCostIn(untilMs - sumOf(window, lengthMsOf), untilMs);
+  /** What is committed if writes succeed and take space as in the window with the nearest load. */
+  #growthIn(parts: readonly GapPart[]): PlannedGap["growthIn"] {
     const isCommitting = this.#isCommitting;
-    const writers = this.demand.writes.map((writer) => ({
-      ...writer,
-      ...mustExist(successes.get(writer.stream), "a writer's success"),
-    }));
-    return (interval) => {
+    return (interval: Interval) => {
+      const part = parts[Math.max(0, countBefore(parts, ({ fromMs }) => fromMs <= interval.fromMs) - 1)];
+      const { successes, writeCost: cost } = mustExist(part, "a part of the gap").window;
       const probes = isCommitting ? this.demand.probeWritesIn(interval) : 0;
       const growth = { writes: probes, bytes: probes * cost.overheadBytes, errorBytes: 0, variance: 0 };
-      for (const { countIn: dueIn, share, error, valueBytes, workload } of writers) {
+      for (const { countIn: dueIn, stream, valueBytes, workload } of this.demand.writes) {
+        const { share, error } = mustExist(successes.get(stream), "a writer's success");
         const [due, sizeBytes] = [dueIn(interval), valueBytes + cost.overheadBytes];
         growth.writes += share * due;
         growth.bytes += share * due * sizeBytes;

@@ -4,7 +4,7 @@ import type { JournalReader } from "../measurements/journal-reader.ts";
 import type { Position } from "../measurements/replica-record.ts";
 import { type AcknowledgedWrites, epochOf, indexOf } from "../recording/acknowledged-writes.ts";
 import { OVERHEAD_BYTES } from "./limits.ts";
-import { clamp } from "./sample.ts";
+import { clamp, type WriteCost } from "./sample.ts";
 
 interface Entry {
   readonly commitAtMs: number;
@@ -14,14 +14,6 @@ interface Entry {
   /** Its acknowledged writes, and the sizes of their values. */
   writes: number;
   valueBytes: number;
-}
-
-/** What an acknowledged write adds to the log beside its value. It includes the attempts that conflicted. */
-export interface WriteCost {
-  readonly overheadBytes: number;
-  /** The standard error of that. */
-  readonly errorBytes: number;
-  readonly entries: number;
 }
 
 export class SimulatedLog {

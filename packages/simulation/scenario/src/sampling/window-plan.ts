@@ -1,4 +1,9 @@
-// How long the blocks, windows and gaps of a sampled run are, from its size.
+// How long the blocks, windows and gaps of a sampled run are.
+//
+// A run has a budget of simulated time: what its `scale` asks for, or else what fits into a fixed number of operations and bytes. The
+// budget is shared equally among the windows that the run is expected to need: a fixed number that are spread over its time, one for
+// each phase, and one for each level of load. A cycle is one window with its lead-in. The longest gap is the one that spreads the
+// fixed windows evenly. Faults and backlogs come on top of the budget, since they are simulated for as long as they take.
 import { sumOf } from "@kvorum/base";
 import { VISIBILITY_PROBE_READS } from "../limits.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
@@ -9,7 +14,7 @@ import {
   EXTRA_WINDOWS,
   FAULT_SETTLE_MS,
   LEAD_IN_MS,
-  RATE_CHANGE_SHARE_MAX,
+  LOAD_DISTANCE_MAX,
   READS_PER_SECOND_MAX,
   SAMPLE_BUDGET,
   SAMPLE_MIN,
@@ -51,6 +56,29 @@ export function simulatedRateIn(demand: Demand, interval: Interval): number {
 }
 
 export function planWindows(scenario: Scenario, { totalMs, phases }: RunPlan, demand: Demand): WindowPlan {
+  const meanPerMs = simulatedRateIn(demand, { fromMs: 0, toMs: totalMs });
+  const budgetMs = budgetMsOf(scenario, totalMs, demand);
+  // A ramp that returns to earlier rates adds no levels, so at most one rise from zero to its peak counts.
+  const levels = sumOf(demand.curves, ({ variation }) => Math.min(1, variation)) / LOAD_DISTANCE_MAX;
+  const extraWindows = Math.min(levels, EXTRA_WINDOWS.load.perRun) + phases.length;
+  const operationsPerCycle = (budgetMs * meanPerMs) / (WINDOWS_AT_CONSTANT_RATE + extraWindows);
+  const cycleMs = sizeFor(meanPerMs, operationsPerCycle).windowMs + LEAD_IN_MS;
+  // A window has a minimum length, so a small budget may pay for fewer of them.
+  const spreadWindows = Math.min(WINDOWS_AT_CONSTANT_RATE, budgetMs / cycleMs);
+  const faultMs = Math.min(totalMs, faultEventsOf(scenario, totalMs) * (FAULT_SETTLE_MS + 2 * cycleMs));
+  return {
+    sizeAt: (atMs) => {
+      const perMs = simulatedRateIn(demand, { fromMs: atMs, toMs: atMs + 1 });
+      return sizeFor(Math.max(meanPerMs, perMs / SPIKE_RATE_FACTOR), operationsPerCycle);
+    },
+    gapMsMax: budgetMs >= totalMs ? 0 : Math.max(0, totalMs / spreadWindows - cycleMs),
+    simulatedMs: Math.min(totalMs, (spreadWindows + extraWindows) * cycleMs + faultMs),
+    faultOperations: faultMs * meanPerMs,
+  };
+}
+
+/** The simulated time that all windows share. */
+function budgetMsOf({ sampling, scale }: Scenario, totalMs: number, demand: Demand): number {
   const whole = { fromMs: 0, toMs: totalMs };
   const perMs = simulatedRateIn(demand, whole);
   const affordableMs = Math.min(
@@ -59,28 +87,18 @@ export function planWindows(scenario: Scenario, { totalMs, phases }: RunPlan, de
     SAMPLE_BUDGET.durationMs,
   );
   const leastMs = Math.min(SAMPLE_MIN.operations / perMs, SAMPLE_MIN.timeShare * totalMs, affordableMs);
-  const wantedMs = { none: totalMs, preload_only: totalMs, by_size: affordableMs, by_scale: totalMs / scenario.scale };
-  const budgetMs = clamp(wantedMs[scenario.sampling], leastMs, totalMs);
-  const rateChanges = Math.max(0, ...demand.curves.map(({ variation }) => variation / RATE_CHANGE_SHARE_MAX));
-  const windows = WINDOWS_AT_CONSTANT_RATE + Math.min(rateChanges, EXTRA_WINDOWS.overRun) + phases.length;
-  const sizeFor = (ratePerMs: number): WindowSize => {
-    const blockMs = Math.round(clamp(BLOCK.operations / ratePerMs, BLOCK.durationMsMin, BLOCK.durationMsMax));
-    const shareMs = (budgetMs / windows) * (perMs / ratePerMs || 1);
-    return {
-      blockMs,
-      windowMs: blockMs * Math.max(WINDOW_BLOCKS_MIN, Math.floor((shareMs - LEAD_IN_MS) / blockMs)),
-      steadyWaitMsMax: clamp(STEADY_WAIT.operations / ratePerMs, STEADY_WAIT.durationMsMin, STEADY_WAIT.durationMsMax),
-    };
-  };
-  const cycleMs = sizeFor(perMs).windowMs + LEAD_IN_MS;
-  const cycles = Math.min(WINDOWS_AT_CONSTANT_RATE, budgetMs / cycleMs);
-  const faultMs = Math.min(totalMs, faultEventsOf(scenario, totalMs) * (FAULT_SETTLE_MS + 2 * cycleMs));
+  const wantedMs = { none: totalMs, preload_only: totalMs, by_size: affordableMs, by_scale: totalMs / scale };
+  return clamp(wantedMs[sampling], leastMs, totalMs);
+}
+
+function sizeFor(operationsPerMs: number, operationsPerCycle: number): WindowSize {
+  const blockMs = Math.round(clamp(BLOCK.operations / operationsPerMs, BLOCK.durationMsMin, BLOCK.durationMsMax));
+  const cycleMs = operationsPerCycle && operationsPerCycle / operationsPerMs;
+  const steadyWaitMs = STEADY_WAIT.operations / operationsPerMs;
   return {
-    sizeAt: (atMs) =>
-      sizeFor(Math.max(perMs, simulatedRateIn(demand, { fromMs: atMs, toMs: atMs + 1 }) / SPIKE_RATE_FACTOR)),
-    gapMsMax: budgetMs >= totalMs ? 0 : Math.max(0, totalMs / cycles - cycleMs),
-    simulatedMs: Math.min(totalMs, (windows - WINDOWS_AT_CONSTANT_RATE + cycles) * cycleMs + faultMs),
-    faultOperations: faultMs * perMs,
+    blockMs,
+    windowMs: blockMs * Math.max(WINDOW_BLOCKS_MIN, Math.floor((cycleMs - LEAD_IN_MS) / blockMs)),
+    steadyWaitMsMax: clamp(steadyWaitMs, STEADY_WAIT.durationMsMin, STEADY_WAIT.durationMsMax),
   };
 }
 
