@@ -5,9 +5,12 @@
 // between blocks, not between samples (batch means). Where two windows that stand for the same time differ by more than that, their
 // difference is used instead, which covers slow changes and the error of interpolating between loads. A percentile's range is that of
 // the share of samples below it, mapped through the distribution (Woodruff's method).
+//
+// Where a queue model replaces the windows, its repetitions give the samples, and their differences give the range.
 import { countBefore, mustExist, sumOf } from "@kvorum/base";
+import { medianOf } from "@kvorum/measurements";
 import { SPIKE_MS, STANDARD_ERRORS } from "../sampling/limits.ts";
-import { type Block, clamp, type Interval, lengthMsOf, type Window } from "../sampling/sample.ts";
+import { type Block, clamp, type Interval, lengthMsOf, overlapping, type Window } from "../sampling/sample.ts";
 import type { Estimate } from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 
@@ -22,6 +25,15 @@ export interface PopulationSource<S extends Sample> {
   readonly trafficIn: (skipped: Interval) => number;
   /** @param nextMs set if the samples stand for skipped time; each call gives another time in it, distributed as its traffic is */
   readonly samplesOf: (block: Block, nextMs: (() => number) | null) => readonly S[];
+  readonly modelled?: Modelled<S>;
+}
+
+/** The time for which a model gives the samples instead of the windows. */
+export interface Modelled<S extends Sample> {
+  /** Ascending, disjoint, and aligned to the edges of blocks. */
+  readonly intervals: readonly Interval[];
+  /** Each repetition is one possible run, with its own extremes. Weights count operations at full size. */
+  readonly repetitionsIn: (intervals: readonly Interval[]) => readonly (readonly S[])[];
 }
 
 /** The simulated and the skipped time of a run, and the intervals that are estimated. */
@@ -57,8 +69,10 @@ interface Assignment {
   unsampledAtRisk: number;
 }
 
-/** Values, ascending, with the share of the weight at or below each. */
-type Curve = readonly (readonly [value: number, share: number])[];
+/** Values, ascending, with the weight at or below each. */
+type Curve = readonly (readonly [value: number, weight: number])[];
+
+type Visitor<S> = (sample: S, weight: number) => void;
 
 /** Multiples of this, modulo 1, cover the unit interval evenly for any number of them. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
@@ -78,11 +92,17 @@ export class Population<S extends Sample> {
   readonly #own: readonly Cell<S>[];
   readonly #strata: ReadonlyMap<Window, Stratum<S>>;
   readonly #errorTraffic: Assignment["errorTraffic"];
-  readonly #curves = new Map<keyof Estimate, Curve>();
+  readonly #repetitions: readonly (readonly S[])[];
+  /** The part of `size` that is estimated from simulated samples. */
+  readonly #sampledSize: number;
+  readonly #curves = new Map<string, Curve>();
 
   constructor(scope: Scope, source: PopulationSource<S>) {
-    const { blocks, intervals } = scope;
-    this.intervals = intervals;
+    const { blocks } = scope;
+    const intervals = scope.intervals.flatMap((it) => partsOutside(it, source.modelled?.intervals ?? []));
+    this.intervals = scope.intervals;
+    const repetitions = source.modelled?.repetitionsIn(scope.intervals) ?? [];
+    this.#repetitions = repetitions.some(({ length }) => length > 0) ? repetitions : [];
     const cellOf = (block: Block, nextMs: (() => number) | null): Cell<S> => ({
       samples: source.samplesOf(block, nextMs),
       traffic: source.trafficOf(block),
@@ -91,7 +111,7 @@ export class Population<S extends Sample> {
     const positionsOf = ({ fromMs, toMs }: Interval): number[] =>
       [fromMs, toMs].map((atMs) => countBefore(blocks, (block) => block.fromMs < atMs));
     this.#own = intervals.flatMap((it) => blocks.slice(...positionsOf(it))).map((block) => cellOf(block, null));
-    const { portions, errorTraffic, unsampled, unsampledAtRisk } = assignTraffic(scope, source);
+    const { portions, errorTraffic, unsampled, unsampledAtRisk } = assignTraffic({ ...scope, intervals }, source);
     this.#strata = new Map(
       [...portions].map(([window, own]) => {
         const nextMs = timesIn(own);
@@ -101,21 +121,18 @@ export class Population<S extends Sample> {
     this.#errorTraffic = errorTraffic;
     this.unsampled = unsampled;
     this.unsampledAtRisk = unsampledAtRisk;
+    this.#sampledSize = this.#sampledSum(() => 1);
     this.size = this.sum(() => 1);
   }
 
   /** The sum of a function over the population, without its uncertainty. */
   sum(of: (sample: S) => number): number {
-    let sum = 0;
-    this.#forEach((sample, weight) => {
-      sum += weight * of(sample);
-    });
-    return sum;
+    return this.#sampledSum(of) + meanOf(this.#modelledSums(of));
   }
 
   largest(of: (sample: S) => number): number {
-    let largest = 0;
-    this.#forEach((sample) => {
+    let largest = medianOf(this.#repetitions.map((all) => all.reduce((max, it) => Math.max(max, of(it)), 0))) ?? 0;
+    this.#forEachSampled((sample) => {
       largest = Math.max(largest, of(sample));
     });
     return largest;
@@ -143,13 +160,12 @@ export class Population<S extends Sample> {
     // A latency spike affects all samples of its time, so these are no independent trials.
     const trialsIn = (list: readonly Cell<S>[]): number =>
       sumOf(list, (it) => Math.min(it.samples.length, lengthMsOf(it.block) / SPIKE_MS));
-    return UNSEEN_MAX / Math.max(1, trialsIn(cells) || trialsIn(this.#own));
+    return (this.#sampledShare * UNSEEN_MAX) / Math.max(1, trialsIn(cells) || trialsIn(this.#own));
   }
 
+  /** Of all repetitions together. */
   valueAt(share: number, end: keyof Estimate = "value"): number {
-    const curve = this.#curves.get(end) ?? this.#curveOf(end);
-    this.#curves.set(end, curve);
-    return (curve[countBefore(curve, ([, below]) => below < share - 1e-12)] ?? curve.at(-1))?.[0] ?? 0;
+    return this.#valueIn(null, share, end);
   }
 
   /** @param limits the least and the most that a sample outside the simulated ones can be */
@@ -157,21 +173,16 @@ export class Population<S extends Sample> {
     // Samples may be improbable, and so weigh less than one operation. The extremes are those of whole operations.
     const count = Math.max(1, this.size);
     const share = clamp(wanted, 0.5 / count, 1 - 0.5 / count);
-    const value = this.valueAt(share);
-    const below = this.share((sample) => Number(sample.value <= value));
-    const trials = Math.min(count, this.#effectiveCount);
-    const independent = STANDARD_ERRORS * Math.sqrt(share * (1 - share) * (1 / trials + 1 / count));
-    const margin = Math.hypot(
-      Math.max(below.high - below.value, below.value - below.low, independent),
-      Math.max(this.unseenShare, UNSEEN_MAX / trials) + UNSEEN_MAX / count,
-    );
+    const repetitions = this.#repetitions.length === 0 ? [null] : [...this.#repetitions.keys()];
+    const valuesAt = (at: number, end: keyof Estimate): number[] => repetitions.map((it) => this.#valueIn(it, at, end));
+    const value = medianOf(valuesAt(share, "value")) ?? 0;
+    // The error of the sample does not affect a modelled value that is above all that the sample can have missed.
+    const isModelled = this.#repetitions.length > 0 && (this.#sampledSize === 0 || value > limits.high);
+    const { margin, unseen } = isModelled ? { margin: this.#unsampledShare, unseen: 0 } : this.#errorAt(share, value);
     return {
       value,
-      low: Math.min(this.valueAt(share - margin, "low"), share - margin > 0 ? Infinity : limits.low),
-      high: Math.max(
-        this.valueAt(share + margin, "high"),
-        share + Math.max(this.unseenShare, UNSEEN_MAX / trials) + this.#unsampledShare < 1 ? 0 : limits.high,
-      ),
+      low: Math.min(...valuesAt(share - margin, "low"), share - margin > 0 ? Infinity : limits.low),
+      high: Math.max(...valuesAt(share + margin, "high"), share + unseen + this.#unsampledShare < 1 ? 0 : limits.high),
     };
   }
 
@@ -181,13 +192,17 @@ export class Population<S extends Sample> {
     const simulated = sumOf(this.#own, ({ samples }) => samples.length);
     return {
       samples: windows.map((cells) => cells.flatMap(({ samples }) => samples)),
-      factor: Math.max(1, this.size / Math.max(1, simulated)),
+      factor: Math.max(1, this.#sampledSize / Math.max(1, simulated)),
     };
   }
 
   /** Of the windows that stand for some traffic. */
   get #windowCells(): readonly (readonly Cell<S>[])[] {
     return [...this.#strata.values()].filter(({ traffic }) => traffic > 0).map(({ cells }) => cells);
+  }
+
+  get #sampledShare(): number {
+    return this.size === 0 ? 1 : this.#sampledSize / this.size;
   }
 
   get #unsampledShare(): number {
@@ -201,7 +216,37 @@ export class Population<S extends Sample> {
     return Math.max(1, sumAt(1) ** 2 / sumAt(2) || 0);
   }
 
-  #forEach(visit: (sample: S, weight: number) => void): void {
+  /**
+   * `margin`: by how much the share of the population below a value can differ from the estimated `share`, as far as the simulated
+   * samples cause it. `unseen`: the share that can be above all of them.
+   */
+  #errorAt(share: number, value: number): { readonly margin: number; readonly unseen: number } {
+    const count = Math.max(1, this.#sampledSize);
+    const trials = Math.min(count, this.#effectiveCount);
+    const isBelow = (sample: S): number => Number(sample.value <= value);
+    const below = this.#sampledSum(isBelow) / count;
+    const betweenBlocks = Math.sqrt(this.#sampledVarianceOf((sample) => isBelow(sample) - below)) / count;
+    // Few blocks can agree by chance, so the error is at least that of independent trials.
+    const chance = this.#repetitions.length === 0 ? share : clamp(below, 0, 1);
+    const independent = Math.sqrt(chance * (1 - chance) * (1 / trials + 1 / count));
+    const error = this.#sampledShare * STANDARD_ERRORS * Math.max(betweenBlocks, independent) + this.#unsampledShare;
+    const unseen = Math.max(this.unseenShare, (this.#sampledShare * UNSEEN_MAX) / trials);
+    return { margin: Math.hypot(error, unseen + UNSEEN_MAX / Math.max(1, this.size)), unseen };
+  }
+
+  #sampledSum(of: (sample: S) => number): number {
+    let sum = 0;
+    this.#forEachSampled((sample, weight) => {
+      sum += weight * of(sample);
+    });
+    return sum;
+  }
+
+  #modelledSums(of: (sample: S) => number): readonly number[] {
+    return this.#repetitions.map((samples) => sumOf(samples, (sample) => sample.weight * of(sample)));
+  }
+
+  #forEachSampled(visit: Visitor<S>): void {
     const visitAll = (cells: readonly Cell<S>[], factor: number): void => {
       for (const { samples } of cells) {
         for (const sample of samples) {
@@ -217,28 +262,28 @@ export class Population<S extends Sample> {
     }
   }
 
-  #curveOf(end: keyof Estimate): Curve {
-    const buckets = new Map<number, [value: number, weight: number]>();
-    this.#forEach((sample, weight) => {
-      const key = Math.round(Math.log(sample[end]) * BUCKETS_PER_LOG);
-      const bucket = buckets.get(key) ?? [0, 0];
-      bucket[0] = Math.max(bucket[0], sample[end]);
-      bucket[1] += weight;
-      buckets.set(key, bucket);
-    });
-    const count = this.size;
-    let below = 0;
-    return [...buckets.values()]
-      .filter(([, weight]) => weight > 0)
-      .sort(([a], [b]) => a - b)
-      .map(([value, weight]) => {
-        below += weight;
-        return [value, below / count];
+  /** @param repetition null: all of them together */
+  #valueIn(repetition: number | null, share: number, end: keyof Estimate): number {
+    const sampled = entryOf(this.#curves, end, () => curveOf(end, (visit: Visitor<S>) => this.#forEachSampled(visit)));
+    const modelled = entryOf(this.#curves, `${end} ${repetition}`, () => {
+      const repetitions = this.#repetitions.filter((_, i) => repetition === null || i === repetition);
+      return curveOf(end, (visit: Visitor<S>) => {
+        for (const sample of repetitions.flat()) {
+          visit(sample, sample.weight / repetitions.length);
+        }
       });
+    });
+    return valueAtShare([sampled, modelled], share);
   }
 
   /** The variance of the difference between the estimated sum and the sum in a run of every operation. */
   #varianceOf(of: (sample: S) => number): number {
+    const sums = this.#modelledSums(of);
+    const mean = meanOf(sums);
+    return this.#sampledVarianceOf(of) + sumOf(sums, (sum) => (sum - mean) ** 2) / Math.max(1, sums.length - 1);
+  }
+
+  #sampledVarianceOf(of: (sample: S) => number): number {
     const sumIn = ({ samples }: Cell<S>): number => sumOf(samples, (sample) => sample.weight * of(sample));
     // Both runs vary in the simulated time. The square of the difference between consecutive blocks estimates twice a block's variance.
     const own = this.#own.map(sumIn);
@@ -262,16 +307,59 @@ export class Population<S extends Sample> {
   }
 }
 
+function curveOf<S extends Sample>(end: keyof Estimate, forEach: (visit: Visitor<S>) => void): Curve {
+  const buckets = new Map<number, [value: number, weight: number]>();
+  forEach((sample, weight) => {
+    const key = Math.round(Math.log(sample[end]) * BUCKETS_PER_LOG);
+    const bucket = buckets.get(key) ?? [0, 0];
+    bucket[0] = Math.max(bucket[0], sample[end]);
+    bucket[1] += weight;
+    buckets.set(key, bucket);
+  });
+  let below = 0;
+  return [...buckets.values()]
+    .filter(([, weight]) => weight > 0)
+    .sort(([a], [b]) => a - b)
+    .map(([value, weight]) => {
+      below += weight;
+      return [value, below];
+    });
+}
+
+/** The least value with at least this share of the weight of all curves at or below it; 0 if they are empty. */
+function valueAtShare(curves: readonly Curve[], share: number): number {
+  const weightUpTo = (limit: number): number =>
+    sumOf(curves, (curve) => curve[countBefore(curve, ([value]) => value <= limit) - 1]?.[1] ?? 0);
+  const wanted = (Math.min(1, share) - 1e-12) * weightUpTo(Infinity);
+  const values = curves.flatMap((curve) => curve[countBefore(curve, ([it]) => weightUpTo(it) < wanted)]?.[0] ?? []);
+  return values.length === 0 ? 0 : Math.min(...values);
+}
+
+function meanOf(values: readonly number[]): number {
+  return sumOf(values, (value) => value) / Math.max(1, values.length);
+}
+
+/** What remains of an interval without the others, which are ascending and disjoint. */
+function partsOutside({ fromMs, toMs }: Interval, others: readonly Interval[]): readonly Interval[] {
+  const inside = overlapping(others, { fromMs, toMs });
+  return [fromMs, ...inside.map((it) => it.toMs)]
+    .map((startMs, i) => ({ fromMs: startMs, toMs: inside[i]?.fromMs ?? toMs }))
+    .filter((part) => lengthMsOf(part) > 0);
+}
+
 function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSource<Sample>, "samplesOf">): Assignment {
   const assignment: Assignment = { portions: new Map(), errorTraffic: new Map(), unsampled: 0, unsampledAtRisk: 0 };
   const { portions, errorTraffic } = assignment;
   const ownTraffic = new Map<Window, number>();
   const hasTraffic = (window: Window): boolean =>
     entryOf(ownTraffic, window, () => sumOf(window, source.trafficOf)) > 0;
+  // A window in modelled time has a busy queue, which the remaining time does not have.
+  const usable = new Map<Window, boolean>();
+  const isModelled = (block: Block): boolean => overlapping(source.modelled?.intervals ?? [], block).length > 0;
+  const isUsable = (window: Window): boolean =>
+    entryOf(usable, window, () => hasTraffic(window) && !window.some(isModelled));
   for (const interval of intervals) {
-    const first = countBefore(skipped, ({ toMs }) => toMs <= interval.fromMs);
-    const end = countBefore(skipped, ({ fromMs }) => fromMs < interval.toMs);
-    for (const part of skipped.slice(first, end)) {
+    for (const part of overlapping(skipped, interval)) {
       const { near, far, farShare, errorShare } = part;
       const [fromMs, toMs] = [Math.max(interval.fromMs, part.fromMs), Math.min(interval.toMs, part.toMs)];
       const traffic = source.trafficIn({ fromMs, toMs });
@@ -281,7 +369,7 @@ function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSou
       const assign = (window: Window, share: number): void => {
         entryOf(portions, window, () => []).push({ fromMs, toMs, traffic: share * traffic });
       };
-      if (near !== far && hasTraffic(near) && hasTraffic(far)) {
+      if (near !== far && isUsable(near) && isUsable(far)) {
         assign(near, 1 - farShare);
         assign(far, farShare);
         const [a, b] = (near[0]?.fromMs ?? 0) < (far[0]?.fromMs ?? 0) ? [near, far] : [far, near];
@@ -289,7 +377,8 @@ function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSou
         ofPairs.set(b, (ofPairs.get(b) ?? 0) + errorShare * traffic);
         continue;
       }
-      const window = [near, farShare > 0 ? far : near, part.fallback].find(hasTraffic);
+      const candidates = [near, farShare > 0 ? far : near, part.fallback];
+      const window = candidates.find(isUsable) ?? candidates.find(hasTraffic);
       if (window === undefined) {
         assignment.unsampled += traffic;
         assignment.unsampledAtRisk += part.isAtRisk ? traffic : 0;

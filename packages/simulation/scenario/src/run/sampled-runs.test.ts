@@ -209,6 +209,20 @@ test("sampling: the end of a backlog is simulated before time is skipped again",
   expectWithinATenth(east(recoveries).catchUpMs, 215_000);
 });
 
+test("sampling: a thousand peaks share their windows, and each counts with its own load", async () => {
+  const keys = { count: 10 };
+  const ramp = [0, 40].map((ratePerSecond, i) => ({ at: `${5 * i}m`, ratePerSecond }));
+  const workloads = [
+    { ...READS, ratePerSecond: 20, keys },
+    { clientRegion: "west", ramp, rampRepeatsEvery: "10m", mix: { write: 100 }, keys },
+  ];
+  const { regions, scale } = await runText(textOf({ duration: "7d", scale: 100_000, workloads }), FAST);
+  const { stale, reads } = east(regions).staleReads;
+  // The mean of 1 − exp(−x) for x from 0 to the 0.4 writes that a key gets in 100 ms at a peak.
+  expectWithinATenth(stale / reads, 0.176);
+  expect(scale).toBeGreaterThan(1_000);
+});
+
 const CUT_FOR_AN_HOUR = {
   duration: "3h",
   scale: 10_000,

@@ -1,9 +1,9 @@
 // The levels of load in one phase. A window stands for all skipped time with about its load, so a run needs one window per level,
 // however often its ramps return to that level.
-import { countBefore, type Prng } from "@kvorum/base";
+import type { Prng } from "@kvorum/base";
 import { type ArrivalRate, expectedArrivals, type LoadPhase, RateCurve } from "../workload/arrivals.ts";
 import { LOAD_PARTS } from "./limits.ts";
-import { type Interval, type Load, type LoadPart, lengthMsOf } from "./sample.ts";
+import { type Interval, type Load, type LoadPart, lengthMsOf, overlapping } from "./sample.ts";
 
 /** Loads are rounded to this many steps, so that rounding errors do not make equal rates differ. */
 const LOAD_STEPS = 10_000;
@@ -52,11 +52,11 @@ export class LoadLevels {
 
   /** Divides an interval of the phase into consecutive parts, each with a nearly constant load. */
   partsIn({ fromMs, toMs }: Interval): readonly LoadPart[] {
-    const first = countBefore(this.#parts, (part) => part.toMs <= fromMs);
-    const end = countBefore(this.#parts, (part) => part.fromMs < toMs);
-    return this.#parts
-      .slice(first, end)
-      .map((part) => ({ fromMs: Math.max(fromMs, part.fromMs), toMs: Math.min(toMs, part.toMs), load: part.load }));
+    return overlapping(this.#parts, { fromMs, toMs }).map((part) => ({
+      fromMs: Math.max(fromMs, part.fromMs),
+      toMs: Math.min(toMs, part.toMs),
+      load: part.load,
+    }));
   }
 
   #loadAt(atMs: number): Load {

@@ -1,7 +1,7 @@
 // What a sampled run has observed. It simulates some of the scenario's time at the full write rate, in short blocks, and skips the gaps
 // between them. A window is a sequence of blocks in a steady state, and stands for the skipped time that has about its load.
 // Unless a name says otherwise, times are scenario time: ms since the start of the load, including the gaps.
-import { type DatacenterId, type Region, sumOf } from "@kvorum/base";
+import { countBefore, type DatacenterId, type Region, sumOf } from "@kvorum/base";
 import type { OperationKind } from "../recording/operation-kind.ts";
 
 export interface Interval {
@@ -115,6 +115,14 @@ export function countIn(window: Window, name: CounterName): number {
 
 export function lengthMsOf({ fromMs, toMs }: Interval): number {
   return toMs - fromMs;
+}
+
+/** Those of the ascending and disjoint intervals that have some time in common with another. */
+export function overlapping<T extends Interval>(intervals: readonly T[], { fromMs, toMs }: Interval): readonly T[] {
+  return intervals.slice(
+    countBefore(intervals, (it) => it.toMs <= fromMs),
+    countBefore(intervals, (it) => it.fromMs < toMs),
+  );
 }
 
 /** Divides a part into as few equal ones as the limit allows. */
