@@ -32,9 +32,13 @@ export class LoadLevels {
     // Longer parts contain several bends. Their random lengths keep them from falling into step with a repeated ramp.
     const randomMs = (): number => ((0.5 + random.float()) * phase.durationMs) / partsMax;
     this.#parts = exact.at(-1)?.toMs === whole.toMs ? exact : this.#divide(whole, randomMs, Infinity);
-    const starts = this.#parts.map(({ fromMs }) => ({ atMs: fromMs, load: this.#loadAt(fromMs) }));
+    // A peak is the middle of a part with a constant rate, or else the bend between two parts.
+    const moments = [
+      ...this.#parts.map(({ fromMs, toMs, load }) => ({ atMs: (fromMs + toMs) / 2, load })),
+      ...this.#parts.map(({ fromMs }) => ({ atMs: fromMs, load: this.#loadAt(fromMs) })),
+    ];
     this.peaksMs = this.#ramps.map(
-      (_, i) => starts.reduce((peak, it) => ((it.load[i] ?? 0) > (peak.load[i] ?? 0) ? it : peak)).atMs,
+      (_, i) => moments.reduce((peak, it) => ((it.load[i] ?? 0) > (peak.load[i] ?? 0) ? it : peak)).atMs,
     );
   }
 

@@ -75,8 +75,13 @@ export class RateCurve {
         return { ...piece, countBefore: before };
       });
     this.#peakRate = this.#pieces.reduce((max, { fromRate, toRate }) => Math.max(max, fromRate, toRate), 0);
-    this.variation =
-      this.#pieces.reduce((sum, it) => sum + Math.abs(it.toRate - it.fromRate), 0) / (this.#peakRate || 1);
+    // The rows of a file change the rate in steps. The step at the start of a phase is not part of a ramp.
+    const starts = new Set(phases.map(({ fromMs }) => fromMs));
+    const changes = this.#pieces.map(({ fromMs, fromRate, toRate }, i) => {
+      const step = starts.has(fromMs) ? 0 : fromRate - (this.#pieces[i - 1]?.toRate ?? fromRate);
+      return Math.abs(step) + Math.abs(toRate - fromRate);
+    });
+    this.variation = changes.reduce((sum, change) => sum + change, 0) / (this.#peakRate || 1);
   }
 
   /** The expected number of arrivals. */
