@@ -49,8 +49,6 @@ export const POLL_GRACE_MS = 6_000;
 /** Delay before polling again after a poll has exhausted its own retries. */
 export const POLL_RETRY_MS = 200;
 
-/** Concurrent handler calls per listener (Deno). */
-export const QUEUE_HANDLERS_MAX = 100;
 /** Interval at which a listener renews its message leases: twice per 5 s lease (Deno). */
 export const QUEUE_KEEP_MS = 2_000;
 /** The default backoff schedule of enqueue (Deno). */

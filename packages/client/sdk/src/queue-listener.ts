@@ -5,10 +5,10 @@
 // is redelivered to this or another listener.
 import { assert } from "@kvorum/base";
 import { decodeValue } from "@kvorum/keyspace";
-import type { Delivery, Outcome, QueueStep } from "@kvorum/kv";
+import { type Delivery, type Outcome, QUEUE_HANDLERS_MAX, type QueueStep } from "@kvorum/kv";
 import { errorFromOutcome } from "./deno-errors.ts";
 import type { KvSession } from "./kv-session.ts";
-import { POLL_RETRY_MS, QUEUE_HANDLERS_MAX, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
+import { POLL_RETRY_MS, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
 import type { KvCall } from "./observers/observer.ts";
 import { isTransientFailure } from "./remote/polling.ts";
 import { v8Serializer } from "./values/v8-serializer.ts";

@@ -42,6 +42,8 @@ export const SWEEP_ROWS_MAX = 1_000;
 
 /** How long a message's lease lasts without a keep-alive, in ms (Deno). */
 export const QUEUE_LEASE_MS = 5_000;
+/** Concurrent handler calls per listener (Deno). */
+export const QUEUE_HANDLERS_MAX = 100;
 /** Messages per take: as many as a Deno listener handles concurrently. */
 export const QUEUE_TAKE_MESSAGES_MAX = 100;
 /** Payload bytes per take, since the response is one frame. The first message is exempt. */

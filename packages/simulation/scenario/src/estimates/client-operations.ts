@@ -4,10 +4,11 @@ import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RegionMetrics } from "../report/region-schema.ts";
 import type { ClientPoint } from "../report/series-schema.ts";
-import { FAULT_SETTLE_MS } from "../sampling/limits.ts";
+import type { Delivery } from "../sampling/demand.ts";
+import { BEHIND_MS, FAULT_SETTLE_MS } from "../sampling/limits.ts";
 import { type Block, lengthMsOf, type SampledOperation, type Stream } from "../sampling/sample.ts";
 import { atMost, countMaxOf, type Estimate, type RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
-import { Population, type Sample, type Scope } from "./population.ts";
+import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
 export interface OperationSample extends Sample {
@@ -21,7 +22,8 @@ export type OperationsByKind = ReadonlyMap<OperationKind | null, Population<Oper
 
 /** The operations of its block that one simulated operation stands for. */
 export function weightOf({ counters }: Block, stream: Stream): number {
-  return counters.get(`due ${stream}`) / Math.max(1, counters.get(`simulated ${stream}`));
+  // Deliveries are not scheduled, so they have neither counter.
+  return counters.get(`due ${stream}`) / Math.max(1, counters.get(`simulated ${stream}`)) || 1;
 }
 
 export class ClientOperations {
@@ -67,7 +69,37 @@ export class ClientOperations {
           kind === null ? lengthMsOf(skipped) : this.#run.load.demand.countOf(`${this.#region} ${kind}`, skipped),
         samplesOf: (block) => this.#samples.get(kind)?.get(block) ?? [],
       });
-    return new Map([...OPERATION_KINDS, null].map((kind) => [kind, populationOf(kind)]));
+    return new Map(
+      [...OPERATION_KINDS, null].map((kind) => {
+        const deliveries = this.#run.load.demand.deliveries.filter((it) => it.stream === `${this.#region} ${kind}`);
+        return [
+          kind,
+          deliveries.length > 0 ? new Population(scope, this.#sourceOf(deliveries, kind)) : populationOf(kind),
+        ];
+      }),
+    );
+  }
+
+  /**
+   * Queue messages and watch notifications wait for as long as a backlog or a fault lasts, but skipped time does not add to their
+   * simulated latency. So the latency of one that had to wait, or that stands for a time with a backlog, is a lower bound.
+   */
+  #sourceOf(deliveries: readonly Delivery[], kind: OperationKind | null): PopulationSource<OperationSample> {
+    const { load, curves, record } = this.#run;
+    const local = this.#run.replicasIn(this.#region);
+    const replicas = local.length > 0 ? local : [...record.replicas.keys()];
+    const mayPileUp = deliveries.some((it) => it.mayPileUp);
+    const isBacklogAt = (atMs: number): boolean =>
+      replicas.some((replica) => curves.isCalculatedIn(replica, { fromMs: atMs, toMs: atMs }));
+    return {
+      trafficOf: ({ counters }) => sumOf(deliveries, (it) => it.perWrite * counters.get(`workload ${it.position} due`)),
+      trafficIn: (skipped) =>
+        sumOf(deliveries, (it) => it.perWrite * (load.demand.curves[it.position]?.countIn(skipped) ?? 0)),
+      samplesOf: (block, nextMs) =>
+        (this.#samples.get(kind)?.get(block) ?? []).map((it) =>
+          mayPileUp || it.value > BEHIND_MS || isBacklogAt(nextMs?.() ?? block.fromMs) ? { ...it, high: Infinity } : it,
+        ),
+    };
   }
 
   series(bucketMs: number): readonly ClientPoint[] {

@@ -332,7 +332,7 @@ function runChecks(findings: Findings): readonly Check[] {
               failed[0] === undefined ? formatCount(faults.length, "fault") : `${failed[0].kind}: ${failed[0].failure}`,
           },
         ]),
-    ...findings.drivers.flatMap(({ checks }) => checks),
+    ...findings.drivers.flatMap(({ checks }) => checks).map(ofSample),
     ...findings.notes.checks,
     {
       name: "run: went to its end",

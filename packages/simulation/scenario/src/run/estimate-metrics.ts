@@ -23,6 +23,9 @@ import { countIn } from "../sampling/sample.ts";
 import type { OutageContext } from "../traces/outages.ts";
 import type { Findings } from "./findings.ts";
 
+/** Counts of queues and watches that are known only when the load has ended. No window has them, so a sample gives a lower bound. */
+const FINAL_COUNTS = ["undelivered", "deadLetters", "goingBack", "missedLast"];
+
 /** What both kinds of run build their metrics from. The rows describe what was simulated. */
 export interface MetricContext extends Pick<Measured, "links" | "durability" | "workloads"> {
   readonly findings: Findings;
@@ -146,14 +149,20 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
   const uncertainty = new RowUncertainty();
   const curve = mustExist(run.load.demand.curves[position], "a workload's rate");
   const canRetry = countIn(run.load.blocks, `workload ${position} transactions`) > 0;
-  const counts = Object.keys(row.counts).map((name) => {
+  const counts = Object.entries(row.counts).map(([name, simulated]) => {
+    if (FINAL_COUNTS.includes(name)) {
+      return [name, uncertainty.count(`counts.${name}`, widened(around(simulated), 0, Infinity))];
+    }
+    // A message that waits through a gap is delivered outside the windows, so deliveries are estimated from the enqueued messages.
+    const [counter, share] = name === "delivered" ? ["enqueued", simulated / (row.counts.enqueued || 1)] : [name, 1];
     const population = new Population(run.scopeOf(run.plan.phases), {
       trafficOf: ({ counters }) => counters.get(`workload ${position} due`),
       trafficIn: (skipped) => curve.countIn(skipped),
-      samplesOf: ({ counters }) => [{ ...around(counters.get(`workload ${position} ${name}`)), weight: 1 }],
+      samplesOf: ({ counters }) => [{ ...around(share * counters.get(`workload ${position} ${counter}`)), weight: 1 }],
     });
-    // Conflicts come in bursts, which the windows may all have missed.
-    const unseen = name === "retries" && canRetry ? population.unseenShare * population.size : 0;
+    // Conflicts and redeliveries come in bursts, which the windows may all have missed.
+    const unseen =
+      (name === "retries" && canRetry) || name === "duplicates" ? population.unseenShare * population.size : 0;
     return [
       name,
       uncertainty.count(

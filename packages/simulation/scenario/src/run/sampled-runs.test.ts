@@ -147,6 +147,8 @@ test.for([
   [{ duration: "1h" }, { ratePerSecond: 500 }, "by_size", 1],
   [{ duration: "1h", scale: 1 }, { ratePerSecond: 500 }, "none", 1],
   [{ duration: "24h", probes: { availability: {} } }, {}, "by_size", 3],
+  [{ duration: "1h", workloads: [{ kind: "queue", clientRegion: "west", ratePerSecond: 500 }] }, {}, "none", 1],
+  [{ duration: "2h", workloads: [{ kind: "queue", clientRegion: "west", ratePerSecond: 500 }] }, {}, "by_size", 2],
   [{ duration: "7d" }, { ratePerSecond: 0.01 }, "none", 1],
   [{ duration: "1s" }, { ratePerSecond: 100_000 }, "by_size", 5],
   [{ duration: "1s" }, { keys: { count: 50_000_000 } }, "none", 1],
@@ -221,6 +223,30 @@ test("sampling: a thousand peaks share their windows, and each counts with its o
   // The mean of 1 − exp(−x) for x from 0 to the 0.4 writes that a key gets in 100 ms at a peak.
   expectWithinATenth(stale / reads, 0.176);
   expect(scale).toBeGreaterThan(1_000);
+});
+
+test("sampling: a queue and a watch run beside other load, and what a sample cannot show has no upper bound", async () => {
+  const workloads = [
+    { ...READS, ratePerSecond: 10, keys: { count: 9 } },
+    { kind: "queue", clientRegion: "west", ratePerSecond: 5, handling: "200ms" },
+    { kind: "watch", clientRegion: "east", ratePerSecond: 5, clients: 2 },
+  ];
+  const timeline = [{ at: "60s", for: "120s", fault: { kind: "partition", a: "east" } }];
+  const report = await runText(textOf({ duration: "10m", scale: 100, workloads, timeline }, {}), FAST);
+  const [west, queue, row] = [
+    report.regions.find((it) => it.region === "west"),
+    report.workloads[1],
+    east(report.regions),
+  ];
+  expect(report.checks.filter(({ ok }) => !ok)).toEqual([]);
+  expectWithinATenth(west?.writeMs.count, 6_000);
+  expectWithinATenth(west?.queueDeliveryMs.count, 3_000);
+  expectWithinATenth(queue?.counts.delivered, 3_000);
+  expect(queue?.uncertainty?.["counts.undelivered"]).toEqual([0, null]);
+  expectWithinATenth(row.watchMs.count, 6_000);
+  expectWithinATenth(row.watchMs.p50, 100);
+  // A fifth of the notifications wait for the end of the partition, most of which is skipped.
+  expect(row.uncertainty?.["watchMs.p90"]?.[1]).toBeNull();
 });
 
 const CUT_FOR_AN_HOUR = {

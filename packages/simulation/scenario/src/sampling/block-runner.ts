@@ -108,11 +108,11 @@ export class BlockRunner implements RecordingListener {
   ): Promise<void> {
     const { cluster, controls, demand, random, signal } = this.#options;
     const { driver, position, inFlight } = workload;
-    const { clients } = mustExist(demand.workloads[position], "a kv workload");
+    const { clients, clientRegion } = mustExist(demand.workloads[position], "a workload");
     for (const planned of driver.plan([part])) {
       const dueAtMs = clockFromMs + planned.atMs - part.fromMs;
       const kind = driver.kindOf(planned);
-      const stream: Stream = `${driver.region} ${kind}`;
+      const stream: Stream = `${clientRegion} ${kind}`;
       const isSimulated = random.float() < (shares.get(stream) ?? 1);
       if (isSimulated) {
         await cluster.clock.sleepUntil(dueAtMs, signal);

@@ -1,13 +1,16 @@
 // The load that a scenario asks for in any interval, by arithmetic.
 import { sumOf } from "@kvorum/base";
+import { QUEUE_HANDLERS_MAX } from "@kvorum/kv";
 import type { OperationKind } from "../recording/operation-kind.ts";
+import { workloadNamesOf } from "../schema/checked-scenario.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
-import { RateCurve } from "../workload/arrivals.ts";
-import type { KvWorkload } from "../workload/kinds/kv.ts";
+import { expectedArrivals, RateCurve } from "../workload/arrivals.ts";
+import { type KvWorkload, kvKind } from "../workload/kinds/kv.ts";
 import { ACTION_KIND, type KvAction, sharesOf } from "../workload/kinds/kv-mix.ts";
 import { sizesFrom } from "../workload/value-sizes.ts";
-import type { Interval, Stream } from "./sample.ts";
+import { DELIVERY_ROUND_TRIPS_MS } from "./limits.ts";
+import { type Interval, type Stream } from "./sample.ts";
 
 /** One action of one workload's mix. */
 export interface Activity {
@@ -21,17 +24,34 @@ export interface Activity {
   readonly countIn: (interval: Interval) => number;
 }
 
+/** What the writes of a queue or watch workload cause at its listeners or watchers. */
+export interface Delivery {
+  /** The position of the workload. */
+  readonly position: number;
+  readonly stream: Stream;
+  readonly perWrite: number;
+  /** The listeners may be too few at the peak rate. Messages would then pile up in skipped time, which no window shows. */
+  readonly mayPileUp: boolean;
+}
+
+type Workload = Scenario["workloads"][number];
+
 export class Demand {
+  /** A queue or watch workload appears as the writes that it makes. */
   readonly workloads: readonly KvWorkload[];
   /** In the order of the workloads. */
   readonly curves: readonly RateCurve[];
   readonly activities: readonly Activity[];
   readonly writes: readonly Activity[];
+  readonly deliveries: readonly Delivery[];
   readonly #probes: Readonly<Record<"availability" | "timeToVisible", RateCurve>>;
 
-  /** Precondition: the scenario has only kv workloads. */
-  constructor({ workloads, probes }: Scenario, { phases }: RunPlan) {
-    this.workloads = workloads.filter((workload) => workload.kind === "kv");
+  /** Precondition: all workloads of the scenario can be sampled. */
+  constructor(scenario: Scenario, { phases }: RunPlan, primaryRegion: string) {
+    const { workloads, probes } = scenario;
+    const names = workloadNamesOf(scenario);
+    this.workloads = workloads.map((it, i) => (it.kind === "kv" ? it : writesOf(it, names[i], primaryRegion)));
+    this.deliveries = workloads.flatMap((workload, position) => deliveryOf(workload, position, phases) ?? []);
     const withCurves = this.workloads.map((workload) => ({ workload, curve: new RateCurve(workload, phases) }));
     this.curves = withCurves.map(({ curve }) => curve);
     this.activities = withCurves.flatMap(({ workload, curve }) => activitiesOf(workload, curve));
@@ -70,6 +90,34 @@ export class Demand {
   valueBytesIn(interval: Interval): number {
     return sumOf(this.writes, ({ countIn, valueBytes }) => countIn(interval) * valueBytes);
   }
+}
+
+/** The size of these writes, and the entries that a queue adds to take and finish a message, are measured as overhead. */
+function writesOf(workload: Workload, name: string | undefined, primaryRegion: string): KvWorkload {
+  const { clients, phases, ratePerSecond, ramp, rampRepeatsEvery, arrivals } = workload;
+  const isWatch = workload.kind === "watch";
+  const writes = kvKind.schema.parse({
+    clientRegion: isWatch ? (workload.writerRegion ?? primaryRegion) : workload.clientRegion,
+    ratePerSecond: 1,
+    mix: { write: 100 },
+    keys: { prefix: name, count: isWatch ? workload.keys : 1 },
+    valueSizeBytes: 1,
+  });
+  return { ...writes, clients, phases, ratePerSecond, ramp, rampRepeatsEvery, arrivals };
+}
+
+function deliveryOf(workload: Workload, position: number, phases: RunPlan["phases"]): Delivery | null {
+  if (workload.kind === "watch") {
+    return { position, stream: `${workload.clientRegion} watch`, perWrite: workload.clients, mayPileUp: false };
+  }
+  if (workload.kind !== "queue") {
+    return null;
+  }
+  const { listenerRegion = workload.clientRegion, listeners, handlingMs } = workload;
+  const busyHandlers = (expectedArrivals(workload, phases).perSecondMax * (handlingMs + DELIVERY_ROUND_TRIPS_MS)) / 1e3;
+  // The number of busy handlers is Poisson distributed.
+  const mayPileUp = busyHandlers + 3 * Math.sqrt(busyHandlers) > listeners * QUEUE_HANDLERS_MAX;
+  return { position, stream: `${listenerRegion} queueDelivery`, perWrite: 1, mayPileUp };
 }
 
 function activitiesOf(workload: KvWorkload, curve: RateCurve): readonly Activity[] {

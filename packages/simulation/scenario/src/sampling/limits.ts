@@ -30,6 +30,8 @@ export const LOAD_PARTS = { changeMax: 0.05, countMax: 20_160 } as const;
 
 /** The time from a change of rate to a window, in ms: the longest round trip. */
 export const LEAD_IN_MS = 500;
+/** How long a queue message can occupy a handler beyond its handling, in ms: the longest round trip, to take it and to finish it. */
+export const DELIVERY_ROUND_TRIPS_MS: number = 2 * LEAD_IN_MS;
 /** The time from a fault or a change of leader to a window, in ms: an operation's timeout, and an election. */
 export const FAULT_SETTLE_MS = 7_000;
 /** Elections that continue for longer after a fault, in ms, are its steady state. */

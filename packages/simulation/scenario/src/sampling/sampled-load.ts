@@ -112,7 +112,7 @@ export class SampledLoad {
     this.#random = createPrng(seed, "sampling");
     this.#poller = new ClusterPoller(cluster);
     this.#simulated = new SimulatedLog(journals, writes);
-    this.demand = new Demand(scenario, plan);
+    this.demand = new Demand(scenario, plan, cluster.topology.primaryRegion);
     this.keys = new KeyModel(this.demand);
     this.#windows = planWindows(scenario, plan, this.demand);
     this.#size = this.#windows.sizeAt(0);

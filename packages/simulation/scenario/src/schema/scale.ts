@@ -9,6 +9,9 @@ import { storedBytesOf } from "./volume.ts";
 /** What a stored key takes in memory beside its value, in bytes. */
 const KEY_BYTES = 100;
 
+/** The others depend on state that all of their operations build up, such as balances and counts. */
+const SAMPLED_KINDS: readonly string[] = ["kv", "queue", "watch"];
+
 type Sized = Omit<CheckedScenario, "isPlayed">;
 
 export interface Scaling {
@@ -30,7 +33,9 @@ export function scalingOf(checked: Sized): Scaling {
     excess > 1 ||
     storedBytesOf(scenario.workloads, plan) > STORED_BYTES.sampledMin ||
     operations > SAMPLED_OPERATIONS_MIN[plan.totalMs > UNSCALED.durationMsMax ? "long" : "short"];
-  if (isLarge && scenario.scale === undefined && scenario.workloads.every(({ kind }) => kind === "kv")) {
+  // A sample leaves some counts of queues and watches unknown, so a scenario with those runs every operation for as long as it can.
+  const kinds = excess > 1 ? SAMPLED_KINDS : ["kv"];
+  if (isLarge && scenario.scale === undefined && scenario.workloads.every(({ kind }) => kinds.includes(kind))) {
     return { scale, sampling: "by_size" };
   }
   return { scale, sampling: preloadShare < 1 ? "preload_only" : "none" };
@@ -39,7 +44,7 @@ export function scalingOf(checked: Sized): Scaling {
 export function checkScale(checked: CheckedScenario, reportProblem: ReportProblem): void {
   const { scale: given, workloads } = checked.scenario;
   const { excess, reason } = trafficOf(checked);
-  const other = workloads.findIndex(({ kind }) => kind !== "kv");
+  const other = workloads.findIndex(({ kind }) => !SAMPLED_KINDS.includes(kind));
   if (given !== undefined && given < excess) {
     reportProblem(["scale"], `${reason} need a scale of ${Math.ceil(excess)}; found ${given}`);
   } else if (scalingOf(checked).scale > 1 && (checked.isPlayed || other >= 0)) {
@@ -47,7 +52,7 @@ export function checkScale(checked: CheckedScenario, reportProblem: ReportProble
     const what = checked.isPlayed ? "a play" : `a ${workloads[other]?.kind} workload`;
     reportProblem(
       checked.isPlayed ? [] : ["workloads", other],
-      `this scenario is sampled because of ${why}, and ${what} cannot be sampled: only kv workloads can`,
+      `this scenario is sampled because of ${why}, and ${what} cannot be sampled: only kv, queue and watch workloads can`,
     );
   }
 }

@@ -126,6 +126,8 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
   readonly #deliveredAtMs = new Map<number, number>();
   /** Versionstamps of acknowledged messages that were not handled yet. */
   readonly #outstanding = new Map<number, string>();
+  /** A sampled run plans each block separately, and the numbers of messages must not start again. */
+  #plannedMessages = 0;
   #deadLetters = 0;
   #newestMessage = -1;
   #isFinished = false;
@@ -169,11 +171,7 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
   }
 
   plan(phases: readonly LoadPhase[]): Iterable<QueueOperation> {
-    let message = -1;
-    const choose = () => {
-      message += 1;
-      return { message };
-    };
+    const choose = () => ({ message: this.#plannedMessages++ });
     return planOperations(this.workload, { phases, random: this.context.random, choose });
   }
 
