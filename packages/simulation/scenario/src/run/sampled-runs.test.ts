@@ -249,6 +249,27 @@ test("sampling: a queue and a watch run beside other load, and what a sample can
   expect(row.uncertainty?.["watchMs.p90"]?.[1]).toBeNull();
 });
 
+test("sampling: latencies have no upper bound while responses pile up in front of a link", async () => {
+  const topology = { ...PAIR, links: [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 200_000 }] };
+  const reads = { ...READS, ratePerSecond: 10, mix: { strongRead: 100 }, keys: { count: 2 }, preload: true };
+  const { regions } = await runText(
+    textOf({ duration: "5m", scale: 100 }, { ...reads, valueSizeBytes: 20_200 }),
+    topology,
+  );
+  // The wait grows by about 2% of the time. It reaches the timeout in a whole run, but not in the simulated part.
+  expect(east(regions).operations.failed).toBe(0);
+  expect(east(regions).uncertainty?.["strongReadMs.p50"]?.[1]).toBeNull();
+});
+
+test("sampling: operations that a fault interrupts do not stand for the time before it", async () => {
+  const topology = { ...PAIR, links: [{ a: "west", b: "east", rttMs: 1_500 }] };
+  const timeline = [{ at: "185s", for: "10s", fault: { kind: "partition", a: "east" } }];
+  const workload = { clientRegion: "east", ratePerSecond: 10, valueSizeBytes: 10 };
+  const { series } = await runText(textOf({ duration: "200s", scale: 100, timeline }, workload), topology);
+  // The first write that fails is the one in flight when the partition begins.
+  expect(east(series.clients).points.find(({ failed }) => failed > 0)?.atMs).toBeGreaterThanOrEqual(182_000);
+});
+
 const CUT_FOR_AN_HOUR = {
   duration: "3h",
   scale: 10_000,

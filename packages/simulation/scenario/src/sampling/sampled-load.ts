@@ -282,21 +282,15 @@ export class SampledLoad {
     const gap = this.#planGap([...earlier, steady], phase);
     // A steep ramp is simulated without gaps. Its windows are kept too, so that its repetitions can be skipped.
     const isOnRamp = this.#stopReason === "load" && earlier.length === this.windows.length;
-    if (gap !== null || isOnRamp) {
-      this.windows.splice(earlier.length, Infinity, steady);
-      for (const block of isQueueGrowing ? window : []) {
-        block.isOverloaded = true;
-      }
+    if (gap === null && !isOnRamp) {
+      return;
+    }
+    this.windows.splice(earlier.length, Infinity, steady);
+    if (isQueueGrowing) {
+      this.#markOverloaded(window);
     }
     if (gap === null) {
       return;
-    }
-    const lastGap = this.gaps.at(-1);
-    if (isQueueGrowing) {
-      this.#isOverloaded = true;
-      for (const block of lastGap?.period === this.#period.number ? (lastGap.windows[1] ?? []) : []) {
-        block.isOverloaded = true;
-      }
     }
     this.backlogs.skip(gap);
     this.gaps.push({ fromMs: gap.fromMs, toMs: gap.toMs, ...conditions, parts: gap.parts, windows: [window] });
@@ -304,6 +298,16 @@ export class SampledLoad {
     this.#nowMs = gap.toMs;
     this.#settledAtMs = gap.toMs + this.#leadInMsAfter(window);
     this.#window = [];
+  }
+
+  /** The queue would continue to grow in skipped time, so the results of this window, and of the one after the last gap, are lower bounds. */
+  #markOverloaded(window: Window): void {
+    const lastGap = this.gaps.at(-1);
+    const afterGap = lastGap?.period === this.#period.number ? (lastGap.windows[1] ?? []) : [];
+    this.#isOverloaded = true;
+    for (const block of [...afterGap, ...window]) {
+      block.isOverloaded = true;
+    }
   }
 
   #conditionsIn(window: Window, isQueueGrowing: boolean): Pick<Gap, "period" | "isDegraded"> {
