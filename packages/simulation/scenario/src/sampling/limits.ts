@@ -1,7 +1,15 @@
 // The limits of a sampled run, with units and reasons.
 
-/** What the windows of a run simulate together: about half a minute of CPU time, and well under 1 GB of memory. */
-export const SAMPLE_BUDGET = { operations: 50_000, valueBytes: 45e6, durationMs: 3_600_000 } as const;
+/**
+ * What the windows of a run simulate together: about half a minute of CPU time, and well under 1 GB of memory. `plannedOperations` includes
+ * the reads that are not sampled, which cost far less than a simulated operation, but not nothing.
+ */
+export const SAMPLE_BUDGET = {
+  operations: 50_000,
+  plannedOperations: 5_000_000,
+  valueBytes: 45e6,
+  durationMs: 3_600_000,
+} as const;
 /** Whatever its `scale`, a run simulates this many operations or this share of its time. Fewer would say little about a p99. */
 export const SAMPLE_MIN = { operations: 20_000, timeShare: 0.15 } as const;
 /** Simulated reads per second, per region and kind. Eventual reads do not affect each other; the others share messages. */

@@ -83,6 +83,7 @@ function budgetMsOf({ sampling, scale }: Scenario, totalMs: number, demand: Dema
   const perMs = simulatedRateIn(demand, whole);
   const affordableMs = Math.min(
     SAMPLE_BUDGET.operations / perMs,
+    (SAMPLE_BUDGET.plannedOperations * totalMs) / sumOf(demand.curves, (curve) => curve.countIn(whole)),
     (SAMPLE_BUDGET.valueBytes * totalMs) / demand.valueBytesIn(whole),
     SAMPLE_BUDGET.durationMs,
   );
