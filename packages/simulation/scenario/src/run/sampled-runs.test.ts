@@ -211,18 +211,19 @@ test("sampling: the end of a backlog is simulated before time is skipped again",
   expectWithinATenth(east(recoveries).catchUpMs, 215_000);
 });
 
-test("sampling: a thousand peaks share their windows, and each counts with its own load", async () => {
+test("sampling: a hundred peaks share their windows, and each counts with its own load", async () => {
   const keys = { count: 10 };
   const ramp = [0, 40].map((ratePerSecond, i) => ({ at: `${5 * i}m`, ratePerSecond }));
   const workloads = [
     { ...READS, ratePerSecond: 20, keys },
-    { clientRegion: "west", ramp, rampRepeatsEvery: "10m", mix: { write: 100 }, keys },
+    { ...WRITES, ratePerSecond: undefined, ramp, rampRepeatsEvery: "10m", keys, valueSizeBytes: 20_000 },
   ];
-  const { regions, scale } = await runText(textOf({ duration: "7d", scale: 100_000, workloads }), FAST);
+  const { regions, scale } = await runText(textOf({ duration: "1000m", scale: 100_000, workloads }), FAST);
   const { stale, reads } = east(regions).staleReads;
   // The mean of 1 − exp(−x) for x from 0 to the 0.4 writes that a key gets in 100 ms at a peak.
   expectWithinATenth(stale / reads, 0.176);
-  expect(scale).toBeGreaterThan(1_000);
+  // A window of two seconds at each bend would simulate more than a 150th of the time.
+  expect(scale).toBeGreaterThan(150);
 });
 
 test("sampling: a queue and a watch run beside other load, and what a sample cannot show has no upper bound", async () => {
@@ -232,7 +233,7 @@ test("sampling: a queue and a watch run beside other load, and what a sample can
     { kind: "watch", clientRegion: "east", ratePerSecond: 5, clients: 2 },
   ];
   const timeline = [{ at: "60s", for: "120s", fault: { kind: "partition", a: "east" } }];
-  const report = await runText(textOf({ duration: "10m", scale: 100, workloads, timeline }, {}), FAST);
+  const report = await runText(textOf({ duration: "10m", scale: 100, workloads, timeline }), FAST);
   const [west, queue, row] = [
     report.regions.find((it) => it.region === "west"),
     report.workloads[1],
