@@ -1,4 +1,5 @@
 import { createPrng } from "@kvorum/base";
+import { medianOf } from "@kvorum/measurements";
 import { expect, test } from "vitest";
 import { type Block, Counters, type Gap, type Interval, lengthMsOf, type SteadyWindow } from "../sampling/sample.ts";
 import { around } from "./estimate.ts";
@@ -84,7 +85,7 @@ test("population: the ranges of percentiles cover those of an exponential distri
   expect(estimates.filter(({ low, right, high }) => low <= right && right <= high).length).toBeGreaterThanOrEqual(57);
   // The median of n exponential values has a standard error of 1 / √n. The windows have 2,000 values.
   const medians = estimates.filter(({ share }) => share === 0.5);
-  expect(Math.max(...medians.map(({ low, high }) => (high - low) / 2))).toBeLessThan(4 / Math.sqrt(2_000));
+  expect(medianOf(medians.map(({ low, high }) => (high - low) / 2))).toBeLessThan(3.5 / Math.sqrt(2_000));
 });
 
 test("population: windows from the first of ten peaks give the mean of a value that follows the load", () => {

@@ -8,7 +8,7 @@ import {
   type SampledRead,
   type SamplingControls,
 } from "@kvorum/cluster";
-import { MACHINE_SATURATION, OPERATION_TIMEOUT_MS, UNSCALED } from "../limits.ts";
+import { MACHINE_SATURATION, OPERATION_TIMEOUT_MS, SATURATION, UNSCALED } from "../limits.ts";
 import type { JournalReader } from "../measurements/journal-reader.ts";
 import { canSaturate } from "../measurements/machine-usage.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
@@ -267,9 +267,10 @@ export class SampledLoad {
   #isQueueGrowingIn(window: Window): boolean {
     const [first = 0, last = 0] = [window[0]?.inFlight, window.at(-1)?.inFlight];
     const isFailing = this.demand.activities.some(({ stream }) => countIn(window, `failed ${stream}`) > 0);
+    // A window is too short to tell a link that is nearly full from one that is slightly overloaded.
     const isLinkOverloaded = this.backlogs.replicas
       .map((replica) => replica.otherTrafficIn(window))
-      .some(({ otherPerMs, linkPerMs }) => otherPerMs > linkPerMs);
+      .some(({ otherPerMs, linkPerMs }) => otherPerMs > SATURATION.fullShare * linkPerMs);
     // The number in flight in a steady state is about Poisson distributed.
     const isChanging = Math.abs(last - first) > 3 * Math.sqrt(first + last) + 1;
     return isChanging || this.#isMachineFullIn(window) || (isLinkOverloaded && !isFailing);
