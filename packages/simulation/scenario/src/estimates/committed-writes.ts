@@ -1,7 +1,7 @@
 // How many of a writer's planned writes were committed in any interval. Its writes can fail while those of other regions succeed.
 import { countBefore, mustExist, sumOf } from "@kvorum/base";
 import type { Activity } from "../sampling/demand.ts";
-import { type Block, type GapPart, type Interval, type SampledOperation } from "../sampling/sample.ts";
+import type { Block, GapPart, Interval, SampledOperation } from "../sampling/sample.ts";
 import type { SampledLoad } from "../sampling/sampled-load.ts";
 import { around, atMost, type Estimate, sumOfEstimates, times } from "./estimate.ts";
 

@@ -9,8 +9,9 @@ import { expectedArrivals, RateCurve } from "../workload/arrivals.ts";
 import { type KvWorkload, kvKind } from "../workload/kinds/kv.ts";
 import { ACTION_KIND, type KvAction, sharesOf } from "../workload/kinds/kv-mix.ts";
 import { sizesFrom } from "../workload/value-sizes.ts";
+import type { Workload } from "../workload/workload-schema.ts";
 import { DELIVERY_ROUND_TRIPS_MS } from "./limits.ts";
-import { type Interval, type Stream } from "./sample.ts";
+import type { Interval, Stream } from "./sample.ts";
 
 /** One action of one workload's mix. */
 export interface Activity {
@@ -33,8 +34,6 @@ export interface Delivery {
   /** The listeners may be too few at the peak rate. Messages would then pile up in skipped time, which no window shows. */
   readonly mayPileUp: boolean;
 }
-
-type Workload = Scenario["workloads"][number];
 
 export class Demand {
   /** A queue or watch workload appears as the writes that it makes. */

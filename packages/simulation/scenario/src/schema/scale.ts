@@ -29,12 +29,13 @@ export function scalingOf(checked: Sized): Scaling {
   const { operations, excess } = trafficOf(checked);
   const preloadShare = preloadShareOf(scenario);
   const scale = Math.ceil(Math.max(excess, 1 / preloadShare));
+  const storedBytes = storedBytesOf(scenario.workloads, plan);
   const isLarge =
     excess > 1 ||
-    storedBytesOf(scenario.workloads, plan) > STORED_BYTES.sampledMin ||
+    storedBytes > STORED_BYTES.sampledMin ||
     operations > SAMPLED_OPERATIONS_MIN[plan.totalMs > UNSCALED.durationMsMax ? "long" : "short"];
   // A sample leaves some counts of queues and watches unknown, so a scenario with those runs every operation for as long as it can.
-  const kinds = excess > 1 ? SAMPLED_KINDS : ["kv"];
+  const kinds = excess > 1 || storedBytes > STORED_BYTES.max ? SAMPLED_KINDS : ["kv"];
   if (isLarge && scenario.scale === undefined && scenario.workloads.every(({ kind }) => kinds.includes(kind))) {
     return { scale, sampling: "by_size" };
   }
