@@ -131,7 +131,7 @@ export default defineConfig({
         ...sharedModules,
         ...processWorkers,
       }),
-      onBuiltPackage("long", { ...processWorkers, testTimeout: longTestTimeoutMs }),
+      onBuiltPackage("long", { ...sharedModules, ...processWorkers, testTimeout: longTestTimeoutMs }),
       // These two run alone, because they measure write outages and compare timings.
       onBuiltPackage("chaos", { fileParallelism: false, sequence: { groupOrder: 2 } }),
       onBuiltPackage("distance", { sequence: { groupOrder: 3 }, testTimeout: longTestTimeoutMs }),

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type { Profile } from "@kvorum/profile";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { TOPOLOGY } from "../security/topology.ts";
 import { DevSession } from "../support/dev-session.ts";
 import { type CommandResult, isListening, Workplace } from "../support/kvorum.ts";
@@ -119,8 +119,11 @@ function createProject(): Workplace {
 
 let shared: Workplace;
 
-beforeAll(async () => {
+beforeEach(() => {
   vi.stubEnv("NO_COLOR", "1");
+});
+
+beforeAll(async () => {
   shared = createProject();
   await shared.json("up", "--detach", "--topology", "topology.json", "--data", "cluster");
 });

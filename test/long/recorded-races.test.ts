@@ -7,7 +7,7 @@ import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { delimiter, join } from "node:path";
 import type { RaceReport } from "kvorum/testing";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { DevSession } from "../support/dev-session.ts";
 import { isAlive, KVORUM, Workplace } from "../support/kvorum.ts";
 import { waitUntil } from "../support/wait-until.ts";
@@ -36,8 +36,11 @@ function application(routes: string, runtime = "deno"): string {
     }).listen(Number(process.env.PORT ?? 0), "127.0.0.1");`;
 }
 
-function createProject(source: string): Workplace {
+beforeEach(() => {
   vi.stubEnv("PATH", [join(REPOSITORY_DIRECTORY, "node_modules", "deno"), process.env.PATH].join(delimiter));
+});
+
+function createProject(source: string): Workplace {
   const project = new Workplace();
   onTestFinished(async () => {
     await project[Symbol.asyncDispose]();
