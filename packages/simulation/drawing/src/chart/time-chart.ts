@@ -25,8 +25,8 @@ export interface TimeChartOptions {
   readonly scale: "linear" | "logarithmic";
   /** Where the axis of time ends. */
   readonly endMs: number;
-  /** If set, the axis shows dates: time 0 is this many ms after the epoch, in UTC. */
-  readonly calendarStartMs?: number | undefined;
+  /** The labels of the axis of time; default: elapsed time. */
+  readonly ticks?: readonly Tick[] | undefined;
   readonly bands: readonly FaultBand[];
   readonly series: readonly TimeSeries[];
 }
@@ -70,15 +70,13 @@ function durationUnitOf(durationMs: number): readonly [unit: string, unitMs: num
   return durationMs >= 2_000 ? ["s", 1_000] : ["ms", 1];
 }
 
-function timeTicks({ endMs, calendarStartMs }: TimeChartOptions): readonly Markup[] {
+function timeTicks({ endMs, ticks = elapsedTicks(endMs) }: TimeChartOptions): readonly Markup[] {
   const foot = PLOT.height - PLOT.bottom;
-  return (calendarStartMs === undefined ? elapsedTicks(endMs) : dateTicks(calendarStartMs, endMs)).map(
-    ([atMs, label]) => {
-      const x = xOf(atMs / endMs);
-      return markup`<line class="grid" x1="${x}" x2="${x}" y1="${foot}" y2="${foot + 4}"/>
+  return ticks.map(([atMs, label]) => {
+    const x = xOf(atMs / endMs);
+    return markup`<line class="grid" x1="${x}" x2="${x}" y1="${foot}" y2="${foot + 4}"/>
 <text class="tick" x="${x}" y="${foot + 22}" text-anchor="${x > PLOT.width - PLOT.left ? "end" : "middle"}">${label}</text>`;
-    },
-  );
+  });
 }
 
 type Tick = readonly [atMs: number, label: string];
@@ -87,23 +85,6 @@ function elapsedTicks(endMs: number): readonly Tick[] {
   const [unit, unitMs] = durationUnitOf(endMs);
   const ticks = ticksTo(endMs / unitMs).filter((tick) => tick * unitMs <= endMs);
   return ticks.map((tick, i) => [tick * unitMs, i === ticks.length - 1 ? `${tick} ${unit}` : `${tick}`]);
-}
-
-const DAY_MS = 86_400_000;
-/** Each divides a day, so that ticks fall on round times. */
-const DATE_STEPS_MS = [1, 5, 15, 60, 300, 900, 3_600, 10_800, 21_600, 43_200].map((seconds) => 1_000 * seconds);
-/** Labels that fit side by side. */
-const DATE_TICKS_MAX = 6;
-
-/** Midnight shows the date, and other ticks the time. */
-function dateTicks(startMs: number, endMs: number): readonly Tick[] {
-  const stepMs = DATE_STEPS_MS.find((it) => endMs / it <= DATE_TICKS_MAX) ?? DAY_MS;
-  const firstMs = Math.ceil(startMs / stepMs) * stepMs - startMs;
-  return Array.from({ length: Math.ceil((endMs - firstMs) / stepMs) }, (_, i) => {
-    const atMs = firstMs + i * stepMs;
-    const [, day, month, , clock = ""] = new Date(startMs + atMs).toUTCString().split(" ");
-    return [atMs, clock === "00:00:00" ? `${Number(day)} ${month}` : clock.slice(0, stepMs < 60_000 ? 8 : 5)];
-  });
 }
 
 /** Straight segments, with gaps at unknown values. */

@@ -15,7 +15,7 @@ import {
 import { medianOf } from "@kvorum/measurements";
 import { OPERATION_TIMEOUT_MS, SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../../limits.ts";
 import { episodesOf } from "../episodes.ts";
-import { calendarStartMsOf, momentText } from "../moments.ts";
+import { dateTicksOf, momentText } from "../moments.ts";
 import type { Report } from "../report.ts";
 import type { ClientPoint, ExposurePoint, ReplicaPoint } from "../series-schema.ts";
 import type { FaultRow } from "../trace-schema.ts";
@@ -91,7 +91,7 @@ function chartsOf(report: Report): readonly Chart[] {
     .sort((a, b) => rankOf(a) - rankOf(b));
 }
 
-type Frame = Pick<TimeChartOptions, "endMs" | "bands" | "calendarStartMs">;
+type Frame = Pick<TimeChartOptions, "endMs" | "bands" | "ticks">;
 
 function frameOf(report: Report): Frame {
   const endMs = endOfRunMs(report);
@@ -104,7 +104,7 @@ function frameOf(report: Report): Frame {
       toMs: Math.min(toMs, endMs),
     }),
   );
-  return { endMs, calendarStartMs: calendarStartMsOf(report), bands: [...episodes, ...faultBands(report)] };
+  return { endMs, ticks: dateTicksOf(report, endMs), bands: [...episodes, ...faultBands(report)] };
 }
 
 interface Chart extends Pick<TimeChartOptions, "unit" | "scale" | "series"> {
