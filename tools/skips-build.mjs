@@ -1,7 +1,11 @@
-// Exits with 0 if `prepare` must not build. `npx kvorum` in a clone runs `prepare`, but the demo installs no build tools, and a
-// clone runs its sources. Packing and installing still build, or fail.
+// Exits with 0 if `prepare` must not build. Packing and installing still build, or fail.
 import { existsSync } from "node:fs";
 
+const { npm_command: command, npm_package_resolved: packedFrom, _PACOTE_NO_PREPARE_: gitUrls } = process.env;
 const hasBuildTools = existsSync(new URL("../node_modules/.bin/tsdown", import.meta.url));
-// biome-ignore lint/suspicious/noUndeclaredEnvVars: npm sets it, and Turborepo does not run this script
-process.exitCode = process.env.npm_command === "exec" && !hasBuildTools ? 0 : 1;
+// `npx kvorum` in a clone runs `prepare`, but the demo installs no build tools, and a clone runs its sources.
+const runsSources = command === "exec" && !hasBuildTools;
+// For a git URL, npm runs `prepare` after it has installed the clone's dependencies, and again when it packs the clone.
+// Only the second run is told what is being packed.
+const buildsAgain = gitUrls !== undefined && packedFrom === undefined;
+process.exitCode = runsSources || buildsAgain ? 0 : 1;
