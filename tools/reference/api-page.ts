@@ -26,12 +26,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   TopologyInput: "An object with the fields of a [topology file](topology-file.md).",
   Machine: "A [machine profile](topology-file.md#machine), with its defaults filled in.",
   NodeStatus: "A node's response to the `Status` call of [admin.proto](../../proto/kvorum/v1/admin.proto).",
-  ReplicaSettings:
-    "A replica's internal timeouts and limits, for tests of kvorum itself. The package's type declarations list them.",
-  ReplicaStatus:
-    "A replica's internal status, whose `role` is for example `leader`, `follower` or `learner`. Prefer `EmulatedCluster.status`.",
-  SimDatacenter: "The internal model of one datacenter. Prefer `EmulatedCluster.status`.",
-  VerdictObserver: "Callbacks for a replica's raw measurements, from which scenarios compute lag and stale reads.",
+  ObservedDatacenter:
+    "A read-only view of a simulated datacenter, for tests of kvorum itself. Prefer `EmulatedCluster.status`.",
 };
 
 interface Entry {

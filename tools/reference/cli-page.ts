@@ -1,13 +1,19 @@
 // The reference of the command line, from its tree of commands.
-import type { Argument, Command, Option } from "commander";
+import type { Argument, Command } from "commander";
 import { createCliContext } from "../../packages/cli/src/frame/cli-context.ts";
 import { createProgram } from "../../packages/cli/src/program.ts";
 import { anchorOf, capitalize, code, page, prose, table } from "./markdown.ts";
+
+/** An option that this many commands share is described once, at the top of the page. */
+const COMMON_OPTION_COMMANDS_MIN = 10;
+
+type Row = readonly [name: string, description: string];
 
 export function cliPage(): string {
   const program = createProgram(createCliContext(() => {}));
   const groups = [...Map.groupBy(subcommandsOf(program), (command) => command.helpGroup().replace(/:$/, ""))];
   const link = (command: Command): string => `[${command.name()}](#${anchorOf(nameOf(command))})`;
+  const common = commonOptions(program);
   return page("Command line", [
     "`kvorum COMMAND --help` prints the same information. A duration is written as `500ms` or `2s`; a default without " +
       "a unit is in milliseconds. See also [exit codes](errors.md#exit-codes) and " +
@@ -16,13 +22,39 @@ export function cliPage(): string {
       ["Group", "Commands"],
       groups.map(([heading, commands]) => [heading, commands.map(link).join(", ")]),
     ),
-    ...groups.flatMap(([heading, commands]) => [`## ${heading}`, ...commands.flatMap(commandBlocks)]),
+    table(["Common option", "Description"], common),
+    ...groups.flatMap(([heading, commands]) => [
+      `## ${heading}`,
+      ...commands.flatMap((command) => commandBlocks(command, common)),
+    ]),
   ]);
 }
 
-function commandBlocks(command: Command): readonly string[] {
+function commonOptions(program: Command): readonly Row[] {
+  const rowsBelow = (command: Command): readonly Row[] => [
+    ...optionRows(command),
+    ...subcommandsOf(command).flatMap(rowsBelow),
+  ];
+  const groups = [...Map.groupBy(rowsBelow(program), String).values()];
+  return groups.flatMap((rows) => (rows.length >= COMMON_OPTION_COMMANDS_MIN ? rows.slice(0, 1) : []));
+}
+
+function optionRows(command: Command): readonly Row[] {
   const help = command.createHelp();
-  const options = help.visibleOptions(command).filter(({ long }) => long !== "--help");
+  return help
+    .visibleOptions(command)
+    .filter(({ long }) => long !== "--help")
+    .map((option) => [
+      code(option.flags),
+      prose(help.optionDescription(option)) + (option.mandatory ? " (required)" : ""),
+    ]);
+}
+
+function commandBlocks(command: Command, common: readonly Row[]): readonly string[] {
+  const help = command.createHelp();
+  const { shared = [], own = [] } = Object.groupBy(optionRows(command), (row) =>
+    common.map(String).includes(String(row)) ? "shared" : "own",
+  );
   return [
     `### ${nameOf(command)}`,
     `${prose(capitalize(command.description()))}.`,
@@ -34,13 +66,11 @@ function commandBlocks(command: Command): readonly string[] {
           code(argument.name()),
           prose(help.argumentDescription(argument)),
         ]),
-        ...options.map((option: Option) => [
-          code(option.flags),
-          prose(help.optionDescription(option)) + (option.mandatory ? " (required)" : ""),
-        ]),
+        ...own,
       ],
     ),
-    ...subcommandsOf(command).flatMap(commandBlocks),
+    shared.length === 0 ? "" : `Common options: ${shared.map(([flags]) => flags.replace(/ <.*>/, "")).join(", ")}.`,
+    ...subcommandsOf(command).flatMap((child) => commandBlocks(child, common)),
   ];
 }
 

@@ -4,6 +4,7 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { type Class, type Comment, type Declaration, parseSync, type Span, type Statement } from "oxc-parser";
+import { mustExist } from "../../packages/core/base/src/index.ts";
 
 export interface Declared {
   /** The name in its own module; an export may rename it. */
@@ -46,7 +47,24 @@ export class DeclarationReader {
     const texts = module.declarations
       .filter((entry) => entry.name === name)
       .map(({ start, declaration }) => docstringAt(module, start) + signatureOf(module, declaration));
-    return texts.length > 0 ? { name, path, text: texts.join("\n") } : this.#follow(path, module.imports.get(name));
+    return texts.length > 0
+      ? { name, path, text: this.#withoutHelpers(path, texts.join("\n")) }
+      : this.#follow(path, module.imports.get(name));
+  }
+
+  /** Replaces a branded type by its base, and the type of a list's elements by their values. */
+  #withoutHelpers(path: string, text: string): string {
+    const valuesOf = (list: string): string =>
+      mustExist(
+        this.find(path, list)
+          ?.text.split("=")
+          .at(-1)
+          ?.match(/"[^"]*"/g) ?? undefined,
+        list,
+      ).join(" | ");
+    return text
+      .replace(/\bBrand<(\w+), "\w+">/g, "$1")
+      .replace(/\(typeof ([A-Z_]+)\)\[number\]/g, (_, list: string) => valuesOf(list));
   }
 
   #follow(path: string, reference: Reference | undefined): Declared | undefined {
@@ -109,7 +127,8 @@ function signatureOf(module: Module, declaration: Declaration): string {
   if (declaration.type === "ClassDeclaration") {
     return `${upTo(declaration.body.start)} {\n${membersOf(module, declaration).join("")}}`;
   }
-  return upTo(declaration.end);
+  // A property of an interface can be tagged as internal too.
+  return upTo(declaration.end).replace(/^ *\/\*\* @internal .*\n.*;\n/gm, "");
 }
 
 /** The public members. Callers see neither the implementation of an overloaded method, nor what is tagged as internal. */

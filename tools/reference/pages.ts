@@ -113,6 +113,24 @@ function scenarioPage(): string {
   ]);
 }
 
+const LATENCY_TABLES = `A table that \`latencies\` names may be saved from a spreadsheet:
+
+\`\`\`
+Round trips, May;;;
+;Virginia;europe-west3;Head office
+europe-west3;87,5 ms;;
+asia-southeast1;221;158;190
+Head office;12;95;
+\`\`\`
+
+- Commas, semicolons or tabs separate the cells. Each pair of regions needs a time in only one direction; if it has both, their mean is used.
+- A table may instead have one pair per row, such as \`us-east4,europe-west3,87.5\`. Of several columns with times, the one headed median or
+  p50 is used, or else the mean.
+- A label is a region's code, its display name (\`US East (N. Virginia)\`, \`West Europe\`) or its place (\`Tokyo\`, in the topology's cloud). Any
+  other label names a custom region: \`Head office\` becomes \`head-office\`. Rows and columns such as \`Total\` and \`Average\` are skipped.
+- Pairs that the table lacks keep their built-in times. Reports and \`kvorum up\` say which rows were used, and which round trips are not from
+  the table. A table without any region that has datacenters is refused.`;
+
 function topologyPage(): string {
   const { median, p90, max, publishedMax } = ESTIMATE_ERROR_PERCENT;
   const whole = inputSchemaOf(topologySchema);
@@ -122,6 +140,8 @@ function topologyPage(): string {
       "other field is required: fields under `profile` override the preset's individually, and every other field " +
       "replaces the preset's as a whole.",
     ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),
+    "## Latency tables",
+    LATENCY_TABLES,
     "## Measured regions",
     "Round-trip times between these places are built in, as medians over the clouds there, from Skyplane's ping grid of 2022 (Apache-2.0).",
     placeTable(MEASURED_REGIONS),

@@ -12,7 +12,6 @@
 
 import { assert, createLogIndex, type DatacenterId, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
-import type { WrittenKey } from "@kvorum/kv";
 import { isJoint, type LogReader, majorityOf, votersOf } from "@kvorum/raft";
 import { LOST_WRITES_SLICE_BYTES } from "../limits.ts";
 import { configurationsIn } from "../log/configurations.ts";
@@ -56,8 +55,8 @@ export interface LostWrites {
   /** From the oldest lost commit to the newest, in ms. Unlike the age, it excludes the wait for the operator. */
   readonly spanMs: number | null;
   readonly versionstamps: readonly Versionstamp[];
-  /** The keys that the lost commits wrote, each once. */
-  readonly keys: readonly WrittenKey[];
+  /** The keys that the lost commits wrote, each once. The default database has the name "". */
+  readonly keys: readonly { readonly database: string; readonly key: Uint8Array }[];
   /** Databases whose drop was lost, each once: they still exist. */
   readonly databasesDropped: readonly string[];
   /** If false, the true loss may be smaller, or larger if `reason` states that. */

@@ -18,9 +18,9 @@ export interface CreateClusterOptions {
   readonly regionLeaseMs?: number | undefined;
   /** Makes eventual reads stale by up to this many ms; see `EmulatedCluster.adversary`. Default: off. */
   readonly adversaryBoundMs?: number | undefined;
-  /** Overrides other production settings of every replica. */
+  /** @internal Overrides other production settings of every replica. */
   readonly replicaSettings?: Partial<Omit<ReplicaSettings, "regionLeaseMs">> | undefined;
-  /** Observes the measurements of a datacenter's replica, across restarts. Default: none. */
+  /** @internal Observes the measurements of a datacenter's replica, across restarts. Default: none. */
   readonly observerOf?: ((datacenter: string) => VerdictObserver) | undefined;
   /**
    * `virtual`: time advances only while a client or cluster call is awaited, without real waiting.

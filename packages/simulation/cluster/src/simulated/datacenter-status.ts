@@ -8,7 +8,7 @@ export interface DatacenterStatus {
   /** Whether its process is running and not paused. The metrics of a node that is down are zero. */
   readonly up: boolean;
   /** Null while it is down. */
-  readonly role: ReplicaStatus["role"] | null;
+  readonly role: "leader" | "follower" | "candidate" | "pre_candidate" | "learner" | null;
   readonly epoch: number;
   readonly term: number;
   readonly lastIndex: number;
