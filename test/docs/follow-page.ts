@@ -40,7 +40,7 @@ export async function followPage(page: string, steps: readonly Step[], terminal:
 }
 
 export function expectSample(command: string, sample: string, output: string): void {
-  const message = `${command} does not print its sample (see docs/internals/documentation.md), but:\n${output}`;
+  const message = `${command} does not print its sample (see CONTRIBUTING.md), but:\n${output}`;
   expect(findMissingPart(command, sample, output), message).toBeUndefined();
 }
 

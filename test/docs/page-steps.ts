@@ -1,4 +1,4 @@
-// Reads a page of the manual as the steps that a reader would take (docs/internals/documentation.md).
+// Reads a page of the manual as the steps that a reader would take (CONTRIBUTING.md).
 
 export interface CommandStep {
   readonly kind: "command";

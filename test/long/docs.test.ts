@@ -1,4 +1,4 @@
-// Follows every page of the manual as a reader would; docs/internals/documentation.md has the conventions.
+// Follows every page of the manual as a reader would; CONTRIBUTING.md has the conventions.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -71,7 +71,7 @@ export const COMPLETION_TIMEOUT_MS = 1_000;
 
 /** A flush slower than this makes every durable write slow: doctor warns. */
 export const FSYNC_SLOW_MS = 50;
-/** Seven node processes take about this much at rest, with space for their LMDB maps. */
+/** Seven idle nodes take about 0.55 GB, and one under overload up to 1 GB. */
 export const MEMORY_NEEDED_BYTES = 1_500_000_000;
 
 export const DAY_MS: number = 24 * 60 * 60 * 1000;

@@ -120,7 +120,9 @@ async function checkMemory(): Promise<Finding> {
     name: "memory",
     verdict: enough ? "good" : "warning",
     detail: `${free} of ${total} MiB free`,
-    remedy: enough ? null : "seven datacenters take about 1.5 GB; `--topology local` starts three",
+    remedy: enough
+      ? null
+      : "seven datacenters take about 0.55 GB at rest, and more under load; `--topology local` starts three",
   };
 }
 

@@ -6,7 +6,7 @@
 // Two corrections apply. Samples of a run with faults are not independent, since one election delays everything due
 // meanwhile: there n is capped at one sample per DISTURBANCE_MS of recorded time. And the links of two runs may differ
 // by the link check's tolerance (LINK_TOLERANCE), so a smaller difference in ms is ignored.
-// DISTURBANCE_MS gives the error rate. A busy machine, which slows all samples, is not accounted for:
+// A busy machine, which slows all samples, is not accounted for:
 // confirm a live result with a second run.
 
 import { formatMs } from "@kvorum/base";
