@@ -49,6 +49,12 @@ test("findBoundary: a right prediction takes two values after the scan below it,
   expect(boundary).toMatchObject({ passes: 96.3, value: 98.2, untriedAbove: 98.2 });
 });
 
+test("findBoundary: after too low a prediction, the scan still ends at the first saturated value", async () => {
+  expect((await searchWithPrediction({ saturatesAt: 97, predicted: 75 })).boundary).toMatchObject({
+    untriedAbove: 100,
+  });
+});
+
 test("findBoundary: the answer is that of plain bisection, however wrong the prediction is", async () => {
   for (let saturatesAt = 5; saturatesAt < 180; saturatesAt += 7.3) {
     for (const failsAt of [1, 0.98, 0.7].map((share) => share * saturatesAt)) {

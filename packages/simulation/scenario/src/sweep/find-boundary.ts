@@ -64,7 +64,8 @@ function nextValues(range: SettingRange, outcomes: Outcomes, capacity: Capacity 
   const stages = [
     scan.filter((value) => sizeOf(value) < Math.min(predicted, saturatedAt)),
     capacity === null ? [] : predictedInterval(range, outcomes, capacity),
-    scan.filter((value) => sizeOf(value) < saturatedAt),
+    // Above the predicted capacity, one at a time: the first that is saturated ends the scan.
+    capacity === null ? scan : scan.filter((value) => sizeOf(value) < saturatedAt && !outcomes.has(value)).slice(0, 1),
     nextBisection(range, outcomes),
   ];
   return stages.map((values) => values.filter((value) => !outcomes.has(value))).find(({ length }) => length > 0) ?? [];
