@@ -41,7 +41,7 @@ const QUICK_INTEGRATION = ["test/{archive,replica,faults}/**/*.test.ts"];
 /** Files that take about four seconds or more stay out of `npm test`: those that compute, and those that wait for processes or disks. */
 const SLOW_SIMULATED = [
   "packages/simulation/simulator/src/run/run.test.ts",
-  "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines,sampled-runs}.test.ts",
+  "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines,sampled-runs,sampled-queues}.test.ts",
   "packages/simulation/scenario/src/run/{episodes,missing-journals,complete-reports}.test.ts",
   "packages/simulation/scenario/src/{testing/compare-sampled,probe/probes,workload/kinds/kv}.test.ts",
   "packages/tools/console/src/{playground/playback,page/lessons/lesson-runner}.test.ts",

@@ -131,5 +131,5 @@ export { memberStatusFrom, moveRegion } from "./operator/move-region.ts";
 export type { FailoverOperator, Operator } from "./operator/operator.ts";
 export { reconcile } from "./operator/reconcile.ts";
 export { transferLeadershipTo } from "./operator/transfer-leadership.ts";
-export type { SampledRead, SamplingControls, Shipment } from "./sampling-controls.ts";
+export type { SampledRead, SamplingControls, ServedRequest, Shipment } from "./sampling-controls.ts";
 export { loadTopology, TOPOLOGY_DEFAULT, topologyFilesIn } from "./topology/load-topology.ts";

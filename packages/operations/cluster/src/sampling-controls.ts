@@ -3,6 +3,8 @@
 import type { DatacenterId } from "@kvorum/base";
 
 export interface SamplingControls {
+  /** A CPU with this much work waiting rejects requests, in ms. */
+  readonly cpuBacklogMsMax: number;
   /** Null ends the sampling. */
   attach(hooks: SamplingHooks | null): void;
   /** Charges links and CPUs, at that time of the cluster's clock, for another read like a recent one of the group. */
@@ -17,6 +19,20 @@ export interface SamplingHooks {
   weigh(shipment: Shipment): number;
   /** The group of a read that was served, and the bytes to add to its response. */
   describeRead(read: SampledRead): { readonly group: string; readonly extraBytes: number };
+  /** Called for each response, except for the rejections of a full node. */
+  onServed(request: ServedRequest): void;
+  /** How much older the datacenter's state counts for a bounded read, in ms. */
+  skippedAgeMsOf(datacenter: DatacenterId): number;
+}
+
+export interface ServedRequest {
+  /** The name of its client. */
+  readonly client: string;
+  readonly kind: SampledRead["level"] | "list" | "write" | "other";
+  /** The datacenter that its client sent it to, and the CPU time that it took there. */
+  readonly datacenter: DatacenterId;
+  readonly cpuMs: number;
+  readonly isFailed: boolean;
 }
 
 /** A message with entries of the log. */

@@ -1,3 +1,10 @@
+export {
+  COMMITS_IN_FLIGHT_BYTES_MIN,
+  COMMITS_QUEUED_BYTES_MAX,
+  OPERATIONS_IN_FLIGHT_MAX,
+  RETRY_PAUSE_MS_MAX,
+  RETRY_PAUSE_MS_MIN,
+} from "../limits.ts";
 export type { ClientClock } from "./client-clock.ts";
 export { SYSTEM_CLOCK } from "./client-clock.ts";
 export { pause } from "./polling.ts";

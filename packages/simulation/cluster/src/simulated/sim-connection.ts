@@ -201,7 +201,9 @@ export class SimConnection implements KvConnection {
     // The inner gate drops what a replica responds while it is being killed.
     const submit = (): void =>
       process.gate.enter(() =>
-        gateway.submit(operation, context, (outcome) => process.gate.enter(() => respond(outcome))),
+        gateway.submit(sampling.withSkippedAge(operation, this.#datacenter.id), context, (outcome) =>
+          process.gate.enter(() => respond(outcome)),
+        ),
       );
     if (machine === undefined) {
       submit();

@@ -42,9 +42,16 @@ export class SimMachine {
       return false;
     }
     const wakeUpMs = this.#cpuFreeAtMs > nowMs ? 0 : this.#draw(machine.wakeUpMs);
-    this.#charge(operation.kind === "read" ? machine.readCpuMs : machine.writeCpuMs, operationBytes({ operation }));
+    this.#charge(this.cpuMsOf(operation, 0), 0);
     clock.callAt(createInstantMs(this.#cpuFreeAtMs + wakeUpMs), () => this.#afterFlush(onProcessed));
     return true;
+  }
+
+  /** The CPU time of an operation and its response. */
+  cpuMsOf(operation: Operation, responseBytes: number): number {
+    const { readCpuMs, writeCpuMs, cpuBytesPerSecond } = this.#options.machine;
+    const bytes = operationBytes({ operation }) + responseBytes;
+    return (operation.kind === "read" ? readCpuMs : writeCpuMs) + (1e3 * bytes) / cpuBytesPerSecond;
   }
 
   /** Charges the CPU for a response. @returns the time that its client takes, in ms */

@@ -4,7 +4,7 @@ import type { SamplingControls, SamplingHooks } from "@kvorum/cluster/portable";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { Clock, PeerMessage } from "@kvorum/replica";
 import { messageBytes, operationBytes, outcomeBytes } from "@kvorum/transport";
-import { CLIENT_MESSAGE_BYTES, REPEATED_READS_KEPT } from "./limits.ts";
+import { CLIENT_MESSAGE_BYTES, CPU_BACKLOG_MS_MAX, REPEATED_READS_KEPT } from "./limits.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
 import type { Path, SimNetwork } from "./sim-network.ts";
 
@@ -23,6 +23,7 @@ interface ServedRead extends Exchange {
 }
 
 export class SimSampling implements SamplingControls {
+  readonly cpuBacklogMsMax: number = CPU_BACKLOG_MS_MAX;
   readonly #network: SimNetwork;
   readonly #clock: Clock;
   readonly #groups = new Map<string, { readonly reads: ServedRead[]; added: number; repeated: number }>();
@@ -53,6 +54,30 @@ export class SimSampling implements SamplingControls {
 
   /** The size of a response's keys and values. */
   responseBytesOf(exchange: Exchange, outcome: Outcome): number {
+    const { client, node, operation } = exchange;
+    const bytes = this.#sizeOf(exchange, outcome);
+    const isFailed = outcome.kind === "failed";
+    if (this.#hooks !== null && !(isFailed && outcome.code === "resource_exhausted")) {
+      const isList = operation.kind === "read" && (operation.ranges[0]?.limit ?? 0) > 1;
+      const ofRead = operation.kind === "read" ? operation.consistency.level : "other";
+      const kind = operation.kind === "commit" ? "write" : isList ? "list" : ofRead;
+      const cpuMs = node.machine?.cpuMsOf(operation, bytes) ?? 0;
+      this.#hooks.onServed({ client, kind, datacenter: node.id, cpuMs, isFailed });
+    }
+    return bytes;
+  }
+
+  /** Skipped time does not age a replica, so the bound of a bounded read is lowered by the age that is missing. */
+  withSkippedAge(operation: Operation, datacenter: DatacenterId): Operation {
+    if (this.#hooks === null || operation.kind !== "read" || operation.consistency.level !== "bounded") {
+      return operation;
+    }
+    const boundMs = operation.consistency.maxStalenessMs;
+    const maxStalenessMs = Math.max(Math.min(1, boundMs), Math.ceil(boundMs - this.#hooks.skippedAgeMsOf(datacenter)));
+    return { ...operation, consistency: { ...operation.consistency, maxStalenessMs } };
+  }
+
+  #sizeOf(exchange: Exchange, outcome: Outcome): number {
     const { client, node, operation } = exchange;
     const bytes = outcomeBytes({ outcome });
     if (

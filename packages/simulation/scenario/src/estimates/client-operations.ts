@@ -8,15 +8,9 @@ import type { Delivery } from "../sampling/demand.ts";
 import { BEHIND_MS, FAULT_SETTLE_MS } from "../sampling/limits.ts";
 import { type Block, lengthMsOf, type SampledOperation, type Stream } from "../sampling/sample.ts";
 import { atMost, countMaxOf, type Estimate, type RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
-import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
+import { Population, type PopulationSource, type Scope } from "./population.ts";
+import type { OperationSample } from "./queued-operations.ts";
 import type { SampledRun } from "./sampled-run.ts";
-
-export interface OperationSample extends Sample {
-  /** Null if it succeeded. */
-  readonly code: string | null;
-  /** It could fail in a run of every operation: in an overload, or just after an outage, whose length varies. */
-  readonly mayFail: boolean;
-}
 
 export type OperationsByKind = ReadonlyMap<OperationKind | null, Population<OperationSample>>;
 
@@ -50,10 +44,9 @@ export class ClientOperations {
           block.clockFromMs -
           (failuresMs[countBefore(failuresMs, (atMs) => atMs < block.clockFromMs) - 1] ?? -Infinity);
         const isCrowded = kind !== "eventualRead" && run.mayShareLinkIn(region, block);
-        const isTooFresh = block.isTooFresh === true && (kind === "boundedRead" || kind === "list");
         const isAfterOutage = sinceFailureMs < FAULT_SETTLE_MS && !inWindows.has(block);
         return inBlock(block).map((it) =>
-          sampleOf(it, block.isOverloaded || isAfterOutage || isCrowded || isTooFresh, { weight, failedMs }),
+          sampleOf(it, block.isOverloaded || isAfterOutage || isCrowded, { weight, failedMs }),
         );
       };
       this.#samples.set(kind, new Map(run.load.blocks.map((block) => [block, samplesOf(block)])));
@@ -68,6 +61,9 @@ export class ClientOperations {
         trafficIn: (skipped) =>
           kind === null ? lengthMsOf(skipped) : this.#run.load.demand.countOf(`${this.#region} ${kind}`, skipped),
         samplesOf: (block) => this.#samples.get(kind)?.get(block) ?? [],
+        modelled: this.#run.queued.of(
+          this.#run.load.demand.activities.filter((it) => it.stream === `${this.#region} ${kind}`),
+        ),
       });
     return new Map(
       [...OPERATION_KINDS, null].map((kind) => {

@@ -16,15 +16,19 @@ export class CommittedWrites {
   readonly #parts = new Map<Activity, readonly Part[]>();
 
   /** @param dueIn the simulated operations that were due in a block */
-  constructor({ demand, blocks, gaps }: SampledLoad, dueIn: (block: Block) => readonly SampledOperation[]) {
+  constructor({ demand, blocks, gaps, machines }: SampledLoad, dueIn: (block: Block) => readonly SampledOperation[]) {
     const intervals = [...blocks, ...gaps.flatMap(({ parts }) => parts)].sort((a, b) => a.fromMs - b.fromMs);
     const shareIn = (interval: Block | GapPart, { stream, kind, workload }: Activity): Estimate | null => {
       if ("window" in interval) {
         const { share, error } = mustExist(interval.window.successes.get(stream), "a writer's success");
-        return atMost(around(share, error), 1);
+        return times(atMost(around(share, error), 1), machines.admittedShareIn(interval));
       }
       const own = dueIn(interval).filter((it) => it.kind === kind && it.region === workload.clientRegion);
-      return own.length === 0 ? null : around(sumOf(own, ({ code }) => Number(code === null)) / own.length);
+      if (own.length === 0) {
+        // A fault may have stopped a rare writer without a simulated failure.
+        return machines.isSettledAt(interval.fromMs) ? null : atMost(around(1, 1), 1);
+      }
+      return around(sumOf(own, ({ code }) => Number(code === null)) / own.length);
     };
     for (const writer of demand.writes) {
       const parts: Part[] = [];

@@ -21,6 +21,17 @@ export function times({ value, low, high }: Estimate, factor: number): Estimate 
   return { value: value * factor, low: low * factor, high: factor && high * factor };
 }
 
+/** Precondition: the function does not decrease. */
+export function mapEstimate({ value, low, high }: Estimate, of: (end: number) => number): Estimate {
+  return { value: of(value), low: of(low), high: of(high) };
+}
+
+/** The median and the range of a result, from its value in each repetition of the queue model. */
+export function spreadOf(results: ArrayLike<number>): Estimate {
+  const sorted = Float64Array.from(results).sort();
+  return { value: sorted[sorted.length >> 1] ?? 0, low: sorted[0] ?? 0, high: sorted.at(-1) ?? 0 };
+}
+
 export function atMost({ value, low, high }: Estimate, limit: number): Estimate {
   return { value: Math.min(value, limit), low: Math.min(low, limit), high: Math.min(high, limit) };
 }

@@ -6,11 +6,27 @@ import type { Report } from "../report/report.ts";
 import type { FailoverRow, Outage } from "../report/trace-schema.ts";
 import { REACTION_MS } from "../sampling/limits.ts";
 import { type OutageContext, outagesFrom } from "../traces/outages.ts";
-import { around, countMarginOf, type Estimate, RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
+import {
+  around,
+  countMarginOf,
+  type Estimate,
+  mapEstimate,
+  RowUncertainty,
+  spreadOf,
+  sumOfEstimates,
+  widened,
+} from "./estimate.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
 /** The interval at which a region lease is renewed by default. */
 const LEASE_RENEWAL_MS = 2_000;
+/** A default lease lasts five renewals. It may have ended after this many, since the fault can begin just before one. */
+const LEASE_RENEWALS_MISSED = 3;
+/** 95% of the pauses between random writes are shorter than this many mean ones. */
+const PAUSES_MAX = 3;
+
+/** By this share, the number of writes that fail in an outage differs between runs: a second of an outage of a few. */
+const FAILED_WRITES_ERROR = 0.25;
 
 /** @param samples and the context's events: their times do not count the gaps */
 export function estimateOutages(
@@ -79,14 +95,27 @@ export function estimateDurability(
   { durability, failovers }: Pick<Report, "durability" | "failovers">,
   uncertainty: RowUncertainty,
 ): Report["durability"] {
-  const acknowledged = durability.acknowledged + sumOf(run.load.gaps, (gap) => run.curves.totalIn("writes", gap));
+  const { demand, gaps } = run.load;
+  // A write that times out behind a full CPU is committed all the same.
+  const unacknowledged = spreadOf(
+    run.queued
+      .of(demand.writes)
+      .repetitionsIn(gaps)
+      .map((samples) => sumOf(samples, ({ code, weight }) => (code === "outcome_unknown" ? weight : 0))),
+  );
+  const acknowledged =
+    durability.acknowledged + sumOf(gaps, (gap) => run.curves.totalIn("writes", gap)) - unacknowledged.value;
+  const committed = sumOfEstimates(
+    demand.writes.map((it) => run.committed.countIn(it, { fromMs: 0, toMs: run.endMs })),
+  );
+  // The length of an outage varies, and the share of the writes that fail in an overload is a lower bound.
+  const failed = Math.max(0, demand.writesIn({ fromMs: 0, toMs: run.endMs }) - acknowledged);
   const isAnyFailed =
     run.load.runner.operations.some(({ code }) => code !== null) || run.load.blocks.some((it) => it.isOverloaded);
-  const due = run.load.demand.writesIn({ fromMs: 0, toMs: run.endMs });
-  const committed = sumOfEstimates(
-    run.load.demand.writes.map((it) => run.committed.countIn(it, { fromMs: 0, toMs: run.endMs })),
+  const failedMargin = Math.max(
+    committed.high - committed.low + (unacknowledged.high - unacknowledged.low) / 2,
+    isAnyFailed ? FAILED_WRITES_ERROR * failed : 0,
   );
-  const failedMargin = Math.max(committed.high - committed.low, isAnyFailed ? (due - acknowledged) / 4 : 0);
   const lost = failovers.reduce((sum, failover) => {
     const commits = failover.certificate?.commits ?? failover.certificate?.entries ?? 0;
     const { value, low, high } = failover.certificate === null ? around(0) : lostIn(run, failover).writes(commits);
@@ -107,18 +136,20 @@ function lostIn(
   { load, curves }: SampledRun,
   { epoch, atMs, certificate }: FailoverRow,
 ): Record<"entries" | "writes" | "bytes" | "ageMs" | "spanMs", (simulated: number) => Estimate> {
-  const {
-    fromBytes = 0,
-    toBytes = 0,
-    skippedBytes = 0,
-    errorBytes = 0,
-  } = load.backlogs.abandoned.find((it) => it.epoch === epoch) ?? {};
-  const calculated = curves.between(fromBytes, toBytes, { atMs, errorBytes });
-  const idleMs = curves.between(toBytes - 1, toBytes, { atMs, errorBytes: 0 }).ageMs.value;
+  const abandoned = load.backlogs.abandoned.find((it) => it.epoch === epoch);
+  const { fromBytes = 0, toBytes = 0, skippedBytes = 0, keptReplica = -1 } = abandoned ?? {};
+  // What the kept replica lacked differs between repetitions. The entries in flight to it are lost in all of them.
+  const step = skippedBytes === 0 || keptReplica < 0 ? undefined : curves.findStep(keptReplica, abandoned?.atMs ?? 0);
+  const spread = spreadOf(step?.backlogs ?? []);
+  const lostBytes = mapEstimate(spread, (bytes) => Math.max(0, toBytes - fromBytes + bytes - spread.value));
+  const calculated = curves.endingAt(toBytes, lostBytes, atMs);
+  const idleMs = curves.endingAt(toBytes, around(1), atMs).ageMs.value;
   const spanMs = skippedBytes === 0 ? (certificate?.spanMs ?? 0) : Math.max(0, calculated.ageMs.value - idleMs);
   const count = Math.max(1, calculated.writes.value);
-  // A primary region that is cut off for long acknowledges writes until its lease ends.
-  const marginMs = (3 * spanMs) / count + (spanMs > 3 * LEASE_RENEWAL_MS ? LEASE_RENEWAL_MS : 0);
+  // The first and the last lost write vary by a few pauses between writes. If the primary region was cut off for long, it acknowledged
+  // writes until its lease ended, which depends on when the lease was last renewed.
+  const hasLeaseEnded = spanMs > LEASE_RENEWALS_MISSED * LEASE_RENEWAL_MS;
+  const marginMs = (PAUSES_MAX * spanMs) / count + (hasLeaseEnded ? LEASE_RENEWAL_MS : 0);
   const share = countMarginOf(count) / count + (spanMs && marginMs / spanMs);
   const size =
     (field: "entries" | "writes" | "bytes") =>

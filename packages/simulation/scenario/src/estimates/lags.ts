@@ -1,9 +1,14 @@
-// Replication lag and time to visible at full size. While a replica keeps up, they are as simulated. While skipped time affects its
-// backlog, they are read from its curve.
+// Replication lag and time to visible at full size. While a replica keeps up, they are as simulated. While it is behind or its link
+// is busy, they come from the queue model.
+
 import { mustExist } from "@kvorum/base";
+import { intersectionOf } from "../intervals.ts";
 import { type EntryLag, entryLagsOf } from "../measurements/region-tallies.ts";
-import type { Block } from "../sampling/sample.ts";
-import type { PopulationSource, Sample } from "./population.ts";
+import { REPETITIONS } from "../sampling/queue-model.ts";
+import { type Block, type Interval, lengthMsOf } from "../sampling/sample.ts";
+import { type LinkStep, riseMsOf } from "./backlog-curves.ts";
+import type { Modelled, PopulationSource, Sample } from "./population.ts";
+import { RepetitionSamples } from "./repetition-samples.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
 /** Entries that are committed within a few milliseconds have nearly the same lag, so more would only cost time. */
@@ -33,7 +38,12 @@ export function entryLagsIn(
       })),
     );
   });
-  return { ...perEntry(run), samplesOf: samplerOf(run, observed) };
+  const modelled = modelledLagsOf(
+    run,
+    region,
+    (step) => (step.load.entries * lengthMsOf(step)) / lengthMsOf(step.load),
+  );
+  return { ...perEntry(run), samplesOf: samplerOf(run, observed), modelled };
 }
 
 /** The highest lag, and evenly spaced ones with the weight of all others. */
@@ -73,9 +83,41 @@ export function timesToVisibleIn(run: SampledRun, region: string): PopulationSou
     trafficOf: (block) => started(block).length,
     trafficIn: (skipped) => demand.visibilityProbesIn(skipped),
     samplesOf: samplerOf(run, observed),
+    // A probe reads from one datacenter of the region.
+    modelled: modelledLagsOf(run, region, (step) => demand.visibilityProbesIn(step) / run.replicasIn(region).length),
   };
 }
 
+/** For the time in which the model has all replicas of the region. @param countIn the entries of a step, per replica */
+function modelledLagsOf(run: SampledRun, region: string, countIn: (step: LinkStep) => number): Modelled<Sample> {
+  const { curves } = run;
+  const replicas = run.replicasIn(region);
+  const intervals = curves.modelledFor(replicas);
+  const repetitionsIn = (scope: readonly Interval[]): readonly (readonly Sample[])[] => {
+    const random = run.load.randomFor("lags");
+    const steps = intersectionOf(scope, intervals)
+      .flatMap((interval) => replicas.flatMap((replica) => curves.stepsIn(replica, interval)))
+      .map((step) => ({ step, count: countIn(step) }))
+      .filter(({ count }) => count > 0);
+    return REPETITIONS.map((repetition) => {
+      const samples = new RepetitionSamples();
+      let peakMs = 0;
+      for (const { step, count } of steps) {
+        const lagMs = step.lagsMs[repetition] ?? 0;
+        if (!curves.isAbandoned(step.fromMs, lagMs)) {
+          samples.add(lagMs, count);
+          const hasPeak = count > 1 && step.load.capacity > 0;
+          peakMs = hasPeak ? Math.max(peakMs, lagMs + riseMsOf(step, repetition)) : peakMs;
+        }
+      }
+      samples.add(peakMs, Number(peakMs > 0));
+      return samples.toSamples(random);
+    });
+  };
+  return { intervals, repetitionsIn };
+}
+
+/** While the model has only some replicas of the region, it replaces the lags of those. */
 function samplerOf(run: SampledRun, observed: readonly Observed[]): PopulationSource<Sample>["samplesOf"] {
   const { curves } = run;
   const inBlock = run.byBlock(observed, ({ clockMs }) => clockMs);

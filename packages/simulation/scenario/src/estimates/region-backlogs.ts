@@ -1,6 +1,8 @@
 // How far each region was behind at full size: data at risk over time, and the recovery from each fault.
+
 import { countBefore, type Region, sumOf } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
+import { intersectionOf } from "../intervals.ts";
 import { CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS, OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { worstReplica } from "../measurements/cluster-sampler.ts";
 import { peakExposureOf } from "../measurements/exposure.ts";
@@ -9,6 +11,7 @@ import { WorstPoints } from "../measurements/worst-points.ts";
 import type { ReplicaPoint, Series } from "../report/series-schema.ts";
 import type { Recovery, RegionBacklog } from "../report/trace-schema.ts";
 import { REACTION_MS, SPIKE_MS } from "../sampling/limits.ts";
+import { REPETITIONS } from "../sampling/queue-model.ts";
 import {
   type Block,
   countIn,
@@ -19,9 +22,9 @@ import {
   similarWindowOf,
   type Window,
 } from "../sampling/sample.ts";
-import { stateOf } from "./backlog-curves.ts";
+import { type LinkStep, stateOf } from "./backlog-curves.ts";
 import { extrapolateMax } from "./distributions.ts";
-import { around, countMarginOf, type Estimate, largerOf, RowUncertainty, widened } from "./estimate.ts";
+import { around, countMarginOf, type Estimate, largerOf, RowUncertainty, spreadOf, widened } from "./estimate.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
 type Field = "entries" | "bytes" | "ageMs";
@@ -30,12 +33,9 @@ type Exposure = Readonly<Record<Field, Estimate>>;
 type TimedExposure = Exposure & {
   readonly atMs: number;
   readonly toMs: number;
-  /** Of a steady gap: the median age in its windows. Their worst moment may be the end of an earlier backlog. */
+  /** The age at that time in most runs, if the worst moment is much worse. */
   readonly typicalAgeMs?: number;
 };
-
-/** The rate at which a backlog was shrinking is taken over this share of its recovery, in which it was smallest. */
-const LAST_SHARE = 0.3;
 
 export class RegionBacklogs {
   readonly #run: SampledRun;
@@ -138,7 +138,9 @@ export class RegionBacklogs {
     const exposures =
       this.#exposures.get(simulated.region as Region)?.filter((it) => it.toMs > fault.fromMs && isDuring(it)) ?? [];
     const peakLag = calculated
-      .map((replica) => curves.peakLagIn(replica, { ...fault, toMs: fault.toMs + caughtUp.value }))
+      .map(
+        (replica) => curves.findPeakIn(replica, [{ ...fault, toMs: fault.toMs + caughtUp.value }])?.ageMs ?? around(0),
+      )
       .reduce(largerOf, around(calculated.length === 0 ? simulated.peakLagMs : 0));
     const fellBehind = peakLag.value > normalMs + FELL_BEHIND_MS;
     const isUnderLoad = caughtUp.value === 0 || fault.toMs + caughtUp.value <= run.endMs;
@@ -185,30 +187,50 @@ export class RegionBacklogs {
     return catchUpMs * Math.min(1, countMarginOf(entries) / entries);
   }
 
-  /** The time from the end of a fault until the replica's lag is normal. Its error is that of the backlog, at the rate of its decrease. */
+  /** The time from the end of a fault until the replica's lag is normal. */
   #catchUpOf(replica: number, healedAtMs: number, normalMs: number): Estimate {
     const { curves, endMs } = this.#run;
-    const isNormalAt = (atMs: number): boolean => curves.backlogAt(replica, atMs).ageMs.value <= normalMs;
-    if (isNormalAt(healedAtMs) && isNormalAt(healedAtMs + REACTION_MS)) {
+    const modelled = curves.modelledFor([replica]).find(({ toMs }) => toMs > healedAtMs + REACTION_MS);
+    if (modelled === undefined || modelled.fromMs > healedAtMs + REACTION_MS) {
       return around(0);
     }
-    const atMs = curves.points.find((it) => it.atMs > healedAtMs && isNormalAt(it.atMs))?.atMs;
-    if (atMs === undefined) {
-      return around(Infinity);
-    }
-    const lastMs = LAST_SHARE * (atMs - healedAtMs);
-    const { bytes } = curves.backlogAt(replica, atMs - lastMs);
-    const errorBytes = Math.max(
-      0,
-      ...curves.points
-        .filter((it) => it.atMs >= atMs - lastMs && it.atMs <= atMs)
-        .map((it) => stateOf(it, replica).errorBytes),
+    const steps = curves.stepsIn(replica, { fromMs: healedAtMs, toMs: modelled.toMs });
+    const { value, low, high } = spreadOf(
+      REPETITIONS.map((i) => {
+        const isNormal = ({ agesMs, load }: LinkStep): boolean => load.capacity > 0 && (agesMs[i] ?? 0) <= normalMs;
+        const atMs = steps.find(isNormal)?.fromMs ?? (steps.at(-1)?.load.capacity === 0 ? Infinity : modelled.toMs);
+        return atMs - healedAtMs;
+      }),
     );
-    const estimate = around(
-      atMs - healedAtMs,
-      Math.min(atMs - healedAtMs, (lastMs * errorBytes) / Math.max(1, bytes.value)),
-    );
-    return healedAtMs + estimate.high > endMs ? { ...estimate, high: Infinity } : estimate;
+    // No repetition completes a snapshot before the others, so they show its error only on one side.
+    const hasSnapshot = steps.some(({ load }) => load.state.needsSnapshot);
+    return {
+      value,
+      low: hasSnapshot ? Math.max(0, Math.min(low, 2 * value - high) || 0) : low,
+      high: healedAtMs + high > endMs ? Infinity : high,
+    };
+  }
+
+  /** The worst moment of each bucket of the series, of each phase, and of the run. Each repetition has them at other times. */
+  #modelledPeaksOf(replicas: readonly number[]): readonly TimedExposure[] {
+    const { curves, plan, endMs } = this.#run;
+    const modelled = curves.modelledFor(replicas);
+    const whole = { fromMs: 0, toMs: endMs };
+    const buckets = Array.from({ length: Math.ceil(endMs / plan.bucketMs) }, (_, i) => ({
+      fromMs: i * plan.bucketMs,
+      toMs: Math.min(endMs, (i + 1) * plan.bucketMs),
+    }));
+    return [...buckets, ...this.#run.scopeOf(plan.phases).intervals, whole].flatMap((interval) => {
+      const peaks = replicas.flatMap(
+        (replica) => curves.findPeakIn(replica, intersectionOf([interval], modelled)) ?? [],
+      );
+      if (peaks.length === 0) {
+        return [];
+      }
+      const peak = peaks.reduce((a, b) => (b.bytes.value < a.bytes.value ? b : a));
+      const typicalAgeMs = Math.min(...replicas.map((replica) => curves.backlogAt(replica, peak.atMs).ageMs.value));
+      return { ...peak, toMs: peak.atMs, typicalAgeMs };
+    });
   }
 
   #exposuresOf(region: Region): readonly TimedExposure[] {
@@ -269,6 +291,10 @@ export class RegionBacklogs {
         observed.get(block) === null ? [] : { atMs: block.fromMs, toMs: block.toMs, ...inBlock(block) },
       ),
       ...load.gaps.flatMap((gap) => (gap.windows[0]?.some((block) => observed.get(block) === null) ? [] : inGap(gap))),
+      ...this.#modelledPeaksOf(replicas).filter(({ atMs }) => {
+        const block = load.blocks[countBefore(load.blocks, ({ fromMs }) => fromMs <= atMs) - 1];
+        return block !== undefined && observed.get(block) !== null;
+      }),
       ...(observed.get(load.blocks.at(-1) as Block) === null ? [] : curves.points)
         .filter(({ atMs }) => atMs > this.#run.endMs && isCalculatedIn({ fromMs: atMs, toMs: atMs }))
         .map(({ atMs }) => ({ atMs, toMs: atMs, ...calculatedAt(atMs) })),

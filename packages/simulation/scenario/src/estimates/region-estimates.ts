@@ -11,6 +11,7 @@ import { cdfOf, estimateDistribution } from "./distributions.ts";
 import { type Estimate, RowUncertainty } from "./estimate.ts";
 import { entryLagsIn, timesToVisibleIn } from "./lags.ts";
 import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
+import { QUEUE_ERROR_CODES } from "./queued-operations.ts";
 import type { SampledRun } from "./sampled-run.ts";
 import type { StaleReads } from "./stale-reads.ts";
 
@@ -69,7 +70,8 @@ export class RegionEstimates {
     const probes = new Population(scope, this.#lags.timeToVisibleMs);
     const unseenAt = (end: keyof Estimate): number =>
       probes.total((it) => Number(it.high === Infinity || it[end] >= PROBE_TIMEOUT_MS))[end];
-    const codes = [...new Set(this.#run.load.runner.operations.flatMap(({ code }) => code ?? []))].sort();
+    const simulatedCodes = this.#run.load.runner.operations.flatMap(({ code }) => code ?? []);
+    const codes = [...new Set([...simulatedCodes, ...QUEUE_ERROR_CODES])].sort();
     const measured = {
       region: this.#region,
       writeMs: latency("write"),

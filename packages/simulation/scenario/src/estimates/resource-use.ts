@@ -1,31 +1,68 @@
 // The use of links, CPUs and disks at full size, and the periods in which one of them was saturated.
+
 import { sumOf } from "@kvorum/base";
+import { findPosition, startingIn, unionOf } from "../intervals.ts";
 import { MACHINE_SATURATION, SATURATION } from "../limits.ts";
 import { findSaturation } from "../measurements/find-saturation.ts";
 import type { LinkLog } from "../measurements/link-traffic.ts";
 import { machineSaturationOf } from "../measurements/machine-usage.ts";
 import type { LinkTraffic, MachineRow, Saturation } from "../report/report.ts";
-import { type CounterName, type Interval, type LogPoint, lengthMsOf } from "../sampling/sample.ts";
+import { MACHINE_RESOURCES } from "../sampling/machine-demand.ts";
+import { type QueueLoad, type QueueStep, REPETITIONS } from "../sampling/queue-model.ts";
+import { type CounterName, type Interval, lengthMsOf } from "../sampling/sample.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
-import { stateOf } from "./backlog-curves.ts";
-import { around, atMost, type Estimate, RowUncertainty, times, widened } from "./estimate.ts";
-import { Population, type Scope } from "./population.ts";
+import { entryBytesOf, type LinkStep } from "./backlog-curves.ts";
+import { around, atMost, type Estimate, RowUncertainty, spreadOf, times, widened } from "./estimate.ts";
+import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
+/** A period of saturation, and whether a run has it: 1 or 0. */
+interface Found {
+  readonly row: Saturation;
+  readonly isSaturated: Estimate;
+}
+
+/** The growth of a backlog, and what its link carried meanwhile. */
+interface Rise extends Interval {
+  readonly source: string;
+  readonly bytes: number;
+  readonly capacityBytes: number;
+}
+
+/** The share by which a backlog's growth can differ between runs after a fault, as measured in forced failovers. */
+const MOVED_BACKLOG_SHARE = 0.5;
 /** The most that one strong read adds to a link between voters: a heartbeat or its response. */
 const READ_INDEX_BYTES = 60;
-/** The time that counts as much as one entry: for traffic that follows the time, and for traffic that follows the writes. */
-const TIMES_PER_ENTRY_MS = [0.001, 1_000];
+/**
+ * A counter's traffic is measured as entries, plus one for each so many ms. The first choice measures in effect the time, which suits
+ * heartbeats and a full link. The second measures the entries, which suits replication.
+ */
+const MS_PER_ENTRY_CHOICES = [0.001, 1_000];
 
-/** A full link and heartbeats follow the time, and other traffic follows the writes. The closer fit gives the narrower range. */
-function totalOf(run: SampledRun, scope: Scope, name: CounterName): Estimate {
+/** The total of a counter, by the choice that fits it better and so gives the narrower range. */
+function totalOf(run: SampledRun, scope: Scope, name: CounterName, modelled?: Modelled<Sample>): Estimate {
   const totalWith = (entryMs: number): Estimate =>
     new Population(scope, {
       trafficOf: (block) => lengthMsOf(block) / entryMs + block.counters.get("entries"),
       trafficIn: (skipped) => lengthMsOf(skipped) / entryMs + run.curves.totalIn("entries", skipped),
       samplesOf: ({ counters }) => [{ ...around(Math.max(0, counters.get(name))), weight: 1 }],
+      ...(modelled && { modelled }),
     }).total(({ value }) => value);
-  return TIMES_PER_ENTRY_MS.map(totalWith).reduce((a, b) => (b.high - b.value < a.high - a.value ? b : a));
+  return MS_PER_ENTRY_CHOICES.map(totalWith).reduce((a, b) => (b.high - b.value < a.high - a.value ? b : a));
+}
+
+/** @param useIn what a step adds to a counter, if the queue is in use for this share of its time */
+function modelledUseOf<Step extends QueueStep<QueueLoad>>(
+  steps: readonly Step[],
+  useIn: (step: Step, busyShare: number) => number,
+): Modelled<Sample> {
+  const repetitionsIn = (intervals: readonly Interval[]): readonly (readonly Sample[])[] => {
+    const inside = intervals.flatMap((interval) => startingIn(steps, interval));
+    return (inside.length === 0 ? [] : REPETITIONS).map((i) => [
+      { ...around(sumOf(inside, (step) => useIn(step, step.busyShares[i] ?? 0))), weight: 1 },
+    ]);
+  };
+  return { intervals: unionOf(steps), repetitionsIn };
 }
 
 function durationMsOf({ intervals }: Scope): number {
@@ -44,9 +81,18 @@ export function estimateLink(run: SampledRun, scope: Scope, { from, to }: Record
     [...streams],
     (it) => totalOf(run, scope, `due ${it}`).value - totalOf(run, scope, `simulated ${it}`).value,
   );
-  const sampled = totalOf(run, scope, `bytes ${from} ${to}`);
+  const receiver = run.record.replicas.findIndex(({ datacenter }) => datacenter === to);
+  const steps = run.curves
+    .stepsIn(receiver, { fromMs: 0, toMs: run.endMs })
+    .filter(({ load }) => load.isSteady && load.state.limitedBy?.source === from && load.state.limitedBy.target === to);
+  // The log's capacity is what headers and other traffic leave of the link. Other traffic continues while no entries wait.
+  const busyMsIn = (step: LinkStep, busyShare: number): number =>
+    lengthMsOf(step) * (busyShare + (1 - busyShare) * (step.load.state.limitedBy?.otherShare ?? 0));
+  const bytesIn = (step: LinkStep, busyShare: number): number =>
+    busyMsIn(step, busyShare) * (step.load.state.limitedBy?.bytesPerMs ?? 0);
+  const sampled = totalOf(run, scope, `bytes ${from} ${to}`, modelledUseOf(steps, bytesIn));
   const bytes = widened(sampled, 0, READ_INDEX_BYTES * unconfirmed);
-  const busyMs = totalOf(run, scope, `busyMs ${from} ${to}`);
+  const busyMs = totalOf(run, scope, `busyMs ${from} ${to}`, modelledUseOf(steps, busyMsIn));
   const utilization = times(
     { ...busyMs, high: busyMs.high * (bytes.high / sampled.high || 1) },
     100 / durationMsOf(scope),
@@ -63,7 +109,9 @@ export function estimateLink(run: SampledRun, scope: Scope, { from, to }: Record
 
 export function estimateMachine(run: SampledRun, scope: Scope, { datacenter, resource }: MachineRow): MachineRow {
   const uncertainty = new RowUncertainty();
-  const percent = times(totalOf(run, scope, `${resource} ${datacenter}`), 100 / durationMsOf(scope));
+  const { steps = [] } = run.machineQueues.find((it) => it.datacenter === datacenter && it.resource === resource) ?? {};
+  const modelled = modelledUseOf(steps, (step, busyShare) => busyShare * lengthMsOf(step));
+  const percent = times(totalOf(run, scope, `${resource} ${datacenter}`, modelled), 100 / durationMsOf(scope));
   return {
     datacenter,
     resource,
@@ -72,7 +120,7 @@ export function estimateMachine(run: SampledRun, scope: Scope, { datacenter, res
   };
 }
 
-/** By the rules of a run that is not sampled. `count` includes the backlogs whose growth is within its uncertainty of the threshold. */
+/** By the rules of a run that is not sampled. `count` includes the backlogs that only some repetitions of the queue model have. */
 export function estimateSaturation(
   run: SampledRun,
   links: readonly LinkLog[],
@@ -93,9 +141,11 @@ export function estimateSaturation(
     ...Map.groupBy(found, ({ row }) => `${row.phase} ${regionOf(row.from)} ${regionOf(row.to)}`).values(),
   ];
   const ofLinks = byLink.flatMap((group) => group.find(({ isSaturated }) => isSaturated.value > 0)?.row ?? []);
-  const ofMachines = machineSaturation(run);
+  const machines = machineSaturation(run);
+  const ofMachines = machines.flatMap(({ row, isSaturated }) => (isSaturated.value > 0 ? row : []));
   const countAt = (end: keyof Estimate): number =>
-    ofMachines.length + byLink.filter((group) => group.some((it) => it.isSaturated[end] > 0)).length;
+    sumOf(machines, ({ isSaturated }) => isSaturated[end]) +
+    byLink.filter((group) => group.some((it) => it.isSaturated[end] > 0)).length;
   // After a fault, a replica may pull its backlog over another link for a while.
   const mayMove = ofLinks.length > 0 && run.faults.length > 0;
   return {
@@ -105,72 +155,56 @@ export function estimateSaturation(
 }
 
 /** The largest growth of a replica's backlog while its link from one of the sources was full. */
-function findRise(
-  run: SampledRun,
-  phase: PlacedPhase,
-  replica: number,
-  sources: readonly string[],
-): { readonly row: Saturation; readonly isSaturated: Estimate } | null {
-  const bytesAt = (point: LogPoint): number => stateOf(point, replica).bytes;
-  const points = run.curves.points.filter(
-    ({ atMs }) => phase.fromMs <= atMs && atMs <= Math.min(run.endMs, phase.fromMs + phase.durationMs),
-  );
-  let [lowest] = points;
-  let fullAtMs = phase.fromMs;
-  let rise: { readonly from: LogPoint; readonly to: LogPoint; readonly bytes: number } | null = null;
-  for (const point of points) {
-    const { limitedBy, needsSnapshot } = stateOf(point, replica);
-    const isFull = sources.includes(limitedBy ?? "");
-    fullAtMs = isFull && !needsSnapshot ? point.atMs : fullAtMs;
-    if (
-      lowest === undefined ||
-      needsSnapshot ||
-      point.atMs - fullAtMs > SATURATION.pauseMsMax ||
-      bytesAt(point) <= bytesAt(lowest)
-    ) {
-      lowest = point;
-    } else if (isFull && bytesAt(point) - bytesAt(lowest) > (rise?.bytes ?? 0)) {
-      rise = { from: lowest, to: point, bytes: bytesAt(point) - bytesAt(lowest) };
-    }
-  }
-  const interval = { fromMs: rise?.from.atMs ?? 0, toMs: rise?.to.atMs ?? 0 };
-  if (rise === null || !run.curves.isCalculatedIn(replica, interval)) {
+function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources: readonly string[]): Found | null {
+  const to = run.record.replicas[replica]?.datacenter ?? "";
+  const steps = run
+    .scopeOf([phase])
+    .intervals.flatMap((interval) => run.curves.stepsIn(replica, interval))
+    .filter(({ load }) => load.state.limitedBy?.target === to && sources.includes(load.state.limitedBy.source));
+  const rises = REPETITIONS.map((repetition) => largestRiseOf(steps, repetition));
+  const isSaturated = spreadOf(rises.map((rise) => Number(rise !== null)));
+  const found = rises.filter((rise) => rise !== null).sort((a, b) => a.bytes - b.bytes);
+  const median = found[found.length >> 1];
+  if (median === undefined) {
     return null;
   }
-  const { limitedBy, errorBytes, bytesPerMs } = stateOf(rise.to, replica);
-  const writtenBytes = rise.to.bytes - rise.from.bytes;
-  const bytes = around(rise.bytes, Math.sqrt(Math.abs(errorBytes ** 2 - stateOf(rise.from, replica).errorBytes ** 2)));
-  const entriesMin =
-    lengthMsOf(interval) >= SATURATION.longMs ? SATURATION.longRiseEntriesMin : SATURATION.riseEntriesMin;
-  const bytesMin = Math.max(
-    SATURATION.riseMsMin * bytesPerMs,
-    (entriesMin * writtenBytes) / (rise.to.entries - rise.from.entries),
-  );
-  const ends = { from: limitedBy ?? "", to: run.record.replicas[replica]?.datacenter ?? "" };
-  const { bytes: _bytes, ...link } = estimateLink(run, { ...run.scopeOf([]), intervals: [interval] }, ends);
-  const uncertainty = new RowUncertainty();
+  const { fromMs, toMs, source } = median;
+  const ends = { from: source, to };
+  const { bytes: _bytes, ...link } = estimateLink(run, { ...run.scopeOf([]), intervals: [{ fromMs, toMs }] }, ends);
+  const growth = spreadOf(found.map((it) => (1e3 * it.bytes) / (it.bytes + it.capacityBytes)));
   // After a fault, a sibling may share the link for a while, or a change of source may resend entries.
-  const mayMoveBytes = run.faults.some(({ atMs }) => atMs < interval.toMs) ? rise.bytes / 2 : 0;
-  const lagGrowthMsPerSecond = uncertainty.number(
-    "lagGrowthMsPerSecond",
-    atMost(times(widened(bytes, mayMoveBytes), 1e3 / writtenBytes), 1e3),
-  );
+  const margin = run.faults.some(({ atMs }) => atMs < toMs) ? MOVED_BACKLOG_SHARE * growth.value : 0;
+  const uncertainty = new RowUncertainty();
+  const lagGrowthMsPerSecond = uncertainty.number("lagGrowthMsPerSecond", atMost(widened(growth, margin), 1e3));
   const { bytes: _range, ...ofLink } = link.uncertainty ?? {};
+  const period = { phase: phase.name, fromMs: Math.round(fromMs), toMs: Math.round(toMs) };
   return {
-    row: {
-      ...link,
-      phase: phase.name,
-      fromMs: Math.round(interval.fromMs),
-      toMs: Math.round(interval.toMs),
-      lagGrowthMsPerSecond,
-      uncertainty: { ...ofLink, ...uncertainty.ranges },
-    },
-    isSaturated: {
-      value: Number(bytes.value >= bytesMin),
-      low: Number(bytes.low >= bytesMin),
-      high: Number(bytes.high >= bytesMin),
-    },
+    row: { ...link, ...period, lagGrowthMsPerSecond, uncertainty: { ...ofLink, ...uncertainty.ranges } },
+    isSaturated,
   };
+}
+
+/** Null unless it is more than a queue with a steady state fluctuates. */
+function largestRiseOf(steps: readonly LinkStep[], repetition: number): Rise | null {
+  let lowest: { readonly step: LinkStep; readonly bytes: number } | null = null;
+  let largest: Rise | null = null;
+  let limitedAtMs = -Infinity;
+  for (const step of steps) {
+    const { load, fromMs, toMs } = step;
+    const source = load.state.limitedBy?.source ?? "";
+    const troughBytes = step.troughs[repetition] ?? 0;
+    if (lowest === null || troughBytes <= lowest.bytes || fromMs - limitedAtMs > SATURATION.pauseMsMax) {
+      lowest = { step, bytes: troughBytes };
+    }
+    limitedAtMs = toMs;
+    const bytes = (step.peaks[repetition] ?? 0) - lowest.bytes;
+    const [durationMs, bytesPerMs] = [toMs - lowest.step.fromMs, load.state.limitedBy?.bytesPerMs ?? 0];
+    const entriesMin = durationMs >= SATURATION.longMs ? SATURATION.longRiseEntriesMin : SATURATION.riseEntriesMin;
+    if (bytes > Math.max(SATURATION.riseMsMin * bytesPerMs, entriesMin * entryBytesOf(load), largest?.bytes ?? 0)) {
+      largest = { fromMs: lowest.step.fromMs, toMs, source, bytes, capacityBytes: durationMs * bytesPerMs };
+    }
+  }
+  return largest;
 }
 
 /** What the simulated time shows by itself: short overloads, and those of client traffic. */
@@ -183,33 +217,37 @@ function simulatedSaturation(run: SampledRun, links: readonly LinkLog[]): readon
   return findSaturation(record, links, phases).flatMap((row) => {
     const [fromMs = 0, toMs = 0] = [row.fromMs, row.toMs].map((ms = 0) => run.scenarioMsOf(record.originAtMs + ms));
     const replica = record.replicas.findIndex(({ datacenter }) => datacenter === row.to);
-    // The fluid model did not follow this backlog, so its growth at full size is unknown: from none, to a replica that stands still.
+    // The model did not follow this backlog, so its growth at full size is unknown: from none, to a replica that stands still.
     const uncertainty = { lagGrowthMsPerSecond: [0, 1_000] } as const;
     return curves.isCalculatedIn(replica, { fromMs, toMs }) ? [] : { ...row, fromMs, toMs, uncertainty };
   });
 }
 
-/** The longest period of each CPU and disk. Skipped time is part of it if the window with the nearest load ended full. */
-function machineSaturation({ record, load, plan }: SampledRun): readonly Saturation[] {
-  const skipped = load.gaps
-    .flatMap(({ parts }) => parts)
-    .flatMap(({ fromMs, toMs, window }) => window.blocks.slice(-1).map(({ counters }) => ({ fromMs, toMs, counters })));
-  const intervals = [...load.blocks, ...skipped].sort((a, b) => a.fromMs - b.fromMs);
+/** The longest period in which each CPU and disk was full. */
+function machineSaturation({ record, load, plan, machineQueues }: SampledRun): readonly Found[] {
+  const phaseAt = (atMs: number): PlacedPhase | undefined => plan.phases.findLast(({ fromMs }) => fromMs <= atMs);
   return record.replicas.flatMap(({ datacenter }) =>
-    (["cpu", "disk"] as const).flatMap((resource) => {
-      let sinceMs: number | null = null;
-      let longest: (Interval & { readonly phase: string }) | null = null;
-      for (const { fromMs, toMs, counters } of intervals) {
-        const phase = plan.phases.findLast((it) => it.fromMs <= fromMs);
-        sinceMs = phase?.recorded && counters.get(`${resource}Full ${datacenter}`) > 0 ? (sinceMs ?? fromMs) : null;
-        if (
-          sinceMs !== null &&
-          toMs - sinceMs >= (longest === null ? MACHINE_SATURATION.durationMsMin : lengthMsOf(longest))
-        ) {
-          longest = { fromMs: sinceMs, toMs, phase: phase?.name ?? "" };
-        }
+    MACHINE_RESOURCES.flatMap((resource) => {
+      const { steps = [] } = machineQueues.find((it) => it.datacenter === datacenter && it.resource === resource) ?? {};
+      const fullBlocks = load.blocks.filter(
+        ({ fromMs, counters }) => counters.get(`${resource}Full ${datacenter}`) > 0 && findPosition(steps, fromMs) < 0,
+      );
+      const periods = REPETITIONS.map((i) => {
+        const full = [...fullBlocks, ...steps.filter(({ troughs }) => (troughs[i] ?? 0) > 0)];
+        return unionOf(full.filter(({ fromMs }) => phaseAt(fromMs)?.recorded))
+          .filter((it) => lengthMsOf(it) >= MACHINE_SATURATION.durationMsMin)
+          .sort((a, b) => lengthMsOf(b) - lengthMsOf(a))[0];
+      });
+      const found = periods.filter((it) => it !== undefined).sort((a, b) => lengthMsOf(a) - lengthMsOf(b));
+      const median = found[found.length >> 1];
+      if (median === undefined) {
+        return [];
       }
-      return longest === null ? [] : machineSaturationOf(datacenter, resource, longest);
+      const [fromMs, toMs] = [Math.round(median.fromMs), Math.round(median.toMs)];
+      return {
+        row: machineSaturationOf(datacenter, resource, { fromMs, toMs, phase: phaseAt(toMs - 1)?.name ?? "" }),
+        isSaturated: spreadOf(periods.map((it) => Number(it !== undefined))),
+      };
     }),
   );
 }

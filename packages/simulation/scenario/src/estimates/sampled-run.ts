@@ -9,8 +9,10 @@ import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import { BacklogCurves } from "./backlog-curves.ts";
 import { CommittedWrites } from "./committed-writes.ts";
+import { type MachineQueue, modelMachineQueues } from "./machine-queues.ts";
 import { type MatchedPart, matchWindows } from "./match-windows.ts";
 import type { Scope } from "./population.ts";
+import { QueuedOperations } from "./queued-operations.ts";
 
 interface SampledRunOptions {
   readonly load: SampledLoad;
@@ -29,6 +31,8 @@ export class SampledRun {
   readonly faults: readonly FaultRow[];
   readonly isLossy: boolean;
   readonly curves: BacklogCurves;
+  readonly machineQueues: readonly MachineQueue[];
+  readonly queued: QueuedOperations;
   readonly committed: CommittedWrites;
   readonly #skipped: readonly MatchedPart[];
   /** When a datacenter stopped or changed its role. */
@@ -40,7 +44,9 @@ export class SampledRun {
     this.plan = plan;
     this.faults = faults;
     this.isLossy = isLossy;
-    this.curves = new BacklogCurves(load.backlogs.points, load.backlogs.abandoned);
+    this.curves = new BacklogCurves(load.backlogs.points, load.backlogs.abandoned, load.randomFor("links"));
+    this.machineQueues = modelMachineQueues(load, load.randomFor("machines"));
+    this.queued = new QueuedOperations(this, load.randomFor("operations"));
     this.committed = new CommittedWrites(
       load,
       this.byBlock(load.runner.operations, (it) => it.dueAtClockMs),

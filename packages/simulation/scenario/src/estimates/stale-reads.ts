@@ -220,7 +220,7 @@ export class StaleReads {
     { atMs, weight }: Record<"atMs" | "weight", number>,
     random: Prng,
   ): ReadSample {
-    const { ageMs } = this.#run.curves.backlogAt(observed.replica, atMs);
+    const ageMs = this.#run.curves.typicalAgeAt(observed.replica, atMs);
     const changesWithin = (durationMs: number): Estimate =>
       this.#changesIn(observed, { fromMs: atMs - durationMs, toMs: atMs });
     const chanceAt = (end: keyof Estimate): number => -Math.expm1(-changesWithin(ageMs[end])[end]);

@@ -1,6 +1,7 @@
 // For how long lag, a latency percentile or the share of failures was above a threshold, in a run of every operation. It is computed from
 // journals and operations, never from the report's series, whose buckets widen with the run. What is unknown counts in the upper bound.
 
+import { intersectionOf, unionOf } from "../intervals.ts";
 import type { IntervalCounts } from "../recording/interval-counts.ts";
 import { lengthOf, type Period, type TimeAbove, type TimeAboveQuery } from "../recording/time-above-query.ts";
 import type { CommitBound } from "./commit-history.ts";
@@ -25,10 +26,10 @@ export function timeOfLagAbove(record: RunRecord, { region, spans, threshold }: 
   const [certain = [], possible = []] = (["latestMs", "earliestMs"] as const).map((bound) =>
     unionOf(replicas.flatMap((replica) => periodsBehind(record, replica, { threshold, bound }))),
   );
-  const periods = within(possible, spans);
-  const notRun = within([{ fromMs: loadEndMs - originAtMs, toMs: Infinity }], spans);
+  const periods = unionOf(intersectionOf(spans, possible));
+  const notRun = intersectionOf(spans, [{ fromMs: loadEndMs - originAtMs, toMs: Infinity }]);
   const high = lengthOf(periods) + lengthOf(notRun);
-  return { timeMs: { value: high, low: lengthOf(within(certain, spans)), high }, periods };
+  return { timeMs: { value: high, low: lengthOf(intersectionOf(spans, certain)), high }, periods };
 }
 
 /**
@@ -78,24 +79,4 @@ function periodsBehind(
       ? { fromMs: fromMs - originAtMs, toMs: toMs - originAtMs }
       : [];
   });
-}
-
-function unionOf(periods: readonly Period[]): readonly Period[] {
-  const union: { fromMs: number; toMs: number }[] = [];
-  for (const { fromMs, toMs } of periods.toSorted((a, b) => a.fromMs - b.fromMs)) {
-    const last = union.at(-1);
-    if (last !== undefined && fromMs <= last.toMs) {
-      last.toMs = Math.max(last.toMs, toMs);
-    } else {
-      union.push({ fromMs, toMs });
-    }
-  }
-  return union;
-}
-
-function within(periods: readonly Period[], spans: readonly Period[]): readonly Period[] {
-  const parts = spans.flatMap((span) =>
-    periods.map(({ fromMs, toMs }) => ({ fromMs: Math.max(fromMs, span.fromMs), toMs: Math.min(toMs, span.toMs) })),
-  );
-  return unionOf(parts.filter(({ fromMs, toMs }) => fromMs < toMs));
 }

@@ -1,11 +1,12 @@
 // The metrics of a sampled run, at full size and with their uncertainty. What cannot be estimated is left out: the audit of session
 // guarantees, with its examples, and the diagrams of single writes.
-import { mustExist, type Region } from "@kvorum/base";
+import { mustExist, type Region, sumOf } from "@kvorum/base";
 import { estimateDistribution } from "../estimates/distributions.ts";
 import { around, countMaxOf, largerOf, RowUncertainty, widened } from "../estimates/estimate.ts";
 import { estimateDurability, estimateFailovers, estimateOutages } from "../estimates/fault-effects.ts";
 import { perEntry } from "../estimates/lags.ts";
-import { Population, type Scope } from "../estimates/population.ts";
+import { type Modelled, Population, type Sample, type Scope } from "../estimates/population.ts";
+import type { OperationSample } from "../estimates/queued-operations.ts";
 import { RegionBacklogs } from "../estimates/region-backlogs.ts";
 import { type EstimatedRegion, RegionEstimates } from "../estimates/region-estimates.ts";
 import { estimateLink, estimateMachine, estimateSaturation } from "../estimates/resource-use.ts";
@@ -21,6 +22,7 @@ import type { Recovery, WorkloadRow } from "../report/trace-schema.ts";
 import { ENDLESS, rangeOf } from "../report/uncertainty.ts";
 import { countIn } from "../sampling/sample.ts";
 import type { OutageContext } from "../traces/outages.ts";
+import { COUNT_OF } from "../workload/kinds/kv-mix.ts";
 import type { Findings } from "./findings.ts";
 
 /** Counts of queues and watches that are known only when the load has ended. No window has them, so a sample gives a lower bound. */
@@ -159,6 +161,7 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
       trafficOf: ({ counters }) => counters.get(`workload ${position} due`),
       trafficIn: (skipped) => curve.countIn(skipped),
       samplesOf: ({ counters }) => [{ ...around(share * counters.get(`workload ${position} ${counter}`)), weight: 1 }],
+      modelled: modelledCountOf(run, position, name),
     });
     // Conflicts and redeliveries come in bursts, which the windows may all have missed.
     const unseen =
@@ -176,4 +179,16 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
     ];
   });
   return { ...row, counts: Object.fromEntries(counts), uncertainty: uncertainty.ranges };
+}
+
+/** The successes that a workload counts under a name, for the time in which a queue decides them. */
+function modelledCountOf(run: SampledRun, position: number, name: string): Modelled<Sample> {
+  const { activities, workloads } = run.load.demand;
+  const { intervals, repetitionsIn } = run.queued.of(
+    activities.filter(({ workload, action }) => workload === workloads[position] && COUNT_OF[action] === name),
+  );
+  const countOf = (samples: readonly OperationSample[]): Sample[] => [
+    { ...around(sumOf(samples, ({ code, weight }) => (code === null ? weight : 0))), weight: 1 },
+  ];
+  return { intervals, repetitionsIn: (scope) => (intervals.length === 0 ? [] : repetitionsIn(scope).map(countOf)) };
 }

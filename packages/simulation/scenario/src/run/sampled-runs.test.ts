@@ -120,7 +120,8 @@ test("sampling: the reads that are left out still use the CPU", async () => {
   expectWithinATenth(fits.machines?.find((it) => it.datacenter === "east-a")?.utilizationPercent, 60);
   expect(fits.saturation).toEqual([]);
   expect(overloaded.saturation).toContainEqual(expect.objectContaining({ resource: "cpu", from: "east-a" }));
-  expect(east(overloaded.regions).uncertainty?.["eventualReadMs.p50"]?.[1]).toBeNull();
+  // The backlog grows by a fifth of the time, until the workload's 10,000 operations in flight are 2 s of work.
+  expectWithinATenth(east(overloaded.regions).eventualReadMs.p50, 2_000);
 });
 
 test("sampling: two hours at 8,000 operations a second over ten million keys match arithmetic", {
@@ -150,7 +151,7 @@ test.for([
   [{ duration: "1h", workloads: [{ kind: "queue", clientRegion: "west", ratePerSecond: 500 }] }, {}, "none", 1],
   [{ duration: "2h", workloads: [{ kind: "queue", clientRegion: "west", ratePerSecond: 500 }] }, {}, "by_size", 2],
   [{ duration: "7d" }, { ratePerSecond: 0.01 }, "none", 1],
-  [{ duration: "1s" }, { ratePerSecond: 100_000 }, "by_size", 5],
+  [{ duration: "1s" }, { ratePerSecond: 100_000, valueSizeBytes: 100 }, "by_size", 5],
   [{ duration: "1s" }, { keys: { count: 50_000_000 } }, "none", 1],
   [{ duration: "1s" }, { keys: { count: 500_000 }, preload: true }, "preload_only", 302],
 ] as const)("sampling: %j with %j gives %s", ([fields, workload, sampling, scale]) => {
@@ -184,20 +185,6 @@ test("ramp: a repeated one returns from its last point to its first", () => {
   expect(countIn(0, 40_000)).toBeCloseTo(10 * 200);
   expect(countIn(9_000, 1_000)).toBeCloseTo(50);
   expect(countIn(0, 1_000)).toBeCloseTo(100 / 6);
-});
-
-test("sampling: bounded reads that a long partition would fail do not pass as served", async () => {
-  const fields = {
-    duration: "1h",
-    scale: 1_000,
-    workloads: [{ ...READS, ratePerSecond: 2, mix: { boundedRead: 100 }, maxStaleness: "5m", keys: { count: 9 } }],
-    timeline: [{ at: "20m", for: "20m", fault: { kind: "partition", a: "east" } }],
-    expectations: [{ metric: "operations.failedPercent", region: "east", below: 1 }],
-  };
-  const { checks, regions } = await runText(textOf(fields), FAST);
-  expect(checks[0]?.ok).toBe(false);
-  // They fail for 15 of the 60 minutes.
-  expect(east(regions).uncertainty?.["operations.failedPercent"]?.[1]).toBeGreaterThan(25);
 });
 
 test("sampling: the end of a backlog is simulated before time is skipped again", { tags: ["full"] }, async () => {

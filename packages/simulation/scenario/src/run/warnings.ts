@@ -34,7 +34,7 @@ function samplingWarnings(
 ): readonly string[] {
   const reads = runner.hasSampledReads ? " and a sample of the reads" : " and read";
   const isCompacted = backlogs.points.some(({ replicas }) =>
-    replicas.some(({ bytes, bytesPerMs }) => bytesPerMs === 0 && bytes > DEFAULT_SETTINGS.logKeptBytesMax / 4),
+    replicas.some(({ bytes, capacityBytes }) => capacityBytes === 0 && bytes > DEFAULT_SETTINGS.logKeptBytesMax / 4),
   );
   return [
     `Sampled run: ${formatMs(simulatedMs)} of ${formatMs(totalMs)} were simulated, with every write${reads}. ` +

@@ -5,10 +5,10 @@ import type { Cluster, PolledStatus, SamplingControls, Shipment } from "@kvorum/
 import { DEFAULT_SETTINGS } from "@kvorum/replica";
 import type { JournalReader } from "../measurements/journal-reader.ts";
 import type { Demand } from "./demand.ts";
-import { advance, applyRetention, backlogBytesOf, type FluidLog, type Growth, type Inflow } from "./fluid-model.ts";
+import { advance, applyRetention, backlogBytesOf, type FluidLog, type Inflow } from "./fluid-model.ts";
 import { FollowedReplica } from "./followed-replica.ts";
 import type { KeyModel } from "./key-model.ts";
-import { BEHIND_MS, GAP_STEPS, OVERHEAD_BYTES, REACTION_MS, STANDARD_ERRORS } from "./limits.ts";
+import { BEHIND_MS, GAP_STEPS, OVERHEAD_BYTES, REACTION_MS } from "./limits.ts";
 import {
   type AbandonedLog,
   type Block,
@@ -16,9 +16,11 @@ import {
   clamp,
   divide,
   type GapPart,
+  type Growth,
   type Interval,
   type LogPoint,
   lengthMsOf,
+  type ReplicaBacklog,
   type Window,
 } from "./sample.ts";
 import type { SimulatedLog } from "./simulated-log.ts";
@@ -39,28 +41,39 @@ export interface PlannedGap extends Interval {
   readonly growthIn: (interval: Interval) => Growth;
 }
 
+/** The conditions from one point to the next. */
+interface Step {
+  readonly growth: Growth;
+  readonly inflows: readonly Inflow[];
+  /** Set if the step is a block whose conditions no gap has had: its replicas then receive what they were seen to receive. */
+  readonly observed?: Block;
+  /** The replicas that were behind at the start of the skipped time. */
+  readonly behind?: readonly FollowedReplica[];
+}
+
+type Capacity = Pick<ReplicaBacklog, "capacityBytes" | "errorBytes" | "limitedBy">;
+
+/** An unlimited link counts with this rate, so that the sum of a week's capacities stays exact to a byte. */
+const BYTES_PER_MS_MAX = 1e6;
+const NO_GROWTH: Growth = { durationMs: 0, bytes: 0, errorBytes: 0, variance: 0, entries: 0, writes: 0 };
+
 export class Backlogs {
   readonly points: LogPoint[] = [];
   readonly abandoned: AbandonedLog[] = [];
   readonly replicas: readonly FollowedReplica[];
   readonly #options: BacklogsOptions;
   readonly #log: FluidLog;
-  /** The largest bound of a bounded read; 0 without such reads. */
-  readonly #stalenessMsMax: number;
+  /** The last gap, and its inflows at its end. */
+  #lastGap: { readonly growthIn: PlannedGap["growthIn"]; readonly inflows: readonly Inflow[] } | null = null;
+  /** What a forced failover has added to the error of each replica's backlog since the last point. */
+  readonly #errorBytes = new Map<FollowedReplica, number>();
   #writtenBytesPerMs = 0;
 
   constructor(options: BacklogsOptions) {
-    const { cluster, controls, journals, demand } = options;
-    const bounded = demand.activities.filter(
-      ({ kind, workload }) => kind === "boundedRead" || (kind === "list" && workload.listConsistency === "bounded"),
-    );
-    this.#stalenessMsMax = Math.max(0, ...bounded.map(({ workload }) => workload.maxStalenessMs));
-    const decisiveLagMs = BEHIND_MS + Math.max(BEHIND_MS, this.#stalenessMsMax);
+    const { cluster, controls, journals } = options;
     const { machine } = cluster.topology;
     this.#options = options;
-    this.replicas = journals.replicas.map(
-      (record) => new FollowedReplica({ record, controls, machine, decisiveLagMs }),
-    );
+    this.replicas = journals.replicas.map((record) => new FollowedReplica({ record, controls, machine }));
     this.#log = { bytes: 0, entries: 0, writes: 0, startBytes: 0, replicas: this.replicas.map(({ fluid }) => fluid) };
   }
 
@@ -80,7 +93,7 @@ export class Backlogs {
       this.#log.startBytes = this.#log.bytes > DEFAULT_SETTINGS.logKeptBytesMax / 2 ? this.#log.bytes / 2 : 0;
     }
     this.#readStatus(polled);
-    this.#addPoint(0, [], []);
+    this.#addPoint(0, { growth: NO_GROWTH, inflows: this.#inflowsIn([]) });
   }
 
   weigh(shipment: Shipment, counters: Counters): number {
@@ -90,11 +103,16 @@ export class Backlogs {
     return factor;
   }
 
+  skippedAgeMsOf(datacenter: string): number {
+    return this.#named(datacenter).skippedAgeMs(this.#writtenBytesPerMs);
+  }
+
   /**
    * Takes the state after a block. Precondition: the journals were read.
+   * @param isSteady no fault and no change of phase has happened since the last gap
    * @throws KvorumError invalid_argument — a replica leads that would not have caught up at full size
    */
-  observe(block: Block, polled: PolledStatus): void {
+  observe(block: Block, polled: PolledStatus, isSteady: boolean): void {
     const { simulated, demand } = this.#options;
     const before = { ...simulated.totals };
     const fork = simulated.update();
@@ -114,17 +132,18 @@ export class Backlogs {
     this.#readStatus(polled);
     for (const replica of this.replicas) {
       this.#observeReplica(replica, block, { grownBytes, wasFetching: wereFetching.includes(replica) });
-      const isBehind = replica.isCalculated || replica.isLate;
-      replica.fluid.variance = isBehind
-        ? replica.fluid.variance + (2 * grownBytes ** 2) / Math.max(1, grownEntries)
-        : 0;
-      replica.fluid.biasBytes = isBehind ? replica.fluid.biasBytes : 0;
     }
     const inflows = this.#inflowsIn([block]);
     if (this.#isLogLarger) {
       this.#applyRetention(inflows, block.toMs);
     }
-    this.#addPoint(block.toMs, inflows, [block]);
+    const variance = grownBytes ** 2 / Math.max(1, grownEntries);
+    const growth = { ...NO_GROWTH, durationMs: lengthMsOf(block), bytes: grownBytes, variance, entries: grownEntries };
+    const gap = isSteady ? this.#lastGap : null;
+    this.#addPoint(
+      block.toMs,
+      gap === null ? { growth, inflows, observed: block } : { growth: gap.growthIn(block), inflows: gap.inflows },
+    );
   }
 
   /** Whether a backlog changes at a rate that its link does not explain, as while a transfer speeds up, or is just ending. */
@@ -133,19 +152,6 @@ export class Backlogs {
       const agesMs = window.map((block) => replica.ageMsAfter.get(block) ?? 0);
       const isEnding = !replica.isLate && Math.max(...agesMs) > replica.delayMs + BEHIND_MS;
       return isEnding || this.#isUnexplained(replica, window);
-    });
-  }
-
-  /** Whether a simulated replica is within the bound of bounded reads, while the real one may be beyond it. */
-  isAnyTooFreshIn(window: Window): boolean {
-    return this.replicas.some((replica) => {
-      const isBeyond =
-        replica.isCalculated &&
-        backlogBytesOf(this.#log, replica.fluid) > this.#stalenessMsMax * this.#writtenBytesPerMs;
-      return (
-        (replica.status?.freshnessAgeMs ?? replica.status?.silenceMs ?? Infinity) < this.#stalenessMsMax &&
-        (isBeyond || !replica.isConnectedIn(window))
-      );
     });
   }
 
@@ -166,11 +172,11 @@ export class Backlogs {
       applyRetention(log, inflows, this.#options.keys.stateBytesAt(step.toMs));
       for (const [i, { floorBytes, bytesPerMs }] of inflows.entries()) {
         const [first = 0, now = 0] = [this.#log, log].map(({ replicas }) => replicas[i]?.remainingBytes);
-        const hasBacklog = now > floorBytes + 1;
-        areGrowing[i] ||= hasBacklog && step.toMs <= soonMs;
+        const isBehind = now > floorBytes + 1;
+        areGrowing[i] ||= isBehind && step.toMs <= soonMs;
         const hasTripled = now > 3 * first + (growth.bytes / growth.durationMs) * 4 * BEHIND_MS;
-        if (bytesPerMs > 0 && (hasBacklog ? !areGrowing[i] || hasTripled : areBehind[i])) {
-          return { ...step, isCatchUp: !hasBacklog };
+        if (bytesPerMs > 0 && (isBehind ? !areGrowing[i] || hasTripled : areBehind[i])) {
+          return { ...step, isCatchUp: !isBehind };
         }
       }
     }
@@ -181,10 +187,16 @@ export class Backlogs {
     const inflows = this.#inflowsIn(gap.window);
     const behind = this.replicas.filter((replica) => this.#isBehind(replica, gap.window));
     for (const step of stepsOf(gap)) {
-      advance(this.#log, inflows, gap.growthIn(step));
+      const growth = gap.growthIn(step);
+      this.#writtenBytesPerMs = growth.bytes / growth.durationMs;
+      advance(this.#log, inflows, growth);
       this.#applyRetention(inflows, step.toMs);
-      this.#addPoint(step.toMs, inflows, gap.window, behind);
+      this.#addPoint(step.toMs, { growth, inflows, behind });
     }
+    for (const replica of this.replicas.filter((it) => !it.isConnectedIn(gap.window))) {
+      replica.skippedSilenceMs += lengthMsOf(gap);
+    }
+    this.#lastGap = { growthIn: gap.growthIn, inflows };
   }
 
   /** Drains the remaining backlogs, over the links as they are once the faults are healed. */
@@ -194,11 +206,14 @@ export class Backlogs {
     const inflows = this.replicas.map((it) => ({ source: this.#sourceOf(it), ...it.capacityIn([]), floorBytes: 0 }));
     const drainMs = this.replicas.map((it) => it.fluid.remainingBytes / it.capacityIn([]).bytesPerMs);
     const durationMs = Math.max(1, ...drainMs) / GAP_STEPS;
-    for (let step = 0; step <= 2 * GAP_STEPS && this.replicas.some(({ fluid }) => fluid.remainingBytes > 0); step++) {
+    const growth = { ...NO_GROWTH, durationMs };
+    this.#writtenBytesPerMs = 0;
+    // The repetitions of the queue model may have a backlog even if the followed replicas have none.
+    for (let step = 0; step === 0 || (step <= 2 * GAP_STEPS && this.replicas.some(hasBacklog)); step++) {
       const atMs = (this.points.at(-1)?.atMs ?? 0) + durationMs;
-      advance(this.#log, inflows, { durationMs, bytes: 0, errorBytes: 0, variance: 0, entries: 0, writes: 0 });
+      advance(this.#log, inflows, growth);
       applyRetention(this.#log, inflows, this.#options.keys.stateBytesAt(atMs));
-      this.#addPoint(atMs, inflows, [], behind);
+      this.#addPoint(atMs, { growth, inflows, behind });
     }
   }
 
@@ -227,6 +242,7 @@ export class Backlogs {
     replica.simulated = simulated.backlogOf(position, cluster.clock.nowMs());
     replica.ageMsAfter.set(block, replica.simulated.ageMs);
     replica.idleMs = replica.simulated.bytes < simulatedDueBytes ? 0 : replica.idleMs + lengthMsOf(block);
+    replica.skippedSilenceMs = replica.isConnectedIn([block]) ? 0 : replica.skippedSilenceMs;
     const stepsSince = (kind: "flushed" | "snapshot") => record.stepsBetween(kind, block.clockFromMs - 1e-3, Infinity);
     if (stepsSince("flushed").some(({ index }) => index === 0) && this.#isLogLarger) {
       fluid.snapshot = null;
@@ -276,7 +292,8 @@ export class Backlogs {
       .toSorted((a, b) => lacking(a) - lacking(b));
     const skippedBytes = best === undefined ? 0 : lacking(best) - best.simulated.bytes;
     const fromBytes = toBytes - abandonedBytes - skippedBytes;
-    this.abandoned.push({ epoch, atMs, fromBytes, toBytes, skippedBytes, errorBytes: best ? errorBytesOf(best) : 0 });
+    const keptReplica = best === undefined ? -1 : this.replicas.indexOf(best);
+    this.abandoned.push({ epoch, atMs, fromBytes, toBytes, skippedBytes, keptReplica });
     for (const replica of this.replicas) {
       const remainingBytes = Math.max(0, lacking(replica) - abandonedBytes - skippedBytes);
       replica.simulated = { ...replica.simulated, bytes: Math.max(0, replica.simulated.bytes - abandonedBytes) };
@@ -284,7 +301,7 @@ export class Backlogs {
       replica.setRemaining(remainingBytes);
       // Until a relay has reached the new epoch, its siblings may pull the same backlog over its link.
       const siblings = this.replicas.filter(({ record }) => record.region === replica.record.region).length;
-      replica.fluid.biasBytes += replica.isCalculated && siblings > 1 ? siblings * remainingBytes : 0;
+      this.#errorBytes.set(replica, replica.isCalculated && siblings > 1 ? siblings * remainingBytes : 0);
     }
   }
 
@@ -314,7 +331,8 @@ export class Backlogs {
     const [first = 0, last = 0] = [window[0], window.at(-1)].map((block) => block && replica.ageMsAfter.get(block));
     const isChanging =
       (replica.isCalculated && replica.receivesSkippedBytes) || Math.abs(last - first) > sumOf(window, lengthMsOf) / 20;
-    const isLimited = replica.source?.isLate || replica.isLinkFullIn(window) || !replica.isConnectedIn(window);
+    const isFull = replica.isLinkFullIn(window) || replica.isLinkFullIn(window.slice(-2));
+    const isLimited = replica.source?.isLate || isFull || !replica.isConnectedIn(window);
     return window.length > 1 && replica.isLate && isChanging && !isLimited;
   }
 
@@ -323,7 +341,7 @@ export class Backlogs {
       const rate = this.#isUnexplained(replica, window) ? replica.throughputIn(window) : replica.capacityIn(window);
       return {
         source: this.#sourceOf(replica),
-        ...(replica.isConnectedIn(window) ? rate : { bytesPerMs: 0, errorBytesPerMs: 0 }),
+        ...(replica.isConnectedIn(window) ? rate : { bytesPerMs: 0, errorBytesPerMs: 0, link: null }),
         floorBytes: this.#isBehind(replica, window)
           ? replica.delayMs * this.#writtenBytesPerMs
           : replica.simulated.bytes,
@@ -338,29 +356,61 @@ export class Backlogs {
     }
   }
 
-  /** @param behind in skipped time: the replicas that were behind at its start */
-  #addPoint(atMs: number, inflows: readonly Inflow[], window: Window, behind?: readonly FollowedReplica[]): void {
+  #addPoint(atMs: number, step: Step): void {
     const { bytes, entries, writes } = this.#log;
-    const replicas = this.replicas.map((replica, i) => {
-      const { bytesPerMs = 0, source = -1, floorBytes = 0 } = inflows[i] ?? {};
-      const isCalculated = replica.isCalculated || (behind?.includes(replica) ?? false);
-      const ofSource = replica.source?.isCalculated ? (inflows[source]?.bytesPerMs ?? Infinity) : Infinity;
-      const isFull =
-        behind === undefined
-          ? replica.isLinkFullIn(window)
-          : isCalculated && bytesPerMs > 0 && bytesPerMs < ofSource && replica.fluid.remainingBytes > floorBytes;
-      return {
-        bytes: backlogBytesOf(this.#log, replica.fluid),
-        errorBytes: errorBytesOf(replica),
-        bytesPerMs: Math.min(bytesPerMs, ofSource),
-        isCalculated,
-        needsSnapshot: replica.fluid.snapshot !== null,
-        limitedBy: isFull && bytesPerMs > 0 ? (replica.source?.datacenter ?? null) : null,
-        role: replica.status?.role ?? null,
-        freshnessAgeMs: replica.status?.freshnessAgeMs ?? null,
-      };
-    });
-    this.points.push({ atMs, bytes, entries, writes, replicas });
+    const { growth, observed, behind = [] } = step;
+    const replicas = this.replicas.map((replica, i) => ({
+      ...this.#capacityOf(replica, step),
+      bytes: backlogBytesOf(this.#log, replica.fluid),
+      delayMs: replica.delayMs,
+      isLate: replica.isLate || step.inflows[i]?.bytesPerMs === 0,
+      isCalculated: replica.isCalculated || behind.includes(replica),
+      needsSnapshot: replica.fluid.snapshot !== null,
+      role: replica.status?.role ?? null,
+      freshnessAgeMs: replica.status?.freshnessAgeMs ?? null,
+    }));
+    const [writtenBytesPerMs, isSteady] = [this.#writtenBytesPerMs, observed === undefined];
+    this.points.push({ atMs, bytes, entries, writes, writtenBytesPerMs, growth, isSteady, replicas });
+    // The model restarts after the step of a failover, so the error belongs to the next one.
+    if (this.abandoned.at(-1)?.atMs !== observed?.fromMs) {
+      this.#errorBytes.clear();
+    }
+  }
+
+  /** What the queue model lets the replica receive in a step. @param followers the replicas that receive the log through it */
+  #capacityOf(replica: FollowedReplica, step: Step, followers: readonly FollowedReplica[] = []): Capacity {
+    const { source } = replica;
+    const own = this.#ownCapacityOf(replica, step);
+    if (source?.status?.role !== "learner" || followers.includes(source)) {
+      return own;
+    }
+    // A replica that keeps up with another learner shares that one's queue, unless its own link between regions is slower.
+    const excessBytes = backlogBytesOf(this.#log, replica.fluid) - backlogBytesOf(this.#log, source.fluid);
+    const isConnected = (step.inflows[this.replicas.indexOf(replica)]?.bytesPerMs ?? 0) > 0;
+    const ofSource = this.#capacityOf(source, step, [...followers, replica]);
+    const isSlower = source.record.region !== replica.record.region && own.capacityBytes < ofSource.capacityBytes;
+    return isConnected && !isSlower && excessBytes <= 2 * BEHIND_MS * this.#writtenBytesPerMs ? ofSource : own;
+  }
+
+  #ownCapacityOf(replica: FollowedReplica, { growth, inflows, observed }: Step): Capacity {
+    const { source, datacenter: target, fluid } = replica;
+    const position = this.replicas.indexOf(replica);
+    const bytes = backlogBytesOf(this.#log, fluid);
+    const before = this.points.at(-1)?.replicas[position];
+    const { bytesPerMs, errorBytesPerMs, link } = mustExist(inflows[position], "a replica's inflow");
+    const receivedBytes = (before?.bytes ?? bytes) + growth.bytes - bytes;
+    const errorBytes = errorBytesPerMs * growth.durationMs + (this.#errorBytes.get(replica) ?? 0);
+    const isHeldUp =
+      observed !== undefined && (receivedBytes < -1 || (replica.isLate && !replica.isLinkFullIn([observed])));
+    // A snapshot changes the backlog only when it is complete.
+    if (isHeldUp || fluid.snapshot !== null || before?.needsSnapshot) {
+      return { capacityBytes: receivedBytes, errorBytes: isHeldUp ? 0 : errorBytes, limitedBy: null };
+    }
+    return {
+      capacityBytes: Math.min(bytesPerMs, BYTES_PER_MS_MAX) * growth.durationMs,
+      errorBytes: bytesPerMs > BYTES_PER_MS_MAX ? 0 : errorBytes,
+      limitedBy: source && link && bytesPerMs > 0 ? { source: source.datacenter, target, ...link } : null,
+    };
   }
 
   #sourceOf({ source }: FollowedReplica): number {
@@ -375,8 +425,8 @@ export class Backlogs {
   }
 }
 
-function errorBytesOf({ fluid }: FollowedReplica): number {
-  return Math.hypot(fluid.biasBytes, STANDARD_ERRORS * Math.sqrt(fluid.variance));
+function hasBacklog({ fluid }: FollowedReplica): boolean {
+  return fluid.remainingBytes > 0;
 }
 
 function stepsOf(gap: PlannedGap): readonly Interval[] {

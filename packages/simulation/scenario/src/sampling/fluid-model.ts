@@ -1,8 +1,9 @@
-// Replication as a fluid queue, for the time that a sampled run skips: a backlog grows by what is written, and shrinks by what its link
-// carries. The log is compacted by the replica's own rule, and a replica that needs compacted entries fetches a snapshot instead.
+// The mean backlogs across the time that a sampled run skips, from which the simulated cluster continues. A backlog grows by what is
+// written, and shrinks by what its link carries. The log is compacted by the replica's own rule, and a replica that needs compacted entries
+// fetches a snapshot instead. Random arrivals are added after the run, by queue-model.ts.
 import { createInstantMs, createLogIndex } from "@kvorum/base";
 import { DEFAULT_SETTINGS, nextCompaction } from "@kvorum/replica";
-import { clamp } from "./sample.ts";
+import { clamp, type Growth } from "./sample.ts";
 
 /** Positions count the bytes of the log at full size. */
 export interface FluidLog {
@@ -19,31 +20,22 @@ export interface FluidReplica {
   remainingBytes: number;
   /** Until a snapshot is complete, the replica stays at its old position. */
   snapshot: { readonly oldBytes: number; readonly baseBytes: number } | null;
-  /** The systematic error of `remainingBytes`, and the variance of its random error. */
-  biasBytes: number;
-  variance: number;
+}
+
+/** The most that a replica can receive: 0 while it is disconnected. */
+export interface Rate {
+  readonly bytesPerMs: number;
+  readonly errorBytesPerMs: number;
+  /** Set if its link is the limit: the link's rate, and the share of it that other traffic takes. */
+  readonly link: { readonly bytesPerMs: number; readonly otherShare: number } | null;
 }
 
 /** How a replica receives the log. */
-export interface Inflow {
+export interface Inflow extends Rate {
   /** The position of its source among the replicas; -1 if it has none. */
   readonly source: number;
-  /** The most that it can receive; 0 while it is disconnected. */
-  readonly bytesPerMs: number;
-  readonly errorBytesPerMs: number;
   /** What is in flight to it when it keeps up. */
   readonly floorBytes: number;
-}
-
-/** What is committed during one step. */
-export interface Growth {
-  readonly durationMs: number;
-  readonly bytes: number;
-  readonly errorBytes: number;
-  /** Of `bytes`, from random arrivals. */
-  readonly variance: number;
-  readonly entries: number;
-  readonly writes: number;
 }
 
 /** The compaction rule counts entries. It is given the log in entries of this size. */
@@ -66,16 +58,8 @@ export function advance(log: FluidLog, inflows: readonly Inflow[], growth: Growt
       excessBytes.set(position, 0);
       const grownBytes = replica.remainingBytes + growth.bytes;
       const ownBytes = grownBytes - inflow.bytesPerMs * growth.durationMs;
-      const leastBytes = inflow.floorBytes + update(inflow.source);
-      replica.remainingBytes = clamp(leastBytes, ownBytes, grownBytes);
+      replica.remainingBytes = clamp(inflow.floorBytes + update(inflow.source), ownBytes, grownBytes);
       excessBytes.set(position, Math.max(0, replica.remainingBytes - inflow.floorBytes));
-      if (ownBytes > leastBytes) {
-        replica.biasBytes += growth.errorBytes + inflow.errorBytesPerMs * growth.durationMs;
-        replica.variance += growth.variance;
-      } else if (leastBytes > inflow.floorBytes) {
-        replica.biasBytes = log.replicas[inflow.source]?.biasBytes ?? 0;
-        replica.variance = log.replicas[inflow.source]?.variance ?? 0;
-      }
     }
     return excessBytes.get(position) ?? 0;
   };

@@ -8,7 +8,7 @@ import { SNAPSHOT_BYTES_PER_MS_MAX } from "@kvorum/replica";
 import type { Topology } from "@kvorum/wan";
 import { SATURATION } from "../limits.ts";
 import type { ReplicaRecord } from "../measurements/replica-record.ts";
-import type { FluidReplica } from "./fluid-model.ts";
+import type { FluidReplica, Rate } from "./fluid-model.ts";
 import { ADDED_SENDING_MS_MAX, BEHIND_MS, DISCONNECTED_MS, DRAIN_ERROR, PACED_BYTES_PER_MS_MIN } from "./limits.ts";
 import { type Block, clamp, countIn, lengthMsOf, type Window } from "./sample.ts";
 
@@ -16,19 +16,15 @@ interface FollowedReplicaOptions {
   readonly record: ReplicaRecord;
   readonly controls: SamplingControls;
   readonly machine: Topology["machine"];
-  /** From this lag on, in ms, clients behave as at any higher lag: no session read or bounded read is served locally. */
-  readonly decisiveLagMs: number;
 }
 
-export interface Rate {
-  readonly bytesPerMs: number;
-  readonly errorBytesPerMs: number;
-}
+/** From this lag on, in ms, clients behave as at any higher lag: no session read is served locally. */
+const DECISIVE_LAG_MS = 2 * BEHIND_MS;
 
 export class FollowedReplica {
   readonly datacenter: DatacenterId;
   readonly record: ReplicaRecord;
-  readonly fluid: FluidReplica = { remainingBytes: 0, snapshot: null, biasBytes: 0, variance: 0 };
+  readonly fluid: FluidReplica = { remainingBytes: 0, snapshot: null };
   /** Negative if a gap has drained more than it added. */
   skippedBytes = 0;
   simulated = { bytes: 0, ageMs: 0 };
@@ -37,6 +33,8 @@ export class FollowedReplica {
   source: FollowedReplica | undefined;
   /** How long it has flushed nothing, in simulated ms. */
   idleMs = 0;
+  /** The skipped time since it was last connected, in ms. */
+  skippedSilenceMs = 0;
   readonly ageMsAfter = new WeakMap<Block, number>();
   readonly #options: FollowedReplicaOptions;
   /** The skipped bytes that are on their way, by the last entry of their message. */
@@ -95,6 +93,13 @@ export class FollowedReplica {
     return !this.receivesSkippedBytes || writtenBytesPerMs === 0 || isClose || lagMs >= this.#decisiveLagMs;
   }
 
+  /** By how much it would be older at full size. Bounded reads take that into account. */
+  skippedAgeMs(writtenBytesPerMs: number): number {
+    const isOlder = this.skippedBytes > 0 && writtenBytesPerMs > 0;
+    const byBacklogMs = isOlder ? this.fluid.remainingBytes / writtenBytesPerMs - this.simulated.ageMs : 0;
+    return Math.max(this.skippedSilenceMs, byBacklogMs);
+  }
+
   /** The bytes per ms that others offered to its link, and the link's rate. */
   otherTrafficIn(window: Window): { readonly otherPerMs: number; readonly linkPerMs: number } {
     const offeredBytes = countIn(window, `offeredBytes ${this.source?.datacenter} ${this.datacenter}`);
@@ -106,10 +111,14 @@ export class FollowedReplica {
   capacityIn(window: Window): Rate {
     const { otherPerMs, linkPerMs } = this.otherTrafficIn(window);
     if (linkPerMs > this.#nodeBytesPerMs) {
-      return { bytesPerMs: this.#nodeBytesPerMs, errorBytesPerMs: DRAIN_ERROR.unlimited * this.#nodeBytesPerMs };
+      return {
+        bytesPerMs: this.#nodeBytesPerMs,
+        errorBytesPerMs: DRAIN_ERROR.unlimited * this.#nodeBytesPerMs,
+        link: null,
+      };
     }
     if (otherPerMs > SATURATION.fullShare * linkPerMs) {
-      return this.throughputIn(window);
+      return { ...this.throughputIn(window), link: { bytesPerMs: linkPerMs, otherShare: 1 } };
     }
     const wireBytes = countIn(window, `wireBytes ${this.datacenter}`);
     const headerShare =
@@ -120,13 +129,14 @@ export class FollowedReplica {
       bytesPerMs: (linkPerMs - otherPerMs) * (1 - headerShare),
       errorBytesPerMs:
         linkPerMs * (DRAIN_ERROR.link + DRAIN_ERROR.headers * headerShare) + DRAIN_ERROR.otherTraffic * otherPerMs,
+      link: { bytesPerMs: linkPerMs, otherShare: otherPerMs / linkPerMs },
     };
   }
 
   /** The rate at which it did receive the log. */
   throughputIn(window: Window): Rate {
     const bytesPerMs = countIn(window, `flushedBytes ${this.datacenter}`) / Math.max(1, sumOf(window, lengthMsOf));
-    return { bytesPerMs, errorBytesPerMs: DRAIN_ERROR.unlimited * bytesPerMs };
+    return { bytesPerMs, errorBytesPerMs: DRAIN_ERROR.unlimited * bytesPerMs, link: null };
   }
 
   /** The factor by which the message is larger on the network. A source can only send the skipped bytes that it has itself. */
@@ -171,7 +181,7 @@ export class FollowedReplica {
   }
 
   get #decisiveLagMs(): number {
-    return this.delayMs + this.#options.decisiveLagMs;
+    return this.delayMs + DECISIVE_LAG_MS;
   }
 
   get #link(): ReturnType<SamplingControls["linkSpeed"]> {

@@ -46,11 +46,27 @@ export const FAULT_SETTLE_MS = 7_000;
 export const FAULT_EFFECT_MS_MAX = 30_000;
 /** A region lease with less than this share of its duration left has missed two renewals, and may expire. */
 export const LEASE_LEFT_SHARE_MIN = 0.6;
+/** How long the queue of a CPU or a disk is given to drain after an overload, in simulated ms: 5 s of work, at 92% utilization. */
+export const DRAIN_MS_MAX = 60_000;
 /** How long a growing queue is simulated before time is skipped anyway. */
 export const STEADY_WAIT = { operations: 40_000, durationMsMin: 2_500, durationMsMax: 20_000 } as const;
 
 /** The steps in which a backlog is calculated across a gap. */
 export const GAP_STEPS = 64;
+export const QUEUE_MODEL = {
+  /** Another run lies between the least and the greatest result of this many with a probability of 95%. */
+  repetitions: 39,
+  /** A queue is modelled if it needs this long to forget its state, in ms. A window holds many independent states of a faster one. */
+  relaxationMsMin: 100,
+  /** The backlog is recorded this often, in ms, but at most this many times: enough for a p99.9, in a few MB and a few seconds of CPU time. */
+  stepMsMin: 250,
+  stepsMax: 5_000,
+  /** Up to this many jobs in a step are drawn one by one. A step with more has up to this many parts, to find its peak. */
+  exactJobsMax: 64,
+  partsMax: 8,
+  /** Timeouts change a backlog within a few seconds, so a bounded queue advances by at most this, in ms. */
+  boundedPartMsMax: 2_000,
+} as const;
 /** A replica is behind when its oldest missing entry has waited this much longer than the link's delay, in ms. */
 export const BEHIND_MS = 500;
 /** A replica that makes no progress is disconnected after this much silence, in ms: several idle heartbeats. */
@@ -64,6 +80,8 @@ export const PACED_BYTES_PER_MS_MIN = 50;
  * traffic on the link, and of a rate that no link limits.
  */
 export const DRAIN_ERROR = { link: 0.0005, headers: 0.1, otherTraffic: 0.1, unlimited: 0.2 } as const;
+/** The assumed error of the work for a CPU, which is measured, of that for a disk, and of the time that retries take. */
+export const MACHINE_ERROR = { cpu: 0.002, disk: 0.01, retries: 0.1 } as const;
 /** What a stored key takes beside its value, and a write beside its value until one was measured, in bytes. */
 export const OVERHEAD_BYTES = { row: 40, write: 120 } as const;
 

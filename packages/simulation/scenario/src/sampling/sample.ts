@@ -23,8 +23,6 @@ export interface Block extends Interval {
   readonly slowestMs: number;
   /** A queue of client operations was growing when time was skipped, so that its latencies and failures are lower bounds. */
   isOverloaded: boolean;
-  /** A replica served bounded reads that it might refuse at full size, because skipped time does not age it. */
-  isTooFresh?: boolean;
 }
 
 export type Window = readonly Block[];
@@ -154,27 +152,52 @@ export interface SampledProbe {
   readonly datacenter: string | undefined;
 }
 
+/** What is committed during one step. */
+export interface Growth {
+  readonly durationMs: number;
+  readonly bytes: number;
+  readonly errorBytes: number;
+  /** Of `bytes`, from random arrivals. */
+  readonly variance: number;
+  readonly entries: number;
+  readonly writes: number;
+}
+
 /** The log at full size at one time: at the end of a block, or of a step within a gap. Totals include abandoned entries. */
 export interface LogPoint {
   readonly atMs: number;
   readonly bytes: number;
   readonly entries: number;
   readonly writes: number;
+  readonly writtenBytesPerMs: number;
+  /** Since the previous point. If `isSteady`, it is what is expected in any run; if not, what happened in this one. */
+  readonly growth: Growth;
+  /** The time since the previous point was skipped, or has the conditions of the gap before it. */
+  readonly isSteady: boolean;
   /** In the order of the cluster's nodes. */
   readonly replicas: readonly ReplicaBacklog[];
 }
 
 export interface ReplicaBacklog {
-  /** The bytes of the log that the replica lacks, and their uncertainty. */
+  /** The bytes of the log that the replica lacks. */
   readonly bytes: number;
+  /** The most that it could receive since the previous point, and the error of that. Negative if it has lost its log. */
+  readonly capacityBytes: number;
   readonly errorBytes: number;
-  /** The rate at which it receives a backlog; 0 while it is disconnected. */
-  readonly bytesPerMs: number;
+  /** From the leader, on an empty link. */
+  readonly delayMs: number;
+  /** The simulated replica is behind or disconnected. */
+  readonly isLate: boolean;
   /** Whether skipped time has changed the backlog, so that the simulated replica's own lag is not the real one. */
   readonly isCalculated: boolean;
   readonly needsSnapshot: boolean;
-  /** Set while the link from this source is full. */
-  readonly limitedBy: DatacenterId | null;
+  /** Set if a link to it or to its relay limits `capacityBytes`: the link, its rate, and the share of it that other traffic takes. */
+  readonly limitedBy: {
+    readonly source: DatacenterId;
+    readonly target: DatacenterId;
+    readonly bytesPerMs: number;
+    readonly otherShare: number;
+  } | null;
   /** Both are null while it is down. */
   readonly role: string | null;
   readonly freshnessAgeMs: number | null;
@@ -188,5 +211,6 @@ export interface AbandonedLog {
   readonly toBytes: number;
   /** How much of it the simulated cluster does not know of. */
   readonly skippedBytes: number;
-  readonly errorBytes: number;
+  /** The position among the cluster's nodes of the replica whose log was kept; -1 if it is unknown. */
+  readonly keptReplica: number;
 }

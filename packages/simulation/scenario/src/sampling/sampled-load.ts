@@ -17,12 +17,14 @@ import { preloadShareOf } from "../schema/scale.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import { READ_KIND } from "../workload/consistency-schema.ts";
+import { sizesFrom } from "../workload/value-sizes.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
 import { Backlogs, type PlannedGap } from "./backlogs.ts";
 import { BlockRunner } from "./block-runner.ts";
 import { Demand } from "./demand.ts";
 import { KeyModel, workloadKeyOf } from "./key-model.ts";
 import {
+  DRAIN_MS_MAX,
   EXTRA_WINDOWS,
   FAULT_EFFECT_MS_MAX,
   FAULT_SETTLE_MS,
@@ -35,6 +37,7 @@ import {
   SPIKE_RATE_FACTOR,
 } from "./limits.ts";
 import { distanceBetween, findNearest, LoadLevels } from "./load-levels.ts";
+import { MachineDemand } from "./machine-demand.ts";
 import {
   type Block,
   clamp,
@@ -83,6 +86,7 @@ export class SampledLoad {
   readonly keys: KeyModel;
   readonly runner: BlockRunner;
   readonly backlogs: Backlogs;
+  readonly machines: MachineDemand;
   readonly #options: SampledLoadOptions;
   readonly #windows: WindowPlan;
   readonly #simulated: SimulatedLog;
@@ -98,6 +102,10 @@ export class SampledLoad {
   /** The conditions under which the windows of the current period were taken. */
   #period = { number: 0, phase: "", faults: 0, leader: "" };
   #faultAtMs = Number.NEGATIVE_INFINITY;
+  /** Until then, the cluster reacts to a fault. */
+  #disturbedUntilMs = 0;
+  /** The last time at which the load kept a CPU or a disk busy, by the simulated time. Null once their queues have drained. */
+  #busyAtMs: number | null = null;
   #leaseMs = 0;
   /** No window begins before this. */
   #settledAtMs: number;
@@ -122,6 +130,13 @@ export class SampledLoad {
     const samplesReads = scenario.sampling !== "preload_only";
     this.runner = new BlockRunner({ ...options, demand, samplesReads, random: this.#random.stream("reads") });
     this.backlogs = new Backlogs({ ...options, demand, keys, simulated: this.#simulated });
+    this.machines = new MachineDemand({
+      demand,
+      machine: cluster.topology.machine,
+      cpuBacklogMsMax: options.controls.cpuBacklogMsMax,
+      clients: options.drivers.map(({ name }) => name),
+      datacenters: cluster.nodes.map(({ datacenter }) => datacenter),
+    });
     this.#requireSize(this.#windows.faultOperations);
   }
 
@@ -141,6 +156,11 @@ export class SampledLoad {
     return this.#simulatedMs / (this.#simulatedMs + leftMs);
   }
 
+  /** Random numbers for the estimates, from the run's seed. */
+  randomFor(purpose: string): Prng {
+    return this.#random.stream(purpose);
+  }
+
   /** Ends when the last operation has. @throws KvorumError invalid_argument, invalid_config — the scenario cannot be sampled */
   async run(): Promise<void> {
     const { scenario, plan, controls, signal } = this.#options;
@@ -148,6 +168,8 @@ export class SampledLoad {
     controls.attach({
       weigh: (shipment) => this.backlogs.weigh(shipment, this.runner.counters),
       describeRead: (read) => this.#describeRead(read),
+      onServed: (request) => this.machines.count(request),
+      skippedAgeMsOf: (datacenter) => this.backlogs.skippedAgeMsOf(datacenter),
     });
     try {
       for (const phase of plan.phases) {
@@ -179,13 +201,18 @@ export class SampledLoad {
     this.#simulatedMs += lengthMsOf(block);
     this.#usedWindows[this.#stopReason] += lengthMsOf(block) / (windowMs + LEAD_IN_MS);
     this.blocks.push(block);
-    this.#markFullMachines(block, polled);
-    this.backlogs.observe(block, polled);
-    this.#requireSize(this.runner.operations.length);
     this.#detectDisturbance(phase, polled);
+    const isSettled = block.toMs > this.#disturbedUntilMs;
+    this.machines.observe(block, { isSettled, leader: polled.leader?.datacenter });
+    this.#markFullMachines(block, polled);
+    this.backlogs.observe(block, polled, this.gaps.at(-1)?.period === this.#period.number);
+    this.#requireSize(this.runner.operations.length);
+    const isDraining = this.#isDrainingIn(block);
+    // Clients retry what a full node rejects, and the reads that are not sampled do not. Outside faults, the queue model knows that.
+    block.isOverloaded =
+      this.#isOverloaded || (!isSettled && this.runner.hasSampledReads && this.#isMachineFullIn([block]));
     const hasWaited = block.fromMs >= this.#settledAtMs + steadyWaitMsMax;
-    const isUsable = block.fromMs >= this.#settledAtMs && (hasWaited || this.backlogs.isRepresentative);
-    block.isTooFresh = isUsable && this.backlogs.isAnyTooFreshIn([...this.#window, block]);
+    const isUsable = block.fromMs >= this.#settledAtMs && !isDraining && (hasWaited || this.backlogs.isRepresentative);
     this.#window = isUsable ? [...this.#window, block].filter((it) => it.toMs > block.toMs - windowMs) : [];
     if (
       sumOf(this.#window, lengthMsOf) < windowMs ||
@@ -201,13 +228,10 @@ export class SampledLoad {
       this.windows.push(this.#describe(window, phase, isQueueGrowing));
     }
     this.#isOverloaded &&= isQueueGrowing;
-    // A machine that is full without a recent fault will stay full. Simulating that is expensive, and would change no result.
-    const staysFull = this.#isMachineFullIn(window) && this.#nowMs - this.#faultAtMs > FAULT_EFFECT_MS_MAX;
     // A backlog ends up to two windows after a gap, and the next window must lie wholly after its end.
     const hasWaitedForWindow = block.fromMs >= this.#settledAtMs + steadyWaitMsMax + 3 * windowMs;
     if (
       (isQueueGrowing ? hasWaited : hasWaitedForWindow) ||
-      staysFull ||
       this.#isOverloaded ||
       !(isQueueGrowing || this.backlogs.isChangingIn(window))
     ) {
@@ -229,8 +253,18 @@ export class SampledLoad {
         block.counters.add(`${resource}Full ${datacenter}`, Number(isFull));
       }
     }
-    // Clients retry what a full node rejects, and the reads that are not sampled do not.
-    block.isOverloaded = this.#isOverloaded || (this.runner.hasSampledReads && this.#isMachineFullIn([block]));
+  }
+
+  /** Whether a simulated queue still holds the work of an overload that has ended, perhaps long ago in a gap. */
+  #isDrainingIn(block: Block): boolean {
+    if (this.machines.isAnyBusyIn(block)) {
+      this.#busyAtMs = this.#simulatedMs;
+      return false;
+    }
+    const isDraining =
+      this.#simulatedMs - (this.#busyAtMs ?? -Infinity) < DRAIN_MS_MAX && this.#isMachineFullIn([block]);
+    this.#busyAtMs = isDraining ? this.#busyAtMs : null;
+    return isDraining;
   }
 
   #isMachineFullIn(window: Window): boolean {
@@ -256,6 +290,7 @@ export class SampledLoad {
     const isDisturbed = isFault || (isRecent && (isExpiring || now.leader !== before.leader));
     // A lease that the fault keeps from being renewed must have had the time to show it.
     const settleMs = Math.max(FAULT_SETTLE_MS, isFault ? (1 - LEASE_LEFT_SHARE_MIN) * this.#leaseMs : 0);
+    this.#disturbedUntilMs = isDisturbed ? this.#nowMs + settleMs : this.#disturbedUntilMs;
     const isNew = isDisturbed || now.phase !== before.phase;
     if (isNew) {
       this.#settledAtMs = Math.max(this.#settledAtMs, isDisturbed ? this.#nowMs + settleMs : phase.fromMs + LEAD_IN_MS);
@@ -263,7 +298,7 @@ export class SampledLoad {
     this.#period = { ...now, number: before.number + Number(isNew) };
   }
 
-  /** Whether client operations pile up, in front of a machine or a link. */
+  /** Whether client operations pile up in a queue that the model does not have. */
   #isQueueGrowingIn(window: Window): boolean {
     const [first = 0, last = 0] = [window[0]?.inFlight, window.at(-1)?.inFlight];
     const isFailing = this.demand.activities.some(({ stream }) => countIn(window, `failed ${stream}`) > 0);
@@ -273,7 +308,8 @@ export class SampledLoad {
       .some(({ otherPerMs, linkPerMs }) => otherPerMs > SATURATION.fullShare * linkPerMs);
     // The number in flight in a steady state is about Poisson distributed.
     const isChanging = Math.abs(last - first) > 3 * Math.sqrt(first + last) + 1;
-    return isChanging || this.#isMachineFullIn(window) || (isLinkOverloaded && !isFailing);
+    const isUnexplained = (isChanging || this.#isMachineFullIn(window)) && this.#busyAtMs === null;
+    return isUnexplained || (isLinkOverloaded && !isFailing);
   }
 
   #skip(window: Window, phase: SampledPhase, isQueueGrowing: boolean): void {
@@ -312,7 +348,10 @@ export class SampledLoad {
   }
 
   #conditionsIn(window: Window, isQueueGrowing: boolean): Pick<Gap, "period" | "isDegraded"> {
-    return { period: this.#period.number, isDegraded: isQueueGrowing || this.backlogs.isAnyBehindIn(window) };
+    return {
+      period: this.#period.number,
+      isDegraded: isQueueGrowing || this.#busyAtMs !== null || this.backlogs.isAnyBehindIn(window),
+    };
   }
 
   /** Precondition: the window ends now. */
@@ -430,6 +469,11 @@ export class SampledLoad {
     window: Window,
     conditions: Pick<Gap, "period" | "isDegraded"> & { readonly isQueueGrowing: boolean },
   ): Success {
+    const writers = this.demand.writes.filter((writer) => writer.stream === stream);
+    // What a busy leader rejects changes with the load, so it is subtracted at each step of a gap.
+    if (this.#busyAtMs !== null && writers.every((writer) => this.machines.isServedAt(writer, this.#nowMs))) {
+      return { share: 1, error: 0 };
+    }
     const trialsIn = (blocks: Window): number =>
       conditions.isQueueGrowing
         ? countIn(blocks, `due ${stream}`)
@@ -450,14 +494,16 @@ export class SampledLoad {
       const part = parts[Math.max(0, countBefore(parts, ({ fromMs }) => fromMs <= interval.fromMs) - 1)];
       const { successes, writeCost: cost } = mustExist(part, "a part of the gap").window;
       const probes = isCommitting ? this.demand.probeWritesIn(interval) : 0;
+      const admittedShare = this.machines.admittedShareIn(interval);
       const growth = { writes: probes, bytes: probes * cost.overheadBytes, errorBytes: 0, variance: 0 };
       for (const { countIn: dueIn, stream, valueBytes, workload } of this.demand.writes) {
         const { share, error } = mustExist(successes.get(stream), "a writer's success");
-        const [due, sizeBytes] = [dueIn(interval), valueBytes + cost.overheadBytes];
+        const [due, sizeBytes] = [admittedShare * dueIn(interval), valueBytes + cost.overheadBytes];
+        const { min, max } = sizesFrom(valueBytes && workload.valueSizeBytes);
         growth.writes += share * due;
         growth.bytes += share * due * sizeBytes;
         growth.errorBytes += due * (share * cost.errorBytes + error * sizeBytes);
-        growth.variance += workload.arrivals === "fixed" ? 0 : share * due * sizeBytes ** 2;
+        growth.variance += share * due * ((workload.arrivals === "fixed" ? 0 : sizeBytes ** 2) + (max - min) ** 2 / 12);
       }
       return { ...growth, durationMs: lengthMsOf(interval), entries: growth.writes * cost.entries };
     };

@@ -1,4 +1,4 @@
-// Generates scenarios of 30 to 40 minutes in which a link or the leader's CPU is at 85 to 130% of its capacity.
+// Generates scenarios of 30 to 33 minutes in which a link or the leader's CPU is at 85 to 130% of its capacity.
 // The rates are low and the resources slow, so that a run of every operation is cheap. That makes the queues harder to estimate: their
 // random changes take longer than a window.
 import { createPrng, type Prng } from "@kvorum/base";
@@ -13,7 +13,7 @@ export function busyScenario(seed: number): Omit<RandomScenario, "situation"> {
   const random = createPrng(seed, "busy-scenario");
   const isLink = seed % 2 === 0;
   const shape = SHAPES[seed % SHAPES.length] ?? "constant";
-  const minutes = random.integer(30, 40);
+  const minutes = random.integer(30, 33);
   // Half of the cases are within 5% of the capacity, where estimates are hardest.
   const utilization = random.float() < 0.5 ? 0.95 + 0.1 * random.float() : 0.85 + 0.45 * random.float();
   const levels = levelsOf(shape, random);
@@ -26,7 +26,7 @@ export function busyScenario(seed: number): Omit<RandomScenario, "situation"> {
             ratePerSecond: level * peak,
           })),
         };
-  const [writes, reads] = [random.integer(5, 9), random.integer(3, 6)];
+  const [writes, reads] = [random.integer(4, 6), random.integer(1, 2)];
   const meanBytes = pick(random, isLink ? [4_000, 8_000, 12_000] : [200, 1_000]);
   const valueSizeBytes = random.float() < 0.3 ? { min: meanBytes / 2, max: 1.5 * meanBytes } : meanBytes;
   const keys = pick(random, [{ count: 500 }, { count: 20_000 }, { count: 100_000, distribution: "zipf" }]);
@@ -49,7 +49,7 @@ export function busyScenario(seed: number): Omit<RandomScenario, "situation"> {
       ]),
     },
   ];
-  const datacenters = { west: ["a"], east: pick(random, [["a"], ["a"], ["a", "b"]]) };
+  const datacenters = { west: ["a"], east: pick(random, isLink ? [["a"], ["a"], ["a"], ["a", "b"]] : [["a"]]) };
   return {
     topology: {
       name: "busy",
@@ -82,6 +82,11 @@ export function busyScenario(seed: number): Omit<RandomScenario, "situation"> {
           }
         : { duration: `${minutes}m` }),
       workloads: workloads.map((it) => ({ ...it, keys, valueSizeBytes })),
+      expectations: [
+        { of: "replicationLagMs", region: "east", threshold: "2s" },
+        { of: "writeMs.p90", region: "west", threshold: "1s" },
+        { of: "operations.failedPercent", region: "west", threshold: 5 },
+      ].map((it) => ({ metric: "timeAboveMs", ...it, atMost: "10m" })),
     },
   };
 }

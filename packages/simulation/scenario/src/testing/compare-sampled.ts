@@ -15,7 +15,8 @@ import {
 } from "../report/metrics.ts";
 import { outcomeOf, type Report } from "../report/report.ts";
 import { exactly, rangeOf, total } from "../report/uncertainty.ts";
-import { randomScenario } from "./random-scenario.ts";
+import { busyScenario } from "./busy-scenario.ts";
+import { type RandomScenario, randomScenario } from "./random-scenario.ts";
 import { runText } from "./run-text.ts";
 
 export interface ComparedValue {
@@ -30,10 +31,21 @@ export interface ComparedValue {
   readonly isWronglyPassed: boolean;
 }
 
-export async function runBothWays(seed: number): Promise<readonly ComparedValue[]> {
-  const { fields, topology } = randomScenario(seed);
-  const run = (scale: number): Promise<Report> => runText(JSON.stringify({ ...fields, scale }), topology);
-  return compareSampled(await run(4), await run(1)).map((value) => ({ ...value, text: `seed ${seed}: ${value.text}` }));
+export function runBothWays(seed: number): Promise<readonly ComparedValue[]> {
+  return compareScenario(randomScenario(seed), { seed, scale: 4 });
+}
+
+/** The same for a long scenario near a capacity. Its scale gives the smallest sample, which is 15% of the time. */
+export function runBusyBothWays(seed: number): Promise<readonly ComparedValue[]> {
+  return compareScenario(busyScenario(seed), { seed, scale: 20 });
+}
+
+async function compareScenario(
+  { fields, topology }: Omit<RandomScenario, "situation">,
+  { seed, scale }: Record<"seed" | "scale", number>,
+): Promise<readonly ComparedValue[]> {
+  const run = (at: number): Promise<Report> => runText(JSON.stringify({ ...fields, scale: at }), topology);
+  return compareSampled(await run(scale), await run(1)).map((it) => ({ ...it, text: `seed ${seed}: ${it.text}` }));
 }
 
 /** Leaves out the numbers that are zero in both runs, which would agree trivially. */
@@ -121,6 +133,7 @@ function subjectsOf({
 function otherNumbersOf(report: Report): ReadonlyMap<string, Bounds> {
   const { machines = [], quorumMs, failovers, regions, links } = report;
   return new Map<string, Bounds>([
+    ...(report.timesAbove ?? []).map((it) => [`timeAboveMs.${it.of}`, rangeOf(it, "timeMs", it.timeMs)] as const),
     ...regions.flatMap(({ region }) => {
       const isHere = (datacenter: string): boolean => datacenter.startsWith(region);
       const percentOf = (resource: string): Bounds =>

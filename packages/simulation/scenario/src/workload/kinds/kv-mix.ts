@@ -40,6 +40,18 @@ export const ACTION_KIND = {
   list: "list",
 } as const satisfies Record<KvAction, OperationKind>;
 
+/** The count of a workload that each action's successes add to. */
+export const COUNT_OF = {
+  write: "writes",
+  delete: "deletes",
+  readModifyWrite: "transactions",
+  strongRead: "reads",
+  sessionRead: "reads",
+  boundedRead: "reads",
+  eventualRead: "reads",
+  list: "pages",
+} as const satisfies Record<KvAction, string>;
+
 const YCSB = ["a", "b", "c", "d", "e", "f"] as const;
 
 export const ycsbSchema = z
