@@ -305,12 +305,12 @@ test("sampling: a short spike gets short windows, and its stale reads are not sp
     ([at, ratePerSecond]) => ({ at, ratePerSecond }),
   );
   const workloads = [
-    { ...READS, ratePerSecond: 5, keys },
+    { ...READS, ratePerSecond: 50, keys },
     { clientRegion: "west", ramp, mix: { write: 100 }, keys },
   ];
   const { regions, checks } = await runText(textOf({ duration: "24h", workloads }), FAST);
   // 39% of the reads of 240 s, 21% of those of the two slopes, and 0.1% of the rest.
-  expectWithinATenth(east(regions).staleReads.stale, 472 + 128 + 430);
+  expectWithinATenth(east(regions).staleReads.stale, 4_720 + 1_280 + 4_300);
   // The spike alone has 150,000 writes.
   expect(Number(/(\d+) acknowledged/.exec(checks[0]?.detail ?? "")?.[1])).toBeLessThan(50_000);
 });

@@ -12,11 +12,12 @@ function levelsOf(rate: Omit<ArrivalRate, "arrivals">, durationMs: number, parts
   return { peaksMs: levels.peaksMs, parts: levels.partsIn({ fromMs: 0, toMs: durationMs }) };
 }
 
-test("load levels: each row of a file is one part, and the peak is the middle of the highest", () => {
+test("load levels: each row of a file is one part, and the highest gets windows for its share of the traffic", () => {
   const read = { points: POINTS, heading: "", startsAt: "", stepMs: 60_000, missingPoints: 0 };
   const { parts, peaksMs } = levelsOf({ ramp: { file: "f.csv", per: 1_000, multiplier: 1, read } }, 180_000);
   expect(parts.map(({ load }) => load)).toEqual([[0.25], [1], [0.5]]);
-  expect(peaksMs).toEqual([90_000]);
+  // It has four sevenths of the traffic, and so seven of twelve windows.
+  expect(peaksMs.map((atMs) => Math.floor(atMs / 60_000))).toEqual(Array(7).fill(1));
 });
 
 test("load levels: the peak of an interpolated ramp is its highest point", () => {

@@ -2,14 +2,14 @@
 // however often its ramps return to that level.
 import type { Prng } from "@kvorum/base";
 import { type ArrivalRate, expectedArrivals, type LoadPhase, RateCurve } from "../workload/arrivals.ts";
-import { LOAD_PARTS } from "./limits.ts";
+import { LOAD_PARTS, WINDOWS_AT_CONSTANT_RATE } from "./limits.ts";
 import { type Interval, type Load, type LoadPart, lengthMsOf, overlapping } from "./sample.ts";
 
 /** Loads are rounded to this many steps, so that rounding errors do not make equal rates differ. */
 const LOAD_STEPS = 10_000;
 
 export class LoadLevels {
-  /** When each ramp first reaches its peak. */
+  /** The times that need a window because a ramp is at its first peak. */
   readonly peaksMs: readonly number[];
   /** Of the workloads whose rate changes during the phase. */
   readonly #ramps: readonly { readonly curve: RateCurve; readonly peakPerMs: number }[];
@@ -32,18 +32,14 @@ export class LoadLevels {
     // Longer parts contain several bends. Their random lengths keep them from falling into step with a repeated ramp.
     const randomMs = (): number => ((0.5 + random.float()) * phase.durationMs) / partsMax;
     this.#parts = exact.at(-1)?.toMs === whole.toMs ? exact : this.#divide(whole, randomMs, Infinity);
-    // A peak is the middle of a part with a constant rate, or else the bend between two parts.
-    const moments = [
-      ...this.#parts.map(({ fromMs, toMs, load }) => ({ atMs: (fromMs + toMs) / 2, load })),
-      ...this.#parts.map(({ fromMs }) => ({ atMs: fromMs, load: this.#loadAt(fromMs) })),
-    ];
-    this.peaksMs = this.#ramps.map(
-      (_, i) => moments.reduce((peak, it) => ((it.load[i] ?? 0) > (peak.load[i] ?? 0) ? it : peak)).atMs,
-    );
-  }
-
-  get isConstant(): boolean {
-    return this.#ramps.length === 0;
+    // A peak is a part with a constant rate, or else the bend between two parts.
+    const bends = this.#parts.map(({ fromMs }) => ({ fromMs, toMs: fromMs, load: this.#loadAt(fromMs) }));
+    this.peaksMs = this.#ramps.flatMap(({ curve }, i) => {
+      const peak = [...this.#parts, ...bends].reduce((a, b) => ((b.load[i] ?? 0) > (a.load[i] ?? 0) ? b : a));
+      // A spike can have much of the traffic in little of the time, so its windows are in proportion to its traffic.
+      const count = Math.max(1, Math.round((WINDOWS_AT_CONSTANT_RATE * curve.countIn(peak)) / curve.countIn(whole)));
+      return Array.from({ length: count }, (_, n) => peak.fromMs + ((n + 0.5) / count) * lengthMsOf(peak));
+    });
   }
 
   /** The mean load. */
