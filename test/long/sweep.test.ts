@@ -84,7 +84,7 @@ expectations: [{ metric: timeAboveMs, of: replicationLagMs, region: east, thresh
     "1..1",
   );
   // At 3.2 times, the peak sends 16 writes a second. Lag passes 1 s after 2.6 s. The 31 writes that wait at its end drain at 6.7 a
-  // second, so a write waits under 1 s again after 3.2 s, and is applied 1 s later: 6.6 s in all. At 3.6 times, it is 8.5 s.
+  // second, so a write waits under 1 s again after 3.2 s, and is applied 1 s later: 6.6 s in all. At 3.6 times, it is 8.7 s.
   const [, multiplier] =
     /The objective survives ([\d.]+) times the traffic in the file, which is \d+% growth/.exec(stdout) ?? [];
   expect(Number(multiplier)).toSatisfy((it: number) => it > 3.2 && it < 3.6);

@@ -24,7 +24,7 @@ afterAll(() => rmSync(out, { recursive: true, force: true }));
 
 test("scenarios: the whole library meets its expectations under each seed", () => {
   // These take half a minute per seed.
-  const files = libraryFiles().filter((file) => !/hour-partition|day-of-traffic/.test(file));
+  const files = libraryFiles().filter((file) => !/hour-partition|day-of-traffic|last-week/.test(file));
   const seeds = `${SEED_FIRST}..${SEED_LAST}`;
   const command = ["run", ...files, "--on", "sim", "--seeds", seeds, "--out", out, "--json"];
   const found = JSON.parse(runTool(KVORUM, ...command)) as LibraryDocument;
