@@ -3,7 +3,7 @@
 # Replays a week of traffic from a file at twice its volume, against an objective for replication lag.
 #
 # last-week.csv is generated, not measured: writes per five minutes on a daily curve with noise, a spike on Tuesday evening and a sale
-# on Thursday. The link takes 1 MB/s, or about 243 writes of 4 kB a second, which only those two exceed. The run is sampled.
+# on Thursday. The link takes 1 MB/s, or about 242 writes of 4 kB a second, which only those two exceed. The run is sampled.
 #       kvorum run last-week --on sim
 name: last-week
 title: Last week's traffic, doubled

@@ -87,6 +87,8 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
     setup: NOTES,
     rules: [
       { command: "--calibrate", skip: "docs/reference/fidelity.md has the same command" },
+      { command: "sweep last-week", skip: "it runs a week ten times; test/long/sweep.test.ts searches a short curve" },
+      { command: "run last-week", skip: "test/simulation/scenarios.test.ts runs this scenario" },
       // With three seeds per point, the sweeps take six minutes of CPU time.
       { command: "kvorum sweep", replace: ["sweep", "sweep --seeds 1..1"] },
       { command: "kvorum dev", after: "curl -fsS http://127.0.0.1:8000/notes" },

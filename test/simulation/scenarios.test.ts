@@ -30,6 +30,10 @@ for (const [position, path] of libraryFiles().entries()) {
     });
     expect(report.checks.filter((check) => !check.ok || (scale > 1 && check.notJudged))).toEqual([]);
     expect(isReportOk(report)).toBe(true);
+    // The backlog of last-week.csv's counts beyond the link's capacity lasts 77 minutes.
+    for (const { timeMs } of scenario.name === "last-week" ? (report.timesAbove ?? []) : []) {
+      expect(Math.abs(timeMs / 60_000 - 77)).toBeLessThan(8);
+    }
     expect(compareEpisodes(report)).toEqual([]);
     const lines = formatReportTable(report, { color: false, width: 100, details: false }).split("\n");
     expect(lines.length + LINES_AFTER_TABLE).toBeLessThanOrEqual(scenario.name === "replication-lag" ? 30 : 40);
