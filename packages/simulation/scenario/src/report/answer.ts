@@ -91,7 +91,7 @@ function timeAboveParagraph(row: TimeAboveRow, report: Report): Paragraph {
   const howLong =
     time.low === 0 && time.high >= totalMs
       ? "an unknown time"
-      : `${formatRange(time, formatTimeAbove)} of ${formatExactMs(totalMs)}`;
+      : `${formatRange(time, formatTimeAbove)} in ${formatExactMs(totalMs)}`;
   const [longest] = longestPeriods;
   const count = `${report.scale === undefined ? "" : "about "}${formatCount(periodCount, "period")}, the longest`;
   const sentences = [

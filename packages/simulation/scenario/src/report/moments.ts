@@ -25,6 +25,8 @@ const DAY_MS = 86_400_000;
 const DATE_STEPS_MS = [1, 5, 15, 60, 300, 900, 3_600, 10_800, 21_600, 43_200].map((seconds) => 1_000 * seconds);
 /** Labels that fit side by side. */
 const DATE_TICKS_MAX = 6;
+/** Beyond this share of the axis, a label is moved to the left, where it would overlap the previous one. */
+const LABELLED_SHARE = 0.88;
 
 /** For the axis of a chart: midnight shows the date, and other ticks the time. Undefined without a file. */
 export function dateTicksOf(report: Dated, endMs: number): TimeChartOptions["ticks"] {
@@ -34,7 +36,7 @@ export function dateTicksOf(report: Dated, endMs: number): TimeChartOptions["tic
   }
   const stepMs = DATE_STEPS_MS.find((it) => endMs / it <= DATE_TICKS_MAX) ?? DAY_MS;
   const firstMs = Math.ceil(startMs / stepMs) * stepMs - startMs;
-  return Array.from({ length: Math.ceil((endMs - firstMs) / stepMs) }, (_, i) => {
+  return Array.from({ length: Math.ceil((LABELLED_SHARE * endMs - firstMs) / stepMs) }, (_, i) => {
     const atMs = firstMs + i * stepMs;
     const [, day, month, , clock = ""] = new Date(startMs + atMs).toUTCString().split(" ");
     return [atMs, clock === "00:00:00" ? `${Number(day)} ${month}` : clock.slice(0, stepMs < 60_000 ? 8 : 5)];
