@@ -197,7 +197,9 @@ function largestRiseOf(steps: readonly LinkStep[], repetition: number): Rise | n
       lowest = { step, bytes: troughBytes };
     }
     limitedAtMs = toMs;
-    const bytes = (step.peaks[repetition] ?? 0) - lowest.bytes;
+    // Within one step, the peak may come before the trough, as while a backlog drains.
+    const fromBytes = lowest.step === step ? (step.backlogs[repetition] ?? 0) : lowest.bytes;
+    const bytes = (step.peaks[repetition] ?? 0) - fromBytes;
     const [durationMs, bytesPerMs] = [toMs - lowest.step.fromMs, load.state.limitedBy?.bytesPerMs ?? 0];
     const entriesMin = durationMs >= SATURATION.longMs ? SATURATION.longRiseEntriesMin : SATURATION.riseEntriesMin;
     if (bytes > Math.max(SATURATION.riseMsMin * bytesPerMs, entriesMin * entryBytesOf(load), largest?.bytes ?? 0)) {
