@@ -26,6 +26,8 @@ export interface PopulationSource<S extends Sample> {
   /** @param nextMs set if the samples stand for skipped time; each call gives another time in it, distributed as its traffic is */
   readonly samplesOf: (block: Block, nextMs: (() => number) | null) => readonly S[];
   readonly modelled?: Modelled<S>;
+  /** Whether the samples for this skipped time are calculated from `nextMs`. Two windows then differ by their times, not by an error. */
+  readonly isCalculatedIn?: (skipped: Interval) => boolean;
 }
 
 /** The time for which a model gives the samples instead of the windows. */
@@ -374,7 +376,7 @@ function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSou
         assign(far, farShare);
         const [a, b] = (near[0]?.fromMs ?? 0) < (far[0]?.fromMs ?? 0) ? [near, far] : [far, near];
         const ofPairs = entryOf(errorTraffic, a, () => new Map<Window, number>());
-        ofPairs.set(b, (ofPairs.get(b) ?? 0) + errorShare * traffic);
+        ofPairs.set(b, (ofPairs.get(b) ?? 0) + (source.isCalculatedIn?.(part) ? 0 : errorShare * traffic));
         continue;
       }
       const candidates = [near, farShare > 0 ? far : near, part.fallback];

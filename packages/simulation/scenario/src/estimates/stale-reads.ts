@@ -162,12 +162,14 @@ export class StaleReads {
         Math.min(MISSED_EVENTS_MAX / simulatedMs, sumOf(intervals, writer.countIn) / sumOf(intervals, lengthMsOf)),
       ]),
     );
+    const replicas = this.#run.replicasIn(region);
     const delaysMs = this.#run.load.backlogs.replicas.map(({ delayMs }) => delayMs);
     const unseenOf = ({ writers, replica }: ObservedRead): number =>
       2 * (delaysMs[replica] ?? 0) * sumOf(writers, ({ writer, share }) => share * (unseenPerMs.get(writer) ?? 0));
     return {
       trafficOf: ({ counters }) => sumOf(streams, (stream) => counters.get(`due ${stream}`)),
       trafficIn: (skipped) => sumOf(streams, (stream) => this.#run.load.demand.countOf(stream, skipped)),
+      isCalculatedIn: (skipped) => replicas.some((replica) => this.#run.curves.isCalculatedIn(replica, skipped)),
       samplesOf: (block, nextMs) => {
         const [ofRead = 1, ofList = 1] = streams.map((stream) => weightOf(block, stream));
         return this.#inBlock(block)
