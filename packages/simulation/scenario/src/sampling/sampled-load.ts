@@ -1,6 +1,5 @@
-// The load of a sampled run. It simulates block after block, and skips ahead whenever the last blocks show a steady state. It stops in
-// time to simulate every fault, every change of phase, each level of load once, and the beginning and the end of the first backlogs.
-import { countBefore, createPrng, KvorumError, mustExist, type Prng, sumOf } from "@kvorum/base";
+// The load of a sampled run. It simulates block after block, and skips ahead whenever the last blocks show a steady state.
+import { createPrng, KvorumError, type Prng, sumOf } from "@kvorum/base";
 import {
   type Cluster,
   ClusterPoller,
@@ -8,7 +7,7 @@ import {
   type SampledRead,
   type SamplingControls,
 } from "@kvorum/cluster";
-import { MACHINE_SATURATION, OPERATION_TIMEOUT_MS, SATURATION, UNSCALED } from "../limits.ts";
+import { MACHINE_SATURATION, SATURATION, UNSCALED } from "../limits.ts";
 import type { JournalReader } from "../measurements/journal-reader.ts";
 import { canSaturate } from "../measurements/machine-usage.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
@@ -17,34 +16,29 @@ import { preloadShareOf } from "../schema/scale.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import { READ_KIND } from "../workload/consistency-schema.ts";
-import { sizesFrom } from "../workload/value-sizes.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
-import { Backlogs, type PlannedGap } from "./backlogs.ts";
+import { Backlogs } from "./backlogs.ts";
 import { BlockRunner } from "./block-runner.ts";
 import { Demand } from "./demand.ts";
+import { GapPlanner, type SampledPhase } from "./gap-planner.ts";
 import { KeyModel, workloadKeyOf } from "./key-model.ts";
 import {
   DRAIN_MS_MAX,
-  EXTRA_WINDOWS,
   FAULT_EFFECT_MS_MAX,
   FAULT_SETTLE_MS,
-  GAP_STEPS,
   LEAD_IN_MS,
   LEASE_LEFT_SHARE_MIN,
-  LOAD_DISTANCE_MAX,
   LOAD_PARTS,
   OVERHEAD_BYTES,
   SPIKE_RATE_FACTOR,
 } from "./limits.ts";
-import { distanceBetween, findNearest, LoadLevels } from "./load-levels.ts";
+import { LoadLevels } from "./load-levels.ts";
 import { MachineDemand } from "./machine-demand.ts";
 import {
   type Block,
   clamp,
   countIn,
   type Gap,
-  type GapPart,
-  type Interval,
   lengthMsOf,
   type SteadyWindow,
   type Stream,
@@ -70,13 +64,6 @@ interface SampledLoadOptions {
   readonly signal: AbortSignal;
 }
 
-interface SampledPhase extends PlacedPhase {
-  readonly levels: LoadLevels;
-}
-
-/** Why a gap ends: for a new level of load, for a change of a backlog, or as planned. */
-type StopReason = keyof typeof EXTRA_WINDOWS | "schedule";
-
 export class SampledLoad {
   readonly blocks: Block[] = [];
   readonly gaps: Gap[] = [];
@@ -89,6 +76,7 @@ export class SampledLoad {
   readonly machines: MachineDemand;
   readonly #options: SampledLoadOptions;
   readonly #windows: WindowPlan;
+  readonly #planner: GapPlanner;
   readonly #simulated: SimulatedLog;
   readonly #poller: ClusterPoller;
   readonly #random: Prng;
@@ -96,9 +84,6 @@ export class SampledLoad {
   #size: WindowSize;
   #nowMs = 0;
   #simulatedMs = 0;
-  #stopReason: StopReason = "schedule";
-  /** The time that was simulated for each reason, counted in windows with their lead-in. */
-  readonly #usedWindows: Record<StopReason, number> = { load: 0, backlog: 0, schedule: 0 };
   /** The conditions under which the windows of the current period were taken. */
   #period = { number: 0, phase: "", faults: 0, leader: "" };
   #faultAtMs = Number.NEGATIVE_INFINITY;
@@ -137,6 +122,8 @@ export class SampledLoad {
       clients: options.drivers.map(({ name }) => name),
       datacenters: cluster.nodes.map(({ datacenter }) => datacenter),
     });
+    const { backlogs, machines } = this;
+    this.#planner = new GapPlanner({ ...options, demand, backlogs, machines, gapMsMax: this.#windows.gapMsMax });
     this.#requireSize(this.#windows.faultOperations);
   }
 
@@ -199,7 +186,7 @@ export class SampledLoad {
     const polled = await this.#poller.poll();
     this.#nowMs = block.toMs;
     this.#simulatedMs += lengthMsOf(block);
-    this.#usedWindows[this.#stopReason] += lengthMsOf(block) / (windowMs + LEAD_IN_MS);
+    this.#planner.countSimulated(block, this.#size);
     this.blocks.push(block);
     this.#detectDisturbance(phase, polled);
     const isSettled = block.toMs > this.#disturbedUntilMs;
@@ -316,9 +303,14 @@ export class SampledLoad {
     const conditions = this.#conditionsIn(window, isQueueGrowing);
     const steady = this.#describe(window, phase, isQueueGrowing);
     const earlier = this.windows.filter(({ toMs }) => toMs <= steady.fromMs);
-    const gap = this.#planGap([...earlier, steady], phase);
+    const gap = this.#planner.plan([...earlier, steady], {
+      phase,
+      size: this.#size,
+      leadInMs: this.#leadInMsAfter(window),
+      isCommitting: this.#isCommitting,
+    });
     // A steep ramp is simulated without gaps. Its windows are kept too, so that its repetitions can be skipped.
-    const isOnRamp = this.#stopReason === "load" && earlier.length === this.windows.length;
+    const isOnRamp = this.#planner.endsForLoad && earlier.length === this.windows.length;
     if (gap === null && !isOnRamp) {
       return;
     }
@@ -377,89 +369,6 @@ export class SampledLoad {
       : 0;
   }
 
-  /**
-   * Null if the next window is due so soon that skipping would save little.
-   * @param windows those of the run so far; the last one ends now
-   */
-  #planGap(windows: readonly SteadyWindow[], phase: SampledPhase): PlannedGap | null {
-    const latest = mustExist(windows.at(-1), "a window");
-    const window = latest.blocks;
-    const { timeline } = this.#options;
-    const { blockMs, windowMs } = this.#size;
-    const { gapMsMax } = this.#windows;
-    const fromMs = this.#nowMs;
-    const cycleMs = this.#leadInMsAfter(window) + blockMs + windowMs;
-    // The operations and entries of the last window before a fault must be complete when it is injected.
-    const slowestMs = Math.max(
-      ...window.map((block) => block.slowestMs),
-      ...this.backlogs.replicas.map((it) => it.delayMs),
-    );
-    const guardMs = LEAD_IN_MS + Math.min(slowestMs, 2 * OPERATION_TIMEOUT_MS);
-    const endMs = Math.min(phase.fromMs + phase.durationMs, timeline.nextDueMs - guardMs) - cycleMs;
-    this.#stopReason = "schedule";
-    if (gapMsMax === 0 || endMs - fromMs < cycleMs || (timeline.awaitsBacklog && this.backlogs.isAnyBehindIn(window))) {
-      return null;
-    }
-    // The time until then is divided into equal gaps, with a window after each.
-    const leftMs = endMs - fromMs + cycleMs;
-    const equalMs = leftMs / Math.ceil(leftMs / (gapMsMax + cycleMs)) - cycleMs;
-    const ofPeriod = windows.filter(({ period }) => period === latest.period);
-    const gapUntil = (toMs: number): PlannedGap => {
-      const parts = phase.levels
-        .partsIn({ fromMs, toMs })
-        .map((part) => ({ ...part, window: findNearest(ofPeriod, part.load) ?? latest }));
-      return { fromMs, toMs, window, parts, growthIn: this.#growthIn(parts) };
-    };
-    const scheduledMs = fromMs + equalMs;
-    const loadMs = Math.min(scheduledMs, this.#findNewLoadMs(gapUntil(scheduledMs), phase.levels, cycleMs));
-    const toMs = this.#usedShareFor("backlog") < 1 ? this.#findBacklogChangeMs(loadMs, gapUntil, cycleMs) : loadMs;
-    this.#stopReason = toMs < loadMs ? "backlog" : toMs < scheduledMs ? "load" : "schedule";
-    return toMs - fromMs < Math.min(windowMs, equalMs) || equalMs < blockMs ? null : gapUntil(Math.floor(toMs));
-  }
-
-  /** The share of the extra windows for this reason that were simulated. It can exceed 1. */
-  #usedShareFor(reason: keyof typeof EXTRA_WINDOWS): number {
-    const { perRun, perPeriod } = EXTRA_WINDOWS[reason];
-    return this.#usedWindows[reason] / (perRun + perPeriod * this.#period.number);
-  }
-
-  /** When the gap must end for a window at the peak of a ramp, or at a load that is far from those of all windows. */
-  #findNewLoadMs({ fromMs, parts }: PlannedGap, levels: LoadLevels, cycleMs: number): number {
-    // Several independent ramps have more combinations of rates than a run can simulate, so their levels become wider.
-    const distanceMax = LOAD_DISTANCE_MAX * Math.max(1, this.#usedShareFor("load")) ** 3;
-    const part = parts.find(({ load, window }) => distanceBetween(load, window.load) > distanceMax);
-    const atMs = Math.min(
-      part === undefined ? Infinity : (part.fromMs + part.toMs) / 2,
-      ...levels.peaksMs.filter((peakMs) => peakMs > fromMs),
-    );
-    if (atMs === Infinity) {
-      return Infinity;
-    }
-    // A window is centred on that time, unless it would then reach into a spike.
-    const [before = 0, after = 0] = [atMs - cycleMs / 2, atMs].map((ms) =>
-      simulatedRateIn(this.demand, { fromMs: ms, toMs: ms + cycleMs / 2 }),
-    );
-    return atMs - (after > SPIKE_RATE_FACTOR * before ? cycleMs : cycleMs / 2);
-  }
-
-  /** When the gap must end for a window at the beginning or the end of a backlog; at the latest at `latestMs`. */
-  #findBacklogChangeMs(latestMs: number, gapUntil: (toMs: number) => PlannedGap, cycleMs: number): number {
-    const fromMs = this.#nowMs;
-    let toMs = latestMs;
-    while (toMs - fromMs >= this.#size.windowMs) {
-      const change = this.backlogs.findChange(gapUntil(toMs));
-      if (change === null) {
-        break;
-      }
-      // A change in the first steps is located again, with shorter steps.
-      if (change.fromMs - fromMs >= (GAP_STEPS / 4) * lengthMsOf(change)) {
-        return change.fromMs - (change.isCatchUp ? 2 * cycleMs : 0);
-      }
-      toMs = change.toMs + lengthMsOf(change);
-    }
-    return toMs;
-  }
-
   get #isCommitting(): boolean {
     return this.backlogs.replicas.some(({ status }) => status?.role === "leader" && status.lease?.held !== false);
   }
@@ -485,28 +394,6 @@ export class SampledLoad {
     }
     const share = Math.min(1, countIn(sample, `succeeded ${stream}`) / trials);
     return { share, error: Math.sqrt((share * (1 - share)) / trials) };
-  }
-
-  /** What is committed if writes succeed and take space as in the window with the nearest load. */
-  #growthIn(parts: readonly GapPart[]): PlannedGap["growthIn"] {
-    const isCommitting = this.#isCommitting;
-    return (interval: Interval) => {
-      const part = parts[Math.max(0, countBefore(parts, ({ fromMs }) => fromMs <= interval.fromMs) - 1)];
-      const { successes, writeCost: cost } = mustExist(part, "a part of the gap").window;
-      const probes = isCommitting ? this.demand.probeWritesIn(interval) : 0;
-      const admittedShare = this.machines.admittedShareIn(interval);
-      const growth = { writes: probes, bytes: probes * cost.overheadBytes, errorBytes: 0, variance: 0 };
-      for (const { countIn: dueIn, stream, valueBytes, workload } of this.demand.writes) {
-        const { share, error } = mustExist(successes.get(stream), "a writer's success");
-        const [due, sizeBytes] = [admittedShare * dueIn(interval), valueBytes + cost.overheadBytes];
-        const { min, max } = sizesFrom(valueBytes && workload.valueSizeBytes);
-        growth.writes += share * due;
-        growth.bytes += share * due * sizeBytes;
-        growth.errorBytes += due * (share * cost.errorBytes + error * sizeBytes);
-        growth.variance += share * due * ((workload.arrivals === "fixed" ? 0 : sizeBytes ** 2) + (max - min) ** 2 / 12);
-      }
-      return { ...growth, durationMs: lengthMsOf(interval), entries: growth.writes * cost.entries };
-    };
   }
 
   /** A response has the size that it would have if all keys had been written. */
