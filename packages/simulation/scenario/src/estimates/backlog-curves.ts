@@ -20,7 +20,7 @@ type Total = "bytes" | "entries" | "writes";
 export type Backlog = Readonly<Record<Total | "ageMs", Estimate>>;
 
 /** The log's way to one replica between two points. Work is in bytes. */
-export interface LinkLoad extends QueueLoad {
+interface LinkLoad extends QueueLoad {
   /** At its end. */
   readonly state: ReplicaBacklog;
   readonly entries: number;

@@ -35,7 +35,7 @@ interface QueuedRun {
 type Outcome = Pick<SampledOperation, "durationMs" | "code">;
 
 /** Draws what happens to an operation of one activity at one time. */
-export type DrawOperation = (repetition: number, random: Prng, isAtPeak?: boolean) => Passage;
+type DrawOperation = (repetition: number, random: Prng, isAtPeak?: boolean) => Passage;
 
 /** The simulated operations of an activity, by the conditions that they met. */
 interface Observed {
