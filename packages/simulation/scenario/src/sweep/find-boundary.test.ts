@@ -83,6 +83,12 @@ test("findBoundary: a prediction hides no boundary below saturation, nor any if 
   expect((await searchWithPrediction(above)).boundary).toEqual(await search(above.passes));
 });
 
+test("findBoundary: if no value passes, the scan covers the whole range", async () => {
+  const { boundary, tried } = await searchWithPrediction({ saturatesAt: 60, predicted: 60, passes: () => false });
+  expect(boundary).toEqual({ outcome: "always_fails", monotonic: true });
+  expect(tried).toContain(RANGE.high);
+});
+
 test("findBoundary: an interrupted search has no result", async () => {
   expect(
     await findBoundary(RANGE, async (values) => (values.length > 1 ? values.map((value) => Number(value) < 50) : null)),

@@ -52,7 +52,9 @@ export async function findBoundary(
     const isRefuted = [...outcomes].some(
       ([value, passes]) => passes && sizeOf(value) >= (capacity?.saturatedAt ?? Infinity),
     );
-    values = nextValues(range, outcomes, isRefuted ? null : capacity);
+    // Only the whole scan can show that there is no boundary.
+    const hasPassed = [...outcomes.values()].includes(true);
+    values = nextValues(range, outcomes, isRefuted || !hasPassed ? null : capacity);
   }
   return boundaryOf(range, outcomes);
 }
