@@ -4,7 +4,7 @@ import { versions } from "node:process";
 import { formatCount } from "@kvorum/base";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { NodeMeasurements } from "@kvorum/protocol";
-import { createLatencyMatrix, type Topology } from "@kvorum/wan";
+import { createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
 import { SampledRun } from "../estimates/sampled-run.ts";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
@@ -82,7 +82,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
         busy: findings.busy,
         scheduling: findings.scheduling,
       }),
-      ...runChecks(findings),
+      ...runChecks(findings, cluster.topology),
     ],
   };
 }
@@ -298,7 +298,7 @@ function expected(expectations: readonly Expectation[], measurements: CheckedMet
 }
 
 /** What every run must satisfy, whatever its scenario expects. */
-function runChecks(findings: Findings): readonly Check[] {
+function runChecks(findings: Findings, topology: Topology): readonly Check[] {
   const { acknowledged, lost, lostUncertified } = durabilityOf(findings);
   const { faults, sampled } = findings;
   const ofSample = (check: Check): Check =>
@@ -316,7 +316,7 @@ function runChecks(findings: Findings): readonly Check[] {
       ? leaveUnchecked(isDurable, `${unread} were compacted before they could be verified`)
       : isDurable,
     ofSample(consistencyCheckOf(findings.consistency)),
-    linksCheck(findings.links, findings),
+    ...(datacentersOf(topology).length > 1 ? [linksCheck(findings.links, findings)] : []),
     {
       name: "replicas: healed and caught up in the end, every eventual read judged",
       ok: quiesceFailures.length === 0,

@@ -1,7 +1,7 @@
 import { mustExist } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/sim-cluster";
-import { findPreset } from "@kvorum/wan";
+import { createTopology, findPreset, type Topology } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { isReportOk, type Report, reportSchema } from "../report/report.ts";
 import { createFaultyCluster, type InjectedBugs } from "../testing/faulty-cluster.ts";
@@ -49,10 +49,14 @@ workloads:
 
 interface Setup extends Partial<RunOptions> {
   readonly injectedBugs?: InjectedBugs;
+  readonly topology?: Topology;
 }
 
-async function runSim({ injectedBugs = {}, ...options }: Setup = {}): Promise<{ report: Report; openClients: number }> {
-  const topology = mustExist(findPreset("deploy"), "the preset deploy");
+async function runSim({
+  injectedBugs = {},
+  topology = mustExist(findPreset("deploy"), "the preset deploy"),
+  ...options
+}: Setup = {}): Promise<{ report: Report; openClients: number }> {
   await using cluster = await createSimCluster({ topology, seed: options.seed ?? 1, regionLeaseMs: null });
   const lying = createFaultyCluster(cluster, injectedBugs);
   const report = await runScenario({
@@ -170,6 +174,14 @@ test("runScenario: a write that was acknowledged and is not in the log is lost, 
 test("runScenario: links that are out of tolerance once are measured again", async () => {
   const { report } = await runSim({ injectedBugs: { linkErrorMs: 9, linkErrorTimes: 1 } });
   expect(checkOf(report, "links:")).toMatchObject({ ok: true, detail: "42 directed links measured" });
+});
+
+test("runScenario: a single datacenter has no links to check, and passes", async () => {
+  const regions = [{ region: "us-east4", datacenters: ["only"] }];
+  const topology = createTopology({ name: "one", primaryRegion: "us-east4", regions }, { source: "the test" });
+  const { report } = await runSim({ topology });
+  expect(report.checks.filter(({ name }) => name.startsWith("links:"))).toEqual([]);
+  expect(isReportOk(report)).toBe(true);
 });
 
 test("runScenario: links that stay out of tolerance flag the run", async () => {
