@@ -126,7 +126,14 @@ export {
   watchToMessage,
 } from "./read-messages.ts";
 export type { SavedFaults } from "./saved-faults.ts";
-export { type HandlersOf, loadServices, type MessageInit, PROTO_FILES, type ProtocolServices } from "./services.ts";
+export {
+  type HandlersOf,
+  LOADER_OPTIONS,
+  loadServices,
+  type MessageInit,
+  PROTO_FILES,
+  type ProtocolServices,
+} from "./services.ts";
 export { errorFromStatus, errorToStatus } from "./status-codes.ts";
 export { connectTokens, grantFromMessage, grantToMessage, type TokenConnection } from "./token-connection.ts";
 export { atomicWriteToMessage, operationFromAtomicWrite } from "./write-messages.ts";

@@ -12,7 +12,9 @@ import {
   ServerCredentials,
   type ServiceDefinition,
 } from "@grpc/grpc-js";
-import { loadServices } from "@kvorum/protocol";
+import { loadSync } from "@grpc/proto-loader";
+import { mustExist } from "@kvorum/base";
+import { LOADER_OPTIONS, PROTO_FILES } from "@kvorum/protocol";
 
 const sameBytes = (bytes: Buffer): Buffer => bytes;
 const BYTES_CODEC = {
@@ -21,7 +23,12 @@ const BYTES_CODEC = {
   responseSerialize: sameBytes,
   responseDeserialize: sameBytes,
 };
-const { responseSerialize, responseDeserialize } = loadServices().Kv.service.SnapshotRead;
+const schema = loadSync(
+  PROTO_FILES.map(({ path }) => path),
+  LOADER_OPTIONS,
+);
+const { SnapshotRead } = schema["kvorum.v1.Kv"] as ServiceDefinition;
+const { responseSerialize, responseDeserialize } = mustExist(SnapshotRead, "the method SnapshotRead");
 const MESSAGE_CODEC = {
   requestSerialize: responseSerialize,
   requestDeserialize: responseDeserialize,
