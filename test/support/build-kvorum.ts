@@ -1,6 +1,7 @@
 // Builds the published package for the suites that start it: it starts four times faster than the sources.
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { createServer } from "node:net";
+import { join } from "node:path";
 import { SAMPLE_GRPC_PORT } from "../../packages/operations/cluster/src/limits.ts";
 import { claimPortOf } from "../../packages/operations/cluster/src/live/processes/free-ports.ts";
 import { REPOSITORY_DIRECTORY } from "../tidy/source-files.ts";
@@ -10,6 +11,8 @@ const CLAIM_RETRY_MS = 100;
 /** Called by vitest for each project, before the first test file. `.ci/run` builds once for all its suites. */
 export function setup(): void {
   claimSamplePorts();
+  // Set-up skips install scripts, so Deno's binary is put in place by the first call of its launcher. Some tests start the binary itself.
+  execFileSync(process.execPath, [join(REPOSITORY_DIRECTORY, "node_modules", "deno", "bin.cjs"), "--version"]);
   if (process.env.KVORUM_IS_BUILT !== undefined) {
     return;
   }

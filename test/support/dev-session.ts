@@ -37,7 +37,10 @@ export class DevSession {
 
   async ready(): Promise<Ready & { readonly urls: readonly string[] }> {
     await this.#until(() => this.stdout.includes("\n"));
-    const ready: Ready = JSON.parse(this.stdout);
+    const ready: Ready | { error: unknown } = JSON.parse(this.stdout);
+    if ("error" in ready) {
+      throw new Error(`kvorum dev did not start: ${this.stdout}`);
+    }
     return { ...ready, urls: ready.regions.map(({ url }) => url) };
   }
 
