@@ -65,13 +65,7 @@ function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
       {
         trafficOf: lengthMsOf,
         trafficIn: lengthMsOf,
-        samplesOf: (block, nextMs) => {
-          // A block after a backlog may still drain what was simulated of it, which says nothing about the time that it stands for.
-          if (replicas.some((replica) => curves.isCalculatedIn(replica, block))) {
-            const atMs = nextMs?.() ?? block.fromMs;
-            const isAbove = replicas.some((replica) => (curves.lagAt(replica, atMs)?.value ?? 0) > threshold);
-            return [{ ...around(isAbove ? lengthMsOf(block) : 0), weight: 1 }];
-          }
+        samplesOf: (block) => {
           const fromMs = block.clockFromMs - record.originAtMs;
           const aboveMs = lengthOf(
             intersectionOf([{ fromMs, toMs: fromMs + lengthMsOf(block) }], found?.periods ?? []),

@@ -1,15 +1,17 @@
-// Decides which windows stand for each part of the skipped time: those of its period that have the same replicas behind, and the
-// nearest load on either side of its own. Among windows with equal loads, the nearest in time are taken.
+// Decides which windows stand for each part of the skipped time: those of its period that have the same replicas behind, no busy queue
+// that the part lacks, and the nearest load on either side of its own. Among windows with equal loads, the nearest in time are taken.
 import { sumOf } from "@kvorum/base";
+import { LOAD_DISTANCE_MAX } from "../sampling/limits.ts";
 import { distanceBetween, findNearest } from "../sampling/load-levels.ts";
 import {
   divide,
   type Gap,
   type Interval,
   type Load,
+  type LoadPart,
   lengthMsOf,
+  overlapping,
   type SteadyWindow,
-  similarWindowOf,
   type Window,
 } from "../sampling/sample.ts";
 
@@ -25,6 +27,8 @@ export interface MatchedPart extends Interval {
   readonly errorShare: number;
   /** Stands for a kind of operation that both windows lack. */
   readonly fallback: Window;
+  /** Whether `near` has about its load, and the same replicas behind. */
+  readonly isAlike: boolean;
   /** Whether operations have a cause to fail in it. */
   readonly isAtRisk: boolean;
 }
@@ -32,6 +36,10 @@ export interface MatchedPart extends Interval {
 interface MatchOptions {
   /** For each replica, whether it is behind at that time. */
   readonly behindAt: (atMs: number) => readonly boolean[];
+  /** For each replica, whether it still drains a simulated backlog in the window, although the real one ended in a gap. */
+  readonly drainingIn: (window: Window) => readonly boolean[];
+  /** For each link, CPU and disk, the time in which the queue model runs: ascending and disjoint. */
+  readonly busyTimes: readonly (readonly Interval[])[];
   readonly isAtRisk: (gap: Gap) => boolean;
 }
 
@@ -43,18 +51,21 @@ const GAP_PARTS_MIN = 32;
 /** @returns the parts of all gaps, in the order of time */
 export function matchWindows(
   { gaps, windows }: { readonly gaps: readonly Gap[]; readonly windows: readonly SteadyWindow[] },
-  { behindAt, isAtRisk }: MatchOptions,
+  { behindAt, drainingIn, busyTimes, isAtRisk }: MatchOptions,
 ): readonly MatchedPart[] {
-  const stateIn = (interval: Interval): string => behindAt(middleMsOf(interval)).join();
+  const busyIn = (interval: Interval): readonly number[] =>
+    busyTimes.flatMap((times, queue) => (overlapping(times, interval).length > 0 ? queue : []));
   const byPeriod = Map.groupBy(
-    windows.map((window) => ({ ...window, state: stateIn(window) })),
+    windows.map((window) => {
+      const draining = drainingIn(window.blocks);
+      const behind = behindAt(middleMsOf(window)).map((isBehind, i) => isBehind || draining[i] === true);
+      const isOverloaded = window.blocks.some((block) => block.isOverloaded);
+      return { ...window, state: behind.join(), busy: busyIn(window), isOverloaded };
+    }),
     ({ period }) => period,
   );
   const fallbacks = new Map<string, Window>();
   return gaps.flatMap((gap) => {
-    const conditions = `${gap.period} ${gap.isDegraded}`;
-    const fallback = fallbacks.get(conditions) ?? similarWindowOf(gaps, gap);
-    fallbacks.set(conditions, fallback);
     const isGapAtRisk = isAtRisk(gap);
     const msFromGap = (window: Interval): number => Math.max(gap.fromMs - window.toMs, window.fromMs - gap.toMs);
     // Of several candidates with the same load, findNearest takes the last.
@@ -62,14 +73,36 @@ export function matchWindows(
     const byState = Map.groupBy(candidates, ({ state }) => state);
     return gap.parts
       .flatMap((part) => divide(part, lengthMsOf(gap) / GAP_PARTS_MIN))
-      .map((part) => ({
-        fromMs: part.fromMs,
-        toMs: part.toMs,
-        ...interpolate(part.load, byState.get(stateIn(part)) ?? candidates, candidates),
-        fallback,
-        isAtRisk: isGapAtRisk || behindAt(middleMsOf(part)).includes(true),
-      }));
+      .flatMap((part) => cutAtEdges(part, busyTimes))
+      .map((part) => {
+        const [behind, busy] = [behindAt(middleMsOf(part)), busyIn(part)];
+        const sameState = byState.get(behind.join()) ?? candidates;
+        const noBusier = sameState.filter((window) => window.busy.every((queue) => busy.includes(queue)));
+        const similar = noBusier.length > 0 ? noBusier : sameState;
+        const near = findNearest(similar, part.load);
+        const key = `${gap.period} ${behind} ${busy} ${near?.isOverloaded}`;
+        const fallback =
+          fallbacks.get(key) ?? similar.flatMap((it) => (it.isOverloaded === near?.isOverloaded ? it.blocks : []));
+        fallbacks.set(key, fallback);
+        return {
+          fromMs: part.fromMs,
+          toMs: part.toMs,
+          ...interpolate(part.load, similar, candidates),
+          fallback,
+          isAlike: near?.state === behind.join() && distanceBetween(near.load, part.load) <= LOAD_DISTANCE_MAX,
+          isAtRisk: isGapAtRisk || behind.includes(true),
+        };
+      });
   });
+}
+
+/** Divides a part so that each queue is busy in all of a piece or in none of it. */
+function cutAtEdges(part: LoadPart, busyTimes: MatchOptions["busyTimes"]): readonly LoadPart[] {
+  const edgesMs = busyTimes
+    .flatMap((times) => overlapping(times, part).flatMap(({ fromMs, toMs }) => [fromMs, toMs]))
+    .filter((atMs) => part.fromMs < atMs && atMs < part.toMs);
+  const startsMs = [...new Set([part.fromMs, ...edgesMs])].sort((a, b) => a - b);
+  return startsMs.map((fromMs, i) => ({ fromMs, toMs: startsMs[i + 1] ?? part.toMs, load: part.load }));
 }
 
 /** @param similar the candidates that may stand for the load; the others can only show how large the error may be */

@@ -19,10 +19,12 @@ interface Design {
   readonly perMs?: number;
   readonly loadAt?: (atMs: number) => number;
   readonly isBehindAt?: (atMs: number) => boolean;
+  readonly drainingAtMs?: number;
   readonly modelled?: Modelled<Sample>;
 }
 
-function populationOf({ windowsAtMs, valueAt, perMs = 0.1, loadAt = () => 1, isBehindAt, modelled }: Design) {
+function populationOf(design: Design) {
+  const { windowsAtMs, valueAt, perMs = 0.1, loadAt = () => 1, isBehindAt, drainingAtMs, modelled } = design;
   const windows = windowsAtMs.map((fromMs): SteadyWindow => {
     const blocks = piecesOf({ fromMs, toMs: fromMs + WINDOW_MS }).map(
       (it): Block => ({
@@ -45,7 +47,12 @@ function populationOf({ windowsAtMs, valueAt, perMs = 0.1, loadAt = () => 1, isB
   });
   const skipped = matchWindows(
     { gaps, windows },
-    { behindAt: (atMs) => [isBehindAt?.(atMs) ?? false], isAtRisk: () => false },
+    {
+      behindAt: (atMs) => [isBehindAt?.(atMs) ?? false],
+      drainingIn: ([first]) => [first?.fromMs === drainingAtMs],
+      busyTimes: [modelled?.intervals ?? []],
+      isAtRisk: () => false,
+    },
   );
   const blocks = windows.flatMap((window) => window.blocks);
   const trafficIn = (interval: Interval): number => perMs * lengthMsOf(interval);
@@ -117,4 +124,33 @@ test("population: modelled time replaces its windows, and its repetitions give t
   expect(population.size).toBeCloseTo(100_000);
   expect([0.25, 0.75].map((share) => population.quantile(share, limits))).toEqual([around(1), around(5)]);
   expect(population.quantile(1, limits)).toEqual({ value: 20, low: 10, high: 60 });
+});
+
+/** The load is low except in the first tenth of the run, and the values are high until the simulated queue has drained. */
+const AFTER_A_PEAK = {
+  loadAt: (atMs: number): number => (atMs < 100_000 ? 1 : atMs < 900_000 ? 0.1 : 0.3),
+  valueAt: (atMs: number): number => Number(atMs < 105_000),
+};
+const PEAK = { intervals: [{ fromMs: 0, toMs: 105_000 }], repetitionsIn: () => [] };
+
+test("population: a window with a busy queue does not stand for calm time, even if it has the nearest load", () => {
+  const population = populationOf({ ...AFTER_A_PEAK, windowsAtMs: [0, 100_000, 900_000], modelled: PEAK });
+  expect([population.sum(({ value }) => value), population.unsampled]).toEqual([0, 0]);
+  expect(population.size).toBeCloseTo(89_500);
+});
+
+test("population: a window that drains a simulated backlog stands only for time with a backlog", () => {
+  const population = populationOf({
+    ...AFTER_A_PEAK,
+    windowsAtMs: [0, 100_000, 900_000],
+    isBehindAt: (atMs) => atMs < 100_000,
+    drainingAtMs: 100_000,
+  });
+  expect(population.share(({ value }) => value).value).toBeCloseTo(0.105);
+});
+
+test("population: calm time is unknown if only a peak has a window", () => {
+  const population = populationOf({ ...AFTER_A_PEAK, windowsAtMs: [0], modelled: PEAK });
+  expect(population.sum(({ value }) => value)).toBe(0);
+  expect(population.unsampled).toBeCloseTo(89_500);
 });

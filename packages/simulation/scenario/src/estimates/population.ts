@@ -84,7 +84,7 @@ const BUCKETS_PER_LOG = 2_000;
 const UNSEEN_MAX = 3;
 
 export class Population<S extends Sample> {
-  /** The skipped traffic that no window had a sample of. */
+  /** The skipped traffic that no window with its conditions had a sample of. */
   readonly unsampled: number;
   /** The part of that traffic during which operations had a cause to fail. */
   readonly unsampledAtRisk: number;
@@ -355,7 +355,7 @@ function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSou
   const ownTraffic = new Map<Window, number>();
   const hasTraffic = (window: Window): boolean =>
     entryOf(ownTraffic, window, () => sumOf(window, source.trafficOf)) > 0;
-  // A window in modelled time has a busy queue, which the remaining time does not have.
+  // A window in modelled time has a busy queue, which the remaining time does not have. It is matched only if its period has no other.
   const usable = new Map<Window, boolean>();
   const isModelled = (block: Block): boolean => overlapping(source.modelled?.intervals ?? [], block).length > 0;
   const isUsable = (window: Window): boolean =>
@@ -380,7 +380,7 @@ function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSou
         continue;
       }
       const candidates = [near, farShare > 0 ? far : near, part.fallback];
-      const window = candidates.find(isUsable) ?? candidates.find(hasTraffic);
+      const window = candidates.find(isUsable) ?? (part.isAlike ? candidates.find(hasTraffic) : undefined);
       if (window === undefined) {
         assignment.unsampled += traffic;
         assignment.unsampledAtRisk += part.isAtRisk ? traffic : 0;

@@ -12,30 +12,21 @@ import type { ReplicaPoint, Series } from "../report/series-schema.ts";
 import type { Recovery, RegionBacklog } from "../report/trace-schema.ts";
 import { REACTION_MS, SPIKE_MS } from "../sampling/limits.ts";
 import { REPETITIONS } from "../sampling/queue-model.ts";
-import {
-  type Block,
-  countIn,
-  type Gap,
-  type Interval,
-  type LogPoint,
-  lengthMsOf,
-  similarWindowOf,
-  type Window,
-} from "../sampling/sample.ts";
+import { type Block, countIn, type Interval, lengthMsOf } from "../sampling/sample.ts";
 import { type LinkStep, stateOf } from "./backlog-curves.ts";
 import { extrapolateMax } from "./distributions.ts";
 import { around, countMarginOf, type Estimate, largerOf, RowUncertainty, spreadOf, widened } from "./estimate.ts";
+import type { MatchedPart } from "./match-windows.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
 type Field = "entries" | "bytes" | "ageMs";
 type Exposure = Readonly<Record<Field, Estimate>>;
-/** The worst exposure in a block, or in a step of a gap. */
-type TimedExposure = Exposure & {
-  readonly atMs: number;
-  readonly toMs: number;
+type SteadyExposure = Exposure & {
   /** The age at that time in most runs, if the worst moment is much worse. */
   readonly typicalAgeMs?: number;
 };
+/** The worst exposure in a block, or in a step of a gap. */
+type TimedExposure = SteadyExposure & { readonly atMs: number; readonly toMs: number };
 
 export class RegionBacklogs {
   readonly #run: SampledRun;
@@ -234,7 +225,7 @@ export class RegionBacklogs {
   }
 
   #exposuresOf(region: Region): readonly TimedExposure[] {
-    const { record, curves, load } = this.#run;
+    const { record, curves, load, skipped } = this.#run;
     const replicas = this.#run.replicasIn(region);
     const observed = new Map(
       load.blocks.map((block) => [
@@ -265,32 +256,37 @@ export class RegionBacklogs {
         ? exposureOf((field) => widened(exposure[field], margins[field]))
         : exposure;
     };
-    const inGap = (gap: Gap): readonly TimedExposure[] => {
-      const hasWrites = (window: Window): boolean => countIn(window, "entries") > 0;
-      const isUnsampled =
-        !gap.windows.some(hasWrites) &&
-        curves.totalIn("entries", gap) > 0 &&
-        !hasWrites(similarWindowOf(load.gaps, gap));
-      const peaks = gap.windows
-        .flat()
-        .filter((block) => !isCalculatedIn(block))
-        .map(inBlock);
-      const steady = {
-        ...(isUnsampled ? exposureOf(() => around(0, Infinity)) : this.#steadyExposure(peaks)),
+    const steadyIn = ({ near, far, farShare, fallback, isAlike }: MatchedPart): SteadyExposure => {
+      const matched = farShare > 0 ? [...near, ...far] : near;
+      const blocks = [matched, fallback].find((window) => countIn(window, "entries") > 0) ?? [];
+      const simulated = blocks.filter((block) => !isCalculatedIn(block));
+      const peaks = (simulated.length === 0 && isAlike ? blocks : simulated).map(inBlock);
+      return {
+        ...(peaks.length === 0 ? exposureOf(() => around(0, Infinity)) : this.#steadyExposure(peaks)),
         typicalAgeMs: medianOf(peaks.map(({ ageMs }) => ageMs.value)) ?? 0,
       };
-      const steps = curves.points.filter(({ atMs }: LogPoint) => gap.fromMs <= atMs && atMs < gap.toMs);
-      return steps.map(({ atMs }) => ({
-        atMs,
-        toMs: atMs,
-        ...(isCalculatedIn({ fromMs: atMs, toMs: atMs }) ? calculatedAt(atMs) : steady),
-      }));
+    };
+    // Many parts have the same windows.
+    const steady = new Map<string, SteadyExposure>();
+    const inPart = (part: MatchedPart): readonly TimedExposure[] => {
+      const { near, far, farShare, fallback, isAlike } = part;
+      const key = `${near[0]?.fromMs} ${farShare > 0 && far[0]?.fromMs} ${fallback.length} ${isAlike}`;
+      const exposure = steady.get(key) ?? steadyIn(part);
+      steady.set(key, exposure);
+      const ofWindows = curves.totalIn("entries", part) > 0 ? exposure : exposureOf(() => around(0));
+      return curves.points
+        .slice(...[part.fromMs, part.toMs].map((ms) => countBefore(curves.points, ({ atMs }) => atMs < ms)))
+        .map(({ atMs }) => ({
+          atMs,
+          toMs: atMs,
+          ...(isCalculatedIn({ fromMs: atMs, toMs: atMs }) ? calculatedAt(atMs) : ofWindows),
+        }));
     };
     return [
       ...load.blocks.flatMap((block) =>
         observed.get(block) === null ? [] : { atMs: block.fromMs, toMs: block.toMs, ...inBlock(block) },
       ),
-      ...load.gaps.flatMap((gap) => (gap.windows[0]?.some((block) => observed.get(block) === null) ? [] : inGap(gap))),
+      ...skipped.flatMap((part) => (part.near.some((block) => observed.get(block) === null) ? [] : inPart(part))),
       ...this.#modelledPeaksOf(replicas).filter(({ atMs }) => {
         const block = load.blocks[countBefore(load.blocks, ({ fromMs }) => fromMs <= atMs) - 1];
         return block !== undefined && observed.get(block) !== null;

@@ -41,13 +41,16 @@ const MS_PER_ENTRY_CHOICES = [0.001, 1_000];
 
 /** The total of a counter, by the choice that fits it better and so gives the narrower range. */
 function totalOf(run: SampledRun, scope: Scope, name: CounterName, modelled?: Modelled<Sample>): Estimate {
-  const totalWith = (entryMs: number): Estimate =>
-    new Population(scope, {
+  const totalWith = (entryMs: number): Estimate => {
+    const population = new Population(scope, {
       trafficOf: (block) => lengthMsOf(block) / entryMs + block.counters.get("entries"),
       trafficIn: (skipped) => lengthMsOf(skipped) / entryMs + run.curves.totalIn("entries", skipped),
       samplesOf: ({ counters }) => [{ ...around(Math.max(0, counters.get(name))), weight: 1 }],
       ...(modelled && { modelled }),
-    }).total(({ value }) => value);
+    });
+    const total = population.total(({ value }) => value);
+    return widened(total, 0, population.unsampled > 0 ? Infinity : 0);
+  };
   return MS_PER_ENTRY_CHOICES.map(totalWith).reduce((a, b) => (b.high - b.value < a.high - a.value ? b : a));
 }
 

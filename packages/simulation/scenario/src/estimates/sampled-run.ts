@@ -1,6 +1,7 @@
 // A finished sampled run, as the estimates read it.
 
 import { countBefore, mustExist } from "@kvorum/base";
+import { unionOf } from "../intervals.ts";
 import type { RunRecord } from "../measurements/run-record.ts";
 import type { FaultRow } from "../report/trace-schema.ts";
 import { BEHIND_MS, FAILOVER_REACTION_MS, REACTION_MS } from "../sampling/limits.ts";
@@ -34,7 +35,7 @@ export class SampledRun {
   readonly machineQueues: readonly MachineQueue[];
   readonly queued: QueuedOperations;
   readonly committed: CommittedWrites;
-  readonly #skipped: readonly MatchedPart[];
+  readonly skipped: readonly MatchedPart[];
   /** When a datacenter stopped or changed its role. */
   readonly #roleChangesMs: readonly number[];
 
@@ -51,9 +52,21 @@ export class SampledRun {
       load,
       this.byBlock(load.runner.operations, (it) => it.dueAtClockMs),
     );
-    this.#skipped = matchWindows(load, {
+    this.skipped = matchWindows(load, {
       behindAt: (atMs) =>
         load.backlogs.replicas.map((it, i) => this.curves.backlogAt(i, atMs).ageMs.value > it.delayMs + BEHIND_MS),
+      drainingIn: (window) =>
+        load.backlogs.replicas.map(({ ageMsAfter }, i) =>
+          window.some(
+            (block) =>
+              this.curves.isCalculatedIn(i, block) &&
+              (ageMsAfter.get(block) ?? 0) > this.curves.backlogAt(i, block.toMs).ageMs.high + BEHIND_MS,
+          ),
+        ),
+      busyTimes: [
+        ...load.backlogs.replicas.map((_, i) => this.curves.modelledFor([i])),
+        ...this.machineQueues.map(({ steps }) => unionOf(steps)),
+      ],
       isAtRisk: ({ isDegraded, fromMs, toMs }) =>
         isDegraded || isLossy || faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity)),
     });
@@ -99,7 +112,7 @@ export class SampledRun {
         toMs: Math.max(fromMs, Math.min(fromMs + durationMs, this.endMs)),
       }),
     );
-    return { blocks: this.load.blocks, skipped: this.#skipped, intervals };
+    return { blocks: this.load.blocks, skipped: this.skipped, intervals };
   }
 
   /** Converts a time of the cluster's clock. */

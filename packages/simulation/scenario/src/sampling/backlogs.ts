@@ -162,11 +162,10 @@ export class Backlogs {
   /** The first step of the gap in which a backlog begins, has tripled, or ends, so that a window is needed; null if there is none. */
   findChange(gap: PlannedGap): (Interval & { readonly isCatchUp: boolean }) | null {
     const log = structuredClone(this.#log);
-    const inflows = this.#inflowsIn(gap.window);
     const areBehind = this.replicas.map((replica) => this.#isBehind(replica, gap.window));
     const soonMs = gap.fromMs + 2 * sumOf(gap.window, lengthMsOf);
     const areGrowing = [...areBehind];
-    for (const step of stepsOf(gap)) {
+    for (const { step, inflows } of this.#stepsOf(gap)) {
       const growth = gap.growthIn(step);
       advance(log, inflows, growth);
       applyRetention(log, inflows, this.#options.keys.stateBytesAt(step.toMs));
@@ -184,19 +183,18 @@ export class Backlogs {
   }
 
   skip(gap: PlannedGap): void {
-    const inflows = this.#inflowsIn(gap.window);
     const behind = this.replicas.filter((replica) => this.#isBehind(replica, gap.window));
-    for (const step of stepsOf(gap)) {
+    for (const { step, inflows } of this.#stepsOf(gap)) {
       const growth = gap.growthIn(step);
       this.#writtenBytesPerMs = growth.bytes / growth.durationMs;
       advance(this.#log, inflows, growth);
       this.#applyRetention(inflows, step.toMs);
       this.#addPoint(step.toMs, { growth, inflows, behind });
+      this.#lastGap = { growthIn: gap.growthIn, inflows };
     }
     for (const replica of this.replicas.filter((it) => !it.isConnectedIn(gap.window))) {
       replica.skippedSilenceMs += lengthMsOf(gap);
     }
-    this.#lastGap = { growthIn: gap.growthIn, inflows };
   }
 
   /** Drains the remaining backlogs, over the links as they are once the faults are healed. */
@@ -336,9 +334,20 @@ export class Backlogs {
     return window.length > 1 && replica.isLate && isChanging && !isLimited;
   }
 
-  #inflowsIn(window: Window): readonly Inflow[] {
+  /** Other traffic on a link follows the load, so each step takes it from the window with the nearest one. */
+  #stepsOf(gap: PlannedGap): readonly { readonly step: Interval; readonly inflows: readonly Inflow[] }[] {
+    const byWindow = new Map<Window, readonly Inflow[]>();
+    return gap.parts.flatMap((part) => {
+      const inflows = byWindow.get(part.window.blocks) ?? this.#inflowsIn(gap.window, part.window.blocks);
+      byWindow.set(part.window.blocks, inflows);
+      return divide(part, lengthMsOf(gap) / GAP_STEPS).map((step) => ({ step, inflows }));
+    });
+  }
+
+  /** @param window shows the state of the replicas; `atLoad` shows the other traffic on their links */
+  #inflowsIn(window: Window, atLoad: Window = window): readonly Inflow[] {
     return this.replicas.map((replica) => {
-      const rate = this.#isUnexplained(replica, window) ? replica.throughputIn(window) : replica.capacityIn(window);
+      const rate = this.#isUnexplained(replica, window) ? replica.throughputIn(window) : replica.capacityIn(atLoad);
       return {
         source: this.#sourceOf(replica),
         ...(replica.isConnectedIn(window) ? rate : { bytesPerMs: 0, errorBytesPerMs: 0, link: null }),
@@ -427,8 +436,4 @@ export class Backlogs {
 
 function hasBacklog({ fluid }: FollowedReplica): boolean {
   return fluid.remainingBytes > 0;
-}
-
-function stepsOf(gap: PlannedGap): readonly Interval[] {
-  return gap.parts.flatMap((part) => divide(part, lengthMsOf(gap) / GAP_STEPS));
 }

@@ -74,16 +74,6 @@ export interface Success {
   readonly error: number;
 }
 
-/** The windows of all gaps with the same conditions. They stand for a kind of operation that a gap's own windows lack. */
-export function similarWindowOf(
-  gaps: readonly Gap[],
-  { period, isDegraded }: Pick<Gap, "period" | "isDegraded">,
-): Window {
-  return [
-    ...new Set(gaps.flatMap((it) => (it.period === period && it.isDegraded === isDegraded ? it.windows.flat() : []))),
-  ];
-}
-
 export type CounterName =
   | `${"due" | "simulated" | "succeeded" | "failed"} ${Stream}`
   /** By the workload's position, then `due`, or the name of one of its counts. */

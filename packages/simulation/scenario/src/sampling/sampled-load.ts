@@ -43,7 +43,6 @@ import {
   type SteadyWindow,
   type Stream,
   type Success,
-  similarWindowOf,
   type Window,
 } from "./sample.ts";
 import type { ScenarioClock } from "./scenario-clock.ts";
@@ -387,7 +386,11 @@ export class SampledLoad {
       conditions.isQueueGrowing
         ? countIn(blocks, `due ${stream}`)
         : countIn(blocks, `succeeded ${stream}`) + countIn(blocks, `failed ${stream}`);
-    const sample = trialsIn(window) > 0 ? window : similarWindowOf(this.gaps, conditions);
+    // A gap has the conditions of the window before it. The one after it can be at any load.
+    const similar = this.gaps.filter(
+      (it) => it.period === conditions.period && it.isDegraded === conditions.isDegraded,
+    );
+    const sample = trialsIn(window) > 0 ? window : similar.flatMap(({ windows: [before = []] }) => before);
     const trials = trialsIn(sample);
     if (trials === 0) {
       return { share: Number(this.#isCommitting), error: Number(conditions.isDegraded) };
