@@ -18,7 +18,7 @@ export class CommittedWrites {
   /** @param dueIn the simulated operations that were due in a block */
   constructor({ demand, blocks, gaps, machines }: SampledLoad, dueIn: (block: Block) => readonly SampledOperation[]) {
     const intervals = [...blocks, ...gaps.flatMap(({ parts }) => parts)].sort((a, b) => a.fromMs - b.fromMs);
-    const shareIn = (interval: Block | GapPart, { stream, kind, workload }: Activity): Estimate | null => {
+    const shareIn = (interval: Block | GapPart, { stream, kind, workload }: Activity, before: Estimate): Estimate => {
       if ("window" in interval) {
         const { share, error } = mustExist(interval.window.successes.get(stream), "a writer's success");
         return times(atMost(around(share, error), 1), machines.admittedShareIn(interval));
@@ -26,7 +26,7 @@ export class CommittedWrites {
       const own = dueIn(interval).filter((it) => it.kind === kind && it.region === workload.clientRegion);
       if (own.length === 0) {
         // A fault may have stopped a rare writer without a simulated failure.
-        return machines.isSettledAt(interval.fromMs) ? null : atMost(around(1, 1), 1);
+        return machines.isSettledAt(interval.fromMs) ? before : { value: before.value, low: 0, high: 1 };
       }
       return around(sumOf(own, ({ code }) => Number(code === null)) / own.length);
     };
@@ -36,7 +36,7 @@ export class CommittedWrites {
         const last = parts.at(-1);
         parts.push({
           fromMs: interval.fromMs,
-          successShare: shareIn(interval, writer) ?? last?.successShare ?? around(1),
+          successShare: shareIn(interval, writer, last?.successShare ?? around(1)),
           committedBefore: committedUntil(writer, last, interval.fromMs),
         });
       }

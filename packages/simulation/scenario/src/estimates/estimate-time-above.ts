@@ -132,11 +132,12 @@ function intervalsAbove(run: SampledRun, query: IntervalQuery): TimeAbove | null
   const [value = 0, low = 0, high = 0] = (["value", "low", "high"] as const).map((end) =>
     timeWhere(({ chance }) => chance[end]),
   );
-  const variance = sumOf(
-    groups,
-    ({ chance, count, ...it }) => (chance.value * (1 - chance.value) * lengthMsOf(it) ** 2) / count,
-  );
-  const ofWindows = widened({ value, low, high }, STANDARD_ERRORS * Math.sqrt(variance));
+  const marginAt = (end: keyof Estimate): number =>
+    STANDARD_ERRORS *
+    Math.sqrt(
+      sumOf(groups, ({ chance, count, ...it }) => (chance[end] * (1 - chance[end]) * lengthMsOf(it) ** 2) / count),
+    );
+  const ofWindows = widened({ value, low, high }, marginAt("low"), marginAt("value"));
   // The effect of a fault may reach into one interval more or less.
   const faultsMs = value + (atStarts?.value ?? 0) && run.faults.length * quantity.intervalMs;
   const ofModel = { ...(atStarts ?? around(0)), high: Math.max(atStarts?.high ?? 0, atPeaks?.high ?? 0) };

@@ -57,14 +57,9 @@ interface Stratum<S> {
   readonly cells: readonly Cell<S>[];
 }
 
-/** Skipped time with the traffic in it that one window stands for. */
-interface Portion extends Interval {
-  readonly traffic: number;
-}
-
 /** How the skipped traffic of a scope is divided among the windows. */
 interface Assignment {
-  readonly portions: Map<Window, Portion[]>;
+  readonly portions: Map<Window, Portions>;
   /** By pairs of windows: the traffic to which their difference applies as an error. */
   readonly errorTraffic: Map<Window, Map<Window, number>>;
   unsampled: number;
@@ -115,10 +110,10 @@ export class Population<S extends Sample> {
     this.#own = intervals.flatMap((it) => blocks.slice(...positionsOf(it))).map((block) => cellOf(block, null));
     const { portions, errorTraffic, unsampled, unsampledAtRisk } = assignTraffic({ ...scope, intervals }, source);
     this.#strata = new Map(
-      [...portions].map(([window, own]) => {
-        const nextMs = timesIn(own);
-        return [window, { traffic: sumOf(own, (it) => it.traffic), cells: window.map((it) => cellOf(it, nextMs)) }];
-      }),
+      [...portions].map(([window, own]) => [
+        window,
+        { traffic: own.traffic, cells: window.map((block) => cellOf(block, () => own.nextMs())) },
+      ]),
     );
     this.#errorTraffic = errorTraffic;
     this.unsampled = unsampled;
@@ -369,7 +364,7 @@ function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSou
         continue;
       }
       const assign = (window: Window, share: number): void => {
-        entryOf(portions, window, () => []).push({ fromMs, toMs, traffic: share * traffic });
+        entryOf(portions, window, () => new Portions()).add(fromMs, toMs, share * traffic);
       };
       if (near !== far && isUsable(near) && isUsable(far)) {
         assign(near, 1 - farShare);
@@ -399,19 +394,34 @@ function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value
   return value;
 }
 
-/** Each call of the result gives another time in the portions, distributed as their traffic is. Precondition: there is one. */
-function timesIn(portions: readonly Portion[]): () => number {
-  let total = 0;
-  const totals = portions.map(({ traffic }) => {
-    total += traffic;
-    return total;
-  });
-  let share = 0;
-  return () => {
-    share = (share + GOLDEN_RATIO) % 1;
-    const position = countBefore(totals, (it) => it < share * total);
-    const portion = mustExist(portions[position], "a portion of skipped time");
-    const before = totals[position - 1] ?? 0;
-    return portion.fromMs + lengthMsOf(portion) * clamp((share * total - before) / portion.traffic || 0, 0, 1);
-  };
+/**
+ * The skipped time that one window stands for, with its traffic. A week has hundreds of populations with thousands of portions each.
+ * As objects, V8 would allocate those in its old generation, where 250 MB of them piled up.
+ */
+class Portions {
+  traffic = 0;
+  readonly #startsMs: number[] = [];
+  readonly #endsMs: number[] = [];
+  /** The traffic up to the end of each. */
+  readonly #totals: number[] = [];
+  #share = 0;
+
+  add(fromMs: number, toMs: number, traffic: number): void {
+    this.traffic += traffic;
+    this.#startsMs.push(fromMs);
+    this.#endsMs.push(toMs);
+    this.#totals.push(this.traffic);
+  }
+
+  /** Each call gives another time in the portions, distributed as their traffic is. Precondition: there is one. */
+  nextMs(): number {
+    this.#share = (this.#share + GOLDEN_RATIO) % 1;
+    const wanted = this.#share * this.traffic;
+    const position = countBefore(this.#totals, (it) => it < wanted);
+    const fromMs = mustExist(this.#startsMs[position], "a portion of skipped time");
+    const [before = 0, after = 0] = [this.#totals[position - 1], this.#totals[position]];
+    return (
+      fromMs + ((this.#endsMs[position] ?? fromMs) - fromMs) * clamp((wanted - before) / (after - before) || 0, 0, 1)
+    );
+  }
 }

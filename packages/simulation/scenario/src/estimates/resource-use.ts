@@ -23,7 +23,7 @@ interface Found {
 }
 
 /** The growth of a backlog, and what its link carried meanwhile. */
-interface Rise extends Interval {
+export interface Rise extends Interval {
   readonly source: string;
   readonly bytes: number;
   readonly capacityBytes: number;
@@ -188,7 +188,7 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
 }
 
 /** Null unless it is more than a queue with a steady state fluctuates. */
-function largestRiseOf(steps: readonly LinkStep[], repetition: number): Rise | null {
+export function largestRiseOf(steps: readonly LinkStep[], repetition: number): Rise | null {
   let lowest: { readonly step: LinkStep; readonly bytes: number } | null = null;
   let largest: Rise | null = null;
   let limitedAtMs = -Infinity;

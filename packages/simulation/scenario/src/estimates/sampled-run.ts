@@ -53,16 +53,24 @@ export class SampledRun {
       this.byBlock(load.runner.operations, (it) => it.dueAtClockMs),
     );
     this.skipped = matchWindows(load, {
+      // Outside the model, a gap keeps the bytes that were in flight before it. At a lower load, these only look like a backlog.
       behindAt: (atMs) =>
-        load.backlogs.replicas.map((it, i) => this.curves.backlogAt(i, atMs).ageMs.value > it.delayMs + BEHIND_MS),
-      drainingIn: (window) =>
-        load.backlogs.replicas.map(({ ageMsAfter }, i) =>
-          window.some(
-            (block) =>
-              this.curves.isCalculatedIn(i, block) &&
-              (ageMsAfter.get(block) ?? 0) > this.curves.backlogAt(i, block.toMs).ageMs.high + BEHIND_MS,
-          ),
+        load.backlogs.replicas.map(
+          ({ delayMs }, i) =>
+            this.curves.findStep(i, atMs) !== undefined &&
+            this.curves.backlogAt(i, atMs).ageMs.value > delayMs + BEHIND_MS,
         ),
+      drainingIn: (window) =>
+        load.backlogs.replicas.map(({ ageMsAfter, delayMs }, i) => {
+          const [fromMs = 0, toMs = 0] = [window[0]?.fromMs, window.at(-1)?.toMs];
+          const realMsAfter = (block: Block): number =>
+            this.curves.isCalculatedIn(i, block) ? this.curves.backlogAt(i, block.toMs).ageMs.high : delayMs;
+          // The simulated backlog can outlast the model's by a few blocks.
+          return (
+            this.curves.isCalculatedIn(i, { fromMs: 2 * fromMs - toMs, toMs }) &&
+            window.some((block) => (ageMsAfter.get(block) ?? 0) > realMsAfter(block) + BEHIND_MS)
+          );
+        }),
       busyTimes: [
         ...load.backlogs.replicas.map((_, i) => this.curves.modelledFor([i])),
         ...this.machineQueues.map(({ steps }) => unionOf(steps)),

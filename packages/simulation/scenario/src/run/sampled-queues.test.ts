@@ -61,6 +61,61 @@ test("sampling: lag is above a threshold for as long as in a fluid queue, also o
   expect(row?.periodCount).toBe(3);
 });
 
+test("sampling: a peak's lag and latency do not count for the nights, and each day has its data at risk", async () => {
+  const rates = { 0: 2, 60: 2, 61: 20, 140: 20, 141: 2, 600: 2, 601: 60, 620: 60, 621: 20, 700: 20, 701: 2, 1000: 2 };
+  const ramp = Object.entries({ ...rates, 1001: 20, 1020: 20, 1021: 2 }).map(([at, ratePerSecond]) => ({
+    at: `${at}s`,
+    ratePerSecond,
+  }));
+  const report = await run(
+    {
+      duration: "1200s",
+      workloads: [
+        { ...WRITES, ramp, arrivals: "fixed", valueSizeBytes: 25_000 },
+        { clientRegion: "east", ratePerSecond: 1, mix: { strongRead: 100 }, keys: { prefix: "empty", count: 10 } },
+      ],
+      expectations: [timeAbove("replicationLagMs", "east", "2s")],
+    },
+    { ...PAIR, links: [{ ...PAIR.links[0], a: "west", b: "east", rttMs: 400 }] },
+  );
+  // The peak leaves 10 s of work, which drains at 0.5 s a second.
+  expectWithin(0.15, report.timesAbove?.[0]?.timeMs, 33_000);
+  expect(report.timesAbove?.[0]?.uncertainty?.timeMs?.[1]).toBeLessThan(60_000);
+  expect(rowOf(report.regions, "east").strongReadMs.p90).toBeLessThan(440);
+  const { points } = rowOf(report.series.exposure, "east");
+  const entriesIn = (fromMs: number, toMs: number): number =>
+    Math.max(...points.flatMap(({ atMs, entries }) => (fromMs <= atMs && atMs < toMs ? entries : [])));
+  // An entry is on its way for a little over 200 ms.
+  expect([entriesIn(800_000, 950_000) <= 3, entriesIn(990_000, 1_020_000) >= 5]).toEqual([true, true]);
+});
+
+/** Two peaks of 20 s in ten minutes. */
+const PEAKS = Object.entries({ 0: 2, 150: 2, 151: 25, 170: 25, 171: 2, 400: 2, 401: 30, 420: 30, 421: 2 }).map(
+  ([at, ratePerSecond]) => ({ at: `${at}s`, ratePerSecond }),
+);
+
+test("sampling: responses that a peak leaves in front of a link do not count for the time after it", async () => {
+  const reads = { clientRegion: "east", mix: { strongRead: 100 }, keys: { count: 10 }, preload: true };
+  const { timesAbove } = await run(
+    {
+      duration: "600s",
+      workloads: [{ ...reads, ramp: PEAKS, valueSizeBytes: 4_000 }],
+      expectations: [timeAbove("operations.failedPercent", "east", 1)],
+    },
+    { ...PAIR, links: [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 50_000 }] },
+  );
+  // The link carries 12 responses a second. Each peak, with its retries, fills it for up to about a minute.
+  expect(timesAbove?.[0]?.timeMs).toBeGreaterThan(30_000);
+  expect(timesAbove?.[0]?.timeMs).toBeLessThan(150_000);
+});
+
+test("sampling: a peak whose writes time out at the leader's disk is refused", async () => {
+  const fields = { duration: "600s", workloads: [{ ...WRITES, ramp: PEAKS, valueSizeBytes: 4_000 }] };
+  await expect(run(fields, { ...PAIR, machine: { ...MACHINE, diskBytesPerSecond: 50_000 } })).rejects.toThrow(
+    "more than the disk or the CPU of west-a can take",
+  );
+});
+
 test("sampling: a CPU at 125% fails the excess while the load lasts, and nothing afterwards", async () => {
   const workloads = [{ ...WRITES, ratePerSecond: 25, valueSizeBytes: 10 }];
   const expectations = [timeAbove("operations.failedPercent", "west", 5), timeAbove("writeMs.p50", "west", "1s")];

@@ -307,6 +307,10 @@ export class Backlogs {
   #requireCurrentLeader({ leader }: PolledStatus): void {
     const replica = leader?.epoch === this.#options.simulated.epoch ? this.#named(leader.datacenter) : undefined;
     if (replica !== undefined && replica.skippedBytes > REACTION_MS * this.#writtenBytesPerMs) {
+      // A replica that led before has its backlog from its own machine.
+      if (replica.status?.role === "leader") {
+        throw fullDiskError(replica.datacenter);
+      }
       throw new KvorumError(
         "invalid_argument",
         `the scenario cannot be sampled: ${replica.datacenter} became the leader while it would still be catching up at full size`,
@@ -320,7 +324,7 @@ export class Backlogs {
     const isHeldUp = (it: FollowedReplica): boolean =>
       it.isCalculated ||
       !it.isConnectedIn(window) ||
-      (it.isLate && it.isLinkFullIn(window)) ||
+      (it.isLate && (it.isLinkFullIn(window) || it.isLinkFullIn(window.slice(-2)))) ||
       this.#isUnexplained(it, window);
     return isHeldUp(replica) || (replica.isLate && replica.source !== undefined && isHeldUp(replica.source));
   }
@@ -432,6 +436,14 @@ export class Backlogs {
       "a replica",
     );
   }
+}
+
+export function fullDiskError(leader: string | undefined): KvorumError {
+  return new KvorumError(
+    "invalid_argument",
+    `the scenario cannot be sampled: a peak writes more than the disk or the CPU of ${leader} can take, and retries may keep it full afterwards`,
+    { remedy: "run the peak alone with `scale: 1`, or lower the rate" },
+  );
 }
 
 function hasBacklog({ fluid }: FollowedReplica): boolean {

@@ -1,5 +1,5 @@
 // How far a sampled run may skip after a steady window. A gap ends in time for every fault, every change of phase, each level of load
-// once, and the beginning and the end of the first backlogs.
+// once, the beginning and the end of the first backlogs, and the end of an overload that has left client operations waiting.
 import { countBefore, mustExist } from "@kvorum/base";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
@@ -33,16 +33,18 @@ interface GapStart {
   readonly leadInMs: number;
   /** Whether there is a leader that may acknowledge writes. */
   readonly isCommitting: boolean;
+  /** Whether an overload that has left client operations waiting is over. No gap drains those, so its end must be simulated. */
+  readonly isOverloadOverIn: (part: GapPart) => boolean;
 }
 
-/** Why a gap ends: for a new level of load, for a change of a backlog, or as planned. */
+/** Why a gap ends: for a new level of load, for a change of a backlog, for the end of an overload, or as planned. */
 type StopReason = keyof typeof EXTRA_WINDOWS | "schedule";
 
 export class GapPlanner {
   readonly #options: GapPlannerOptions;
   #stopReason: StopReason = "schedule";
   /** The time that was simulated for each reason, counted in windows with their lead-in. */
-  readonly #usedWindows: Record<StopReason, number> = { load: 0, backlog: 0, schedule: 0 };
+  readonly #usedWindows: Record<StopReason, number> = { load: 0, backlog: 0, overload: 0, schedule: 0 };
 
   constructor(options: GapPlannerOptions) {
     this.#options = options;
@@ -62,7 +64,8 @@ export class GapPlanner {
    * Null if the next window is due so soon that skipping would save little.
    * @param windows those of the run so far; the last one ends now
    */
-  plan(windows: readonly SteadyWindow[], { phase, size, leadInMs, isCommitting }: GapStart): PlannedGap | null {
+  plan(windows: readonly SteadyWindow[], start: GapStart): PlannedGap | null {
+    const { phase, size, leadInMs, isCommitting, isOverloadOverIn } = start;
     const latest = mustExist(windows.at(-1), "a window");
     const window = latest.blocks;
     const { timeline, backlogs, gapMsMax } = this.#options;
@@ -95,11 +98,13 @@ export class GapPlanner {
       usedShare: usedShare("load"),
     });
     const loadMs = Math.min(scheduledMs, newLoadMs);
-    const toMs =
+    const backlogMs =
       usedShare("backlog") < 1
         ? this.#findBacklogChangeMs({ fromMs, toMs: loadMs }, gapUntil, { windowMs, cycleMs })
         : loadMs;
-    this.#stopReason = toMs < loadMs ? "backlog" : toMs < scheduledMs ? "load" : "schedule";
+    const calm = usedShare("overload") < 1 ? gapUntil(backlogMs).parts.find(isOverloadOverIn) : null;
+    const toMs = calm?.fromMs ?? backlogMs;
+    this.#stopReason = calm ? "overload" : toMs < loadMs ? "backlog" : toMs < scheduledMs ? "load" : "schedule";
     return toMs - fromMs < Math.min(windowMs, equalMs) || equalMs < blockMs ? null : gapUntil(Math.floor(toMs));
   }
 

@@ -25,9 +25,13 @@ export const WINDOWS_AT_CONSTANT_RATE = 12;
 export const LOAD_DISTANCE_MAX = 0.1;
 /**
  * Further windows for levels of load and for changes of backlogs: per run, and for each fault or phase. One ramp has about ten levels,
- * and one backlog takes about ten windows from its beginning to its end.
+ * and one backlog takes about ten windows from its beginning to its end. The operations that an overload leaves take as long to drain.
  */
-export const EXTRA_WINDOWS = { load: { perRun: 20, perPeriod: 4 }, backlog: { perRun: 12, perPeriod: 8 } } as const;
+export const EXTRA_WINDOWS = {
+  load: { perRun: 20, perPeriod: 4 },
+  backlog: { perRun: 12, perPeriod: 8 },
+  overload: { perRun: 60, perPeriod: 10 },
+} as const;
 /** A rate above this multiple of the mean is a spike. A window takes at most this multiple of its share of the operations. */
 export const SPIKE_RATE_FACTOR = 2;
 /**
@@ -46,7 +50,7 @@ export const FAULT_SETTLE_MS = 7_000;
 export const FAULT_EFFECT_MS_MAX = 30_000;
 /** A region lease with less than this share of its duration left has missed two renewals, and may expire. */
 export const LEASE_LEFT_SHARE_MIN = 0.6;
-/** How long the queue of a CPU or a disk is given to drain after an overload, in simulated ms: 5 s of work, at 92% utilization. */
+/** How long the queue of a CPU, a disk or a link is given to drain after an overload, in simulated ms: 5 s of work, at 92% utilization. */
 export const DRAIN_MS_MAX = 60_000;
 /** How long a growing queue is simulated before time is skipped anyway. */
 export const STEADY_WAIT = { operations: 40_000, durationMsMin: 2_500, durationMsMax: 20_000 } as const;

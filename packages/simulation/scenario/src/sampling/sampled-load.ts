@@ -7,7 +7,7 @@ import {
   type SampledRead,
   type SamplingControls,
 } from "@kvorum/cluster";
-import { MACHINE_SATURATION, SATURATION, UNSCALED } from "../limits.ts";
+import { MACHINE_SATURATION, OPERATION_TIMEOUT_MS, SATURATION, UNSCALED } from "../limits.ts";
 import type { JournalReader } from "../measurements/journal-reader.ts";
 import { canSaturate } from "../measurements/machine-usage.ts";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
@@ -17,7 +17,7 @@ import type { Scenario } from "../schema/scenario-schema.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import { READ_KIND } from "../workload/consistency-schema.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
-import { Backlogs } from "./backlogs.ts";
+import { Backlogs, fullDiskError } from "./backlogs.ts";
 import { BlockRunner } from "./block-runner.ts";
 import { Demand } from "./demand.ts";
 import { GapPlanner, type SampledPhase } from "./gap-planner.ts";
@@ -39,6 +39,8 @@ import {
   clamp,
   countIn,
   type Gap,
+  type Load,
+  type LoadPart,
   lengthMsOf,
   type SteadyWindow,
   type Stream,
@@ -90,6 +92,8 @@ export class SampledLoad {
   #disturbedUntilMs = 0;
   /** The last time at which the load kept a CPU or a disk busy, by the simulated time. Null once their queues have drained. */
   #busyAtMs: number | null = null;
+  /** Set if client traffic overloaded a link in the last window, which ended at `atMs` of the simulated time. */
+  #linkOverload: { readonly load: Load; readonly offeredShare: number; readonly atMs: number } | null = null;
   #leaseMs = 0;
   /** No window begins before this. */
   #settledAtMs: number;
@@ -193,7 +197,7 @@ export class SampledLoad {
     this.#markFullMachines(block, polled);
     this.backlogs.observe(block, polled, this.gaps.at(-1)?.period === this.#period.number);
     this.#requireSize(this.runner.operations.length);
-    const isDraining = this.#isDrainingIn(block);
+    const isDraining = this.#isMachineDrainingIn(block) || this.#isLinkDrainingIn(block, phase);
     // Clients retry what a full node rejects, and the reads that are not sampled do not. Outside faults, the queue model knows that.
     block.isOverloaded =
       this.#isOverloaded || (!isSettled && this.runner.hasSampledReads && this.#isMachineFullIn([block]));
@@ -209,6 +213,9 @@ export class SampledLoad {
     }
     const [window, lastGap] = [this.#window, this.gaps.at(-1)];
     const isQueueGrowing = this.#isQueueGrowingIn(window);
+    const offeredShare = this.#offeredShareIn(window);
+    const load = phase.levels.loadIn({ fromMs: window[0]?.fromMs ?? 0, toMs: block.toMs });
+    this.#linkOverload = offeredShare > SATURATION.fullShare ? { load, offeredShare, atMs: this.#simulatedMs } : null;
     if (lastGap?.period === this.#period.number && lastGap.windows.length === 1) {
       lastGap.windows.push(window);
       this.windows.push(this.#describe(window, phase, isQueueGrowing));
@@ -242,7 +249,7 @@ export class SampledLoad {
   }
 
   /** Whether a simulated queue still holds the work of an overload that has ended, perhaps long ago in a gap. */
-  #isDrainingIn(block: Block): boolean {
+  #isMachineDrainingIn(block: Block): boolean {
     if (this.machines.isAnyBusyIn(block)) {
       this.#busyAtMs = this.#simulatedMs;
       return false;
@@ -251,6 +258,27 @@ export class SampledLoad {
       this.#simulatedMs - (this.#busyAtMs ?? -Infinity) < DRAIN_MS_MAX && this.#isMachineFullIn([block]);
     this.#busyAtMs = isDraining ? this.#busyAtMs : null;
     return isDraining;
+  }
+
+  /** Whether operations still wait for a link whose overload has ended. They then take longer than any round trip explains. */
+  #isLinkDrainingIn(block: Block, { levels }: SampledPhase): boolean {
+    return (
+      this.#simulatedMs - (this.#linkOverload?.atMs ?? -Infinity) < DRAIN_MS_MAX &&
+      block.slowestMs > 2 * LEAD_IN_MS &&
+      this.#isLinkOverloadOverAt(levels.loadIn(block))
+    );
+  }
+
+  /** The workload whose rate has fallen most is taken to be the cause. */
+  #isLinkOverloadOverAt(load: Load): boolean {
+    const { load: before = [], offeredShare = 0 } = this.#linkOverload ?? {};
+    return before.some((share, i) => offeredShare * (load[i] ?? share) < SATURATION.fullShare * share);
+  }
+
+  /** The most that client traffic offered to any link, as a share of its rate. */
+  #offeredShareIn(window: Window): number {
+    const links = this.backlogs.replicas.map((replica) => replica.otherTrafficIn(window));
+    return Math.max(...links.map(({ otherPerMs, linkPerMs }) => otherPerMs / linkPerMs));
   }
 
   #isMachineFullIn(window: Window): boolean {
@@ -289,9 +317,7 @@ export class SampledLoad {
     const [first = 0, last = 0] = [window[0]?.inFlight, window.at(-1)?.inFlight];
     const isFailing = this.demand.activities.some(({ stream }) => countIn(window, `failed ${stream}`) > 0);
     // A window is too short to tell a link that is nearly full from one that is slightly overloaded.
-    const isLinkOverloaded = this.backlogs.replicas
-      .map((replica) => replica.otherTrafficIn(window))
-      .some(({ otherPerMs, linkPerMs }) => otherPerMs > SATURATION.fullShare * linkPerMs);
+    const isLinkOverloaded = this.#offeredShareIn(window) > SATURATION.fullShare;
     // The number in flight in a steady state is about Poisson distributed.
     const isChanging = Math.abs(last - first) > 3 * Math.sqrt(first + last) + 1;
     const isUnexplained = (isChanging || this.#isMachineFullIn(window)) && this.#busyAtMs === null;
@@ -301,12 +327,17 @@ export class SampledLoad {
   #skip(window: Window, phase: SampledPhase, isQueueGrowing: boolean): void {
     const conditions = this.#conditionsIn(window, isQueueGrowing);
     const steady = this.#describe(window, phase, isQueueGrowing);
+    this.#requireNoDiskTimeouts(steady);
     const earlier = this.windows.filter(({ toMs }) => toMs <= steady.fromMs);
+    const isMachineOverloaded = this.#busyAtMs !== null && this.#isMachineFullIn(window.slice(-1));
+    const isOverloadOverIn = (part: LoadPart): boolean =>
+      (isMachineOverloaded && !this.machines.isAnyBusyIn(part)) || this.#isLinkOverloadOverAt(part.load);
     const gap = this.#planner.plan([...earlier, steady], {
       phase,
       size: this.#size,
       leadInMs: this.#leadInMsAfter(window),
       isCommitting: this.#isCommitting,
+      isOverloadOverIn,
     });
     // A steep ramp is simulated without gaps. Its windows are kept too, so that its repetitions can be skipped.
     const isOnRamp = this.#planner.endsForLoad && earlier.length === this.windows.length;
@@ -416,6 +447,17 @@ export class SampledLoad {
     const chance = range.limit > 1 ? presence : clamp((presence - simulated) / (1 - simulated), 0, 1);
     const missing = this.#random.float() < chance ? range.limit - entries : 0;
     return { group, extraBytes: Math.round(missing * (valueBytes + OVERHEAD_BYTES.row)) };
+  }
+
+  /** A write that times out is logged again, so a disk can stay full long after a peak. The queue model leaves that out. */
+  #requireNoDiskTimeouts({ blocks, load }: SteadyWindow): void {
+    const { timeline } = this.#options;
+    const leader = this.backlogs.replicas.find(({ status }) => status?.role === "leader")?.datacenter;
+    const isTimingOut = (block: Block): boolean =>
+      block.counters.get(`diskFull ${leader}`) > 0 && block.slowestMs > OPERATION_TIMEOUT_MS / 2;
+    if (load.length > 0 && timeline.changes === 0 && this.backlogs.replicas.length > 1 && blocks.some(isTimingOut)) {
+      throw fullDiskError(leader);
+    }
   }
 
   #requireSize(operations: number): void {
