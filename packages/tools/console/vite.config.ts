@@ -36,9 +36,10 @@ export default defineConfig({
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   plugins: [refuseNodeModules, bundledLicenses],
   resolve: {
-    // Shims for the Node modules that a cluster needs.
+    // Shims for the modules that a cluster needs in Node.
     alias: [
       { find: "node:process", replacement: join(STAND_INS, "process.ts") },
+      { find: "pako", replacement: join(STAND_INS, "pako.ts") },
       { find: "node:timers/promises", replacement: join(STAND_INS, "timers-promises.ts") },
       { find: "node:util/types", replacement: join(STAND_INS, "util-types.ts") },
       { find: /^\.\/observers\/call-site\.ts$/u, replacement: join(STAND_INS, "call-site.ts") },
