@@ -75,7 +75,8 @@ test("scenarios: a library scenario runs, and its expectations pass", async () =
   await page.getByLabel("Speed").selectOption("50");
   await page.getByRole("button", { name: "Run", exact: true }).click();
   const expectations = page.getByRole("region", { name: "Expectations" });
-  await expectations.waitFor();
+  // The browser simulates the whole scenario first, so only the test's own timeout applies.
+  await expectations.waitFor({ timeout: 0 });
   const [held, all] = ((await expectations.getByRole("heading").textContent()) ?? "")
     .split(" of ")
     .map(Number.parseFloat);
