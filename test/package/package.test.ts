@@ -143,7 +143,7 @@ for (const [i, major] of OLDEST_AND_NEWEST.entries()) {
   }, async () => {
     const { exitCode, output } = await project.run(["npx", "kvorum", "demo"], nodeOf(major));
     expect(output).toContain("asia-southeast1");
-    expect({ exitCode, output }).toMatchObject({ exitCode: 0 });
+    expect(exitCode, output).toBe(0);
   });
 }
 
