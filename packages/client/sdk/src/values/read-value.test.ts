@@ -1,4 +1,5 @@
 // Values nested deeper than V8 can read are read completely, but never written.
+import { execFileSync } from "node:child_process";
 import { deserialize, Serializer } from "node:v8";
 import { decodeValue, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
@@ -30,7 +31,7 @@ function setsInSets(levels: number): Uint8Array {
   ]);
 }
 
-test("values: every kind of value decodes as in V8", () => {
+function createEveryKind() {
   const buffer = new ArrayBuffer(16);
   const shared = { name: "twice" };
   const value: Record<string, unknown> = {
@@ -64,14 +65,26 @@ test("values: every kind of value decodes as in V8", () => {
     // biome-ignore lint/suspicious/noSparseArray: a hole stays a hole
     holes: [1, , 3, ,],
     sparse: Object.assign([], { 7: "seven", name: "named" }),
-    // V8 writes a string as it holds it, and may hold a computed stack in two bytes per character.
     error: Object.assign(new RangeError("too far", { cause: { shared } }), {
       stack: "RangeError: too far\n    at test",
     }),
     ["__proto__"]: "a member",
   };
   value.self = value;
-  const data = serialize(value);
+  return value;
+}
+
+/**
+ * V8 writes a string in the width in which it holds it. It holds a name in two bytes per character if a regular
+ * expression of any earlier test has a group of that name. A new process without a compile cache has no such names.
+ */
+function serializeInNewProcess(create: () => unknown): Uint8Array {
+  const script = `const { Serializer } = require("node:v8"); process.stdout.write((${serialize})((${create})()));`;
+  return execFileSync(process.execPath, ["--eval", script], { env: {} });
+}
+
+test("values: every kind of value decodes as in V8", () => {
+  const data = serializeInNewProcess(createEveryKind);
   const read = v8Serializer.deserialize(data);
   expect(read).toStrictEqual(deserialize(data));
   const linesOf = (bytes: Uint8Array) =>
@@ -79,7 +92,7 @@ test("values: every kind of value decodes as in V8", () => {
       .toString("hex")
       .match(/.{1,64}/g);
   expect(linesOf(v8Serializer.serialize(read))).toEqual(linesOf(data));
-  expect(linesOf(serialize(read))).toEqual(linesOf(data));
+  expect(linesOf(v8Serializer.serialize(deserialize(serialize(read))))).toEqual(linesOf(data));
 });
 
 test("values: nested as deep as allowed are written, one level more is refused with the limit", async () => {
