@@ -225,7 +225,7 @@ export function stateOf({ replicas }: LogPoint, replica: number): ReplicaBacklog
   return mustExist(replicas[replica], "a replica's backlog");
 }
 
-export function entryBytesOf({ work, entries }: LinkLoad): number {
+function entryBytesOf({ work, entries }: LinkLoad): number {
   return entries && work / entries;
 }
 

@@ -35,8 +35,10 @@ export function estimateTimeAbove(run: SampledRun, query: TimeAboveQuery): TimeA
   const spans = intersectionOf(query.spans, [{ fromMs: 0, toMs: run.endMs }]);
   const found =
     quantity.kind === "lag" ? lagAbove(run, { ...query, spans }) : intervalsAbove(run, { ...query, spans, quantity });
-  const notRunMs = lengthOf(query.spans) - lengthOf(spans);
-  return found && { ...found, timeMs: atMost(widened(found.timeMs, 0, notRunMs), lengthOf(query.spans)) };
+  // The model has no queue of client traffic, so it cannot know how long a skipped overload keeps a link full.
+  const overload = run.load.gaps.flatMap(({ parts }) => parts).find(({ window }) => window.isLinkOverloaded);
+  const unknownMs = lengthOf(intersectionOf(query.spans, [{ fromMs: overload?.fromMs ?? run.endMs, toMs: Infinity }]));
+  return found && { ...found, timeMs: atMost(widened(found.timeMs, 0, unknownMs), lengthOf(query.spans)) };
 }
 
 function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
@@ -120,9 +122,15 @@ function intervalsAbove(run: SampledRun, query: IntervalQuery): TimeAbove | null
     ]
       .filter(([kind]) => isCounted(kind))
       .map(([, population]) => population);
-    const chance = chanceInWindows(populations, query, count);
     const drawn = populations.length > 0 ? null : drawIntervals(run, { query, activities, interval: middle, random });
-    return { ...group, count, chance, drawn };
+    const size = drawn
+      ? sumOf(activities, ({ countIn }) => countIn(group))
+      : sumOf(populations, (it) => it.size + it.unsampled);
+    const above = drawn || size === 0 ? around(0) : chanceInWindows(populations, query, { count, size });
+    // As in any run, an interval without operations is unknown. It counts in the value and in the upper bound, but is no period.
+    const empty = size && Math.exp(-size / count);
+    const chance = atMost({ ...above, value: above.value + empty, high: above.high + empty }, 1);
+    return { ...group, count, above, chance, drawn };
   });
   const timeWhere = (share: (group: (typeof groups)[number]) => number): number =>
     sumOf(groups, (group) => share(group) * lengthMsOf(group));
@@ -143,7 +151,7 @@ function intervalsAbove(run: SampledRun, query: IntervalQuery): TimeAbove | null
   const ofModel = { ...(atStarts ?? around(0)), high: Math.max(atStarts?.high ?? 0, atPeaks?.high ?? 0) };
   return {
     timeMs: widened(sumOfEstimates([ofWindows, ofModel]), faultsMs),
-    periods: unionOf(groups.filter(({ chance, drawn }) => (medianOf(drawn?.atStarts ?? []) ?? chance.value) > 0.5)),
+    periods: unionOf(groups.filter(({ above, drawn }) => (medianOf(drawn?.atStarts ?? []) ?? above.value) > 0.5)),
   };
 }
 
@@ -172,17 +180,13 @@ function groupsOf(
   return groups;
 }
 
-/** The probability that one of a group's intervals is above the threshold. As in any run, one without operations counts as above. */
+/** The probability that one of a group's intervals is above the threshold. It has `count` intervals and `size` operations. */
 function chanceInWindows(
   populations: readonly Population<OperationSample>[],
   query: IntervalQuery,
-  intervals: number,
+  { count, size }: Record<"count" | "size", number>,
 ): Estimate {
   const { threshold, quantity } = query;
-  const size = sumOf(populations, (it) => it.size + it.unsampled);
-  if (size === 0) {
-    return around(0);
-  }
   const bad = sumOfEstimates(
     populations.map((population) => {
       const countAt = (end: keyof Estimate): number =>
@@ -199,10 +203,8 @@ function chanceInWindows(
       };
     }),
   );
-  const count = size / intervals;
-  const allowed = Math.floor(allowedShareOf(query) * count);
-  const { value, low, high } = mapEstimate(bad, (all) => poissonAbove(allowed, all / intervals));
-  return atMost({ value: value + Math.exp(-count), low, high: high + Math.exp(-count) }, 1);
+  const allowed = Math.floor((allowedShareOf(query) * size) / count);
+  return mapEstimate(bad, (all) => poissonAbove(allowed, all / count));
 }
 
 /** Per repetition, 1 if the interval is above the threshold: with the backlogs at the starts of steps, and with their peaks. */
@@ -227,7 +229,7 @@ function drawIntervals(
         bad += Number(isBad(draw(repetition, random, isAtPeak), query));
       }
     }
-    return Number(count > 0 && (all === 0 || bad > allowedShareOf(query) * all + 1e-9));
+    return Number(bad > allowedShareOf(query) * all + 1e-9);
   };
   return { atStarts: REPETITIONS.map((i) => isAbove(i, false)), atPeaks: REPETITIONS.map((i) => isAbove(i, true)) };
 }

@@ -38,7 +38,16 @@ function populationOf(design: Design) {
     );
     const writeCost = { overheadBytes: 0, errorBytes: 0, entries: 1 };
     const load = [loadAt(fromMs + WINDOW_MS / 2)];
-    return { fromMs, toMs: fromMs + WINDOW_MS, blocks, period: 1, load, successes: new Map(), writeCost };
+    return {
+      fromMs,
+      toMs: fromMs + WINDOW_MS,
+      blocks,
+      period: 1,
+      load,
+      successes: new Map(),
+      writeCost,
+      isLinkOverloaded: false,
+    };
   });
   const gaps = windows.map((window, i): Gap => {
     const gap = { fromMs: window.toMs, toMs: windows[i + 1]?.fromMs ?? RUN_MS };

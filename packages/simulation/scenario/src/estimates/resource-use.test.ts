@@ -36,3 +36,15 @@ test("saturation: a backlog that drains is no rise, and one that grows is", () =
   expect(riseAt(100)).toBeUndefined();
   expect(Number(riseAt(1_100)) / (100 * HOUR_MS)).toBeCloseTo(1);
 });
+
+test("saturation: a burst of a few entries is no rise, although its last step has no entry", () => {
+  const stepOf = (i: number, entries: number, bytes: number) => ({
+    fromMs: 250 * i,
+    toMs: 250 * (i + 1),
+    load: { work: 200_000 * entries, entries, state: { limitedBy: LINK } },
+    backlogs: [bytes],
+    troughs: [bytes],
+    peaks: [bytes + 200_000 * entries],
+  });
+  expect(largestRiseOf([stepOf(0, 4, 0), stepOf(1, 0, 550_000)] as never, 0)).toBeNull();
+});

@@ -7,12 +7,13 @@ import { findSaturation } from "../measurements/find-saturation.ts";
 import type { LinkLog } from "../measurements/link-traffic.ts";
 import { machineSaturationOf } from "../measurements/machine-usage.ts";
 import type { LinkTraffic, MachineRow, Saturation } from "../report/report.ts";
+import { rangeOf } from "../report/uncertainty.ts";
 import { MACHINE_RESOURCES } from "../sampling/machine-demand.ts";
 import { type QueueLoad, type QueueStep, REPETITIONS } from "../sampling/queue-model.ts";
 import { type CounterName, type Interval, lengthMsOf } from "../sampling/sample.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
-import { entryBytesOf, type LinkStep } from "./backlog-curves.ts";
-import { around, atMost, type Estimate, RowUncertainty, spreadOf, times, widened } from "./estimate.ts";
+import type { LinkStep } from "./backlog-curves.ts";
+import { around, atMost, type Estimate, largerOf, RowUncertainty, spreadOf, times, widened } from "./estimate.ts";
 import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
@@ -20,6 +21,13 @@ import type { SampledRun } from "./sampled-run.ts";
 interface Found {
   readonly row: Saturation;
   readonly isSaturated: Estimate;
+}
+
+interface EstimatedSaturation {
+  readonly rows: readonly Saturation[];
+  /** These two include the backlogs that only some repetitions of the queue model have. */
+  readonly count: Estimate;
+  readonly lagGrowthMsPerSecond: Estimate;
 }
 
 /** The growth of a backlog, and what its link carried meanwhile. */
@@ -123,11 +131,8 @@ export function estimateMachine(run: SampledRun, scope: Scope, { datacenter, res
   };
 }
 
-/** By the rules of a run that is not sampled. `count` includes the backlogs that only some repetitions of the queue model have. */
-export function estimateSaturation(
-  run: SampledRun,
-  links: readonly LinkLog[],
-): { readonly rows: readonly Saturation[]; readonly count: Estimate } {
+/** By the rules of a run that is not sampled. */
+export function estimateSaturation(run: SampledRun, links: readonly LinkLog[]): EstimatedSaturation {
   const recorded = run.plan.phases.filter((phase) => phase.recorded);
   const regionOf = (name: string): string | undefined =>
     run.record.replicas.find((it) => it.datacenter === name)?.region;
@@ -154,6 +159,12 @@ export function estimateSaturation(
   return {
     rows: [...ofLinks.toSorted((a, b) => b.lagGrowthMsPerSecond - a.lagGrowthMsPerSecond), ...ofMachines],
     count: { value: countAt("value"), low: countAt("low"), high: countAt("high") + (mayMove ? 1 : 0) },
+    lagGrowthMsPerSecond: found
+      .map(({ row, isSaturated }) => {
+        const growth = rangeOf(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond);
+        return { ...growth, value: isSaturated.value * growth.value };
+      })
+      .reduce(largerOf, around(0)),
   };
 }
 
@@ -178,7 +189,9 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
   // After a fault, a sibling may share the link for a while, or a change of source may resend entries.
   const margin = run.faults.some(({ atMs }) => atMs < toMs) ? MOVED_BACKLOG_SHARE * growth.value : 0;
   const uncertainty = new RowUncertainty();
-  const lagGrowthMsPerSecond = uncertainty.number("lagGrowthMsPerSecond", atMost(widened(growth, margin), 1e3));
+  // A run in which the link does not saturate reports no growth.
+  const range = widened(growth, isSaturated.low === 0 ? growth.low : margin, margin);
+  const lagGrowthMsPerSecond = uncertainty.number("lagGrowthMsPerSecond", atMost(range, 1e3));
   const { bytes: _range, ...ofLink } = link.uncertainty ?? {};
   const period = { phase: phase.name, fromMs: Math.round(fromMs), toMs: Math.round(toMs) };
   return {
@@ -192,6 +205,8 @@ export function largestRiseOf(steps: readonly LinkStep[], repetition: number): R
   let lowest: { readonly step: LinkStep; readonly bytes: number } | null = null;
   let largest: Rise | null = null;
   let limitedAtMs = -Infinity;
+  // Of all steps, since a single one may have no entry.
+  const entryBytes = sumOf(steps, ({ load }) => load.work) / sumOf(steps, ({ load }) => load.entries) || 0;
   for (const step of steps) {
     const { load, fromMs, toMs } = step;
     const source = load.state.limitedBy?.source ?? "";
@@ -205,7 +220,7 @@ export function largestRiseOf(steps: readonly LinkStep[], repetition: number): R
     const bytes = (step.peaks[repetition] ?? 0) - fromBytes;
     const [durationMs, bytesPerMs] = [toMs - lowest.step.fromMs, load.state.limitedBy?.bytesPerMs ?? 0];
     const entriesMin = durationMs >= SATURATION.longMs ? SATURATION.longRiseEntriesMin : SATURATION.riseEntriesMin;
-    if (bytes > Math.max(SATURATION.riseMsMin * bytesPerMs, entriesMin * entryBytesOf(load), largest?.bytes ?? 0)) {
+    if (bytes > Math.max(SATURATION.riseMsMin * bytesPerMs, entriesMin * entryBytes, largest?.bytes ?? 0)) {
       largest = { fromMs: lowest.step.fromMs, toMs, source, bytes, capacityBytes: durationMs * bytesPerMs };
     }
   }

@@ -23,6 +23,8 @@ export interface EpisodeText {
 const FAULTS_NAMED_MAX = 3;
 /** From this time on, moments are shown as a clock; and a period this long is shown without seconds. */
 const CLOCK_FROM_MS = 600_000;
+/** A bucket this long, in ms, can be much longer than the failures in it. */
+const COARSE_BUCKET_MS = 30_000;
 
 export function episodeText(episode: Episode, report: Report): EpisodeText {
   const effects = [
@@ -128,8 +130,16 @@ function failureClauses({ failures }: Episode, report: Report): readonly string[
       const rows = report.regions.filter(({ region }) => regions.includes(region));
       const codes = [...new Set(rows.flatMap(({ operations }) => Object.keys(operations.errors)))];
       const code = codes.length === 1 ? ` with ${codes[0]}` : "";
-      return `${report.scale === undefined ? "" : "about "}${countText(exactly(countOf(all)), "operation")} in ${formatList(regions.map(placeOf))} failed${code} ${periodText(periodOfAll(all), report)}`;
+      return `${report.scale === undefined ? "" : "about "}${countText(exactly(countOf(all)), "operation")} in ${formatList(regions.map(placeOf))} failed${code} ${failedPeriodText(periodOfAll(all), report)}`;
     });
+}
+
+/** Failures are dated by the buckets of the series. Long buckets say only between which times they happened. */
+function failedPeriodText(period: Period, report: Report): string {
+  const text = periodText(period, report);
+  return report.series.bucketMs < COARSE_BUCKET_MS
+    ? text
+    : text.replace(/^from (.*) (?:to|until) /, "at times between $1 and ");
 }
 
 function periodOfAll(periods: readonly Period[]): Period {

@@ -239,7 +239,7 @@ export const RUN_METRICS = {
   "quorumMs.p99": ({ quorumMs }) => (isMeasured(quorumMs) ? exactly(quorumMs.p99) : null),
   "saturation.count": ({ saturation = [] }) => exactly(saturation.length),
   "saturation.lagGrowthMsPerSecond": ({ saturation = [] }) =>
-    rangeOf(saturation[0] ?? {}, "lagGrowthMsPerSecond", saturation[0]?.lagGrowthMsPerSecond ?? 0),
+    largest(saturation.map((row) => rangeOf(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond))) ?? exactly(0),
 } satisfies MetricTable<Measured>;
 
 function worstCertificate(

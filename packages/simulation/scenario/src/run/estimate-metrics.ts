@@ -64,6 +64,7 @@ export function estimateMetrics(run: SampledRun, context: MetricContext): Omit<M
   });
   const saturation = estimateSaturation(run, findings.traffic.links);
   uncertainty.count("saturation.count", saturation.count);
+  uncertainty.number("saturation.lagGrowthMsPerSecond", saturation.lagGrowthMsPerSecond);
   const machines = findings.samples.machines.rows.map((row) => estimateMachine(run, recorded, row));
   return {
     links: context.links.map((link) => ({ ...link, ...estimateLink(run, recorded, link) })),

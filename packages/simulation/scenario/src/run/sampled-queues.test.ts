@@ -1,5 +1,7 @@
 // Sampled runs near and beyond a capacity, against queueing theory. Most of each run is skipped.
 import { expect, test } from "vitest";
+import { episodeText } from "../report/episode-text.ts";
+import { episodesOf } from "../report/episodes.ts";
 import type { Report } from "../report/report.ts";
 import { runText } from "../testing/run-text.ts";
 
@@ -107,6 +109,50 @@ test("sampling: responses that a peak leaves in front of a link do not count for
   // The link carries 12 responses a second. Each peak, with its retries, fills it for up to about a minute.
   expect(timesAbove?.[0]?.timeMs).toBeGreaterThan(30_000);
   expect(timesAbove?.[0]?.timeMs).toBeLessThan(150_000);
+});
+
+test("sampling: the time that a skipped overload by client traffic needs to drain has no guessed bound", async () => {
+  const ramp = Object.entries({ 0: 25, 299: 25, 300: 2 }).map(([at, ratePerSecond]) => ({
+    at: `${at}s`,
+    ratePerSecond,
+  }));
+  const reads = { clientRegion: "east", mix: { strongRead: 100 }, keys: { count: 10 }, preload: true };
+  const fields = {
+    duration: "900s",
+    workloads: [{ ...reads, ramp, valueSizeBytes: 4_000 }],
+    expectations: [timeAbove("operations.failedPercent", "east", 1)],
+  };
+  const topology = { ...PAIR, links: [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 50_000 }] };
+  expect((await run(fields, topology)).timesAbove?.[0]?.uncertainty?.timeMs?.[1]).toBe(900_000);
+});
+
+test("sampling: time without operations is unknown, and no period above a threshold", async () => {
+  const rare = { clientRegion: "east", ratePerSecond: 0.03, mix: { write: 100 }, keys: WRITES.keys };
+  const [row] =
+    (
+      await run(
+        {
+          duration: "2000s",
+          workloads: [{ ...WRITES, ratePerSecond: 5 }, rare],
+          expectations: [timeAbove("writeMs.p99", "east", "1s")],
+        },
+        PAIR,
+      )
+    ).timesAbove ?? [];
+  // An interval of 10 s has no write with a probability of e^-0.3.
+  expectWithin(0.1, row?.timeMs, 0.74 * 2_000_000);
+  expect([row?.periodCount, row?.uncertainty?.timeMs?.[0]]).toEqual([0, 0]);
+});
+
+test("sampling: an outage in a long run is dated exactly, and its failures between two times", async () => {
+  const timeline = [{ at: "30m", for: "60s", fault: { kind: "kill", target: "west" } }];
+  const report = await run({ duration: "1h", workloads: [{ ...WRITES, ratePerSecond: 1 }], timeline }, ONE);
+  expect(episodesOf(report).map((it) => episodeText(it, report))).toMatchObject([
+    {
+      headline: expect.stringMatching(/unavailable .* from about 00:30:0\d to 00:31:0\d/),
+      detail: expect.stringMatching(/failed .*at times between about [\d:]+ and [\d:]+;/),
+    },
+  ]);
 });
 
 test("sampling: a peak whose writes time out at the leader's disk is refused", async () => {

@@ -42,6 +42,8 @@ export interface SteadyWindow extends LoadPart {
   /** By the streams that write. */
   readonly successes: ReadonlyMap<Stream, Success>;
   readonly writeCost: WriteCost;
+  /** By client traffic. */
+  readonly isLinkOverloaded: boolean;
 }
 
 export interface GapPart extends LoadPart {

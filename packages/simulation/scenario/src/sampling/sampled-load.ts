@@ -389,6 +389,7 @@ export class SampledLoad {
       load: levels.loadIn(interval),
       successes: new Map(this.demand.writes.map(({ stream }) => [stream, this.#successOf(stream, blocks, conditions)])),
       writeCost: this.#simulated.writeCostIn(untilMs - lengthMsOf(interval), untilMs),
+      isLinkOverloaded: this.#offeredShareIn(blocks) > SATURATION.fullShare,
     };
   }
 
