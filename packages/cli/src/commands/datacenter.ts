@@ -103,7 +103,7 @@ async function addOnHosts(
 
 function createRemoveCommand(context: CliContext): CliCommand {
   return new CliCommand("remove")
-    .description("remove a datacenter from the configuration, stop it and delete its data")
+    .description("remove a datacenter from the configuration; on a local cluster, also stop it and delete its data")
     .argument("<datacenter>", "such as us-east4-c")
     .option("--force", "allow leaving fewer than three voters, or a region without datacenters")
     .examples("kvorum datacenter remove asia-southeast1-b")
