@@ -30,9 +30,11 @@ interface LinkLoad extends QueueLoad {
 }
 
 export interface LinkStep extends QueueStep<LinkLoad> {
-  /** Per repetition, at its start: the lag of an entry that is committed then, and the age of the oldest entry that would be missing. */
+  /** Per repetition, at its start: the lag of an entry that is committed then, and the age of the oldest missing entry. */
   readonly lagsMs: Float32Array;
   readonly agesMs: Float32Array;
+  /** For how long the replica had stopped before that entry was written. It cannot prove its freshness for that time either. */
+  idleMs: number;
 }
 
 interface ReplicaQueue {
@@ -43,6 +45,7 @@ interface ReplicaQueue {
   /** The repetition with the median of the mean ages, and the range of those as shares of that median. */
   readonly typical: number;
   readonly ageShares: Estimate;
+  readonly entryMsMax: number;
 }
 
 /** When a replica stops or resumes is known to within a block. */
@@ -59,6 +62,11 @@ export class BacklogCurves {
     this.#abandoned = abandoned;
     // All replicas receive the same writes, and so get the same random numbers.
     this.#queues = (points[0]?.replicas ?? []).map((_, replica) => this.#queueOf(replica, random.stream("log")));
+  }
+
+  /** The longest that one entry of a steady load occupies a modelled link. */
+  get entryMsMax(): number {
+    return this.#queues.reduce((max, { entryMsMax }) => Math.max(max, entryMsMax), 0);
   }
 
   totalIn(total: Total, { fromMs, toMs }: Interval): number {
@@ -117,15 +125,13 @@ export class BacklogCurves {
   }
 
   backlogAt(replica: number, atMs: number): Backlog {
-    const toBytes = this.#convert("atMs", atMs, ({ bytes }) => bytes);
-    const followedBytes = this.#convert("atMs", atMs, (point) => stateOf(point, replica).bytes);
     const [step, waiting, ageMs] = [
       this.findStep(replica, atMs),
       this.#spreadAt(replica, atMs, "backlogs"),
       this.#spreadAt(replica, atMs, "agesMs"),
     ];
     return step === undefined || waiting === null || ageMs === null
-      ? this.endingAt(toBytes, around(followedBytes), atMs)
+      ? this.#followedAt(replica, atMs)
       : this.#backlogOf(step, { waiting, ageMs });
   }
 
@@ -160,14 +166,17 @@ export class BacklogCurves {
     return { bytes, entries: estimate("entries"), writes: estimate("writes"), ageMs: estimate("atMs") };
   }
 
+  /** The backlog that the run followed itself, without the model. */
+  #followedAt(replica: number, atMs: number): Backlog {
+    const toBytes = this.#convert("atMs", atMs, ({ bytes }) => bytes);
+    return this.endingAt(toBytes, around(this.#convert("atMs", atMs, (it) => stateOf(it, replica).bytes)), atMs);
+  }
+
   #backlogOf({ load, toMs }: LinkStep, { waiting, ageMs }: Record<"waiting" | "ageMs", Estimate>): Backlog {
     const inFlightBytes = (load.state.delayMs * load.work) / lengthMsOf(load);
     const toBytes = this.#convert("atMs", toMs, ({ bytes }) => bytes);
     const bytes = mapEstimate(waiting, (size) => size + inFlightBytes);
-    // The model's age counts from when the replica stopped, but nothing is missing until the next write.
-    const { ageMs: writtenAgoMs, ...sizes } = this.endingAt(toBytes, bytes, toMs);
-    const isIdle = writtenAgoMs.high < ageMs.low / 2;
-    return { ...sizes, ageMs: isIdle ? writtenAgoMs : widened(ageMs, Math.min(ageMs.low / 10, RESOLUTION_MS)) };
+    return { ...this.endingAt(toBytes, bytes, toMs), ageMs: widened(ageMs, Math.min(ageMs.low / 10, RESOLUTION_MS)) };
   }
 
   /** Interpolates between the starts of two steps. Null if the model did not run then. */
@@ -187,17 +196,19 @@ export class BacklogCurves {
     const loads = loadsOf(this.points, replica, this.#abandoned);
     const steps = repeatQueue(loads, random).map((step): LinkStep => {
       const lagsMs = step.backlogs.map((bytes) => lagMsOf(loads, step.fromMs, bytes + entryBytesOf(step.load)));
-      return { ...step, lagsMs, agesMs: new Float32Array(lagsMs.length) };
+      return { ...step, lagsMs, agesMs: new Float32Array(lagsMs.length), idleMs: 0 };
     });
     const modelled = unionOf(steps);
     for (const interval of modelled) {
-      const toBytes = this.#convert("atMs", interval.fromMs, ({ bytes }) => bytes);
-      const bytes = this.#convert("atMs", interval.fromMs, (point) => stateOf(point, replica).bytes);
-      setAges(startingIn(steps, interval), this.endingAt(toBytes, around(bytes), interval.fromMs).ageMs.value);
+      const followedAgeMsAt = (atMs: number): number => this.#followedAt(replica, atMs).ageMs.value;
+      setAges(startingIn(steps, interval), followedAgeMsAt(interval.fromMs));
+      removeIdleTime(startingIn(steps, interval), followedAgeMsAt);
     }
     const sums = REPETITIONS.map((i) => sumOf(steps, (step) => (step.agesMs[i] ?? 0) * lengthMsOf(step)));
     const spread = spreadOf(sums);
-    return { loads, steps, modelled, typical: sums.indexOf(spread.value), ageShares: times(spread, 1 / spread.value) };
+    const entryMsMax = steps.reduce((max, { load }) => Math.max(max, load.isSteady ? entryMsOf(load) : 0), 0);
+    const [typical, ageShares] = [sums.indexOf(spread.value), times(spread, 1 / spread.value)];
+    return { loads, steps, modelled, typical, ageShares, entryMsMax };
   }
 
   #queue(replica: number): ReplicaQueue {
@@ -326,5 +337,21 @@ function setAges(steps: readonly LinkStep[], firstAgeMs: number): void {
       const share = (fromMs - arrivalMsOf(before)) / (arrivalMsOf(after) - arrivalMsOf(before));
       agesMs[repetition] = fromMs - (before ? before.fromMs + share * lengthMsOf(before) : startMs - firstAgeMs);
     }
+  }
+}
+
+/** The ages count from when a replica stopped. If it lacked nothing then, its lag counts only from the next write. */
+function removeIdleTime(steps: readonly LinkStep[], followedAgeMsAt: (atMs: number) => number): void {
+  let stoppedAtMs = steps[0]?.fromMs ?? 0;
+  let completeAtMs = -Infinity;
+  for (const step of steps) {
+    const { fromMs, toMs, load, agesMs } = step;
+    if (load.capacity === 0) {
+      const writtenAtMs = fromMs - followedAgeMsAt(fromMs);
+      completeAtMs = writtenAtMs > stoppedAtMs + BLOCK.durationMsMax ? writtenAtMs : completeAtMs;
+    }
+    stoppedAtMs = load.capacity > 0 ? toMs : stoppedAtMs;
+    step.idleMs = Math.max(0, Math.min(...agesMs) - (fromMs - completeAtMs));
+    agesMs.set(agesMs.map((ageMs) => Math.min(ageMs, fromMs - completeAtMs)));
   }
 }

@@ -8,6 +8,7 @@ import { CDF_POINTS } from "../limits.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
 import { PERCENTILE_SHARES, type Percentile } from "../report/metrics.ts";
 import { REACTION_MS, SPIKE_MS } from "../sampling/limits.ts";
+import { lengthMsOf } from "../sampling/sample.ts";
 import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";
 import type { Population, Sample } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
@@ -29,8 +30,9 @@ export function estimateDistribution(
 ): Distribution {
   const { limits, steadyMsMax } = tailsOf(population, run, name);
   const isEmpty = population.size === 0;
+  const faultShare = run.faults.length && run.reactionMsFor(Infinity) / sumOf(population.intervals, lengthMsOf);
   const percentile = (which: Percentile): number => {
-    const estimate = population.quantile(PERCENTILE_SHARES[which], limits);
+    const estimate = population.quantile(PERCENTILE_SHARES[which], limits, faultShare);
     const reactionMs = (valueMs: number): number =>
       run.faults.length > 0 && valueMs > steadyMsMax ? run.reactionMsFor(valueMs) : 0;
     const withFaults = widened(
@@ -95,15 +97,19 @@ function tailsOf(
   );
   // A transaction may conflict twice more than any that was simulated.
   const retriesMs = name === "transactionMs" ? 2 * population.valueAt(0.5) : 0;
+  // On a busy link, a response may wait behind one entry more than any that was simulated.
+  const entryMs = name.endsWith("ReadMs") && steadyMsMax > SPIKE_MS ? run.curves.entryMsMax : 0;
   const isReconnecting = name !== "eventualReadMs" && population.intervals.some((it) => run.isReconnectingIn(it));
-  const low = Math.max(0, 2 * population.valueAt(0) - population.valueAt(0.1 + population.unseenShare));
+  // The model's entries all have the mean size, but a small one crosses a link almost at once.
+  const leastMs = population.valueAt(0) - (name.endsWith("LagMs") && population.hasModel ? run.curves.entryMsMax : 0);
+  const low = Math.max(0, leastMs + population.valueAt(0) - population.valueAt(0.1 + population.unseenShare));
   return {
     limits: {
       low,
       high:
         run.isLossy || population.unsampled >= 1
           ? Infinity
-          : steadyMsMax + retriesMs + (Number(isReconnecting) * REACTION_MS) / 2,
+          : steadyMsMax + retriesMs + entryMs + (Number(isReconnecting) * REACTION_MS) / 2,
     },
     steadyMsMax,
   };

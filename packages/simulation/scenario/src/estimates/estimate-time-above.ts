@@ -52,10 +52,7 @@ function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
   }
   const replicas = run.replicasIn(query.region);
   const modelled = intersectionOf(spans, unionOf(replicas.flatMap((replica) => curves.modelledFor([replica]))));
-  // A replica that has stopped is behind only once something was written.
-  const steps = replicas
-    .flatMap((replica) => modelled.flatMap((interval) => curves.stepsIn(replica, interval)))
-    .filter(({ load, peaks }) => load.work > 0 || peaks.some((bytes) => bytes > 0));
+  const steps = replicas.flatMap((replica) => modelled.flatMap((interval) => curves.stepsIn(replica, interval)));
   // The model's age is that of an entry whose last byte arrives. The oldest missing entry is half sent, on average.
   const byRepetition = REPETITIONS.map((i) =>
     unionOf(steps.filter(({ agesMs, load }) => (agesMs[i] ?? 0) - entryMsOf(load) / 2 > threshold)),

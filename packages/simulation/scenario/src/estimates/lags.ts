@@ -2,11 +2,12 @@
 // is busy, they come from the queue model.
 
 import { mustExist } from "@kvorum/base";
-import { intersectionOf } from "../intervals.ts";
+import { intersectionOf, unionOf } from "../intervals.ts";
 import { type EntryLag, entryLagsOf } from "../measurements/region-tallies.ts";
 import { REPETITIONS } from "../sampling/queue-model.ts";
 import { type Block, type Interval, lengthMsOf } from "../sampling/sample.ts";
 import { type LinkStep, riseMsOf } from "./backlog-curves.ts";
+import { around, widened } from "./estimate.ts";
 import type { Modelled, PopulationSource, Sample } from "./population.ts";
 import { RepetitionSamples } from "./repetition-samples.ts";
 import type { SampledRun } from "./sampled-run.ts";
@@ -38,11 +39,11 @@ export function entryLagsIn(
       })),
     );
   });
-  const modelled = modelledLagsOf(
-    run,
-    region,
-    (step) => (step.load.entries * lengthMsOf(step)) / lengthMsOf(step.load),
-  );
+  const modelled = modelledLagsOf(run, region, {
+    intervals: run.curves.modelledFor(run.replicasIn(region)),
+    countIn: (step) => (step.load.entries * lengthMsOf(step)) / lengthMsOf(step.load),
+    countsAbandoned: false,
+  });
   return { ...perEntry(run), samplesOf: samplerOf(run, observed), modelled };
 }
 
@@ -79,20 +80,38 @@ export function timesToVisibleIn(run: SampledRun, region: string): PopulationSou
     }));
   const failed = runner.operations.filter(({ kind }) => kind === null).map(({ dueAtClockMs }) => dueAtClockMs);
   const started = run.byBlock([...failed, ...observed.map(({ clockMs }) => clockMs)], (clockMs) => clockMs);
+  const replicas = run.replicasIn(region);
+  const modelled = run.curves.modelledFor(replicas);
+  // While the region is down, its probes read from another one.
+  const running = replicas
+    .flatMap((replica) => modelled.flatMap((interval) => run.curves.stepsIn(replica, interval)))
+    .filter(({ load }) => load.state.role !== null);
   return {
     trafficOf: (block) => started(block).length,
     trafficIn: (skipped) => demand.visibilityProbesIn(skipped),
     samplesOf: samplerOf(run, observed),
-    // A probe reads from one datacenter of the region.
-    modelled: modelledLagsOf(run, region, (step) => demand.visibilityProbesIn(step) / run.replicasIn(region).length),
+    modelled: modelledLagsOf(run, region, {
+      intervals: unionOf(running),
+      // A probe reads from one datacenter of the region.
+      countIn: (step) => demand.visibilityProbesIn(step) / replicas.length,
+      countsAbandoned: true,
+    }),
   };
 }
 
-/** For the time in which the model has all replicas of the region. @param countIn the entries of a step, per replica */
-function modelledLagsOf(run: SampledRun, region: string, countIn: (step: LinkStep) => number): Modelled<Sample> {
+interface ModelledLagOptions {
+  /** The model has all replicas of the region in them. */
+  readonly intervals: readonly Interval[];
+  /** The entries or probes of a step, per replica. */
+  readonly countIn: (step: LinkStep) => number;
+  /** An entry that a forced failover abandons has no lag, but a probe waits for it without end. */
+  readonly countsAbandoned: boolean;
+}
+
+function modelledLagsOf(run: SampledRun, region: string, options: ModelledLagOptions): Modelled<Sample> {
   const { curves } = run;
+  const { intervals, countIn, countsAbandoned } = options;
   const replicas = run.replicasIn(region);
-  const intervals = curves.modelledFor(replicas);
   const repetitionsIn = (scope: readonly Interval[]): readonly (readonly Sample[])[] => {
     const random = run.load.randomFor("lags");
     const steps = intersectionOf(scope, intervals)
@@ -101,17 +120,20 @@ function modelledLagsOf(run: SampledRun, region: string, countIn: (step: LinkSte
       .filter(({ count }) => count > 0);
     return REPETITIONS.map((repetition) => {
       const samples = new RepetitionSamples();
-      let peakMs = 0;
+      let [peakMs, abandonedLagMs] = [0, 0];
       for (const { step, count } of steps) {
         const lagMs = step.lagsMs[repetition] ?? 0;
-        if (!curves.isAbandoned(step.fromMs, lagMs)) {
+        if (curves.isAbandoned(step.fromMs, lagMs)) {
+          abandonedLagMs = lagMs;
+        } else {
           samples.add(lagMs, count);
           const hasPeak = count > 1 && step.load.capacity > 0;
           peakMs = hasPeak ? Math.max(peakMs, lagMs + riseMsOf(step, repetition)) : peakMs;
         }
       }
       samples.add(peakMs, Number(peakMs > 0));
-      return samples.toSamples(random);
+      const endless = { ...widened(around(abandonedLagMs), 0, Infinity), weight: 1 };
+      return [...samples.toSamples(random), ...(countsAbandoned && abandonedLagMs > 0 ? [endless] : [])];
     });
   };
   return { intervals, repetitionsIn };

@@ -151,6 +151,10 @@ export class Population<S extends Sample> {
     return { value, low: Math.max(0, value - margin), high: Math.min(1, value + margin) };
   }
 
+  get hasModel(): boolean {
+    return this.#repetitions.length > 0;
+  }
+
   /** The largest share of the population that a kind of sample can have if the windows had none. */
   get unseenShare(): number {
     const cells = [...new Map(this.#windowCells.flat().map((it) => [it.block, it])).values()];
@@ -165,8 +169,11 @@ export class Population<S extends Sample> {
     return this.#valueIn(null, share, end);
   }
 
-  /** @param limits the least and the most that a sample outside the simulated ones can be */
-  quantile(wanted: number, limits: Pick<Estimate, "low" | "high">): Estimate {
+  /**
+   * @param limits the least and the most that a sample outside the simulated ones can be
+   * @param faultShare the share of the population that faults affect in some runs only. The repetitions all have the same faults.
+   */
+  quantile(wanted: number, limits: Pick<Estimate, "low" | "high">, faultShare = 0): Estimate {
     // Samples may be improbable, and so weigh less than one operation. The extremes are those of whole operations.
     const count = Math.max(1, this.size);
     const share = clamp(wanted, 0.5 / count, 1 - 0.5 / count);
@@ -174,8 +181,11 @@ export class Population<S extends Sample> {
     const valuesAt = (at: number, end: keyof Estimate): number[] => repetitions.map((it) => this.#valueIn(it, at, end));
     const value = medianOf(valuesAt(share, "value")) ?? 0;
     // The error of the sample does not affect a modelled value that is above all that the sample can have missed.
-    const isModelled = this.#repetitions.length > 0 && (this.#sampledSize === 0 || value > limits.high);
-    const { margin, unseen } = isModelled ? { margin: this.#unsampledShare, unseen: 0 } : this.#errorAt(share, value);
+    const isModelled = this.hasModel && (this.#sampledSize === 0 || value > limits.high);
+    // A fault may affect one operation more or less. With that margin, the minimum also reaches its limit.
+    const leastMargin = wanted === 0 || faultShare > 0 ? 1 / count : 0;
+    const ofModel = this.#unsampledShare + Math.max(leastMargin, Math.min(faultShare, (1 - share) / 2));
+    const { margin, unseen } = isModelled ? { margin: ofModel, unseen: 0 } : this.#errorAt(share, value);
     return {
       value,
       low: Math.min(...valuesAt(share - margin, "low"), share - margin > 0 ? Infinity : limits.low),

@@ -194,7 +194,7 @@ export class QueuedOperations {
       if (!machines.isSettledAt(atMs) || findPosition(queued, atMs) >= 0) {
         return "other";
       }
-      if (link?.load.capacity === 0 && Math.min(...link.agesMs) > activity.workload.maxStalenessMs) {
+      if (link?.load.capacity === 0 && Math.min(...link.agesMs) + link.idleMs > activity.workload.maxStalenessMs) {
         return this.#findLinkStep(activity, atMs + OPERATION_TIMEOUT_MS)?.load.capacity === 0 ? "cutOff" : "other";
       }
       const isForwarded = link !== undefined && durationMs > leastMs + link.load.state.delayMs;
@@ -208,13 +208,13 @@ export class QueuedOperations {
 
 /** Null if the replica serves the read itself. If not, it forwards the read to the leader, as it was seen to do. */
 function drawIfTooOld(
-  { agesMs, load }: LinkStep,
+  { agesMs, idleMs, load }: LinkStep,
   { activity, repetition, observed }: Pick<Passage, "activity" | "repetition"> & { readonly observed: Observed },
   random: Prng,
 ): Outcome | null {
   const { delayMs } = load.state;
   // A replica proves its age with the echo of its own last message.
-  const provenAgeMs = (agesMs[repetition] ?? 0) + delayMs + SHIP_HEARTBEAT_INTERVAL_MS;
+  const provenAgeMs = (agesMs[repetition] ?? 0) + idleMs + delayMs + SHIP_HEARTBEAT_INTERVAL_MS;
   if (provenAgeMs <= activity.workload.maxStalenessMs) {
     return null;
   }

@@ -118,12 +118,13 @@ export class RegionBacklogs {
     const calculated = run
       .replicasIn(simulated.region)
       .filter((it) => curves.isCalculatedIn(it, { ...fault, toMs: simulatedEndMs }));
-    const caughtUp =
-      calculated.length === 0
-        ? around(simulated.catchUpMs ?? Infinity)
-        : calculated
-            .map((replica) => this.#catchUpOf(replica, Math.min(fault.toMs, run.endMs), normalMs))
-            .reduce(largerOf);
+    // The model's steps are too long to show a quick catch-up, which the simulated replicas do.
+    const caughtUp = calculated
+      .map((replica) => this.#catchUpOf(replica, Math.min(fault.toMs, run.endMs), normalMs))
+      .reduce(
+        largerOf,
+        around(Math.min(simulated.catchUpMs ?? Infinity, calculated.length === 0 ? Infinity : REACTION_MS)),
+      );
     const isDuring = ({ atMs }: { readonly atMs: number }): boolean => atMs <= fault.toMs + caughtUp.value;
     const points = curves.points.filter((point) => point.atMs >= fault.fromMs && isDuring(point));
     const exposures =
@@ -181,8 +182,8 @@ export class RegionBacklogs {
   /** The time from the end of a fault until the replica's lag is normal. */
   #catchUpOf(replica: number, healedAtMs: number, normalMs: number): Estimate {
     const { curves, endMs } = this.#run;
-    const modelled = curves.modelledFor([replica]).find(({ toMs }) => toMs > healedAtMs + REACTION_MS);
-    if (modelled === undefined || modelled.fromMs > healedAtMs + REACTION_MS) {
+    const modelled = curves.modelledFor([replica]).findLast(({ fromMs }) => fromMs <= healedAtMs + REACTION_MS);
+    if (modelled === undefined || modelled.toMs <= healedAtMs) {
       return around(0);
     }
     const steps = curves.stepsIn(replica, { fromMs: healedAtMs, toMs: modelled.toMs });

@@ -188,9 +188,11 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
   const growth = spreadOf(found.map((it) => (1e3 * it.bytes) / (it.bytes + it.capacityBytes)));
   // After a fault, a sibling may share the link for a while, or a change of source may resend entries.
   const margin = run.faults.some(({ atMs }) => atMs < toMs) ? MOVED_BACKLOG_SHARE * growth.value : 0;
+  // A rise that happens to begin late is steeper, so the growth has a long upper tail.
+  const upperMargin = Math.max(margin, (growth.high - growth.low) / 2);
   const uncertainty = new RowUncertainty();
   // A run in which the link does not saturate reports no growth.
-  const range = widened(growth, isSaturated.low === 0 ? growth.low : margin, margin);
+  const range = widened(growth, isSaturated.low === 0 ? growth.low : margin, upperMargin);
   const lagGrowthMsPerSecond = uncertainty.number("lagGrowthMsPerSecond", atMost(range, 1e3));
   const { bytes: _range, ...ofLink } = link.uncertainty ?? {};
   const period = { phase: phase.name, fromMs: Math.round(fromMs), toMs: Math.round(toMs) };
