@@ -37,6 +37,19 @@ export interface LinkStep extends QueueStep<LinkLoad> {
   idleMs: number;
 }
 
+/** Bounded reads, which a replica forwards over its link once its lag exceeds their bound. */
+export interface ForwardedReads {
+  readonly maxStalenessMs: number;
+  /** Of their responses. */
+  readonly bytesIn: (interval: Interval) => number;
+}
+
+interface CurveOptions {
+  readonly abandoned: readonly AbandonedLog[];
+  readonly forwardedBy: (replica: number) => readonly ForwardedReads[];
+  readonly random: Prng;
+}
+
 interface ReplicaQueue {
   readonly loads: readonly LinkLoad[];
   readonly steps: readonly LinkStep[];
@@ -57,11 +70,13 @@ export class BacklogCurves {
   readonly #abandoned: readonly AbandonedLog[];
   readonly #queues: readonly ReplicaQueue[];
 
-  constructor(points: readonly LogPoint[], abandoned: readonly AbandonedLog[], random: Prng) {
+  constructor(points: readonly LogPoint[], { abandoned, forwardedBy, random }: CurveOptions) {
     this.points = points;
     this.#abandoned = abandoned;
     // All replicas receive the same writes, and so get the same random numbers.
-    this.#queues = (points[0]?.replicas ?? []).map((_, replica) => this.#queueOf(replica, random.stream("log")));
+    this.#queues = (points[0]?.replicas ?? []).map((_, replica) =>
+      this.#queueOf(replica, forwardedBy(replica), random.stream("log")),
+    );
   }
 
   /** The longest that one entry of a steady load occupies a modelled link. */
@@ -192,8 +207,8 @@ export class BacklogCurves {
     return spreadOf(step[field].map((value, i) => value + share * ((ends[i] ?? 0) - value)));
   }
 
-  #queueOf(replica: number, random: Prng): ReplicaQueue {
-    const loads = loadsOf(this.points, replica, this.#abandoned);
+  #queueOf(replica: number, forwarded: readonly ForwardedReads[], random: Prng): ReplicaQueue {
+    const loads = loadsOf(this.points, replica, this.#abandoned).map((load) => withForwardedReads(load, forwarded));
     const steps = repeatQueue(loads, random).map((step): LinkStep => {
       const lagsMs = step.backlogs.map((bytes) => lagMsOf(loads, step.fromMs, bytes + entryBytesOf(step.load)));
       return { ...step, lagsMs, agesMs: new Float32Array(lagsMs.length), idleMs: 0 };
@@ -306,6 +321,23 @@ function loadsOf(
       return { ...load, isRequired };
     })
     .reverse();
+}
+
+/** Forwarded reads take capacity from the log, so a lag that has exceeded their bound tends to stay above it. */
+function withForwardedReads(load: LinkLoad, reads: readonly ForwardedReads[]): LinkLoad {
+  const { limitedBy, delayMs } = load.state;
+  if (reads.length === 0 || limitedBy === null || !load.isSteady || load.work === 0) {
+    return load;
+  }
+  const sizes = reads.map(({ maxStalenessMs, bytesIn }) => ({ maxStalenessMs, bytes: bytesIn(load) }));
+  // The capacity already lacks what the windows saw of them.
+  const seenBytes = limitedBy.otherShare * limitedBy.bytesPerMs * lengthMsOf(load);
+  const droppedShareAt = (backlog: number): number => {
+    const ageMs = (backlog * lengthMsOf(load)) / load.capacity + 2 * delayMs;
+    const bytes = sumOf(sizes, (it) => (ageMs > it.maxStalenessMs ? it.bytes : 0));
+    return -Math.max(0, bytes - seenBytes) / load.work;
+  };
+  return { ...load, bound: { backlogMax: Infinity, droppedShareAt } };
 }
 
 /** The time until the replica has received this many bytes, counted from a given time. */

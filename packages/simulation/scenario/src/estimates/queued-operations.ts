@@ -5,7 +5,7 @@ import { type Prng, sumOf } from "@kvorum/base";
 import { SHIP_HEARTBEAT_INTERVAL_MS } from "@kvorum/replica";
 import { findPosition, intersectionOf, unionOf } from "../intervals.ts";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
-import type { Activity } from "../sampling/demand.ts";
+import { type Activity, isBounded } from "../sampling/demand.ts";
 import type { Route } from "../sampling/machine-demand.ts";
 import { errorShareOf, REPETITIONS, stepMsFor } from "../sampling/queue-model.ts";
 import { divide, type Interval, type SampledOperation } from "../sampling/sample.ts";
@@ -32,7 +32,7 @@ interface QueuedRun {
   scenarioMsOf(clockMs: number): number;
 }
 
-type Outcome = Pick<SampledOperation, "durationMs" | "code">;
+type Outcome = Pick<SampledOperation, "durationMs" | "code"> & { readonly mayFail?: boolean };
 
 /** Draws what happens to an operation of one activity at one time. */
 type DrawOperation = (repetition: number, random: Prng, isAtPeak?: boolean) => Passage;
@@ -95,8 +95,8 @@ export class QueuedOperations {
         (isQueued || observed.usual.length === 0
           ? { durationMs: observed.leastMs + delayMs * (1 + errorShareOf(repetition)), code: null }
           : stretched(pick(random, observed.usual), observed, POOL_ERROR.usual * errorShareOf(repetition)));
-      const { durationMs, code } = idle;
-      const passage: Passage = { activity, repetition, isAtPeak, durationMs, timedMs: 0, code, mayFail: false };
+      const { durationMs, code, mayFail = false }: Outcome = idle;
+      const passage: Passage = { activity, repetition, isAtPeak, durationMs, timedMs: 0, code, mayFail };
       for (const { routes, steps } of isQueued ? requests : []) {
         passage.timedMs = durationMs / requests.length;
         for (const step of steps[drawRoute(routes, random)] ?? []) {
@@ -145,8 +145,8 @@ export class QueuedOperations {
   /** The backlog of the replica that serves the activity's bounded reads, if the model gives it. */
   #findLinkStep(activity: Activity, atMs: number): LinkStep | undefined {
     const { load, curves } = this.#run;
-    const { kind, workload } = activity;
-    if (kind !== "boundedRead" && !(kind === "list" && workload.listConsistency === "bounded")) {
+    const { workload } = activity;
+    if (!isBounded(activity)) {
       return undefined;
     }
     const [route] = (load.machines.routesOf(activity, atMs)[0] ?? []).toSorted((a, b) => b.requests - a.requests);
@@ -222,9 +222,9 @@ function drawIfTooOld(
   if (seen.length > 0) {
     return stretched(pick(random, seen), observed, POOL_ERROR.forwarded * errorShareOf(repetition));
   }
-  // On a full link, a response waits behind entries for up to about as long again as the round trip.
-  const durationMs = observed.leastMs + delayMs * (3 + errorShareOf(repetition));
-  return { durationMs, code: load.capacity === 0 ? "deadline_exceeded" : null };
+  // On a full link, a response also waits behind the entries in flight. No simulated read shows for how long, so this is a lower bound.
+  const durationMs = observed.leastMs + 2 * delayMs;
+  return { durationMs, code: load.capacity === 0 ? "deadline_exceeded" : null, mayFail: true };
 }
 
 /** Changes the part of the duration that is above the shortest one, by a share. */

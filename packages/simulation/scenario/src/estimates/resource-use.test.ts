@@ -1,7 +1,7 @@
 import { createPrng } from "@kvorum/base";
 import { expect, test } from "vitest";
 import type { LogPoint } from "../sampling/sample.ts";
-import { BacklogCurves } from "./backlog-curves.ts";
+import { BacklogCurves, type ForwardedReads } from "./backlog-curves.ts";
 import { largestRiseOf } from "./resource-use.ts";
 
 const HOUR_MS = 3_600_000;
@@ -10,7 +10,7 @@ const LINK = { source: "west-a", target: "east-a", bytesPerMs: 1_000, otherShare
 >;
 
 /** The rise in an hour of even writes, behind a link that begins with a backlog of 30 minutes. Its steps last 720 ms. */
-function riseAt(writtenBytesPerMs: number): number | undefined {
+function riseAt(writtenBytesPerMs: number, forwarded: ForwardedReads[] = []): number | undefined {
   const points = [0, HOUR_MS].map((atMs): LogPoint => {
     const [bytes, entries] = [writtenBytesPerMs * atMs, (writtenBytesPerMs * atMs) / 100];
     const replica = {
@@ -28,7 +28,11 @@ function riseAt(writtenBytesPerMs: number): number | undefined {
     const growth = { durationMs: atMs, bytes, errorBytes: 0, variance: 0, entries, writes: entries };
     return { atMs, bytes, entries, writes: entries, writtenBytesPerMs, growth, isSteady: true, replicas: [replica] };
   });
-  const steps = new BacklogCurves(points, [], createPrng(1, "test")).stepsIn(0, { fromMs: 0, toMs: HOUR_MS });
+  const steps = new BacklogCurves(points, {
+    abandoned: [],
+    forwardedBy: () => forwarded,
+    random: createPrng(1, "test"),
+  }).stepsIn(0, { fromMs: 0, toMs: HOUR_MS });
   return largestRiseOf(steps, 0)?.bytes;
 }
 
@@ -47,4 +51,11 @@ test("saturation: a burst of a few entries is no rise, although its last step ha
     peaks: [bytes + 200_000 * entries],
   });
   expect(largestRiseOf([stepOf(0, 4, 0), stepOf(1, 0, 550_000)] as never, 0)).toBeNull();
+});
+
+test("saturation: bounded reads add to a backlog only if it exceeds their bound", () => {
+  const riseWith = (maxStalenessMs: number) =>
+    Number(riseAt(1_100, [{ maxStalenessMs, bytesIn: ({ fromMs, toMs }) => 50 * (toMs - fromMs) }])) / HOUR_MS;
+  expect(riseWith(60_000)).toBeCloseTo(150, 0);
+  expect(riseWith(2 * HOUR_MS)).toBeCloseTo(100, 0);
 });

@@ -4,11 +4,12 @@ import { countBefore, mustExist } from "@kvorum/base";
 import { unionOf } from "../intervals.ts";
 import type { RunRecord } from "../measurements/run-record.ts";
 import type { FaultRow } from "../report/trace-schema.ts";
+import { isBounded } from "../sampling/demand.ts";
 import { BEHIND_MS, FAILOVER_REACTION_MS, REACTION_MS } from "../sampling/limits.ts";
 import { type Block, clamp, type Interval } from "../sampling/sample.ts";
 import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
-import { BacklogCurves } from "./backlog-curves.ts";
+import { BacklogCurves, type ForwardedReads } from "./backlog-curves.ts";
 import { CommittedWrites } from "./committed-writes.ts";
 import { type MachineQueue, modelMachineQueues } from "./machine-queues.ts";
 import { type MatchedPart, matchWindows } from "./match-windows.ts";
@@ -45,7 +46,11 @@ export class SampledRun {
     this.plan = plan;
     this.faults = faults;
     this.isLossy = isLossy;
-    this.curves = new BacklogCurves(load.backlogs.points, load.backlogs.abandoned, load.randomFor("links"));
+    this.curves = new BacklogCurves(load.backlogs.points, {
+      abandoned: load.backlogs.abandoned,
+      forwardedBy: (replica) => forwardedReadsOf(load, record.replicas[replica]?.region),
+      random: load.randomFor("links"),
+    });
     this.machineQueues = modelMachineQueues(load, load.randomFor("machines"));
     this.queued = new QueuedOperations(this, load.randomFor("operations"));
     this.committed = new CommittedWrites(
@@ -152,4 +157,18 @@ export class SampledRun {
     const { blocks } = this.load;
     return mustExist(blocks[Math.max(0, countBefore(blocks, (block) => block[field] <= atMs) - 1)], "a block");
   }
+}
+
+/** The responses have the size that they have in the middle of the run. */
+function forwardedReadsOf(
+  { demand, keys, blocks }: SampledLoad,
+  region: string | undefined,
+): readonly ForwardedReads[] {
+  return demand.activities
+    .filter((activity) => activity.workload.clientRegion === region && isBounded(activity))
+    .map(({ workload, kind, countIn }) => {
+      const bytes =
+        keys.readBytesAt(workload, (blocks.at(-1)?.toMs ?? 0) / 2) * (kind === "list" ? workload.listLimit : 1);
+      return { maxStalenessMs: workload.maxStalenessMs, bytesIn: (interval) => bytes * countIn(interval) };
+    });
 }

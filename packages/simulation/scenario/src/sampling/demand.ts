@@ -25,6 +25,11 @@ export interface Activity {
   readonly countIn: (interval: Interval) => number;
 }
 
+/** Whether it reads with a staleness bound. */
+export function isBounded({ kind, workload }: Activity): boolean {
+  return kind === "boundedRead" || (kind === "list" && workload.listConsistency === "bounded");
+}
+
 /** What the writes of a queue or watch workload cause at its listeners or watchers. */
 export interface Delivery {
   /** The position of the workload. */

@@ -85,6 +85,18 @@ export class KeyModel {
     return { presence, valueBytes: presence && meanBytes / presence };
   }
 
+  /** The mean size of the value that a read of one of the workload's keys finds. */
+  readBytesAt({ keys }: KvWorkload, atMs: number): number {
+    const shareBelow = createKeyShares(keys);
+    let bytes = 0;
+    for (let from = 0, to = 1; from < keys.count; from = to) {
+      to = Math.ceil(clamp(from * RANGE_GROWTH, from + 1, keys.count));
+      const { presence, valueBytes } = this.contentOf({ prefix: keys.prefix, number: (from + to - 1) >> 1 }, atMs);
+      bytes += (shareBelow(to) - shareBelow(from)) * presence * valueBytes;
+    }
+    return bytes;
+  }
+
   /** The size of the database, and so of a snapshot. */
   stateBytesAt(atMs: number): number {
     return sumOf([...this.#prefixes], ([prefix, { workloads, writers }]) => {

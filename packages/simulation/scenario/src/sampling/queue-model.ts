@@ -26,7 +26,7 @@ export interface QueueLoad extends Interval {
 
 export interface QueueBound {
   readonly backlogMax: number;
-  /** The share of the arriving work that times out without being served, at this backlog. */
+  /** The share of the arriving work that times out without being served, at this backlog. Negative if the backlog causes more work. */
   readonly droppedShareAt: (backlog: number) => number;
 }
 
