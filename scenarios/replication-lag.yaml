@@ -14,28 +14,29 @@ description: >-
   often are their reads stale?
 topology: deploy
 seed: 1
-warmup: 1s
-duration: 16s
+warmup: 3s
+duration: 12s
 probes:
   timeToVisible:
-    ratePerSecond: 5
+    duration: 4s
+    ratePerSecond: 10
     writerRegion: us-east4
 workloads:
   - clientRegion: us-east4
     clients: 2
-    ratePerSecond: 40
+    ratePerSecond: 30
     mix: { write: 40, strongRead: 30, eventualRead: 30 }
     keys: &shared { prefix: cart, count: 50, distribution: zipf, theta: 0.99 }
     valueSizeBytes: 200
   - clientRegion: europe-west3
     clients: 2
-    ratePerSecond: 40
+    ratePerSecond: 30
     mix: { write: 20, strongRead: 25, eventualRead: 55 }
     keys: *shared
     valueSizeBytes: 200
   - clientRegion: asia-southeast1
     clients: 2
-    ratePerSecond: 40
+    ratePerSecond: 30
     mix: { write: 20, strongRead: 25, eventualRead: 55 }
     keys: *shared
     valueSizeBytes: 200

@@ -113,7 +113,7 @@ test("scenario: replication lag, measured from inside the networks, leaves its r
   rmSync(out, { recursive: true, force: true });
   const file = join(directory, "short.yaml");
   const shipped = readFileSync(join(ROOT, "scenarios", "replication-lag.yaml"), "utf8");
-  writeFileSync(file, shipped.replace("duration: 16s", "duration: 7s"));
+  writeFileSync(file, shipped.replace("duration: 4s", "duration: 3s").replace("duration: 12s", "duration: 4s"));
   const mounted = ["--volume", `${file}:/work/short.yaml`];
   const command = compose(["run", "--rm", "-T", ...mounted, "scenario", "short.yaml"]);
   expectLagOfAnOcean(await reportOf(command, join(out, "report.json")));

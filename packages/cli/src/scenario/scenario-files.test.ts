@@ -132,7 +132,7 @@ test("scenario list: the library with titles, clocks and durations, and every on
   const { document, text } = await listScenarios(context());
   const files = readdirSync(LIBRARY_DIRECTORY).filter((name) => /\.(yaml|ts)$/.test(name));
   expect(document).toMatchObject({ scenarios: expect.objectContaining({ length: files.length }) });
-  expect(text).toMatch(/replication-lag +live, sim +17 s {2}Replication lag/);
+  expect(text).toMatch(/replication-lag +live, sim +19 s {2}Replication lag/);
 });
 
 test("scenario describe: description, topology, phases, workloads, faults and expectations", async () => {
