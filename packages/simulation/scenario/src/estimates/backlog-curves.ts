@@ -40,7 +40,7 @@ export interface LinkStep extends QueueStep<LinkLoad> {
 /** Bounded reads, which a replica forwards over its link once its lag exceeds their bound. */
 export interface ForwardedReads {
   readonly maxStalenessMs: number;
-  /** Of their responses. */
+  /** The size of the responses to the reads that are due in the interval. */
   readonly bytesIn: (interval: Interval) => number;
 }
 
@@ -330,7 +330,7 @@ function withForwardedReads(load: LinkLoad, reads: readonly ForwardedReads[]): L
     return load;
   }
   const sizes = reads.map(({ maxStalenessMs, bytesIn }) => ({ maxStalenessMs, bytes: bytesIn(load) }));
-  // The capacity already lacks what the windows saw of them.
+  // Client traffic that the windows measured is already subtracted from the capacity.
   const seenBytes = limitedBy.otherShare * limitedBy.bytesPerMs * lengthMsOf(load);
   const droppedShareAt = (backlog: number): number => {
     const ageMs = (backlog * lengthMsOf(load)) / load.capacity + 2 * delayMs;

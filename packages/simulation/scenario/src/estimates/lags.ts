@@ -100,7 +100,7 @@ export function timesToVisibleIn(run: SampledRun, region: string): PopulationSou
 }
 
 interface ModelledLagOptions {
-  /** The model has all replicas of the region in them. */
+  /** The time for which the model gives the backlog of every replica of the region. */
   readonly intervals: readonly Interval[];
   /** The entries or probes of a step, per replica. */
   readonly countIn: (step: LinkStep) => number;

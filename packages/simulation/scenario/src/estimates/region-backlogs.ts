@@ -118,7 +118,7 @@ export class RegionBacklogs {
     const calculated = run
       .replicasIn(simulated.region)
       .filter((it) => curves.isCalculatedIn(it, { ...fault, toMs: simulatedEndMs }));
-    // The model's steps are too long to show a quick catch-up, which the simulated replicas do.
+    // The model's steps are too long to show a quick catch-up, so the simulated time is a lower bound.
     const caughtUp = calculated
       .map((replica) => this.#catchUpOf(replica, Math.min(fault.toMs, run.endMs), normalMs))
       .reduce(

@@ -42,7 +42,7 @@ export interface SteadyWindow extends LoadPart {
   /** By the streams that write. */
   readonly successes: ReadonlyMap<Stream, Success>;
   readonly writeCost: WriteCost;
-  /** By client traffic. */
+  /** Whether client traffic filled a link. */
   readonly isLinkOverloaded: boolean;
 }
 
