@@ -1,5 +1,5 @@
 // The advice that a user gets when the cluster cannot currently serve a request.
-import { type DatacenterId, mustExist, parseDatacenterId, parseRegion, type Region } from "@kvorum/base";
+import { type DatacenterId, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
 import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import { findPreset, type LinkChange, votersOf } from "@kvorum/wan";
@@ -78,8 +78,8 @@ function statusOf(datacenters: readonly DatacenterStatus[], voters: readonly Dat
   };
 }
 
-function cutOff(region: Region): LinkChange {
-  return { from: region, to: null, bothWays: true, partitioned: true };
+function cutOff(place: string): LinkChange {
+  return { from: place, to: null, bothWays: true, partitioned: true };
 }
 
 /** What the command prints; null if there is no obstacle. */
@@ -93,6 +93,7 @@ function answer(setup: Setup, { region, wants }: Caller): string | null {
   return `${message}\n${remedy}`;
 }
 
+const OR_FAIL_OVER = "or fail over, and lose the writes that were not yet replicated: kvorum failover";
 const VIRGINIA_DEAD = { killed: ["us-east4-a", "us-east4-b", "us-east4-c"] };
 
 test("obstacle: none in a healthy cluster, or in one that has lost a voter or a learner", () => {
@@ -105,13 +106,16 @@ test("get while the primary region is down: says where eventual reads work, and 
   expect(answer(VIRGINIA_DEAD, { region: VIRGINIA, wants: "read" })).toBe(
     "us-east4 is down\n" +
       "eventual reads work: --region europe-west3 --consistency eventual\n" +
-      "to write again: kvorum failover --to europe-west3 --force",
+      "to write again: kvorum fault restart us-east4\n" +
+      `${OR_FAIL_OVER} --to europe-west3 --force`,
   );
 });
 
 test("set while the primary region is dead: nothing about reads, and the cluster that was named", () => {
   expect(answer({ ...VIRGINIA_DEAD, cluster: "my data" }, { region: SINGAPORE, wants: "write" })).toBe(
-    "us-east4 is down\nto write again: kvorum failover --to europe-west3 --force --cluster 'my data'",
+    "us-east4 is down\n" +
+      "to write again: kvorum fault restart us-east4 --cluster 'my data'\n" +
+      `${OR_FAIL_OVER} --to europe-west3 --force --cluster 'my data'`,
   );
 });
 
@@ -162,7 +166,7 @@ test("the primary region is cut off: it serves until its lease has run out, then
   expect(answer({ cut, isLeaseLost: true }, caller)).toBe(
     "us-east4 cannot reach a majority of regions, so us-east4-c rejects writes\n" +
       "to heal the links: kvorum fault heal\n" +
-      "to write again: kvorum failover --to europe-west3 --force",
+      `${OR_FAIL_OVER} --to europe-west3 --force`,
   );
 });
 
@@ -177,6 +181,13 @@ test("status in a partition: names the partitioned region, the nodes that are do
     "still paused: europe-west3-a (kvorum fault resume europe-west3-a)",
   ]);
   expect(clusterAdvice(situationOf(VIRGINIA_DEAD))[0]).toBe("us-east4 is down");
+});
+
+test("status with an isolated datacenter: names it, unless its whole region is cut off", () => {
+  expect(clusterAdvice(situationOf({ cut: ["us-east4-a", "asia-southeast1-b", SINGAPORE].map(cutOff) }))).toEqual([
+    "asia-southeast1 is cut off (kvorum fault heal)",
+    "us-east4-a is cut off (kvorum fault heal)",
+  ]);
 });
 
 test("status with two regions of three lost: advises what will be accepted, and on which condition", () => {

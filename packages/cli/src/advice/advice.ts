@@ -4,7 +4,7 @@ import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import { type DatacenterStatus, groupByHistory } from "@kvorum/cluster";
 import { historyProblems } from "./history-problems.ts";
 import { lostMajorityAdvice } from "./lost-regions.ts";
-import { isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
+import { datacentersCutOff, isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
 import { Reachability } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
 import { describeUnfinishedFailover, finishFailoverAdvice } from "./unfinished-failover.ts";
@@ -50,7 +50,8 @@ export function writeAdvice(situation: Situation): readonly string[] | null {
 
 function degradationAdvice(situation: Situation): readonly string[] {
   const { status, clusterFlag } = situation;
-  const cutOff = regionsCutOff(situation).map((name) => `${name} is cut off (${commandFor(situation, "fault heal")})`);
+  const places = [...regionsCutOff(situation), ...datacentersCutOff(situation)];
+  const cutOff = places.map((name) => `${name} is cut off (${commandFor(situation, "fault heal")})`);
   return [...cutOff, ...downAdvice(status.datacenters, clusterFlag)];
 }
 
@@ -59,15 +60,23 @@ export function downAdvice(
   datacenters: readonly Pick<DatacenterStatus, "datacenter" | "process">[],
   clusterFlag: string,
 ): readonly string[] {
-  const line = (process: DatacenterStatus["process"], word: string, fault: string): readonly string[] => {
+  const line = (process: AwayProcess, word: string): readonly string[] => {
     const names = datacenters.filter((candidate) => candidate.process === process).map(({ datacenter }) => datacenter);
     const [first] = names;
-    const which = names.length === 1 ? first : "NAME";
     return first === undefined
       ? []
-      : [`still ${word}: ${names.join(", ")} (kvorum fault ${fault} ${which}${clusterFlag})`];
+      : [
+          `still ${word}: ${names.join(", ")} (${recoveryCommand(process, names.length === 1 ? first : "NAME", clusterFlag)})`,
+        ];
   };
-  return [...line("gone", "down", "restart"), ...line("paused", "paused", "resume")];
+  return [...line("gone", "down"), ...line("paused", "paused")];
+}
+
+type AwayProcess = Exclude<DatacenterStatus["process"], "running">;
+
+/** The command that brings back the nodes of a place, where kvorum manages their processes. */
+export function recoveryCommand(process: AwayProcess, place: string, clusterFlag: string): string {
+  return `kvorum fault ${process === "paused" ? "resume" : "restart"} ${place}${clusterFlag}`;
 }
 
 function describeObstacle(obstacle: Obstacle, region: Region, { status }: Situation): string {
@@ -119,7 +128,7 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
       }
       const failover =
         obstacle.isWholeRegion && lostMajority === null ? failoverAdvice(situation, { isCertainlyDown: true }) : [];
-      return failover.length > 0 ? failover : [restartAdvice(obstacle, situation)];
+      return [restartAdvice(obstacle, situation), ...failover];
     }
     case "cut_off":
       return [heal, ...(isLeaderAlone(situation, new Reachability(situation)) ? failoverAdvice(situation) : [])];
@@ -131,7 +140,7 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
   }
 }
 
-/** None where no other region could take over. */
+/** It follows a remedy that loses nothing. None where no other region could take over. */
 function failoverAdvice(
   situation: Situation,
   { isCertainlyDown = false }: { readonly isCertainlyDown?: boolean } = {},
@@ -143,8 +152,9 @@ function failoverAdvice(
     return [];
   }
   const word = situation.needsPrimaryDown && isCertainlyDown ? " --primary-down" : "";
-  const when = situation.isOnHosts ? ", if it is down and not just unreachable from here" : "";
-  return [`to write again${when}: ${commandFor(situation, `failover --to ${target} --force${word}`)}`];
+  const when = situation.isOnHosts ? ", if it is down and not just unreachable from here," : "";
+  const command = commandFor(situation, `failover --to ${target} --force${word}`);
+  return [`or${when} fail over, and lose the writes that were not yet replicated: ${command}`];
 }
 
 function restartAdvice(
@@ -155,9 +165,8 @@ function restartAdvice(
     return `to write again: restart them on their hosts; ${commandFor(situation, "doctor")} shows why they do not respond`;
   }
   const [first] = away;
-  const fault = first?.process === "paused" ? "resume" : "restart";
-  const place = isWholeRegion ? situation.status.primaryRegion : first?.datacenter;
-  return `to write again: ${commandFor(situation, `fault ${fault} ${place}`)}`;
+  const place = isWholeRegion ? situation.status.primaryRegion : (first?.datacenter ?? "NAME");
+  return `to write again: ${recoveryCommand(first?.process === "paused" ? "paused" : "gone", place, situation.clusterFlag)}`;
 }
 
 function commandFor({ clusterFlag }: Situation, words: string): string {

@@ -34,7 +34,8 @@ export function lostMajorityAdvice(nodes: readonly ClusterNodeStatus[], clusterF
   }
   return (
     `${condition}: restart the nodes of ${up.join(" and ")} with KVORUM_REGION_LEASE_MS=0, ` +
-    `run kvorum failover --to ${newest.region} --force --primary-down${clusterFlag}, ${remove}, and then remove that setting`
+    `run kvorum failover --to ${newest.region} --force --primary-down${clusterFlag}, ${remove}, and then remove that setting. ` +
+    "The failover loses the writes that were not yet replicated"
   );
 }
 

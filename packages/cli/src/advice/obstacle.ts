@@ -69,3 +69,15 @@ export function regionsCutOff(situation: Situation): readonly Region[] {
   const apart = others.filter((region) => !reachability.leads(region, leader));
   return apart.length > 1 && apart.length === others.length ? [status.primaryRegion] : apart;
 }
+
+/** Datacenters partitioned from the leader, although the clients of their region reach it. */
+export function datacentersCutOff(situation: Situation): readonly DatacenterId[] {
+  const { leader, datacenters } = situation.status;
+  if (leader === null || situation.changes.length === 0) {
+    return [];
+  }
+  const reachability = new Reachability(situation);
+  return datacenters
+    .filter(({ datacenter, region }) => reachability.leads(region, leader) && !reachability.leads(datacenter, leader))
+    .map(({ datacenter }) => datacenter);
+}

@@ -19,11 +19,11 @@ export class Reachability {
       .map(({ datacenter }) => datacenter);
   }
 
-  /** Whether clients in `region` can reach `datacenter`, directly or through another running node. */
-  leads(region: Region, datacenter: DatacenterId): boolean {
+  /** Whether a region's clients, or a node, can reach `datacenter`, directly or through another running node. */
+  leads(from: Region | DatacenterId, datacenter: DatacenterId): boolean {
     return (
-      this.#isOpen(region, datacenter) ||
-      this.#running.some((other) => this.#isOpen(region, other) && this.#isOpen(other, datacenter))
+      this.#isOpen(from, datacenter) ||
+      this.#running.some((other) => this.#isOpen(from, other) && this.#isOpen(other, datacenter))
     );
   }
 

@@ -3,7 +3,9 @@
 import { resolve } from "node:path";
 import { checkTlsFiles, hasPeerName, peerName } from "@kvorum/access";
 import { counted, KvorumError } from "@kvorum/base";
+import { recoveryCommand } from "../advice/advice.ts";
 import type { Problem } from "../advice/node-problems.ts";
+import type { Situation } from "../advice/situation.ts";
 import { CERTIFICATE_DAYS_MIN, DAY_MS } from "../limits.ts";
 import { type Finding, findingsOf } from "./checks.ts";
 import type { Examination, Examined } from "./examine-cluster.ts";
@@ -51,7 +53,7 @@ export function accessFindings(examination: Examination): readonly Finding[] {
   return [
     ...findingsOf(
       "reachability",
-      datacenters.flatMap(reachProblems),
+      datacenters.flatMap((node) => reachProblems(node, examination.situation)),
       `both ports of ${counted(datacenters.length, "datacenter")}`,
     ),
     ...findingsOf("protection", datacenters.flatMap(exposureProblems), null),
@@ -61,7 +63,15 @@ export function accessFindings(examination: Examination): readonly Finding[] {
   ];
 }
 
-function reachProblems({ datacenter, probes, failure }: Examined): readonly Problem[] {
+function reachProblems(
+  { datacenter, probes, failure }: Examined,
+  { status, clusterFlag }: Situation,
+): readonly Problem[] {
+  const silent = status.datacenters.find((it) => it.datacenter === datacenter && it.node === null);
+  if (silent !== undefined && silent.process !== "running") {
+    const what = silent.process === "paused" ? "paused" : "not running";
+    return [{ verdict: "bad", where: datacenter, what, remedy: recoveryCommand(silent.process, "NAME", clusterFlag) }];
+  }
   const closed = probes.flatMap((knock) =>
     knock.kind === "closed" ? [problemOfCode(`${datacenter} (${knock.address})`, knock)] : [],
   );

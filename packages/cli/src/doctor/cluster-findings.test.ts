@@ -21,13 +21,13 @@ const TRUSTED = {
   expiresAtMs: 1e10,
 } as const;
 
-function findingsFor(datacenters: readonly Examined[]): ReturnType<typeof clusterFindings> {
+function findingsFor(datacenters: readonly Examined[], paused = ""): ReturnType<typeof clusterFindings> {
   const topology = mustExist(findPreset("deploy"), "the preset");
   const answers = datacenters.map(({ datacenter, status }) => ({ datacenter, answer: status ?? null }));
   const located = datacenters.map(({ datacenter, status }) => ({
     node: { datacenter, region: status?.region ?? topology.primaryRegion },
     pid: null,
-    state: "running" as const,
+    state: datacenter === paused ? ("paused" as const) : ("running" as const),
   }));
   const status = describeRecord({ topology, configuration: null }, located, answers);
   const situation = { topology, status, changes: [], startCommand: null, clusterFlag: "", isOnHosts: true };
@@ -199,6 +199,35 @@ test("clusterFindings: a lost primary region gets the advice of status, unless i
       ...voters.map((name) => ({ datacenter: name, probes: [], ...voter })),
       { datacenter: learner.datacenter, probes: [], status },
     ]).find(({ name }) => name === "leader")?.remedy;
-  expect(remedyWith({})).toMatch(/^us-east4 is down; .*kvorum failover --to europe-west3 --force$/);
+  expect(remedyWith({})).toMatch(
+    /^us-east4 is down; to write again: restart them .* lose the writes .*: kvorum failover --to europe-west3 --force$/,
+  );
   expect(remedyWith({ failure: new KvorumError("unauthenticated", "no") })).toMatch(/^first get access/);
+});
+
+test("clusterFindings: a paused node gets the advice of status, and its links are no further finding", () => {
+  const paused = parseDatacenterId("us-east4-b");
+  const links = [{ from: datacenter, to: paused, measuredRttMs: null }] as never;
+  const findings = findingsFor(
+    [
+      { datacenter, probes: [], status: nodeStatus({}), links },
+      { datacenter: paused, probes: [], failure: new KvorumError("deadline_exceeded", "no answer in time") },
+    ],
+    paused,
+  );
+  expect(findings.filter(({ name }) => name === "reachability" || name === "peer links")).toMatchObject([
+    { verdict: "bad", detail: "us-east4-b: paused", remedy: "kvorum fault resume NAME" },
+  ]);
+});
+
+test("clusterFindings: a node that missed a failover is not advised to repeat it", () => {
+  const settingsDifferences = [
+    { found: "its settings make eu the primary region", command: "kvorum failover --to eu" },
+  ];
+  const eu = parseDatacenterId("eu");
+  const findings = findingsFor([
+    { datacenter, probes: [], status: nodeStatus({ settingsDifferences }) },
+    { datacenter: eu, probes: [], status: nodeStatus({ datacenter: eu, epoch: createEpoch(1), members }) },
+  ]);
+  expect(findings.filter(({ remedy }) => remedy?.includes("failover --to eu"))).toEqual([]);
 });

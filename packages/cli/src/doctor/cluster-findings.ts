@@ -128,7 +128,10 @@ function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string
 
 /** A node takes only addresses from its settings, so an edit that was meant to change the cluster has had no effect. */
 function settings({ statuses, clusterFlag }: Answers): readonly Finding[] {
-  const problems = statuses.flatMap(({ datacenter: where, settingsDifferences = [] }) =>
+  // A node of an earlier epoch compares its settings with an outdated log.
+  const epoch = Math.max(...statuses.map((status) => status.epoch));
+  const current = statuses.filter((status) => status.epoch === epoch);
+  const problems = current.flatMap(({ datacenter: where, settingsDifferences = [] }) =>
     settingsDifferences.map(
       ({ found: what, command }): Problem => ({
         verdict: "warning",
@@ -245,9 +248,12 @@ function lag({ statuses, problemsOf }: Answers): readonly Finding[] {
   return findingsOf("lag", [...known, ...old], `no state is older than ${Math.ceil(oldestMs)} ms`);
 }
 
-/** Links to a datacenter that is not listening add no information. */
-function peerLinks({ datacenters }: Answers): readonly Finding[] {
-  const gone = datacenters.filter(({ probes: [grpc] }) => grpc?.kind === "closed" && grpc.code === "ECONNREFUSED");
+/** Links to a datacenter that is paused or not listening add no information. */
+function peerLinks({ datacenters, situation }: Answers): readonly Finding[] {
+  const gone = [
+    ...situation.status.datacenters.filter(({ process }) => process !== "running"),
+    ...datacenters.filter(({ probes: [grpc] }) => grpc?.kind === "closed" && grpc.code === "ECONNREFUSED"),
+  ];
   const links = datacenters
     .flatMap((node) => node.links ?? [])
     .filter(({ to }) => !gone.some(({ datacenter }) => datacenter === to));
