@@ -53,6 +53,8 @@ function testSettings(name: string): void {
   test(`${name}: a wrong argument is refused, and changes nothing`, async () => {
     const calls: readonly (readonly [() => unknown, string])[] = [
       [() => cluster.slow(US, EUROPE, {} as never), "rttMs"],
+      [() => cluster.slow(US, EUROPE, "400" as never), 'found "400"'],
+      [() => cluster.slow(US, EUROPE, Number.NaN), "found NaN"],
       [() => cluster.loss(US, EUROPE, 101), "percent"],
       [() => cluster.slowDisk(US, 10_001), "flushMs"],
       [() => cluster.partition(US, US), "two ends"],

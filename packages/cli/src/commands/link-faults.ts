@@ -1,10 +1,9 @@
 // kvorum fault partition | isolate | slow | loss | bandwidth | heal: link faults. A place is a region or a datacenter.
-// Healing a place's links also heals its disks.
 import {
   type ClusterRecord,
-  datacentersAt,
   describeFault,
   type FaultAction,
+  healActionsOf,
   LiveCluster,
   locateNodes,
   mustFindCluster,
@@ -31,11 +30,8 @@ export function createLinkFaultCommands(context: CliContext): readonly CliComman
       const record = mustFindCluster(context.directory, options.cluster);
       requireLinkEnds(record.topology, action);
       await using cluster = new LiveCluster(record);
-      await cluster.inflict(action);
-      // Without a place its disks are healed as well.
-      if (action.kind === "heal" && action.a !== null) {
-        const datacenters = datacentersAt(record, action.a).map(({ datacenter }) => datacenter);
-        await cluster.inflict({ kind: "slow-disk", datacenters, flushMs: null });
+      for (const step of action.kind === "heal" ? healActionsOf(record.topology, action.a) : [action]) {
+        await cluster.inflict(step);
       }
       const { enabled, active } = await cluster.links();
       const document = { ok: true, fault: name, wanEnabled: enabled, active };

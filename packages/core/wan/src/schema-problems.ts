@@ -83,7 +83,8 @@ function mismatchMessage(issue: Issue, found: unknown): string {
     return issue.message;
   }
   const wanted = expectedBy(issue) ?? issue.message.replace(ZOD_WORDS, "").replace(/, received .*/, "");
-  const text = JSON.stringify(found) ?? String(found);
+  // JSON would show NaN and Infinity as null.
+  const text = typeof found === "number" ? String(found) : (JSON.stringify(found) ?? String(found));
   return `${wanted}, found ${text.length <= FOUND_CHARACTERS_MAX ? text : `${text.slice(0, FOUND_CHARACTERS_MAX)}…`}`;
 }
 

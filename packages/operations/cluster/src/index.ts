@@ -41,6 +41,7 @@ export {
   type FaultName,
   faultActionSchema,
   faultKind,
+  healActionsOf,
   isLasting,
   labelFault,
   labelPlannedFault,

@@ -2,7 +2,7 @@
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { datacentersOf, schemaProblems, type Topology } from "@kvorum/wan";
 import type { FaultControls } from "./fault-controls.ts";
-import { type FaultAction, faultActionSchema, startFault } from "./faults.ts";
+import { type FaultAction, faultActionSchema, healActionsOf, startFault } from "./faults.ts";
 import { datacentersIn, requireLinkEnds, requirePlace } from "./targets.ts";
 
 interface TestCluster {
@@ -86,10 +86,10 @@ export abstract class FaultCalls<Applied extends void | Promise<void>> {
    */
   heal(place?: string, other?: string): Applied {
     const { topology } = this.#cluster;
-    const links = { kind: "heal", a: place ?? null, b: other ?? null } as const;
-    const datacenters = links.a === null ? datacentersOf(topology) : datacentersIn(topology, links.a);
-    const others = [{ kind: "slow-disk", datacenters, flushMs: null } as const, ...connections(datacenters, true)];
-    return this.#apply(() => this.#start(links, ...(links.b === null ? others : [])));
+    const [a = null, b = null] = [place, other];
+    const datacenters = a === null ? datacentersOf(topology) : datacentersIn(topology, a);
+    const all = [...healActionsOf(topology, a), ...connections(datacenters, true)];
+    return this.#apply(() => this.#start(...(b === null ? all : [{ kind: "heal", a, b } as const])));
   }
 
   /** Pauses the processes of a place: their connections stay open, and timers and incoming messages wait until they resume. */
@@ -155,5 +155,5 @@ function isOneWay(options: number | LinkDirection | undefined): boolean {
 
 /** The amount of a fault, which is given alone or in the options. */
 function amountOf<Name extends string>(options: number | Readonly<Record<Name, number>>, name: Name): number {
-  return typeof options === "number" ? options : Object(options)[name];
+  return typeof options === "object" ? Object(options)[name] : options;
 }

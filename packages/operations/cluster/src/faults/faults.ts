@@ -5,7 +5,7 @@ import { z } from "zod";
 import type { FaultControls, FaultEffect, FaultLifetime } from "./fault-controls.ts";
 import type { FaultKind } from "./fault-kind.ts";
 import * as kinds from "./kinds/index.ts";
-import type { Places } from "./targets.ts";
+import { datacentersIn, type Place, type Places } from "./targets.ts";
 
 type Definition = (typeof kinds)[keyof typeof kinds];
 
@@ -137,4 +137,11 @@ function unionOf<Schema extends z.ZodObject>([first, ...rest]: readonly Schema[]
   [Schema, ...Schema[]]
 > {
   return z.discriminatedUnion("kind", [mustExist(first, "a fault kind"), ...rest]);
+}
+
+/** The actions that remove every link and disk fault of a place, also those within a region; with null, of the whole cluster. */
+export function healActionsOf(topology: Topology, place: Place | null): readonly FaultAction[] {
+  const datacenters = datacentersIn(topology, place);
+  const links = [...new Set([place, ...datacenters])].map((a) => ({ kind: "heal", a, b: null }) as const);
+  return place === null ? links : [...links, { kind: "slow-disk", datacenters, flushMs: null }];
 }

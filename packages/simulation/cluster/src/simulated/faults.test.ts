@@ -111,6 +111,16 @@ test("faults: one slow disk adds no latency, and two delay every write until the
   expect(await write()).toBeLessThan(10);
 });
 
+test("faults: healing a region heals the links between its datacenters, and no link elsewhere", async () => {
+  await using cluster = await createCluster("deploy");
+  cluster.isolate("us-east4-b");
+  cluster.slow("europe-west3", "asia-southeast1", 400);
+  await cluster.client("us-east4").set(["a"], 1);
+  cluster.heal("us-east4");
+  await cluster.caughtUp();
+  expect(cluster.links.filter(({ rttMs }) => rttMs === 400)).toHaveLength(1);
+});
+
 test("faults: a bandwidth limit and packet loss slow a link's traffic, in one direction if requested", async () => {
   await using cluster = await createCluster("deploy");
   const far = cluster.client("asia-southeast1");
