@@ -47,7 +47,8 @@ test("a dead primary region: get says where reads work and how to restore writes
     3,
     "kvorum: east is down\n" +
       "eventual reads work: --region west --consistency eventual\n" +
-      "to write again: kvorum failover --to west --force",
+      "to write again: kvorum fault restart east\n" +
+      "or fail over, and lose the writes that were not yet replicated: kvorum failover --to west --force",
   ]);
   expect((await workplace.run("fault", "heal")).stdout).toBe(
     "all links are healed\nstill down: east-a, east-b, east-c (kvorum fault restart NAME)\n",
@@ -61,9 +62,13 @@ test("a dead primary region: get says where reads work and how to restore writes
   expect(await workplace.json("set", '["a"]', "2")).toMatchObject({ ok: true });
   const back = await workplace.json<{ datacenters: readonly object[] }>("fault", "restart", "east");
   expect(back.datacenters).toMatchObject(Array(3).fill({ process: "running" }));
+  await workplace.json("fault", "kill", "east-b");
+  expect((await workplace.run("fault", "restart", "east")).stdout).toBe("east-b is restarted\n");
 });
 
-test("a second up: starts, after warning of the running cluster and how to address it", async () => {
+test("a second up: starts, after warning of the running cluster and how to address it", {
+  tags: ["full"],
+}, async () => {
   const { exitCode, stderr } = await workplace.run("up", "--topology", "local", "--detach");
   expect(exitCode).toBe(0);
   const [, other = ""] = /a cluster is already running here: .*\n.* kvorum status --cluster (\S+),/.exec(stderr) ?? [];

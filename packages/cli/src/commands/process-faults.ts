@@ -135,9 +135,11 @@ interface DatacenterProcess {
 /** If some nodes are down, a restart starts only those. */
 function actionOf(kind: ProcessFault["kind"], targets: readonly DatacenterProcess[]): FaultAction {
   const datacenters = targets.map(({ datacenter }) => datacenter);
-  return kind === "restart"
-    ? { kind, datacenters, stopFirst: targets.every(({ process }) => process !== "gone") }
-    : { kind, datacenters };
+  if (kind !== "restart") {
+    return { kind, datacenters };
+  }
+  const down = targets.filter(({ process }) => process === "gone").map(({ datacenter }) => datacenter);
+  return down.length > 0 ? { kind, datacenters: down, stopFirst: false } : { kind, datacenters, stopFirst: true };
 }
 
 /** The processes of a datacenter or a region. @throws KvorumError invalid_argument — unknown name */
