@@ -360,7 +360,7 @@ test("recorded races: each strong read gets its result, which does not change th
     'not-checked: no recorded write to ["terms"], which POST /page reads',
     "keep-strong: if POST /me misses the write of POST /logout, that changes the status from 401 to 200",
     "older-data: POST /shop can miss the write of POST /reprice; no recorded user read their own write here",
-    "older-data: a user can miss their own write, when POST /profile follows the redirect of POST /edit",
+    "older-data: a user can miss their own write, when POST /profile follows the write of POST /edit",
     "keep-strong: if POST /charge misses the write of POST /reprice, that changes what is sent",
   ]);
   expect(reads[4]?.example?.stale).toEqual(['get ["price"] → 5', expect.stringContaining("sum=5")]);

@@ -232,9 +232,8 @@ class ReadChecker {
       return [{ result: "keep-strong", reason: `if ${route} misses ${write}, that ${effect}`, example }];
     }
     const canMissOwnWrite = writer !== undefined && mayBeSameUser(writer, request);
-    const isRedirect = !isOwnCommit && writer !== undefined && writer.status >= 300 && writer.status < 400;
     const reason = canMissOwnWrite
-      ? `a user can miss their own write, when ${route} follows ${isRedirect ? `the redirect of ${replayer.nameOf(writer)}` : write}`
+      ? `a user can miss their own write, when ${route} follows ${write}`
       : `${route} can miss ${write}; no recorded user read their own write here`;
     return [{ result: "older-data", reason, canMissOwnWrite, example }];
   }
