@@ -56,8 +56,13 @@ function sentence(clauses: readonly string[]): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-/** The times of a sampled run are those of its blocks and steps. */
-export function periodText({ fromMs, toMs }: Period, report: Report): string {
+export function periodText(period: Period, report: Report): string {
+  const { from, to } = formatEnds(period, report);
+  return `from ${from} ${to === null ? "until the end" : `to ${to}`}`;
+}
+
+/** The times of a sampled run are those of its blocks and steps. `to` is null if the period has not ended. */
+function formatEnds({ fromMs, toMs }: Period, report: Report): { from: string; to: string | null } {
   const isLong = (toMs === Infinity ? fromMs : toMs) >= CLOCK_FROM_MS;
   const clock = (atMs: number): string =>
     toMs - fromMs >= CLOCK_FROM_MS ? formatClock(atMs + 30_000).slice(0, -3) : formatClock(atMs);
@@ -66,8 +71,8 @@ export function periodText({ fromMs, toMs }: Period, report: Report): string {
   const format = report.rampFiles === undefined ? (isLong ? clock : formatMoment) : date;
   const from = format(fromMs);
   // The end repeats the date only if it is on another day.
-  const to = toMs === Infinity ? "until the end" : `to ${format(toMs).replace(/^[A-Z].* /.exec(from)?.[0] ?? "", "")}`;
-  return `from ${report.scale === undefined ? "" : "about "}${from} ${to}`;
+  const to = toMs === Infinity ? null : format(toMs).replace(/^[A-Z].* /.exec(from)?.[0] ?? "", "");
+  return { from: report.scale === undefined ? from : `about ${from}`, to };
 }
 
 function lossClauses({ losses }: Episode, report: Report): readonly string[] {
@@ -136,10 +141,11 @@ function failureClauses({ failures }: Episode, report: Report): readonly string[
 
 /** Failures are dated by the buckets of the series. Long buckets say only between which times they happened. */
 function failedPeriodText(period: Period, report: Report): string {
-  const text = periodText(period, report);
-  return report.series.bucketMs < COARSE_BUCKET_MS
-    ? text
-    : text.replace(/^from (.*) (?:to|until) /, "at times between $1 and ");
+  if (report.series.bucketMs < COARSE_BUCKET_MS) {
+    return periodText(period, report);
+  }
+  const { from, to } = formatEnds(period, report);
+  return `at times between ${from} and ${to ?? "the end"}`;
 }
 
 function periodOfAll(periods: readonly Period[]): Period {

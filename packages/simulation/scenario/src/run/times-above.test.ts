@@ -58,6 +58,20 @@ expectations: [{ ${LAG}, threshold: 1s, atMost: 5s }]`,
   expect(report.checks[0]?.ok).toBe(false);
 });
 
+test("timeAboveMs: a partition has no lag until there is a write to miss", async () => {
+  const ramp = Object.entries({ 0: 10, 2000: 10, 2001: 0, 14000: 0, 14001: 10 }).map(
+    ([ms, rate]) => `{ at: ${ms}ms, ratePerSecond: ${rate} }`,
+  );
+  const report = await run(
+    `duration: 22s
+workloads: [${writer(PRIMARY, `ramp: [${ramp}]`)}]
+timeline: [{ at: 4s, fault: { kind: partition, a: ${REMOTE} } }]
+expectations: [{ ${LAG}, threshold: 1s, atMost: 5s }]`,
+  );
+  // Writes resume at 14 s, and the first is 1 s old at 15 s.
+  expect(Math.abs((report.timesAbove?.[0]?.timeMs ?? 0) - 7_000)).toBeLessThan(200);
+});
+
 test("timeAboveMs: an interval counts whole if more of its operations were slow or failed than its percentile or share allows", async () => {
   const remote = `metric: timeAboveMs, region: ${REMOTE}, atMost: 1m`;
   const report = await run(`duration: 60s

@@ -88,13 +88,10 @@ export class KeyModel {
   /** The mean size of the value that a read of one of the workload's keys finds. */
   readBytesAt({ keys }: KvWorkload, atMs: number): number {
     const shareBelow = createKeyShares(keys);
-    let bytes = 0;
-    for (let from = 0, to = 1; from < keys.count; from = to) {
-      to = Math.ceil(clamp(from * RANGE_GROWTH, from + 1, keys.count));
-      const { presence, valueBytes } = this.contentOf({ prefix: keys.prefix, number: (from + to - 1) >> 1 }, atMs);
-      bytes += (shareBelow(to) - shareBelow(from)) * presence * valueBytes;
-    }
-    return bytes;
+    return sumOf(keyRangesOf(keys.count), ({ from, to, middle }) => {
+      const { presence, valueBytes } = this.contentOf({ prefix: keys.prefix, number: middle }, atMs);
+      return (shareBelow(to) - shareBelow(from)) * presence * valueBytes;
+    });
   }
 
   /** The size of the database, and so of a snapshot. */
@@ -108,15 +105,22 @@ export class KeyModel {
           .filter(inserts)
           .map((it) => preloadedKeysOf(it.workload) + it.countIn({ fromMs: 0, toMs: atMs })),
       ];
-      let bytes = 0;
-      for (let from = 0, to = 1; from < end; from = to) {
-        to = Math.ceil(clamp(from * RANGE_GROWTH, from + 1, Math.min(...steps.filter((step) => step > from))));
-        const { presence, valueBytes } = this.contentOf({ prefix, number: Math.floor((from + to - 1) / 2) }, atMs);
-        bytes += (to - from) * presence * (valueBytes + OVERHEAD_BYTES.row);
-      }
-      return bytes;
+      return sumOf(keyRangesOf(end, steps), ({ from, to, middle }) => {
+        const { presence, valueBytes } = this.contentOf({ prefix, number: middle }, atMs);
+        return (to - from) * presence * (valueBytes + OVERHEAD_BYTES.row);
+      });
     });
   }
+}
+
+/** Divides the keys below `end` into growing ranges whose middle key stands for the others. No range crosses a step. */
+function keyRangesOf(end: number, steps: readonly number[] = []): Record<"from" | "to" | "middle", number>[] {
+  const ranges = [];
+  for (let from = 0, to = 1; from < end; from = to) {
+    to = Math.ceil(clamp(from * RANGE_GROWTH, from + 1, Math.min(end, ...steps.filter((step) => step > from))));
+    ranges.push({ from, to, middle: Math.floor((from + to - 1) / 2) });
+  }
+  return ranges;
 }
 
 function inserts({ action, workload }: Activity): boolean {
