@@ -63,8 +63,9 @@ test("hosts: the demo's scenario measures the real links", { tags: ["full"] }, a
   const { exitCode, stdout } = await cluster.workplace.run("run", "replication-lag", "--cluster", "ours.json");
   console.log(stdout);
   expect(exitCode).toBe(0);
-  expect(stdout).toContain("✓ links: the emulated WAN is off");
-  expect(stdout).toContain("✓ asia-southeast1 staleReads.stale > 0");
+  const { stdout: details } = await cluster.workplace.run("report", "show", "reports/replication-lag");
+  expect(details).toContain("✓ links: the emulated WAN is off");
+  expect(details).toContain("✓ asia-southeast1 staleReads.stale > 0");
 });
 
 test("hosts: the leader is killed, and every write is applied exactly once", async () => {

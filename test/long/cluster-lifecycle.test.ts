@@ -103,8 +103,8 @@ test("up --data: resumes from an earlier cluster's data, and rejects another top
   const words = ["up", "--topology", "local", "--data", "kept", "--detach"];
   await workplace.json(...words);
   await workplace.json("set", '["a"]', '"still here"');
-  const again = await workplace.run(...words);
-  expect([again.exitCode, again.stderr]).toEqual([3, expect.stringContaining("data_locked")]);
+  const again = await workplace.run(...words, "--json");
+  expect([again.exitCode, JSON.parse(again.stdout).error.code]).toEqual([3, "data_locked"]);
   await workplace.json("down");
   const other = await workplace.run("up", "--data", "kept", "--detach");
   expect([other.exitCode, other.stderr]).toEqual([2, expect.stringContaining("data_mismatch")]);
@@ -177,7 +177,9 @@ interface LinksDocument {
   readonly links: readonly { readonly measuredRttMs: number; readonly deviationMs: number | null }[];
 }
 
-test("up: a project gets the same address and token at every start, and is told when it cannot", async () => {
+test("up: a project gets the same address and token at every start, and is told when it cannot", {
+  tags: ["full"],
+}, async () => {
   await using workplace = new Workplace();
   const words = ["up", "--topology", "local", "--detach", "--json"];
   const addressOf = ({ stdout }: { readonly stdout: string }): unknown => {

@@ -159,7 +159,8 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
         "main.ts",
       ),
     );
-  const dev = start("--out", "out", "--max-round-trips", "10");
+  // Other tests race for the default ports, and a copy that loses prints the address that it got instead.
+  const dev = start("--out", "out", "--max-round-trips", "10", "--port", "3920");
   const { urls, regions, cluster, console: consoleUrl } = await dev.ready();
   const europe = urls[1];
   expect(regions.map(({ region }) => region)).toEqual(["us-east4", "europe-west3"]);
@@ -306,7 +307,9 @@ test("dev: event streams, WebSocket messages and Deno.serveHttp have routes, and
   });
 });
 
-test("dev: every copy gets standard input, no file of the project changes, and data that was in the project is kept", async () => {
+test("dev: every copy gets standard input, no file of the project changes, and data that was in the project is kept", {
+  tags: ["full"],
+}, async () => {
   await using project = createProject();
   const start = () => project.json("up", "--detach", "--topology", "topology.json", "--data", ".kvorum/dev");
   await start();

@@ -28,8 +28,6 @@ const OTHER_CLOCK = ["--map-root-user", "--time", "--monotonic", "5000"];
 const HAS_OTHER_CLOCKS = spawnSync("unshare", [...OTHER_CLOCK, "true"]).status === 0;
 
 let cluster: ProtectedCluster;
-/** Extra settings of a joining datacenter. */
-let joinerSettings = {};
 
 beforeAll(async () => {
   cluster = await ProtectedCluster.start({
@@ -37,9 +35,6 @@ beforeAll(async () => {
     // Without the lease a region that is cut off continues acknowledging, however slow this machine is.
     environment: { KVORUM_REGION_LEASE_MS: "0" },
     enter: (datacenter) => {
-      if (datacenter === "east-d") {
-        rewrite("east-d.json", joinerSettings);
-      }
       const isAhead = datacenter === "north-a";
       return isAhead
         ? ["env", "KVORUM_WALL_OFFSET_MS=30000", ...(HAS_OTHER_CLOCKS ? ["unshare", ...OTHER_CLOCK] : [])]
@@ -181,7 +176,10 @@ test("remote: a scenario runs with its faults on the real links, and the console
     timeline: [{ at: "0s", fault: { kind: "pause", target: "west-a" }, for: "300ms" }],
   };
   writeFileSync(cluster.path("brief.yaml"), JSON.stringify(scenario));
-  expect(await printed("run brief.yaml")).toMatch(/^exit 0.*✓ links: the emulated WAN is off/s);
+  expect(await printed("run brief.yaml")).toMatch(/^exit 0/);
+  expect((await cluster.workplace.run("report", "show", "reports/brief")).stdout).toContain(
+    "✓ links: the emulated WAN is off",
+  );
   const shown = cluster.workplace.start("console", "--cluster", "ours.json");
   expect(await firstLine(shown)).toContain("http://127.0.0.1");
   shown.kill();
@@ -194,12 +192,7 @@ test("remote: a datacenter that was started on its host joins, votes and leaves"
   rewrite("topology.yaml", { regions: TOPOLOGY.regions.with(0, { region: "east", datacenters: [...EAST, "east-d"] }) });
   rewrite("ours.json", { datacenters: cluster.datacenters });
   await cluster.makeSecrets();
-  await cluster.startNode("east-d");
-  const refusal = await printed("datacenter add east-d --voter");
-  joinerSettings = JSON.parse(`{${mustExist(/"configuration": .*/.exec(refusal)?.[0], refusal)}}`);
-  await cluster.stopNode("east-d");
-  rmSync(cluster.path("data", "east-d"), { recursive: true });
-  await cluster.startNode("east-d");
+  await cluster.startNode("east-d", { KVORUM_BOOTSTRAP: "false" });
   await json("datacenter add east-d --voter");
   expect((await settled()).configuration.voters).toContain("east-d");
 
