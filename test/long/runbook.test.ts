@@ -5,6 +5,7 @@ import { text } from "node:stream/consumers";
 import { openKv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
 import { ProtectedCluster } from "../support/protected-cluster.ts";
+import { runInProcess } from "../support/run-in-process.ts";
 
 const WAIT = { timeout: 60_000, interval: 300 };
 const NO_BOOTSTRAP = { KVORUM_BOOTSTRAP: "false" };
@@ -41,13 +42,18 @@ function run(cluster: ProtectedCluster, ...words: string[]) {
   return cluster.workplace.run(...words, "--cluster", "ours.json");
 }
 
+/** A new process for each poll would take the CPU from the nodes. */
+async function pollStatus({ workplace }: ProtectedCluster, ...options: string[]) {
+  return (await runInProcess(workplace, "status", ...options, "--cluster", "ours.json")).stdout;
+}
+
 async function untilStatus(cluster: ProtectedCluster, pattern: RegExp) {
-  await expect.poll(async () => (await run(cluster, "status")).stdout, WAIT).toMatch(pattern);
+  await expect.poll(() => pollStatus(cluster), WAIT).toMatch(pattern);
 }
 
 async function untilCaughtUp(cluster: ProtectedCluster) {
   const states = async () => {
-    const { datacenters } = JSON.parse((await run(cluster, "status", "--json")).stdout);
+    const { datacenters } = JSON.parse(await pollStatus(cluster, "--json"));
     return new Set(datacenters.map((node: Record<string, unknown>) => `${node.stateDigest} ${node.isRecovering}`)).size;
   };
   await expect.poll(states, WAIT).toBe(1);
@@ -162,7 +168,9 @@ test("runbook: the primary region survives two lost regions, and writes once the
   expect(await read(cluster, "a", "order")).toBe("paid");
 });
 
-test("runbook: a learner region survives two lost regions; the old primary returns, serves nothing, and is added again", async () => {
+test("runbook: a learner region survives two lost regions; the old primary returns, serves nothing, and is added again", {
+  tags: ["full"],
+}, async () => {
   await using cluster = await start(THREE_REGIONS);
   await Promise.all([cluster.stopNode("a"), cluster.stopNode("asia")]);
   const advice = /KVORUM_REGION_LEASE_MS=0, run kvorum failover --to europe-west3 --force --primary-down/;
@@ -219,7 +227,9 @@ test("runbook: a rebuilt region that bootstraps by mistake stops, keeps its writ
   expect([await read(cluster, "a", "order"), await read(cluster, "a", "visit")]).toEqual(["shipped", "early"]);
 });
 
-test("runbook: a restore drill has the backup's data, and does not disturb production even with its peer list", async () => {
+test("runbook: a restore drill has the backup's data, and does not disturb production even with its peer list", {
+  tags: ["full"],
+}, async () => {
   await using cluster = await start({ "us-east4": ["a"], "europe-west3": ["eu"] });
   const { workplace } = cluster;
   await cluster.json("backup", "night.backup");

@@ -1,7 +1,7 @@
 // Runs the CLI as a user does: real processes in their own directory.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -83,7 +83,9 @@ export class Workplace implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     // `down --all` leaves a cluster alone whose `up` still runs.
     await Promise.all(this.#started.map(endOf));
-    await this.run("down", "--all");
+    if (existsSync(join(this.directory, ".kvorum", "clusters"))) {
+      await this.run("down", "--all");
+    }
     rmSync(this.#stateDirectory, { recursive: true, force: true });
     rmSync(this.directory, { recursive: true, force: true });
   }
