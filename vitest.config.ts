@@ -1,6 +1,7 @@
 // Projects, by the command that runs them.
 //
-// - `npm test`: `unit` beside the code; `integration` under test/, on simulated clusters or a single process.
+// - `npm test`: `quick`, the tests beside the code and those under test/ on simulated clusters or a single process. They are one
+//   project, because each project loads and compiles the sources again.
 // - `npm run test:long`: `slow` and `long`, the command line, clients, security and the documentation's commands against real
 //   nodes; `simulation`, seeds, mutants and scenarios; `chaos`, real processes under faults; `distance`, real connections
 //   compared with the emulated WAN (`npm run test:distance` runs it alone).
@@ -17,7 +18,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { SummaryReporter } from "./test/reporter.ts";
 
 /** For CPU-bound tests, allowing for two workers and other load on a shared machine. */
-const unitTestTimeoutMs = 30_000;
+const quickTestTimeoutMs = 60_000;
 const processTestTimeoutMs = 120_000;
 /** For tests that are CPU-bound for minutes on two cores: a busy machine takes several times as long. */
 const simulationTestTimeoutMs = 900_000;
@@ -36,21 +37,26 @@ const nativeModules = {
   execArgv: ["--import", import.meta.resolve("./test/support/module-hooks.ts")],
 };
 
-const QUICK_INTEGRATION = ["test/{archive,replica,faults}/**/*.test.ts"];
+const QUICK_OUTSIDE_PACKAGES = ["test/{archive,replica,faults,tidy,mutants}/**/*.test.ts"];
 
-/** Files that take about four seconds or more stay out of `npm test`: those that compute, and those that wait for processes or disks. */
+/** Files that take about three seconds or more stay out of `npm test`: those that compute, and those that wait for processes or disks. */
 const SLOW_SIMULATED = [
   "packages/simulation/simulator/src/run/run.test.ts",
   "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines,sampled-runs,sampled-queues}.test.ts",
-  "packages/simulation/scenario/src/run/{episodes,missing-journals,complete-reports}.test.ts",
-  "packages/simulation/scenario/src/{testing/compare-sampled,probe/probes,workload/kinds/kv}.test.ts",
-  "packages/tools/console/src/{playground/playback,page/lessons/lesson-runner}.test.ts",
-  "test/replica/{true-reports,link-use,slow-link,replica-faults,graceful-shutdown}.test.ts",
-  "test/{archive/safety,faults/advice}.test.ts",
+  "packages/simulation/scenario/src/run/{episodes,missing-journals,complete-reports,times-above}.test.ts",
+  "packages/simulation/scenario/src/{testing/compare-sampled,probe/probes,timeline/timeline,estimates/resource-use}.test.ts",
+  "packages/simulation/scenario/src/workload/kinds/{kv,queue,counter,traveller}.test.ts",
+  "packages/simulation/cluster/src/simulated/{faults,adversary-reads}.test.ts",
+  "packages/tools/console/src/{playground/playback,page/lessons/lesson-runner,controller/cluster-controller}.test.ts",
+  "test/replica/{true-reports,link-use,slow-link,replica-faults,graceful-shutdown,stalled-disk,disk-full,source-changes}.test.ts",
+  "test/faults/{advice,replay,failed-calls,race-gate,race-causes}.test.ts",
+  "test/faults/{log-decides-members,region-stays-dead,stale-membership,two-voters-lose-their-disks}.test.ts",
+  "test/archive/{safety,seeds}.test.ts",
 ];
 const SLOW_PROCESSES = [
   "packages/tools/bench/src/process/run-task.test.ts",
   "packages/client/embedded/src/{drop-in,open-kv}.test.ts",
+  "packages/simulation/cluster/src/simulated/emulated-cluster.test.ts",
   "packages/server/storage/src/{crash,corruption,directory/data-directory,lmdb/state-space}.test.ts",
 ];
 
@@ -98,23 +104,13 @@ export default defineConfig({
     projects: [
       {
         test: {
-          name: "unit",
+          name: "quick",
           ...nativeModules,
-          include: ["packages/**/src/**/*.test.ts", "test/tidy/**/*.test.ts", "test/mutants/**/*.test.ts"],
+          include: ["packages/**/src/**/*.test.ts", ...QUICK_OUTSIDE_PACKAGES],
           exclude: ["**/node_modules", ...SLOW_SIMULATED, ...SLOW_PROCESSES],
           ...sharedModules,
-          testTimeout: unitTestTimeoutMs,
-        },
-      },
-      {
-        test: {
-          name: "integration",
-          ...nativeModules,
-          include: QUICK_INTEGRATION,
-          exclude: SLOW_SIMULATED,
-          ...sharedModules,
-          testTimeout: processTestTimeoutMs,
-          hookTimeout: processTestTimeoutMs,
+          testTimeout: quickTestTimeoutMs,
+          hookTimeout: quickTestTimeoutMs,
         },
       },
       onBuiltPackage("simulation", {
@@ -125,8 +121,8 @@ export default defineConfig({
       onBuiltPackage("slow", {
         include: ["test/**/*.test.ts", ...SLOW_PROCESSES],
         exclude: [
-          ...QUICK_INTEGRATION,
-          "test/{tidy,mutants,docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows,frameworks}/**",
+          ...QUICK_OUTSIDE_PACKAGES,
+          "test/{docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows,frameworks}/**",
         ],
         ...sharedModules,
         ...processWorkers,
