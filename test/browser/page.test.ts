@@ -152,7 +152,7 @@ const COUNTING = `
 /** This many cost a few ms per frame. */
 const DRAWN_MAX = 1_500;
 
-test("page: draw calls per frame stay bounded under any load", async () => {
+test("page: draw calls per frame stay bounded under any load", { tags: ["full"] }, async () => {
   await using shown = await server.open(browser, DESKTOP);
   const { page } = shown;
   await page.evaluate(COUNTING);

@@ -84,7 +84,7 @@ test("scenarios: a library scenario runs, and its expectations pass", async () =
   expect(held).toBe(all);
 });
 
-test("scenarios: a custom scenario runs, and errors are reported with their line", async () => {
+test("scenarios: a custom scenario runs, and errors are reported with their line", { tags: ["full"] }, async () => {
   await using page = await openPage("Scenarios");
   await page.getByLabel("Speed").selectOption("50");
   await page.getByRole("combobox", { name: "Scenario" }).selectOption("One of your own…");

@@ -117,7 +117,7 @@ for (const viewport of [
 
 for (const { name, colorScheme, tags } of [
   { name: "sample", colorScheme: "light", tags: [] },
-  { name: "sample", colorScheme: "dark", tags: [] },
+  { name: "sample", colorScheme: "dark", tags: ["full"] },
   { name: "run", colorScheme: "light", tags: ["full"] },
 ] as const) {
   test(`report page, ${name}, ${colorScheme}: has no accessibility violations`, { tags: [...tags] }, async () => {

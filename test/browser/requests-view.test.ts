@@ -119,7 +119,7 @@ test("requests view: filters by route and by text, and shows paths, keys and fil
   expect(ui.errors).toEqual([]);
 });
 
-test("requests view: a paused list stays as it is while the totals continue", async () => {
+test("requests view: a paused list stays as it is while the totals continue", { tags: ["full"] }, async () => {
   await ui.click("Pause");
   addRequest("GET /late", "europe-west3");
   await ui.pane("Routes").getByText("GET /late").waitFor();

@@ -114,7 +114,6 @@ export const APPLICATIONS: readonly Application[] = [
   },
   {
     name: "Oak",
-    isSample: true,
     dependencies: { "@oakserver/oak": "14.1.0" },
     command: "deno run -A main.ts",
     files: {

@@ -42,7 +42,7 @@ test("code cache: one that is damaged, or of another source of the same length, 
   expect(readFileSync(cache).includes("ten")).toBe(false);
 });
 
-test("code cache: a node that is stopped right after its start leaves one", async () => {
+test("code cache: a node that is stopped right after its start leaves one", { tags: ["full"] }, async () => {
   await using workplace = new Workplace();
   vi.stubEnv("NODE_COMPILE_CACHE", join(workplace.directory, "cache"));
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -92,7 +92,9 @@ test("bundle of a clone: it is rebuilt when a source, a manifest or the bundle h
   expect(run()).toBe("three");
 });
 
-test("bundle of a clone: simulations use it, unless they import a scenario or their sources are patched", () => {
+test("bundle of a clone: simulations use it, unless they import a scenario or their sources are patched", {
+  tags: ["full"],
+}, () => {
   const script = `const { loadBundledMain } = await import("./packages/cli/bin/bundled-main.mjs");
     for (const line of process.argv.slice(1)) if (await loadBundledMain(line.split(" "))) console.log(line);`;
   const bundledOf = (lines: readonly string[], ...flags: string[]): string =>

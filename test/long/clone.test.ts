@@ -1,4 +1,5 @@
 // The other suites start the built package. A clone runs its sources, and bundles what it needs on demand.
+// @module-tag full
 import { spawn } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";

@@ -61,7 +61,7 @@ test("examples: each prints the same output on a cluster of processes", { tags: 
   }
 });
 
-test("examples: an unknown name prints the available ones", () => {
+test("examples: an unknown name prints the available ones", { tags: ["full"] }, () => {
   const run = (...words: readonly string[]) =>
     spawnSync(process.execPath, [join(DIRECTORY, "run.ts"), ...words], { encoding: "utf8" });
   expect(run("counters").stdout.split("\n")[0]).toBe(EXAMPLES.counters?.title);

@@ -52,9 +52,9 @@ async function startProxied(): Promise<Proxied> {
   return { address, node, [Symbol.asyncDispose]: () => started.disposeAsync() };
 }
 
-test("behind nginx: a handler that writes megabytes and then blocks for longer than its lease runs once", async ({
-  skip,
-}) => {
+test("behind nginx: a handler that writes megabytes and then blocks for longer than its lease runs once", {
+  tags: ["full"],
+}, async ({ skip }) => {
   skip(LACKS_NGINX, "needs nginx");
   await using proxied = await startProxied();
   // A redelivery would be due before the second message, so it would be handled first.

@@ -1,4 +1,5 @@
 // The Python example with grpcio from PyPI, against a real node. Its protoc is also the reference for the node's reflection.
+// @module-tag full
 import { execFile, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, readFileSync } from "node:fs";

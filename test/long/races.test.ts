@@ -58,7 +58,7 @@ test.each([
     "let calls = 0;\nexport const actions = { odd: (kv) => calls++ % 2 ? kv.get([1]) : kv.set([1], 1) };",
     /not deterministic: .* at races\.ts:2/,
   ],
-])("races: %j is refused with its reason", async (source, reason) => {
+])("races: %j is refused with its reason", { tags: ["full"] }, async (source, reason) => {
   await using project = projectWith(source);
   expect(await project.run("races")).toEqual({ exitCode: 2, stdout: "", stderr: expect.stringMatching(reason) });
 });
@@ -91,8 +91,11 @@ test.for([
   expect((await project.run("races")).stdout).toContain('"lost-update:hit:hits"');
 });
 
-test.for(["node", "deno"])("races: pooled ids and the timers of Node are no race, under %s", async (runtime) => {
-  await using project = projectWith(`
+test.for(["node", "deno"])(
+  "races: pooled ids and the timers of Node are no race, under %s",
+  { tags: ["full"] },
+  async (runtime) => {
+    await using project = projectWith(`
     import { randomFillSync } from "node:crypto";
     import { performance } from "node:perf_hooks";
     import { setTimeout } from "node:timers/promises";
@@ -106,8 +109,9 @@ test.for(["node", "deno"])("races: pooled ids and the timers of Node are no race
         return id;
       },
     };`);
-  expect((await project.run("races", "--runtime", runtime)).stdout).toMatch(/^No races in 1 pair/);
-});
+    expect((await project.run("races", "--runtime", runtime)).stdout).toMatch(/^No races in 1 pair/);
+  },
+);
 
 test("races: a library whose stack depth varies replays deterministically, and its race has the application's line", async () => {
   await using project = projectWith(`import { increment } from "./node_modules/records/index.mjs";

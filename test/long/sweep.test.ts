@@ -108,7 +108,7 @@ test("sweep: one wrong value is refused before anything runs", async () => {
   ]);
 });
 
-test("sweep: Ctrl-C keeps the finished points", async () => {
+test("sweep: Ctrl-C keeps the finished points", { tags: ["full"] }, async () => {
   await using workplace = createWorkplace();
   const child = workplace.start("sweep", "pair", "--vary", `${RATE}=1..400:1`);
   child.stdout?.resume();

@@ -5,9 +5,12 @@ import { MUTANTS } from "../mutants/mutants.ts";
 
 /** Every run tries one in so many. */
 const SAMPLE_STEP = 8;
+/** A checker may need minutes of seeds to kill a mutant, so the sample has only this one of those. */
+const SAMPLED_SEARCH = "session-not-waited-for";
 
 for (const [position, mutant] of MUTANTS.entries()) {
-  test(`mutants: ${mutant.name} is killed`, { tags: position % SAMPLE_STEP === 0 ? [] : ["full"] }, () => {
+  const isSampled = "test" in mutant.killedBy ? position % SAMPLE_STEP === 0 : mutant.name === SAMPLED_SEARCH;
+  test(`mutants: ${mutant.name} is killed`, { tags: isSampled ? [] : ["full"] }, () => {
     expect(kill(mutant), mutant.pitfall).not.toBeNull();
   });
 }

@@ -36,7 +36,7 @@ function expectWithin(share: number, found: unknown, expected: number): void {
   expect.soft(Math.abs(Number(found) / expected - 1), `${found} for ${expected}`).toBeLessThan(share);
 }
 
-test("sampling: lag on a link that is 95% used is that of an M/D/1 queue", async () => {
+test("sampling: lag on a link that is 95% used is that of an M/D/1 queue", { tags: ["full"] }, async () => {
   const workloads = [{ ...WRITES, ratePerSecond: 15.8, valueSizeBytes: 60_000 }];
   const report = await run({ duration: "4h", workloads }, PAIR);
   const { replicationLagMs, uncertainty } = rowOf(report.regions, "east");
@@ -162,7 +162,9 @@ test("sampling: a peak whose writes time out at the leader's disk is refused", a
   );
 });
 
-test("sampling: a CPU at 125% fails the excess while the load lasts, and nothing afterwards", async () => {
+test("sampling: a CPU at 125% fails the excess while the load lasts, and nothing afterwards", {
+  tags: ["full"],
+}, async () => {
   const workloads = [{ ...WRITES, ratePerSecond: 25, valueSizeBytes: 10 }];
   const expectations = [timeAbove("operations.failedPercent", "west", 5), timeAbove("writeMs.p50", "west", "1s")];
   const report = await run(

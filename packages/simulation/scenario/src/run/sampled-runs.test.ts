@@ -62,7 +62,7 @@ test("sampling: a partition's lag, catch-up, data at risk and stale reads are th
   expect(renderReportPage(report)).toMatch(/catchUpMs" data-value="[\d.]+">[\d.]+ s ±\d+%/);
 });
 
-test("sampling: a forced failover loses the backlog of the skipped time", async () => {
+test("sampling: a forced failover loses the backlog of the skipped time", { tags: ["full"] }, async () => {
   const timeline = [
     { at: "200s", fault: { kind: "kill", target: "west" } },
     { at: "201s", fault: { kind: "failover", to: "east", force: true } },
@@ -264,7 +264,9 @@ const CUT_FOR_AN_HOUR = {
   timeline: [{ at: "1h", for: "1h", fault: { kind: "partition", a: "east" } }],
 };
 
-test("sampling: a writer that is too rare for the windows is not assumed to succeed in a partition", async () => {
+test("sampling: a writer that is too rare for the windows is not assumed to succeed in a partition", {
+  tags: ["full"],
+}, async () => {
   const keys = { count: 9 };
   const workloads = [
     { ...READS, ratePerSecond: 200, keys },
@@ -284,7 +286,9 @@ test("sampling: a writer that is too rare for the windows is not assumed to succ
   expect(east(regions).uncertainty?.["operations.failed"]).toEqual([0, 14]);
 });
 
-test("sampling: keys whose writer is cut off do not become stale, although other writes succeed", async () => {
+test("sampling: keys whose writer is cut off do not become stale, although other writes succeed", {
+  tags: ["full"],
+}, async () => {
   const keys = { count: 1_000, prefix: "eastern" };
   const workloads = [
     { ...READS, ratePerSecond: 200, keys },

@@ -185,7 +185,7 @@ test("run: the cluster recovers when the log of a claimant that becomes the only
   expect([probes.forced_failover, probes.fault_bit_rot]).toEqual([1, 1]);
 });
 
-test("run: a finished run is not retained, so a range of seeds needs constant memory", async () => {
+test("run: a finished run is not retained, so a range of seeds needs constant memory", { tags: ["full"] }, async () => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc");
   const retainedBytes = async () => {
@@ -200,7 +200,9 @@ test("run: a finished run is not retained, so a range of seeds needs constant me
   expect((await retainedBytes()) - before).toBeLessThan(8_000_000);
 });
 
-test("run: a second forced failover recovers from the loss of a datacenter that the first makes one of two voters", async () => {
+test("run: a second forced failover recovers from the loss of a datacenter that the first makes one of two voters", {
+  tags: ["full"],
+}, async () => {
   const plan = drawRunPlan({ seed: 1, safetyMs: SAFETY_MS, topology: mustExist(findPreset("deploy"), "deploy") });
   const result = await run({
     ...plan,
