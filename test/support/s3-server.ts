@@ -39,7 +39,11 @@ export async function startS3Server(directory: string) {
   const client = new S3Client({ endpoint, region: "us-east-1", forcePathStyle: true, credentials, maxAttempts: 1 });
   const isReady = async (): Promise<unknown> => {
     await client.send(new CreateBucketCommand({ Bucket: "bucket" })).catch(() => undefined);
-    return await client.send(new PutObjectCommand({ Bucket: "bucket", Key: "ready", Body: "yes" })).catch(() => false);
+    const put = () => client.send(new PutObjectCommand({ Bucket: "bucket", Key: "ready", Body: "yes" }));
+    // The master may accept a first write, and then refuse all others for 20 s while it is "warming up".
+    return await put()
+      .then(put)
+      .catch(() => false);
   };
   while (server.exitCode === null && !(await isReady())) {
     await delay(POLL_INTERVAL_MS);
