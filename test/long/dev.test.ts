@@ -159,8 +159,7 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
         "main.ts",
       ),
     );
-  // Other tests race for the default ports, and a copy that loses prints the address that it got instead.
-  const dev = start("--out", "out", "--max-round-trips", "10", "--port", "3920");
+  const dev = start("--out", "out", "--max-round-trips", "10");
   const { urls, regions, cluster, console: consoleUrl } = await dev.ready();
   const europe = urls[1];
   expect(regions.map(({ region }) => region)).toEqual(["us-east4", "europe-west3"]);

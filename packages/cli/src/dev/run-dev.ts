@@ -7,7 +7,6 @@ import { KvorumError } from "@kvorum/base";
 import {
   addressesOf,
   type ClusterRecord,
-  findFreePorts,
   LiveCluster,
   loadTopology,
   mustFindCluster,
@@ -30,9 +29,9 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, reportError, writeReport } from "../frame/run-command.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
-import { PORT_MAX } from "../limits.ts";
 import { ACTIONS_PATH, type BaselineOptions, loadBaseline, searchProject } from "../races/report-races.ts";
 import { ConsoleRaces } from "./console-races.ts";
+import { claimCopyPorts } from "./copy-ports.ts";
 import { DATA_DIRECTORY_DEFAULT, FIRST_PORT_DEFAULT } from "./limits.ts";
 import { startManagedCluster } from "./managed-cluster.ts";
 import { formatSummary, roundTripViolations } from "./profile-text.ts";
@@ -86,10 +85,10 @@ export async function runDev(run: DevRun): Promise<number> {
   const invocation = planInvocation(command, directory, ["127.0.0.1", ...clusterHosts]);
   const isExact = options.port !== undefined;
   const first = options.port ?? invocation.servePort ?? FIRST_PORT_DEFAULT;
-  const ports = await choosePorts(regions.length, { first, isExact });
-  const terminal = new Terminal(context, { json, regions, ports });
 
   await using opened = new AsyncDisposableStack();
+  const ports = await claimCopyPorts(regions.length, { first, isExact }, opened);
+  const terminal = new Terminal(context, { json, regions, ports });
   const killers: (() => void)[] = [];
   interruption.setLastResort(() => killers.map((kill) => kill()));
   const record = named ?? (await startOwnCluster(run, opened, { topology, killers }));
@@ -304,30 +303,6 @@ async function reportProfile(
     context.stderr.write(`${context.errorPaint.bad(`kvorum: ${violation}`)}\n`);
   }
   return violations.length === 0;
-}
-
-/**
- * Free ports from `first` on.
- * @throws KvorumError port_busy — `isExact`, and one of the consecutive ports is taken
- */
-async function choosePorts(
-  count: number,
-  { first, isExact }: { first: number; isExact: boolean },
-): Promise<readonly number[]> {
-  const ports: number[] = [];
-  for (let port = first; ports.length < count; port++) {
-    if (port <= PORT_MAX && (await findFreePorts([port], "127.0.0.1"))[0] === port) {
-      ports.push(port);
-    } else if (isExact || port > PORT_MAX) {
-      const remedy = "choose another --port, or leave it out to take free ports";
-      throw new KvorumError(
-        "port_busy",
-        `the application needs the ports ${first}..${first + count - 1}, and ${port} is not available`,
-        { remedy },
-      );
-    }
-  }
-  return ports;
 }
 
 /**
