@@ -53,6 +53,23 @@ test("members: settings that merge two regions do not free the primary region fr
   expect(outcome).toMatchObject({ kind: "failed", code: "region_fenced" });
 });
 
+test("removal: a forced failover does not wait for removed datacenters that the settings still list", async () => {
+  const removed = ["eu-old", "eu-older"].map(parseDatacenterId);
+  const cluster = await startCluster({ ...THREE_REGIONS, "europe-west3": [EU, ...removed] });
+  await cluster.control(await cluster.untilLeader(), {
+    kind: "change_configuration",
+    voters: US,
+    learners: [EU, ASIA],
+  });
+  await cluster.clock.advance(1_000);
+  for (const id of [...US, ...removed]) {
+    cluster.crash(id);
+  }
+  await cluster.control(EU, { kind: "begin_epoch", voters: [EU], isPrimaryDown: false });
+  await cluster.outcomeOf(EU, setOperation("key", "new"));
+  await expectServing(cluster, ASIA, "new");
+});
+
 test("removal: a former primary region that returns stops serving for good, keeps its data, and can be added again", async () => {
   const cluster = await startCluster(TWO_REGIONS);
   cluster.cutOff("us-east4");

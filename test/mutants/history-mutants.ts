@@ -94,10 +94,10 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/core/replica/src/cluster/membership.ts",
-        find: "...this.#peers.filter(({ datacenter }) => names.includes(datacenter)),",
-        replace: "...this.#peers,",
+        find: "const members = this.#configuration.members ?? this.#membersBySettings();",
+        replace: "const members = this.#peers;",
       },
     ],
-    killedBy: { checker: "recovery-progress" },
+    killedBy: { test: "test/faults/log-decides-members.test.ts" },
   },
 ];
