@@ -31,8 +31,12 @@ export class InstalledProject implements Disposable {
     const project = new InstalledProject();
     cpSync(PROGRAMS, project.directory, { recursive: true });
     await project.mustRun("npm", "init", "--yes");
-    await project.mustRun("npm", "install", "--no-audit", "--no-fund", ...specifiers);
+    await project.install(...specifiers);
     return project;
+  }
+
+  async install(...specifiers: readonly string[]): Promise<void> {
+    await this.mustRun("npm", "install", "--no-audit", "--no-fund", ...specifiers);
   }
 
   /** Packs a directory of the clone as it is built (test/support/build-kvorum.ts). @returns the tarball, in this project */

@@ -12,7 +12,6 @@ import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
 
 const NODES = ["20", "22", "24", "26"] as const;
 const OLDEST_AND_NEWEST = ["20", "26"] as const;
-const DEMO_TIMEOUT_MS = 300_000;
 
 const { devDependencies } = JSON.parse(readFileSync(join(REPOSITORY_DIRECTORY, "package.json"), "utf8"));
 
@@ -20,13 +19,34 @@ let tools: InstalledProject;
 let project: InstalledProject;
 let packed: string;
 
-/** The program file of a Node, out of the npm registry. */
-const nodeOf = (major: string): string => join(tools.directory, "node_modules", `node${major}`, "bin", "node");
+const nodes = new Map<string, Promise<string>>();
+
+/** The program file of a Node: the clone's own, or one that its first use installs from the npm registry. */
+function nodeOf(major: string): Promise<string> {
+  const install = async (): Promise<string> => {
+    await tools.install(`node${major}@npm:node-${process.platform}-${process.arch}@${major}`);
+    return join(tools.directory, "node_modules", `node${major}`, "bin", "node");
+  };
+  const isOwn = process.version.startsWith(`v${major}.`);
+  const node = nodes.get(major) ?? (isOwn ? Promise.resolve(process.execPath) : install());
+  nodes.set(major, node);
+  return node;
+}
+
+/** Each further Node takes long to install, so the newest is left to the full run. */
+function testOnNodes(
+  majors: readonly string[],
+  name: string,
+  run: (node: string, major: string) => Promise<void>,
+): void {
+  for (const major of majors) {
+    const options = { tags: major === NODES.at(-1) ? ["full"] : [], timeout: INSTALL_TIMEOUT_MS };
+    test(`package: on Node ${major} ${name}`, options, async () => await run(await nodeOf(major), major));
+  }
+}
 
 beforeAll(async () => {
-  tools = await InstalledProject.create(
-    ...NODES.map((major) => `node${major}@npm:node-${process.platform}-${process.arch}@${major}`),
-  );
+  tools = await InstalledProject.create();
   packed = await tools.pack();
   const beside = ["typescript", "@types/node", "testcontainers"].map((name) => `${name}@${devDependencies[name]}`);
   project = await InstalledProject.create(packed, await tools.pack("dist/sdk"), ...beside);
@@ -37,33 +57,34 @@ afterAll(() => {
   tools[Symbol.dispose]();
 }, INSTALL_TIMEOUT_MS);
 
-test.each(NODES)("package: on Node %s plain JavaScript has a store and a cluster", async (major) => {
-  const version = await project.run(["node", "--version"], nodeOf(major));
+testOnNodes(NODES, "plain JavaScript has a store and a cluster", async (node, major) => {
+  const version = await project.run(["node", "--version"], node);
   expect(version.output).toMatch(`v${major}.`);
-  expect(await project.run(["node", "embedded.mjs"], nodeOf(major))).toEqual({
+  expect(await project.run(["node", "embedded.mjs"], node)).toEqual({
     exitCode: 0,
     output: "Ada true disk_failed\n",
   });
-  expect(await project.run(["node", "emulated.mjs"], nodeOf(major))).toEqual({ exitCode: 0, output: "null 12\n" });
+  expect(await project.run(["node", "emulated.mjs"], node)).toEqual({ exitCode: 0, output: "null 12\n" });
 });
 
 test("package: on Node 20 a scenario that is a program is refused, with the reason", async () => {
-  const { exitCode, output } = await project.run(["npx", "kvorum", "scenario", "check", "play.ts"], nodeOf("20"));
+  const { exitCode, output } = await project.run(["npx", "kvorum", "scenario", "check", "play.ts"], await nodeOf("20"));
   expect({ exitCode, output }).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22 or newer") });
 });
 
-test.each(NODES.slice(1))(
-  "package: on Node %s the command loads scenarios that are programs, its own and the project's",
-  async (major) => {
+testOnNodes(
+  NODES.slice(1),
+  "the command loads scenarios that are programs, its own and the project's",
+  async (node) => {
     const words = ["npx", "kvorum", "scenario", "check", "cart-merge", "play.ts"];
-    expect(await project.run(words, nodeOf(major))).toEqual({
+    expect(await project.run(words, node)).toEqual({
       exitCode: 0,
       output: "node_modules/kvorum/scenarios/cart-merge.ts: ok\nplay.ts: ok\n",
     });
   },
 );
 
-test.each(NODES)("package: on Node %s doctor names a host whose port hangs up", async (major) => {
+testOnNodes(NODES, "doctor names a host whose port hangs up", async (node) => {
   await using server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
@@ -75,22 +96,20 @@ test.each(NODES)("package: on Node %s doctor names a host whose port hangs up", 
     join(project.directory, "ours.json"),
     JSON.stringify({ id: "ours", topology: "one.json", datacenters }),
   );
-  expect(await project.run(["npx", "kvorum", "doctor", "--cluster", "ours.json"], nodeOf(major))).toEqual({
+  expect(await project.run(["npx", "kvorum", "doctor", "--cluster", "ours.json"], node)).toEqual({
     exitCode: 1,
     output: expect.stringContaining("virginia"),
   });
 });
 
-test("package: values and errors pass between kvorum and @kvorum/sdk, on every Node", async () => {
-  await using node = await NodeProcess.create();
-  node.start();
-  await node.untilServing();
-  for (const major of NODES) {
-    expect(await project.run(["node", "both-packages.mjs", node.address], nodeOf(major)), major).toEqual({
-      exitCode: 0,
-      output: "ok\n",
-    });
-  }
+testOnNodes(NODES, "values and errors pass between kvorum and @kvorum/sdk", async (node) => {
+  await using server = await NodeProcess.create();
+  server.start();
+  await server.untilServing();
+  expect(await project.run(["node", "both-packages.mjs", server.address], node)).toEqual({
+    exitCode: 0,
+    output: "ok\n",
+  });
 });
 
 test("package: the replica is loaded for a local store, and not for a cluster", async () => {
@@ -136,16 +155,11 @@ test("package: publint and are-the-types-wrong find nothing", async () => {
   expect(await tools.run([join(bin, "attw"), "--profile", "esm-only", packed])).toMatchObject({ exitCode: 0 });
 });
 
-for (const [i, major] of OLDEST_AND_NEWEST.entries()) {
-  test(`package: npx kvorum demo on Node ${major}`, {
-    tags: i === 0 ? [] : ["full"],
-    timeout: DEMO_TIMEOUT_MS,
-  }, async () => {
-    const { exitCode, output } = await project.run(["npx", "kvorum", "demo"], nodeOf(major));
-    expect(output).toContain("asia-southeast1");
-    expect(exitCode, output).toBe(0);
-  });
-}
+testOnNodes(OLDEST_AND_NEWEST, "npx kvorum demo passes", async (node) => {
+  const { exitCode, output } = await project.run(["npx", "kvorum", "demo"], node);
+  expect(output).toContain("asia-southeast1");
+  expect(exitCode, output).toBe(0);
+});
 
 test("package: a git URL gives the same files as the tarball", {
   tags: ["full"],
@@ -159,24 +173,20 @@ test("package: a git URL gives the same files as the tarball", {
   expect(sorted(await files(cloned.directory))).toEqual(sorted(await files(project.directory)));
 });
 
-test(
-  "package: on Node 22 kvorum dev serves the notes example in three regions and names the slow line",
-  async () => {
-    for (const file of ["main.ts", "routes.ts", "db.ts"]) {
-      cpSync(join(REPOSITORY_DIRECTORY, "examples", "notes", file), join(project.directory, "notes", file));
-    }
-    const deno = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
-    const words = ["node_modules/.bin/kvorum", "dev", "--json", "--", deno, "run", "-A", "notes/main.ts"];
-    const dev = new DevSession(project.start(words, nodeOf("22")));
-    onTestFinished(async () => void (await dev.stop()));
-    const { regions, console: consoleUrl } = await dev.ready();
-    expect(regions).toHaveLength(3);
-    for (const { region, url } of regions) {
-      expect(await (await fetch(`${url}/notes`)).text()).toContain(`in ${region}`);
-    }
-    await dev.logged(/asia-southeast1 +GET \/notes .*\n +\d+ × get .* notes\/db.ts:\d+ < notes\/routes.ts:\d+/);
-    expect((await fetch(consoleUrl)).status).toBe(200);
-    expect(await dev.stop()).toBe(0);
-  },
-  DEMO_TIMEOUT_MS,
-);
+test("package: on Node 22 kvorum dev serves the notes example in three regions and names the slow line", async () => {
+  for (const file of ["main.ts", "routes.ts", "db.ts"]) {
+    cpSync(join(REPOSITORY_DIRECTORY, "examples", "notes", file), join(project.directory, "notes", file));
+  }
+  const deno = join(REPOSITORY_DIRECTORY, "node_modules", ".bin", "deno");
+  const words = ["node_modules/.bin/kvorum", "dev", "--json", "--", deno, "run", "-A", "notes/main.ts"];
+  const dev = new DevSession(project.start(words, await nodeOf("22")));
+  onTestFinished(async () => void (await dev.stop()));
+  const { regions, console: consoleUrl } = await dev.ready();
+  expect(regions).toHaveLength(3);
+  for (const { region, url } of regions) {
+    expect(await (await fetch(`${url}/notes`)).text()).toContain(`in ${region}`);
+  }
+  await dev.logged(/asia-southeast1 +GET \/notes .*\n +\d+ × get .* notes\/db.ts:\d+ < notes\/routes.ts:\d+/);
+  expect((await fetch(consoleUrl)).status).toBe(200);
+  expect(await dev.stop()).toBe(0);
+});
