@@ -39,14 +39,17 @@ const nativeModules = {
 
 const QUICK_OUTSIDE_PACKAGES = ["test/{archive,replica,faults,tidy,mutants}/**/*.test.ts"];
 
-/** Files that take about three seconds or more stay out of `npm test`: those that compute, and those that wait for processes or disks. */
+/** Most files that take two seconds or more stay out of `npm test`: those that compute, and those that wait for processes or disks. */
 const SLOW_SIMULATED = [
   "packages/simulation/simulator/src/run/run.test.ts",
   "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines,sampled-runs,sampled-queues}.test.ts",
   "packages/simulation/scenario/src/run/{episodes,missing-journals,complete-reports,times-above}.test.ts",
   "packages/simulation/scenario/src/{testing/compare-sampled,probe/probes,timeline/timeline,estimates/resource-use}.test.ts",
-  "packages/simulation/scenario/src/workload/kinds/{kv,queue,counter,traveller}.test.ts",
-  "packages/simulation/cluster/src/simulated/{faults,adversary-reads}.test.ts",
+  "packages/simulation/scenario/src/workload/kinds/{kv,queue,counter,traveller,watch,bank}.test.ts",
+  "packages/simulation/cluster/src/simulated/{faults,adversary,adversary-reads}.test.ts",
+  "packages/simulation/checker/src/checkers.property.test.ts",
+  "packages/core/replica/src/failover/region-failover.property.test.ts",
+  "packages/operations/backup/src/archive/cleanup.test.ts",
   "packages/tools/console/src/{playground/playback,page/lessons/lesson-runner,controller/cluster-controller}.test.ts",
   "test/replica/{true-reports,link-use,slow-link,replica-faults,graceful-shutdown,stalled-disk,disk-full,source-changes}.test.ts",
   "test/faults/{advice,replay,failed-calls,race-gate,race-causes}.test.ts",
@@ -55,9 +58,11 @@ const SLOW_SIMULATED = [
 ];
 const SLOW_PROCESSES = [
   "packages/tools/bench/src/process/run-task.test.ts",
-  "packages/client/embedded/src/{drop-in,open-kv}.test.ts",
+  "packages/client/embedded/src/{drop-in,open-kv,corruption}.test.ts",
+  "packages/client/sdk/src/remote/remote-client.test.ts",
+  "packages/tools/console/src/server/console-server.test.ts",
   "packages/simulation/cluster/src/simulated/emulated-cluster.test.ts",
-  "packages/server/storage/src/{crash,corruption,directory/data-directory,lmdb/state-space}.test.ts",
+  "packages/server/storage/src/{crash,corruption,disk-full,directory/data-directory,lmdb/state-space}.test.ts",
 ];
 
 /** Loading the same modules again for each of 300 files took two fifths of the time. */

@@ -185,7 +185,9 @@ test("fault kill and restart: another voter leads, and the killed one returns as
   expect(datacenters.find(({ datacenter }) => datacenter === leader)).toMatchObject({ up: true, role: "follower" });
 });
 
-test("fault pause and resume: a paused datacenter is down, then up with the WAN changes that it missed", async () => {
+test("fault pause and resume: a paused datacenter is down, then up with the WAN changes that it missed", {
+  tags: ["full"],
+}, async () => {
   await ask(workplace, "fault", "pause", "europe-west3-a");
   const paused = await ask<StatusDocument>(workplace, "status");
   expect(paused.datacenters.find(({ datacenter }) => datacenter === "europe-west3-a")?.up).toBe(false);

@@ -98,13 +98,16 @@ test("page: on a phone nothing overflows, and no map labels overlap", async () =
   expect(await overlapping(shown.page, ".map-name, .map-middle:not(.map-idle) span, .map-named span")).toEqual([]);
 });
 
-test.each(["light", "dark"] as const)("page, %s: has no accessibility violations", async (colorScheme) => {
-  await using shown = await server.open(browser, { ...DESKTOP, colorScheme });
-  await tell(shown.page, CUT);
-  expect(await barriers(shown.page)).toEqual([]);
-  await shown.page.getByRole("button", { name: /^Frankfurt/ }).click();
-  expect(await barriers(shown.page)).toEqual([]);
-});
+for (const colorScheme of ["light", "dark"] as const) {
+  const tags = colorScheme === "dark" ? ["full"] : [];
+  test(`page, ${colorScheme}: has no accessibility violations`, { tags }, async () => {
+    await using shown = await server.open(browser, { ...DESKTOP, colorScheme });
+    await tell(shown.page, CUT);
+    expect(await barriers(shown.page)).toEqual([]);
+    await shown.page.getByRole("button", { name: /^Frankfurt/ }).click();
+    expect(await barriers(shown.page)).toEqual([]);
+  });
+}
 
 test("page: user input is rendered as text", async () => {
   const text = '<img src=x onerror="document.title=1">';

@@ -70,7 +70,7 @@ test("layout: the answers, the charts and the whole trace fit a laptop's window,
   await expectResultsInWindow(page);
 });
 
-test("scenarios: a library scenario runs, and its expectations pass", async () => {
+test("scenarios: a library scenario runs, and its expectations pass", { tags: ["full"] }, async () => {
   await using page = await openPage("Scenarios");
   await page.getByLabel("Speed").selectOption("50");
   await page.getByRole("button", { name: "Run", exact: true }).click();

@@ -136,7 +136,7 @@ test("requests view: explains an outdated token, and recovers when the new URL i
   await ui.pane("Routes").waitFor();
 });
 
-test("profile page: shows the same profile without a script or a request", async () => {
+test("profile page: shows the same profile without a script or a request", { tags: ["full"] }, async () => {
   await ui.page.goto("about:blank");
   const errorsBefore = ui.errors.length;
   await ui.page.setContent(renderProfilePage(profile.snapshot()));

@@ -35,13 +35,8 @@ test("distance: emulated links match real ones in throughput, latency, lag and c
   }
 });
 
-for (const [size, tags] of [
-  [4, []],
-  [64, ["full"]],
-] as const) {
-  test(`distance: none of ${size} MB is lost when connections break midway, and replication resumes`, {
-    tags: [...tags],
-  }, async () => {
+for (const size of [4, 64]) {
+  test(`distance: none of ${size} MB is lost when connections break midway, and replication resumes`, async () => {
     await cluster.setDistance("relayed");
     const kv = await cluster.openKv(FAR);
     const writes = Math.ceil((size * MEGABYTE) / VALUE.length);

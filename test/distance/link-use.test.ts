@@ -10,13 +10,13 @@ import { DistantCluster } from "./distant-cluster.ts";
 const VALUE = new Uint8Array(VALUE_BYTES);
 
 for (const how of ["log", "snapshot"]) {
-  for (const { bytesPerSecond, rttMs, values, tags } of [
-    { bytesPerSecond: 50_000, rttMs: 190, values: 30, tags: ["full"] },
-    { bytesPerSecond: 4_000_000, rttMs: 190, values: 300, tags: [] },
+  for (const { bytesPerSecond, rttMs, values } of [
+    { bytesPerSecond: 50_000, rttMs: 190, values: 30 },
+    { bytesPerSecond: 4_000_000, rttMs: 190, values: 300 },
     // As many bytes in flight as at 100 MB/s and 190 ms, for a quarter of the CPU time.
-    { bytesPerSecond: 25_000_000, rttMs: 760, values: 3_000, tags: ["full"] },
+    { bytesPerSecond: 25_000_000, rttMs: 760, values: 3_000 },
   ]) {
-    test(`link use: catching up from the ${how} fills a TCP link of ${bytesPerSecond} B/s`, { tags }, async () => {
+    test(`link use: catching up from the ${how} fills a TCP link of ${bytesPerSecond} B/s`, async () => {
       const settings = how === "snapshot" ? { logKeptBytes: 65_536 } : {};
       await using cluster = await DistantCluster.start(twoRegions({ bytesPerSecond, rttMs }), settings);
       using kv = await cluster.openKv(parseRegion("near"));

@@ -105,7 +105,9 @@ test("archive: restores from S3 equal the history, with the archiver and the lea
   });
 });
 
-test("archive: keys that were deleted by mistake return to the running cluster, as the manual says", async () => {
+test("archive: keys that were deleted by mistake return to the running cluster, as the manual says", {
+  tags: ["full"],
+}, async () => {
   await using place = new Workplace();
   const up = await place.json<UpDocument>("up", "--detach", "--topology", "local");
   using kv = await openKv(up.datacenters.map(({ grpc }) => grpc).join());

@@ -102,7 +102,9 @@ test("failover: a forced one certifies the lost acknowledged writes; the old reg
   expect(old).toMatchObject(old.map(() => ({ role: "learner", epoch })));
 });
 
-test("branch: quarantined writes are listed, shown with their keys, and can be committed again", async () => {
+test("branch: quarantined writes are listed, shown with their keys, and can be committed again", {
+  tags: ["full"],
+}, async () => {
   const { branches } = await workplace.json<BranchListDocument>("branch", "list");
   const [branch] = branches;
   expect(branch).toMatchObject({ epoch: 0, id: expect.stringMatching(/^epoch-0-after-\d+$/) });

@@ -75,7 +75,7 @@ async function start(seed: number, settings = {}) {
   return { sim, objects, bucket, store, events, archive, open, kv, wait, now, [Symbol.asyncDispose]: sim.close };
 }
 
-test("archive: restores equal the history through crashes and a forced failover", async () => {
+test("archive: restores equal the history through crashes and a forced failover", { tags: ["full"] }, async () => {
   const seed = 1;
   await using run = await start(seed);
   const { sim, kv, store, wait } = run;

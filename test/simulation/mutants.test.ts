@@ -4,7 +4,7 @@ import { kill } from "../mutants/kill.ts";
 import { MUTANTS } from "../mutants/mutants.ts";
 
 /** Every run tries one in so many. */
-const SAMPLE_STEP = 8;
+const SAMPLE_STEP = 20;
 /** A checker may need minutes of seeds to kill a mutant, so the sample has only this one of those. */
 const SAMPLED_SEARCH = "session-not-waited-for";
 

@@ -32,7 +32,9 @@ const FAST = { ...PAIR, links: [{ a: "west", b: "east", rttMs: 200 }] };
 const east = <Row extends { region: string }>(rows: readonly Row[] | undefined) =>
   rows?.find(({ region }) => region === "east") ?? expect.unreachable();
 
-test("sampling: a partition's lag, catch-up, data at risk and stale reads are those of a fluid queue", async () => {
+test("sampling: a partition's lag, catch-up, data at risk and stale reads are those of a fluid queue", {
+  tags: ["full"],
+}, async () => {
   const keys = { count: 10_000 };
   const report = await runText(
     textOf({
@@ -198,7 +200,9 @@ test("sampling: the end of a backlog is simulated before time is skipped again",
   expectWithinATenth(east(recoveries).catchUpMs, 215_000);
 });
 
-test("sampling: a hundred peaks share their windows, and each counts with its own load", async () => {
+test("sampling: a hundred peaks share their windows, and each counts with its own load", {
+  tags: ["full"],
+}, async () => {
   const keys = { count: 10 };
   const ramp = [0, 40].map((ratePerSecond, i) => ({ at: `${5 * i}m`, ratePerSecond }));
   const workloads = [
@@ -213,7 +217,9 @@ test("sampling: a hundred peaks share their windows, and each counts with its ow
   expect(scale).toBeGreaterThan(150);
 });
 
-test("sampling: a queue and a watch run beside other load, and what a sample cannot show has no upper bound", async () => {
+test("sampling: a queue and a watch run beside other load, and what a sample cannot show has no upper bound", {
+  tags: ["full"],
+}, async () => {
   const workloads = [
     { ...READS, ratePerSecond: 10, keys: { count: 9 } },
     { kind: "queue", clientRegion: "west", ratePerSecond: 5, handling: "200ms" },
