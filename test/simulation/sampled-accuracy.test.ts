@@ -10,8 +10,10 @@ import {
 } from "../../packages/simulation/scenario/src/testing/compare-sampled.ts";
 
 const [FIRST = 1, LAST = 20] = process.env.KVORUM_BUSY_SEEDS?.split("..").map(Number) ?? [];
+/** A test takes up to 20 minutes of CPU time, and .ci/run gives it only what its other stages leave. */
+const TIMEOUT_MS = 7_200_000;
 
-test("sampling: 95% of each metric's values agree in 100 scenarios", { timeout: 3_600_000 }, async () => {
+test("sampling: 95% of each metric's values agree in 100 scenarios", { timeout: TIMEOUT_MS }, async () => {
   const values = [];
   for (let seed = 1; seed <= 100; seed++) {
     values.push(...(await runBothWays(seed)));
@@ -29,7 +31,7 @@ test("sampling: 95% of each metric's values agree in 100 scenarios", { timeout: 
 });
 
 test(`sampling: 90% of the values agree near a capacity, in seeds ${FIRST} to ${LAST}`, {
-  timeout: 3_600_000,
+  timeout: TIMEOUT_MS,
 }, async () => {
   const values = [];
   for (let seed = FIRST; seed <= LAST; seed++) {

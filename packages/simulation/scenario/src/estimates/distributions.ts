@@ -99,6 +99,8 @@ function tailsOf(
   const retriesMs = name === "transactionMs" ? 2 * population.valueAt(0.5) : 0;
   // On a busy link, a response may wait behind one entry more than any that was simulated.
   const entryMs = name.endsWith("ReadMs") && steadyMsMax > SPIKE_MS ? run.curves.entryMsMax : 0;
+  // Even on a CPU that is seldom busy, a read may wait for two others although none that was simulated did.
+  const cpuMs = name.endsWith("ReadMs") ? 2 * (run.load.machines.machine?.readCpuMs ?? 0) : 0;
   const isReconnecting = name !== "eventualReadMs" && population.intervals.some((it) => run.isReconnectingIn(it));
   // The model's entries all have the mean size, but a small one crosses a link almost at once.
   const leastMs = population.valueAt(0) - (name.endsWith("LagMs") && population.hasModel ? run.curves.entryMsMax : 0);
@@ -109,7 +111,7 @@ function tailsOf(
       high:
         run.isLossy || population.unsampled >= 1
           ? Infinity
-          : steadyMsMax + retriesMs + entryMs + (Number(isReconnecting) * REACTION_MS) / 2,
+          : steadyMsMax + retriesMs + entryMs + cpuMs + (Number(isReconnecting) * REACTION_MS) / 2,
     },
     steadyMsMax,
   };
