@@ -197,7 +197,8 @@ test("run: a finished run is not retained, so a range of seeds needs constant me
   const before = await retainedBytes();
   // It has watches and queue listeners. Its replicas hold about 17 MB of buffers.
   await run(drawRunPlan({ seed: 3, safetyMs: 8_000 }));
-  expect((await retainedBytes()) - before).toBeLessThan(8_000_000);
+  // A function that V8 is still compiling in the background keeps its closure alive.
+  await expect.poll(async () => (await retainedBytes()) - before, { timeout: 60_000 }).toBeLessThan(8_000_000);
 });
 
 test("run: a second forced failover recovers from the loss of a datacenter that the first makes one of two voters", {
