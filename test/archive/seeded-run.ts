@@ -263,7 +263,10 @@ class SeededRun {
     history: string | undefined,
     store: ObjectStore,
   ): Promise<void> {
-    const archived = this.#records.filter(({ name }) => this.#world.names(name).length > 0);
+    // An archiver that was killed right after recording its retention has left nothing that a target could mean.
+    const archived = this.#records.filter(({ name }) =>
+      this.#world.names(name).some((object) => !object.includes("/retention/")),
+    );
     const restored = await this.#world.restore(to, history, store);
     const record = mustExist(
       this.#records.find(({ name }) => name === (history ?? restored.history)),
