@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { PORT_MIN, SAMPLE_GRPC_PORT } from "../../limits.ts";
+import { PORT_MIN, SAMPLE_GRPC_PORT, SAMPLE_HTTP_PORT } from "../../limits.ts";
 import { loadTopology } from "../../topology/load-topology.ts";
 import { type ClusterRecord, grpcAddressOf } from "../cluster-record.ts";
 import { kvConnectUrlsOf } from "../kv-connect-urls.ts";
@@ -56,7 +56,10 @@ async function occupy(port = 0): Promise<Disposable> {
 }
 
 test("project address: the first cluster has the addresses of the manual's samples", async ({ skip }) => {
-  const needed = [SAMPLE_GRPC_PORT, claimPortOf(SAMPLE_GRPC_PORT)];
+  // Another cluster may use only some of them, while its other nodes are stopped.
+  const blockFrom = (first: number): number[] =>
+    Array.from({ length: claimPortOf(first) + 1 - first }, (_, i) => first + i);
+  const needed = [SAMPLE_GRPC_PORT, SAMPLE_HTTP_PORT].flatMap(blockFrom);
   skip(`${await findFreePorts(needed, HOST)}` !== `${needed}`, "another cluster or test suite uses the samples' ports");
   const project = createProject();
   await start(project);
