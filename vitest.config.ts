@@ -43,15 +43,20 @@ const QUICK_OUTSIDE_PACKAGES = ["test/{archive,replica,faults,tidy,mutants}/**/*
 const SLOW_SIMULATED = [
   "packages/simulation/simulator/src/run/run.test.ts",
   "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines,sampled-runs,sampled-queues}.test.ts",
-  "packages/simulation/scenario/src/run/{episodes,missing-journals,complete-reports,times-above}.test.ts",
+  "packages/simulation/scenario/src/run/{episodes,missing-journals,complete-reports,times-above,saturation}.test.ts",
+  "packages/simulation/scenario/src/{sweep/rank-placements,estimates/population,workload/key-chooser.property}.test.ts",
   "packages/simulation/scenario/src/{testing/compare-sampled,probe/probes,timeline/timeline,estimates/resource-use}.test.ts",
   "packages/simulation/scenario/src/workload/kinds/{kv,queue,counter,traveller,watch,bank}.test.ts",
-  "packages/simulation/cluster/src/simulated/{faults,adversary,adversary-reads}.test.ts",
+  "packages/simulation/cluster/src/simulated/{faults,adversary,adversary-reads,shared-apply,measurements}.test.ts",
+  "packages/simulation/explore/src/model/store.property.test.ts",
+  "packages/client/sdk/src/{list,values/v8-serializer,value-text/format-value}.property.test.ts",
   "packages/simulation/checker/src/checkers.property.test.ts",
   "packages/core/replica/src/failover/region-failover.property.test.ts",
   "packages/operations/backup/src/archive/cleanup.test.ts",
   "packages/tools/console/src/{playground/playback,page/lessons/lesson-runner,controller/cluster-controller}.test.ts",
   "test/replica/{true-reports,link-use,slow-link,replica-faults,graceful-shutdown,stalled-disk,disk-full,source-changes}.test.ts",
+  "test/replica/state-repair.test.ts",
+  "test/faults/{wiped-after-a-failover,last-voter-never-rejoins,fenced-leader-yields}.test.ts",
   "test/faults/{advice,replay,failed-calls,race-gate,race-causes}.test.ts",
   "test/faults/{log-decides-members,region-stays-dead,stale-membership,two-voters-lose-their-disks}.test.ts",
   "test/archive/{safety,seeds}.test.ts",
@@ -63,6 +68,8 @@ const SLOW_PROCESSES = [
   "packages/tools/console/src/server/console-server.test.ts",
   "packages/simulation/cluster/src/simulated/emulated-cluster.test.ts",
   "packages/server/storage/src/{crash,corruption,disk-full,directory/data-directory,lmdb/state-space}.test.ts",
+  "packages/server/storage/src/{log-file/power-cut,log-file/recover-log,lmdb/copy-data-file}.test.ts",
+  "packages/server/transport/src/grpc/{grpc-server,foreign-client}.test.ts",
 ];
 
 /** Loading the same modules again for each of 300 files took two fifths of the time. */
