@@ -183,6 +183,24 @@ test("status in a partition: names the partitioned region, the nodes that are do
   expect(clusterAdvice(situationOf(VIRGINIA_DEAD))[0]).toBe("us-east4 is down");
 });
 
+test("status and errors name injected faults that are not the obstacle, and may outlast its remedy", () => {
+  const loss = { from: VIRGINIA, to: SINGAPORE, bothWays: true, lossPercent: 100 };
+  expect(clusterAdvice(situationOf({ cut: [loss] }))).toEqual([
+    "injected faults: the links us-east4 ↔ asia-southeast1 (kvorum fault heal)",
+  ]);
+  const situation = situationOf({ ...VIRGINIA_DEAD, cut: [cutOff(VIRGINIA)] });
+  const obstacle = mustExist(obstacleTo({ region: VIRGINIA, isForecast: true }, situation) ?? undefined, "an obstacle");
+  const line = "injected faults: the links us-east4 ↔ everyone else (kvorum fault heal)";
+  expect(obstacleError(obstacle, { region: VIRGINIA, wants: "write" }, situation).remedy).toContain(line);
+  expect(clusterAdvice(situation).at(-1)).toBe(line);
+});
+
+test("status without a leader: does not call a paused voter down", () => {
+  expect(clusterAdvice(situationOf({ killed: ["us-east4-a"], paused: ["us-east4-b"] }))[0]).toBe(
+    "us-east4 has no leader: us-east4-a, us-east4-b are down or paused",
+  );
+});
+
 test("status with an isolated datacenter: names it, unless its whole region is cut off", () => {
   expect(clusterAdvice(situationOf({ cut: ["us-east4-a", "asia-southeast1-b", SINGAPORE].map(cutOff) }))).toEqual([
     "asia-southeast1 is cut off (kvorum fault heal)",

@@ -3,6 +3,7 @@
 import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import { type DatacenterStatus, groupByHistory } from "@kvorum/cluster";
 import { historyProblems } from "./history-problems.ts";
+import { describeInjectedFaults } from "./injected-faults.ts";
 import { lostMajorityAdvice } from "./lost-regions.ts";
 import { datacentersCutOff, isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
 import { Reachability } from "./reachability.ts";
@@ -20,7 +21,7 @@ export function obstacleError(obstacle: Obstacle, caller: Caller, situation: Sit
   const copy = caller.wants === "read" ? copyAdvice(caller.region, situation) : [];
   return new KvorumError(codeOf(obstacle), describeObstacle(obstacle, caller.region, situation), {
     details: detailsOf(obstacle, caller.region),
-    remedy: [...copy, ...remedyFor(obstacle, situation)].join("\n"),
+    remedy: withInjectedFaults([...copy, ...remedyFor(obstacle, situation)], situation).join("\n"),
   });
 }
 
@@ -38,7 +39,14 @@ export function clusterAdvice(situation: Situation): readonly string[] {
   // Advice about the leader and the voters would mix the clusters.
   return groupByHistory(nodes).length > 1
     ? histories
-    : [...histories, ...(writeAdvice(situation) ?? degradationAdvice(situation))];
+    : withInjectedFaults([...histories, ...(writeAdvice(situation) ?? degradationAdvice(situation))], situation);
+}
+
+/** Adds a line about injected faults, which may be a further cause, unless the advice already says to heal them. */
+export function withInjectedFaults(advice: readonly string[], situation: Situation): readonly string[] {
+  const faults = describeInjectedFaults(situation);
+  const heal = commandFor(situation, "fault heal");
+  return faults === null || advice.some((line) => line.includes(heal)) ? advice : [...advice, `${faults} (${heal})`];
 }
 
 /** Why the primary region cannot write, and then what to do, one per line; null if no cause is known. */
@@ -85,8 +93,8 @@ function describeObstacle(obstacle: Obstacle, region: Region, { status }: Situat
       return describeUnfinishedFailover(obstacle);
     case "voters_away": {
       const names = obstacle.away.map(({ datacenter }) => datacenter).join(", ");
-      const isPaused = obstacle.away.every(({ process }) => process === "paused");
-      const state = isPaused ? "paused" : "down";
+      const states = obstacle.away.map(({ process }) => (process === "paused" ? "paused" : "down"));
+      const state = [...new Set(states)].sort().join(" or ");
       return obstacle.isWholeRegion
         ? `${status.primaryRegion} is ${state}`
         : `${status.primaryRegion} has no leader: ${names} ${obstacle.away.length === 1 ? "is" : "are"} ${state}`;

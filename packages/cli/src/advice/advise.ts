@@ -4,7 +4,7 @@ import { type ErrorCode, KvorumError } from "@kvorum/base";
 import type { ClusterRecord } from "@kvorum/cluster";
 import { readWanSettings } from "@kvorum/cluster";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
-import { type Caller, obstacleError } from "./advice.ts";
+import { type Caller, obstacleError, withInjectedFaults } from "./advice.ts";
 import { obstacleTo } from "./obstacle.ts";
 import { readSituation } from "./situation.ts";
 
@@ -83,7 +83,9 @@ async function explain(thrown: unknown, request: AdviceRequest): Promise<unknown
   }
   const obstacle = obstacleTo({ region, isForecast: false }, situation);
   if (obstacle === null) {
-    return thrown;
+    const { code, message, remedy, details } = thrown;
+    const lines = withInjectedFaults([remedy], situation);
+    return lines.length === 1 ? thrown : new KvorumError(code, message, { remedy: lines.join("\n"), details });
   }
   const { message, remedy, details } = obstacleError(obstacle, request, situation);
   const doubt = thrown.code === "outcome_unknown" ? "; the write may or may not have been applied" : "";

@@ -70,7 +70,9 @@ function reachProblems(
   const silent = status.datacenters.find((it) => it.datacenter === datacenter && it.node === null);
   if (silent !== undefined && silent.process !== "running") {
     const what = silent.process === "paused" ? "paused" : "not running";
-    return [{ verdict: "bad", where: datacenter, what, remedy: recoveryCommand(silent.process, "NAME", clusterFlag) }];
+    const isOnly = status.datacenters.every((it) => it === silent || it.process !== silent.process);
+    const remedy = recoveryCommand(silent.process, isOnly ? datacenter : "NAME", clusterFlag);
+    return [{ verdict: "bad", where: datacenter, what, remedy }];
   }
   const closed = probes.flatMap((knock) =>
     knock.kind === "closed" ? [problemOfCode(`${datacenter} (${knock.address})`, knock)] : [],

@@ -216,7 +216,7 @@ test("clusterFindings: a paused node gets the advice of status, and its links ar
     paused,
   );
   expect(findings.filter(({ name }) => name === "reachability" || name === "peer links")).toMatchObject([
-    { verdict: "bad", detail: "us-east4-b: paused", remedy: "kvorum fault resume NAME" },
+    { verdict: "bad", detail: "us-east4-b: paused", remedy: "kvorum fault resume us-east4-b" },
   ]);
 });
 

@@ -6,6 +6,7 @@ import type { NodeStatus } from "@kvorum/protocol";
 import { CLOCK_TOLERANCE_MS, findLeader } from "@kvorum/replica";
 import { writeAdvice } from "../advice/advice.ts";
 import { historyProblems, seenHistories } from "../advice/history-problems.ts";
+import { describeInjectedFaults } from "../advice/injected-faults.ts";
 import { findMissingVoters } from "../advice/missing-voters.ts";
 import { type NodeProblem, nodeProblems, type Problem } from "../advice/node-problems.ts";
 import {
@@ -320,17 +321,13 @@ function disks({ problemsOf }: Answers): readonly Finding[] {
   return findingsOf("disks", problemsOf("disks"), "none is full");
 }
 
-function faults({ statuses, clusterFlag, problemsOf }: Answers): readonly Finding[] {
-  const remedy = `kvorum fault heal${clusterFlag}`;
-  const injected = statuses
-    .filter(({ runtime }) => runtime !== undefined && (runtime.links.active.length > 0 || runtime.flushDelayMs > 0))
-    .map(
-      ({ datacenter: where }): Problem => ({
-        verdict: "warning",
-        where,
-        what: "links or disk have injected faults",
-        remedy,
-      }),
-    );
-  return findingsOf("faults", [...injected, ...problemsOf("faults")], "none is active");
+function faults({ situation, clusterFlag, problemsOf }: Answers): readonly Finding[] {
+  const detail = describeInjectedFaults(situation);
+  if (detail === null) {
+    return findingsOf("faults", problemsOf("faults"), "none is active");
+  }
+  return [
+    { name: "faults", verdict: "warning", detail, remedy: `kvorum fault heal${clusterFlag}` },
+    ...findingsOf("faults", problemsOf("faults"), null),
+  ];
 }

@@ -61,7 +61,7 @@ export {
   requirePlace,
 } from "./faults/targets.ts";
 export { HOST_PAUSE_MS_DEFAULT, VOTERS_TO_LOSE_ONE_MIN } from "./limits.ts";
-export { linksFromStatus, readWanSettings } from "./live/active-faults.ts";
+export { linksFromStatus, readWanSettings, slowDisksFromStatus } from "./live/active-faults.ts";
 export { awaitReady } from "./live/await-ready.ts";
 export { type LocatedNode, locateNodes, runningNodes, withAdmin } from "./live/call-nodes.ts";
 export type { ChangeRun } from "./live/change-run.ts";

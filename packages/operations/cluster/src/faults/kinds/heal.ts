@@ -12,7 +12,8 @@ export const heal = defineFault({
     .describe("removes link and disk faults"),
   resolve: ({ kind, target }, places) => ({ kind, a: target === undefined ? null : places.at(target), b: null }),
   needs: ["datacenters", "changeLinks", "slowDisks"],
-  describe: ({ a, b }) => (a === null ? "all links are healed" : `the links between ${linkText({ a, b })} are healed`),
+  describe: ({ a, b }) =>
+    a === null ? "all links and disks are healed" : `the links between ${linkText({ a, b })} are healed`,
   // Not async: a simulated cluster heals synchronously, and throws synchronously.
   inject: ({ a, b }, controls): Promise<void> =>
     a === null
