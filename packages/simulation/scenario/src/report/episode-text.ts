@@ -11,7 +11,7 @@ import { momentText } from "./moments.ts";
 import type { Report, Saturation } from "./report.ts";
 import { findResult, peakLagOf } from "./results.ts";
 import { growthText, resourceOf } from "./summary.ts";
-import type { FaultRow, Outage, RegionBacklog } from "./trace-schema.ts";
+import type { FaultRow, Outage, Recovery, RegionBacklog } from "./trace-schema.ts";
 import { exactly, formatPeak, formatRange, largest, rangeOf, total, UNKNOWN } from "./uncertainty.ts";
 
 export interface EpisodeText {
@@ -21,34 +21,73 @@ export interface EpisodeText {
 
 /** Faults that a sentence names one by one. */
 const FAULTS_NAMED_MAX = 3;
+/** The datacenters of a region apply the same backlog one after the other, so their peaks differ a little. */
+const SAME_PEAK_RATIO_MAX = 1.1;
 /** From this time on, moments are shown as a clock; and a period this long is shown without seconds. */
 const CLOCK_FROM_MS = 600_000;
 /** A bucket this long, in ms, can be much longer than the failures in it. */
 const COARSE_BUCKET_MS = 30_000;
 
+/** One kind of effect in words, with the periods that the words are about. */
+interface Effect {
+  readonly clauses: readonly string[];
+  readonly periods: readonly Period[];
+}
+
 export function episodeText(episode: Episode, report: Report): EpisodeText {
-  const effects = [
-    { clauses: failureClauses(episode, report), harmMs: failedMsOf(episode, report) },
-    { clauses: backlogClauses(episode, report), harmMs: peakOf(episode.backlogs).value },
-    { clauses: slowdownClauses(episode, report), harmMs: Math.max(0, ...episode.slowdowns.map((it) => it.slowMs)) },
-  ];
-  const [first = "", ...others] = [
-    ...lossClauses(episode, report),
-    ...outageClauses(episode, report),
-    ...effects.sort((a, b) => b.harmMs - a.harmMs).flatMap(({ clauses }) => clauses),
-  ];
+  const effects = effectsOf(episode, report);
+  const [first = "", ...others] = effects.flatMap(({ clauses }) => clauses);
   const overload = overloadClause(episode, report);
   const effect = first === "" ? (overload ?? replicaClause(episode, report)) : first;
-  const causes = [...(first !== "" && overload !== null ? [`while ${overload}`] : []), ...faultClauses(episode)];
+  // A long fault joins others into one episode, even those that have nothing to do with the worst effect.
+  const coinciding = episode.faults.filter((fault) => effects[0]?.periods.some((it) => overlaps(fault, it)) ?? true);
+  const otherFaults = episode.faults.filter((fault) => !coinciding.includes(fault));
+  const causes = [
+    ...(first !== "" && overload !== null ? [`while ${overload}`] : []),
+    ...(coinciding.length === 0 ? [] : [`during ${faultsText(coinciding)}`]),
+  ];
   return {
     headline: sentence([[effect, ...causes].join(", ")]),
     detail: sentence([
       ...others,
       ...readClauses(episode, report),
       ...riskClauses(episode, report),
+      ...(otherFaults.length === 0 ? [] : [`the episode also had ${faultsText(otherFaults)}`]),
       recoveryClause(episode, report),
     ]),
   };
+}
+
+/** The worst first: lost writes, outages, and then the others by their duration. */
+function effectsOf(episode: Episode, report: Report): readonly Effect[] {
+  const { losses, outages, failures, backlogs, slowdowns } = episode;
+  const byHarm = [
+    { clauses: failureClauses(episode, report), periods: failures, harmMs: failedMsOf(episode, report) },
+    {
+      clauses: backlogClauses(episode, report),
+      periods: backlogs.map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs ?? Infinity })),
+      harmMs: peakOf(backlogs).value,
+    },
+    {
+      clauses: slowdownClauses(episode, report),
+      periods: slowdowns,
+      harmMs: Math.max(0, ...slowdowns.map(({ slowMs }) => slowMs)),
+    },
+  ].sort((a, b) => b.harmMs - a.harmMs);
+  return [
+    // Any earlier fault may have kept the lost writes from being replicated.
+    { clauses: lossClauses(episode, report), periods: losses.map(({ atMs }) => ({ fromMs: 0, toMs: atMs })) },
+    {
+      clauses: outageClauses(episode, report),
+      periods: outages.map(({ atMs, rtoMs }) => ({ fromMs: atMs, toMs: atMs + (rtoMs ?? Infinity) })),
+    },
+    ...byHarm,
+  ].filter(({ clauses }) => clauses.length > 0);
+}
+
+/** An effect can begin shortly after its fault has ended. */
+function overlaps({ atMs, endedAtMs }: FaultRow, { fromMs, toMs }: Period): boolean {
+  return atMs <= toMs && fromMs < (endedAtMs ?? Infinity) + EPISODE_DELAY_MS_MAX;
 }
 
 function sentence(clauses: readonly string[]): string {
@@ -176,9 +215,11 @@ function slowdownClauses({ slowdowns, losses }: Episode, report: Report): readon
 function backlogClauses({ backlogs, recoveries, losses }: Episode, report: Report): readonly string[] {
   const [worst, ...others] = [...Map.groupBy(backlogs, ({ region }) => region)]
     .map(([region, own]) => {
-      const all = [...own, ...recoveries.filter((it) => it.region === region)];
-      const highestMs = Math.max(...all.map(({ peakLagMs }) => peakLagMs));
-      const peak = peakLagOf(report, region, peakOf(own), { highestMs, isOpen: own.at(-1)?.toMs === null });
+      const ofRegion = recoveries.filter((it) => it.region === region);
+      const highestMs = Math.max(...[...own, ...ofRegion].map(({ peakLagMs }) => peakLagMs));
+      const peak = ofRegion.some((it) => isOfOneDatacenter(it, own, report))
+        ? peakOf(own)
+        : peakLagOf(report, region, peakOf(own), { highestMs, isOpen: own.at(-1)?.toMs === null });
       return { place: placeOf(region), own, peak };
     })
     .sort((a, b) => b.peak.value - a.peak.value);
@@ -191,6 +232,14 @@ function backlogClauses({ backlogs, recoveries, losses }: Episode, report: Repor
   return [
     `${place} fell behind ${own.length > 1 ? `${own.length} times ` : ""}${period}, by ${formatPeak(peak, formatMs)}${more === "" || losses.length > 0 ? "" : ` (${more})`}`,
   ];
+}
+
+/** A recovery has the peak of the region's worst datacenter, which may have been behind for much longer than the whole region. */
+function isOfOneDatacenter({ peakLagMs, fault }: Recovery, own: readonly RegionBacklog[], report: Report): boolean {
+  const last = own.at(-1);
+  // A backlog that has not ended still grows after the load, so there only an earlier fault shows that the peak has another cause.
+  const isEarlier = (report.faults[fault]?.atMs ?? 0) + EPISODE_DELAY_MS_MAX < (last?.fromMs ?? 0);
+  return peakLagMs > peakOf(own).value * SAME_PEAK_RATIO_MAX && (last?.toMs !== null || isEarlier);
 }
 
 function peakOf(backlogs: readonly RegionBacklog[]): Bounds {
@@ -227,11 +276,10 @@ function overloadClause({ overloads, backlogs, outages, failures }: Episode, rep
   return isAlone ? `${clause} ${periodText({ ...periodOfOverload(report, first), toMs }, report)}` : clause;
 }
 
-function faultClauses({ faults }: Episode): readonly string[] {
-  if (faults.length > FAULTS_NAMED_MAX) {
-    return [`during ${faults.length} overlapping faults (${[...new Set(faults.map(({ kind }) => kind))].join(", ")})`];
-  }
-  return faults.length === 0 ? [] : [`during ${formatList([...new Set(faults.map(faultText))])}`];
+function faultsText(faults: readonly FaultRow[]): string {
+  return faults.length > FAULTS_NAMED_MAX
+    ? `${faults.length} faults (${[...new Set(faults.map(({ kind }) => kind))].join(", ")})`
+    : formatList([...new Set(faults.map(faultText))]);
 }
 
 /** The kinds whose name is not a noun that takes "of". */

@@ -120,6 +120,37 @@ test("episodes: a killed leader's outage is reported without a probe, and recove
   );
 });
 
+test("episodes: the headline names only the faults that coincided with its effect", async () => {
+  const report = await run({
+    duration: "12s",
+    timeline: [
+      { at: "1s", for: "9s", fault: { kind: "slow-link", a: "west", b: "east", rttMs: 120 } },
+      { at: "2s", for: "500ms", fault: { kind: "pause", target: "east-a" } },
+      { at: "5s", for: "1s", fault: { kind: "kill", target: "leader" } },
+      { at: "9s", for: "500ms", fault: { kind: "partition", a: "east" } },
+    ],
+  });
+  const [headline, detail] = answerText(report)[0]?.split(/(?<=[a-z])\. /) ?? [];
+  expect(headline).toMatch(/^Writes from west were unavailable .* during a slow link .* and the crash of west-.$/);
+  expect(headline).not.toMatch(/pause|partition/);
+  expect(detail).toContain("the episode also had the pause of east-a and the partition of east");
+});
+
+test.for(["1s", undefined])(
+  "episodes: a region's peak lag is not that of one datacenter that was down for longer (partition for %s)",
+  async (duration) => {
+    const timeline = [
+      { at: "1s", for: "7s", fault: { kind: "kill", target: "east-b" } },
+      { at: "7s", for: duration, fault: { kind: "partition", a: "east" } },
+    ];
+    const regions = [...TOPOLOGY.regions.slice(0, 1), { region: "east", datacenters: ["east-a", "east-b"] }];
+    const scenario = { name: "test", duration: duration ? "10s" : "8500ms", workloads: [WRITES], timeline };
+    const report = await runText(JSON.stringify(scenario), { ...TOPOLOGY, regions });
+    expect(report.regions.find(({ region }) => region === "east")?.replicationLagMs?.max).toBeGreaterThan(6_000);
+    expect(answerText(report)[0]).toMatch(/^East fell behind from 7\.\d\d s .*, by up to 1\d{3} ms, during/);
+  },
+);
+
 test("episodes: writes that are only slow are no outage, and a lone replica's lag is not its region's", async () => {
   const slow = { at: "1s", for: "2s", fault: { kind: "slow-disk", target: "leader", flushMs: 300 } };
   const report = await run(
