@@ -1,5 +1,6 @@
 // A cluster grows, shrinks and loses disks while it serves, on real processes.
 // @module-tag full
+import { once } from "node:events";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   isConverged,
@@ -43,6 +44,34 @@ test("datacenter add: a new voter catches up, votes, and survives a restart; wri
   expect(status.datacenters.find(({ datacenter }) => datacenter === "east-d")).toMatchObject({ up: true, voter: true });
   expect(isConverged(status)).toBe(true);
   expect(await numbersUnder(workplace, "grow")).toEqual(writer.acknowledged.map(({ number }) => number));
+});
+
+test("datacenter add: a new datacenter does not inherit the slow disk of a removed one of its name", async () => {
+  const add = ["datacenter", "add", "west-z", "--region", "west"];
+  const slowDisk = "injected faults: a slow disk in west-z (kvorum fault heal)";
+  await workplace.json(...add);
+  await workplace.json("fault", "slow-disk", "west-z", "--flush-ms", "20");
+  expect((await workplace.run("status")).stdout).toContain(slowDisk);
+  await workplace.json("datacenter", "remove", "west-z");
+  await workplace.json(...add);
+  expect((await workplace.run("status")).stdout).not.toContain("injected faults");
+  await workplace.json("datacenter", "remove", "west-z");
+});
+
+test("datacenter add: in a partition it says why it waits, and after Ctrl-C that the change may be incomplete", async () => {
+  await workplace.json("fault", "partition", "west");
+  const add = workplace.start("datacenter", "add", "west-z", "--region", "west");
+  let stderr = "";
+  add.stderr?.setEncoding("utf8").on("data", (text: string) => {
+    stderr += text;
+  });
+  await expect.poll(() => stderr, { timeout: 60_000 }).toContain("catches up");
+  add.kill("SIGINT");
+  expect(await once(add, "close")).toEqual([1, null]);
+  expect(stderr).toMatch(/links have injected faults.*\(kvorum fault heal\).*the change may be incomplete/s);
+  await workplace.json("fault", "heal");
+  expect(isConverged(await statusWhen(workplace, isConverged))).toBe(true);
+  await workplace.json("datacenter", "remove", "west-z");
 });
 
 test("datacenter remove: the leader can be removed, with its process, data and membership", async () => {

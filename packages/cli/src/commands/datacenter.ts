@@ -11,10 +11,12 @@ import {
   mustFindCluster,
   mustFindDatacenter,
   promoteDatacenter,
+  readWanSettings,
   removeDatacenter,
   removeFromCluster,
 } from "@kvorum/cluster";
 import { requireLeader } from "../advice/advise.ts";
+import { clusterFlagOf } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
@@ -128,7 +130,7 @@ async function change(
   options: DatacenterOptions,
   work: (run: ChangeRun) => Promise<CommandReport>,
 ): Promise<void> {
-  await runInterruptible(context, options, async ({ signal }) => {
+  await runInterruptible(context, { ...options, changesCluster: true }, async ({ signal }) => {
     const record = mustFindCluster(context.directory, options.cluster);
     if (record.site.kind === "containers") {
       throw new KvorumError(
@@ -137,6 +139,10 @@ async function change(
       );
     }
     await requireLeader(record, options.cluster);
+    if (readWanSettings(record).active.length > 0) {
+      const heal = `kvorum fault heal${clusterFlagOf(options.cluster)}`;
+      context.stderr.write(`kvorum: links have injected faults, so the change may wait for them to end (${heal})\n`);
+    }
     return await work({ record, signal, onProgress: context.progress.show });
   });
 }

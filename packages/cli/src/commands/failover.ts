@@ -34,7 +34,9 @@ export function createFailoverCommand(context: CliContext): Command {
     .sharedOptions("cluster", "json")
     .examples("kvorum failover --to europe-west3", "kvorum failover --to europe-west3 --force --json")
     .action((options: FailoverOptions) =>
-      runInterruptible(context, options, ({ signal }) => failover(context, options, signal)),
+      runInterruptible(context, { ...options, changesCluster: true }, ({ signal }) =>
+        failover(context, options, signal),
+      ),
     );
 }
 

@@ -20,7 +20,7 @@ export function createLeaderCommand(context: CliContext): Command {
     .sharedOptions("cluster", "json")
     .examples("kvorum leader", "kvorum leader --to us-east4-b")
     .action((options: LeaderOptions) =>
-      runInterruptible(context, options, ({ signal }) => leader(context, options, signal)),
+      runInterruptible(context, { ...options, changesCluster: true }, ({ signal }) => leader(context, options, signal)),
     );
 }
 

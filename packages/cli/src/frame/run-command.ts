@@ -28,6 +28,8 @@ export interface RunOptions extends OutputOptions {
   readonly openDocument?: OpenDocument;
   /** An error after Ctrl-C is printed as it is, because it says what was done. Otherwise only "interrupted" is printed. */
   readonly printsErrorIfInterrupted?: boolean;
+  /** The command changes the cluster in several steps, which Ctrl-C does not undo. */
+  readonly changesCluster?: boolean;
 }
 
 /** Runs `work`, clears its progress line and reports its result; null means that it has already reported. Never throws. */
@@ -69,11 +71,14 @@ export function writeReport(context: CliContext, options: OutputOptions, report:
 }
 
 /** Reports any error of an interrupted command as the interruption. */
-function reportInterruption(context: CliContext, options: OutputOptions): void {
+function reportInterruption(context: CliContext, options: RunOptions): void {
   if (options.json) {
     context.stdout.write(`${JSON.stringify({ interrupted: true })}\n`);
   }
-  context.stderr.write(`${context.errorPaint.warning("kvorum: interrupted; nothing is left running")}\n`);
+  const state = options.changesCluster
+    ? "the change may be incomplete, and kvorum status shows the cluster's state"
+    : "nothing is left running";
+  context.stderr.write(`${context.errorPaint.warning(`kvorum: interrupted; ${state}`)}\n`);
   context.setExitCode(1);
 }
 

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { AdminConnection, SavedFaults } from "@kvorum/protocol";
-import { type Topology, type WanChange, WanModel } from "@kvorum/wan";
+import { datacentersOf, type Topology, type WanChange, WanModel } from "@kvorum/wan";
 import type { ClusterStatus, LinksInForce, SlowDisks } from "../cluster.ts";
 import { callNode, runningNodes } from "./call-nodes.ts";
 import { type ClusterRecord, type DatacenterRecord, nameOfCluster } from "./cluster-record.ts";
@@ -62,12 +62,17 @@ export async function configureAdversary(record: ClusterRecord, boundMs: number 
   await saveAndSend(record, nodes, () => ({ adversary: { boundMs } }));
 }
 
-/** Drops the saved link changes that name a place outside `remaining`, as the nodes do when a datacenter is removed. */
-export async function pruneLinkFaults(record: ClusterRecord, remaining: Topology): Promise<void> {
-  await saveAndSend(record, [], ({ links }) => {
+/** Drops the saved faults that name a place outside `remaining`, so that a new datacenter of the same name does not inherit them. */
+export async function pruneFaults(record: ClusterRecord, remaining: Topology): Promise<void> {
+  const datacenters: readonly string[] = datacentersOf(remaining);
+  await saveAndSend(record, [], ({ links, slowDisks }) => {
     const model = links && modelOf(record, links);
     model?.changeTopology(remaining);
-    return model ? { links: { enabled: model.enabled, active: model.active } } : {};
+    const disks = Object.entries(slowDisks ?? {}).filter(([datacenter]) => datacenters.includes(datacenter));
+    return {
+      ...(model && { links: { enabled: model.enabled, active: model.active } }),
+      ...(slowDisks && { slowDisks: Object.fromEntries(disks) }),
+    };
   });
 }
 

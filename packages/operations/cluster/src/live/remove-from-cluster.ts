@@ -1,7 +1,7 @@
 // Removes a datacenter from a running cluster: first from the configuration, then from its peers' member lists.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
-import { pruneLinkFaults } from "./active-faults.ts";
+import { pruneFaults } from "./active-faults.ts";
 import { callNode } from "./call-nodes.ts";
 import { awaitMembersAgreed, type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { mustFindDatacenter } from "./cluster-record.ts";
@@ -27,7 +27,7 @@ export async function removeFromCluster(
   });
   await stop?.();
   const shrunk = withoutMember(changed, datacenter);
-  await pruneLinkFaults(changed, shrunk.topology);
+  await pruneFaults(changed, shrunk.topology);
   await shrunk.site.saveMembership(shrunk);
   // A node that is down learns of the removal from the log, and only keeps an unused address.
   const agreed = await awaitMembersAgreed({ ...run, record: shrunk });
