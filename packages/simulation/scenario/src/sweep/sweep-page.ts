@@ -21,7 +21,7 @@ tr.saturated :is(th, td) { color: var(--bad); }
 .ranking td.narrow { width: auto; min-width: 0; }
 .ranking td.wide { width: 55%; white-space: normal; }
 .ranking .map { max-width: 52rem; }
-.meter { display: inline-block; width: calc(var(--share) * (100% - 4.5rem)); height: 0.85rem; margin-right: 0.5rem; vertical-align: -0.1rem; border-radius: 0 0.2rem 0.2rem 0; background: var(--series); print-color-adjust: exact; }
+.meter { display: inline-block; width: calc(var(--share) * (100% - 8.5rem)); height: 0.85rem; margin-right: 0.5rem; vertical-align: -0.1rem; border-radius: 0 0.2rem 0.2rem 0; background: var(--series); print-color-adjust: exact; }
 ul.note { margin-top: 1rem; padding-left: 1.2rem; }`;
 
 export function renderSweepPage(sweep: Sweep): string {
