@@ -74,6 +74,17 @@ test("datacenter add: in a partition it says why it waits, and after Ctrl-C that
   await workplace.json("datacenter", "remove", "west-z");
 });
 
+test("fault slow-disk: a write that times out names the fault", async () => {
+  for (const voter of (await workplace.json<StatusDocument>("status")).configuration.voters) {
+    await workplace.json("fault", "slow-disk", voter, "--flush-ms", "1500");
+  }
+  const { exitCode, stderr } = await workplace.run("set", '["slow"]', "1", "--timeout", "1s");
+  await workplace.json("fault", "heal");
+  expect(exitCode).toBe(3);
+  expect(stderr).toMatch(/injected faults: a slow disk in east-a, .* \(kvorum fault heal\)/);
+  await statusWhen(workplace, isConverged);
+});
+
 test("datacenter remove: the leader can be removed, with its process, data and membership", async () => {
   const leader = await mustFindLeader(workplace);
   const pid = await pidOf(leader);
