@@ -186,11 +186,11 @@ test("status in a partition: names the partitioned region, the nodes that are do
 test("status and errors name injected faults that are not the obstacle, and may outlast its remedy", () => {
   const loss = { from: VIRGINIA, to: SINGAPORE, bothWays: true, lossPercent: 100 };
   expect(clusterAdvice(situationOf({ cut: [loss] }))).toEqual([
-    "injected faults: the links us-east4 ↔ asia-southeast1 (kvorum fault heal)",
+    "injected faults: the links between us-east4 and asia-southeast1 (kvorum fault heal)",
   ]);
   const situation = situationOf({ ...VIRGINIA_DEAD, cut: [cutOff(VIRGINIA)] });
   const obstacle = mustExist(obstacleTo({ region: VIRGINIA, isForecast: true }, situation) ?? undefined, "an obstacle");
-  const line = "injected faults: the links us-east4 ↔ everyone else (kvorum fault heal)";
+  const line = "injected faults: the links between us-east4 and everyone else (kvorum fault heal)";
   expect(obstacleError(obstacle, { region: VIRGINIA, wants: "write" }, situation).remedy).toContain(line);
   expect(clusterAdvice(situation).at(-1)).toBe(line);
 });

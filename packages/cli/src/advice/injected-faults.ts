@@ -1,12 +1,12 @@
 // The link and disk faults that were injected into a cluster, for `kvorum status`, `kvorum doctor` and failed commands.
-import { linksFromStatus, slowDisksFromStatus } from "@kvorum/cluster";
+import { directionText, linksFromStatus, slowDisksFromStatus } from "@kvorum/cluster";
 import type { Situation } from "./situation.ts";
 
 /** Names the links and disks that have a fault; null if there is none. */
 export function describeInjectedFaults({ changes, status }: Situation): string | null {
   // A fault that a program sent through the Admin service is not saved, so only the nodes report it.
   const links = [...changes, ...linksFromStatus(status).active].map(
-    ({ from, to, bothWays }) => `the links ${from} ${bothWays ? "↔" : "→"} ${to ?? "everyone else"}`,
+    ({ from, to, bothWays }) => `the links ${directionText({ a: from, b: to, oneWay: !bothWays })}`,
   );
   const disks = Object.keys(slowDisksFromStatus(status));
   const places = [...new Set(links), ...(disks.length === 0 ? [] : [`a slow disk in ${disks.join(", ")}`])];

@@ -53,6 +53,7 @@ export {
 } from "./faults/faults.ts";
 export {
   datacentersIn,
+  directionText,
   drawLink,
   drawOne,
   type Place,
