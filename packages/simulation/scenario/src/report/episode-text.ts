@@ -5,7 +5,15 @@ import { placeOf } from "@kvorum/wan";
 import { EPISODE_DELAY_MS_MAX, SATURATION } from "../limits.ts";
 import type { Bounds } from "./bounds.ts";
 import { countText } from "./cells.ts";
-import { type Episode, failedMsOf, loadEndMsOf, type Period, periodOfOverload } from "./episodes.ts";
+import {
+  type Episode,
+  failedMsOf,
+  loadEndMsOf,
+  type Period,
+  periodOfBacklog,
+  periodOfOutage,
+  periodOfOverload,
+} from "./episodes.ts";
 import { EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
 import { momentText } from "./moments.ts";
 import type { Report, Saturation } from "./report.ts";
@@ -65,7 +73,7 @@ function effectsOf(episode: Episode, report: Report): readonly Effect[] {
     { clauses: failureClauses(episode, report), periods: failures, harmMs: failedMsOf(episode, report) },
     {
       clauses: backlogClauses(episode, report),
-      periods: backlogs.map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs ?? Infinity })),
+      periods: backlogs.map(periodOfBacklog),
       harmMs: peakOf(backlogs).value,
     },
     {
@@ -77,10 +85,7 @@ function effectsOf(episode: Episode, report: Report): readonly Effect[] {
   return [
     // Any earlier fault may have kept the lost writes from being replicated.
     { clauses: lossClauses(episode, report), periods: losses.map(({ atMs }) => ({ fromMs: 0, toMs: atMs })) },
-    {
-      clauses: outageClauses(episode, report),
-      periods: outages.map(({ atMs, rtoMs }) => ({ fromMs: atMs, toMs: atMs + (rtoMs ?? Infinity) })),
-    },
+    { clauses: outageClauses(episode, report), periods: outages.map(periodOfOutage) },
     ...byHarm,
   ].filter(({ clauses }) => clauses.length > 0);
 }

@@ -72,6 +72,14 @@ export function periodOfOverload({ phases }: Report, { phase, fromMs, toMs }: Sa
   return { fromMs: fromMs ?? within?.fromMs ?? 0, toMs: toMs ?? within?.toMs ?? 0 };
 }
 
+export function periodOfOutage({ atMs, rtoMs }: Outage): Period {
+  return { fromMs: atMs, toMs: atMs + (rtoMs ?? Infinity) };
+}
+
+export function periodOfBacklog({ fromMs, toMs }: RegionBacklog): Period {
+  return { fromMs, toMs: toMs ?? Infinity };
+}
+
 function partsOf(report: Report): readonly Part[] {
   const { faults, failovers, outages, backlogs = [], saturation = [], recoveries = [], phases } = report;
   const parts = <Kind extends keyof Parts>(
@@ -99,13 +107,10 @@ function partsOf(report: Report): readonly Part[] {
       ),
       ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
     ),
-    ...parts("outages", outages, ({ atMs, rtoMs }) => ({ fromMs: atMs, toMs: atMs + (rtoMs ?? Infinity) })),
+    ...parts("outages", outages, periodOfOutage),
     ...parts("failures", failuresOf(report), (period) => period).filter(isRecorded),
     ...parts("slowdowns", slowdownsOf(report), (period) => period).filter(isRecorded),
-    ...parts("backlogs", backlogs.filter(isFarBehind), ({ fromMs, toMs }) => ({
-      fromMs,
-      toMs: toMs ?? Infinity,
-    })).filter(isRecorded),
+    ...parts("backlogs", backlogs.filter(isFarBehind), periodOfBacklog).filter(isRecorded),
     ...parts("overloads", saturation, (row) => periodOfOverload(report, row)),
     ...parts(
       "recoveries",
