@@ -74,26 +74,15 @@ export const FSYNC_SLOW_MS = 50;
 /** Seven idle nodes take about 0.55 GB, and one under overload up to 1 GB. */
 export const MEMORY_NEEDED_BYTES = 1_500_000_000;
 
-export const DAY_MS: number = 24 * 60 * 60 * 1000;
 /** Maximum validity of a certificate or token, in days: Apple's clients reject longer-lived certificates. */
 export const VALID_DAYS_MAX = 825;
+export const DAY_MS: number = 24 * 60 * 60 * 1000;
 /** Validity of a development CA, in ms: it outlasts several renewals of its certificates. */
 export const CA_VALID_MS: number = 3650 * DAY_MS;
 /** Certificates are backdated by this much, in ms, since another host's clock may be behind. */
 export const CERTIFICATE_BACKDATED_MS: number = 60 * 60 * 1000;
 /** Timeout for a token change to reach each datacenter, in ms: many round trips of the longest link. */
 export const TOKEN_SPREAD_MS_MAX = 5_000;
-
-/** The doctor's timeout for a port or a link's pings, in ms: many intercontinental round trips. */
-export const DOCTOR_TIMEOUT_MS = 5_000;
-/** Pings on each link: enough for a median. */
-export const DOCTOR_LINK_SAMPLES = 3;
-/** Warn if a certificate expires sooner, in days: leaves time to renew it after a holiday. */
-export const CERTIFICATE_DAYS_MIN = 21;
-/** Warn if a replica's state is older, in ms: no network latency explains that. */
-export const DOCTOR_AGE_MS_MAX = 5_000;
-/** Warn if wall clocks differ by more, in ms: NTP keeps them ten times closer. */
-export const CLOCK_SKEW_MS_MAX = 500;
 
 /** Messages that `kvorum queue` lists unless told otherwise: one screen. */
 export const QUEUE_LISTED_DEFAULT = 20;
@@ -115,9 +104,5 @@ export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
 /** Of `sweep --replicas`: with two datacenters each and the voters, a cluster that still simulates in minutes. */
 export const REPLICA_REGIONS_MAX = 12;
 
-/** `doctor` fails if the newest restorable point is older, in ms. That of an idle cluster advances once a minute. */
-export const ARCHIVE_AGE_MS_MAX = 75_000;
-/** It also fails if an archiver has not reported for this long, in ms: enough for a restart. */
-export const ARCHIVE_SILENCE_MS_MAX = 60_000;
 /** The shortest `--retention`, in ms. It keeps bases several seconds apart. */
 export const ARCHIVE_RETENTION_MS_MIN = 60_000;

@@ -1,12 +1,16 @@
 // Runs a data command, and gives advice instead of a timeout. Problems evident from the cluster's local records are
 // reported before anything is sent, others after the failure.
 import { type ErrorCode, KvorumError } from "@kvorum/base";
-import type { ClusterRecord } from "@kvorum/cluster";
-import { readWanSettings } from "@kvorum/cluster";
+import {
+  type Caller,
+  type ClusterRecord,
+  obstacleError,
+  obstacleTo,
+  readSituation,
+  readWanSettings,
+  withInjectedFaults,
+} from "@kvorum/cluster";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
-import { type Caller, obstacleError, withInjectedFaults } from "./advice.ts";
-import { obstacleTo } from "./obstacle.ts";
-import { readSituation } from "./situation.ts";
 
 export interface AdviceRequest extends Caller {
   readonly record: ClusterRecord;

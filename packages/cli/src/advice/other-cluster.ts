@@ -1,8 +1,7 @@
 // Warns about a second cluster in one directory, and explains how to address each.
 import { relative } from "node:path";
 import { counted } from "@kvorum/base";
-import type { ClusterRecord } from "@kvorum/cluster";
-import { clusterFlagOf } from "./situation.ts";
+import { type ClusterRecord, clusterFlagOf } from "@kvorum/cluster";
 
 /** What `up` prints before it starts another cluster; ends with a newline. */
 export function otherClusterText(

@@ -1,9 +1,8 @@
 // kvorum adversary on | off: eventual reads return the stalest value that the model allows, to expose bugs early.
 
-import { LiveCluster, mustFindCluster } from "@kvorum/cluster";
+import { describeAdversary, LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { ADVERSARY_BOUND_MS_MAX } from "@kvorum/replica";
 import { type Command, Option } from "commander";
-import { describeAdversary } from "../advice/node-problems.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";

@@ -1,22 +1,19 @@
 // kvorum datacenter add | remove: online membership changes.
-import { type DatacenterId, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { type DatacenterId, KvorumError, parseDatacenterId } from "@kvorum/base";
 import {
   addDatacenter,
-  admitDatacenter,
-  type ChangeRun,
   type ClusterRecord,
+  clusterFlagOf,
   findProcess,
   grpcAddressOf,
   httpUrlOf,
   mustFindCluster,
   mustFindDatacenter,
-  promoteDatacenter,
+  type Run,
   readWanSettings,
   removeDatacenter,
-  removeFromCluster,
 } from "@kvorum/cluster";
 import { requireLeader } from "../advice/advise.ts";
-import { clusterFlagOf } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
@@ -54,53 +51,16 @@ function createAddCommand(context: CliContext): CliCommand {
       "kvorum datacenter add us-west2-a --region us-west2",
     )
     .action((name: string, options: AddOptions) =>
-      change(context, options, async (run) => {
+      change(context, options, async (record, run) => {
         const datacenter = parseDatacenterId(name);
-        if (run.record.site.kind === "hosts") {
-          return await addOnHosts(run, datacenter, options);
-        }
-        if (run.record.datacenters.some((node) => node.datacenter === datacenter)) {
-          requirePromotion(datacenter, options);
-          await promoteDatacenter(run, datacenter);
-          return describe(run.record, datacenter, "votes");
-        }
-        if (options.region === undefined) {
-          throw new KvorumError("invalid_argument", `${name} is a new datacenter: specify its region with --region`);
-        }
-        const grown = await addDatacenter(run, { datacenter, region: parseRegion(options.region) });
-        if (options.voter) {
-          await promoteDatacenter(grown, datacenter);
-        }
-        return describe(grown.record, datacenter, options.voter ? "votes" : "learns");
+        const { isVoter } = await addDatacenter(
+          record,
+          { datacenter, region: options.region, asVoter: options.voter ?? false },
+          run,
+        );
+        return describe(record.site.reread(record), datacenter, isVoter ? "votes" : "learns");
       }),
     );
-}
-
-/** The node was started externally. */
-async function addOnHosts(
-  run: ChangeRun,
-  datacenter: DatacenterId,
-  { region, voter }: AddOptions,
-): Promise<CommandReport> {
-  const node = run.record.datacenters.find((known) => known.datacenter === datacenter);
-  if (node === undefined || (region !== undefined && region !== node.region)) {
-    throw new KvorumError(
-      "invalid_argument",
-      `the cluster file has no ${datacenter}${region === undefined ? "" : ` in ${region}`}`,
-      {
-        remedy: "add it there and to the topology, start it on its host, and run this command again",
-      },
-    );
-  }
-  const { isVoter } = await admitDatacenter(run, datacenter);
-  if (voter && !isVoter) {
-    await promoteDatacenter(run, datacenter);
-  }
-  const report = describe(run.record, datacenter, voter || isVoter ? "votes" : "learns");
-  return {
-    ...report,
-    text: `${report.text}now add it to every host's topology and peers, which nodes read at their next start\n`,
-  };
 }
 
 function createRemoveCommand(context: CliContext): CliCommand {
@@ -110,10 +70,10 @@ function createRemoveCommand(context: CliContext): CliCommand {
     .option("--force", "allow leaving fewer than three voters, or a region without datacenters")
     .examples("kvorum datacenter remove asia-southeast1-b")
     .action((name: string, options: RemoveOptions) =>
-      change(context, options, async (run) => {
-        const { datacenter, region } = mustFindDatacenter(run.record, name);
-        const isOnHosts = run.record.site.kind === "hosts";
-        await (isOnHosts ? removeFromCluster : removeDatacenter)(run, datacenter, { force: options.force ?? false });
+      change(context, options, async (record, run) => {
+        const { datacenter, region } = mustFindDatacenter(record, name);
+        const isOnHosts = record.site.kind === "hosts";
+        await removeDatacenter(record, { datacenter, force: options.force ?? false }, run);
         const next = isOnHosts
           ? "now stop it, and remove it from the cluster file and from every host's topology and peers\n"
           : "";
@@ -128,7 +88,7 @@ function createRemoveCommand(context: CliContext): CliCommand {
 async function change(
   context: CliContext,
   options: DatacenterOptions,
-  work: (run: ChangeRun) => Promise<CommandReport>,
+  work: (record: ClusterRecord, run: Run) => Promise<CommandReport>,
 ): Promise<void> {
   await runInterruptible(context, { ...options, changesCluster: true }, async ({ signal }) => {
     const record = mustFindCluster(context.directory, options.cluster);
@@ -143,21 +103,16 @@ async function change(
       const heal = `kvorum fault heal${clusterFlagOf(options.cluster)}`;
       context.stderr.write(`kvorum: links have injected faults, so the change may wait for them to end (${heal})\n`);
     }
-    return await work({ record, signal, onProgress: context.progress.show });
+    return await work(record, { signal, onProgress: context.progress.show });
   });
-}
-
-function requirePromotion(datacenter: DatacenterId, { region, voter }: AddOptions): void {
-  if (voter !== true || region !== undefined) {
-    throw new KvorumError(
-      "invalid_argument",
-      `${datacenter} is already in the cluster; to promote it to voter: kvorum datacenter add ${datacenter} --voter`,
-    );
-  }
 }
 
 function describe(record: ClusterRecord, datacenter: DatacenterId, role: "votes" | "learns"): CommandReport {
   const node = mustFindDatacenter(record, datacenter);
+  const next =
+    record.site.kind === "hosts"
+      ? "now add it to every host's topology and peers, which nodes read at their next start\n"
+      : "";
   return {
     document: {
       ok: true,
@@ -168,6 +123,6 @@ function describe(record: ClusterRecord, datacenter: DatacenterId, role: "votes"
       grpc: grpcAddressOf(node),
       http: httpUrlOf(node),
     },
-    text: `${datacenter} in ${node.region} has caught up and ${role}\n`,
+    text: `${datacenter} in ${node.region} has caught up and ${role}\n${next}`,
   };
 }

@@ -1,14 +1,13 @@
 // kvorum doctor: checks this machine and leftovers of earlier clusters, or diagnoses a running cluster.
 import { mustFindCluster } from "@kvorum/cluster";
+import { clusterFindings, examineCluster, type Finding } from "@kvorum/cluster/doctor";
 import type { Command } from "commander";
-import { tlsFileFindings } from "../doctor/access-findings.ts";
-import { DOCTOR_CHECKS, type Finding } from "../doctor/checks.ts";
-import { clusterFindings } from "../doctor/cluster-findings.ts";
-import { examineCluster } from "../doctor/examine-cluster.ts";
+import { DOCTOR_CHECKS, tlsFileFindings } from "../doctor/checks.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";
 import type { Paint } from "../output/paint.ts";
+import { VERSION } from "../version.ts";
 
 interface DoctorOptions extends OutputOptions {
   readonly cluster?: string;
@@ -42,7 +41,7 @@ async function checkMachine(context: CliContext): Promise<readonly Finding[]> {
 }
 
 async function checkCluster({ directory }: CliContext, named: string): Promise<readonly Finding[]> {
-  return clusterFindings(await examineCluster(mustFindCluster(directory, named), named));
+  return clusterFindings(await examineCluster(mustFindCluster(directory, named), { named, version: VERSION }));
 }
 
 function formatFinding({ name, verdict, detail, remedy }: Finding, paint: Paint): string {

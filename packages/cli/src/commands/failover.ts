@@ -1,13 +1,8 @@
 // kvorum failover: moves the primary region, planned or forced.
 
 import { KvorumError } from "@kvorum/base";
-import { type ClusterNodeStatus, type Failover, LiveCluster, mustFindCluster } from "@kvorum/cluster";
-import { findLeader } from "@kvorum/replica";
+import { checkAndFailOver, clusterFlagOf, type Failover, LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import type { Command } from "commander";
-import { lostMajorityAdvice } from "../advice/lost-regions.ts";
-import { findMissingVoters } from "../advice/missing-voters.ts";
-import { clusterFlagOf } from "../advice/situation.ts";
-import { findUnfinishedFailover } from "../advice/unfinished-failover.ts";
 import { certificateDocument } from "../branch/certificate-document.ts";
 import { formatFailover } from "../branch/failover-text.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -50,29 +45,17 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
     record.topology.regions.map(({ region }) => region),
   );
   await using cluster = new LiveCluster(record);
-  const { primaryRegion, datacenters } = await cluster.status();
-  const nodes = datacenters.flatMap(({ node }) => node ?? []);
-  if (primaryRegion === to && !needsRepair(nodes, options)) {
-    const remedy = lostMajorityAdvice(nodes, clusterFlagOf(options.cluster)) ?? "kvorum status shows the other regions";
-    throw new KvorumError("invalid_argument", `${to} is already the primary region`, { remedy });
-  }
-  const run = { signal, onProgress: context.progress.show };
-  try {
-    const { force, primaryDown: isPrimaryDown } = options;
-    return report(context, await cluster.failOver({ to, force, isPrimaryDown }, run), options);
-  } catch (error) {
-    const { code, message } = KvorumError.from(error);
-    const remedy = code === "epoch_refused" ? lostMajorityAdvice(nodes, clusterFlagOf(options.cluster)) : null;
-    throw remedy === null ? error : new KvorumError(code, message, { remedy, cause: error });
-  }
-}
-
-/** Whether a failover to the primary region itself has something to do. */
-function needsRepair(nodes: readonly ClusterNodeStatus[], { force = false }: FailoverOptions): boolean {
-  const leader = findLeader(nodes);
-  return force
-    ? nodes.length > 0 && (leader === undefined || findUnfinishedFailover(nodes) !== null)
-    : leader !== undefined && findMissingVoters(leader, nodes).length > 0;
+  const command = {
+    to,
+    force: options.force,
+    isPrimaryDown: options.primaryDown,
+    clusterFlag: clusterFlagOf(options.cluster),
+  };
+  return report(
+    context,
+    await checkAndFailOver(cluster, command, { signal, onProgress: context.progress.show }),
+    options,
+  );
 }
 
 function report({ paint }: CliContext, { lost, ...failed }: Failover, { cluster }: FailoverOptions): CommandReport {

@@ -1,7 +1,9 @@
 // kvorum fault partition | isolate | slow | loss | bandwidth | heal: link faults. A place is a region or a datacenter.
 import {
   type ClusterRecord,
+  clusterFlagOf,
   describeFault,
+  downAdvice,
   type FaultAction,
   healActionsOf,
   LiveCluster,
@@ -11,8 +13,6 @@ import {
 } from "@kvorum/cluster";
 import { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "@kvorum/wan";
 import { Option } from "commander";
-import { downAdvice } from "../advice/advice.ts";
-import { clusterFlagOf } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";

@@ -9,11 +9,11 @@ import {
   kvConnectUrlsOf,
   mustFindCluster,
   nameOfCluster,
+  readSituation,
   speaksTls,
 } from "@kvorum/cluster";
 import type { Column } from "@kvorum/scenario/table";
 import { type Command, Option } from "commander";
-import { readSituation } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";
 import { CliCommand } from "../input/options.ts";

@@ -3,22 +3,15 @@
 import { spawnSync } from "node:child_process";
 import { mkdtemp, open, rm } from "node:fs/promises";
 import { freemem, totalmem } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
+import { checkTlsFiles, peerName } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import { findFreePorts, findLeftovers, NODE_PROGRAM, temporaryStartDirectory } from "@kvorum/cluster";
+import type { Finding } from "@kvorum/cluster/doctor";
 import { medianOf } from "@kvorum/measurements";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
-import { mergeProblems, type Problem } from "../advice/node-problems.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { FSYNC_SLOW_MS, MEMORY_NEEDED_BYTES } from "../limits.ts";
-
-export interface Finding {
-  readonly name: string;
-  /** bad: kvorum does not work here. warning: it works, but is degraded. */
-  readonly verdict: "good" | "warning" | "bad";
-  readonly detail: string;
-  readonly remedy: string | null;
-}
 
 type Check = (context: CliContext) => Promise<Finding>;
 
@@ -149,15 +142,30 @@ function errorLine(text: string): string {
   return text.split("\n").find((line) => /^\w*Error\b/.test(line)) ?? text.trim();
 }
 
-/** @param good the message if there is no problem; null: no message, because the check could not run */
-export function findingsOf(name: string, problems: readonly Problem[], good: string | null): readonly Finding[] {
-  if (problems.length === 0) {
-    return good === null ? [] : [{ name, verdict: "good", detail: good, remedy: null }];
+/**
+ * On a node's host: whether the TLS files that its environment names pass the checks of a start.
+ * None unless all three files are named.
+ */
+export async function tlsFileFindings(directory: string, environment: NodeJS.ProcessEnv): Promise<readonly Finding[]> {
+  const { KVORUM_TLS_CERT: cert, KVORUM_TLS_KEY: key, KVORUM_TLS_CA: ca } = environment;
+  const { KVORUM_CLUSTER: cluster, KVORUM_DATACENTER: datacenter } = environment;
+  if (!cert || !key || !ca) {
+    return [];
   }
-  return mergeProblems(problems).map(({ verdict, where, what, remedy }) => ({
-    name,
-    verdict,
-    detail: `${where}: ${what}`,
-    remedy,
-  }));
+  const name = "TLS files";
+  const files = { cert: resolve(directory, cert), key: resolve(directory, key), ca: resolve(directory, ca) };
+  try {
+    const expiresAt = await checkTlsFiles(files, cluster && datacenter ? peerName({ cluster, datacenter }) : null);
+    return [
+      {
+        name,
+        verdict: "good",
+        detail: `pass a mutual handshake, valid until ${expiresAt.toISOString()}`,
+        remedy: null,
+      },
+    ];
+  } catch (error) {
+    const { message, remedy } = KvorumError.from(error);
+    return [{ name, verdict: "bad", detail: message, remedy }];
+  }
 }

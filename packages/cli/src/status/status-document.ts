@@ -1,10 +1,6 @@
 // The cluster status as JSON.
 
-import type { DatacenterStatus } from "@kvorum/cluster";
-import { clusterAdvice } from "../advice/advice.ts";
-import { seenHistories } from "../advice/history-problems.ts";
-import { regionsCutOff } from "../advice/obstacle.ts";
-import type { Situation } from "../advice/situation.ts";
+import { clusterAdvice, type DatacenterStatus, regionsCutOff, type Situation, seenHistories } from "@kvorum/cluster";
 
 export function statusDocument(situation: Situation): object {
   const { datacenters, ...cluster } = situation.status;

@@ -1,10 +1,9 @@
 import { mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
-import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
+import type { ClusterStatus, DatacenterStatus, Situation } from "@kvorum/cluster";
 import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import type { RpoExposure } from "@kvorum/protocol";
 import { findPreset, type LinkChange } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import type { Situation } from "../advice/situation.ts";
 import { createPaint } from "../output/paint.ts";
 import { formatStatus } from "./status-text.ts";
 

@@ -1,12 +1,16 @@
 // The cluster status as text.
 import { counted, formatBytes, formatSeconds, type Region } from "@kvorum/base";
-import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
+import {
+  type ClusterStatus,
+  clusterAdvice,
+  type DatacenterStatus,
+  mergeProblems,
+  nodeProblems,
+  regionsCutOff,
+  type Situation,
+} from "@kvorum/cluster";
 import type { RpoExposure } from "@kvorum/protocol";
 import type { Column } from "@kvorum/scenario/table";
-import { clusterAdvice } from "../advice/advice.ts";
-import { mergeProblems, nodeProblems } from "../advice/node-problems.ts";
-import { regionsCutOff } from "../advice/obstacle.ts";
-import type { Situation } from "../advice/situation.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 

@@ -1,8 +1,7 @@
 // Polls the cluster status, with the learners' measurements since the previous poll.
 import { setTimeout as delay } from "node:timers/promises";
 import { mustExist } from "@kvorum/base";
-import { type ClusterRecord, type ClusterStatus, withAdmin } from "@kvorum/cluster";
-import { readSituation, type Situation } from "../advice/situation.ts";
+import { type ClusterRecord, type ClusterStatus, readSituation, type Situation, withAdmin } from "@kvorum/cluster";
 import type { CliContext } from "../frame/cli-context.ts";
 import { STATUS_WATCH_INTERVAL_MS } from "../limits.ts";
 import { createLiveBlock } from "../output/live-block.ts";

@@ -14,6 +14,7 @@ export {
   type Run,
   type SlowDisks,
 } from "./cluster.ts";
+export { checkAndFailOver } from "./commands/fail-over.ts";
 export {
   CSV_DELIMITERS,
   type CsvCell,
@@ -23,6 +24,11 @@ export {
   isBlankCell,
   parseCsv,
 } from "./csv.ts";
+export { type Caller, clusterAdvice, downAdvice, obstacleError, withInjectedFaults } from "./diagnosis/advice.ts";
+export { seenHistories } from "./diagnosis/history-problems.ts";
+export { describeAdversary, mergeProblems, nodeProblems } from "./diagnosis/node-problems.ts";
+export { obstacleTo, regionsCutOff } from "./diagnosis/obstacle.ts";
+export { clusterFlagOf, type Situation } from "./diagnosis/situation.ts";
 export { hasRecovered, isHealthy, toleratesDiskLoss } from "./faults/cluster-health.ts";
 export { FaultCalls } from "./faults/fault-calls.ts";
 export type {
@@ -62,11 +68,9 @@ export {
   requirePlace,
 } from "./faults/targets.ts";
 export { HOST_PAUSE_MS_DEFAULT, VOTERS_TO_LOSE_ONE_MIN } from "./limits.ts";
-export { linksFromStatus, readWanSettings, slowDisksFromStatus } from "./live/active-faults.ts";
+export { readWanSettings } from "./live/active-faults.ts";
 export { awaitReady } from "./live/await-ready.ts";
 export { type LocatedNode, locateNodes, runningNodes, withAdmin } from "./live/call-nodes.ts";
-export type { ChangeRun } from "./live/change-run.ts";
-export { findOtherMemberLists } from "./live/change-run.ts";
 export { type ClockOffset, measureClockOffset } from "./live/clock-offset.ts";
 export { type Answered, ClusterConnections } from "./live/cluster-connections.ts";
 export type { FoundNode, Site } from "./live/cluster-record.ts";
@@ -84,16 +88,15 @@ export {
 export { describeRecord, readClusterStatus } from "./live/cluster-status.ts";
 export { COMPOSE_CLUSTER, findComposeLeftover, readComposeCluster } from "./live/containers/compose-cluster.ts";
 export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
+export { addDatacenter, removeDatacenter } from "./live/datacenter-commands.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";
 export { findRunningClusters, mustFindCluster } from "./live/find-cluster.ts";
-export { admitDatacenter } from "./live/hosts/admit-datacenter.ts";
 export { HOST_SITE } from "./live/hosts/host-site.ts";
 export { inspectQueue } from "./live/inspect-queue.ts";
 export { type KvConnectUrls, kvConnectUrlsOf } from "./live/kv-connect-urls.ts";
 export { liveClock } from "./live/live-clock.ts";
 export { LiveCluster } from "./live/live-cluster.ts";
 export type { NodeSettings } from "./live/node-settings.ts";
-export { addDatacenter, removeDatacenter } from "./live/processes/change-datacenters.ts";
 export { createRecord, listForeignFiles, planCluster } from "./live/processes/cluster-plan.ts";
 export { findProcess } from "./live/processes/cluster-processes.ts";
 export {
@@ -115,8 +118,7 @@ export { killNow, removeCluster, runningDatacenters, type StoppedCluster } from 
 export { TemporaryCluster, type TemporaryClusterOptions } from "./live/processes/temporary-cluster.ts";
 export { temporaryStartDirectory } from "./live/processes/temporary-directory.ts";
 export { watchCluster } from "./live/processes/watch-cluster.ts";
-export { promoteDatacenter } from "./live/promote-datacenter.ts";
-export { removeFromCluster } from "./live/remove-from-cluster.ts";
+export { readSituation } from "./live/read-situation.ts";
 export { isServing } from "./live/serving.ts";
 export { certifyLater } from "./operator/certificate.ts";
 export {

@@ -6,7 +6,8 @@ import { isDeepStrictEqual } from "node:util";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { AdminConnection, SavedFaults } from "@kvorum/protocol";
 import { datacentersOf, type Topology, type WanChange, WanModel } from "@kvorum/wan";
-import type { ClusterStatus, LinksInForce, SlowDisks } from "../cluster.ts";
+import type { LinksInForce } from "../cluster.ts";
+import { mergeReportedLinks, withoutHealthy } from "../operator/reported-faults.ts";
 import { callNode, runningNodes } from "./call-nodes.ts";
 import { type ClusterRecord, type DatacenterRecord, nameOfCluster } from "./cluster-record.ts";
 import { readSavedFaults, saveFaults } from "./saved-faults.ts";
@@ -103,14 +104,6 @@ export function readWanSettings(record: ClusterRecord): LinksInForce {
   return readSavedFaults(record).links ?? { enabled: record.site.startsWithWan, active: [] };
 }
 
-export function linksFromStatus({ datacenters }: ClusterStatus): LinksInForce {
-  return mergeReportedLinks(datacenters.flatMap(({ node }) => node?.runtime?.links ?? []));
-}
-
-export function slowDisksFromStatus({ datacenters }: ClusterStatus): SlowDisks {
-  return withoutHealthy(datacenters.map(({ datacenter, node }) => [datacenter, node?.runtime?.flushDelayMs ?? 0]));
-}
-
 async function callAll<T>(
   record: ClusterRecord,
   nodes: readonly DatacenterRecord[],
@@ -158,14 +151,4 @@ function modelOf({ topology, seed }: ClusterRecord, { enabled, active }: LinksIn
   const model = new WanModel({ topology, seed, enabled });
   model.configure({ changes: active });
   return model;
-}
-
-/** Uses the node that reports the most changes: a restarted one has lost the earlier ones. */
-function mergeReportedLinks(reported: readonly LinksInForce[]): LinksInForce {
-  const [most] = reported.toSorted((a, b) => b.active.length - a.active.length);
-  return { enabled: reported.some(({ enabled }) => enabled), active: most?.active ?? [] };
-}
-
-function withoutHealthy(delays: readonly (readonly [datacenter: string, delayMs: number])[]): SlowDisks {
-  return Object.fromEntries(delays.filter(([, delayMs]) => delayMs > 0));
 }

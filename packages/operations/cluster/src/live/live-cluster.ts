@@ -29,6 +29,7 @@ import { findNewest } from "../operator/find-newest.ts";
 import { forceFailover } from "../operator/forced-failover.ts";
 import { failedOver } from "../operator/lost-writes-summary.ts";
 import { DEFAULT_RUN } from "../operator/operator.ts";
+import { linksFromStatus, slowDisksFromStatus } from "../operator/reported-faults.ts";
 import { transferLeadershipTo } from "../operator/transfer-leadership.ts";
 import {
   catchUpNodes,
@@ -36,9 +37,7 @@ import {
   configureDisks,
   configureWan,
   findSavedFaults,
-  linksFromStatus,
   readWanSettings,
-  slowDisksFromStatus,
 } from "./active-faults.ts";
 import { locateNodes } from "./call-nodes.ts";
 import { ClusterConnections } from "./cluster-connections.ts";

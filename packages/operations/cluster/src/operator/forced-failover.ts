@@ -11,8 +11,7 @@ import type { ClusterNodeStatus, Failover, Run } from "../cluster.ts";
 import { CUT_OFF_MS, POLL_INTERVAL_MS, PROBE_INTERVAL_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
 import { certify } from "./certificate.ts";
 import { findNewest } from "./find-newest.ts";
-import { ofOneHistory } from "./histories.ts";
-import type { FailoverOperator } from "./operator.ts";
+import { type FailoverOperator, mustGetStatuses } from "./operator.ts";
 
 export interface ForcedFailoverRequest {
   readonly toRegion: Region;
@@ -90,10 +89,7 @@ async function statusesOfLostPrimary(
   for (;;) {
     signal.throwIfAborted();
     const askedAtMs = clock.nowMs();
-    const statuses = ofOneHistory(await operator.statuses());
-    if (statuses.length === 0) {
-      throw new KvorumError("unreachable", `none of the ${operator.members.length} datacenters answers`);
-    }
+    const statuses = await mustGetStatuses(operator);
     const serving = statuses.find(isServing);
     if (mayBeServing || (serving === undefined && operator.reachesAllRunning) || isCutOff(statuses, toRegion)) {
       return statuses;

@@ -1,7 +1,7 @@
 // The primary region moves and nothing is lost: the target region's datacenters become voters, one of them takes leadership,
 // the old voters become learners. Each step is a committed configuration; the order is @kvorum/replica's.
-import { createEpoch, createLogIndex, createTerm, type DatacenterId, type Region } from "@kvorum/base";
-import { type MemberStatus, nextRegionMove } from "@kvorum/replica";
+import { createEpoch, createLogIndex, createTerm, type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import { findLeader, type MemberStatus, nextRegionMove } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import { findNewest } from "./find-newest.ts";
 import type { Operator } from "./operator.ts";
@@ -36,4 +36,15 @@ export function memberStatusFrom(status: ClusterNodeStatus): MemberStatus {
     configuration,
     configurationIndex: createLogIndex(status.configurationIndex),
   };
+}
+
+/** @throws KvorumError no_leader — without a leader the region cannot move without data loss */
+export function mustFindLeaderToMove(statuses: readonly ClusterNodeStatus[], toRegion: Region): ClusterNodeStatus {
+  const leader = findLeader(statuses);
+  if (leader === undefined) {
+    throw new KvorumError("no_leader", `there is no leader, so ${toRegion} cannot be brought up to date`, {
+      remedy: `an election takes less than 5 s; if the primary region is lost: kvorum failover --to ${toRegion} --force`,
+    });
+  }
+  return leader;
 }

@@ -1,9 +1,11 @@
 // The target of operator steps: a cluster's datacenters, wherever they run, and its clock.
-import type { DatacenterId, KvorumError, Region } from "@kvorum/base";
+import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { Fork, LogPosition, NodeLogPage } from "@kvorum/protocol";
+import type { Configuration } from "@kvorum/raft";
 import type { ControlRequest, VoterLog } from "@kvorum/replica";
 import type { ClusterClock, ClusterNodeStatus, Run } from "../cluster.ts";
+import { ofOneHistory } from "./histories.ts";
 
 export interface Operator {
   readonly clock: ClusterClock;
@@ -32,6 +34,18 @@ export interface FailoverOperator extends Operator {
   openVoterLogs(voters: readonly DatacenterId[], fork: Fork, history?: string): Promise<VoterLogs>;
 }
 
+/** What a change of members needs besides. */
+export interface MemberOperator extends Operator {
+  /** The datacenters of the operator's cluster file. */
+  readonly members: FailoverOperator["members"];
+  /** Gives a datacenter's address to every node that runs. @throws KvorumError unreachable — the datacenter does not run */
+  announceAddress(datacenter: DatacenterId): Promise<void>;
+  /** Makes these nodes drop the address of a removed datacenter. */
+  forgetAddress(datacenter: DatacenterId, nodes: readonly DatacenterId[]): Promise<void>;
+  /** Records the voters and learners for the nodes that kvorum itself starts later. */
+  saveConfiguration(configuration: Configuration): Promise<void>;
+}
+
 export interface VoterLogs extends AsyncDisposable {
   readonly logs: readonly VoterLog[];
   /** Voters that are in a later epoch and have no branch: they had no such entries, or their disks were replaced. */
@@ -42,3 +56,14 @@ export interface VoterLogs extends AsyncDisposable {
 
 /** No cancellation and no progress reporting. */
 export const DEFAULT_RUN: Run = { signal: new AbortController().signal, onProgress: () => undefined };
+
+/** @throws KvorumError unreachable — no node answers; data_mismatch — they have several histories */
+export async function mustGetStatuses(
+  operator: Operator & Pick<FailoverOperator, "members">,
+): Promise<readonly ClusterNodeStatus[]> {
+  const statuses = ofOneHistory(await operator.statuses());
+  if (statuses.length === 0) {
+    throw new KvorumError("unreachable", `none of the ${operator.members.length} datacenters answers`);
+  }
+  return statuses;
+}

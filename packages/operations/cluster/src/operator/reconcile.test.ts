@@ -1,7 +1,7 @@
 import { createEpoch, createLogIndex, type DatacenterId, KvorumError, parseDatacenterId } from "@kvorum/base";
 import type { LogPosition } from "@kvorum/protocol";
 import { expect, test } from "vitest";
-import { nextUntilApplied } from "../live/promote-datacenter.ts";
+import { nextUntilApplied } from "../commands/change-members.ts";
 import { nodeStatus } from "../testing/node-status.ts";
 import type { Operator } from "./operator.ts";
 import { type NextStep, reconcile } from "./reconcile.ts";

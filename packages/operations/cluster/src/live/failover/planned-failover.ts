@@ -2,10 +2,9 @@
 
 import { KvorumError, type Region } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
-import { findLeader } from "@kvorum/replica";
 import type { Failover, Run } from "../../cluster.ts";
 import { findNewest } from "../../operator/find-newest.ts";
-import { moveRegion } from "../../operator/move-region.ts";
+import { moveRegion, mustFindLeaderToMove } from "../../operator/move-region.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import type { ClusterRecord } from "../cluster-record.ts";
 import { withConfiguration } from "../membership.ts";
@@ -23,12 +22,7 @@ export interface FailoverRun extends Run {
  */
 export async function failOverAsPlanned({ record, toRegion, signal, onProgress }: FailoverRun): Promise<Failover> {
   using connections = new ClusterConnections(record);
-  const before = findLeader(await connections.mustGetStatuses());
-  if (before === undefined) {
-    throw new KvorumError("no_leader", `there is no leader, so ${toRegion} cannot be brought up to date`, {
-      remedy: `an election takes less than 5 s; if the primary region is lost: kvorum failover --to ${toRegion} --force`,
-    });
-  }
+  const before = mustFindLeaderToMove(await connections.mustGetStatuses(), toRegion);
   using probe = await PauseProbe.open(record);
   const mayWrite = await hasWritten(probe);
   await moveRegion(connections, { region: toRegion, members: record.datacenters }, { signal, onProgress });

@@ -1,8 +1,11 @@
 // Adds a local datacenter to a running cluster, or removes one with its process and data.
 import { mkdir, rm } from "node:fs/promises";
 import type { DatacenterId, Region } from "@kvorum/base";
+import type { Run } from "../../cluster.ts";
+import { type Admission, admitDatacenter } from "../../commands/change-members.ts";
+import { configurationFrom } from "../../operator/member-lists.ts";
+import { pruneFaults } from "../active-faults.ts";
 import { runningNodes, withAdmin } from "../call-nodes.ts";
-import { awaitMembersAgreed, type ChangeRun, changeConfiguration, configurationFrom, without } from "../change-run.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import {
   type ClusterRecord,
@@ -11,9 +14,8 @@ import {
   httpUrlOf,
   mustFindDatacenter,
 } from "../cluster-record.ts";
-import { withConfiguration, withMember } from "../membership.ts";
-import { awaitCaughtUp } from "../promote-datacenter.ts";
-import { removeFromCluster } from "../remove-from-cluster.ts";
+import { LiveMemberOperator } from "../live-member-operator.ts";
+import { withConfiguration, withMember, withoutMember } from "../membership.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { findFreePorts } from "./free-ports.ts";
 import { startNode } from "./node-process.ts";
@@ -22,16 +24,17 @@ import { stopNode } from "./stop-cluster.ts";
 const LOOPBACK = "127.0.0.1";
 
 /**
- * Returns once the datacenter is a learner in the configuration and has caught up. A failed start leaves nothing
+ * Returns once the datacenter is in the configuration and has caught up. A failed start leaves nothing
  * behind.
  * @throws KvorumError invalid_argument, invalid_config — the name is taken, or no link to the region is known
  * @throws KvorumError unreachable, deadline_exceeded — as reconcile does
  */
-export async function addDatacenter(
-  run: ChangeRun,
-  place: { readonly datacenter: DatacenterId; readonly region: Region },
-): Promise<ChangeRun> {
-  const { record, onProgress } = run;
+export async function addProcess(
+  record: ClusterRecord,
+  { asVoter, ...place }: Admission & { readonly region: Region },
+  run: Run,
+): Promise<void> {
+  const { onProgress } = run;
   const [grpcPort = 0, httpPort = 0] = await findFreePorts([0, 0], LOOPBACK);
   const node: DatacenterRecord = { ...place, host: LOOPBACK, grpcPort, httpPort };
   const present = await presentConfiguration(record);
@@ -52,13 +55,8 @@ export async function addDatacenter(
     await undo(record, node);
     throw error;
   }
-  const joined = await changeConfiguration({ ...run, record: grown }, ({ voters, learners }) => ({
-    voters,
-    learners: [...without(learners, datacenter), datacenter],
-  }));
-  await awaitCaughtUp({ ...run, record: joined }, datacenter);
-  await awaitMembersAgreed({ ...run, record: joined });
-  return { ...run, record: joined };
+  using operator = new LiveMemberOperator(grown);
+  await admitDatacenter(operator, { datacenter, asVoter }, run);
 }
 
 async function presentConfiguration(record: ClusterRecord): Promise<ReturnType<typeof configurationFrom>> {
@@ -81,16 +79,13 @@ async function undo(record: ClusterRecord, node: DatacenterRecord): Promise<void
   await rm(pathsOf(record, node.datacenter).directory, { recursive: true, force: true });
 }
 
-/** Returns once nothing is left of it. @throws KvorumError — as removeFromCluster does */
-export async function removeDatacenter(
-  run: ChangeRun,
-  datacenter: DatacenterId,
-  { force }: { readonly force: boolean },
-): Promise<void> {
-  const stop = (): Promise<unknown> => {
-    run.onProgress(`stopping ${datacenter}`);
-    return stopNode(run.record, mustFindDatacenter(run.record, datacenter));
-  };
-  await removeFromCluster(run, datacenter, { force, stop });
-  await rm(pathsOf(run.record, datacenter).directory, { recursive: true, force: true });
+/** Ends the process of a datacenter that has left the configuration, and deletes its data and its record. */
+export async function discardProcess(known: ClusterRecord, datacenter: DatacenterId, run: Run): Promise<void> {
+  run.onProgress(`stopping ${datacenter}`);
+  await stopNode(known, mustFindDatacenter(known, datacenter));
+  const record = known.site.reread(known);
+  const shrunk = withoutMember(record, datacenter);
+  await pruneFaults(record, shrunk.topology);
+  await shrunk.site.saveMembership(shrunk);
+  await rm(pathsOf(record, datacenter).directory, { recursive: true, force: true });
 }

@@ -1,6 +1,7 @@
 // A primary region whose quorum tolerates no loss although it has the datacenters for that, as after a forced failover of 0.2.0.
 import type { DatacenterId } from "@kvorum/base";
-import { type ClusterNodeStatus, VOTERS_TO_LOSE_ONE_MIN } from "@kvorum/cluster";
+import type { ClusterNodeStatus } from "../cluster.ts";
+import { VOTERS_TO_LOSE_ONE_MIN } from "../limits.ts";
 
 /** The learners of the leader's region, if they would complete such a quorum. */
 export function findMissingVoters(

@@ -1,6 +1,7 @@
 // What is wrong with each node, according to its status, and what to do about it. `kvorum status` and `kvorum doctor` both print these.
-import { type ClusterNodeStatus, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
 import { describeRemoval } from "@kvorum/replica";
+import type { ClusterNodeStatus } from "../cluster.ts";
+import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
 import { replaceDiskAdvice } from "./replace-disk.ts";
 
 export interface Problem {

@@ -1,14 +1,12 @@
 // Checks operator access: ports, certificates and the token.
-
-import { resolve } from "node:path";
-import { checkTlsFiles, hasPeerName, peerName } from "@kvorum/access";
-import { counted, KvorumError } from "@kvorum/base";
-import { recoveryCommand } from "../advice/advice.ts";
-import type { Problem } from "../advice/node-problems.ts";
-import type { Situation } from "../advice/situation.ts";
+import { hasPeerName, peerName } from "@kvorum/access";
+import { counted } from "@kvorum/base";
+import { recoveryCommand } from "../diagnosis/advice.ts";
+import type { Problem } from "../diagnosis/node-problems.ts";
+import type { Situation } from "../diagnosis/situation.ts";
 import { CERTIFICATE_DAYS_MIN, DAY_MS } from "../limits.ts";
-import { type Finding, findingsOf } from "./checks.ts";
 import type { Examination, Examined } from "./examine-cluster.ts";
+import { type Finding, findingsOf } from "./finding.ts";
 import type { PortProbe } from "./probe-port.ts";
 
 type Causes = readonly (readonly [code: RegExp, what: string, remedy: string])[];
@@ -182,32 +180,4 @@ function problemOfCode(where: string, { code }: { readonly code: string }): Prob
   const [, what = `the connection fails with ${code}`, remedy = "check its entry in the cluster file, then its log"] =
     CAUSES.find(([sign]) => sign.test(code)) ?? [];
   return { verdict: "bad", where, what, remedy };
-}
-
-/**
- * On a node's host: whether the TLS files that its environment names pass the checks of a start.
- * None unless all three files are named.
- */
-export async function tlsFileFindings(directory: string, environment: NodeJS.ProcessEnv): Promise<readonly Finding[]> {
-  const { KVORUM_TLS_CERT: cert, KVORUM_TLS_KEY: key, KVORUM_TLS_CA: ca } = environment;
-  const { KVORUM_CLUSTER: cluster, KVORUM_DATACENTER: datacenter } = environment;
-  if (!cert || !key || !ca) {
-    return [];
-  }
-  const name = "TLS files";
-  const files = { cert: resolve(directory, cert), key: resolve(directory, key), ca: resolve(directory, ca) };
-  try {
-    const expiresAt = await checkTlsFiles(files, cluster && datacenter ? peerName({ cluster, datacenter }) : null);
-    return [
-      {
-        name,
-        verdict: "good",
-        detail: `pass a mutual handshake, valid until ${expiresAt.toISOString()}`,
-        remedy: null,
-      },
-    ];
-  } catch (error) {
-    const { message, remedy } = KvorumError.from(error);
-    return [{ name, verdict: "bad", detail: message, remedy }];
-  }
 }

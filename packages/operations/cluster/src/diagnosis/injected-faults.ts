@@ -1,5 +1,6 @@
 // The link and disk faults that were injected into a cluster, for `kvorum status`, `kvorum doctor` and failed commands.
-import { directionText, linksFromStatus, slowDisksFromStatus } from "@kvorum/cluster";
+import { directionText } from "../faults/targets.ts";
+import { linksFromStatus, slowDisksFromStatus } from "../operator/reported-faults.ts";
 import type { Situation } from "./situation.ts";
 
 /** Names the links and disks that have a fault; null if there is none. */

@@ -1,7 +1,7 @@
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
-import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import type { NodeStatus } from "@kvorum/protocol";
 import { expect, test } from "vitest";
+import { nodeStatus } from "../testing/node-status.ts";
 import { historyProblems } from "./history-problems.ts";
 import { replaceDiskAdvice } from "./replace-disk.ts";
 

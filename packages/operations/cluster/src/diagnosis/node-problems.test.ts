@@ -1,7 +1,7 @@
 import { createEpoch, parseDatacenterId } from "@kvorum/base";
-import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import type { NodeStatus } from "@kvorum/protocol";
 import { expect, test } from "vitest";
+import { nodeStatus } from "../testing/node-status.ts";
 import { mergeProblems, nodeProblems } from "./node-problems.ts";
 
 const B = parseDatacenterId("dc-b");

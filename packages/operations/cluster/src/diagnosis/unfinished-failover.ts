@@ -1,9 +1,8 @@
 // A forced failover that got promises and never began its epoch. A promise is permanent, so the nodes that gave one take no part in
 // the old epoch, however healthy they are. Only another forced failover, or a new disk, releases them.
-
 import type { DatacenterId, Region } from "@kvorum/base";
-import type { ClusterNodeStatus } from "@kvorum/cluster";
 import { findLeader } from "@kvorum/replica";
+import type { ClusterNodeStatus } from "../cluster.ts";
 import { replaceDiskAdvice } from "./replace-disk.ts";
 
 export interface UnfinishedFailover {

@@ -1,11 +1,10 @@
 import { createEpoch, createLogIndex, KvorumError, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { describeRecord } from "@kvorum/cluster";
-import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import type { NodeStatus } from "@kvorum/protocol";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { needsPrimaryDown } from "../advice/lost-regions.ts";
-import { VERSION } from "../version.ts";
+import { needsPrimaryDown } from "../diagnosis/lost-regions.ts";
+import { describeRecord } from "../live/cluster-status.ts";
+import { nodeStatus } from "../testing/node-status.ts";
 import { clusterFindings } from "./cluster-findings.ts";
 import type { Examined } from "./examine-cluster.ts";
 
@@ -33,6 +32,7 @@ function findingsFor(datacenters: readonly Examined[], paused = ""): ReturnType<
   const situation = { topology, status, changes: [], startCommand: null, clusterFlag: "", isOnHosts: true };
   const nodes = datacenters.flatMap((node) => node.status ?? []);
   return clusterFindings({
+    version: "0.5.0",
     id: "ours",
     atMs: 0,
     datacenters,
@@ -44,7 +44,7 @@ function errorOutput(printed: Partial<NodeStatus>, found: Partial<Examined> = {}
   const configuration = { voters: [datacenter], outgoing: [], learners: [] };
   const status = nodeStatus({
     role: "leader",
-    version: VERSION,
+    version: "0.5.0",
     freshnessAgeMs: 0,
     configuration,
     members,

@@ -2,7 +2,7 @@
 import { formatSeconds, shellWord } from "@kvorum/base";
 import type { ArchiveStatus, NodeRuntime } from "@kvorum/protocol";
 import { ARCHIVE_AGE_MS_MAX, ARCHIVE_SILENCE_MS_MAX } from "../limits.ts";
-import type { Finding } from "./checks.ts";
+import type { Finding } from "./finding.ts";
 
 interface Answers {
   readonly statuses: readonly { readonly runtime?: Pick<NodeRuntime, "archives" | "archiveAgeMs"> }[];

@@ -1,9 +1,9 @@
 // The advice that a user gets when the cluster cannot currently serve a request.
 import { type DatacenterId, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
-import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
-import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import { findPreset, type LinkChange, votersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import type { ClusterStatus, DatacenterStatus } from "../cluster.ts";
+import { nodeStatus } from "../testing/node-status.ts";
 import { type Caller, clusterAdvice, obstacleError } from "./advice.ts";
 import { obstacleTo } from "./obstacle.ts";
 import { clusterFlagOf, type Situation } from "./situation.ts";

@@ -1,7 +1,7 @@
 // Which datacenters can reach each other under the current link faults.
 import type { DatacenterId, Region } from "@kvorum/base";
-import type { ClusterStatus } from "@kvorum/cluster";
 import { WanModel } from "@kvorum/wan";
+import type { ClusterStatus } from "../cluster.ts";
 import type { Situation } from "./situation.ts";
 
 export class Reachability {

@@ -1,7 +1,8 @@
 // The cluster's regions according to its log, and what to do when a majority of them is lost.
 import type { Region } from "@kvorum/base";
-import { type ClusterNodeStatus, findNewest } from "@kvorum/cluster";
 import { findLeader, REGION_LEASE_REGIONS_MIN } from "@kvorum/replica";
+import type { ClusterNodeStatus } from "../cluster.ts";
+import { findNewest } from "../operator/find-newest.ts";
 
 /**
  * Whether there is no region lease, so that a forced failover needs the operator to assert that the primary region is down.

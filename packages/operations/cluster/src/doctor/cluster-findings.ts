@@ -1,25 +1,24 @@
 // Derives the doctor's findings from a cluster's responses, one pure function per check.
-
 import { formatSeconds, KvorumError } from "@kvorum/base";
-import { findOtherMemberLists, groupByHistory } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
 import { CLOCK_TOLERANCE_MS, findLeader } from "@kvorum/replica";
-import { writeAdvice } from "../advice/advice.ts";
-import { historyProblems, seenHistories } from "../advice/history-problems.ts";
-import { describeInjectedFaults } from "../advice/injected-faults.ts";
-import { findMissingVoters } from "../advice/missing-voters.ts";
-import { type NodeProblem, nodeProblems, type Problem } from "../advice/node-problems.ts";
+import { writeAdvice } from "../diagnosis/advice.ts";
+import { historyProblems, seenHistories } from "../diagnosis/history-problems.ts";
+import { describeInjectedFaults } from "../diagnosis/injected-faults.ts";
+import { findMissingVoters } from "../diagnosis/missing-voters.ts";
+import { type NodeProblem, nodeProblems, type Problem } from "../diagnosis/node-problems.ts";
 import {
   describeUnfinishedFailover,
   findUnfinishedFailover,
   finishFailoverAdvice,
-} from "../advice/unfinished-failover.ts";
+} from "../diagnosis/unfinished-failover.ts";
 import { CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
-import { VERSION } from "../version.ts";
+import { groupByHistory } from "../operator/histories.ts";
+import { findOtherMemberLists } from "../operator/member-lists.ts";
 import { accessFindings } from "./access-findings.ts";
 import { archiveFindings } from "./archive-findings.ts";
-import { type Finding, findingsOf } from "./checks.ts";
 import type { Examination, Examined } from "./examine-cluster.ts";
+import { type Finding, findingsOf } from "./finding.ts";
 
 interface Answers extends Examination {
   /** At least one. */
@@ -154,18 +153,18 @@ function settings({ statuses, clusterFlag }: Answers): readonly Finding[] {
   return findingsOf("settings", problems, null);
 }
 
-function versions({ statuses }: Answers): readonly Finding[] {
+function versions({ statuses, version: own }: Answers): readonly Finding[] {
   const problems = statuses
-    .filter(({ version }) => version !== VERSION)
+    .filter(({ version }) => version !== own)
     .map(
       ({ datacenter: where, version }): Problem => ({
         verdict: "warning",
         where,
-        what: `${version}, and this command is ${VERSION}`,
+        what: `${version}, and this command is ${own}`,
         remedy: "upgrade all nodes to one release, one host at a time, learners first",
       }),
     );
-  return findingsOf("versions", problems, VERSION);
+  return findingsOf("versions", problems, own);
 }
 
 function history({ statuses, situation }: Answers): readonly Finding[] {

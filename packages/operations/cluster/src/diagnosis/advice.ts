@@ -1,7 +1,7 @@
 // Describes an obstacle and the command to run next. Shared by all commands that fail because of the cluster's state.
-
 import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
-import { type DatacenterStatus, groupByHistory } from "@kvorum/cluster";
+import type { DatacenterStatus } from "../cluster.ts";
+import { groupByHistory } from "../operator/histories.ts";
 import { historyProblems } from "./history-problems.ts";
 import { describeInjectedFaults } from "./injected-faults.ts";
 import { lostMajorityAdvice } from "./lost-regions.ts";

@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { connect, isIP } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { expiryOfChain } from "@kvorum/access";
-import type { DatacenterRecord } from "@kvorum/cluster";
 import { socketLookup } from "@kvorum/protocol";
 import { DOCTOR_TIMEOUT_MS } from "../limits.ts";
+import type { DatacenterRecord } from "../live/cluster-record.ts";
 
 /** `code` is Node's or OpenSSL's. */
 export type PortProbe = { readonly address: string } & (

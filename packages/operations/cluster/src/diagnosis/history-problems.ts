@@ -1,8 +1,9 @@
 // What `status` and `doctor` say about histories: several of them, a provisional cluster, and nodes that have lost their data.
 import { formatBytes } from "@kvorum/base";
-import { type ClusterNodeStatus, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
 import { isSameHistory } from "@kvorum/kv";
 import { findLeader, type HistorySummary } from "@kvorum/replica";
+import type { ClusterNodeStatus } from "../cluster.ts";
+import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
 import { replaceDiskAdvice } from "./replace-disk.ts";
 
 /** The last commit and the size are those of its most advanced node; null if that does not report them. */

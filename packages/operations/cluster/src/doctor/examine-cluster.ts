@@ -1,21 +1,19 @@
 // Collects the doctor's data from all datacenters in parallel. Read-only; the checks are elsewhere.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import {
-  type ClockOffset,
-  type ClusterRecord,
-  type DatacenterRecord,
-  describeRecord,
-  locateNodes,
-  measureClockOffset,
-  withAdmin,
-} from "@kvorum/cluster";
 import type { LinkMeasurement, NodeStatus } from "@kvorum/protocol";
-import { type Situation, situationOf } from "../advice/situation.ts";
+import type { Situation } from "../diagnosis/situation.ts";
 import { DOCTOR_LINK_SAMPLES, DOCTOR_TIMEOUT_MS } from "../limits.ts";
+import { locateNodes, withAdmin } from "../live/call-nodes.ts";
+import { type ClockOffset, measureClockOffset } from "../live/clock-offset.ts";
+import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
+import { describeRecord } from "../live/cluster-status.ts";
+import { situationOf } from "../live/read-situation.ts";
 import { type PortProbe, probeHandshake } from "./probe-port.ts";
 
 export interface Examination {
   readonly id: string;
+  /** The release of the command that examines the cluster. */
+  readonly version: string;
   /** Of the same responses as `datacenters`. */
   readonly situation: Situation;
   /** By the wall clock. */
@@ -35,12 +33,16 @@ export interface Examined {
 }
 
 /** @param named the value of --cluster */
-export async function examineCluster(record: ClusterRecord, named: string): Promise<Examination> {
+export async function examineCluster(
+  record: ClusterRecord,
+  { named, version }: { readonly named: string; readonly version: string },
+): Promise<Examination> {
   const atMs = Date.now();
   const [located, datacenters] = await Promise.all([locateNodes(record), Promise.all(record.datacenters.map(examine))]);
   const answers = datacenters.map(({ datacenter, status }) => ({ datacenter, answer: status ?? null }));
   return {
     id: record.id,
+    version,
     atMs,
     datacenters,
     situation: situationOf(record, describeRecord(record, located, answers), named),

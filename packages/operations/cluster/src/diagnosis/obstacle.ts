@@ -1,6 +1,6 @@
 // Why a write or a strong read from a region cannot be served, if it cannot.
 import type { DatacenterId, Region } from "@kvorum/base";
-import type { DatacenterStatus } from "@kvorum/cluster";
+import type { DatacenterStatus } from "../cluster.ts";
 import { Reachability } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
 import { findUnfinishedFailover, type UnfinishedFailover } from "./unfinished-failover.ts";

@@ -1,6 +1,7 @@
 // The one place that advises giving up a node's data. It does so only if the statuses show that the cluster does not need that copy.
-import { type ClusterNodeStatus, groupByHistory, isStoppedByHistory } from "@kvorum/cluster";
 import { findLeader } from "@kvorum/replica";
+import type { ClusterNodeStatus } from "../cluster.ts";
+import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
 
 /** @param replaced the nodes whose data would be given up */
 export function replaceDiskAdvice(replaced: readonly string[], nodes: readonly ClusterNodeStatus[]): string {

@@ -1,0 +1,41 @@
+// `kvorum failover`, on any cluster: the checks before a failover, and the advice if it is refused.
+import { KvorumError } from "@kvorum/base";
+import { findLeader } from "@kvorum/replica";
+import type { Cluster, ClusterNodeStatus, Failover, FailoverRequest, Run } from "../cluster.ts";
+import { lostMajorityAdvice } from "../diagnosis/lost-regions.ts";
+import { findMissingVoters } from "../diagnosis/missing-voters.ts";
+import { findUnfinishedFailover } from "../diagnosis/unfinished-failover.ts";
+
+export interface FailoverCommand extends FailoverRequest {
+  /** The suffix that points a suggested command at this cluster. */
+  readonly clusterFlag: string;
+}
+
+/** @throws KvorumError invalid_argument — there is nothing to do; or as Cluster.failOver does */
+export async function checkAndFailOver(
+  cluster: Pick<Cluster, "status" | "failOver">,
+  { clusterFlag, ...request }: FailoverCommand,
+  run: Run,
+): Promise<Failover> {
+  const { primaryRegion, datacenters } = await cluster.status();
+  const nodes = datacenters.flatMap(({ node }) => node ?? []);
+  if (primaryRegion === request.to && !needsRepair(nodes, request)) {
+    const remedy = lostMajorityAdvice(nodes, clusterFlag) ?? "kvorum status shows the other regions";
+    throw new KvorumError("invalid_argument", `${request.to} is already the primary region`, { remedy });
+  }
+  try {
+    return await cluster.failOver(request, run);
+  } catch (error) {
+    const { code, message } = KvorumError.from(error);
+    const remedy = code === "epoch_refused" ? lostMajorityAdvice(nodes, clusterFlag) : null;
+    throw remedy === null ? error : new KvorumError(code, message, { remedy, cause: error });
+  }
+}
+
+/** Whether a failover to the primary region itself has something to do. */
+function needsRepair(nodes: readonly ClusterNodeStatus[], { force = false }: FailoverRequest): boolean {
+  const leader = findLeader(nodes);
+  return force
+    ? nodes.length > 0 && (leader === undefined || findUnfinishedFailover(nodes) !== null)
+    : leader !== undefined && findMissingVoters(leader, nodes).length > 0;
+}

@@ -1,0 +1,27 @@
+// The cluster state that advice is based on: running nodes, the leader, and partitioned links.
+import { shellWord } from "@kvorum/base";
+import type { LinkChange, Topology } from "@kvorum/wan";
+import type { ClusterStatus } from "../cluster.ts";
+
+export interface Situation {
+  readonly topology: Topology;
+  readonly status: ClusterStatus;
+  /** Active link faults. */
+  readonly changes: readonly LinkChange[];
+  /** Without three regions and region leases, the operator must assert that the primary region is down. */
+  readonly needsPrimaryDown: boolean;
+  /** The command that starts the whole cluster; null if there is no single one. */
+  readonly startCommand: string | null;
+  /** The nodes are managed externally, so an unresponsive one may be running. */
+  readonly isOnHosts?: boolean;
+  /** Suffix that points a command at this cluster: "" or ` --cluster DIR`. */
+  readonly clusterFlag: string;
+}
+
+/** The suffix that points a command at the same cluster. */
+export function clusterFlagOf(named: string | undefined): string {
+  if (named === undefined) {
+    return "";
+  }
+  return ` --cluster ${shellWord(named)}`;
+}

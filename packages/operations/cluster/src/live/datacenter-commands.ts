@@ -1,0 +1,50 @@
+// Adds a datacenter to a live cluster, or removes one. kvorum starts and stops a local process itself; on other hosts the operator does.
+import { KvorumError, parseRegion } from "@kvorum/base";
+import type { Run } from "../cluster.ts";
+import { type Admission, admitDatacenter, type MemberRemoval, removeMember } from "../commands/change-members.ts";
+import type { ClusterRecord } from "./cluster-record.ts";
+import { LiveMemberOperator } from "./live-member-operator.ts";
+import { addProcess, discardProcess } from "./processes/change-datacenters.ts";
+
+/** @throws KvorumError invalid_argument — the request does not match the cluster's record; or as admitDatacenter does */
+export async function addDatacenter(
+  record: ClusterRecord,
+  { region, ...admission }: Admission & { readonly region: string | undefined },
+  run: Run,
+): Promise<{ readonly isVoter: boolean }> {
+  const { datacenter, asVoter } = admission;
+  const node = record.datacenters.find((known) => known.datacenter === datacenter);
+  if (record.site.kind === "hosts") {
+    if (node === undefined || (region !== undefined && region !== node.region)) {
+      throw new KvorumError(
+        "invalid_argument",
+        `the cluster file has no ${datacenter}${region === undefined ? "" : ` in ${region}`}`,
+        { remedy: "add it there and to the topology, start it on its host, and run this command again" },
+      );
+    }
+  } else if (node === undefined) {
+    if (region === undefined) {
+      throw new KvorumError("invalid_argument", `${datacenter} is a new datacenter: specify its region with --region`);
+    }
+    await addProcess(record, { ...admission, region: parseRegion(region) }, run);
+    return { isVoter: asVoter };
+  } else if (!asVoter || region !== undefined) {
+    throw new KvorumError(
+      "invalid_argument",
+      `${datacenter} is already in the cluster; to promote it to voter: kvorum datacenter add ${datacenter} --voter`,
+    );
+  }
+  using operator = new LiveMemberOperator(record);
+  return await admitDatacenter(operator, admission, run);
+}
+
+/** @throws KvorumError as removeMember does */
+export async function removeDatacenter(
+  record: ClusterRecord,
+  removal: Omit<MemberRemoval, "onRemoved">,
+  run: Run,
+): Promise<void> {
+  using operator = new LiveMemberOperator(record);
+  const onRemoved = (): Promise<void> => discardProcess(record, removal.datacenter, run);
+  await removeMember(operator, record.site.kind === "hosts" ? removal : { ...removal, onRemoved }, run);
+}

@@ -1,0 +1,29 @@
+// Reads the state of a live cluster that advice is based on.
+import type { ClusterStatus } from "../cluster.ts";
+import { needsPrimaryDown } from "../diagnosis/lost-regions.ts";
+import { clusterFlagOf, type Situation } from "../diagnosis/situation.ts";
+import { linksFromStatus } from "../operator/reported-faults.ts";
+import { readWanSettings } from "./active-faults.ts";
+import type { ClusterRecord } from "./cluster-record.ts";
+import { readClusterStatus } from "./cluster-status.ts";
+
+/** @param named the value of --cluster */
+export async function readSituation(known: ClusterRecord, named: string | undefined): Promise<Situation> {
+  const record = known.site.reread(known); // membership may have changed
+  return situationOf(record, await readClusterStatus(record), named);
+}
+
+export function situationOf(record: ClusterRecord, status: ClusterStatus, named: string | undefined): Situation {
+  const { topology, settings } = record;
+  const isOnHosts = record.site.kind === "hosts";
+  const nodes = status.datacenters.flatMap(({ node }) => node ?? []);
+  return {
+    topology,
+    status,
+    isOnHosts,
+    changes: (isOnHosts ? linksFromStatus(status) : readWanSettings(record)).active,
+    needsPrimaryDown: settings.regionLeaseMs === 0 || needsPrimaryDown(nodes, topology.regions.length),
+    startCommand: record.site.kind === "containers" ? "docker compose up -d --wait" : null,
+    clusterFlag: clusterFlagOf(named),
+  };
+}
