@@ -102,8 +102,8 @@ test("removal: a former primary region that returns stops serving for good, keep
   }
 
   cluster.heal();
-  for (const member of membersIn({ "us-east4": US })) {
-    await cluster.control(EU, { kind: "add_member", ...member });
+  for (const id of US) {
+    await cluster.sim.datacenter(EU).learnAddress(cluster.sim.datacenter(id));
   }
   await cluster.control(EU, { kind: "change_configuration", voters: [EU], learners: US });
   for (const id of US) {

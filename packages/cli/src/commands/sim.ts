@@ -37,6 +37,12 @@ export function createSimCommand(context: CliContext): Command {
       ),
     )
     .option("--topology <name>", "a preset or a YAML file (default: random per seed)")
+    .addOption(
+      new Option(
+        "--operator",
+        "draw sequences of an operator's commands and host events, in place of workloads and faults",
+      ).conflicts(["minutes", "topology", "history", "shard", "merge", "replay"]),
+    )
     .option("--history <file>", "write the history of client operations, one JSON line per event")
     .option(
       "--shrink",
@@ -55,6 +61,7 @@ export function createSimCommand(context: CliContext): Command {
       "kvorum sim --seeds 1..200 --jobs 4",
       "kvorum sim --seeds 1..200 --shard 0/4 --json",
       "kvorum sim --seed 7 --topology deploy",
+      "kvorum sim --operator --seeds 1..200",
     )
     .addHelpText(
       "after",

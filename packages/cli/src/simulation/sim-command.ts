@@ -5,17 +5,21 @@ import { createReadStream, existsSync, mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { KvorumError, shellWord } from "@kvorum/base";
+import { counted, KvorumError, shellWord } from "@kvorum/base";
 import { loadTopology } from "@kvorum/cluster";
 import { KVORUM_DIRECTORY, readTextFile, resolveOutputPath, writeOutputFile } from "@kvorum/runtime/files";
 import {
+  CORPUS_PROBES,
   decodeRegression,
+  describeStep,
   describeTopology,
   drawRunPlan,
   encodeHistory,
   encodeRegression,
+  type RunPlan,
   type RunResult,
   run,
+  SEQUENCE_PROBES,
   type ShrunkRun,
   shrinkRun,
 } from "@kvorum/simulator";
@@ -55,6 +59,7 @@ export interface SimOptions extends OutputOptions {
   readonly merge?: readonly string[] | true;
   readonly minutes?: number;
   readonly topology?: string;
+  readonly operator?: boolean;
   readonly history?: string;
   readonly shrink?: boolean;
   readonly replay?: string;
@@ -119,8 +124,8 @@ async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Si
   await writeOutputFile(file, encodeRegression(regression));
   const replay = `npx kvorum sim --replay ${shellWord(relative(context.directory, file))}`;
   const report = reportSeed(summarizeSeed({ result, wallMs }, replay), { paint: context.paint, commit: findCommit() });
-  const { faults, workloads, topology } = regression.plan;
-  const shrunk = `  shrunk in ${runs} runs to ${faults.length} faults, ${workloads.length} workloads; ${describeTopology(topology)}\n`;
+  const { topology } = regression.plan;
+  const shrunk = `  shrunk in ${runs} runs to ${describeSize(regression.plan)}; ${describeTopology(topology)}\n`;
   const more = isCutShort ? `  shrinking is incomplete; to continue: ${replay} --shrink\n` : "";
   return {
     document: { ...report.document, regression: file, shrinkRuns: runs, shrinkCutShort: isCutShort },
@@ -137,7 +142,7 @@ async function shrinkInTime(context: CliContext, failed: RunResult): Promise<Shr
   const shrunk = await shrinkRun(failed, {
     shouldContinue: async ({ plan, runs }) => {
       const timeShare = (performance.now() - startAtMs) / SHRINK_MS_MAX;
-      const left = `${plan.faults.length} faults, ${plan.workloads.length} workloads left`;
+      const left = `${describeSize(plan)} left`;
       progress.show(context.stderr.isTty ? `${runs} runs: ${left}` : left, Math.min(timeShare, 1));
       // Runs await only promises: yield to the event loop so that signals are handled.
       await setImmediate();
@@ -146,6 +151,12 @@ async function shrinkInTime(context: CliContext, failed: RunResult): Promise<Shr
   });
   progress.clear();
   return shrunk;
+}
+
+function describeSize({ faults, workloads, sequence }: RunPlan): string {
+  return sequence === undefined
+    ? `${faults.length} faults, ${workloads.length} workloads`
+    : `${counted(sequence.steps.length, "step")} (${sequence.steps.map(describeStep).join("; ")})`;
 }
 
 async function runRange(
@@ -165,7 +176,10 @@ async function runRange(
     signal,
   });
   if (shard === undefined) {
-    return reportCorpus(corpus, probesMissedBy(corpus), { paint, commit });
+    return reportCorpus(corpus, probesMissedBy(corpus, options.operator ? SEQUENCE_PROBES : CORPUS_PROBES), {
+      paint,
+      commit,
+    });
   }
   const firstTraceHash = (await run(drawRunPlan({ ...settings, seed: seeds.first }))).traceHash;
   const whole = { seeds, shards: shard.count, minutes, topology, commit, firstTraceHash };
@@ -184,15 +198,20 @@ async function mergeFiles(context: CliContext, files: readonly string[]): Promis
   return reportCorpus(corpus, probesMissedBy(corpus), { paint: context.paint, commit: whole.commit });
 }
 
-function planSettingsOf(context: CliContext, options: SimOptions): Pick<SeedTask, "safetyMs" | "topology"> {
+function planSettingsOf(
+  context: CliContext,
+  options: SimOptions,
+): Pick<SeedTask, "safetyMs" | "topology" | "isSequence"> {
   return {
+    isSequence: options.operator ?? false,
     safetyMs: (options.minutes ?? RUN_MINUTES_DEFAULT) * MS_PER_MINUTE,
     ...(options.topology === undefined ? {} : { topology: loadTopology(context.directory, options.topology) }),
   };
 }
 
-function replayCommand({ minutes, topology }: SimOptions, seed: number): string {
+function replayCommand({ minutes, topology, operator }: SimOptions, seed: number): string {
   const options = [
+    ...(operator ? [" --operator"] : []),
     ...(minutes === undefined ? [] : [` --minutes ${minutes}`]),
     ...(topology === undefined ? [] : [` --topology ${shellWord(topology)}`]),
   ];

@@ -14,6 +14,7 @@ export {
   type Run,
   type SlowDisks,
 } from "./cluster.ts";
+export { admitDatacenter, removeMember } from "./commands/change-members.ts";
 export { checkAndFailOver } from "./commands/fail-over.ts";
 export {
   CSV_DELIMITERS,
@@ -26,6 +27,7 @@ export {
 } from "./csv.ts";
 export { type Caller, clusterAdvice, downAdvice, obstacleError, withInjectedFaults } from "./diagnosis/advice.ts";
 export { seenHistories } from "./diagnosis/history-problems.ts";
+export { needsPrimaryDown } from "./diagnosis/lost-regions.ts";
 export { describeAdversary, mergeProblems, nodeProblems } from "./diagnosis/node-problems.ts";
 export { obstacleTo, regionsCutOff } from "./diagnosis/obstacle.ts";
 export { clusterFlagOf, type Situation } from "./diagnosis/situation.ts";
@@ -128,11 +130,13 @@ export {
   pollingGroups,
   summarizeStatus,
 } from "./operator/cluster-poller.ts";
+export { describeCluster } from "./operator/describe-cluster.ts";
 export { findNewest } from "./operator/find-newest.ts";
 export { forceFailover } from "./operator/forced-failover.ts";
 export { groupByHistory, isStoppedByHistory, ofOneHistory } from "./operator/histories.ts";
-export { memberStatusFrom, moveRegion } from "./operator/move-region.ts";
+export { memberStatusFrom, moveRegion, mustFindLeaderToMove } from "./operator/move-region.ts";
 export type { FailoverOperator, Operator } from "./operator/operator.ts";
+export { type MemberOperator, mustGetStatuses, type VoterLogs } from "./operator/operator.ts";
 export { reconcile } from "./operator/reconcile.ts";
 export { transferLeadershipTo } from "./operator/transfer-leadership.ts";
 export type { SampledRead, SamplingControls, ServedRequest, Shipment } from "./sampling-controls.ts";

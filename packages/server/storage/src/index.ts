@@ -11,7 +11,7 @@ export { RESTORING_DIRECTORY, refuseUnfinishedRestore } from "./directory/unfini
 export { FLUSH_DELAY_MS_MAX, MEMORY_MARGIN_BYTES, QUICK_FLUSH_MS_MAX } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-directories.ts";
 export { checkFlushDelay, FlushDelay } from "./log-file/flush-delay.ts";
-export { createMemoryDisk, type MemoryDisk, type MemoryDiskOptions } from "./memory/disk.ts";
+export { createMemoryDisk, type DiskImage, type MemoryDisk, type MemoryDiskOptions } from "./memory/disk.ts";
 export { type DiskContents, openFileLogStores, readFileLogStores, rotFileLog } from "./memory/file-log.ts";
 export { openMemoryStores } from "./memory/open-stores.ts";
 export { MemoryStateStore } from "./memory/state-store.ts";

@@ -25,6 +25,7 @@ export { messageBytes } from "./memory/message-bytes.ts";
 export { monotonicNowMs } from "./monotonic-clock.ts";
 export { OperationIntake } from "./operation-intake.ts";
 export { dataBytes, operationBytes, outcomeBytes } from "./peer-codec/content-bytes.ts";
+export { rowOf } from "./peer-codec/peer-messages.ts";
 export { isNote, messageOfNote, type TraceNote } from "./peer-codec/trace-note.ts";
 export { clockBehind, Gate, transportBehind } from "./virtual-time/gate.ts";
 export { VIRTUAL_WALL_START_AT_MS } from "./virtual-time/limits.ts";

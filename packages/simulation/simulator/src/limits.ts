@@ -79,17 +79,27 @@ export const RECOVERY = {
   primaryShare: 0.85,
   lateLinkShare: 0.85,
   bootstrapShare: 0.8,
-  /** The share of the learners that restart with outdated settings after a removal. */
-  restartShare: 0.3,
   /** The share of the runs in which the operator makes a mistake before the procedure. */
   mistakeShare: 0.6,
   /** Shares of the edited topologies: certainly on a voter; on every node, if the edit keeps the addresses. */
   voterShare: 0.6,
   everyNodeShare: 0.4,
-  /** The share of the nodes that drop the address of a removed member. */
-  forgetsAddressShare: 0.8,
 } as const;
 
 /** The error of a client's wall clock, in ms, which one client in `CLIENT_CLOCK_WRONG_SHARE` has. */
 export const CLIENT_CLOCK_ERROR_MS_MAX = 3_600_000;
 export const CLIENT_CLOCK_WRONG_SHARE = 0.3;
+
+/** A sequence of an operator's steps. Times in virtual ms. */
+export const SEQUENCE = {
+  writeIntervalMs: 500,
+  operationTimeoutMs: 1_000,
+  /** A node is reachable once it has run, with its links up, for this long: an idle leader's poll, and a few round trips. */
+  reachableAfterMs: 4_000,
+  /** An election, and the recovery of a voter, end within this time. */
+  recoveryMs: 12_000,
+  /** The operator interrupts a command that takes longer: more than a forced failover with its lease. */
+  commandMsMax: 30_000,
+  /** Runs of `doctor` during one repair. Each fixes one finding. */
+  repairRoundsMax: 14,
+} as const;

@@ -4,7 +4,7 @@
 import { assert, KvorumError, type Prng } from "@kvorum/base";
 import type { DiskSpace, Volume } from "../disk/volume.ts";
 import { MEMORY_BALLAST_BYTES, MEMORY_MARGIN_BYTES } from "../limits.ts";
-import { BranchFile } from "./branch-file.ts";
+import { BranchFile, type SavedBranch } from "./branch-file.ts";
 import { type LogDirectoryEvent, MemoryLogDirectory } from "./log-directory.ts";
 import { LogFile } from "./log-file.ts";
 import { StateFile, sizeBytesOf } from "./state-file.ts";
@@ -65,6 +65,14 @@ export interface DiskSession {
   end(): void;
 }
 
+/** The contents of a disk at one instant. It can be restored any number of times. */
+export interface DiskImage {
+  readonly log: LogFile;
+  readonly state: StateFile;
+  readonly branches: readonly SavedBranch[];
+  readonly history: Uint8Array | null;
+}
+
 export class MemoryDisk {
   readonly volume: MemoryVolume = new MemoryVolume(
     () => this.#log.sizeBytes + this.#logDirectory.sizeBytes + sizeBytesOf(this.#state.current),
@@ -120,6 +128,28 @@ export class MemoryDisk {
     this.#state = new StateFile();
     this.#branches = new BranchFile();
     this.history = null;
+  }
+
+  /** Takes a snapshot of what is flushed, as a hypervisor does. Precondition: the disk has the fast log. */
+  takeImage(): DiskImage {
+    assert(this.#logDirectory.sizeBytes === 0, "only a disk with the fast log can be copied");
+    return {
+      log: this.#log.copy(),
+      state: this.#state.copy(),
+      branches: [...this.#branches.saved.values()],
+      history: this.history,
+    };
+  }
+
+  /** Simulates a power failure, and replaces the contents with an image of this disk or of another. */
+  restoreImage({ log, state, branches, history }: DiskImage): void {
+    this.wipe();
+    this.#log = log.copy();
+    this.#state = state.copy();
+    this.history = history;
+    for (const branch of branches) {
+      this.#branches.beginSave(branch)();
+    }
   }
 
   /** Begins a process's use of the disk; only one at a time. */

@@ -75,6 +75,14 @@ export class LogFile {
     this.#dropping = undefined;
   }
 
+  /** A copy of what is flushed. */
+  copy(): LogFile {
+    const copy = new LogFile();
+    copy.#base = this.#base;
+    copy.#take({ entries: this.#entries, hardState: this.#hardState, lineage: this.#lineage });
+    return copy;
+  }
+
   /** Keeps none or all of an unflushed append, and of a drop. */
   crash(random: Prng): void {
     if (this.#dropping !== undefined) {

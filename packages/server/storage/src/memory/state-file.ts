@@ -70,6 +70,13 @@ export class StateFile {
     return () => this.#install(image);
   }
 
+  /** A copy of what is flushed. */
+  copy(): StateFile {
+    const copy = new StateFile();
+    copy.#install(this.#isOpen ? (this.#checkpoint ?? EMPTY_IMAGE) : this.#current);
+    return copy;
+  }
+
   /** @param takesInstall whether an in-flight install survives the crash */
   crash(takesInstall: () => boolean): void {
     if (this.#installing !== undefined && takesInstall()) {

@@ -25,7 +25,7 @@ import type {
   ReplicaStatus,
 } from "@kvorum/replica";
 import { DRAIN_MS_MAX, HistoryGate } from "@kvorum/replica";
-import { checkFlushDelay, type DiskContents, type MemoryDisk, type Stores } from "@kvorum/storage";
+import { checkFlushDelay, type DiskContents, type DiskImage, type MemoryDisk, type Stores } from "@kvorum/storage";
 import { clockBehind, Gate } from "@kvorum/transport";
 import type { ClusterListener } from "./cluster-listener.ts";
 import { type ClusterTime, settlingClock } from "./cluster-time.ts";
@@ -55,7 +55,16 @@ export interface SimStatus extends ReplicaStatus {
   readonly sentMessages: readonly SentMessages[];
 }
 
+/** What an operator can edit in a node's settings. */
+export interface NodeSettings
+  extends Pick<Placement, "datacenter" | "members" | "configuration">,
+    Pick<ReplicaSettings, "mayBootstrap" | "regionLeaseMs"> {
+  /** The host of each datacenter that is not on the host of its own name. */
+  readonly hosts: ReadonlyMap<DatacenterId, DatacenterId>;
+}
+
 export class SimDatacenter {
+  /** The address of the host: its place in the topology. It is also the node's name, unless the settings give another. */
   readonly id: DatacenterId;
   readonly region: Region;
   readonly clock: DatacenterClock;
@@ -64,8 +73,10 @@ export class SimDatacenter {
   #options: SimDatacenterOptions;
   readonly #disk: SimDisk;
   #process: SimProcess | null = null;
-  /** The datacenters whose addresses the process has. */
-  #addresses = new Set<DatacenterId>();
+  /** The hosts that the settings give for datacenters. Any other datacenter is on the host of its own name. */
+  #configuredHosts: ReadonlyMap<DatacenterId, DatacenterId> = new Map();
+  /** The host at which the process calls each of its peers. */
+  #addresses = new Map<DatacenterId, DatacenterId>();
   #starts = 0;
   #startedAtMs = 0;
   #flushDelayMs = 0;
@@ -91,6 +102,20 @@ export class SimDatacenter {
       this.#hasWriteFailed ||= this.#failsWrites;
       return this.#failsWrites;
     });
+  }
+
+  /** The datacenter that the settings name. */
+  get name(): DatacenterId {
+    return this.#options.placement.datacenter;
+  }
+
+  /** The host at which the process calls each datacenter. */
+  get addresses(): ReadonlyMap<DatacenterId, DatacenterId> {
+    return this.#addresses;
+  }
+
+  get settings(): ReplicaSettings {
+    return this.#options.settings;
   }
 
   get process(): SimProcess | null {
@@ -199,10 +224,13 @@ export class SimDatacenter {
 
   /** @throws KvorumError unreachable — this node is not serving; or the replica's error */
   control(request: ControlRequest): Promise<ControlResult> {
-    if (request.kind === "add_member") {
-      this.#addresses.add(request.datacenter);
-    }
     return this.#ask((replica) => replica.control(request));
+  }
+
+  /** What `kvorum datacenter add` asks of every node. It lasts until the next start. @throws KvorumError unreachable */
+  async learnAddress({ id, name, region }: SimDatacenter): Promise<void> {
+    this.#addresses.set(name, id);
+    await this.control({ kind: "add_member", datacenter: name, region });
   }
 
   /** What `kvorum datacenter remove` asks of the remaining nodes. It lasts until the next start. */
@@ -274,6 +302,17 @@ export class SimDatacenter {
     await Promise.all([killed, this.#disk.wipe()]);
   }
 
+  /** A snapshot of the disk, whether or not a process runs. */
+  copyDisk(): DiskImage {
+    return this.#memory.takeImage();
+  }
+
+  /** Kills the process, and replaces the disk with a snapshot of this host or of another. */
+  async restoreDisk(image: DiskImage): Promise<void> {
+    await this.kill();
+    this.#memory.restoreImage(image);
+  }
+
   /** As SIGSTOP: timers and messages wait. */
   pause(): void {
     this.#process?.pause();
@@ -284,15 +323,20 @@ export class SimDatacenter {
   }
 
   /** Changes the node's settings, from its next start on. */
-  configure({
-    mayBootstrap,
-    ...topology
-  }: Pick<Placement, "members" | "configuration"> & { readonly mayBootstrap: boolean }): void {
+  configure(edit: Partial<NodeSettings>): void {
     const { placement, settings } = this.#options;
+    const {
+      datacenter,
+      members,
+      configuration,
+      mayBootstrap = true,
+      regionLeaseMs,
+    } = { ...placement, ...settings, ...edit };
+    this.#configuredHosts = edit.hosts ?? this.#configuredHosts;
     this.#options = {
       ...this.#options,
-      placement: { ...placement, ...topology },
-      settings: { ...settings, mayBootstrap },
+      placement: { ...placement, datacenter, members, configuration },
+      settings: { ...settings, mayBootstrap, regionLeaseMs },
     };
   }
 
@@ -382,14 +426,16 @@ export class SimDatacenter {
     }
     this.#opening = null;
     const histories = new HistoryGate({
-      self: this.id,
+      self: this.name,
       members: placement.members.map(({ datacenter }) => datacenter),
       stores,
       clock,
       randomId: random.stream(`history/${this.#starts}`).integer(1, LOG_INDEX_MAX),
     });
-    this.#addresses = new Set(placement.members.map(({ datacenter }) => datacenter));
-    const transport = network.attach(this.id, histories, (peer) => this.#addresses.has(peer));
+    this.#addresses = new Map(
+      placement.members.map(({ datacenter }) => [datacenter, this.#configuredHosts.get(datacenter) ?? datacenter]),
+    );
+    const transport = network.attach(this.id, { name: this.name, histories, addresses: this.#addresses });
     this.#process = new SimProcess({
       histories,
       placement,

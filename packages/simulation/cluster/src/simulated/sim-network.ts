@@ -6,12 +6,13 @@ import {
   createPrng,
   type DatacenterId,
   type InstantMs,
+  mustExist,
   type Prng,
   type Region,
 } from "@kvorum/base";
 import { flowKindOf } from "@kvorum/measurements";
-import type { Clock, History, HistoryGate, MessagePart, PeerMessage, PeerTransport } from "@kvorum/replica";
-import { MemoryNetwork, messageBytes } from "@kvorum/transport";
+import type { Clock, History, HistoryGate, MessagePart, PeerLane, PeerMessage, PeerTransport } from "@kvorum/replica";
+import { MemoryNetwork, messageBytes, rowOf } from "@kvorum/transport";
 import {
   type LinkChange,
   type LinkCounters,
@@ -59,6 +60,14 @@ export interface ClientMessage {
   readonly clientMs?: number | undefined;
 }
 
+/** A process, as the network knows it. */
+interface AttachedProcess {
+  readonly name: DatacenterId;
+  readonly histories: HistoryGate;
+  /** The host of each peer. As in production, the process exchanges messages only with nodes that have one of these names. */
+  readonly addresses: ReadonlyMap<DatacenterId, DatacenterId>;
+}
+
 type Receiver = (from: DatacenterId, history: History | null, message: PeerMessage | MessagePart) => void;
 
 export class SimNetwork {
@@ -71,8 +80,8 @@ export class SimNetwork {
   readonly #regionOf: ReadonlyMap<string, Region>;
   readonly #disconnected = new Set<string>();
   readonly #shippingPaused = new Set<Region>();
-  /** The history gate of each datacenter's latest process. */
-  readonly #gates = new Map<DatacenterId, HistoryGate>();
+  /** The latest process of each host. */
+  readonly #processes = new Map<DatacenterId, AttachedProcess>();
   /** The sender's history when it sent a message: by the time of delivery, it may have lost its disk. */
   readonly #sentIn = new WeakMap<object, History | null>();
   readonly #receivers = new Map<DatacenterId, Receiver>();
@@ -102,37 +111,52 @@ export class SimNetwork {
     });
   }
 
-  /** A process of this datacenter starts. @param hasAddress as in production, it exchanges messages only with those datacenters */
-  attach(datacenter: DatacenterId, histories: HistoryGate, hasAddress: (peer: DatacenterId) => boolean): PeerTransport {
-    this.#gates.set(datacenter, histories);
+  /** A process starts on this host. */
+  attach(host: DatacenterId, process: AttachedProcess): PeerTransport {
+    this.#processes.set(host, process);
+    const { name, histories, addresses } = process;
     const { clock, traffic, listener } = this.#options;
-    const transport = this.#peers.attach(datacenter);
+    const transport = this.#peers.attach(host);
+    // A response returns to the host that last called under a name, whatever address this process has for that name.
+    const callers: Record<PeerLane, Map<DatacenterId, DatacenterId>> = {
+      raft: new Map(),
+      ship: new Map(),
+      forward: new Map(),
+    };
     return {
       send: (to, message) => {
-        listener.sent?.(datacenter, to, message);
+        listener.sent?.(host, to, message);
+        const { lane, isAnswer } = rowOf(message);
+        const target = (isAnswer ? callers[lane] : addresses).get(to);
         // The production transport has no connection to its own node either.
-        if (to !== datacenter && hasAddress(to) && !this.#isHeldBack(datacenter, to, message)) {
+        if (to !== name && target !== undefined && addresses.has(to) && !this.#isHeldBack(host, target, message)) {
           this.#sentIn.set(message, histories.own);
-          transport.send(to, message);
+          transport.send(target, message);
         }
       },
       onMessage: (handler) => {
         const receive: Receiver = (from, history, message) => {
-          if (!hasAddress(from)) {
-            this.#refuse({ from, to: datacenter }, history);
-          } else if (histories.admits(from, history, message)) {
-            handler(from, message);
+          const sender = this.#processes.get(from)?.name ?? from;
+          if (!addresses.has(sender)) {
+            this.#refuse({ from, to: host }, history);
+            return;
+          }
+          if (message.kind !== "part" && !rowOf(message).isAnswer) {
+            callers[rowOf(message).lane].set(sender, from);
+          }
+          if (histories.admits(sender, history, message)) {
+            handler(sender, message);
           }
         };
-        this.#receivers.set(datacenter, receive);
+        this.#receivers.set(host, receive);
         transport.onMessage((from, message) => {
-          listener.received?.(from, datacenter, message);
+          listener.received?.(from, host, message);
           if (message.kind !== "part") {
-            traffic?.arrived({ kind: flowKindOf(message), from, to: datacenter }, messageBytes(message), clock.now());
+            traffic?.arrived({ kind: flowKindOf(message), from, to: host }, messageBytes(message), clock.now());
           }
           receive(
             from,
-            (message.kind === "part" ? this.#gates.get(from)?.own : this.#sentIn.get(message)) ?? null,
+            (message.kind === "part" ? this.#processes.get(from)?.histories.own : this.#sentIn.get(message)) ?? null,
             message,
           );
         });
@@ -142,7 +166,7 @@ export class SimNetwork {
 
   /** Delivers a message at once to the datacenter of that name in another cluster, as a peer list with its address would. */
   sendInto(other: SimNetwork, { from, to }: Record<"from" | "to", DatacenterId>, message: PeerMessage): void {
-    other.#receivers.get(to)?.(from, this.#gates.get(from)?.own ?? null, message);
+    other.#receivers.get(to)?.(from, this.#processes.get(from)?.histories.own ?? null, message);
   }
 
   /** The process ends: messages in flight to it are lost. */
@@ -252,15 +276,18 @@ export class SimNetwork {
 
   /** Each end of a refused stream learns the other's history. The refusal takes no time here. */
   #refuse({ from, to }: Record<"from" | "to", DatacenterId>, callerHistory: History | null): void {
-    const refuser = this.#gates.get(to);
+    const [caller, refuser] = [this.#processes.get(from), mustExist(this.#processes.get(to), `the process at ${to}`)];
     if (callerHistory !== null) {
-      refuser?.meetUnconnected(from, callerHistory);
+      refuser.histories.meetUnconnected(caller?.name ?? from, callerHistory);
     }
-    const caller = this.#receivers.has(from) && !this.isPartitioned(from, to) ? this.#gates.get(from) : undefined;
-    if (refuser?.own && caller?.isOther(refuser.own)) {
-      caller.meetOther(to, refuser.own);
-    } else if (refuser?.own) {
-      caller?.meetUnconnected(to, refuser.own);
+    const { own } = refuser.histories;
+    if (own === null || caller === undefined || !this.#receivers.has(from) || this.isPartitioned(from, to)) {
+      return;
+    }
+    if (caller.histories.isOther(own)) {
+      caller.histories.meetOther(refuser.name, own);
+    } else {
+      caller.histories.meetUnconnected(refuser.name, own);
     }
   }
 

@@ -14,13 +14,13 @@ export function createOperator(
 ): FailoverOperator {
   const named = (datacenter: DatacenterId): SimDatacenter =>
     mustExist(
-      datacenters.find(({ id }) => id === datacenter),
+      datacenters.find(({ name }) => name === datacenter),
       `datacenter ${datacenter}`,
     );
   return {
     clock,
     wallNowMs,
-    members: datacenters.map(({ id, region }) => ({ datacenter: id, region })),
+    members: datacenters.map(({ name, region }) => ({ datacenter: name, region })),
     reachesAllRunning: true,
     statuses: async () => datacenters.flatMap(({ status }) => status ?? []),
     ask: (datacenter, request) => named(datacenter).control(request),

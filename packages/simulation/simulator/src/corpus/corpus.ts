@@ -52,6 +52,9 @@ export function addCorpus(sum: Corpus, next: Corpus): Corpus {
 }
 
 /** Required probes that were never hit; empty if there are too few seeds to tell. */
-export function probesMissedBy({ runs, probes }: Corpus): readonly string[] {
-  return runs < CORPUS_SEEDS_MIN ? [] : CORPUS_PROBES.filter((name) => probes[name] === 0);
+export function probesMissedBy(
+  { runs, probes }: Corpus,
+  required: readonly string[] = CORPUS_PROBES,
+): readonly string[] {
+  return runs < CORPUS_SEEDS_MIN ? [] : required.filter((name) => !probes[name]);
 }

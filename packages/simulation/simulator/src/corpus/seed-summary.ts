@@ -33,6 +33,7 @@ export interface SeedTask {
   readonly seed: number;
   readonly safetyMs: number;
   readonly topology?: Topology;
+  readonly isSequence?: boolean;
   readonly replay: string;
 }
 

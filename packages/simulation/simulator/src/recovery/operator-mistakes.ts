@@ -1,9 +1,8 @@
-// An operator's mistakes that the cluster must survive: a node restarts with an edited topology, a removed member returns, or one node
-// starts on a restored directory. The log decides who is in the cluster, so none of them may produce a second leader or a stale strong
+// An operator's mistakes that the cluster must survive: a node restarts with an edited topology, or one node
+// starts on a restored directory. The log decides who is in the cluster, so neither may produce a second leader or a stale strong
 // read, or lose an acknowledged write. Each ends with the repair that the runbook prescribes.
-import { KvorumError, mustExist, parseDatacenterId, VOTERS_MAX } from "@kvorum/base";
+import { KvorumError, parseDatacenterId, VOTERS_MAX } from "@kvorum/base";
 import { drawOne } from "@kvorum/cluster";
-import { parseVersionstampHex, partsOfVersionstamp } from "@kvorum/keyspace";
 import type { Member } from "@kvorum/raft";
 import type { Placement } from "@kvorum/replica";
 import { isAbandoned } from "@kvorum/scenario/workloads";
@@ -12,7 +11,7 @@ import type { SimDatacenter } from "@kvorum/sim-cluster";
 import { RECOVERY } from "../limits.ts";
 import { type RecoveryRun, ViolationError } from "./recovery-run.ts";
 import { backUp } from "./restore-procedures.ts";
-import { type AcknowledgedWrite, holds } from "./write-load.ts";
+import { holds } from "./write-load.ts";
 
 type TopologyFile = Pick<Placement, "members" | "configuration">;
 
@@ -106,50 +105,6 @@ export async function editTopology(run: RecoveryRun): Promise<void> {
   await run.checkWritesKept();
 }
 
-/**
- * A member, or the primary region after a forced failover, is removed while it is down. It boots again with its old data and settings,
- * and is finally added again. Precondition: the cluster can spare a node.
- */
-export async function returnRemovedMember(run: RecoveryRun): Promise<void> {
-  const isPrimary = run.learners.length > 0 && run.chance(0.5);
-  const removed = isPrimary ? run.voters : [drawOne(run.random, run.dispensable)];
-  const ids = removed.map(({ id }) => id);
-  run.probe(isPrimary ? "removed_primary" : "removed_member", ids.join());
-  await (isPrimary ? run.loseVoters() : Promise.all(removed.map((node) => node.kill())));
-  await run.untilHealthy(() => run.nodes.filter((node) => !removed.includes(node)));
-  await run.remove(ids);
-  // A node that the command did not reach keeps the addresses.
-  for (const node of run.nodes.filter(() => run.chance(RECOVERY.forgetsAddressShare))) {
-    for (const id of ids) {
-      node.forgetAddress(id);
-    }
-  }
-  await run.start(removed);
-  await run.until(`${ids.join(", ")} have learned of their removal`, () =>
-    removed.every(({ status }) => status?.removal),
-  );
-  const discarded = run.load.acknowledged.find(
-    (write) => isAbandoned(run.leader.lineage, write.versionstamp) && !removed.some((node) => keepsEntry(node, write)),
-  );
-  if (discarded !== undefined) {
-    throw new ViolationError(
-      "data-kept",
-      `only ${ids.join(", ")} had ${discarded.key}, and discarded it after their removal`,
-    );
-  }
-  const asked = drawOne(run.random, removed);
-  if (await useNode(run, asked)) {
-    throw new ViolationError("membership", `${asked.id} serves although it knows that it was removed`);
-  }
-  for (const node of run.nodes) {
-    for (const { id, region } of removed) {
-      await node.control({ kind: "add_member", datacenter: id, region });
-    }
-  }
-  await run.changeMembers(({ voters, learners }) => ({ voters, learners: [...learners, ...ids] }));
-  await run.checkWritesKept();
-}
-
 /** A backup is restored onto a single node of a running cluster. Precondition: the cluster can spare a node. */
 export async function restoreOneNode(run: RecoveryRun): Promise<void> {
   const restore = backUp(run);
@@ -172,9 +127,8 @@ export async function restoreOneNode(run: RecoveryRun): Promise<void> {
 
 /**
  * A new client that reaches only this node reads the latest write, and writes a key that the cluster must then keep.
- * @returns whether the node served either
  */
-async function useNode({ cluster, load, leader }: RecoveryRun, node: SimDatacenter): Promise<boolean> {
+async function useNode({ cluster, load, leader }: RecoveryRun, node: SimDatacenter): Promise<void> {
   const latest = load.acknowledged.findLast(({ versionstamp }) => !isAbandoned(leader.lineage, versionstamp));
   const submitter = cluster.connect({ region: node.region, name: "local", datacenters: [node.id] });
   const kv = new Kv({ submitter, consistency: "strong", timeoutMs: RECOVERY.operationTimeoutMs });
@@ -190,15 +144,6 @@ async function useNode({ cluster, load, leader }: RecoveryRun, node: SimDatacent
   if (write !== undefined) {
     load.acknowledged.push({ key, versionstamp: write.versionstamp, wasMissed: false });
   }
-  return read !== undefined || write !== undefined;
-}
-
-/** Whether the write is in the node's log, or in a branch that it has quarantined. */
-function keepsEntry(node: SimDatacenter, { versionstamp }: AcknowledgedWrite): boolean {
-  const { epoch, index } = partsOfVersionstamp(parseVersionstampHex(versionstamp));
-  const { log, branches } = mustExist(node.readDisk(), `the disk of ${node.id}`);
-  const lasts = [{ epoch: log.lineage.epoch, lastIndex: log.lastIndex }, ...branches.list()];
-  return lasts.some((last) => last.epoch === epoch && last.lastIndex >= index);
 }
 
 function ignoreRefusal(error: unknown): undefined {

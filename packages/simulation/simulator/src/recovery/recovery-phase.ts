@@ -1,15 +1,14 @@
 // The last phase of a run: the operator's procedures, under a load of their own. They follow the workloads' checks because several of
 // them end the guarantees that those checks assume.
 import { createPrng, times } from "@kvorum/base";
-import { drawOne, VOTERS_TO_LOSE_ONE_MIN } from "@kvorum/cluster";
+import { drawOne } from "@kvorum/cluster";
 import { membersOf } from "@kvorum/raft";
 import type { ReplicaSettings } from "@kvorum/replica";
 import type { FaultSchedule } from "../faults/fault-schedule.ts";
 import { RECOVERY } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
 import type { SimulatedWorld } from "../world/world.ts";
-import { removeDatacenter, replaceVoter } from "./member-procedures.ts";
-import { editTopology, restoreOneNode, returnRemovedMember } from "./operator-mistakes.ts";
+import { editTopology, restoreOneNode } from "./operator-mistakes.ts";
 import { RecoveryRun, ViolationError } from "./recovery-run.ts";
 import { restoreDrill, restoreInPlace } from "./restore-procedures.ts";
 import { wipeRegion } from "./wipe-region.ts";
@@ -26,19 +25,15 @@ interface Procedure {
 }
 
 const hasLearner = ({ learners }: RecoveryRun): boolean => learners.length > 0;
-const toleratesVoterLoss = ({ voters }: RecoveryRun): boolean => voters.length >= VOTERS_TO_LOSE_ONE_MIN;
 const canSpareNode = ({ dispensable }: RecoveryRun): boolean => dispensable.length > 0;
 
 /** One of these precedes the procedure in some runs. */
 const MISTAKES: readonly Procedure[] = [
   { name: "edited_topology", weight: 3, isPossible: () => true, perform: editTopology },
-  { name: "removed_member_returns", weight: 2, isPossible: canSpareNode, perform: returnRemovedMember },
   { name: "restored_node", weight: 1, isPossible: canSpareNode, perform: restoreOneNode },
 ];
 
 const PROCEDURES: readonly Procedure[] = [
-  { name: "remove_datacenter", weight: 1, isPossible: hasLearner, perform: removeDatacenter },
-  { name: "replace_voter", weight: 1, isPossible: toleratesVoterLoss, perform: replaceVoter },
   { name: "wipe_region", weight: 3, isPossible: hasLearner, perform: wipeRegion, mayFork: true },
   { name: "restore_drill", weight: 1, isPossible: hasLearner, perform: restoreDrill },
   { name: "restore", weight: 1, isPossible: () => true, perform: restoreInPlace, mayFork: true },

@@ -70,7 +70,7 @@ export class WriteLoad {
 }
 
 /** Whether a running node's state has the write. Reads the store, so that the answer does not depend on the replica. */
-export function holds({ process }: SimDatacenter, { key }: AcknowledgedWrite): boolean {
+export function holds({ process }: SimDatacenter, { key }: Pick<AcknowledgedWrite, "key">): boolean {
   const start = encodeKey([key]);
   const range = { start, end: successorOf(start), limit: 1, reverse: false };
   return process?.stores.state.read((reader) => readRanges(reader, [range])[0]?.length === 1) === true;

@@ -12,7 +12,6 @@ export const CORPUS_PROBES: readonly string[] = [
   "database_dropped",
   "disk_full_begun",
   "epoch_promised",
-  "failover_after_removal",
   "failover_interrupted",
   "fault_bandwidth",
   "fault_bit_rot",
@@ -30,9 +29,6 @@ export const CORPUS_PROBES: readonly string[] = [
   "fault_packet_loss",
   "fault_partition",
   "fault_pause",
-  "fault_remove_datacenter",
-  "fault_removed_member_returns",
-  "fault_replace_voter",
   "fault_restore_drill",
   "fault_restored_node",
   "fault_slow_disk",
@@ -77,8 +73,6 @@ export const CORPUS_PROBES: readonly string[] = [
   "read_session",
   "read_strong",
   "record_expired",
-  "removed_member",
-  "removed_primary",
   "restore_checked",
   "role_changed",
   "ship_refused",
@@ -96,3 +90,16 @@ export const CORPUS_PROBES: readonly string[] = [
 
 /** A smaller range is not treated as a corpus, since it may miss a rare situation. */
 export const CORPUS_SEEDS_MIN = 100;
+
+/** What a corpus of operator sequences must cover, so that its checks cannot pass by examining nothing. */
+export const SEQUENCE_PROBES: readonly string[] = [
+  "add_done",
+  "command_checked",
+  "doctor_checked",
+  "failover_done",
+  "fault_clone",
+  "fault_roll_back",
+  "force_primary_down_done",
+  "remedy_start",
+  "remove_done",
+];

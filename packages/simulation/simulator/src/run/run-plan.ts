@@ -10,6 +10,7 @@ import { createTopology, datacentersOf, findPreset, PRESET_NAMES, type Topology 
 import { drawFaults } from "../faults/fault-plan.ts";
 import type { TimedFault } from "../faults/timed-fault.ts";
 import { DATACENTERS_MAX, REGIONS_MAX } from "../limits.ts";
+import { drawSequence, type Sequence } from "../sequences/sequence-plan.ts";
 import { drawWorkloads } from "../workloads/workload-plan.ts";
 import type { LoadPlan } from "../workloads/workload-runner.ts";
 
@@ -39,6 +40,8 @@ export interface RunPlan extends LoadPlan {
   readonly adversaryBoundMs?: number;
   /** Ordered by start time. */
   readonly faults: readonly TimedFault[];
+  /** An operator's steps, which take the place of workloads and faults. */
+  readonly sequence?: Sequence | undefined;
 }
 
 export interface DrawOptions {
@@ -46,6 +49,8 @@ export interface DrawOptions {
   readonly safetyMs: number;
   /** Drawn as well unless given. */
   readonly topology?: Topology;
+  /** Draws an operator's sequence, with a topology and a length of its own. */
+  readonly isSequence?: boolean;
 }
 
 /** The clock drift bound that replicas with lease reads assume; the simulated clocks respect it. */
@@ -61,8 +66,19 @@ const MONOTONIC_OFFSET_MS_MAX = 10_000_000;
 /** A bad quartz is off by 0.01 %, a virtual machine's clock under load by ten times that. */
 const DRIFT_SHARE_MAX = 0.001;
 
-export function drawRunPlan({ seed, safetyMs, topology: given }: DrawOptions): RunPlan {
+export function drawRunPlan({ seed, safetyMs, topology: given, isSequence = false }: DrawOptions): RunPlan {
   const random = createPrng(seed, "plan");
+  if (isSequence) {
+    return {
+      seed,
+      safetyMs,
+      clocks: {},
+      workloads: [],
+      faults: [],
+      settings: drawSettings(random.stream("settings")),
+      ...drawSequence(random.stream("sequence")),
+    };
+  }
   const topology = given ?? drawTopology(random.stream("topology"));
   return {
     seed,

@@ -29,6 +29,8 @@ import { findForcedFailovers } from "../faults/forced-failovers.ts";
 import { CATCH_UP, INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
 import { runRecoveryPhase } from "../recovery/recovery-phase.ts";
 import { PROGRESS_CHECKER } from "../recovery/recovery-run.ts";
+import type { Sequence } from "../sequences/sequence-plan.ts";
+import { REPAIR_CHECKER, SequenceRun } from "../sequences/sequence-run.ts";
 import type { TraceEvent } from "../trace/trace.ts";
 import type { Violation } from "../trace/violation.ts";
 import { WorkloadRunner } from "../workloads/workload-runner.ts";
@@ -66,8 +68,30 @@ export interface RunResult {
 
 /** Runs the plan. Equal plans give equal results. */
 export async function run(plan: RunPlan): Promise<RunResult> {
-  const running = new Run(plan);
-  return running.run();
+  return await (plan.sequence === undefined ? new Run(plan).run() : runSequence(plan, plan.sequence));
+}
+
+async function runSequence(plan: RunPlan, sequence: Sequence): Promise<RunResult> {
+  const running = new SequenceRun({ ...plan, sequence });
+  await running.run();
+  const { violations, trace, probes, service } = running;
+  const { timeline } = running.time.clock;
+  const outcomes: Readonly<Record<string, RunOutcome>> = { none: "ok", crash: "crashed", [REPAIR_CHECKER]: "stuck" };
+  const outcome = outcomes[violations[0]?.judge ?? "none"] ?? "wrong";
+  return {
+    plan,
+    outcome,
+    violations,
+    phase: outcome === "stuck" ? "progress" : "safety",
+    traceHash: trace.hash,
+    virtualMs: timeline.nowMs,
+    events: timeline.eventsRun,
+    operations: service.operations,
+    faults: sequence.steps.length,
+    probes: probes.hits,
+    lastEvents: trace.last,
+    history: [],
+  };
 }
 
 class Run {

@@ -6,6 +6,7 @@ import { z } from "zod";
 import { timedFaultSchema } from "../faults/timed-fault.ts";
 import { FAULTS_MAX, RUN_MINUTES_MAX } from "../limits.ts";
 import type { RunPlan } from "../run/run-plan.ts";
+import { sequenceSchema } from "../sequences/sequence-plan.ts";
 import { upgradeWorkloads, workloadFields } from "../workloads/replay-workloads.ts";
 
 export interface Regression {
@@ -42,6 +43,7 @@ const regressionSchema = z.strictObject({
       snapshotChunkBytes: z.int().min(1),
     }),
     ...workloadFields,
+    sequence: sequenceSchema.optional(),
     faults: z.array(timedFaultSchema).max(FAULTS_MAX),
   }),
 });
@@ -54,7 +56,7 @@ export function encodeRegression(regression: Regression): string {
 export function decodeRegression(text: string, fileName: string): Regression {
   try {
     const { plan, ...failure } = regressionSchema.parse(JSON.parse(text));
-    return { ...failure, plan: upgradeWorkloads(plan) };
+    return { ...failure, plan: plan.sequence === undefined ? upgradeWorkloads(plan) : plan };
   } catch (cause) {
     const message = cause instanceof Error ? cause.message : String(cause);
     throw new KvorumError("invalid_config", `${fileName}: ${message}`, { cause });

@@ -49,6 +49,13 @@ class Shrinker {
   }
 
   async shrink(): Promise<void> {
+    const { sequence } = this.plan;
+    if (sequence !== undefined) {
+      await minimalList(sequence.steps, (steps) =>
+        this.#takeIfFailing({ ...this.plan, sequence: { ...sequence, steps } }),
+      );
+      return;
+    }
     let before: RunPlan;
     do {
       before = this.plan;

@@ -1,0 +1,140 @@
+// A sequence of an operator's commands and of host events, as data. Every subsequence is valid too, so that failures can be shrunk.
+//
+// A datacenter's name starts with the letter of its region: a1 to a4 are in the first primary region.
+import { type DatacenterId, mustExist, type Prng, parseDatacenterId, parseRegion, type Region } from "@kvorum/base";
+import { drawOne } from "@kvorum/cluster";
+import { createTopology, type Topology } from "@kvorum/wan";
+import { z } from "zod";
+import { FAULTS_MAX, LIVENESS_MS_MAX } from "../limits.ts";
+
+const HOST_EVENTS = [
+  "stop",
+  "kill",
+  "start",
+  "wipe",
+  "copy-disk",
+  "roll-back",
+  "clone",
+  "boot-old-host",
+  "lease-off",
+  "partition",
+  "isolate",
+  "heal",
+] as const;
+const COMMANDS = ["add", "rebuild", "promote", "remove", "failover", "force", "force-primary-down"] as const;
+
+const stepSchema = z.strictObject({
+  kind: z.enum([...HOST_EVENTS, ...COMMANDS]),
+  /** A `datacenter` command runs once for each, in parallel. A failover goes to their region. */
+  datacenters: z
+    .array(
+      z
+        .string()
+        .regex(/^[abc]\d$/)
+        .transform(parseDatacenterId),
+    )
+    .min(1)
+    .readonly(),
+  /** Whether the operator waits for a command, leaves it running, or interrupts it after `pauseMs`. */
+  ending: z.enum(["awaited", "overlapping", "interrupted"]),
+  /** Until the next step. */
+  pauseMs: z.number().min(0).max(LIVENESS_MS_MAX),
+});
+
+export const sequenceSchema = z.strictObject({
+  steps: z.array(stepSchema).max(FAULTS_MAX).readonly(),
+  /** The clients write only once after each step, so that the cluster is mostly idle. */
+  isIdle: z.boolean(),
+  /** During the repair, the operator takes stopped hosts for lost as long as `doctor` offers anything else. */
+  startsHostsLast: z.boolean(),
+});
+
+export type Step = Readonly<z.output<typeof stepSchema>>;
+export type Sequence = Readonly<z.output<typeof sequenceSchema>>;
+export type HostEvent = (typeof HOST_EVENTS)[number];
+export type CommandKind = (typeof COMMANDS)[number];
+
+const REGIONS: Readonly<Record<string, string>> = { a: "us-east4", b: "us-west1", c: "europe-west4" };
+/** From within one round trip to longer than the region lease. */
+const PAUSES_MS = [0, 40, 400, 2_000, 7_000, 7_000, 7_000, 13_000];
+/** The steps that need an earlier step on the same datacenters to have an effect. */
+const PRECEDED_BY: Partial<Record<Step["kind"], readonly Step["kind"][]>> = {
+  start: ["stop", "kill"],
+  "roll-back": ["copy-disk"],
+  "boot-old-host": ["rebuild", "remove"],
+  heal: ["partition", "isolate"],
+  promote: ["add", "remove"],
+};
+
+export function isCommand(kind: Step["kind"]): kind is CommandKind {
+  return COMMANDS.some((command) => command === kind);
+}
+
+export function regionOfName(datacenter: string): Region {
+  return parseRegion(mustExist(REGIONS[datacenter.charAt(0)], `the region of ${datacenter}`));
+}
+
+/** The region of the first name is the primary one. */
+export function topologyOfNames(names: readonly string[]): Topology {
+  const regions = [...Map.groupBy(names, regionOfName)].map(([region, datacenters]) => ({ region, datacenters }));
+  return createTopology({ name: "random", primaryRegion: regions[0]?.region, regions }, { source: "drawn topology" });
+}
+
+export function describeStep({ kind, datacenters, ending }: Step): string {
+  return `${kind} ${datacenters.join(",")}${ending === "awaited" ? "" : ` (${ending})`}`;
+}
+
+/** One to three regions of one or three datacenters each, and 4 to 10 steps. */
+export function drawSequence(random: Prng): { readonly topology: Topology; readonly sequence: Sequence } {
+  const letters = Object.keys(REGIONS);
+  const regions = letters
+    .slice(0, drawOne(random, [1, 2, 2, 3, 3]))
+    .map((letter) => namesIn(letter, drawOne(random, letter === "a" ? [1, 3] : [1, 1, 3])));
+  const newcomers = letters.map((letter, i) =>
+    namesIn(letter, 4)
+      .slice(regions[i]?.length ?? 0)
+      .slice(0, 3),
+  );
+  // Each seed leaves out some kinds, so that the others combine more often.
+  const kinds = [...HOST_EVENTS, ...COMMANDS].filter(
+    (kind) => kind === "kill" || kind in PRECEDED_BY || random.float() < 0.6,
+  );
+  const steps: Step[] = [];
+  for (const length = random.integer(4, 10); steps.length < length; ) {
+    const earlier = (kind: Step["kind"]): readonly Step[] =>
+      steps.filter((step) => PRECEDED_BY[kind]?.includes(step.kind));
+    const followUps = kinds.filter((kind) => earlier(kind).length > steps.filter((step) => step.kind === kind).length);
+    const kind = drawOne(random, [
+      ...kinds.filter((it) => !(it in PRECEDED_BY)),
+      ...followUps,
+      ...followUps,
+      ...followUps,
+    ]);
+    const groups = [...regions, ...steps.filter((step) => step.kind === "add").map((step) => step.datacenters)];
+    const isFailover = kind === "failover" || kind.startsWith("force");
+    const likely = isFailover ? regions.slice(1) : regions.slice(0, 1);
+    const group =
+      kind in PRECEDED_BY
+        ? drawOne(random, earlier(kind)).datacenters
+        : drawOne(random, kind === "add" ? newcomers : [...groups, ...likely]);
+    const [first, share] = [drawOne(random, group), drawOne(random, isFailover ? [0] : [0, 0.5, 1])];
+    const ending = isCommand(kind)
+      ? drawOne(random, ["awaited", "awaited", "awaited", "overlapping", "interrupted"] as const)
+      : "awaited";
+    const datacenters = group.filter((name) => name === first || random.float() < share);
+    steps.push({
+      kind,
+      datacenters,
+      ending,
+      pauseMs: ending === "awaited" ? drawOne(random, PAUSES_MS) : Math.round(2_000 * random.float() ** 3),
+    });
+  }
+  return {
+    topology: topologyOfNames(regions.flat()),
+    sequence: { steps, isIdle: random.float() < 0.25, startsHostsLast: random.float() < 0.5 },
+  };
+}
+
+function namesIn(letter: string, count: number): readonly DatacenterId[] {
+  return Array.from({ length: count }, (_, i) => parseDatacenterId(`${letter}${i + 1}`));
+}

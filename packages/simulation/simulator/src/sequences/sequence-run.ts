@@ -1,0 +1,330 @@
+// One run of a sequence: the real commands and host events in their drawn order, and then a repair by the remedies of `kvorum doctor`.
+// It checks the four properties of docs/reference/consistency.md, "An operator's mistakes".
+import { assert, type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
+import { admitDatacenter, checkAndFailOver, removeMember } from "@kvorum/cluster";
+import type { Finding } from "@kvorum/cluster/doctor";
+import { type ReplicaSettings, type ReplicaStatus, SILENT_OBSERVER } from "@kvorum/replica";
+import { VirtualTime } from "@kvorum/sim-cluster";
+import type { Topology } from "@kvorum/wan";
+import { SEQUENCE } from "../limits.ts";
+import { Probes } from "../trace/probes.ts";
+import { Trace } from "../trace/trace.ts";
+import type { Violation } from "../trace/violation.ts";
+import { HostOperator } from "./host-operator.ts";
+import { Hosts } from "./hosts.ts";
+import { type Command, MemberChecker } from "./member-checker.ts";
+import { type RepairStep, readRemedy } from "./read-remedies.ts";
+import { describeStep, isCommand, regionOfName, type Sequence, type Step } from "./sequence-plan.ts";
+import { ServiceChecker } from "./service-checker.ts";
+
+export interface SequenceOptions {
+  readonly seed: number;
+  readonly topology: Topology;
+  readonly settings: ReplicaSettings;
+  readonly sequence: Sequence;
+}
+
+/** The names under which earlier releases counted the written procedures that these steps replace. */
+const RELEASED_NAMES: Partial<Record<Step["kind"], string>> = {
+  remove: "remove_datacenter",
+  rebuild: "replace_voter",
+  "boot-old-host": "removed_member_returns",
+};
+
+export const REPAIR_CHECKER = "doctor-repairs";
+
+export class SequenceRun {
+  readonly time = new VirtualTime({ isManual: true });
+  readonly trace = new Trace();
+  readonly probes = new Probes();
+  readonly violations: Violation[] = [];
+  readonly service: ServiceChecker;
+  readonly #options: SequenceOptions;
+  readonly #hosts: Hosts;
+  readonly #members = new MemberChecker();
+  readonly #inFlight = new Set<Promise<void>>();
+  /** Set while the cluster must serve again: it served before these commands, and no host event has followed. */
+  #obligation: { readonly sinceMs: number; readonly step: Step } | null = null;
+
+  constructor(options: SequenceOptions) {
+    this.#options = options;
+    const failed = (id: DatacenterId, error: unknown): void =>
+      this.#report("crash", `${id}: ${KvorumError.from(error).message}`);
+    this.#hosts = new Hosts({
+      ...options,
+      steps: options.sequence.steps,
+      time: this.time,
+      observerOf: () => SILENT_OBSERVER,
+      listener: { failed },
+    });
+    this.service = new ServiceChecker(this.#hosts, ({ judge, message }) => this.#report(judge, message));
+  }
+
+  /** Ends at the first violation. */
+  async run(): Promise<void> {
+    let isDone = false;
+    void this.#guard(this.#perform()).then(() => {
+      isDone = true;
+    });
+    // Every step has its own timeout.
+    await this.#guard(this.time.runUntil(Number.MAX_SAFE_INTEGER, () => isDone || this.violations.length > 0));
+    for (const { id, status } of this.#hosts.running) {
+      this.#record(id, "status", describeNode(mustExist(status ?? undefined, "a status")));
+    }
+    this.probes.hit("unpreventable_loss", Number(this.service.hasUnpreventableLoss));
+    await this.#hosts.cluster.close();
+  }
+
+  async #perform(): Promise<void> {
+    const { steps, isIdle } = this.#options.sequence;
+    await this.#hosts.bootstrap();
+    assert(await this.#servesSoon(), "a new cluster serves");
+    if (!isIdle) {
+      void this.#guard(this.#writeRegularly());
+    }
+    await this.time.advance(SEQUENCE.reachableAfterMs);
+    this.#hosts.disturbedAtMs = Number.NEGATIVE_INFINITY;
+    for (const step of steps) {
+      await this.#take(step);
+    }
+    await Promise.all(this.#inFlight);
+    await this.#checkObligation();
+    await this.#repair();
+  }
+
+  async #writeRegularly(): Promise<void> {
+    for (;;) {
+      await this.service.useLeaders();
+      await this.time.advance(SEQUENCE.writeIntervalMs);
+    }
+  }
+
+  async #take(step: Step): Promise<void> {
+    const { kind, datacenters, ending, pauseMs } = step;
+    this.#record("operator", "step", describeStep(step));
+    this.probes.hit(`fault_${RELEASED_NAMES[kind] ?? kind.replaceAll("-", "_")}`);
+    if (isCommand(kind)) {
+      if (this.#isSettled && (await this.service.useLeaders()).length > 0) {
+        this.#obligation = { sinceMs: this.#hosts.nowMs, step };
+      }
+      if (kind === "add" || kind === "promote" || kind === "rebuild") {
+        await this.#hosts.install(datacenters, kind === "rebuild");
+      }
+      const timeoutMs = ending === "interrupted" ? pauseMs : SEQUENCE.commandMsMax;
+      const done = Promise.all(datacenters.map((datacenter) => this.#start({ kind, datacenter }, timeoutMs)));
+      await (ending === "awaited" ? done : undefined);
+    } else {
+      await this.#hosts.inject(kind, datacenters);
+    }
+    await this.time.advance(pauseMs);
+    await this.#checkObligation();
+    if (pauseMs >= SEQUENCE.reachableAfterMs) {
+      await this.#checkDoctor();
+    }
+  }
+
+  /** Whether the last host event has had all its effects: a lease that is running out is no service. */
+  get #isSettled(): boolean {
+    return this.#inFlight.size === 0 && this.#hosts.nowMs >= this.#hosts.disturbedAtMs + this.#settleMs;
+  }
+
+  get #settleMs(): number {
+    return Math.max(SEQUENCE.reachableAfterMs, this.#options.settings.regionLeaseMs) + 2 * SEQUENCE.operationTimeoutMs;
+  }
+
+  async #checkObligation(): Promise<void> {
+    const obligation = this.#obligation;
+    if (obligation === null || this.#inFlight.size > 0) {
+      return;
+    }
+    this.#obligation = null;
+    if (this.#hosts.disturbedAtMs < obligation.sinceMs) {
+      this.probes.hit("command_checked");
+      await this.time.advance(this.#settleMs);
+      if (!(await this.#servesSoon())) {
+        this.#report(
+          "command-keeps-service",
+          `the cluster served before "${describeStep(obligation.step)}", and does not serve after it`,
+        );
+      }
+    }
+  }
+
+  async #checkDoctor(): Promise<void> {
+    const { length: before } = await this.service.useLeaders();
+    if (before !== 1 && this.#isSettled) {
+      this.probes.hit("doctor_checked");
+      if ((await this.#failedFindings()).length === 0 && (await this.service.useLeaders()).length === before) {
+        this.#report("doctor-fails", `${before} nodes serve as leaders, and doctor passes`);
+      }
+    }
+  }
+
+  /** Heals the links, and follows the doctor until it passes. */
+  async #repair(): Promise<void> {
+    const hosts = this.#hosts;
+    await hosts.inject("heal", []);
+    const tried: string[] = [];
+    let findings: readonly Finding[] = [];
+    for (let round = 0; round < SEQUENCE.repairRoundsMax; round++) {
+      await this.time.advance(this.#settleMs);
+      await this.#checkDoctor();
+      findings = await this.#failedFindings();
+      if (findings.length === 0 && (await this.#servesSoon())) {
+        return;
+      }
+      if ([...hosts.listed.values()].every(({ process }) => process?.stores.log.lastIndex === 0)) {
+        this.probes.hit("all_data_lost");
+        return;
+      }
+      const remedy = this.#chooseRemedy(findings, tried);
+      tried.push(JSON.stringify(remedy));
+      for (const step of remedy) {
+        await this.#follow(step);
+      }
+    }
+    const state = (await this.#servesSoon())
+      ? "the cluster serves, but doctor still fails"
+      : "the cluster does not serve";
+    this.#report(
+      REPAIR_CHECKER,
+      `after the doctor's remedies ${state}: ${findings.map(({ detail, remedy }) => `${detail} (${remedy})`).join("; ")}`,
+    );
+  }
+
+  /** The first one that was tried least often. */
+  #chooseRemedy(findings: readonly Finding[], tried: readonly string[]): readonly RepairStep[] {
+    const remedies = findings
+      .map((finding) => readRemedy(finding, [...this.#hosts.listed.keys()]))
+      .filter(({ length }) => length > 0);
+    const attempts = (remedy: readonly RepairStep[]): number =>
+      tried.filter((text) => text === JSON.stringify(remedy)).length;
+    const isPostponed = ([first]: readonly RepairStep[]): number =>
+      Number(this.#options.sequence.startsHostsLast && first?.kind === "start");
+    return remedies.sort((a, b) => attempts(a) - attempts(b) || isPostponed(a) - isPostponed(b))[0] ?? [];
+  }
+
+  async #follow({ kind, datacenters }: RepairStep): Promise<void> {
+    const hosts = this.#hosts;
+    const named = datacenters.flatMap((name) => hosts.listed.get(name) ?? []);
+    this.#record("operator", "remedy", `${kind} ${datacenters.join(",")}`);
+    this.probes.hit(`remedy_${kind.replaceAll("-", "_")}`);
+    if (kind === "restart") {
+      await hosts.restart(named);
+    } else if (kind === "stop-other-hosts") {
+      await Promise.all(
+        hosts.running
+          .filter((host) => datacenters.includes(host.name) && !named.includes(host))
+          .map((host) => host.stop()),
+      );
+    } else if (isCommand(kind)) {
+      for (const datacenter of kind === "add" || kind === "remove" ? datacenters : datacenters.slice(0, 1)) {
+        await this.#start({ kind, datacenter }, SEQUENCE.commandMsMax);
+      }
+    } else {
+      await hosts.inject(kind, datacenters);
+    }
+  }
+
+  /** Resolves when the command has ended, whether or not it has succeeded. @param timeoutMs until the operator interrupts it */
+  #start(command: Command, timeoutMs: number): Promise<void> {
+    const interruption = new AbortController();
+    const interrupted = this.time
+      .advance(timeoutMs)
+      .then(() => interruption.abort(new KvorumError("deadline_exceeded", "interrupted")));
+    this.#members.open.add(command);
+    const ended = this.#execute(command, interruption.signal)
+      .then(() => null, KvorumError.from)
+      .then((error) => {
+        this.#record("operator", `${command.kind} ${command.datacenter}`, error?.message ?? "done");
+        this.probes.hit(`${command.kind.replaceAll("-", "_")}_${error === null ? "done" : "failed"}`);
+        this.violations.push(...this.#members.check(this.#hosts.used));
+        if (error === null) {
+          this.#members.open.delete(command);
+        } else if (error.code === "internal" || error.code === "invariant_broken") {
+          throw error;
+        }
+      });
+    const done: Promise<void> = Promise.race([this.#guard(ended), interrupted]).then(
+      () => void this.#inFlight.delete(done),
+    );
+    this.#inFlight.add(done);
+    return done;
+  }
+
+  async #execute({ kind, datacenter }: Command, signal: AbortSignal): Promise<void> {
+    const hosts = this.#hosts;
+    const operator = new HostOperator(hosts, signal);
+    const run = { signal, onProgress: (): void => undefined };
+    if (!hosts.listed.has(datacenter)) {
+      throw new KvorumError("invalid_argument", `the cluster file has no ${datacenter}`);
+    }
+    if (kind === "remove") {
+      await removeMember(operator, { datacenter, force: true }, run);
+      await hosts.retire(datacenter);
+    } else if (kind === "add" || kind === "rebuild" || kind === "promote") {
+      await admitDatacenter(operator, { datacenter, asVoter: kind === "promote" }, run);
+    } else {
+      const request = {
+        to: regionOfName(datacenter),
+        force: kind !== "failover",
+        isPrimaryDown: kind === "force-primary-down",
+        clusterFlag: "",
+      };
+      const askedAtMs = hosts.nowMs;
+      this.service.wasPrimaryDeclaredDown ||= request.isPrimaryDown;
+      this.service.checkCertificate(await checkAndFailOver(operator, request, run), askedAtMs);
+    }
+  }
+
+  async #failedFindings(): Promise<readonly Finding[]> {
+    const findings = await new HostOperator(this.#hosts, new AbortController().signal).doctor();
+    return findings.filter(({ verdict }) => verdict === "bad");
+  }
+
+  async #servesSoon(): Promise<boolean> {
+    for (
+      const endAtMs = this.#hosts.nowMs + SEQUENCE.recoveryMs;
+      this.#hosts.nowMs < endAtMs;
+      await this.time.advance(SEQUENCE.writeIntervalMs)
+    ) {
+      if ((await this.service.useLeaders()).length > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  #guard(task: Promise<void>): Promise<void> {
+    return task.catch((error: unknown) =>
+      this.#report("crash", error instanceof Error ? String(error.stack) : String(error)),
+    );
+  }
+
+  #report(checker: string, message: string): void {
+    if (this.violations.length === 0) {
+      this.violations.push({ judge: checker, message });
+    }
+  }
+
+  #record(who: string, what: string, detail: string): void {
+    this.trace.record(this.#hosts.nowMs, who, what, detail);
+  }
+}
+
+function describeNode({
+  role,
+  epoch,
+  term,
+  commitIndex,
+  lastIndex,
+  configuration: { voters, outgoing, learners },
+  ...status
+}: ReplicaStatus): string {
+  const conditions = [
+    status.isRecovering && "recovering",
+    status.removal && "removed",
+    status.diverged && "diverged",
+  ].filter(Boolean);
+  return `${[...conditions, role].join(" ")}, epoch ${epoch}, term ${term}, ${commitIndex} of ${lastIndex} committed, voters ${[voters, outgoing].join(" ").trim()}, learners ${learners}`;
+}
