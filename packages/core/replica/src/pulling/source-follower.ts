@@ -104,6 +104,9 @@ export class SourceFollower {
   #trial: Subscription | null = null;
   #wakeAtMs: InstantMs;
   #isIdle = false;
+  /** The last trial that timed out. If its entries arrive after all, its link is thin, and later trials get more time. */
+  #lateTrial: Subscription | null = null;
+  #trialMsMin = 0;
   #hasLostSource = false;
   /** As of the last tick. */
   #sources: SourceList = { byPreference: [], voters: [], relays: [], siblings: [], laterSiblings: [] };
@@ -227,7 +230,10 @@ export class SourceFollower {
   }
 
   /** Records entries of an ended subscription. The current one's response is queued behind them, and a restart would add to that queue. */
-  hearAbandoned(source: DatacenterId, { entries, commitIndex }: ShippedEntries, now: InstantMs): void {
+  hearAbandoned(source: DatacenterId, { subscription, entries, commitIndex }: ShippedEntries, now: InstantMs): void {
+    if (subscription === this.#lateTrial?.id) {
+      this.#trialMsMin = Math.min(PROGRESS_TIMEOUT_MS_MAX, 2 * (now - this.#lateTrial.startedAtMs));
+    }
     if (source === this.#active?.source && entries.length > 0) {
       this.#active.announcedIndex = commitIndex;
       this.hear(source, now);
@@ -377,6 +383,7 @@ export class SourceFollower {
 
   #leaveSilentSources({ now, asOfMs }: SourceView, voters: readonly DatacenterId[]): void {
     if (this.#trial !== null && this.#hasTimedOut(this.#trial, now)) {
+      this.#lateTrial = this.#trial;
       this.#failed(this.#trial, now);
       this.#trial = null;
     }
@@ -408,7 +415,7 @@ export class SourceFollower {
   #hasTimedOut(trial: Subscription, now: InstantMs): boolean {
     const hasBacklog = (this.#active?.announcedIndex ?? 0) > this.#options.position().receivedIndex;
     return hasBacklog && !this.#sources.siblings.includes(trial.source)
-      ? now - trial.heardAtMs > this.#timeout.durationMs
+      ? now - trial.heardAtMs > Math.max(this.#timeout.durationMs, this.#trialMsMin)
       : isSilent(trial, now, SHIP_SILENCE_MS_MAX);
   }
 
