@@ -8,6 +8,7 @@ import { Workplace } from "../support/kvorum.ts";
 test.for([
   { commit: "2dd0e12", format: 1, objects: 6 },
   { commit: "17739d4", format: 2, objects: 7 },
+  { commit: "3c95083", format: 3, objects: 7 },
 ])("released archive: format $format verifies, and restores each recorded point whole", async ({ commit, objects }) => {
   const release = join(import.meta.dirname, "..", "compat", commit);
   await using place = new Workplace();

@@ -59,6 +59,7 @@ const CONTENTS: Readonly<Record<string, Contents>> = {
   c1f42a7: LATER_CONTENTS,
   "2dd0e12": LATER_CONTENTS,
   "17739d4": LATER_CONTENTS,
+  "3c95083": LATER_CONTENTS,
 };
 
 /** In an embedded store, the expiring record and the delayed message fall due between these moments. */
