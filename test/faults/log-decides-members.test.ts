@@ -103,7 +103,7 @@ test("removal: a former primary region that returns stops serving for good, keep
 
   cluster.heal();
   for (const id of US) {
-    await cluster.sim.datacenter(EU).learnAddress(cluster.sim.datacenter(id));
+    void cluster.sim.datacenter(EU).learnAddress(cluster.sim.datacenter(id));
   }
   await cluster.control(EU, { kind: "change_configuration", voters: [EU], learners: US });
   for (const id of US) {

@@ -56,11 +56,11 @@ test("--primary-down: two failovers that cannot see each other leave one leader 
   expect(cluster.datacenter(loser).branches).toMatchObject([{ epoch: Math.min(first.epoch, second.epoch) }]);
 });
 
-test("--primary-down: a failover that could get no lease fails, and discards nothing", async () => {
+test("--primary-down: a failover that is cut off from the regions for its lease fails, and discards nothing", async () => {
   const { cluster, write } = await start(10_000);
   cut(cluster, "europe-west3");
   await write("us", "kept");
-  await kill(cluster, "us", "asia");
+  await kill(cluster, "us");
   await expect(force(cluster, "europe-west3")).rejects.toMatchObject({ code: "epoch_refused" });
   cluster.network.change({ healAll: true });
   await cluster.start();

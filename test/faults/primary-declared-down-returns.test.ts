@@ -15,10 +15,11 @@ test("--primary-down: a claimant that hears the old leader waits for its lease t
 
   // The claim waits for the sibling. Meanwhile the primary region returns, acquires a lease and is partitioned.
   const begin = { kind: "begin_epoch", voters: europe, isPrimaryDown: true } as const;
-  await expect(cluster.control(claimant, begin, 100)).rejects.toThrow("begin_epoch");
   for (const id of america) {
     cluster.start(id);
   }
+  await cluster.clock.advance(1900);
+  await expect(cluster.control(claimant, begin, 100)).rejects.toThrow("begin_epoch");
   const oldLeader = await cluster.untilLeader();
   expect(await write(cluster, oldLeader)).toBe("committed");
   cluster.cutOff(cluster.topology.primaryRegion);

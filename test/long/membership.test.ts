@@ -58,6 +58,21 @@ test("datacenter add: a new datacenter does not inherit the slow disk of a remov
   await workplace.json("datacenter", "remove", "west-z");
 });
 
+test("datacenter add: a datacenter that the leader does not hear is refused, and parallel commands both take effect", {
+  tags: ["full"],
+}, async () => {
+  await workplace.json("fault", "partition", "west");
+  expect((await workplace.run("datacenter", "add", "west-z", "--region", "west")).stderr).toContain(
+    "does not hear west-z",
+  );
+  await workplace.json("fault", "heal");
+  const names = ["west-y", "west-z"];
+  await Promise.all(names.map((name) => workplace.json("datacenter", "add", name, "--region", "west")));
+  expect(await workplace.json("status")).toMatchObject({ configuration: { learners: expect.arrayContaining(names) } });
+  await Promise.all(names.map((name) => workplace.json("datacenter", "remove", name)));
+  expect((await workplace.run("status")).stdout).not.toMatch(/west-[yz]/);
+});
+
 test("datacenter add: in a partition it says why it waits, and after Ctrl-C that the change may be incomplete", async () => {
   await workplace.json("fault", "partition", "west");
   const add = workplace.start("datacenter", "add", "west-z", "--region", "west");
@@ -65,7 +80,7 @@ test("datacenter add: in a partition it says why it waits, and after Ctrl-C that
   add.stderr?.setEncoding("utf8").on("data", (text: string) => {
     stderr += text;
   });
-  await expect.poll(() => stderr, { timeout: 60_000 }).toContain("catches up");
+  await expect.poll(() => stderr, { timeout: 60_000 }).toContain("asking");
   add.kill("SIGINT");
   expect(await once(add, "close")).toEqual([1, null]);
   expect(stderr).toMatch(/links have injected faults.*\(kvorum fault heal\).*the change may be incomplete/s);

@@ -173,11 +173,11 @@ test("runbook: a learner region survives two lost regions; the old primary retur
 }, async () => {
   await using cluster = await start(THREE_REGIONS);
   await Promise.all([cluster.stopNode("a"), cluster.stopNode("asia")]);
-  const advice = /KVORUM_REGION_LEASE_MS=0, run kvorum failover --to europe-west3 --force --primary-down/;
+  const advice = /stay down: run kvorum failover --to europe-west3 --force --primary-down/;
   await untilStatus(cluster, advice);
-  await cluster.stopNode("eu");
-  await cluster.startNode("eu", { KVORUM_REGION_LEASE_MS: "0" });
-  await cluster.json("failover", "--to", "europe-west3", "--force", "--primary-down");
+  expect(await cluster.json("failover", "--to", "europe-west3", "--force", "--primary-down")).toMatchObject({
+    advice: expect.stringContaining("for each of a, asia"),
+  });
   for (const datacenter of ["a", "asia"]) {
     await cluster.json("datacenter", "remove", datacenter, "--force");
   }

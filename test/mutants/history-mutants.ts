@@ -81,9 +81,9 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     pitfall: "two empty voters elect the third, although a learner has committed more",
     edits: [
       {
-        file: "packages/core/replica/src/failover/lost-majority-guard.ts",
-        find: "return !message.isBlank || hasLeader ||",
-        replace: "return true ||",
+        file: "packages/core/replica/src/failover/leadership-guard.ts",
+        find: ".every(isResolved)",
+        replace: ".every(() => true)",
       },
     ],
     killedBy: { test: "test/faults/two-voters-lose-their-disks.test.ts" },

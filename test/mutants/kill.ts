@@ -17,6 +17,7 @@ export function kill({ name, killedBy }: Mutant): string | null {
       "./test/mutants/register.ts",
       "test/mutants/search.ts",
       killedBy.checker,
+      ...(killedBy.isSequence ? ["--operator"] : []),
     ]);
     if (status !== 0) {
       throw new Error(`the search for mutant ${name} did not finish: ${stderr}`);

@@ -18,7 +18,7 @@ export interface Mutant {
    * A scripted test file that fails, or a checker of the simulator that fails on some seed of the corpus. Name a checker only
    * if many seeds expose the bug: any change to the simulator redraws them all.
    */
-  readonly killedBy: { readonly test: string } | { readonly checker: string };
+  readonly killedBy: { readonly test: string } | { readonly checker: string; readonly isSequence?: true };
 }
 
 /** @throws Error — the text to replace does not occur exactly once in the source */

@@ -4,6 +4,7 @@ import { FAILOVER_MUTANTS } from "./failover-mutants.ts";
 import { HISTORY_MUTANTS } from "./history-mutants.ts";
 import { MEASUREMENT_MUTANTS } from "./measurement-mutants.ts";
 import type { Mutant } from "./mutant.ts";
+import { OPERATOR_MUTANTS } from "./operator-mutants.ts";
 import { REGRESSION_MUTANTS } from "./regression-mutants.ts";
 import { SDK_MUTANTS } from "./sdk-mutants.ts";
 import { SERVER_MUTANTS } from "./server-mutants.ts";
@@ -366,6 +367,7 @@ export const MUTANTS: readonly Mutant[] = [
     killedBy: { checker: "database" },
   },
   ...SERVER_MUTANTS,
+  ...OPERATOR_MUTANTS,
 ];
 
 export function mustFindMutant(name: string): Mutant {

@@ -37,3 +37,11 @@ test("corpus: an interrupted range does not pass, and says where to resume", asy
   expect([exitCode, JSON.parse(stdout)]).toEqual([1, { interrupted: true }]);
   expect(stderr).toMatch(/of 1000 done, 0 failed; resume with --seeds \d+\.\.1000/);
 });
+
+test("corpus: operator sequences keep the four properties, and reach every check", { tags: ["full"] }, () => {
+  expect(sim<CorpusResult>("--operator", "--seeds", "1..500")).toMatchObject({
+    failed: [],
+    probesMissed: [],
+    runs: 500,
+  });
+});

@@ -22,7 +22,7 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settings
     "The voters and learners of a new cluster; an existing one has them in its log. By default the primary region's datacenters vote.",
   reads: "How the leader confirms strong reads: by a quorum round, or by a lease, which assumes bounded clock drift.",
   regionLeaseMs:
-    "How long the primary region may serve without contact to a majority of regions; 0 disables the lease.",
+    "How long the primary region may serve without contact to a majority of regions; 0 disables the lease. Only a new or restored cluster uses it; the log has the lease afterwards.",
   operationsOpenMax: "Maximum client operations in flight; further ones fail with resource_exhausted.",
   connectionsMax: "Maximum connections per port; on Linux the open-file limit may lower it.",
   logKeptBytes: "Log retained for lagging datacenters; beyond it they need a snapshot.",

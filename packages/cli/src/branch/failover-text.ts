@@ -51,7 +51,11 @@ function formatNext({ lost, ended, fromRegion }: Failover, clusterFlag: string):
 
 /** The certificate, a line each. */
 export function formatLost(lost: Lost): readonly string[] {
-  const commits = lost.commits === null ? "an unknown number of commits" : counted(lost.commits, "commit");
+  if (lost.commits === null) {
+    const known = lost.entries === 0 ? "" : ` (at least ${counted(lost.entries, "entry", "entries")})`;
+    return [`lost: an unknown number of commits${known}: ${lost.reason}`];
+  }
+  const commits = counted(lost.commits, "commit");
   const age = lost.oldestAgeMs === null ? "" : `, the oldest ${Math.round(lost.oldestAgeMs)} ms before the end`;
   const span = lost.spanMs === null ? "" : `, written within ${Math.round(lost.spanMs)} ms`;
   const bytes = lost.bytes === null ? "an unknown size" : counted(lost.bytes, "byte");

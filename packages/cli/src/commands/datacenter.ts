@@ -101,7 +101,9 @@ async function change(
     await requireLeader(record, options.cluster);
     if (readWanSettings(record).active.length > 0) {
       const heal = `kvorum fault heal${clusterFlagOf(options.cluster)}`;
-      context.stderr.write(`kvorum: links have injected faults, so the change may wait for them to end (${heal})\n`);
+      context.stderr.write(
+        `kvorum: links have injected faults, so the change may be refused, or wait for them to end (${heal})\n`,
+      );
     }
     return await work(record, { signal, onProgress: context.progress.show });
   });

@@ -1,7 +1,7 @@
 // kvorum failover: moves the primary region, planned or forced.
 
 import { KvorumError } from "@kvorum/base";
-import { checkAndFailOver, clusterFlagOf, type Failover, LiveCluster, mustFindCluster } from "@kvorum/cluster";
+import { type CheckedFailover, checkAndFailOver, clusterFlagOf, LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import type { Command } from "commander";
 import { certificateDocument } from "../branch/certificate-document.ts";
 import { formatFailover } from "../branch/failover-text.ts";
@@ -58,9 +58,15 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
   );
 }
 
-function report({ paint }: CliContext, { lost, ...failed }: Failover, { cluster }: FailoverOptions): CommandReport {
+function report(
+  { paint }: CliContext,
+  { lost, ...failed }: CheckedFailover,
+  { cluster }: FailoverOptions,
+): CommandReport {
   return {
     document: { ...failed, certificate: lost === null ? null : certificateDocument(lost) },
-    text: formatFailover({ lost, ...failed }, paint, clusterFlagOf(cluster)),
+    text:
+      formatFailover({ lost, ...failed }, paint, clusterFlagOf(cluster)) +
+      (failed.advice === null ? "" : `${paint.warning(`writes have not resumed: ${failed.advice}`)}\n`),
   };
 }

@@ -49,6 +49,7 @@ function datacenterDocument({
     catchUp: node?.catchUp ?? null,
     diverged: node?.diverged ?? null,
     removal: node?.removal ?? null,
+    conflicts: node?.conflicts ?? null,
     isRecovering: node?.isRecovering ?? null,
     isDiskFull: node?.isDiskFull ?? null,
     refusal: refusal ?? null,

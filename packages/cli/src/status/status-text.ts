@@ -30,9 +30,8 @@ export function formatStatus(situation: Situation, paint: Paint): string {
   const found = situation.status;
   const cutOff = silentRegions(situation);
   const rows = found.datacenters.map((datacenter) => formatRow(datacenter, found, cutOff, paint));
-  const leader = found.leader === null ? paint.bad("none") : paint.good(found.leader);
   const nodes = found.datacenters.flatMap(({ node }) => node ?? []);
-  const summary = `leader ${leader} · term ${found.term} · epoch ${found.epoch} · primary region ${found.primaryRegion} · ${nodes.length} of ${rows.length} datacenters up`;
+  const summary = `${formatLeaders(found, paint)} · term ${found.term} · epoch ${found.epoch} · primary region ${found.primaryRegion} · ${nodes.length} of ${rows.length} datacenters up`;
   const notes = [
     ...[...clusterAdvice(situation), ...formatChange(found)].map((note) => `${paint.warning(note)}\n`),
     ...mergeProblems(nodeProblems(nodes, situation.clusterFlag)).map(
@@ -42,6 +41,18 @@ export function formatStatus(situation: Situation, paint: Paint): string {
   const asides = [formatLease(found), formatExposures(found, cutOff)].filter((line) => line !== null);
   const faint = asides.map((line) => `${paint.faint(line)}\n`).join("");
   return `${summary}\n${faint}\n${formatTable(COLUMNS, rows, paint)}${notes.join("")}`;
+}
+
+function leadersOf({ datacenters }: ClusterStatus): readonly string[] {
+  return datacenters.filter(({ node }) => node?.role === "leader").map(({ datacenter }) => datacenter);
+}
+
+function formatLeaders(status: ClusterStatus, paint: Paint): string {
+  const leaders = leadersOf(status);
+  if (leaders.length > 1) {
+    return paint.bad(`✗ ${leaders.length} leaders: ${leaders.join(", ")}`);
+  }
+  return `leader ${status.leader === null ? paint.bad("none") : paint.good(status.leader)}`;
 }
 
 function formatChange({ configuration: { voters, outgoing } }: ClusterStatus): readonly string[] {
@@ -95,7 +106,7 @@ function formatExposure(region: Region, exposures: readonly RpoExposure[], cutOf
 
 function formatRow(
   { datacenter, region, process, node, lagEntries, learner, refusal }: DatacenterStatus,
-  { configuration }: ClusterStatus,
+  status: ClusterStatus,
   cutOff: readonly Region[],
   paint: Paint,
 ): readonly string[] {
@@ -103,7 +114,7 @@ function formatRow(
     const silence = refusal === undefined ? "silent" : "no access";
     const state = process === "paused" ? paint.warning("paused") : paint.bad(process === "gone" ? "down" : silence);
     // A datacenter outside the configuration was removed, or is in the cluster file and has not been added yet.
-    const nonVoter = configuration.learners.includes(datacenter) ? "learner" : "not a member,";
+    const nonVoter = status.configuration.learners.includes(datacenter) ? "learner" : "not a member,";
     return [datacenter, `${learner ? nonVoter : "voter"} ${state}`, "", "", "", "", "", ""];
   }
   if (node.diverged !== null || node.removal !== null) {
@@ -121,11 +132,14 @@ function formatRow(
   }
   return [
     datacenter,
-    node.role === "leader" ? paint.good(node.role) : node.role,
+    node.role === "leader" ? paint[leadersOf(status).length > 1 ? "bad" : "good"](node.role) : node.role,
     `${node.lastIndex}`,
     `${node.commitIndex}`,
     `${node.appliedIndex}`,
-    formatLag(lagEntries ?? 0, node.lagBytes),
+    // Without a leader, a node cannot know that it lacks nothing.
+    lagEntries === null || (lagEntries === 0 && status.leader === null)
+      ? "unknown"
+      : formatLag(lagEntries, node.lagBytes),
     formatAge(node.freshnessAgeMs, cutOff.includes(region)),
     node.shipSource ?? "",
   ];

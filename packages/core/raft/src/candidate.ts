@@ -36,7 +36,7 @@ export function campaign(state: RaftState): void {
 /** Leadership transfer: the leader itself asked for the election, so the pre-vote is skipped (thesis §3.10). */
 export function handleTimeoutNow(state: RaftState, leader: DatacenterId): void {
   notifyIfLeaving(state, leader);
-  if (isElectable(state)) {
+  if (isElectable(state) && !state.isVetoed) {
     campaignInNextTerm(state, { isTransfer: true });
   }
 }
@@ -95,6 +95,12 @@ function countVote(state: RaftState, role: CandidateRole, voter: DatacenterId, g
   const result = voteResultOf(state.configuration, role.votes);
   if (result === "lost") {
     becomeFollower(state, { term: state.term, leader: null });
+  } else if (result === "won" && state.isVetoed) {
+    // No other voter objects, so the election need not wait a whole timeout once the veto ends.
+    becomeFollower(state, { term: state.term, leader: null }).electionAtMs = addMs(
+      state.now,
+      state.timing.heartbeatIntervalMs,
+    );
   } else if (result === "won" && role.role === "candidate") {
     endRecovery(state);
     becomeLeader(state);

@@ -26,10 +26,12 @@ export interface Configuration {
    * release 0.4.0 or earlier until all its members are upgraded.
    */
   readonly members?: readonly Member[] | undefined;
+  /** The duration of the region lease; 0: off. Raft only carries it. Absent until every member runs release 0.6.0 or later. */
+  readonly regionLeaseMs?: number | undefined;
 }
 
 /** The target of a membership change. */
-export type Membership = Pick<Configuration, "voters" | "learners" | "members">;
+export type Membership = Pick<Configuration, "voters" | "learners" | "members" | "regionLeaseMs">;
 
 /** @throws KvorumError invariant_broken — no voters, too many, a duplicate, or a voter that is also a learner */
 export function createConfiguration(configuration: Configuration): Configuration {
@@ -86,13 +88,13 @@ export function votersOf({ voters, outgoing }: Configuration): readonly Datacent
 export function configurationTowards(current: Configuration, next: Membership): Configuration {
   assert(!isJoint(current), "a change starts from a configuration that is not joint");
   const isSame = next.voters.length === current.voters.length && next.voters.every((each) => isVoter(current, each));
-  return createConfiguration({ ...next, outgoing: isSame ? [] : current.voters });
+  return createConfiguration({ ...current, ...next, outgoing: isSame ? [] : current.voters });
 }
 
 /** The configuration that follows a joint one. */
-export function finalConfiguration({ voters, learners, members }: Configuration): Configuration {
+export function finalConfiguration({ voters, learners, members, ...same }: Configuration): Configuration {
   const stays = ({ datacenter }: Member): boolean => voters.includes(datacenter) || learners.includes(datacenter);
-  return { voters, outgoing: [], learners, members: members?.filter(stays) };
+  return { ...same, voters, outgoing: [], learners, members: members?.filter(stays) };
 }
 
 /** Every voter and learner, each once. */

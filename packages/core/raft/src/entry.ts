@@ -98,6 +98,11 @@ export function decodeEntry(frame: Uint8Array): Entry {
   };
 }
 
+/** The checksum that the frame has stored. */
+export function checksumOf({ frame }: Entry): number {
+  return dataViewOf(frame).getUint32(0);
+}
+
 /** Reads a frame's index and term without verifying its checksum, for scanning many frames. */
 export function peekEntry(frame: Uint8Array): Pick<Entry, "index" | "term"> {
   const view = dataViewOf(frame);

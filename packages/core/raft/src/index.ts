@@ -9,7 +9,15 @@ export {
   votersOf,
 } from "./configuration.ts";
 export { decodeConfiguration, encodeConfiguration, originOfConfiguration } from "./configuration-codec.ts";
-export { createEntry, decodeEntry, ENTRY_HEADER_BYTES, type Entry, type EntryKind, peekEntry } from "./entry.ts";
+export {
+  checksumOf,
+  createEntry,
+  decodeEntry,
+  ENTRY_HEADER_BYTES,
+  type Entry,
+  type EntryKind,
+  peekEntry,
+} from "./entry.ts";
 export { EntryTail } from "./entry-tail.ts";
 export type {
   Append,
@@ -27,6 +35,7 @@ export type {
 export type { RaftOptions, RaftTiming, ReadConfirmation } from "./options.ts";
 export { majorityOf } from "./quorum.ts";
 export type { Proposal, Raft, ReadTicket, Transfer } from "./raft.ts";
+export type { LogEnd } from "./raft-log.ts";
 export type {
   ConfirmedRead,
   HardState,

@@ -1,6 +1,6 @@
 // The leader: opens its term with a no-op, appends, commits what a majority has, confirms reads, and steps down when it
 // loses its quorum (Raft §5.3, §5.4.2, §8; thesis §6.2, §6.4).
-import { addMs, broken, createLogIndex, type DatacenterId, type LogIndex } from "@kvorum/base";
+import { addMs, createLogIndex, type DatacenterId, type LogIndex } from "@kvorum/base";
 import { votersOf } from "./configuration.ts";
 import { becomeFollower } from "./follower.ts";
 import { FollowerProgress } from "./follower-progress.ts";
@@ -49,7 +49,7 @@ export function becomeLeader(state: RaftState): void {
 
 /** Sends due heartbeats and runs check-quorum (thesis §6.2). */
 export function tickLeader(state: RaftState, role: LeaderRole): void {
-  if (state.now >= role.quorumCheckAtMs && !checkQuorum(state, role)) {
+  if (state.isVetoed || (state.now >= role.quorumCheckAtMs && !checkQuorum(state, role))) {
     becomeFollower(state, { term: state.term, leader: null });
     return;
   }
@@ -98,7 +98,9 @@ export function handleLeaderResponse(state: RaftState, message: AppendResponse |
   } else if (progress.isCounted) {
     handleAppendResponse(state, role, progress, message);
   }
-  continueTransfer(state, role);
+  if (state.role === role) {
+    continueTransfer(state, role);
+  }
 }
 
 /**
@@ -137,11 +139,10 @@ function handleAppendResponse(
     progress.rejected(message.rejectedIndex, state.log.agreementIndex(message.hintIndex, message.hintTerm));
     return;
   }
-  const { lastIndex } = state.log;
-  if (!(message.matchIndex <= lastIndex)) {
-    broken(`${message.from} acknowledges ${message.matchIndex}, the log ends at ${lastIndex}`);
-  }
-  if (progress.acknowledged(message.matchIndex, stallAtMs(state))) {
+  if (message.matchIndex > state.log.lastIndex) {
+    // The follower has commits that this log lacks, so this leader was elected with a disk that had been rolled back.
+    becomeFollower(state, { term: state.term, leader: null });
+  } else if (progress.acknowledged(message.matchIndex, stallAtMs(state))) {
     advanceCommit(state, role);
   }
 }

@@ -1,6 +1,7 @@
 // The startup options of a voter.
 import type { DatacenterId, Epoch, InstantMs, LogIndex, Prng } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
+import type { LogEnd } from "./raft-log.ts";
 import type { HardState, LogReader } from "./ready.ts";
 
 /**
@@ -48,6 +49,11 @@ export interface RaftOptions {
   readonly appliedIndex: LogIndex;
   /** `configuration`, encoded for the entry at index 1, in case this voter becomes the first leader. Default: that entry is a no-op. */
   readonly firstPayload?: Uint8Array | undefined;
+  /**
+   * Whether a voter whose log ends there may be the leader, by what the driver knows from outside the quorum. If not, this voter
+   * does not vote for it, and does not become or remain the leader itself. Default: every voter may.
+   */
+  readonly mayLead?: ((voter: DatacenterId, log: LogEnd) => boolean) | undefined;
   readonly random: Prng;
   readonly now: InstantMs;
 }

@@ -15,7 +15,7 @@ import type { Entry } from "./entry.ts";
 import { HeartbeatRounds } from "./heartbeat-rounds.ts";
 import { FIRST_ELECTION_TIMEOUT_SHARE } from "./limits.ts";
 import type { RaftMessage, RecoveryResponse } from "./message.ts";
-import type { RaftTiming, ReadConfirmation } from "./options.ts";
+import type { RaftOptions, RaftTiming, ReadConfirmation } from "./options.ts";
 import { Outbox } from "./outbox.ts";
 import { Persistence } from "./persistence.ts";
 import type { LogEnd, RaftLog } from "./raft-log.ts";
@@ -56,6 +56,7 @@ export interface RaftStateFields {
   readonly readConfirmation: ReadConfirmation;
   readonly epoch: Epoch;
   readonly firstPayload?: Uint8Array | undefined;
+  readonly mayLead: RaftOptions["mayLead"];
   readonly random: Prng;
   readonly log: RaftLog;
   readonly hardState: HardState;
@@ -71,6 +72,7 @@ export class RaftState {
   readonly epoch: Epoch;
   readonly log: RaftLog;
   readonly firstPayload: Uint8Array | undefined;
+  readonly mayLead: RaftOptions["mayLead"];
   readonly persistence: Persistence;
   readonly outbox = new Outbox();
   readonly rounds = new HeartbeatRounds();
@@ -92,6 +94,7 @@ export class RaftState {
     this.readConfirmation = fields.readConfirmation;
     this.epoch = fields.epoch;
     this.firstPayload = fields.firstPayload;
+    this.mayLead = fields.mayLead;
     this.log = fields.log;
     this.persistence = new Persistence(fields.hardState, fields.log);
     this.now = fields.now;
@@ -111,6 +114,11 @@ export class RaftState {
 
   get configurationAt(): ConfigurationAt {
     return this.configurations.latest;
+  }
+
+  /** Whether the driver forbids this voter to lead. */
+  get isVetoed(): boolean {
+    return this.mayLead?.(this.id, this.log) === false;
   }
 
   get isVoter(): boolean {

@@ -1,4 +1,5 @@
 // Message dispatch: compares terms first, then calls the handler for the message's kind.
+import { createTerm } from "@kvorum/base";
 import { handleTimeoutNow, handleVoteResponse } from "./candidate.ts";
 import { becomeFollower, followLeader, handleAppend, handleHeartbeat, refuseStaleLeader } from "./follower.ts";
 import { forgetAcknowledged, handleLeaderResponse } from "./leader.ts";
@@ -34,6 +35,11 @@ export function handleMessage(state: RaftState, message: RaftMessage): void {
 
 function handleTermMessage(state: RaftState, message: TermMessage): void {
   if (isFromUntrackedNode(state, message) || !admitTerm(state, message)) {
+    return;
+  }
+  if (isFromLeader(message) && state.leader !== null && state.leader !== message.from) {
+    // A voter whose disk was rolled back or cloned has voted twice in this term. The next term deposes both leaders.
+    becomeFollower(state, { term: createTerm(state.term + 1), leader: null });
     return;
   }
   switch (message.kind) {

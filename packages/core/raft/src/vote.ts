@@ -12,7 +12,8 @@ import type { RaftState } from "./state.ts";
  */
 export function handleVoteRequest(state: RaftState, message: VoteRequest): void {
   const isAmnesiac = state.recovery !== undefined && !mayVoteWhileRecovering(state.recovery, message);
-  if (isAmnesiac || (message.term > state.term && !message.isTransfer && isLeaderAlive(state))) {
+  const isVetoed = state.mayLead?.(message.from, message) === false;
+  if (isAmnesiac || isVetoed || (message.term > state.term && !message.isTransfer && isLeaderAlive(state))) {
     return;
   }
   if (message.preVote) {

@@ -62,6 +62,7 @@ export function createRaft(options: RaftOptions): Raft {
     hardState,
     now,
     firstPayload: options.firstPayload,
+    mayLead: options.mayLead,
   });
   beginRecoveryIfLost(state, hardState);
   return new RaftVoter(state);

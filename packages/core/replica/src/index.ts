@@ -13,6 +13,7 @@ export {
   REGION_LEASE_MS_DEFAULT,
   REGION_LEASE_MS_MAX,
 } from "./defaults.ts";
+export { isLeaseNeeded, majorityOfRegions } from "./failover/region-lease.ts";
 export {
   createHistory,
   decodeHistory,
@@ -23,6 +24,7 @@ export {
 } from "./history/history.ts";
 export { HistoryGate, type HistoryStatus } from "./history/history-gate.ts";
 export { historyOf, legacyHistoryId } from "./history/history-id.ts";
+export type { PeerConflict } from "./history/peer-reports.ts";
 export {
   ADVERSARY_BOUND_MS_MAX,
   CLOCK_TOLERANCE_MS,

@@ -326,3 +326,19 @@ export const HISTORY_SUMMARY_INTERVAL_MS = 1_000;
 
 /** Another history is reported for this long after it was last heard from, in ms: many redials, and a scrape interval. */
 export const OTHER_HISTORY_SHOWN_MS = 30_000;
+
+/** The pings that fetch the peers' reports (leadership-guard.ts). */
+export const PEER_POLL = {
+  /** Between two pings to a peer whose answer is needed. */
+  roundMs: 200,
+  /** A process waits this many rounds for its peers after its start: an intercontinental TLS connection and a ping fit. */
+  startRounds: 10,
+  /** A leader asks a peer that has been silent this long, which is as often as it sends idle heartbeats. */
+  silenceMs: PEER_HEARTBEAT_IDLE_INTERVAL_MS,
+} as const;
+
+/** Processes that a node remembers under one peer's name. Even two are a mistake. */
+export const PEER_PROCESSES_MAX = 8;
+
+/** How long a leader waits for the members that a change needs, in ms: a new datacenter may first have to connect and to join. */
+export const MEMBER_ANSWER_MS_MAX = 5_000;

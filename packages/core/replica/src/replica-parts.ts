@@ -16,7 +16,7 @@ import { RpoLedger } from "./cluster/rpo-ledger.ts";
 import { DivergenceAlarm } from "./divergence/divergence-alarm.ts";
 import { EpochCoordinator } from "./failover/epoch-coordinator.ts";
 import { LeaderlessProbe } from "./failover/leaderless-probe.ts";
-import { LostMajorityGuard } from "./failover/lost-majority-guard.ts";
+import { LeadershipGuard } from "./failover/leadership-guard.ts";
 import { CommitTimes } from "./log/commit-times.ts";
 import { SerialLog } from "./log/serial-log.ts";
 import { FullDiskHandler } from "./loop/full-disk-handler.ts";
@@ -89,7 +89,7 @@ interface EpochParts {
   readonly announcements: Announcements;
   readonly epochs: EpochCoordinator;
   readonly leaderless: LeaderlessProbe;
-  readonly lostMajority: LostMajorityGuard;
+  readonly guard: LeadershipGuard;
   readonly controls: ControlHandler;
   readonly sources: SourcePlan;
   readonly leadership: LeadershipEvents;
@@ -134,6 +134,7 @@ export function createReplicaParts(options: ReplicaOptions, membership: Membersh
   const epochs = createEpochParts(wiring, data);
   const components = { ...data, ...epochs, ...createReplicationParts(wiring, data, epochs) };
   const roles = createRoles(wiring, components);
+  ports.histories?.reports.update(roles.role.applicableIndex, membership.regionLeaseMs, wiring.now);
   return { ...components, ...createLoopParts(wiring, components, roles), membership, roles };
 }
 
@@ -202,7 +203,6 @@ function createEpochParts(wiring: Wiring, { serialLog }: DataParts): EpochParts 
     serialLog,
     transport,
     observer,
-    regionLeaseMs: settings.regionLeaseMs,
     histories: wiring.histories,
     mayBootstrap: settings.mayBootstrap ?? true,
     now,
@@ -217,8 +217,8 @@ function createEpochParts(wiring: Wiring, { serialLog }: DataParts): EpochParts 
     announcements,
     epochs,
     leaderless,
-    lostMajority: new LostMajorityGuard(wiring),
-    controls: new ControlHandler({ self, membership, epochs }),
+    guard: new LeadershipGuard(wiring),
+    controls: new ControlHandler({ self, membership, epochs, transport, reports: wiring.histories?.reports }),
     sources: new SourcePlan({ self, membership, epochs, leaderless, announcements }),
     leadership: new LeadershipEvents({ self, observer, epochs }),
   };
@@ -314,6 +314,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
   const { pendingRequests, announcements, epochs, leaderless, controls, ages, catchUp, participation, shipping } =
     components;
   const heartbeats = new PeerHeartbeats({
+    reports: wiring.histories?.reports,
     self,
     membership,
     announcements,
@@ -331,7 +332,6 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     transport,
   });
   const messages = new RoleMessages({
-    lostMajority: components.lostMajority,
     membership,
     roles,
     capacity,
@@ -347,6 +347,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     appliedIndex: () => applier.appliedIndex,
   });
   const housekeeping = new Housekeeping({
+    guard: components.guard,
     histories: wiring.histories,
     membership,
     clusterVersion,
@@ -371,6 +372,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
 type RoleHooks = Pick<
   RolesOptions,
   | "sources"
+  | "mayLead"
   | "mayTakeFrom"
   | "provenAsOfMs"
   | "appliedIndex"
@@ -385,9 +387,10 @@ type RoleHooks = Pick<
 >;
 
 /** A role's dependencies on the other components, and their notifications on a role change. */
-function roleHooks({ log, clock, membership, histories, requestTick }: Wiring, parts: Components): RoleHooks {
+function roleHooks({ log, clock, membership, histories, getRoles, requestTick }: Wiring, parts: Components): RoleHooks {
   const { applier, adversary, alarm, ages, epochs, catchUp, compactor, sources, shipping } = parts;
   return {
+    mayLead: (voter, end) => parts.guard.mayLead(voter, end),
     sources: (leader) => sources.list(leader),
     provenAsOfMs: (now) => ages.knownAsOfMs(now),
     mayTakeFrom: (source, epoch) => epochs.mayTakeFrom(source, epoch),
@@ -411,6 +414,7 @@ function roleHooks({ log, clock, membership, histories, requestTick }: Wiring, p
     },
     onChanged: () => {
       parts.pendingRequests.closeAll();
+      histories?.reports.logChanged(getRoles().role.applicableIndex);
       ages.reset();
       alarm.reset(applier.digest);
       epochs.roleChanged(clock.now());

@@ -30,7 +30,8 @@ import { type LogPage, readLogPage } from "./operator/log-page.ts";
 import { describeReplica, type ReplicaStatus, type StorageStatus } from "./operator/status.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
 import type { Clock } from "./ports/clock.ts";
-import type { MessageHandler, MessagePart, PeerMessage, PeerTransport } from "./ports/peer-transport.ts";
+import type { MessagePart, PeerMessage } from "./ports/peer-transport.ts";
+import { withReplaceableHandler } from "./ports/replaceable-handler.ts";
 import type { ReplicaOptions } from "./replica-options.ts";
 import { createReplicaParts, type ReplicaParts } from "./replica-parts.ts";
 import type { ReadContext } from "./requests/read-context.ts";
@@ -64,9 +65,9 @@ export class Replica implements Gateway {
    * @throws KvorumError data_corrupt — log and state are inconsistent; disk_full, disk_failed
    */
   static async open(options: ReplicaOptions): Promise<Replica> {
-    const { placement, ports, observer } = options;
+    const { ports, observer } = options;
     const transport = withReplaceableHandler(ports.transport);
-    const membership = await prepareStores(placement, { ...ports, transport, observer });
+    const membership = await prepareStores(options, { ...ports, transport, observer });
     const replica = new Replica(options, membership);
     transport.onMessage((from, message) => replica.#receive(from, message));
     return replica;
@@ -105,6 +106,12 @@ export class Replica implements Gateway {
     const done = this.#parts.controls.submit(request, this.#clock.now());
     this.#requestTick();
     return done;
+  }
+
+  /** The transport has dropped the address of a removed datacenter. */
+  forgetPeer(datacenter: DatacenterId): void {
+    this.#parts.membership.removePeer(datacenter);
+    this.#options.ports.histories?.reports.forget(datacenter);
   }
 
   /** The branches that this replica has quarantined. */
@@ -301,6 +308,11 @@ export class Replica implements Gateway {
       this.#requestIteration();
     }
     this.#options.ports.histories?.learn(this.#parts.applier, now);
+    this.#options.ports.histories?.reports.update(
+      this.#role.applicableIndex,
+      this.#parts.membership.regionLeaseMs,
+      now,
+    );
     if (this.#parts.router.mayHaveReads) {
       this.#serveReads();
     }
@@ -341,7 +353,7 @@ export class Replica implements Gateway {
       case "epoch_refused":
       case "epoch_notice":
         if (message.kind === "epoch_refused") {
-          this.#parts.lostMajority.answered(from, message);
+          this.#parts.controls.answered(from, message);
         }
         this.#parts.epochs.receive(from, message, this.#parts.housekeeping.epochView(now));
         this.#parts.housekeeping.request();
@@ -465,7 +477,7 @@ export class Replica implements Gateway {
       epochs.wakeAtMs,
       gracefulShutdown.wakeAtMs,
       catchUp.wakeAtMs,
-      isStateAvailable ? Math.min(adversary.wakeAtMs, shipping.wakeAtMs) : NEVER,
+      isStateAvailable ? Math.min(adversary.wakeAtMs, shipping.wakeAtMs, this.#parts.guard.wakeAtMs) : NEVER,
       mayPropose ? work.wakeAtMs(now) : NEVER,
       needsPolling ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : NEVER,
     );
@@ -483,16 +495,4 @@ export class Replica implements Gateway {
       guesses: role.kind === "learner" ? this.#parts.membership.configuration.voters : [],
     };
   }
-}
-
-/** A transport accepts one handler for its lifetime, but state repair needs the messages before the replica does. */
-function withReplaceableHandler(transport: PeerTransport): PeerTransport {
-  let handler: MessageHandler | undefined;
-  transport.onMessage((from, message) => handler?.(from, message));
-  return {
-    send: (to, message) => transport.send(to, message),
-    onMessage: (next) => {
-      handler = next;
-    },
-  };
 }

@@ -15,7 +15,7 @@ export {
   type SlowDisks,
 } from "./cluster.ts";
 export { admitDatacenter, removeMember } from "./commands/change-members.ts";
-export { checkAndFailOver } from "./commands/fail-over.ts";
+export { type CheckedFailover, checkAndFailOver } from "./commands/fail-over.ts";
 export {
   CSV_DELIMITERS,
   type CsvCell,

@@ -46,7 +46,7 @@ const ROWS: readonly (readonly [AdminType, paths: string])[] = [
      Configuration.learners LinkMeasurement.from LinkMeasurement.to LinkCounters.from Figures.datacenter Audit.datacenter
      TraceEntriesResponse.datacenter ChangeConfigurationRequest.voters ChangeConfigurationRequest.learners
      TransferLeadershipRequest.to BeginEpochRequest.voters FenceRequest.claimant AddMemberRequest.datacenter
-     RemoveMemberRequest.datacenter EndedEpoch.voters StatePosition.datacenter InspectQueueResponse.datacenter`,
+     RemoveMemberRequest.datacenter EndedEpoch.voters StatePosition.datacenter InspectQueueResponse.datacenter PeerConflict.datacenter`,
   ],
   [
     { type: "DatacenterId | null", decode: (name: string) => (name === "" ? null : parseDatacenterId(name)) },
@@ -96,6 +96,7 @@ const ROWS: readonly (readonly [AdminType, paths: string])[] = [
     "NodeEvent.details",
   ],
   [oneOf(["leader", "follower", "candidate", "pre_candidate", "learner"]), "NodeStatus.role"],
+  [oneOf(["ahead", "forked", "duplicate"]), "PeerConflict.kind"],
   [oneOf(Object.keys(STATE_TABLES)), "StateRow.table"],
   [oneOf(["none", "running", "stopped"]), "Audit.status"],
   [oneOf(["sdk", "grpc", "kv-connect", "peer"]), "AuditGroup.source"],

@@ -3,7 +3,14 @@
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { Configuration, Member } from "@kvorum/raft";
-import type { NodeHistory, NodeRuntime, RpoExposure, SentMessages, SettingsDifference } from "./gen/admin.ts";
+import type {
+  NodeHistory,
+  NodeRuntime,
+  PeerConflict,
+  RpoExposure,
+  SentMessages,
+  SettingsDifference,
+} from "./gen/admin.ts";
 
 export interface DatacenterAddress {
   readonly datacenter: DatacenterId;
@@ -122,6 +129,12 @@ export interface NodeStatus {
   readonly removal: { readonly datacenter: string; readonly epoch: number; readonly index: number } | null;
   /** The members whose addresses are missing from the node's settings. */
   readonly unknownMembers: readonly string[];
+  /** What the peers' reports have against the node's data or name. */
+  readonly conflicts?: readonly PeerConflict[];
+  /** The peers under whose names a second process has called recently. */
+  readonly duplicateCallers?: readonly string[];
+  /** The region lease according to the log; null until the log has it. */
+  readonly loggedLeaseMs?: number | null;
   /** What the node ignores in its settings, because the log says otherwise. Absent in a simulated cluster. */
   readonly settingsDifferences?: readonly SettingsDifference[];
   /** Catch-up progress, while catching up. */

@@ -6,6 +6,9 @@ export function nodeStatusToMessage({ lease, catchUp, ...same }: NodeStatus): St
   return {
     settingsDifferences: [],
     runtime: null,
+    conflicts: [],
+    duplicateCallers: [],
+    loggedLeaseMs: null,
     ...same,
     lineage: same.lineage as StatusMessage["lineage"],
     regionLease: lease,

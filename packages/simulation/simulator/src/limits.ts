@@ -99,7 +99,9 @@ export const SEQUENCE = {
   /** An election, and the recovery of a voter, end within this time. */
   recoveryMs: 12_000,
   /** The operator interrupts a command that takes longer: more than a forced failover with its lease. */
-  commandMsMax: 30_000,
+  commandMsMax: 20_000,
   /** Runs of `doctor` during one repair. Each fixes one finding. */
-  repairRoundsMax: 14,
+  repairRoundsMax: 30,
+  /** A remedy may be needed again after another, and waiting counts as one. */
+  remedyAttemptsMax: 4,
 } as const;

@@ -5,7 +5,7 @@ import type { Configuration } from "@kvorum/raft";
 import type { ReplicaObserver } from "../observer.ts";
 
 /** Raise it with every change to peer messages or to the result of applying a command. */
-export const PROTOCOL_VERSION = 4;
+export const PROTOCOL_VERSION = 5;
 /** The version of releases that do not negotiate. */
 export const PROTOCOL_VERSION_MIN = 1;
 /** The version from which a configuration may have the members' regions. */

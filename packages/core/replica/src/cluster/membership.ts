@@ -23,8 +23,10 @@ export class Membership {
   #cluster: ClusterState;
   #configuration: Configuration;
   readonly #log: LogStore;
+  readonly #leaseSettingMs: number;
 
-  constructor(placement: Placement, cluster: ClusterState, log: LogStore) {
+  constructor(placement: Placement, cluster: ClusterState, log: LogStore, leaseSettingMs: number) {
+    this.#leaseSettingMs = leaseSettingMs;
     this.#placement = placement;
     this.#log = log;
     this.#peers = placement.members;
@@ -45,6 +47,11 @@ export class Membership {
   /** The configuration in effect at the applied index. */
   get configuration(): Configuration {
     return this.#configuration;
+  }
+
+  /** The duration of the region lease; 0: off. The node's setting counts only until the log has one. */
+  get regionLeaseMs(): number {
+    return this.#configuration.regionLeaseMs ?? this.#leaseSettingMs;
   }
 
   /** The cluster version of the last applied commands. */
@@ -96,6 +103,11 @@ export class Membership {
       this.#peers = [...this.#peers.filter(({ datacenter }) => datacenter !== peer.datacenter), peer];
       this.#updateMembers();
     }
+  }
+
+  removePeer(datacenter: DatacenterId): void {
+    this.#peers = this.#peers.filter((peer) => peer.datacenter !== datacenter);
+    this.#updateMembers();
   }
 
   hasAddress(datacenter: DatacenterId): boolean {

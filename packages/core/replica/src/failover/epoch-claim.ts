@@ -25,7 +25,8 @@
 //
 // With the primary declared down (isPrimaryDown), the claimant does not wait for leases. It needs promises only from a majority of
 // its own region's datacenters, and from those that its leader will need for a lease: an epoch that cannot serve would only discard
-// writes. The operator then asserts what is proven above: the old primary region is down, and stays down until the other regions
+// writes, unless most regions are down and about to be removed (isMajorityDown).
+// The operator then asserts what is proven above: the old primary region is down, and stays down until the other regions
 // know of the new epoch. A lease request during the claim shows that the primary is not down, and the claimant waits for the leases
 // after all. If the assertion is false, two epochs may serve until their nodes meet. The higher one then continues, and the other's
 // entries become a branch.
@@ -62,6 +63,11 @@ type EpochRefused = Extract<ControlMessage, { readonly kind: "epoch_refused" }>;
  */
 export const PROBE_EPOCH = createEpoch(0);
 
+/** Ids follow the clock, so that a late answer to an earlier claim or process is not mistaken for a new one. */
+export function claimIdAt(now: InstantMs): number {
+  return Math.floor(now * 1000) % 2 ** 31;
+}
+
 export interface EpochClaimOptions {
   readonly self: Member;
   /** Every member of the cluster. */
@@ -71,6 +77,8 @@ export interface EpochClaimOptions {
   /** The epoch to end: this replica's epoch at the time of the operator's request. */
   readonly ends: Epoch;
   readonly isPrimaryDown: boolean;
+  /** With `isPrimaryDown`: most regions are down, so the epoch may begin without a lease. It serves once they are removed or return. */
+  readonly isMajorityDown?: boolean | undefined;
   /** The cluster's isLeaseNeeded: without a lease, the claimant cannot know whether the old primary still serves. */
   readonly isLeaseNeeded: boolean;
   /** Whether the claimant has joined the cluster; a response to the probe may make it. Default: it has. */
@@ -327,7 +335,10 @@ export class EpochClaim {
     }
     const ofRegion = answers.has(self.datacenter) ? this.#missingOfMajority(self.region, answers) : [self.datacenter];
     const heard = new Set(members.filter(({ datacenter }) => answers.has(datacenter)).map(({ region }) => region));
-    return ofRegion.length > 0 || !this.#options.isLeaseNeeded || heard.size >= majorityOfRegions(members)
+    return ofRegion.length > 0 ||
+      !this.#options.isLeaseNeeded ||
+      this.#options.isMajorityDown ||
+      heard.size >= majorityOfRegions(members)
       ? ofRegion
       : missing.filter(({ region }) => !heard.has(region)).map(({ datacenter }) => datacenter);
   }

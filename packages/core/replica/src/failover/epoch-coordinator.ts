@@ -31,7 +31,7 @@ import type { LogStore } from "../ports/log-store.ts";
 import type { ControlMessage, PeerHeartbeat, PeerTransport } from "../ports/peer-transport.ts";
 import type { RoleChange } from "../roles/roles.ts";
 import { BlankStart, type BlankStartOutcome } from "./blank-start.ts";
-import { type ClaimStep, EpochClaim, PROBE_EPOCH } from "./epoch-claim.ts";
+import { type ClaimStep, claimIdAt, EpochClaim, type EpochClaimOptions, PROBE_EPOCH } from "./epoch-claim.ts";
 import { answerClaim, type PromiserState } from "./epoch-promises.ts";
 import { LeasePromises } from "./lease-promises.ts";
 import { isLeaseNeeded, RegionLease } from "./region-lease.ts";
@@ -46,8 +46,6 @@ export interface EpochCoordinatorOptions {
   readonly observer: ReplicaObserver;
   readonly histories: Pick<HistoryGate, "id" | "blankStartEnded" | "removal"> | undefined;
   readonly mayBootstrap: boolean;
-  /** 0: no region lease. */
-  readonly regionLeaseMs: number;
   readonly now: InstantMs;
   /** @returns whether the change will be made */
   readonly want: (change: RoleChange) => boolean;
@@ -106,6 +104,7 @@ export class EpochCoordinator {
   /** Cached per member list, since it is read several times per iteration. */
   #isNeeded = false;
   #neededOf: readonly Member[] = [];
+  #leaseMs: number | null = null;
   #lastStep: ClaimStep["kind"] | null = null;
   /** Null once this replica knows whether the cluster is new, and has recovered any lost promise. */
   #blankStart: BlankStart | null = null;
@@ -113,7 +112,7 @@ export class EpochCoordinator {
   constructor(options: EpochCoordinatorOptions) {
     this.#options = options;
     this.#promises = new LeasePromises({
-      durationMsMax: options.regionLeaseMs,
+      durationMsMax: () => options.membership.regionLeaseMs,
       startedAtMs: options.now,
       epoch: highestEpochOf(options.log.lineage),
     });
@@ -160,10 +159,11 @@ export class EpochCoordinator {
   }
 
   get isLeaseNeeded(): boolean {
-    const { members } = this.#options.membership;
-    if (members !== this.#neededOf) {
+    const { members, regionLeaseMs } = this.#options.membership;
+    if (members !== this.#neededOf || regionLeaseMs !== this.#leaseMs) {
       this.#neededOf = members;
-      this.#isNeeded = isLeaseNeeded(members, this.#options.regionLeaseMs);
+      this.#leaseMs = regionLeaseMs;
+      this.#isNeeded = isLeaseNeeded(members, regionLeaseMs);
     }
     return this.#isNeeded;
   }
@@ -174,7 +174,7 @@ export class EpochCoordinator {
     if (this.isFrozen || this.#options.announcements.laterAt !== null || this.#options.histories?.removal) {
       return false;
     }
-    return !this.isLeaseNeeded || (isLeader && this.#lease?.isHeld(now) === true);
+    return !this.isLeaseNeeded || (isLeader && this.#lease?.isNeeded === true && this.#lease.isHeld(now));
   }
 
   /** Whether no other region can have begun a later epoch while this leader may serve. */
@@ -251,7 +251,7 @@ export class EpochCoordinator {
 
   /** Claims the next epoch and begins it; resolves once this replica has written its first entry. */
   begin(
-    request: { readonly voters: readonly DatacenterId[]; readonly isPrimaryDown: boolean },
+    request: Pick<RunningClaim, "voters"> & Pick<EpochClaimOptions, "isPrimaryDown" | "isMajorityDown">,
     now: InstantMs,
   ): Promise<BegunEpoch> {
     const { self, membership } = this.#options;
@@ -263,13 +263,14 @@ export class EpochCoordinator {
     const claim = new EpochClaim({
       self: { datacenter: self, region: membership.region },
       members: membership.members,
-      claimId: Math.floor(now * 1000) % 2 ** 31,
+      claimId: claimIdAt(now),
       ends: this.#options.log.lineage.epoch,
       isPrimaryDown: request.isPrimaryDown,
+      isMajorityDown: request.isMajorityDown,
       isLeaseNeeded: this.isLeaseNeeded,
       hasJoined: () => this.#options.histories?.id !== null,
       now,
-      deadlineAtMs: addMs(now, EPOCH_CLAIM_MS_MAX + this.#options.regionLeaseMs),
+      deadlineAtMs: addMs(now, EPOCH_CLAIM_MS_MAX + membership.regionLeaseMs),
     });
     this.#options.onPersisted();
     return new Promise((resolve, reject) => {
@@ -350,9 +351,11 @@ export class EpochCoordinator {
   }
 
   #tickLease({ isLeader, now }: EpochView): void {
-    const { self, membership, log, transport, regionLeaseMs } = this.#options;
-    if (!isLeader) {
+    const { self, membership, log, transport } = this.#options;
+    if (!isLeader || this.#lease?.durationMs !== membership.regionLeaseMs) {
       this.#lease = null;
+    }
+    if (!isLeader) {
       return;
     }
     if (this.#lease === null || this.#lease.isHeld(now)) {
@@ -365,7 +368,7 @@ export class EpochCoordinator {
       epoch: log.lineage.epoch,
       self,
       members: membership.members,
-      durationMs: regionLeaseMs,
+      durationMs: membership.regionLeaseMs,
       clockDriftShareMax: CLOCK_DRIFT_SHARE_MAX,
     });
     this.#lease.changeMembers(membership.members);

@@ -8,7 +8,7 @@ const DURATION_MS = 10_000;
 const request = (epoch: number, durationMs = DURATION_MS) =>
   ({ kind: "lease_request", epoch: createEpoch(epoch), requestId: 7, durationMs }) as const;
 const promises = (epoch = 0): LeasePromises =>
-  new LeasePromises({ durationMsMax: DURATION_MS, startedAtMs: START, epoch: createEpoch(epoch) });
+  new LeasePromises({ durationMsMax: () => DURATION_MS, startedAtMs: START, epoch: createEpoch(epoch) });
 
 test("lease promises: a grant counts from the receipt of the request", () => {
   const granter = promises();

@@ -12,13 +12,13 @@ export type LeaseAnswer =
   | { readonly kind: "grant"; readonly message: Extract<ControlMessage, { readonly kind: "lease_grant" }> }
   /**
    * `earlier_epoch`: a later epoch was promised, has begun, or was granted a lease. `too_long`: the requested duration
-   * exceeds the local setting.
+   * exceeds the cluster's.
    */
   | { readonly kind: "refuse"; readonly reason: "earlier_epoch" | "too_long" };
 
 export interface LeasePromisesOptions {
   /** The maximum lease duration, in ms; also what an earlier process of this replica is assumed to have granted. */
-  readonly durationMsMax: number;
+  readonly durationMsMax: () => number;
   /** The process start time, by the local clock. */
   readonly startedAtMs: InstantMs;
   /** The latest epoch that was promised or has begun, as read from disk. */
@@ -26,7 +26,8 @@ export interface LeasePromisesOptions {
 }
 
 export class LeasePromises {
-  readonly #durationMsMax: number;
+  readonly #durationMsMax: () => number;
+  readonly #startedAtMs: InstantMs;
   /** The latest expiry of any lease granted here, by the local clock. Never decreases. */
   #grantedUntilMs: InstantMs;
   /** Grants are for this epoch or a later one. Never decreases. */
@@ -34,7 +35,8 @@ export class LeasePromises {
 
   constructor({ durationMsMax, startedAtMs, epoch }: LeasePromisesOptions) {
     this.#durationMsMax = durationMsMax;
-    this.#grantedUntilMs = addMs(startedAtMs, durationMsMax);
+    this.#startedAtMs = startedAtMs;
+    this.#grantedUntilMs = startedAtMs;
     this.#epoch = epoch;
   }
 
@@ -46,7 +48,7 @@ export class LeasePromises {
     if (request.epoch < this.#epoch) {
       return { kind: "refuse", reason: "earlier_epoch" };
     }
-    if (request.durationMs > this.#durationMsMax) {
+    if (request.durationMs > this.#durationMsMax()) {
       return { kind: "refuse", reason: "too_long" };
     }
     this.#epoch = request.epoch;
@@ -67,7 +69,7 @@ export class LeasePromises {
 
   /** The maximum remaining time of any lease granted here, in ms; 0 if all have expired. */
   leaseRemainingMs(now: InstantMs): number {
-    return Math.max(0, this.#grantedUntilMs - now);
+    return Math.max(0, this.#grantedUntilMs - now, this.#startedAtMs + this.#durationMsMax() - now);
   }
 }
 

@@ -217,7 +217,7 @@ class Datacenter {
 
   #createPromises(): LeasePromises {
     const epoch = highestEpochOf(this.record);
-    return new LeasePromises({ durationMsMax: LEASE_MS, startedAtMs: this.now, epoch });
+    return new LeasePromises({ durationMsMax: () => LEASE_MS, startedAtMs: this.now, epoch });
   }
 
   #createRecovery(): EpochRecovery {

@@ -94,6 +94,10 @@ export class RegionLease {
     this.changeMembers(members);
   }
 
+  get durationMs(): number {
+    return this.#options.durationMs;
+  }
+
   /** If false, `isHeld` is always true and no requests are sent. */
   get isNeeded(): boolean {
     return this.#isNeeded;

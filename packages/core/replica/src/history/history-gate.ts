@@ -37,6 +37,7 @@ import {
   summaryOf,
 } from "./history.ts";
 import { formatHistoryId, historyOf, legacyHistoryId } from "./history-id.ts";
+import { PeerReports } from "./peer-reports.ts";
 
 export interface HistoryGateOptions {
   readonly self: DatacenterId;
@@ -68,6 +69,8 @@ interface Applied {
 type AppliedAt = Pick<Removal, "epoch" | "index">;
 
 export class HistoryGate {
+  /** What the processes of this history report. */
+  readonly reports: PeerReports;
   readonly #options: HistoryGateOptions;
   /** The history that this node has joined or applied. */
   #history: History | null;
@@ -81,12 +84,15 @@ export class HistoryGate {
   #summaryDueAtMs = Number.NEGATIVE_INFINITY;
   /** As of the last summary. */
   #cluster: ClusterState | null = null;
+  /** The last value of `own`, and the history in it. */
+  #told: { readonly history: History; readonly record: History } | null = null;
   #hasSaveFailed = false;
   #onStopped: () => void = () => undefined;
 
   constructor(options: HistoryGateOptions) {
     const { log, state, history } = options.stores;
     this.#options = options;
+    this.reports = new PeerReports({ ...options, log, processId: options.randomId });
     this.#isQuerying = isBlank(log);
     this.#unheard = options.members.filter((member) => member !== options.self);
     this.#history = history.saved === null || this.#isQuerying ? null : decodeHistory(history.saved);
@@ -98,7 +104,14 @@ export class HistoryGate {
 
   /** What peers are told; null until the node has an entry or has joined a history. A new object whenever it changes. */
   get own(): History | null {
-    return this.#proposed ?? this.#history;
+    const [history, report] = [this.#proposed ?? this.#history, this.reports.own];
+    if (history === null || report === null) {
+      return history;
+    }
+    if (this.#told?.history !== history || this.#told.record.report !== report) {
+      this.#told = { history, record: { ...history, report } };
+    }
+    return this.#told.record;
   }
 
   /** Null until the node has joined a history or applied an entry. */
@@ -178,6 +191,9 @@ export class HistoryGate {
   join({ id }: OtherHistory): void {
     this.#proposed = null;
     this.#others.clear();
+    for (const member of this.#options.members) {
+      this.reports.forget(member);
+    }
     this.#save(createHistory(id, "joined"));
   }
 
@@ -211,8 +227,31 @@ export class HistoryGate {
     }
   }
 
+  /** Records the process at a peer's address, which has this history and has refused a connection. */
+  meetRefuser(from: DatacenterId, theirs: History): void {
+    if (this.#history !== null) {
+      this.reports.answered(from, theirs.report);
+    }
+    this.meetUnconnected(from, theirs);
+  }
+
+  /** Whether a caller uses the name of a peer at whose address another process runs. */
+  refusesDuplicate(from: DatacenterId, theirs: History | null): boolean {
+    return this.reports.refusesDuplicate(from, theirs?.report);
+  }
+
   /** Whether to deliver a message. @param theirs null: the sender has no history */
   admits(from: DatacenterId, theirs: History | null, message: PeerMessage | MessagePart): boolean {
+    if (!this.#admitsHistory(from, theirs, message)) {
+      return false;
+    }
+    // A node that has joined no history cannot tell which reports concern it.
+    return (
+      (this.#history === null && theirs?.stage === "committed") || this.reports.admits(from, theirs?.report, message)
+    );
+  }
+
+  #admitsHistory(from: DatacenterId, theirs: History | null, message: PeerMessage | MessagePart): boolean {
     const own = this.#history;
     if (own === null) {
       // A claimant of an epoch learns the id even from a node without entries, since the primary region may be lost before it shipped any.

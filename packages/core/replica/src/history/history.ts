@@ -2,7 +2,9 @@
 //
 // Bytes: u8 version · u8 stage · summary · root id · f64 start · unconfirmed members · u8 is stopped, then a datacenter and a summary.
 // Since release 0.5.0 these follow: u16 epoch · members · u8 is removed, then a datacenter, u16 epoch and f64 index.
+// Peers also get a report of the running process (process-report.ts).
 import { ByteReader, ByteWriter, type DatacenterId, parseDatacenterId, times } from "@kvorum/base";
+import { type ProcessReport, readProcessReport, writeProcessReport } from "./process-report.ts";
 
 /** What an operator needs to tell two histories apart, as of one node's state. */
 export interface HistorySummary {
@@ -49,6 +51,8 @@ export interface History extends HistorySummary {
   /** The voters and learners as of `lastIndex`; empty if unknown. */
   readonly members: readonly DatacenterId[];
   readonly removal: Removal | null;
+  /** Absent on disk, before the replica runs, and from release 0.5.0 or earlier. */
+  readonly report?: ProcessReport;
 }
 
 const HISTORY_VERSION = 1;
@@ -98,6 +102,9 @@ export function encodeHistory(history: History): Uint8Array {
     writer.uint16(removal.epoch);
     writer.float64(removal.index);
   }
+  if (history.report !== undefined) {
+    writeProcessReport(writer, history.report);
+  }
   return writer.take();
 }
 
@@ -116,6 +123,7 @@ export function decodeHistory(bytes: Uint8Array): History {
     unconfirmed: readNames(reader),
     stoppedBy: reader.uint8() === 0 ? null : { datacenter: parseDatacenterId(reader.string()), ...readSummary(reader) },
     ...(reader.remaining === 0 ? UNKNOWN_MEMBERSHIP : readMembership(reader)),
+    ...(reader.remaining > 0 && { report: readProcessReport(reader) }),
   };
 }
 

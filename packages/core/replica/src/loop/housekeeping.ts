@@ -14,6 +14,7 @@ import type { Participation } from "../cluster/participation.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
 import type { EpochCoordinator, EpochView } from "../failover/epoch-coordinator.ts";
 import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
+import type { LeadershipGuard } from "../failover/leadership-guard.ts";
 import type { HistoryGate } from "../history/history-gate.ts";
 import { HOUSEKEEPING_INTERVAL_MS } from "../limits.ts";
 import { epochAt } from "../log/lineage.ts";
@@ -25,10 +26,11 @@ import type { Shipping } from "../shipping/shipping.ts";
 import type { PeerHeartbeats } from "./peer-heartbeats.ts";
 
 interface HousekeepingOptions {
-  readonly membership: Pick<Membership, "lineage" | "isMember" | "place">;
+  readonly membership: Pick<Membership, "lineage" | "isMember" | "place" | "regionLeaseMs">;
+  readonly guard: Pick<LeadershipGuard, "tick">;
   readonly clusterVersion: Pick<ClusterVersion, "current">;
   readonly applier: Pick<Applier, "appliedIndex">;
-  readonly histories: Pick<HistoryGate, "retainUnconfirmed"> | undefined;
+  readonly histories: Pick<HistoryGate, "retainUnconfirmed" | "reports"> | undefined;
   readonly roles: Pick<Roles, "role" | "isChangeRequested">;
   readonly participation: Pick<Participation, "isSound" | "isInItsEpoch">;
   readonly activity: Activity;
@@ -105,12 +107,14 @@ export class Housekeeping {
     controls.tick({ role, isLeaderless, isChangeRequested: roles.isChangeRequested, now });
     catchUp.tick(now);
     leaderless.tick(role, now);
+    this.#options.guard.tick(role, now);
     heartbeats.tick(role, now);
     if (alarm.tick(now)) {
       this.stopServing();
     }
     if (!roles.isChangeRequested) {
       this.#recordMembers(now);
+      this.#recordLease(now);
       const { compactor, shipping } = this.#options;
       const acknowledged = (): readonly LogIndex[] => [
         ...shipping.acknowledged,
@@ -135,6 +139,29 @@ export class Housekeeping {
     const members = membership.place(membersOf(configuration), configuration);
     if (members !== undefined && clusterVersion.current >= REGIONS_VERSION) {
       role.changeConfiguration({ voters: configuration.voters, learners: configuration.learners, members }, now);
+    }
+  }
+
+  /**
+   * After an upgrade or a restore, the leader writes the region lease to the log once every member has reported the same setting. A member
+   * that reports one can also read the entry. `doctor` fails while the settings differ.
+   */
+  #recordLease(now: InstantMs): void {
+    const {
+      roles: { role },
+      membership: { regionLeaseMs },
+      histories,
+    } = this.#options;
+    if (role.kind === "learner" || !role.isLeader || role.configuration.regionLeaseMs !== undefined) {
+      return;
+    }
+    const { configuration } = role;
+    if (
+      configuration.members?.every(
+        ({ datacenter }) => histories?.reports.findRegionLeaseMs(datacenter) === regionLeaseMs,
+      )
+    ) {
+      role.changeConfiguration({ ...configuration, regionLeaseMs }, now);
     }
   }
 

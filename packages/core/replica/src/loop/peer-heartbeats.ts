@@ -12,6 +12,7 @@ import type { Membership } from "../cluster/membership.ts";
 import type { QuorumClock } from "../cluster/quorum-clock.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
 import type { EpochCoordinator, EpochView } from "../failover/epoch-coordinator.ts";
+import type { PeerReports } from "../history/peer-reports.ts";
 import { DISK_FULL_REPEAT_MS, PEER_HEARTBEAT_IDLE_INTERVAL_MS, PEER_HEARTBEAT_INTERVAL_MS } from "../limits.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
@@ -24,6 +25,7 @@ import type { FullDiskHandler } from "./full-disk-handler.ts";
 
 interface PeerHeartbeatsOptions {
   readonly self: DatacenterId;
+  readonly reports: Pick<PeerReports, "hasUnverifiedCaller"> | undefined;
   readonly membership: Pick<Membership, "peers" | "lineage" | "configuration" | "version">;
   readonly announcements: Pick<Announcements, "mayAnnounce" | "heard">;
   readonly alarm: Pick<DivergenceAlarm, "newest" | "stated">;
@@ -68,7 +70,10 @@ export class PeerHeartbeats {
       announcements.heard(from, digest.epoch, view.now);
       // A claimant, which is frozen, may have fetched the state of another epoch.
       if (digest.epoch === roles.role.epoch && !epochs.isFrozen) {
-        alarm.stated(from, digest.statement, view.now);
+        // The digest of a clone would make this replica conclude that it has diverged.
+        if (!this.#options.reports?.hasUnverifiedCaller(from)) {
+          alarm.stated(from, digest.statement, view.now);
+        }
         if (roles.role.kind === "learner") {
           roles.role.reportDurableTo(from, view.now);
         }

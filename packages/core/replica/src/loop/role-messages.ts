@@ -10,7 +10,6 @@ import type { PendingRequests, Purpose } from "../cluster/pending-requests.ts";
 import type { DivergenceAlarm } from "../divergence/divergence-alarm.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
-import type { LostMajorityGuard } from "../failover/lost-majority-guard.ts";
 import { APPEND_QUOTA_BYTES, VOTE_REQUEST_HELD_MS_MAX } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
@@ -71,7 +70,6 @@ export interface RoleMessagesOptions {
   readonly catchUp: CatchUp;
   readonly epochs: Pick<EpochCoordinator, "sourceDiverged">;
   readonly leaderless: LeaderlessProbe;
-  readonly lostMajority: LostMajorityGuard;
   readonly announcements: Announcements;
   readonly pendingRequests: PendingRequests;
   readonly ages: AgeProofs;
@@ -141,10 +139,7 @@ export class RoleMessages {
 
   #stepVoter(role: VoterRole, { message, commits }: Raft, now: InstantMs): void {
     const leaderBefore = role.leader;
-    if (
-      this.#options.lostMajority.admits(role, message, now) &&
-      (message.kind !== "append" || this.#quota.takes(message))
-    ) {
+    if (message.kind !== "append" || this.#quota.takes(message)) {
       role.step(message, now);
     }
     // The message itself may begin or end its sender's leadership here.

@@ -12,15 +12,21 @@ import {
 import { findConfigurationProblem, isJoint, isVoter, votersOf } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
-import { CONTROL_MS_MAX, LEADER_MISSED_MS_MAX } from "../limits.ts";
+import type { PeerReports } from "../history/peer-reports.ts";
+import { CONTROL_MS_MAX, LEADER_MISSED_MS_MAX, MEMBER_ANSWER_MS_MAX } from "../limits.ts";
+import type { PeerTransport } from "../ports/peer-transport.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 import type { ControlRequest, ControlResult } from "./control.ts";
+import { MemberCheck } from "./member-check.ts";
+import { hasSameRoles } from "./region-move.ts";
 
 export interface ControlHandlerOptions {
   readonly self: DatacenterId;
   readonly membership: Membership;
   readonly epochs: EpochCoordinator;
+  readonly transport: Pick<PeerTransport, "send">;
+  readonly reports: Pick<PeerReports, "forget"> | undefined;
 }
 
 /** The replica's current state. */
@@ -40,6 +46,8 @@ interface Pending {
   readonly submittedAtMs: InstantMs;
   readonly deadlineAtMs: InstantMs;
   readonly settle: (answer: Answer) => void;
+  /** Only a change of the configuration uses it. */
+  readonly check: MemberCheck;
   /** Polls for completion; null until the request has started. */
   isDone: ((view: ControlView) => Answer | null) | null;
 }
@@ -57,13 +65,26 @@ export class ControlHandler {
     return new Promise((resolve, reject) => {
       const settle = (answer: Answer): void => (answer instanceof KvorumError ? reject(answer) : resolve(answer));
       const deadlineAtMs = addMs(now, CONTROL_MS_MAX);
-      this.#pending.push({ request, submittedAtMs: now, deadlineAtMs, settle, isDone: null });
+      this.#pending.push({
+        request,
+        submittedAtMs: now,
+        deadlineAtMs,
+        settle,
+        check: new MemberCheck(this.#options, now),
+        isDone: null,
+      });
     });
   }
 
   /** Whether requests are in flight and need periodic polling. */
   get isBusy(): boolean {
     return this.#pending.length > 0;
+  }
+
+  answered(from: DatacenterId, answer: Parameters<MemberCheck["answered"]>[1]): void {
+    for (const { check } of this.#pending) {
+      check.answered(from, answer);
+    }
   }
 
   tick(view: ControlView): void {
@@ -87,8 +108,8 @@ export class ControlHandler {
       if (mayBeLeaderless(pending, view)) {
         return null;
       }
-      const begun = this.#begin(pending.request, view);
-      if (begun instanceof KvorumError) {
+      const begun = this.#begin(pending, view);
+      if (begun === null || begun instanceof KvorumError) {
         return begun;
       }
       pending.isDone = begun;
@@ -96,10 +117,12 @@ export class ControlHandler {
     return pending.isDone(view);
   }
 
-  #begin(request: ControlRequest, view: ControlView): KvorumError | ((view: ControlView) => Answer | null) {
+  /** @returns null if the request must wait before it starts */
+  #begin(pending: Pending, view: ControlView): KvorumError | Pending["isDone"] {
+    const { request } = pending;
     switch (request.kind) {
       case "change_configuration":
-        return this.#changeConfiguration(request, view);
+        return this.#changeConfiguration(request, pending, view);
       case "transfer_leadership":
         return this.#transfer(request.to, view);
       case "begin_epoch":
@@ -118,9 +141,10 @@ export class ControlHandler {
   }
 
   #changeConfiguration(
-    { voters, learners }: Extract<ControlRequest, { kind: "change_configuration" }>,
+    { voters, learners, from }: Extract<ControlRequest, { kind: "change_configuration" }>,
+    { check, submittedAtMs }: Pending,
     { role, now }: ControlView,
-  ): KvorumError | ((view: ControlView) => Answer | null) {
+  ): KvorumError | Pending["isDone"] {
     const { membership } = this.#options;
     // A learner that is missing from this node's settings may stay, so that several of them can be removed one by one.
     const needed = [...voters, ...learners.filter((id) => !membership.isMember(id))];
@@ -134,10 +158,22 @@ export class ControlHandler {
         remedy: `name 1 to ${VOTERS_MAX} voters, and each datacenter once`,
       });
     }
-    if (role.kind === "learner") {
+    if (role.kind === "learner" || !role.isLeader) {
       return this.#notLeader(role.leader);
     }
     const latest = role.configuration;
+    if (from && !hasSameRoles(latest, from)) {
+      return new KvorumError("change_in_flight", "change the members: another change came first");
+    }
+    check.tick(now);
+    const objection = check.findObjection(role, { voters, outgoing: [], learners });
+    if (objection !== null) {
+      const remedy =
+        "start those datacenters or restore their links, and run the command again; if one is lost for good, remove that one first";
+      return now < submittedAtMs + MEMBER_ANSWER_MS_MAX
+        ? null
+        : new KvorumError("expectation_failed", `the change of members was refused: ${objection}`, { remedy });
+    }
     const members = latest.members && membership.place([...votersOf(latest), ...voters, ...learners], latest);
     const proposal = role.changeConfiguration({ voters, learners, members }, now);
     if (!proposal.ok) {
@@ -235,6 +271,7 @@ export class ControlHandler {
     readonly region: Region;
   }): (view: ControlView) => Answer {
     this.#options.membership.addPeer({ datacenter, region });
+    this.#options.reports?.forget(datacenter);
     return ({ role }) => resultOf(role);
   }
 

@@ -1,5 +1,6 @@
 // Operator requests to one replica: the building blocks of membership changes and failovers.
 import type { DatacenterId, Epoch, LogIndex, Region } from "@kvorum/base";
+import type { Configuration } from "@kvorum/raft";
 import type { EndedEpoch } from "../failover/epoch-coordinator.ts";
 
 export type ControlRequest =
@@ -8,6 +9,8 @@ export type ControlRequest =
       readonly kind: "change_configuration";
       readonly voters: readonly DatacenterId[];
       readonly learners: readonly DatacenterId[];
+      /** The configuration that the change starts from. The leader refuses any other, so that the change cannot undo a concurrent one. */
+      readonly from?: Configuration | null;
     }
   /** At the leader: transfers leadership once the target has caught up. Done when this replica no longer leads. */
   | { readonly kind: "transfer_leadership"; readonly to: DatacenterId }
@@ -23,6 +26,8 @@ export type ControlRequest =
        * The operator asserts that the old primary region is down: do not wait for missing promises or for the lease.
        */
       readonly isPrimaryDown: boolean;
+      /** With `isPrimaryDown`: no majority of the regions responds to the operator. */
+      readonly isMajorityDown?: boolean;
     }
   /** At a voter of the epoch that `claimant` is about to end: leaves it for good, as with a promise. Done when that is durable. */
   | { readonly kind: "fence"; readonly claimant: DatacenterId }

@@ -122,14 +122,16 @@ export function lostWrites(given: LostWritesInput): LostWrites {
 /**
  * An estimate from the surviving side alone: entries that it knew to be committed and does not have.
  * @param knownCommitIndex the old leader's commit index in the last heartbeat received
- * @param silentMs how long before the end that was
+ * @param silentMs how long before the end that was; null if unknown, as after a restart
  */
 export function estimateLostWrites(heard: {
   readonly forkIndex: LogIndex;
   readonly knownCommitIndex: LogIndex;
-  readonly silentMs: number;
+  readonly silentMs: number | null;
 }): LostWrites {
   const { forkIndex, knownCommitIndex, silentMs } = heard;
+  const period =
+    silentMs === null ? "after that, in a time of unknown length," : `in the last ${Math.round(silentMs)} ms`;
   return {
     entries: Math.max(0, knownCommitIndex - forkIndex),
     commits: null,
@@ -142,7 +144,7 @@ export function estimateLostWrites(heard: {
     exact: false,
     reason:
       `no disk of the old primary region can be read; entries up to ${knownCommitIndex} were known to be committed, ` +
-      `${forkIndex} is the last one here, and what was committed in the last ${Math.round(silentMs)} ms is not counted`,
+      `${forkIndex} is the last one here, and what was committed ${period} is not counted`,
   };
 }
 

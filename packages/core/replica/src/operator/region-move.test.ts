@@ -59,7 +59,7 @@ test("region move: the target region's datacenters join as voters alongside the 
   expect(toEurope({ leader: US_A ?? null, configuration: START })).toEqual({
     kind: "ask",
     datacenter: "us-a",
-    request: { kind: "change_configuration", voters: [...US, ...EU], learners: ASIA },
+    request: { kind: "change_configuration", voters: [...US, ...EU], learners: ASIA, from: START },
   });
 });
 
@@ -91,7 +91,7 @@ test("region move: the old voters become learners once a new one leads", () => {
   expect(toEurope({ leader: parseDatacenterId("eu-b"), configuration: UNION })).toEqual({
     kind: "ask",
     datacenter: "eu-b",
-    request: { kind: "change_configuration", voters: EU, learners: [...US, ...ASIA] },
+    request: { kind: "change_configuration", voters: EU, learners: [...US, ...ASIA], from: UNION },
   });
 });
 

@@ -65,7 +65,7 @@ export function nextConfigurationMove(desired: DesiredConfiguration, statuses: r
   if (configuration.outgoing.length > 0 || configurationIndex > commitIndex) {
     return { kind: "wait", why: `${leader.datacenter} is changing the configuration` };
   }
-  return isSame(configuration, desired) ? whenReached(desired, leader) : towards(desired, leader, statuses);
+  return hasSameRoles(configuration, desired) ? whenReached(desired, leader) : towards(desired, leader, statuses);
 }
 
 /** If several replicas claim leadership, the one with the latest epoch and term wins. A null role means no response. */
@@ -128,7 +128,7 @@ function change(leader: MemberStatus, { voters, learners }: DesiredConfiguration
   return {
     kind: "ask",
     datacenter: leader.datacenter,
-    request: { kind: "change_configuration", voters, learners },
+    request: { kind: "change_configuration", voters, learners, from: leader.configuration },
   };
 }
 
@@ -151,7 +151,7 @@ function findLagging(
   return undefined;
 }
 
-function isSame(configuration: Configuration, desired: DesiredConfiguration): boolean {
+export function hasSameRoles(configuration: Configuration, desired: DesiredConfiguration): boolean {
   return isSameSet(configuration.voters, desired.voters) && isSameSet(configuration.learners, desired.learners);
 }
 

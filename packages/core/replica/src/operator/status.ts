@@ -14,8 +14,10 @@ import type { AppliedPosition } from "@kvorum/kv";
 import { type Configuration, isVoter, type Member } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
 import type { RegionExposure, RpoLedger } from "../cluster/rpo-ledger.ts";
+import type { LeadershipGuard } from "../failover/leadership-guard.ts";
 import type { Removal } from "../history/history.ts";
 import type { HistoryStatus } from "../history/history-gate.ts";
+import type { PeerConflict } from "../history/peer-reports.ts";
 import { APPLY_BATCH_BYTES_MAX, CATCH_UP_SHOWN_ENTRIES_MIN } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
@@ -87,6 +89,12 @@ export interface ReplicaStatus {
   readonly removal: Removal | null;
   /** The members whose addresses are missing from this node's settings. */
   readonly unknownMembers: readonly DatacenterId[];
+  /** What the peers' reports have against this replica's data or name. */
+  readonly conflicts: readonly PeerConflict[];
+  /** The peers under whose names a second process has called recently. */
+  readonly duplicateCallers: readonly DatacenterId[];
+  /** The region lease according to the log; null until the log has it. */
+  readonly loggedLeaseMs: number | null;
   /** Null when it is caught up, or nearly so. */
   readonly catchUp: CatchUpStatus | null;
   /** A voter that lost its disk and is still recovering (recovery.ts of raft). */
@@ -119,6 +127,7 @@ export interface StatusSources {
   readonly commitTimes: CommitTimes;
   readonly visible: { readonly completeAsOfMs: InstantMs | null };
   readonly rpo: RpoLedger;
+  readonly guard: Pick<LeadershipGuard, "conflicts">;
   readonly catchUp: { readonly snapshotProgress: SnapshotProgress | null };
   readonly alarm: { readonly divergence: Divergence | null };
   readonly epochs: { leaseStatus(now: InstantMs): ReplicaStatus["lease"] };
@@ -137,7 +146,7 @@ export function describeReplica(
   const { role } = parts.roles;
   const raft = role.kind === "voter" ? role.status : null;
   const applied = parts.applier.position;
-  const { members = [], ...configuration } = raft?.configuration ?? membership.configuration;
+  const { members = [], regionLeaseMs = null, ...configuration } = raft?.configuration ?? membership.configuration;
   const removal = ports.histories?.removal ?? null;
   // Such a replica may remain the leader of its own log, but clients and operators must not be sent to it.
   const isStoppedLeader = (parts.alarm.divergence !== null || removal !== null) && role.isLeader;
@@ -161,6 +170,9 @@ export function describeReplica(
     lineage: membership.readableLineage,
     members,
     removal,
+    conflicts: parts.guard.conflicts(role),
+    loggedLeaseMs: regionLeaseMs,
+    duplicateCallers: ports.histories?.reports.duplicateCallers ?? [],
     unknownMembers: membership.members.flatMap(({ datacenter }) =>
       membership.hasAddress(datacenter) ? [] : [datacenter],
     ),

@@ -17,7 +17,7 @@ import { startsAsVoter } from "./roles.ts";
  * @throws KvorumError data_corrupt — the state is behind the log's first entry, and no peer provides a later one
  */
 export async function prepareStores(
-  placement: ReplicaOptions["placement"],
+  { placement, settings }: Pick<ReplicaOptions, "placement" | "settings">,
   options: Omit<StateRepairOptions, "peers">,
 ): Promise<Membership> {
   const { log, state } = options;
@@ -28,7 +28,7 @@ export async function prepareStores(
   const stopAttending = state.capacity?.attend(() => undefined);
   try {
     await alignLogWithState({ ...options, peers });
-    const membership = new Membership(placement, state.read(createStateMachine).cluster, log);
+    const membership = new Membership(placement, state.read(createStateMachine).cluster, log, settings.regionLeaseMs);
     const appliedIndex = baseOf(state).index;
     const isMarked = isMarkedLost(log.hardState);
     const committedIndex = isMarked ? appliedIndex : Math.max(appliedIndex, log.hardState.commitIndex);

@@ -56,6 +56,7 @@ export interface RolesOptions {
   readonly membership: Membership;
   readonly timing: RaftTiming;
   readonly reads: RaftOptions["reads"];
+  readonly mayLead: RaftOptions["mayLead"];
   readonly histories: Pick<HistoryGate, "newOrigin" | "joinedOrigin"> | undefined;
   readonly clock: Clock;
   readonly random: Prng;
@@ -219,7 +220,7 @@ export class Roles {
     const members = latest.members && membership.place([...voters, ...learners], latest);
     const { hardState } = await beginEpoch(this.#options, {
       epoch,
-      configuration: { voters, outgoing: [], learners, members },
+      configuration: { ...latest, voters, outgoing: [], learners, members },
       origin: this.#options.histories?.joinedOrigin,
     });
     const role = this.#createVoter(hardState);
@@ -258,11 +259,11 @@ export class Roles {
 
   #createVoter(hardState: HardState): VoterRole {
     const { self, membership, log, random, clock, appliedIndex, histories } = this.#options;
-    const { configuration, members } = membership;
+    const { configuration, members, regionLeaseMs } = membership;
     return new VoterRole({
       ...this.#options,
       id: self,
-      firstPayload: histories && encodeConfiguration({ ...configuration, members }, histories.newOrigin),
+      firstPayload: histories && encodeConfiguration({ ...configuration, members, regionLeaseMs }, histories.newOrigin),
       configuration: membership.knowsItsEpoch ? configuration : this.#voteless(),
       epoch: log.lineage.epoch,
       hardState,

@@ -49,6 +49,7 @@ export interface VoterRoleOptions {
   readonly hardState: HardState;
   readonly timing: RaftTiming;
   readonly reads: RaftOptions["reads"];
+  readonly mayLead: RaftOptions["mayLead"];
   readonly firstPayload: RaftOptions["firstPayload"];
   readonly log: LogStore;
   readonly serialLog: SerialLog;
@@ -101,6 +102,7 @@ export class VoterRole implements CommittedLog {
       configuration: options.configuration,
       timing: options.timing,
       reads: options.reads,
+      mayLead: options.mayLead,
       firstPayload: options.firstPayload,
       epoch: options.epoch,
       hardState: options.hardState,

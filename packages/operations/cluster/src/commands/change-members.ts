@@ -32,17 +32,14 @@ export async function admitDatacenter(
   { datacenter, asVoter }: Admission,
   run: Run,
 ): Promise<{ readonly isVoter: boolean }> {
-  const statuses = await mustGetStatuses(operator);
-  const present = configurationFrom(statuses.filter((status) => status.datacenter !== datacenter));
+  await mustGetStatuses(operator);
   run.onProgress(`announcing the address of ${datacenter} to the other nodes`);
   await operator.announceAddress(datacenter);
-  if (!membersOf(present).includes(datacenter)) {
-    await changeConfiguration(
-      operator,
-      () => ({ voters: present.voters, learners: [...present.learners, datacenter] }),
-      run,
-    );
-  }
+  const withLearner = ({ voters, learners }: Configuration): DesiredConfiguration => ({
+    voters,
+    learners: [...voters, ...learners].includes(datacenter) ? learners : [...learners, datacenter],
+  });
+  const present = await changeConfiguration(operator, withLearner, run);
   await awaitCaughtUp(operator, datacenter, run);
   await awaitMembersAgreed(operator, run);
   if (asVoter) {
@@ -101,14 +98,20 @@ function requireRemovable(
   }
 }
 
+/** Derives every request from the leader's present configuration, so that it keeps what other commands have changed meanwhile. */
 async function changeConfiguration(
   operator: MemberOperator,
   want: (present: Configuration) => DesiredConfiguration,
   run: Run,
-): Promise<void> {
-  const wanted = want(configurationFrom(await mustGetStatuses(operator)));
-  await reconcile(operator, (statuses) => nextConfigurationMove(wanted, statuses.map(memberStatusFrom)), run);
-  await operator.saveConfiguration({ ...wanted, outgoing: [] });
+): Promise<Configuration> {
+  let present = configurationFrom(await mustGetStatuses(operator));
+  const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {
+    present = findLeader(statuses)?.configuration ?? present;
+    return nextConfigurationMove(want(present), statuses.map(memberStatusFrom));
+  };
+  await reconcile(operator, next, run);
+  await operator.saveConfiguration(present);
+  return present;
 }
 
 /** Waits until the datacenter has applied what the leader had committed at the time of the call. */

@@ -2,8 +2,8 @@
 import { KvorumError } from "@kvorum/base";
 import { findLeader } from "@kvorum/replica";
 import type { Cluster, ClusterNodeStatus, Failover, FailoverRequest, Run } from "../cluster.ts";
+import { findMissingVoters, findUnfinishedMove } from "../diagnosis/leader-problems.ts";
 import { lostMajorityAdvice } from "../diagnosis/lost-regions.ts";
-import { findMissingVoters } from "../diagnosis/missing-voters.ts";
 import { findUnfinishedFailover } from "../diagnosis/unfinished-failover.ts";
 
 export interface FailoverCommand extends FailoverRequest {
@@ -11,12 +11,17 @@ export interface FailoverCommand extends FailoverRequest {
   readonly clusterFlag: string;
 }
 
+export interface CheckedFailover extends Failover {
+  /** What the new primary region needs before it can serve; null if nothing is known to be missing. */
+  readonly advice: string | null;
+}
+
 /** @throws KvorumError invalid_argument — there is nothing to do; or as Cluster.failOver does */
 export async function checkAndFailOver(
   cluster: Pick<Cluster, "status" | "failOver">,
   { clusterFlag, ...request }: FailoverCommand,
   run: Run,
-): Promise<Failover> {
+): Promise<CheckedFailover> {
   const { primaryRegion, datacenters } = await cluster.status();
   const nodes = datacenters.flatMap(({ node }) => node ?? []);
   if (primaryRegion === request.to && !needsRepair(nodes, request)) {
@@ -24,7 +29,15 @@ export async function checkAndFailOver(
     throw new KvorumError("invalid_argument", `${request.to} is already the primary region`, { remedy });
   }
   try {
-    return await cluster.failOver(request, run);
+    const failover = await cluster.failOver(request, run);
+    const after = failover.pauseMs === null ? (await cluster.status()).datacenters : [];
+    return {
+      ...failover,
+      advice: lostMajorityAdvice(
+        after.flatMap(({ node }) => node ?? []),
+        clusterFlag,
+      ),
+    };
   } catch (error) {
     const { code, message } = KvorumError.from(error);
     const remedy = code === "epoch_refused" ? lostMajorityAdvice(nodes, clusterFlag) : null;
@@ -37,5 +50,5 @@ function needsRepair(nodes: readonly ClusterNodeStatus[], { force = false }: Fai
   const leader = findLeader(nodes);
   return force
     ? nodes.length > 0 && (leader === undefined || findUnfinishedFailover(nodes) !== null)
-    : leader !== undefined && findMissingVoters(leader, nodes).length > 0;
+    : leader !== undefined && (findMissingVoters(leader, nodes).length > 0 || findUnfinishedMove(nodes, "") !== null);
 }

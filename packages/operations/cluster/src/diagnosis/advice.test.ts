@@ -219,7 +219,7 @@ test("status with two regions of three lost: advises what will be accepted, and 
   );
   const killed = [...virginia, ...singapore];
   expect(adviceFor({ killed, isOnHosts: true })).toContain(
-    `KVORUM_REGION_LEASE_MS=0, run kvorum failover --to europe-west3 --force --primary-down, run ${remove(killed)}`,
+    `stay down: run kvorum failover --to europe-west3 --force --primary-down, and then run ${remove(killed)}`,
   );
   expect(adviceFor({ killed })).toBe("to write again: kvorum fault restart us-east4");
 });

@@ -4,6 +4,7 @@ import type { DatacenterStatus } from "../cluster.ts";
 import { groupByHistory } from "../operator/histories.ts";
 import { historyProblems } from "./history-problems.ts";
 import { describeInjectedFaults } from "./injected-faults.ts";
+import { findRivalLeaders, findUnfinishedMove } from "./leader-problems.ts";
 import { lostMajorityAdvice } from "./lost-regions.ts";
 import { datacentersCutOff, isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
 import { Reachability } from "./reachability.ts";
@@ -36,10 +37,16 @@ export function clusterAdvice(situation: Situation): readonly string[] {
   }
   const nodes = status.datacenters.flatMap(({ node }) => node ?? []);
   const histories = historyProblems(nodes, situation).flatMap(({ detail, remedy }) => [detail, remedy]);
+  const leaders = [findRivalLeaders(nodes), findUnfinishedMove(nodes, situation.clusterFlag)].flatMap((problem) =>
+    problem === null ? [] : [problem.detail, problem.remedy],
+  );
   // Advice about the leader and the voters would mix the clusters.
   return groupByHistory(nodes).length > 1
     ? histories
-    : withInjectedFaults([...histories, ...(writeAdvice(situation) ?? degradationAdvice(situation))], situation);
+    : withInjectedFaults(
+        [...histories, ...leaders, ...(writeAdvice(situation) ?? degradationAdvice(situation))],
+        situation,
+      );
 }
 
 /** Adds a line about injected faults, which may be a further cause, unless the advice already says to heal them. */

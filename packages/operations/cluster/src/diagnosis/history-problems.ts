@@ -1,10 +1,12 @@
 // What `status` and `doctor` say about histories: several of them, a provisional cluster, and nodes that have lost their data.
 import { formatBytes } from "@kvorum/base";
 import { isSameHistory } from "@kvorum/kv";
-import { findLeader, type HistorySummary } from "@kvorum/replica";
+import type { HistorySummary } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
+import { findCopyProblem } from "./copy-problems.ts";
 import { replaceDiskAdvice } from "./replace-disk.ts";
+import type { ClusterProblem, CommandContext } from "./situation.ts";
 
 /** The last commit and the size are those of its most advanced node; null if that does not report them. */
 export interface SeenHistory {
@@ -18,17 +20,6 @@ export interface SeenHistory {
   readonly lastCommitAt: string | null;
   readonly sizeBytes: number | null;
   readonly isStopped: boolean;
-}
-
-export interface HistoryProblem {
-  readonly verdict: "warning" | "bad";
-  readonly detail: string;
-  readonly remedy: string;
-}
-
-interface CommandContext {
-  readonly clusterFlag: string;
-  readonly needsPrimaryDown: boolean;
 }
 
 export function seenHistories(nodes: readonly ClusterNodeStatus[]): readonly SeenHistory[] {
@@ -64,16 +55,16 @@ export function describeHistory({ id, datacenters, heardAs, lastIndex, lastCommi
 export function historyProblems(
   nodes: readonly ClusterNodeStatus[],
   context: CommandContext,
-): readonly HistoryProblem[] {
+): readonly ClusterProblem[] {
   const running = nodes.filter((node) => !isStoppedByHistory(node));
   const isAmbiguous = groupByHistory(running).length > 1;
   return [
     severalHistories(nodes, context),
-    ...(isAmbiguous ? [] : [votersWithoutData(nodes, context), provisional(running), emptyNodes(running)]),
+    ...(isAmbiguous ? [] : [findCopyProblem(nodes, context), provisional(running), emptyNodes(running, context)]),
   ].filter((problem) => problem !== null);
 }
 
-function severalHistories(nodes: readonly ClusterNodeStatus[], { clusterFlag }: CommandContext): HistoryProblem | null {
+function severalHistories(nodes: readonly ClusterNodeStatus[], { clusterFlag }: CommandContext): ClusterProblem | null {
   const histories = seenHistories(nodes);
   if (histories.length <= 1) {
     return null;
@@ -111,35 +102,8 @@ function severalHistories(nodes: readonly ClusterNodeStatus[], { clusterFlag }: 
       };
 }
 
-/** Voters elect no leader while only a learner has the newest commits, so only a forced failover resumes the cluster. */
-function votersWithoutData(
-  nodes: readonly ClusterNodeStatus[],
-  { clusterFlag, needsPrimaryDown }: CommandContext,
-): HistoryProblem | null {
-  const isLost = (node: ClusterNodeStatus): boolean =>
-    isStoppedByHistory(node) || node.isRecovering || node.lastIndex === 0;
-  const copies = nodes.filter((node) => !isLost(node) && node.diverged === null);
-  const [survivor] = copies.toSorted((a, b) => b.epoch - a.epoch || b.lastIndex - a.lastIndex);
-  if (survivor === undefined || findLeader(nodes) !== undefined) {
-    return null;
-  }
-  const { voters } = survivor.configuration;
-  const lost = nodes.filter((node) => voters.includes(node.datacenter) && isLost(node));
-  const behind = copies.filter(
-    ({ datacenter, lastIndex }) => voters.includes(datacenter) && lastIndex < survivor.lastIndex,
-  );
-  // A voter that does not respond may still have newer data than any learner.
-  return 2 * lost.length <= voters.length || lost.length + behind.length < voters.length
-    ? null
-    : {
-        verdict: "bad",
-        detail: `the voters ${namesOf(lost).join(", ")} have lost their disks, and ${survivor.datacenter} has the newest copy that responds`,
-        remedy: `to write again: kvorum failover --to ${survivor.region} --force${needsPrimaryDown ? " --primary-down" : ""}${clusterFlag}`,
-      };
-}
-
 /** One node that has heard from a member is enough, since it tells the others. */
-function provisional(nodes: readonly ClusterNodeStatus[]): HistoryProblem | null {
+function provisional(nodes: readonly ClusterNodeStatus[]): ClusterProblem | null {
   const [first = [], ...others] = nodes.flatMap(({ history }) => (history === null ? [] : [history.unconfirmed]));
   const unconfirmed = first.filter((member) => others.every((list) => list.includes(member)));
   return unconfirmed.length === 0
@@ -151,15 +115,14 @@ function provisional(nodes: readonly ClusterNodeStatus[]): HistoryProblem | null
       };
 }
 
-function emptyNodes(nodes: readonly ClusterNodeStatus[]): HistoryProblem | null {
+function emptyNodes(nodes: readonly ClusterNodeStatus[], { clusterFlag }: CommandContext): ClusterProblem | null {
   const empty = nodes.filter(({ history, lastIndex }) => history === null && lastIndex === 0);
   return empty.length === 0
     ? null
     : {
         verdict: "bad",
         detail: `${namesOf(empty).join(", ")}: empty, and waiting for a peer that has data`,
-        remedy:
-          "check the links to the other datacenters; only the first start of a new cluster needs KVORUM_BOOTSTRAP=true, the default",
+        remedy: `check the links to the other datacenters, and announce a new address with kvorum datacenter add NAME${clusterFlag}; only the first start of a new cluster needs KVORUM_BOOTSTRAP=true, the default`,
       };
 }
 

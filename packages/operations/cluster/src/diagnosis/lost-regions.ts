@@ -3,6 +3,7 @@ import type { Region } from "@kvorum/base";
 import { findLeader, REGION_LEASE_REGIONS_MIN } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { findNewest } from "../operator/find-newest.ts";
+import { findRegionLeaseMs, lacksLeaseMajority } from "../operator/member-lists.ts";
 
 /**
  * Whether there is no region lease, so that a forced failover needs the operator to assert that the primary region is down.
@@ -10,7 +11,10 @@ import { findNewest } from "../operator/find-newest.ts";
  */
 export function needsPrimaryDown(nodes: readonly ClusterNodeStatus[], regionsInFile: number): boolean {
   const regions = regionsOf(findNewest(nodes)?.members ?? []).length || regionsInFile;
-  return regions < REGION_LEASE_REGIONS_MIN || nodes.some(({ runtime }) => runtime?.regionLeaseMs === 0);
+  return (
+    regions < REGION_LEASE_REGIONS_MIN ||
+    nodes.some((node) => (findNewest(nodes)?.loggedLeaseMs ?? findRegionLeaseMs(node)) === 0)
+  );
 }
 
 /** No region can get the lease while most regions are down. @returns how to write again without them; null if a majority responds */
@@ -19,9 +23,13 @@ export function lostMajorityAdvice(nodes: readonly ClusterNodeStatus[], clusterF
   const members = newest?.members ?? [];
   const up = regionsOf(members.filter(({ datacenter }) => nodes.some((node) => node.datacenter === datacenter)));
   const lost = members.filter(({ region }) => !up.includes(region));
-  const isLeaseOff = nodes.every(({ runtime }) => runtime?.regionLeaseMs === 0);
-  const regions = regionsOf(members).length;
-  if (newest?.removal !== null || isLeaseOff || regions < REGION_LEASE_REGIONS_MIN || 2 * up.length > regions) {
+  if (
+    newest?.removal !== null ||
+    !lacksLeaseMajority(
+      newest,
+      nodes.map(({ datacenter }) => datacenter),
+    )
+  ) {
     return null;
   }
   const condition = `no majority of the regions responds. Restore ${regionsOf(lost).join(" or ")}; or, if they are certainly down and stay down`;
@@ -34,8 +42,7 @@ export function lostMajorityAdvice(nodes: readonly ClusterNodeStatus[], clusterF
     return null; // its voters must elect a leader first
   }
   return (
-    `${condition}: restart the nodes of ${up.join(" and ")} with KVORUM_REGION_LEASE_MS=0, ` +
-    `run kvorum failover --to ${newest.region} --force --primary-down${clusterFlag}, ${remove}, and then remove that setting. ` +
+    `${condition}: run kvorum failover --to ${newest.region} --force --primary-down${clusterFlag}, and then ${remove}. ` +
     "The failover loses the writes that were not yet replicated"
   );
 }

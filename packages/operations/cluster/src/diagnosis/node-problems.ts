@@ -46,6 +46,14 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
     if (catchUp !== null && diverged === null) {
       add("bad", "lag", `catching up: ${formatCatchUp(catchUp)}`, WAIT);
     }
+    for (const name of node.duplicateCallers ?? []) {
+      add(
+        "warning",
+        "members",
+        `refuses a second host that calls as ${name}`,
+        "stop the clone or the former host, and keep its data: it may have acknowledged writes while it reached no member",
+      );
+    }
     if (node.epoch < epoch) {
       add("warning", "lag", `still in epoch ${node.epoch}`, "check its links to the leader");
     }

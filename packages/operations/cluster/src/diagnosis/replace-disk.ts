@@ -1,4 +1,4 @@
-// The one place that advises giving up a node's data. It does so only if the statuses show that the cluster does not need that copy.
+// Advises giving up a node's data, but only if the statuses show that the cluster does not need that copy.
 import { findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
@@ -6,10 +6,7 @@ import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
 /** @param replaced the nodes whose data would be given up */
 export function replaceDiskAdvice(replaced: readonly string[], nodes: readonly ClusterNodeStatus[]): string {
   const names = replaced.join(", ");
-  const steps =
-    replaced.length === 1
-      ? `stop ${names}, move its data aside, and start it on an empty directory`
-      : `stop ${names} together, move their data aside, and start each on an empty directory`;
+  const steps = replaceDiskSteps(replaced);
   const isOneHistory = groupByHistory(nodes.filter((node) => !isStoppedByHistory(node))).length === 1;
   const leader = findHealthyLeader(nodes.filter(({ datacenter }) => !replaced.includes(datacenter)));
   if (leader === undefined || !isOneHistory) {
@@ -22,6 +19,13 @@ export function replaceDiskAdvice(replaced: readonly string[], nodes: readonly C
   return hasDiverged
     ? `if a majority of the voters lost their disks, keep the data of ${names}: it may be the only copy of acknowledged writes; otherwise ${steps}`
     : `${leader.datacenter} leads with a healthy copy, so ${steps}`;
+}
+
+export function replaceDiskSteps(replaced: readonly string[]): string {
+  const names = replaced.join(", ");
+  return replaced.length === 1
+    ? `stop ${names}, move its data aside, and start it on an empty directory`
+    : `stop ${names} together, move their data aside, and start each on an empty directory`;
 }
 
 /** A leader that serves with a majority of healthy voters. */

@@ -25,3 +25,12 @@ export function clusterFlagOf(named: string | undefined): string {
   }
   return ` --cluster ${shellWord(named)}`;
 }
+
+/** What a suggested command depends on. */
+export type CommandContext = Pick<Situation, "clusterFlag" | "needsPrimaryDown">;
+
+export interface ClusterProblem {
+  readonly verdict: "warning" | "bad";
+  readonly detail: string;
+  readonly remedy: string;
+}

@@ -1,11 +1,13 @@
 // Derives the doctor's findings from a cluster's responses, one pure function per check.
 import { formatSeconds, KvorumError } from "@kvorum/base";
 import type { NodeStatus } from "@kvorum/protocol";
+import { membersOf } from "@kvorum/raft";
 import { CLOCK_TOLERANCE_MS, findLeader } from "@kvorum/replica";
 import { writeAdvice } from "../diagnosis/advice.ts";
+import { findCopyProblem, findNewestCopy, forcedFailoverCommand } from "../diagnosis/copy-problems.ts";
 import { historyProblems, seenHistories } from "../diagnosis/history-problems.ts";
 import { describeInjectedFaults } from "../diagnosis/injected-faults.ts";
-import { findMissingVoters } from "../diagnosis/missing-voters.ts";
+import { findMissingVoters, findRivalLeaders, findUnfinishedMove } from "../diagnosis/leader-problems.ts";
 import { type NodeProblem, nodeProblems, type Problem } from "../diagnosis/node-problems.ts";
 import {
   describeUnfinishedFailover,
@@ -13,6 +15,7 @@ import {
   finishFailoverAdvice,
 } from "../diagnosis/unfinished-failover.ts";
 import { CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
+import { findNewest } from "../operator/find-newest.ts";
 import { groupByHistory } from "../operator/histories.ts";
 import { findOtherMemberLists } from "../operator/member-lists.ts";
 import { accessFindings } from "./access-findings.ts";
@@ -35,6 +38,7 @@ const CHECKS = [
   history,
   failover,
   epochs,
+  regionLease,
   leader,
   voters,
   lag,
@@ -120,7 +124,7 @@ function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string
           verdict: "bad",
           where,
           what: `its settings lack the members ${unknownMembers.join(", ")}`,
-          remedy: `restart it with the whole topology; if they are gone, list them in the cluster file and run: kvorum datacenter remove NAME${clusterFlag}`,
+          remedy: `restart it with the whole topology; if they are gone, list them in the cluster file and run: kvorum datacenter remove NAME --force${clusterFlag} for each of ${unknownMembers.join(", ")}`,
         }),
       ),
   ];
@@ -167,8 +171,10 @@ function versions({ statuses, version: own }: Answers): readonly Finding[] {
   return findingsOf("versions", problems, own);
 }
 
-function history({ statuses, situation }: Answers): readonly Finding[] {
-  const problems = historyProblems(statuses, situation);
+function history({ statuses, datacenters, situation }: Answers): readonly Finding[] {
+  // A removed node of this history may still have commits that keep the voters from leading.
+  const responses = datacenters.flatMap(({ status }) => status ?? []);
+  const problems = historyProblems(groupByHistory(responses).length > 1 ? statuses : responses, situation);
   const [only] = seenHistories(statuses);
   return problems.length > 0
     ? problems.map((problem) => ({ name: "history", ...problem }))
@@ -178,22 +184,41 @@ function history({ statuses, situation }: Answers): readonly Finding[] {
 function failover({ statuses, situation }: Answers): readonly Finding[] {
   const unfinished = findUnfinishedFailover(statuses);
   if (unfinished === null) {
-    return [];
+    const move = findUnfinishedMove(statuses, situation.clusterFlag);
+    return move === null ? [] : [{ name: "failover", ...move }];
   }
   const remedy = finishFailoverAdvice(unfinished, situation);
   return [{ name: "failover", verdict: "bad", detail: describeUnfinishedFailover(unfinished), remedy }];
 }
 
-/** Two forced failovers, or one with a false --primary-down, leave a leader on each side of a partition. */
 function epochs({ statuses }: Answers): readonly Finding[] {
-  const leaders = statuses.filter(({ role }) => role === "leader");
-  if (new Set(leaders.map(({ epoch }) => epoch)).size <= 1) {
-    return [];
+  const rivals = findRivalLeaders(statuses);
+  return rivals === null ? [] : [{ name: "epochs", ...rivals }];
+}
+
+/** Until the log has the lease, a leader without one can serve beside the region that has waited for it to expire. */
+function regionLease({ statuses }: Answers): readonly Finding[] {
+  const name = "region lease";
+  const loggedMs = findNewest(statuses)?.loggedLeaseMs ?? null;
+  const settings = statuses.flatMap(({ datacenter: where, runtime }) =>
+    runtime ? [{ where, leaseMs: runtime.regionLeaseMs }] : [],
+  );
+  if (loggedMs !== null) {
+    const ignored = settings
+      .filter(({ leaseMs }) => leaseMs !== loggedMs)
+      .map(
+        ({ where, leaseMs }): Problem => ({
+          verdict: "warning",
+          where,
+          what: `its setting of ${leaseMs} ms is ignored, because the cluster's lease is ${loggedMs} ms`,
+          remedy: `set KVORUM_REGION_LEASE_MS to ${loggedMs}; only a new or restored cluster takes its lease from that setting`,
+        }),
+      );
+    return findingsOf(name, ignored, null);
   }
-  const detail = leaders.map(({ datacenter, epoch }) => `${datacenter} leads epoch ${epoch}`).join(", and ");
-  const remedy =
-    "stop the earlier epoch's region, or restore its links: it then keeps what it has written since as a branch";
-  return [{ name: "epochs", verdict: "bad", detail, remedy }];
+  const detail = `the settings differ, so a forced failover may leave two leaders: ${settings.map(({ where, leaseMs }) => `${leaseMs} ms at ${where}`).join(", ")}`;
+  const remedy = "restart the nodes with the same KVORUM_REGION_LEASE_MS; the leader then writes it to the log";
+  return new Set(settings.map(({ leaseMs }) => leaseMs)).size > 1 ? [{ name, verdict: "bad", detail, remedy }] : [];
 }
 
 function voters({ statuses, clusterFlag }: Answers): readonly Finding[] {
@@ -214,12 +239,29 @@ function leader(answers: Answers): readonly Finding[] {
   }
   const [detail, ifCauseUnknown] =
     leading === undefined
-      ? ["no reachable node is the leader", "unless an election is in progress, check the links between the voters"]
+      ? ["no reachable node is the leader", electionAdvice(answers)]
       : [
           `${leading.datacenter} has no region lease, and acknowledges nothing`,
           "restore its links to a majority of the regions",
         ];
   return [{ name, verdict: "bad", detail, remedy: findWriteAdvice(answers) ?? ifCauseUnknown }];
+}
+
+/** A forced failover is the last resort, and is safe to suggest only if it can fence every voter and read every log. */
+function electionAdvice({ statuses, situation }: Answers): string {
+  const advice = "unless an election is in progress, check the links between the voters";
+  const newest = findNewestCopy(statuses);
+  if (
+    findCopyProblem(
+      situation.status.datacenters.flatMap(({ node }) => node ?? []),
+      situation,
+    ) !== null
+  ) {
+    return 'follow the finding "history"';
+  }
+  return newest === undefined || situation.status.datacenters.some(({ node }) => node === null)
+    ? advice
+    : `${advice}; if they are up and no leader is elected within 10 s: ${forcedFailoverCommand(newest.region, situation)}`;
 }
 
 /** The advice of `status` and of errors. It assumes that a node without a status is down, and that the cluster file is right. */
@@ -248,14 +290,16 @@ function lag({ statuses, problemsOf }: Answers): readonly Finding[] {
   return findingsOf("lag", [...known, ...old], `no state is older than ${Math.ceil(oldestMs)} ms`);
 }
 
-/** Links to a datacenter that is paused or not listening add no information. */
+/** Links to a datacenter that is paused or not listening add no information, and the cluster needs none with a node that is no member. */
 function peerLinks({ datacenters, situation }: Answers): readonly Finding[] {
+  const members = membersOf(situation.status.configuration);
   const gone = [
     ...situation.status.datacenters.filter(({ process }) => process !== "running"),
     ...datacenters.filter(({ probes: [grpc] }) => grpc?.kind === "closed" && grpc.code === "ECONNREFUSED"),
   ];
   const links = datacenters
     .flatMap((node) => node.links ?? [])
+    .filter(({ from, to }) => members.includes(from) && members.includes(to))
     .filter(({ to }) => !gone.some(({ datacenter }) => datacenter === to));
   const problems = links
     .filter(({ measuredRttMs }) => measuredRttMs === null)
@@ -265,7 +309,8 @@ function peerLinks({ datacenters, situation }: Answers): readonly Finding[] {
         where: from,
         what: `no response from ${to}`,
         remedy:
-          "unless a fault cuts the link, peer_unreached in the logs of both ends says why: address, firewall or certificate",
+          "unless a fault cuts the link, peer_unreached in the logs of both ends says why: address, firewall or certificate" +
+          (situation.isOnHosts ? `; if it has a new address: kvorum datacenter add ${to}${situation.clusterFlag}` : ""),
       }),
     );
   const longestMs = Math.max(...links.map(({ measuredRttMs }) => measuredRttMs ?? 0));

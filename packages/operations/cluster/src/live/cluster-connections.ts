@@ -48,11 +48,11 @@ export class ClusterConnections implements Operator, Disposable {
     const connection = this.of(datacenter);
     switch (request.kind) {
       case "change_configuration":
-        return connection.changeConfiguration(request);
+        return connection.changeConfiguration({ from: null, ...request });
       case "transfer_leadership":
         return connection.transferLeadership(request.to);
       case "begin_epoch":
-        return connection.beginEpoch(request);
+        return connection.beginEpoch({ isMajorityDown: false, ...request });
       case "fence":
         return connection.fence(request.claimant);
       case "add_member":

@@ -1,15 +1,27 @@
 // Adds a datacenter to a live cluster, or removes one. kvorum starts and stops a local process itself; on other hosts the operator does.
+import { join } from "node:path";
 import { KvorumError, parseRegion } from "@kvorum/base";
 import type { Run } from "../cluster.ts";
 import { type Admission, admitDatacenter, type MemberRemoval, removeMember } from "../commands/change-members.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { LiveMemberOperator } from "./live-member-operator.ts";
-import { addProcess, discardProcess } from "./processes/change-datacenters.ts";
+import { addProcess, discardProcess, isMember } from "./processes/change-datacenters.ts";
+import { withLock } from "./with-lock.ts";
+
+type AddRequest = Admission & { readonly region: string | undefined };
 
 /** @throws KvorumError invalid_argument — the request does not match the cluster's record; or as admitDatacenter does */
-export async function addDatacenter(
+export function addDatacenter(
   record: ClusterRecord,
-  { region, ...admission }: Admission & { readonly region: string | undefined },
+  request: AddRequest,
+  run: Run,
+): Promise<{ readonly isVoter: boolean }> {
+  return withRecord(record, run, (current) => add(current, request, run));
+}
+
+async function add(
+  record: ClusterRecord,
+  { region, ...admission }: AddRequest,
   run: Run,
 ): Promise<{ readonly isVoter: boolean }> {
   const { datacenter, asVoter } = admission;
@@ -28,7 +40,10 @@ export async function addDatacenter(
     }
     await addProcess(record, { ...admission, region: parseRegion(region) }, run);
     return { isVoter: asVoter };
-  } else if (!asVoter || region !== undefined) {
+  } else if (
+    (!asVoter || region !== undefined) &&
+    ((region ?? node.region) !== node.region || (await isMember(record, datacenter)))
+  ) {
     throw new KvorumError(
       "invalid_argument",
       `${datacenter} is already in the cluster; to promote it to voter: kvorum datacenter add ${datacenter} --voter`,
@@ -39,12 +54,25 @@ export async function addDatacenter(
 }
 
 /** @throws KvorumError as removeMember does */
-export async function removeDatacenter(
-  record: ClusterRecord,
+export function removeDatacenter(
+  known: ClusterRecord,
   removal: Omit<MemberRemoval, "onRemoved">,
   run: Run,
 ): Promise<void> {
-  using operator = new LiveMemberOperator(record);
-  const onRemoved = (): Promise<void> => discardProcess(record, removal.datacenter, run);
-  await removeMember(operator, record.site.kind === "hosts" ? removal : { ...removal, onRemoved }, run);
+  return withRecord(known, run, async (record) => {
+    using operator = new LiveMemberOperator(record);
+    const onRemoved = (): Promise<void> => discardProcess(record, removal.datacenter, run);
+    await removeMember(operator, record.site.kind === "hosts" ? removal : { ...removal, onRemoved }, run);
+  });
+}
+
+/** The commands on a local cluster run one at a time, because each rewrites its record and every node's settings. */
+function withRecord<T>(
+  record: ClusterRecord,
+  { signal }: Run,
+  work: (current: ClusterRecord) => Promise<T>,
+): Promise<T> {
+  return record.site.kind === "hosts"
+    ? work(record)
+    : withLock(join(record.directory, "members.lock"), () => work(record.site.reread(record)), signal);
 }

@@ -14,7 +14,7 @@ export async function readSituation(known: ClusterRecord, named: string | undefi
 }
 
 export function situationOf(record: ClusterRecord, status: ClusterStatus, named: string | undefined): Situation {
-  const { topology, settings } = record;
+  const { topology } = record;
   const isOnHosts = record.site.kind === "hosts";
   const nodes = status.datacenters.flatMap(({ node }) => node ?? []);
   return {
@@ -22,7 +22,7 @@ export function situationOf(record: ClusterRecord, status: ClusterStatus, named:
     status,
     isOnHosts,
     changes: (isOnHosts ? linksFromStatus(status) : readWanSettings(record)).active,
-    needsPrimaryDown: settings.regionLeaseMs === 0 || needsPrimaryDown(nodes, topology.regions.length),
+    needsPrimaryDown: needsPrimaryDown(nodes, topology.regions.length),
     startCommand: record.site.kind === "containers" ? "docker compose up -d --wait" : null,
     clusterFlag: clusterFlagOf(named),
   };

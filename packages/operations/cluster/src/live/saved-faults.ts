@@ -1,12 +1,11 @@
 // The file with the faults that a local cluster should have. A node process reads it before it serves.
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import type { SavedFaults } from "@kvorum/protocol";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
-import { FAULTS_LOCK_MS_MAX, SIGNAL_POLL_MS } from "../limits.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
+import { withLock } from "./with-lock.ts";
 
 type Directory = Pick<ClusterRecord, "directory">;
 
@@ -26,33 +25,16 @@ export function readSavedFaults(cluster: Directory): SavedFaults {
 export async function saveFaults(cluster: Directory, update: (saved: SavedFaults) => SavedFaults): Promise<void> {
   const lock = `${faultsFileOf(cluster)}.lock`;
   await mkdir(cluster.directory, { recursive: true });
-  await acquire(lock);
-  try {
+  await withLock(lock, async () => {
     await writeJsonAtomic(faultsFileOf(cluster), update(readSavedFaults(cluster)));
     await Promise.all(findOldFiles(cluster).map(([, file]) => rm(file, { force: true })));
-  } finally {
-    await rm(lock, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Moves the faults that release 0.4.0 saved into the file that nodes read. */
 export async function migrateSavedFaults(cluster: Directory): Promise<void> {
   if (findOldFiles(cluster).length > 0) {
     await saveFaults(cluster, (saved) => saved);
-  }
-}
-
-async function acquire(lock: string): Promise<void> {
-  for (;;) {
-    try {
-      return await mkdir(lock);
-    } catch (error) {
-      if (Object(error).code !== "EEXIST") {
-        throw error;
-      }
-    }
-    const ageMs = Date.now() - (statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now());
-    await (Math.abs(ageMs) > FAULTS_LOCK_MS_MAX ? rm(lock, { recursive: true, force: true }) : delay(SIGNAL_POLL_MS));
   }
 }
 

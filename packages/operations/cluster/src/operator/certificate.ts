@@ -23,6 +23,8 @@ interface CertificateInput extends Fork {
   /** At the fork. */
   readonly voters: readonly DatacenterId[];
   readonly wereVotersChanging: boolean;
+  /** The voters whose logs lack entries that they had acknowledged. */
+  readonly rolledBack: readonly DatacenterId[];
   /** By the wall clock. */
   readonly endedAtMs: number;
 }
@@ -30,13 +32,14 @@ interface CertificateInput extends Fork {
 /** @returns also the voters whose logs were looked for */
 export async function certify(
   operator: FailoverOperator,
-  { claimant, endedAtMs, ...ended }: CertificateInput,
+  { claimant, endedAtMs, rolledBack, ...ended }: CertificateInput,
 ): Promise<{ readonly lost: LostWrites; readonly voters: readonly DatacenterId[] }> {
   const { epoch, forkIndex } = ended;
   await using found = await openAllLogs(operator, ended.voters, { epoch, forkIndex }, claimant.history?.id);
-  const { logs, voters } = found;
+  const { voters } = found;
+  const logs = found.logs.filter(({ datacenter }) => !rolledBack.includes(datacenter));
   if (logs.length === 0) {
-    const silentMs = claimant.silenceMs ?? claimant.freshnessAgeMs ?? 0;
+    const silentMs = claimant.silenceMs ?? claimant.freshnessAgeMs;
     return {
       voters,
       lost: estimateLostWrites({ forkIndex, knownCommitIndex: createLogIndex(claimant.commitIndex), silentMs }),

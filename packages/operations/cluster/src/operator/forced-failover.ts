@@ -6,11 +6,12 @@
 import { createEpoch, createLogIndex, type DatacenterId, KvorumError, type Region, VOTERS_MAX } from "@kvorum/base";
 import type { LogPosition } from "@kvorum/protocol";
 import { membersOf } from "@kvorum/raft";
-import { REGION_LEASE_MS_DEFAULT } from "@kvorum/replica";
+import { findLeader, REGION_LEASE_MS_DEFAULT } from "@kvorum/replica";
 import type { ClusterNodeStatus, Failover, Run } from "../cluster.ts";
 import { CUT_OFF_MS, POLL_INTERVAL_MS, PROBE_INTERVAL_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
 import { certify } from "./certificate.ts";
 import { findNewest } from "./find-newest.ts";
+import { findOtherMemberLists, findRegionLeaseMs, lacksLeaseMajority } from "./member-lists.ts";
 import { type FailoverOperator, mustGetStatuses } from "./operator.ts";
 
 export interface ForcedFailoverRequest {
@@ -47,24 +48,37 @@ export async function forceFailover(
       `no reachable datacenter of ${toRegion} can become the leader`,
     );
   }
+  const before = newest ?? claimant;
+  const isMajorityDown =
+    isPrimaryDown &&
+    lacksLeaseMajority(
+      before,
+      statuses.map(({ datacenter }) => datacenter),
+    );
+  await requireViableClaim(operator, { claimant, statuses, isPrimaryDown });
   const claimedAtMs = operator.clock.nowMs();
   if (isPrimaryDown) {
     await fenceVoters(operator, { claimant, statuses }, run);
   }
   const voters = votersFor(newest?.members.length ? newest : operator, candidates, members);
-  const begun = await beginEpoch(operator, { claimant, voters, isPrimaryDown }, run);
+  const begun = await beginEpoch(operator, { claimant, voters, isPrimaryDown, isMajorityDown }, run);
   // An epoch that has had no leader for that long has lost a voter meanwhile. The operator should learn it now.
   const isOverdue = begun.ended === undefined && operator.clock.nowMs() - claimedAtMs >= PROBE_TIMEOUT_MS;
-  const hasWritten = !isOverdue && (await writeOnce(operator, claimant.datacenter, run.signal));
+  const hasWritten = !isOverdue && !isMajorityDown && (await writeOnce(operator, claimant.datacenter, run.signal));
   const pauseMs = hasWritten ? operator.clock.nowMs() - claimedAtMs : null;
   run.onProgress("reading the disks of the old voters");
-  const before = newest ?? claimant;
   const ended = begun.ended ?? {
     epoch: createEpoch(claimant.epoch),
     voters: before.configuration.voters,
     wereVotersChanging: true,
   };
-  const certificate = await certify(operator, { ...ended, forkIndex: begun.index, claimant, endedAtMs });
+  const certificate = await certify(operator, {
+    ...ended,
+    forkIndex: begun.index,
+    claimant,
+    endedAtMs,
+    rolledBack: findRolledBack(ended.voters, statuses),
+  });
   return {
     fromRegion: before.primaryRegion,
     toRegion,
@@ -91,7 +105,13 @@ async function statusesOfLostPrimary(
     const askedAtMs = clock.nowMs();
     const statuses = await mustGetStatuses(operator);
     const serving = statuses.find(isServing);
-    if (mayBeServing || (serving === undefined && operator.reachesAllRunning) || isCutOff(statuses, toRegion)) {
+    // A node that has just started does not know its age, and may be about to hear from a leader that serves.
+    const unknownAgeMs = serving === undefined || askedAtMs > certainAtMs ? Number.POSITIVE_INFINITY : 0;
+    if (
+      mayBeServing ||
+      (serving === undefined && operator.reachesAllRunning) ||
+      isCutOff(statuses, toRegion, unknownAgeMs)
+    ) {
       return statuses;
     }
     if (askedAtMs > certainAtMs) {
@@ -113,10 +133,10 @@ function isServing({ role, lease, epoch, runtime }: ClusterNodeStatus): boolean 
 }
 
 /** No node in the region has recently received the commit index. */
-function isCutOff(statuses: readonly ClusterNodeStatus[], region: Region): boolean {
+function isCutOff(statuses: readonly ClusterNodeStatus[], region: Region, unknownAgeMs: number): boolean {
   return statuses
     .filter((status) => status.region === region)
-    .every(({ freshnessAgeMs }) => freshnessAgeMs === null || freshnessAgeMs > CUT_OFF_MS);
+    .every(({ freshnessAgeMs }) => (freshnessAgeMs ?? unknownAgeMs) > CUT_OFF_MS);
 }
 
 interface Candidate extends Pick<ClusterNodeStatus, "region" | "role" | "epoch" | "lastIndex"> {
@@ -158,6 +178,58 @@ function votersFor(
   return 2 * withData.length > all.length ? all : present.slice(0, VOTERS_MAX);
 }
 
+/**
+ * Fences and promises are permanent. So a claim must not stop a leader that serves unless its own epoch can then begin and serve.
+ * @throws KvorumError expectation_failed
+ */
+async function requireViableClaim(
+  operator: FailoverOperator,
+  {
+    claimant,
+    statuses,
+    isPrimaryDown,
+  }: Pick<Claim, "claimant" | "isPrimaryDown"> & { readonly statuses: readonly ClusterNodeStatus[] },
+): Promise<void> {
+  const serving = findLeader(statuses.filter(isServing));
+  if (serving === undefined) {
+    return;
+  }
+  const refuse = (why: string): KvorumError =>
+    new KvorumError(
+      "expectation_failed",
+      `begin an epoch in ${claimant.region}: ${serving.datacenter} still serves, and ${claimant.datacenter} ${why}`,
+      {
+        remedy: `nothing was changed; restore the links of ${claimant.region} and let it catch up, or stop ${serving.region} first`,
+      },
+    );
+  if (claimant.lastIndex === 0 || findOtherMemberLists(statuses).includes(claimant.datacenter)) {
+    throw refuse("has not received the current members");
+  }
+  // Without the assertion, the claim's own probe finds the missing datacenters before anything is promised.
+  if (isPrimaryDown) {
+    const reached = [claimant.datacenter, ...(await operator.reachedFrom(claimant.datacenter))].filter((name) =>
+      statuses.some(({ datacenter, lastIndex }) => datacenter === name && lastIndex > 0),
+    );
+    const siblings = claimant.members.filter(({ region }) => region === claimant.region);
+    const missing = siblings.filter(({ datacenter }) => !reached.includes(datacenter));
+    if ((missing.length > 0 && 2 * missing.length >= siblings.length) || lacksLeaseMajority(claimant, reached)) {
+      throw refuse("reaches too few datacenters to take over");
+    }
+  }
+}
+
+/** A commit is on a majority of the voters. If a majority lacks one, their disks are no evidence of what was acknowledged. */
+function findRolledBack(
+  voters: readonly DatacenterId[],
+  statuses: readonly ClusterNodeStatus[],
+): readonly DatacenterId[] {
+  const lacking = statuses.filter(
+    ({ datacenter, isRecovering, conflicts = [] }) =>
+      voters.includes(datacenter) && (isRecovering || conflicts.length > 0),
+  );
+  return 2 * lacking.length > voters.length ? lacking.map(({ datacenter }) => datacenter) : [];
+}
+
 /** The claimant will not wait for the old primary, so the voters that do answer must stop serving first. */
 async function fenceVoters(
   operator: FailoverOperator,
@@ -193,12 +265,13 @@ interface Claim {
   readonly claimant: ClusterNodeStatus;
   readonly voters: readonly DatacenterId[];
   readonly isPrimaryDown: boolean;
+  readonly isMajorityDown: boolean;
 }
 
 async function beginEpoch(operator: FailoverOperator, { claimant, ...request }: Claim, run: Run): Promise<LogPosition> {
   const { datacenter } = claimant;
   run.onProgress(`${datacenter} claims the next epoch`);
-  const leaseMs = request.isPrimaryDown ? 0 : (claimant.runtime?.regionLeaseMs ?? REGION_LEASE_MS_DEFAULT);
+  const leaseMs = request.isPrimaryDown ? 0 : (findRegionLeaseMs(claimant) ?? REGION_LEASE_MS_DEFAULT);
   const done = new AbortController();
   void countDown(operator, leaseMs, { ...run, signal: done.signal });
   try {

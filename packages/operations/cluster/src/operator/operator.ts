@@ -24,6 +24,8 @@ export interface FailoverOperator extends Operator {
   readonly members: readonly { readonly datacenter: DatacenterId; readonly region: Region }[];
   /** False if a node that does not answer may be serving, on another host. */
   readonly reachesAllRunning: boolean;
+  /** The peers that answer a datacenter's ping now. @throws KvorumError — the node's error */
+  reachedFrom(datacenter: DatacenterId): Promise<readonly DatacenterId[]>;
   /** By the clock of the log's entries. */
   wallNowMs(): number;
   /** At one datacenter, without retries. Never rejects: errors become failed outcomes. */

@@ -74,7 +74,7 @@ async function askWithRetries(operator: Operator, datacenter: DatacenterId, requ
 function describe(request: ControlRequest, datacenter: DatacenterId): string {
   switch (request.kind) {
     case "change_configuration":
-      return `voters become ${request.voters.join(", ")}`;
+      return `asking ${datacenter} for the voters ${request.voters.join(", ")} and the learners ${request.learners.join(", ") || "none"}`;
     case "transfer_leadership":
       return `${datacenter} transfers leadership to ${request.to}`;
     case "begin_epoch":

@@ -97,6 +97,21 @@ export interface NodeStatus {
   /** absent: the node serves */
   readonly removal: Removal | null;
   readonly settingsDifferences: readonly SettingsDifference[];
+  readonly conflicts: readonly PeerConflict[];
+  /** the region lease according to the log; 0: off; absent until the log has it */
+  readonly loggedLeaseMs: number | null;
+  /** the peers under whose names a second process has called in the last 30 s */
+  readonly duplicateCallers: readonly string[];
+}
+
+/** Why a peer's report keeps the node from leading, or from exchanging data with that peer. */
+export interface PeerConflict {
+  /** ahead: the peer has a later commit. forked: it has committed another entry. duplicate: it reaches another process under this name. */
+  readonly kind: "ahead" | "forked" | "duplicate";
+  readonly datacenter: DatacenterId;
+  /** of the peer's last commit */
+  readonly epoch: number;
+  readonly index: number;
 }
 
 export interface MemberRegion {
@@ -152,7 +167,7 @@ export interface NodeRuntime {
   readonly monotonicAtMs: number;
   /** Unix time */
   readonly wallAtMs: number;
-  /** 0: off */
+  /** the node's setting, which counts until the log has the lease; 0: off */
   readonly regionLeaseMs: number;
   readonly links: ConfigureWanResponse;
   readonly flushDelayMs: number;
@@ -487,6 +502,8 @@ export interface CommitBatch {
 export interface ChangeConfigurationRequest {
   readonly voters: readonly DatacenterId[];
   readonly learners: readonly DatacenterId[];
+  /** if set, the leader refuses the change unless these are its voters and learners */
+  readonly from: Configuration | null;
 }
 
 export interface TransferLeadershipRequest {
@@ -497,6 +514,8 @@ export interface BeginEpochRequest {
   readonly voters: readonly DatacenterId[];
   /** asserted by the operator: do not wait for the old primary region */
   readonly isPrimaryDown: boolean;
+  /** with is_primary_down: begin although no majority of the regions can grant a lease */
+  readonly isMajorityDown: boolean;
 }
 
 export interface FenceRequest {

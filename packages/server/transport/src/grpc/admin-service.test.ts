@@ -17,8 +17,11 @@ test("Admin: failover steps reach the node, and rejections return with their det
   await using node = await run();
   const admin = connectAdmin(node.address);
   const [a, b] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b")];
-  expect(await admin.changeConfiguration({ voters: [a], learners: [b] })).toEqual({ epoch: 2, index: 8 });
-  expect(await admin.beginEpoch({ voters: [a], isPrimaryDown: true })).toEqual({ epoch: 3, index: 8 });
+  expect(await admin.changeConfiguration({ from: null, voters: [a], learners: [b] })).toEqual({ epoch: 2, index: 8 });
+  expect(await admin.beginEpoch({ voters: [a], isPrimaryDown: true, isMajorityDown: true })).toEqual({
+    epoch: 3,
+    index: 8,
+  });
   await expect(admin.transferLeadership(b)).rejects.toMatchObject({ code: "not_leader", details: { leader: "dc-b" } });
   const member = { datacenter: b, region: parseRegion("here"), grpc: "127.0.0.1:3", http: "http://127.0.0.1:4" };
   expect(await admin.addMember(member)).toEqual({ epoch: 2, index: 8 });

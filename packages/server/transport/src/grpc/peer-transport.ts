@@ -54,7 +54,10 @@ export interface GrpcPeerTransportOptions {
   /** Absent: plaintext. */
   readonly certificates?: ServerTls["certificates"] | undefined;
   /** Absent: every message is delivered. */
-  readonly histories?: Pick<HistoryGate, "own" | "admits" | "isOther" | "meetOther" | "meetUnconnected">;
+  readonly histories?: Pick<
+    HistoryGate,
+    "own" | "admits" | "isOther" | "meetOther" | "meetUnconnected" | "meetRefuser" | "refusesDuplicate"
+  >;
   readonly onUnreached?: (peer: DatacenterId, reason: string) => void;
 }
 
@@ -135,6 +138,9 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       throw this.#refusal(
         `${this.#options.local} has history ${this.#history()?.id}, and its caller history ${advertised?.id}`,
       );
+    }
+    if (this.#options.histories?.refusesDuplicate(peer.id, advertised)) {
+      throw this.#refusal(`${this.#options.local} reaches another process as ${peer.id}, at ${peer.address}`);
     }
     const before = peer.accepted.get(lane);
     const sender = new LaneSender({ nowMs: this.#options.nowMs, onDrop: this.#onDrop, history: this.#history });
@@ -297,7 +303,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
 
   #meetRefuser(peer: Peer, history: History): void {
     if (!this.#meetIfOther(peer, history) && !this.#options.emulatedWan.isCut(peer.id)) {
-      this.#options.histories?.meetUnconnected(peer.id, history);
+      this.#options.histories?.meetRefuser(peer.id, history);
     }
   }
 

@@ -236,6 +236,7 @@ export class SimDatacenter {
   /** What `kvorum datacenter remove` asks of the remaining nodes. It lasts until the next start. */
   forgetAddress(datacenter: DatacenterId): void {
     this.#addresses.delete(datacenter);
+    this.replica?.forgetPeer(datacenter);
   }
 
   /** @throws KvorumError unreachable — this node is not serving */

@@ -137,11 +137,12 @@ export class SimNetwork {
       onMessage: (handler) => {
         const receive: Receiver = (from, history, message) => {
           const sender = this.#processes.get(from)?.name ?? from;
-          if (!addresses.has(sender)) {
+          const isRequest = message.kind !== "part" && !rowOf(message).isAnswer;
+          if (!addresses.has(sender) || (isRequest && histories.refusesDuplicate(sender, history))) {
             this.#refuse({ from, to: host }, history);
             return;
           }
-          if (message.kind !== "part" && !rowOf(message).isAnswer) {
+          if (isRequest) {
             callers[rowOf(message).lane].set(sender, from);
           }
           if (histories.admits(sender, history, message)) {
@@ -287,7 +288,7 @@ export class SimNetwork {
     if (caller.histories.isOther(own)) {
       caller.histories.meetOther(refuser.name, own);
     } else {
-      caller.histories.meetUnconnected(refuser.name, own);
+      caller.histories.meetRefuser(refuser.name, own);
     }
   }
 

@@ -1,7 +1,6 @@
 // The operator of a simulated cluster. It reaches every running node without delay, and the disks of the others.
 import { type DatacenterId, KvorumError, LOG_INDEX_MAX, mustExist } from "@kvorum/base";
-import type { ClusterClock, FailoverOperator } from "@kvorum/cluster/portable";
-import { voterLogFromTail } from "@kvorum/cluster/portable";
+import { type ClusterClock, CUT_OFF_MS, type FailoverOperator, voterLogFromTail } from "@kvorum/cluster/portable";
 import type { EpochTailBatch, Fork } from "@kvorum/protocol";
 import { readEpochTail, type VoterLog } from "@kvorum/replica";
 import type { DiskContents } from "@kvorum/storage";
@@ -31,6 +30,13 @@ export function createOperator(
           const { code, message } = KvorumError.from(error);
           return { kind: "failed", code, message, leader: null };
         }),
+    reachedFrom: async (datacenter) => {
+      const peers = [...named(datacenter).addresses.keys()].filter((peer) => peer !== datacenter);
+      const roundTrips = await Promise.all(
+        peers.map((peer) => named(datacenter).measureLink(peer, { samples: 1, timeoutMs: CUT_OFF_MS })),
+      );
+      return peers.filter((_, i) => roundTrips[i]?.length === 1);
+    },
     readLog: async (datacenter, fromIndex) => {
       const { replica } = named(datacenter);
       if (replica === null) {

@@ -19,6 +19,7 @@ import { clusterFindings, type Examined, type Finding } from "@kvorum/cluster/do
 import type { Operation, Outcome } from "@kvorum/kv";
 import { medianOf } from "@kvorum/measurements";
 import type { LinkMeasurement, NodeStatus } from "@kvorum/protocol";
+import { membersOf } from "@kvorum/raft";
 import type { ControlRequest, ControlResult } from "@kvorum/replica";
 import { createOperator, type SimDatacenter } from "@kvorum/sim-cluster";
 import { learnersOf, type Topology, votersOf } from "@kvorum/wan";
@@ -79,6 +80,10 @@ export class HostOperator implements FailoverOperator, MemberOperator {
     );
   }
 
+  async reachedFrom(datacenter: DatacenterId): Promise<readonly DatacenterId[]> {
+    return await this.#direct.reachedFrom(this.#mustReach(datacenter).name);
+  }
+
   async announceAddress(datacenter: DatacenterId): Promise<void> {
     const added = this.#mustReach(datacenter);
     this.#hosts.linksChangedAtMs = this.clock.nowMs();
@@ -87,7 +92,12 @@ export class HostOperator implements FailoverOperator, MemberOperator {
 
   async forgetAddress(datacenter: DatacenterId, nodes: readonly DatacenterId[]): Promise<void> {
     for (const node of nodes) {
-      this.#mustReach(node).forgetAddress(datacenter);
+      const host = this.#mustReach(node);
+      // A node keeps the address of a datacenter that another command has added again.
+      if (membersOf(statusOf(host).configuration).includes(datacenter)) {
+        throw new KvorumError("invalid_argument", `${datacenter} is a member according to ${node}`);
+      }
+      host.forgetAddress(datacenter);
     }
   }
 

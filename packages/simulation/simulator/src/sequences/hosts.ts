@@ -102,9 +102,8 @@ export class Hosts {
       heal: () => this.#heal(),
     };
     this.hasDiskFault ||= ["wipe", "roll-back", "clone"].includes(event);
-    this.disturbedAtMs = this.nowMs;
     await actions[event]();
-    this.disturbedAtMs = this.nowMs;
+    this.disturbedAtMs = event === "copy-disk" ? this.disturbedAtMs : this.nowMs;
   }
 
   async restart(hosts: readonly SimDatacenter[], whileStopped?: (host: SimDatacenter) => unknown): Promise<void> {

@@ -4,7 +4,15 @@ import type { Finding } from "@kvorum/cluster/doctor";
 import { type CommandKind, regionOfName } from "./sequence-plan.ts";
 
 export interface RepairStep {
-  readonly kind: CommandKind | "start" | "wipe" | "restart" | "stop-other-hosts";
+  readonly kind:
+    | CommandKind
+    | "start"
+    | "wipe"
+    | "restart"
+    | "stop"
+    | "stop-primary"
+    | "remove-if-gone"
+    | "stop-other-hosts";
   readonly datacenters: readonly DatacenterId[];
 }
 
@@ -13,16 +21,19 @@ const PHRASES: readonly (readonly [RegExp, RepairStep["kind"]])[] = [
   [/start it on its host/, "start"],
   [/restart it with the whole topology/, "restart"],
   [/restart ((?:[abc]\d(?:, )?)+)/, "restart"],
+  [/keep ((?:[abc]\d(?:, )?)+) stopped/, "stop"],
+  [/stop the old primary region.* --to ([\w-]+)/, "stop-primary"],
+  [/if they are gone, .* for each of (.*)/, "remove-if-gone"],
   [/stop every other host that runs as ((?:[abc]\d(?:, )?)+)/, "stop-other-hosts"],
   [/stop ((?:[abc]\d(?:, )?)+)(?: together, )?move (?:its|their) data aside/, "wipe"],
   [/kvorum failover --to ([\w-]+)(?![\w-]| --force)/, "failover"],
   [/kvorum failover --to ([\w-]+) --force(?! --primary-down)/, "force"],
   [/kvorum failover --to ([\w-]+) --force --primary-down/, "force-primary-down"],
-  [/kvorum datacenter remove NAME --force for each of ((?:[abc]\d(?:, )?)+)/, "remove"],
+  [/run kvorum datacenter remove NAME --force for each of ((?:[abc]\d(?:, )?)+)/, "remove"],
   [/kvorum datacenter add (\w+)/, "add"],
 ];
 
-/** The steps of a finding's remedy, in the order of its text. @param listed the datacenters of the cluster file */
+/** The steps of a finding's remedy, in the order of its text. @param listed the datacenters that the operator has had */
 export function readRemedy({ detail, remedy }: Finding, listed: readonly DatacenterId[]): readonly RepairStep[] {
   const namesIn = (text = ""): readonly DatacenterId[] =>
     listed.filter((name) => new RegExp(`\\b${name}\\b`).test(text) || text === regionOfName(name));

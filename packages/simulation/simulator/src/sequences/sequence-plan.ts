@@ -1,7 +1,15 @@
 // A sequence of an operator's commands and of host events, as data. Every subsequence is valid too, so that failures can be shrunk.
 //
 // A datacenter's name starts with the letter of its region: a1 to a4 are in the first primary region.
-import { type DatacenterId, mustExist, type Prng, parseDatacenterId, parseRegion, type Region } from "@kvorum/base";
+import {
+  type DatacenterId,
+  mustExist,
+  type Prng,
+  parseDatacenterId,
+  parseRegion,
+  type Region,
+  times,
+} from "@kvorum/base";
 import { drawOne } from "@kvorum/cluster";
 import { createTopology, type Topology } from "@kvorum/wan";
 import { z } from "zod";
@@ -57,6 +65,7 @@ export type CommandKind = (typeof COMMANDS)[number];
 const REGIONS: Readonly<Record<string, string>> = { a: "us-east4", b: "us-west1", c: "europe-west4" };
 /** From within one round trip to longer than the region lease. */
 const PAUSES_MS = [0, 40, 400, 2_000, 7_000, 7_000, 7_000, 13_000];
+const OUTAGES: readonly Step["kind"][] = ["stop", "kill", "partition", "isolate"];
 /** The steps that need an earlier step on the same datacenters to have an effect. */
 const PRECEDED_BY: Partial<Record<Step["kind"], readonly Step["kind"][]>> = {
   start: ["stop", "kill"],
@@ -76,8 +85,19 @@ export function regionOfName(datacenter: string): Region {
 
 /** The region of the first name is the primary one. */
 export function topologyOfNames(names: readonly string[]): Topology {
-  const regions = [...Map.groupBy(names, regionOfName)].map(([region, datacenters]) => ({ region, datacenters }));
-  return createTopology({ name: "random", primaryRegion: regions[0]?.region, regions }, { source: "drawn topology" });
+  const regions = [...Map.groupBy(names.map(parseDatacenterId), regionOfName)].map(([region, datacenters]) => ({
+    region,
+    datacenters,
+  }));
+  // With its spare hosts, the primary region may have more places than a topology file allows voters.
+  const firsts = regions.map(({ region, datacenters }) => ({ region, datacenters: datacenters.slice(0, 1) }));
+  return {
+    ...createTopology(
+      { name: "random", primaryRegion: regions[0]?.region, regions: firsts },
+      { source: "drawn topology" },
+    ),
+    regions,
+  };
 }
 
 export function describeStep({ kind, datacenters, ending }: Step): string {
@@ -101,38 +121,63 @@ export function drawSequence(random: Prng): { readonly topology: Topology; reado
   );
   const steps: Step[] = [];
   for (const length = random.integer(4, 10); steps.length < length; ) {
-    const earlier = (kind: Step["kind"]): readonly Step[] =>
-      steps.filter((step) => PRECEDED_BY[kind]?.includes(step.kind));
-    const followUps = kinds.filter((kind) => earlier(kind).length > steps.filter((step) => step.kind === kind).length);
-    const kind = drawOne(random, [
-      ...kinds.filter((it) => !(it in PRECEDED_BY)),
-      ...followUps,
-      ...followUps,
-      ...followUps,
-    ]);
-    const groups = [...regions, ...steps.filter((step) => step.kind === "add").map((step) => step.datacenters)];
-    const isFailover = kind === "failover" || kind.startsWith("force");
-    const likely = isFailover ? regions.slice(1) : regions.slice(0, 1);
-    const group =
-      kind in PRECEDED_BY
-        ? drawOne(random, earlier(kind)).datacenters
-        : drawOne(random, kind === "add" ? newcomers : [...groups, ...likely]);
-    const [first, share] = [drawOne(random, group), drawOne(random, isFailover ? [0] : [0, 0.5, 1])];
+    const kind = drawKind(random, kinds, steps);
     const ending = isCommand(kind)
       ? drawOne(random, ["awaited", "awaited", "awaited", "overlapping", "interrupted"] as const)
       : "awaited";
-    const datacenters = group.filter((name) => name === first || random.float() < share);
+    const pauseMs = ending === "awaited" ? drawOne(random, PAUSES_MS) : Math.round(2_000 * random.float() ** 3);
     steps.push({
       kind,
-      datacenters,
+      datacenters: drawTargets(random, kind, kind === "add" ? newcomers : regions, steps),
       ending,
-      pauseMs: ending === "awaited" ? drawOne(random, PAUSES_MS) : Math.round(2_000 * random.float() ** 3),
+      pauseMs,
     });
   }
   return {
     topology: topologyOfNames(regions.flat()),
     sequence: { steps, isIdle: random.float() < 0.25, startsHostsLast: random.float() < 0.5 },
   };
+}
+
+/** Commands and host events mostly alternate, since an operator acts when something has failed. */
+function drawKind(random: Prng, kinds: readonly Step["kind"][], steps: readonly Step[]): Step["kind"] {
+  const last = steps.at(-1)?.kind;
+  const weightOf = (kind: Step["kind"]): number => {
+    if (kind in PRECEDED_BY) {
+      return precedingSteps(kind, steps).length > steps.filter((step) => step.kind === kind).length ? 4 : 0;
+    }
+    const isCommandDue = last !== undefined && OUTAGES.includes(last);
+    return (isCommandDue ? isCommand(kind) && kind !== "add" : OUTAGES.includes(kind) || kind === "copy-disk") ? 4 : 1;
+  };
+  return drawOne(
+    random,
+    kinds.flatMap((kind) => times(weightOf(kind), () => kind)),
+  );
+}
+
+/** Some datacenters of one region: often that of an earlier step, or the first primary region. */
+function drawTargets(
+  random: Prng,
+  kind: Step["kind"],
+  regions: readonly (readonly DatacenterId[])[],
+  steps: readonly Step[],
+): readonly DatacenterId[] {
+  const isFailover = kind === "failover" || kind.startsWith("force");
+  const added = steps.filter((step) => step.kind === "add").map(({ datacenters }) => datacenters);
+  const touched = steps.flatMap(({ datacenters }) =>
+    regions.filter((names) => names.some((name) => datacenters.includes(name))),
+  );
+  const likely = isFailover ? [...regions.slice(1), ...regions.slice(1)] : [...regions.slice(0, 1), ...touched];
+  const group =
+    kind in PRECEDED_BY
+      ? drawOne(random, precedingSteps(kind, steps)).datacenters
+      : drawOne(random, [...regions, ...added, ...likely]);
+  const [first, share] = [drawOne(random, group), isFailover ? 0 : drawOne(random, [0, 0, 0.5, 1, 1])];
+  return group.filter((name) => name === first || random.float() < share);
+}
+
+function precedingSteps(kind: Step["kind"], steps: readonly Step[]): readonly Step[] {
+  return steps.filter((step) => PRECEDED_BY[kind]?.includes(step.kind));
 }
 
 function namesIn(letter: string, count: number): readonly DatacenterId[] {

@@ -3,8 +3,8 @@
 import { assert, type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { admitDatacenter, checkAndFailOver, removeMember } from "@kvorum/cluster";
 import type { Finding } from "@kvorum/cluster/doctor";
-import { type ReplicaSettings, type ReplicaStatus, SILENT_OBSERVER } from "@kvorum/replica";
-import { VirtualTime } from "@kvorum/sim-cluster";
+import { REGION_LEASE_REGIONS_MIN, type ReplicaSettings, type ReplicaStatus, SILENT_OBSERVER } from "@kvorum/replica";
+import { type SimDatacenter, VirtualTime } from "@kvorum/sim-cluster";
 import type { Topology } from "@kvorum/wan";
 import { SEQUENCE } from "../limits.ts";
 import { Probes } from "../trace/probes.ts";
@@ -129,7 +129,11 @@ export class SequenceRun {
   }
 
   get #settleMs(): number {
-    return Math.max(SEQUENCE.reachableAfterMs, this.#options.settings.regionLeaseMs) + 2 * SEQUENCE.operationTimeoutMs;
+    const hasLease = new Set(this.#hosts.used.map(({ region }) => region)).size >= REGION_LEASE_REGIONS_MIN;
+    return (
+      Math.max(SEQUENCE.reachableAfterMs, hasLease ? this.#options.settings.regionLeaseMs : 0) +
+      SEQUENCE.operationTimeoutMs
+    );
   }
 
   async #checkObligation(): Promise<void> {
@@ -178,6 +182,9 @@ export class SequenceRun {
         return;
       }
       const remedy = this.#chooseRemedy(findings, tried);
+      if (tried.filter((text) => text === JSON.stringify(remedy)).length >= SEQUENCE.remedyAttemptsMax) {
+        break;
+      }
       tried.push(JSON.stringify(remedy));
       for (const step of remedy) {
         await this.#follow(step);
@@ -195,7 +202,9 @@ export class SequenceRun {
   /** The first one that was tried least often. */
   #chooseRemedy(findings: readonly Finding[], tried: readonly string[]): readonly RepairStep[] {
     const remedies = findings
-      .map((finding) => readRemedy(finding, [...this.#hosts.listed.keys()]))
+      .map((finding) =>
+        readRemedy(finding, [...new Set([...this.#hosts.listed.keys(), ...this.#hosts.used.map(({ name }) => name)])]),
+      )
       .filter(({ length }) => length > 0);
     const attempts = (remedy: readonly RepairStep[]): number =>
       tried.filter((text) => text === JSON.stringify(remedy)).length;
@@ -211,12 +220,18 @@ export class SequenceRun {
     this.probes.hit(`remedy_${kind.replaceAll("-", "_")}`);
     if (kind === "restart") {
       await hosts.restart(named);
-    } else if (kind === "stop-other-hosts") {
-      await Promise.all(
-        hosts.running
-          .filter((host) => datacenters.includes(host.name) && !named.includes(host))
-          .map((host) => host.stop()),
-      );
+    } else if (kind === "stop" || kind === "stop-other-hosts" || kind === "stop-primary") {
+      const isMeant = (host: SimDatacenter): boolean =>
+        kind === "stop-primary"
+          ? !named.includes(host) && host.status?.role !== "learner"
+          : datacenters.includes(host.name) && (kind === "stop" || !named.includes(host));
+      await Promise.all(hosts.running.filter(isMeant).map((host) => host.stop()));
+    } else if (kind === "remove-if-gone") {
+      for (const host of hosts.used.filter(({ name }) => datacenters.includes(name) && !hosts.listed.has(name))) {
+        hosts.listed.set(host.name, host);
+        hosts.updateSettings();
+        await this.#start({ kind: "remove", datacenter: host.name }, SEQUENCE.commandMsMax);
+      }
     } else if (isCommand(kind)) {
       for (const datacenter of kind === "add" || kind === "remove" ? datacenters : datacenters.slice(0, 1)) {
         await this.#start({ kind, datacenter }, SEQUENCE.commandMsMax);
@@ -325,6 +340,7 @@ function describeNode({
     status.isRecovering && "recovering",
     status.removal && "removed",
     status.diverged && "diverged",
+    ...status.conflicts.map(({ kind, datacenter }) => `(${kind}: ${datacenter})`),
   ].filter(Boolean);
   return `${[...conditions, role].join(" ")}, epoch ${epoch}, term ${term}, ${commitIndex} of ${lastIndex} committed, voters ${[voters, outgoing].join(" ").trim()}, learners ${learners}`;
 }

@@ -67,7 +67,8 @@ export class ServiceChecker {
     const older = gone.find(
       ({ index, atMs }) => index >= startIndex + lost.entries && atMs < askedAtMs - statedMs - SEQUENCE.writeIntervalMs,
     );
-    if (older !== undefined || (lost.exact && gone.length > (lost.commits ?? 0))) {
+    // A disk that was rolled back to a point after the fork looks like an intact one.
+    if (older !== undefined || (lost.exact && !this.#hosts.hasDiskFault && gone.length > (lost.commits ?? 0))) {
       this.#report({
         judge: "certificate",
         message: `${gone.length} writes were lost, and the failover reports ${lost.commits}: ${lost.reason}`,
@@ -144,7 +145,8 @@ export class ServiceChecker {
     const isBetween = (member: SimDatacenter): boolean =>
       this.#hasReached(one, member, sinceMs) &&
       this.#hasReached(member, other, sinceMs) &&
-      (member.status?.appliedIndex ?? 0) > 0;
+      member.status?.diverged === null &&
+      member.status.appliedIndex > 0;
     if (this.#hasReached(one, other, sinceMs) || (one.name === other.name && this.#hosts.running.some(isBetween))) {
       this.#report({ judge: "one-leader", message: `${one.id} and ${other.id} both keep serving` });
     }

@@ -3,7 +3,7 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { connectKv, type Fork, type NodeLogPage } from "@kvorum/protocol";
 import type { Submitter } from "@kvorum/sdk";
-import { RETRY_SEARCH } from "../../limits.ts";
+import { CUT_OFF_MS, RETRY_SEARCH } from "../../limits.ts";
 import type { FailoverOperator, VoterLogs } from "../../operator/operator.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf, mustFindDatacenter } from "../cluster-record.ts";
@@ -28,6 +28,11 @@ export class LiveOperator extends ClusterConnections implements FailoverOperator
   async submit(datacenter: DatacenterId, operation: Operation): Promise<Outcome> {
     using submitter = submitAt(mustFindDatacenter(this.#record, datacenter));
     return await submitter.submit(operation);
+  }
+
+  async reachedFrom(datacenter: DatacenterId): Promise<readonly DatacenterId[]> {
+    const links = await this.of(datacenter).measureLinks({ samples: 1, timeoutMs: CUT_OFF_MS });
+    return links.filter(({ samples }) => samples > 0).map(({ to }) => to);
   }
 
   readLog(datacenter: DatacenterId, fromIndex: number): Promise<NodeLogPage> {

@@ -1,6 +1,7 @@
 // Adds a local datacenter to a running cluster, or removes one with its process and data.
 import { mkdir, rm } from "node:fs/promises";
-import type { DatacenterId, Region } from "@kvorum/base";
+import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import { membersOf } from "@kvorum/raft";
 import type { Run } from "../../cluster.ts";
 import { type Admission, admitDatacenter } from "../../commands/change-members.ts";
 import { configurationFrom } from "../../operator/member-lists.ts";
@@ -24,7 +25,7 @@ import { stopNode } from "./stop-cluster.ts";
 const LOOPBACK = "127.0.0.1";
 
 /**
- * Returns once the datacenter is in the configuration and has caught up. A failed start leaves nothing
+ * Returns once the datacenter is in the configuration and has caught up. A failed start or a refusal leaves nothing
  * behind.
  * @throws KvorumError invalid_argument, invalid_config — the name is taken, or no link to the region is known
  * @throws KvorumError unreachable, deadline_exceeded — as reconcile does
@@ -56,7 +57,20 @@ export async function addProcess(
     throw error;
   }
   using operator = new LiveMemberOperator(grown);
-  await admitDatacenter(operator, { datacenter, asVoter }, run);
+  try {
+    await admitDatacenter(operator, { datacenter, asVoter }, run);
+  } catch (error) {
+    if (KvorumError.from(error).code === "expectation_failed" && !(await isMember(record, datacenter))) {
+      await stopNode(grown, node);
+      await undo(record, node);
+    }
+    throw error;
+  }
+}
+
+/** An interrupted command may have started a process that the configuration does not have yet. */
+export async function isMember(record: ClusterRecord, datacenter: DatacenterId): Promise<boolean> {
+  return membersOf(await presentConfiguration(record)).includes(datacenter);
 }
 
 async function presentConfiguration(record: ClusterRecord): Promise<ReturnType<typeof configurationFrom>> {
