@@ -11,6 +11,7 @@ import {
   times,
 } from "@kvorum/base";
 import { drawOne } from "@kvorum/cluster";
+import { REGION_LEASE_REGIONS_MIN } from "@kvorum/replica";
 import { createTopology, type Topology } from "@kvorum/wan";
 import { z } from "zod";
 import { FAULTS_MAX, LIVENESS_MS_MAX } from "../limits.ts";
@@ -104,7 +105,7 @@ export function describeStep({ kind, datacenters, ending }: Step): string {
   return `${kind} ${datacenters.join(",")}${ending === "awaited" ? "" : ` (${ending})`}`;
 }
 
-/** One to three regions of one or three datacenters each, and 4 to 10 steps. */
+/** One to three regions of one or three datacenters each, and 4 to 12 steps. */
 export function drawSequence(random: Prng): { readonly topology: Topology; readonly sequence: Sequence } {
   const letters = Object.keys(REGIONS);
   const regions = letters
@@ -135,8 +136,39 @@ export function drawSequence(random: Prng): { readonly topology: Topology; reado
   }
   return {
     topology: topologyOfNames(regions.flat()),
-    sequence: { steps, isIdle: random.float() < 0.25, startsHostsLast: random.float() < 0.5 },
+    sequence: {
+      steps: withFailovers(random.stream("failovers"), steps, regions),
+      isIdle: random.float() < 0.25,
+      startsHostsLast: random.float() < 0.5,
+    },
   };
+}
+
+/**
+ * A forced failover needs a lost primary region and the right flag, which independent draws rarely combine. So the operator often reacts
+ * to that loss as the runbook says. Some clusters also begin with a setting that an earlier recovery has left.
+ */
+function withFailovers(
+  random: Prng,
+  steps: readonly Step[],
+  [primary = [], ...others]: readonly (readonly DatacenterId[])[],
+): readonly Step[] {
+  const stepOf = (kind: Step["kind"], datacenters: readonly DatacenterId[]): Step => ({
+    kind,
+    datacenters,
+    ending: "awaited",
+    pauseMs: drawOne(random, PAUSES_MS),
+  });
+  const mayHaveLease = others.length + 1 >= REGION_LEASE_REGIONS_MIN;
+  const losesPrimary = ({ kind, datacenters }: Step): boolean =>
+    OUTAGES.includes(kind) && primary.every((name) => datacenters.includes(name));
+  const lostAt = steps.findIndex(losesPrimary);
+  const first = mayHaveLease && random.float() < 0.3 ? [stepOf("lease-off", primary)] : [];
+  const reaction =
+    lostAt >= 0 && others.length > 0 && random.float() < 0.5
+      ? [stepOf(mayHaveLease ? "force" : "force-primary-down", drawOne(random, others).slice(0, 1))]
+      : [];
+  return [...first, ...steps.toSpliced(lostAt + 1, 0, ...reaction)];
 }
 
 /** Commands and host events mostly alternate, since an operator acts when something has failed. */
