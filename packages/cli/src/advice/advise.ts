@@ -4,6 +4,7 @@ import { type ErrorCode, KvorumError } from "@kvorum/base";
 import {
   type Caller,
   type ClusterRecord,
+  findCopyProblem,
   obstacleError,
   obstacleTo,
   readSituation,
@@ -88,7 +89,11 @@ async function explain(thrown: unknown, request: AdviceRequest): Promise<unknown
   const obstacle = obstacleTo({ region, isForecast: false }, situation);
   if (obstacle === null) {
     const { code, message, remedy, details } = thrown;
-    const lines = withInjectedFaults([remedy], situation);
+    const problem = findCopyProblem(
+      situation.status.datacenters.flatMap(({ node }) => node ?? []),
+      situation,
+    );
+    const lines = withInjectedFaults(problem === null ? [remedy] : [problem.detail, problem.remedy], situation);
     return lines.length === 1 ? thrown : new KvorumError(code, message, { remedy: lines.join("\n"), details });
   }
   const { message, remedy, details } = obstacleError(obstacle, request, situation);

@@ -101,3 +101,18 @@ test("formatStatus: a node's problem is followed by its remedy", () => {
     "dc-a: its disk is full\n  delete data, enlarge the disk",
   );
 });
+
+test("formatStatus: two leaders are a failure", () => {
+  const datacenters = ["us-east4", "europe-west3"].map((region, epoch) =>
+    datacenter(region, { node: nodeStatus({ role: "leader", epoch }) }),
+  );
+  expect(formatStatus(situationWith({ datacenters }), createPaint(false))).toMatch(
+    /^✗ 2 leaders: us-east4-a, europe-west3-a.*stop the earlier epoch's region/s,
+  );
+});
+
+test("formatStatus: without a leader, no datacenter is shown as 0 entries behind", () => {
+  expect(formatStatus(situationWith({ leader: null }), createPaint(false))).toMatch(
+    /us-east4-a +follower( +10){3} +unknown/,
+  );
+});

@@ -333,6 +333,8 @@ export const PEER_POLL = {
   roundMs: 200,
   /** A process waits this many rounds for its peers after its start: an intercontinental TLS connection and a ping fit. */
   startRounds: 10,
+  /** A member that is missing from the settings has called again by then: twice the longest pause between two dials, and a connection. */
+  unlistedCallerMs: 5_000,
   /** A leader asks a peer that has been silent this long, which is as often as it sends idle heartbeats. */
   silenceMs: PEER_HEARTBEAT_IDLE_INTERVAL_MS,
 } as const;

@@ -26,6 +26,7 @@ export {
   parseCsv,
 } from "./csv.ts";
 export { type Caller, clusterAdvice, downAdvice, obstacleError, withInjectedFaults } from "./diagnosis/advice.ts";
+export { findCopyProblem } from "./diagnosis/copy-problems.ts";
 export { seenHistories } from "./diagnosis/history-problems.ts";
 export { needsPrimaryDown } from "./diagnosis/lost-regions.ts";
 export { describeAdversary, mergeProblems, nodeProblems } from "./diagnosis/node-problems.ts";

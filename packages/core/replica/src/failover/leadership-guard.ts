@@ -71,13 +71,15 @@ export class LeadershipGuard {
     this.#nextRoundAtMs = now + PEER_POLL.roundMs;
     const pingId = reports.nextPingId();
     const conflicts = this.conflicts(role);
-    // A peer needs a round trip of its own to recognize a clone, so a voter that has just started asks again after an answer.
-    const isEarly = this.#rounds <= PEER_POLL.startRounds;
+    // A peer needs a round trip of its own to recognize a clone, so a process that has just started asks again after an answer.
+    const isStarting = this.#isStarting;
     for (const peer of this.#others) {
       const heardAtMs = reports.heardAtMs(peer);
       const last = this.#lastPings.get(peer) ?? { id: 0, atMs: Number.NEGATIVE_INFINITY };
       const isUnheard = !Number.isFinite(heardAtMs);
-      const isNeededNow = reports.hasUnverifiedCaller(peer, last.id) || (this.#isUrgent && (isEarly || isUnheard));
+      const isNeededNow =
+        reports.hasUnverifiedCaller(peer, last.id) ||
+        (this.#isUrgent && (isUnheard || (isStarting && !reports.hasConfirmed(peer))));
       const isWatched =
         role.isLeader || this.#isUrgent || isUnheard || conflicts.some(({ datacenter }) => datacenter === peer);
       const isNeededAgain = reports.hasUnverifiedCaller(peer) || (isWatched && now >= heardAtMs + PEER_POLL.silenceMs);
@@ -92,7 +94,7 @@ export class LeadershipGuard {
     return (
       !this.#hasHadLeader &&
       this.#rounds <= PEER_POLL.startRounds &&
-      this.#others.some((peer) => !Number.isFinite(this.#options.histories?.reports.heardAtMs(peer)))
+      this.#others.some((peer) => !this.#options.histories?.reports.hasConfirmed(peer))
     );
   }
 

@@ -222,7 +222,13 @@ export class HistoryGate {
    */
   meetUnconnected(from: DatacenterId, theirs: History): void {
     const own = this.#history;
-    if (own !== null && isSameHistory(own.id, theirs.id) && (theirs.epoch > own.epoch || this.#omitsSelf(theirs))) {
+    if (own === null || !isSameHistory(own.id, theirs.id)) {
+      return;
+    }
+    if (theirs.members.includes(from) && theirs.removal === null) {
+      this.reports.calledByUnlisted(from, theirs.report);
+    }
+    if (theirs.epoch > own.epoch || this.#omitsSelf(theirs)) {
       this.#stopIfNotOlder({ datacenter: from, epoch: theirs.epoch, index: theirs.lastIndex });
     }
   }

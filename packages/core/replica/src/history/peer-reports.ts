@@ -8,7 +8,7 @@
 // cluster. It stays in force until that address reports otherwise, because a commit does not cease to exist when its node stops.
 import { createLogIndex, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { checksumOf, type LogEnd } from "@kvorum/raft";
-import { HISTORY_SUMMARY_INTERVAL_MS, OTHER_HISTORY_SHOWN_MS, PEER_PROCESSES_MAX } from "../limits.ts";
+import { HISTORY_SUMMARY_INTERVAL_MS, OTHER_HISTORY_SHOWN_MS, PEER_POLL, PEER_PROCESSES_MAX } from "../limits.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { MessagePart, PeerMessage } from "../ports/peer-transport.ts";
@@ -56,10 +56,12 @@ export class PeerReports {
   #own: ProcessReport | null = null;
   #ownAtMs = Number.NEGATIVE_INFINITY;
   #commitIndex = 0;
+  readonly #start: { readonly atMs: number; readonly lastIndex: number };
   #pingId = PING_ID_MIN;
 
   constructor(options: PeerReportsOptions) {
     this.#options = options;
+    this.#start = { atMs: options.clock.now(), lastIndex: options.log.lastIndex };
   }
 
   /** Null until the replica runs. A new object whenever it changes. */
@@ -90,6 +92,13 @@ export class PeerReports {
 
   heardAtMs(peer: DatacenterId): number {
     return this.#peerOf(peer).heardAtMs;
+  }
+
+  /** Whether the peer has answered and, if it can tell, has found this process at its address for this node. */
+  hasConfirmed(datacenter: DatacenterId): boolean {
+    const { report, heardAtMs } = this.#peerOf(datacenter);
+    const isNew = this.#start.lastIndex === 0;
+    return Number.isFinite(heardAtMs) && (report === null || isNew || report.reached.includes(this.#options.processId));
   }
 
   /** Whether a ping must show if a caller is the process at this peer's address. @param pingId counts only callers since that ping */
@@ -149,6 +158,7 @@ export class PeerReports {
       return;
     }
     const peer = this.#peerOf(from);
+    const isOtherProcess = report?.processId !== peer.report?.processId;
     this.#take(peer, report ?? null);
     // These called before the ping was sent, so none of them is a successor of the process that has answered it.
     const checked = [...peer.callers].flatMap(([caller, calledAfter]) =>
@@ -160,9 +170,20 @@ export class PeerReports {
     const duplicates = [...peer.duplicates, ...checked]
       .filter((id) => id !== report?.processId)
       .slice(-PEER_PROCESSES_MAX);
-    if (duplicates.join() !== peer.duplicates.join()) {
+    if (isOtherProcess || duplicates.join() !== peer.duplicates.join()) {
       peer.duplicates = duplicates;
       this.#renew();
+    }
+  }
+
+  /**
+   * The settings may have been rolled back with the disk, and lack a member that was added since. Its later commit counts without a
+   * ping, but only shortly after the start.
+   */
+  calledByUnlisted(from: DatacenterId, report: ProcessReport | undefined): void {
+    const isEarly = this.#options.clock.now() < this.#start.atMs + PEER_POLL.unlistedCallerMs;
+    if (isEarly && report?.commit && report.commit.index > this.#start.lastIndex) {
+      this.#take(this.#peerOf(from), report);
     }
   }
 
@@ -276,6 +297,7 @@ export class PeerReports {
         processId,
         sequence: (this.#own?.sequence ?? 0) + 1,
         regionLeaseMs,
+        reached: [...this.#peers.values()].flatMap(({ report }) => report?.processId ?? []),
         duplicates,
         commit: this.#findPoint(this.#commitIndex),
       };

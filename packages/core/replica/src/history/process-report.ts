@@ -1,6 +1,6 @@
 // What a running process tells its peers besides its history, since protocol version 5. It is never stored.
 //
-// Bytes: name · f64 process id · sequence · f64 region lease · duplicates · u8 has a commit, then epoch, term, index and f64 checksum.
+// Bytes: name · f64 process id · sequence · f64 region lease · reached · duplicates · u8 has a commit, then epoch, term, index and f64 checksum.
 import { type ByteReader, type ByteWriter, times } from "@kvorum/base";
 
 /** Identifies a committed entry. */
@@ -20,6 +20,8 @@ export interface ProcessReport {
   readonly sequence: number;
   /** The region lease that the process uses. */
   readonly regionLeaseMs: number;
+  /** The processes that have answered at its peers' addresses. */
+  readonly reached: readonly number[];
   /** The processes that have called under a peer's name while another one answered at that peer's address. */
   readonly duplicates: readonly number[];
   /** The last entry on its disk that it knows to be committed; null if there is none. */
@@ -30,15 +32,17 @@ const NO_CHECKSUM = -1;
 
 export function writeProcessReport(
   writer: ByteWriter,
-  { datacenter, processId, sequence, regionLeaseMs, duplicates, commit }: ProcessReport,
+  { datacenter, processId, sequence, regionLeaseMs, reached, duplicates, commit }: ProcessReport,
 ): void {
   writer.string(datacenter);
   writer.float64(processId);
   writer.varint(sequence);
   writer.float64(regionLeaseMs);
-  writer.varint(duplicates.length);
-  for (const duplicate of duplicates) {
-    writer.float64(duplicate);
+  for (const ids of [reached, duplicates]) {
+    writer.varint(ids.length);
+    for (const id of ids) {
+      writer.float64(id);
+    }
   }
   writer.uint8(commit === null ? 0 : 1);
   if (commit !== null) {
@@ -55,9 +59,14 @@ export function readProcessReport(reader: ByteReader): ProcessReport {
     processId: reader.float64(),
     sequence: reader.varint(),
     regionLeaseMs: reader.float64(),
-    duplicates: times(reader.count(Float64Array.BYTES_PER_ELEMENT), () => reader.float64()),
+    reached: readProcessIds(reader),
+    duplicates: readProcessIds(reader),
     commit: reader.uint8() === 0 ? null : readCommit(reader),
   };
+}
+
+function readProcessIds(reader: ByteReader): readonly number[] {
+  return times(reader.count(Float64Array.BYTES_PER_ELEMENT), () => reader.float64());
 }
 
 function readCommit(reader: ByteReader): CommitPoint {

@@ -231,3 +231,22 @@ test("clusterFindings: a node that missed a failover is not advised to repeat it
   ]);
   expect(findings.filter(({ remedy }) => remedy?.includes("failover --to eu"))).toEqual([]);
 });
+
+test.for([
+  [null, "bad"],
+  [10_000, "warning"],
+] as const)("clusterFindings: differing lease settings, with %s in the log, are %s", ([loggedLeaseMs, verdict]) => {
+  const examined = members.map((member, i) => {
+    const runtime = { regionLeaseMs: i === 0 ? 0 : 10_000, archives: [] } as unknown as NonNullable<
+      NodeStatus["runtime"]
+    >;
+    return {
+      datacenter: member.datacenter,
+      probes: [],
+      status: nodeStatus({ ...member, members, loggedLeaseMs, runtime }),
+    };
+  });
+  expect(findingsFor(examined).filter(({ name }) => name === "region lease")).toMatchObject([
+    { verdict, detail: expect.stringContaining(" 0 ms") },
+  ]);
+});

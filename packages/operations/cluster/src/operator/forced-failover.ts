@@ -114,6 +114,11 @@ async function statusesOfLostPrimary(
     ) {
       return statuses;
     }
+    // Nodes that have promised an epoch stay out of the cluster until a forced failover is finished.
+    const begunEpoch = Math.max(...statuses.map(({ epoch }) => epoch));
+    if (statuses.some(({ region, runtime }) => region === toRegion && (runtime?.promisedEpoch ?? 0) > begunEpoch)) {
+      return statuses;
+    }
     if (askedAtMs > certainAtMs) {
       const leads =
         serving === undefined
