@@ -17,7 +17,7 @@ test("up --data: a running cluster is locked through a symlink, and its copy is 
   cleanup.defer(async () => void (await workplace.json("down", "--cluster", "original")));
   await workplace.json("set", '["a"]', "1");
   symlinkSync(pathOf("original"), pathOf("link"), "junction");
-  expect((await workplace.run(...UP, "link")).stderr).toContain("is already running under another path");
+  expect((await workplace.run(...UP, "link")).stderr).toContain("is already running");
 
   cpSync(pathOf("original"), pathOf("copy"), { recursive: true });
   await workplace.json(...UP, "copy");

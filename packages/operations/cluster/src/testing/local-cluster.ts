@@ -1,6 +1,7 @@
 // Clusters of one datacenter, for tests: a record that is written, and a process that looks like a node's.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { mkdirSync } from "node:fs";
 import { type DatacenterId, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { writePid } from "../live/processes/cluster-processes.ts";
@@ -34,17 +35,19 @@ export async function writeLocalCluster(
   return cluster;
 }
 
-/** A process with the configuration file's path in its command line, as a node has it; the caller ends it. */
+/** A process with the command line and the working directory of a node; the caller ends it. */
 export async function startLocalNode(cluster: ClusterRecord): Promise<ChildProcess> {
-  const child = await startIdle(pathsOf(cluster, LOCAL_A).config);
+  const { config, directory } = pathsOf(cluster, LOCAL_A);
+  mkdirSync(directory, { recursive: true });
+  const child = await startIdle(`${config} --cluster ${cluster.id}`, directory);
   await writePid(cluster, LOCAL_A, child.pid ?? 0);
   return child;
 }
 
 /** A process that does nothing, with `word` in its command line. */
-export async function startIdle(word: string): Promise<ChildProcess> {
+export async function startIdle(word: string, cwd?: string): Promise<ChildProcess> {
   const program = "process.stdout.write('up'); setInterval(() => {}, 1_000)";
-  const child = spawn(process.execPath, ["-e", program, word]);
+  const child = spawn(process.execPath, ["-e", program, word], { cwd });
   await once(child.stdout, "data");
   return child;
 }

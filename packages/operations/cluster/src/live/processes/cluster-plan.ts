@@ -77,7 +77,7 @@ export function planCluster({ startDirectory, topology, dataDirectory, address }
   if (isClusterAlive(earlier)) {
     throw new KvorumError("data_locked", `the cluster of ${directory} is already running; stop it with: kvorum down`);
   }
-  // The nodes' command lines name another path if the directory was renamed, or is reached through a symlink or a bind mount.
+  // The nodes of another user or another container show only by their locks.
   for (const { datacenter } of earlier.datacenters) {
     const pid = findLockHolder(pathsOf(earlier, datacenter).data);
     if (pid !== undefined) {

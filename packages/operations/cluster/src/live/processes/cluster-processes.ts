@@ -1,7 +1,7 @@
 // The processes of a local cluster: which exist, and whether they are being stopped.
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { DatacenterId } from "@kvorum/base";
 import { writeFileAtomic } from "@kvorum/runtime/files";
 import {
@@ -16,6 +16,7 @@ import { findLockHolder } from "@kvorum/storage";
 import { NODE_START_TIMEOUT_MS } from "../../limits.ts";
 import { type ClusterRecord, type FoundNode, GONE, type ProcessState } from "../cluster-record.ts";
 import { type DatacenterPaths, pathsOf } from "./datacenter-paths.ts";
+import { findDirectoryId } from "./directory-id.ts";
 
 const STOPPING_FILE = "stopping";
 
@@ -30,7 +31,7 @@ export function findProcess(record: ClusterRecord, datacenter: DatacenterId): Fo
     return GONE;
   }
   const pid = Number(readFileSync(paths.pid, "utf8"));
-  return { pid, state: stateOf(pid, paths) };
+  return { pid, state: stateOf(pid, record, paths) };
 }
 
 /** Does nothing if the process is gone. */
@@ -47,7 +48,7 @@ export function signalNode(record: ClusterRecord, datacenter: DatacenterId, sign
 }
 
 /** A pid alone proves nothing, since it may have been reused. */
-function stateOf(pid: number, paths: DatacenterPaths): ProcessState {
+function stateOf(pid: number, { id }: ClusterRecord, paths: DatacenterPaths): ProcessState {
   const found = findProcessInfo(pid);
   if (found === undefined) {
     return "gone";
@@ -60,10 +61,34 @@ function stateOf(pid: number, paths: DatacenterPaths): ProcessState {
     return isOurs ? liveState : "gone";
   }
   // A process that is ending has no command line any more.
-  if (found.state !== "ending" && !found.commandLine.includes(paths.config)) {
+  if (found.state !== "ending" && !isNodeOf({ pid, commandLine: found.commandLine }, id, paths)) {
     return "gone";
   }
   return found.state === "stopped" ? "paused" : "running";
+}
+
+/**
+ * A copy of a cluster's directory has the same cluster id and pid files, and the paths in a command line are outdated after a rename.
+ * So a node belongs to the directory in which it works, whatever that is called now.
+ */
+function isNodeOf(
+  { pid, commandLine }: { readonly pid: number; readonly commandLine: string },
+  clusterId: string,
+  paths: DatacenterPaths,
+): boolean {
+  const hasId = commandLine.includes(` --cluster ${clusterId} `);
+  const link = `/proc/${pid}/cwd`;
+  const directoryId = findDirectoryId(link);
+  if (directoryId === undefined) {
+    // The process is another user's, or has just begun to exit.
+    return commandLine.includes(paths.config);
+  }
+  // Releases up to 0.5 pass no id.
+  if (directoryId === findDirectoryId(paths.directory)) {
+    return hasId || commandLine.includes(basename(paths.config));
+  }
+  // A move to another file system is a copy whose original was deleted.
+  return hasId && statSync(link, { throwIfNoEntry: false })?.nlink === 0;
 }
 
 /** Whether any process of a cluster exists, paused ones included. */

@@ -3,7 +3,6 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { cp, mkdir, readdir, rm } from "node:fs/promises";
-import { homedir } from "node:os";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
@@ -11,6 +10,7 @@ import { z } from "zod";
 import { isClusterAlive } from "./cluster-processes.ts";
 import { readClusterRecord } from "./process-site.ts";
 import { isClusterDirectory } from "./record-file.ts";
+import { userStateDirectory } from "./started-clusters.ts";
 
 const LINK_FILE = "location.json";
 /** `owner` is where the link was written. It tells a copy of the project from the original. */
@@ -34,8 +34,7 @@ export async function linkDataDirectory(directory: string, name: string): Promis
   if (hasCluster && isClusterAlive(readClusterRecord(source))) {
     throw new KvorumError("data_locked", `the cluster of ${directory} is already running; stop it with: kvorum down`);
   }
-  const { XDG_STATE_HOME, LOCALAPPDATA } = process.env;
-  const root = join(XDG_STATE_HOME || LOCALAPPDATA || join(homedir(), ".local", "state"), "kvorum", "dev");
+  const root = join(userStateDirectory(), "dev");
   try {
     await mkdir(directory, { recursive: true });
     const owner = realpathSync(directory);

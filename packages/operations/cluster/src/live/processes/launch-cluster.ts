@@ -44,6 +44,8 @@ export interface LaunchedCluster {
   readonly status: ClusterStatus;
   /** A gRPC port that the project or the data directory had, and that this cluster could not get. */
   readonly lostPort: number | undefined;
+  /** Whether commands in the start directory find it without --cluster. */
+  readonly isListed: boolean;
 }
 
 /**
@@ -81,8 +83,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     await clearStopping(record);
     // A restarted cluster has no faults.
     await saveFaults(record, () => ({ instance: record.id }));
-    await writePointerIfNeeded(record, options.startDirectory);
-    await excludeFromGit(join(options.startDirectory, ".kvorum"));
+    const isListed = await listCluster(record, options.startDirectory);
     options.onProgress(`starting ${record.datacenters.length} datacenters`);
     await startAllNodes(record, certificates, options.signal);
     options.onProgress("waiting for a leader");
@@ -99,7 +100,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
         ? [options.address.usualPort]
         : (plan.earlier?.datacenters.map(({ grpcPort }) => grpcPort) ?? []);
     const lostPort = usualPorts.find((port) => !record.datacenters.some(({ grpcPort }) => grpcPort === port));
-    return { record, status, lostPort };
+    return { record, status, lostPort, isListed };
   } catch (error) {
     // A failed start keeps its logs for the user; `kvorum down --all` removes them.
     const keep = !options.signal.aborted && KvorumError.from(error).code !== "port_busy";
@@ -109,10 +110,12 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
   }
 }
 
-async function writePointerIfNeeded(record: ClusterRecord, startDirectory: string): Promise<void> {
+async function listCluster(record: ClusterRecord, startDirectory: string): Promise<boolean> {
   if (record.keepsData) {
-    await writePointer(startDirectory, record);
+    return await writePointer(startDirectory, record);
   }
+  await excludeFromGit(join(startDirectory, ".kvorum"));
+  return true;
 }
 
 async function startAllNodes(record: ClusterRecord, certificates: string | null, signal: AbortSignal): Promise<void> {

@@ -1,4 +1,6 @@
 // The configuration file of one node process, as packages/node reads it.
+
+import { relative } from "node:path";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf, httpUrlOf } from "../cluster-record.ts";
 import { pathsOf } from "./datacenter-paths.ts";
@@ -14,7 +16,8 @@ export async function writeNodeConfig(
   await writeJsonAtomic(paths.config, {
     cluster: record.id,
     datacenter: node.datacenter,
-    dataDirectory: paths.data,
+    // Relative to the node's working directory, so that a node restarts on its own data after a rename or a copy.
+    dataDirectory: relative(paths.directory, paths.data),
     topology: record.topology,
     host: node.host,
     grpcPort: node.grpcPort,
@@ -32,7 +35,7 @@ export async function writeNodeConfig(
     seed: record.seed,
     wanEnabled: false,
     logLevel: "info",
-    logFile: paths.log,
+    logFile: relative(paths.directory, paths.log),
     ...overrides,
   });
 }

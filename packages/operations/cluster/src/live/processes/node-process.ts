@@ -45,7 +45,7 @@ export async function startNode(
   const stderr = openSync(paths.stderr, "w");
   const child = spawn(
     process.execPath,
-    [NODE_PROGRAM, "--config", paths.config, "--faults-file", faultsFileOf(record)],
+    [NODE_PROGRAM, "--config", paths.config, "--cluster", record.id, "--faults-file", faultsFileOf(record)],
     {
       cwd: paths.directory,
       detached: true,

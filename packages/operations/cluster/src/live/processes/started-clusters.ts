@@ -1,17 +1,30 @@
 // The process clusters that were started in a directory.
 //
-// They are listed in DIRECTORY/.kvorum/clusters: as the cluster's own directory or, with --data DIR, as a pointer file.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+// They are listed in DIRECTORY/.kvorum/clusters: as the cluster's own directory or, with --data DIR, as a pointer file that
+// is named by the cluster's id. The pointers of a read-only directory are in the user's state directory.
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { homedir } from "node:os";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
 import { z } from "zod";
 import type { ClusterRecord } from "../cluster-record.ts";
+import { findDirectoryId } from "./directory-id.ts";
 import { readClusterRecord } from "./process-site.ts";
 
 const POINTER_SUFFIX = ".pointer.json";
-const pointerSchema = z.object({ folder: z.string() });
+const pointerSchema = z.object({
+  folder: z.string(),
+  /** Where the cluster was started, and the path from there to its data. Releases up to 0.5 omit it. */
+  start: z.object({ id: z.string().optional(), path: z.string(), toData: z.string() }).optional(),
+});
+
+/** For what kvorum keeps outside a project. */
+export function userStateDirectory(): string {
+  const { XDG_STATE_HOME, LOCALAPPDATA } = process.env;
+  return join(XDG_STATE_HOME || LOCALAPPDATA || join(homedir(), ".local", "state"), "kvorum");
+}
 
 /** The directory that lists the clusters started in `startDirectory`. */
 export function clustersDirectoryOf(startDirectory: string): string {
@@ -24,15 +37,29 @@ export async function excludeFromGit(directory: string): Promise<void> {
   await writeFile(join(directory, ".gitignore"), "*\n", { flag: "wx" }).catch(() => {}); // one exists
 }
 
-/** Lets commands in `startDirectory` find a cluster whose directory is elsewhere. */
-export function writePointer(startDirectory: string, record: ClusterRecord): Promise<void> {
-  return writeJsonAtomic(pointerFile(startDirectory, record.id), { folder: record.directory });
+/**
+ * Lets commands in `startDirectory` find a cluster whose directory is elsewhere.
+ * @returns false if no place for it is writable, so that commands need --cluster
+ */
+export async function writePointer(startDirectory: string, record: ClusterRecord): Promise<boolean> {
+  const path = realpathSync(startDirectory);
+  const start = { id: findDirectoryId(path), path, toData: relative(path, realpathSync(record.directory)) };
+  for (const list of listsOf(startDirectory)) {
+    try {
+      await excludeFromGit(dirname(list));
+      await writeJsonAtomic(join(list, `${record.id}${POINTER_SUFFIX}`), { folder: record.directory, start });
+      return true;
+    } catch {
+      // Not writable: try the next place.
+    }
+  }
+  return false;
 }
 
 /** Removes what writePointer left, in `startDirectory` and in every directory above it. */
 export async function removePointers(startDirectory: string, id: string): Promise<void> {
-  for (const directory of directoriesUpwards(startDirectory)) {
-    await rm(pointerFile(directory, id), { force: true });
+  for (const list of directoriesUpwards(startDirectory).flatMap(listsOf)) {
+    await rm(join(list, `${id}${POINTER_SUFFIX}`)).catch(() => {}); // absent, or read-only; a pointer to a stopped cluster is harmless
   }
 }
 
@@ -43,13 +70,9 @@ export function findClusters(startDirectory: string): readonly ClusterRecord[] {
 
 /** Every cluster started in exactly this directory, running or not, newest first. */
 export function clustersIn(directory: string): readonly ClusterRecord[] {
-  const clusters = clustersDirectoryOf(directory);
-  if (!existsSync(clusters)) {
-    return [];
-  }
-  return readdirSync(clusters)
-    .map((name) => (name.endsWith(POINTER_SUFFIX) ? targetOf(join(clusters, name)) : join(clusters, name)))
-    .flatMap(recordsAt)
+  return listsOf(directory)
+    .flatMap((list) => (existsSync(list) ? readdirSync(list).map((name) => join(list, name)) : []))
+    .flatMap((path) => (path.endsWith(POINTER_SUFFIX) ? followPointer(path, directory) : recordsAt(path)))
     .sort((a, b) => b.startedAtMs - a.startedAtMs);
 }
 
@@ -65,12 +88,31 @@ function recordsAt(directory: string): readonly ClusterRecord[] {
   }
 }
 
-function targetOf(file: string): string {
-  return pointerSchema.parse(JSON.parse(readFileSync(file, "utf8"))).folder;
+/** A copy of a project has its pointers too. They lead to the copy's own data, and never to data outside it, which is the original's. */
+function followPointer(file: string, startDirectory: string): readonly ClusterRecord[] {
+  const { folder, start } = pointerSchema.parse(JSON.parse(readFileSync(file, "utf8")));
+  const path = realpathSync(startDirectory);
+  const findIn = (...directories: readonly string[]): readonly ClusterRecord[] =>
+    directories
+      .flatMap(recordsAt)
+      .filter(({ id }) => id === basename(file, POINTER_SUFFIX))
+      .slice(0, 1);
+  if (start === undefined || start.path === path) {
+    return findIn(folder);
+  }
+  const moved = resolve(path, start.toData);
+  if (`${moved}${sep}`.startsWith(`${path}${sep}`)) {
+    return findIn(moved);
+  }
+  return start.id === findDirectoryId(path) ? findIn(folder, moved) : [];
 }
 
-function pointerFile(startDirectory: string, id: string): string {
-  return join(clustersDirectoryOf(startDirectory), `${id}${POINTER_SUFFIX}`);
+function listsOf(startDirectory: string): readonly string[] {
+  const id = findDirectoryId(startDirectory);
+  return [
+    clustersDirectoryOf(startDirectory),
+    ...(id === undefined ? [] : [join(userStateDirectory(), "projects", id)]),
+  ];
 }
 
 export function directoriesUpwards(start: string): readonly string[] {
