@@ -1,14 +1,13 @@
-# The topology `deploy` in containers: seven datacenters in three regions, with real-world latencies between
-# them. Needs Docker Compose v2. See docs/guides/containers.md.
+# The topology `deploy` in containers, with real-world latencies between its regions. Printed by `kvorum compose`.
+# Needs Docker Compose v2. See docs/guides/containers.md.
 #
 #   docker compose up -d --build --wait
 #   docker compose run --rm scenario replication-lag       measures from inside, report in ./reports
 #   docker compose down -v                                 stops, and removes the data
-#   docker compose --profile single up -d --build --wait   one region, one datacenter, no WAN
+#   docker compose up -d --build --wait single             one region, one datacenter, no WAN
 #
 # Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they are
-# 741N and 841N in us-east4, 742N and 842N in europe-west3, 743N and 843N in asia-southeast1; N is 0 for -a, 1 for -b,
-# 2 for -c. So a client in Frankfurt connects to 127.0.0.1:7420.
+# 741N and 841N in the first region, 742N and 842N in the second, and so on; N counts a region's datacenters from 0.
 name: kvorum
 
 x-container: &container
@@ -21,7 +20,7 @@ x-container: &container
   # The node's own shutdown timeout is nine seconds.
   stop_grace_period: 12s
 
-# us-east4-a builds the image that all run.
+# The first datacenter builds the image that all run.
 x-datacenter: &datacenter
   <<: *container
   pull_policy: never
@@ -33,7 +32,7 @@ x-build: &build
 
 x-environment: &environment
   KVORUM_CLUSTER: compose
-  KVORUM_TOPOLOGY: deploy
+  KVORUM_TOPOLOGY: &topology deploy
   KVORUM_ACCESS_TOKEN: ${KVORUM_ACCESS_TOKEN:-development-only}
   # The ports are published on this machine's loopback only.
   KVORUM_UNPROTECTED: anybody-may-read-and-write
@@ -116,7 +115,10 @@ services:
     user: root
     cap_add: [SETUID, SETGID]
     healthcheck: { disable: true }
-    environment: { KVORUM_CLUSTER_SIDE: inside, KVORUM_ACCESS_TOKEN: "${KVORUM_ACCESS_TOKEN:-development-only}" }
+    environment:
+      KVORUM_CLUSTER_SIDE: inside
+      KVORUM_COMPOSE_TOPOLOGY: *topology
+      KVORUM_ACCESS_TOKEN: ${KVORUM_ACCESS_TOKEN:-development-only}
     working_dir: /work
     networks: [wan]
     volumes: ["./reports:/work/reports"]
@@ -132,6 +134,7 @@ services:
     healthcheck: { disable: true }
     environment:
       KVORUM_CLUSTER_SIDE: inside
+      KVORUM_COMPOSE_TOPOLOGY: *topology
       # A base passes through a temporary file, and /tmp is in memory.
       TMPDIR: /data
       AWS_ACCESS_KEY_ID:

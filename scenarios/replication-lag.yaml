@@ -7,10 +7,12 @@
 #   - a strong read costs a round trip to the leader, an eventual read one to the nearest datacenter;
 #   - replication lag is about half a round trip, since a committed entry crosses the ocean once;
 #   - clients in Singapore sometimes read values that Virginia has already overwritten; each stale read is counted.
+#
+# `kvorum demo --topology` and `kvorum run --cluster` derive its workloads and expectations from their own regions.
 name: replication-lag
 title: Replication lag from us-east4 to Frankfurt and Singapore
 description: >-
-  Clients on three continents share a few hot keys. Writes go to us-east4; how long until the others see them, and how
+  Clients in every region share a few hot keys. Writes go to us-east4; how long until the others see them, and how
   often are their reads stale?
 topology: deploy
 seed: 1

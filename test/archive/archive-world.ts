@@ -11,9 +11,9 @@ import {
 import { createLogIndex, createPrng, KvorumError, mustExist, type Prng } from "@kvorum/base";
 import type { ArchivePosition } from "@kvorum/protocol";
 import { type ReplicaSettings, restoreStores, type StateRow } from "@kvorum/replica";
-import { SimCluster, type SimDatacenter, topologyFrom, VirtualTime } from "@kvorum/sim-cluster";
+import { SimCluster, type SimDatacenter, VirtualTime } from "@kvorum/sim-cluster";
 import { createMemoryDisk, openMemoryStores } from "@kvorum/storage";
-import { learnersOf, votersOf } from "@kvorum/wan";
+import { learnersOf, topologyFrom, votersOf } from "@kvorum/wan";
 import { readState } from "../../packages/node/src/state-reading.ts";
 
 export const NEVER = new AbortController().signal;

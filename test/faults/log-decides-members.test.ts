@@ -1,6 +1,6 @@
 // A node's settings give addresses. The members, their regions and the voters come from the log, whatever the settings say.
 import { mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { topologyFrom } from "@kvorum/sim-cluster";
+import { topologyFrom } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 

@@ -1,26 +1,14 @@
 // Test helpers for the cluster of docker-compose.yml: the compose command, the kvorum command, and clients by region.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { readComposeCluster } from "@kvorum/cluster";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { KVORUM } from "./kvorum.ts";
 
 export const ROOT = join(import.meta.dirname, "..", "..");
 
-interface AddressFile {
-  readonly datacenters: readonly {
-    readonly datacenter: string;
-    readonly region: string;
-    readonly host: string;
-    readonly grpcPort: number;
-    readonly httpPort: number;
-  }[];
-}
-
-const { datacenters } = JSON.parse(
-  readFileSync(join(ROOT, "deploy", "compose", "cluster.json"), "utf8"),
-) as AddressFile;
+const { datacenters } = readComposeCluster(ROOT);
 
 /** What a command printed; throws with all of it when it fails. */
 export async function run(

@@ -1,4 +1,4 @@
-// Writes docs/reference from the code: `npm run generate`.
+// Writes docs/reference and docker-compose.yml from the code: `npm run generate`.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { REFERENCE_PAGES } from "./pages.ts";

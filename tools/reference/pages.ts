@@ -1,12 +1,15 @@
 // The generated pages of docs/reference.
+
 import { z } from "zod";
 import { ERROR_CODES } from "../../packages/core/base/src/errors.ts";
 import { extendingTopologySchema } from "../../packages/core/wan/src/preset-files.ts";
+import { mustFindPreset } from "../../packages/core/wan/src/presets.ts";
 import { CLOUD_REGIONS, findRegionPlace, placeOf } from "../../packages/core/wan/src/region-places.ts";
 import { ESTIMATE_ERROR_PERCENT, MEASURED_REGIONS } from "../../packages/core/wan/src/region-rtt.ts";
 import { topologySchema } from "../../packages/core/wan/src/topology-schema.ts";
 import { OVERRIDES, settingsSchema, variableOf } from "../../packages/node/src/config.ts";
 import { SETTING_DESCRIPTIONS } from "../../packages/node/src/config-help.ts";
+import { composeFileOf } from "../../packages/operations/cluster/src/index.ts";
 import { scenarioJsonSchema } from "../../packages/simulation/scenario/src/schema/scenario-schema.ts";
 import { apiPage } from "./api-page.ts";
 import { cliPage } from "./cli-page.ts";
@@ -15,6 +18,7 @@ import { defaultText, type Schema, schemaBlocks, typeText } from "./schema-table
 
 /** By path from the root of the repository. */
 export const REFERENCE_PAGES: Readonly<Record<string, () => string>> = {
+  "docker-compose.yml": () => composeFileOf(mustFindPreset("deploy"), { named: "deploy", buildContext: "." }),
   "docs/reference/api.md": apiPage,
   "docs/reference/cli.md": cliPage,
   "docs/reference/configuration.md": configurationPage,

@@ -8,6 +8,7 @@ import { createBenchCommand } from "./commands/bench.ts";
 import { createBranchCommand } from "./commands/branch.ts";
 import { createCertCommand } from "./commands/cert.ts";
 import { addCompletionCommand } from "./commands/completion.ts";
+import { createComposeCommand } from "./commands/compose.ts";
 import { createConsoleCommands } from "./commands/console.ts";
 import { createDataCommands } from "./commands/data-commands.ts";
 import { createDatacenterCommand } from "./commands/datacenter.ts";
@@ -55,20 +56,22 @@ export function createProgram(context: CliContext): Command {
       "kvorum down",
     );
   const groups = {
-    "Test your application:": [
-      createDevCommand(context),
-      createRacesCommand(context),
-      createAuditCommand(context),
-      createAdversaryCommand(context),
-    ],
-    "Local cluster:": [
-      createDemoCommand(context),
+    "Run a cluster:": [
+      createComposeCommand(context),
       createUpCommand(context),
       createDownCommand(context),
       createStatusCommand(context),
       createLinksCommand(context),
       ...createConsoleCommands(context),
       createFaultCommand(context),
+    ],
+    "Measure with scenarios:": [
+      createDemoCommand(context),
+      createRunCommand(context),
+      createSweepCommand(context),
+      createScenarioCommand(context),
+      createReportCommand(context),
+      createFidelityCommand(context),
     ],
     "Data:": [
       ...createDataCommands(context),
@@ -77,12 +80,11 @@ export function createProgram(context: CliContext): Command {
       createExportCommand(context),
       createImportCommand(context),
     ],
-    "Scenarios:": [
-      createRunCommand(context),
-      createSweepCommand(context),
-      createScenarioCommand(context),
-      createReportCommand(context),
-      createFidelityCommand(context),
+    "Test your application:": [
+      createDevCommand(context),
+      createRacesCommand(context),
+      createAuditCommand(context),
+      createAdversaryCommand(context),
     ],
     "Operations:": [
       createBackupCommand(context),

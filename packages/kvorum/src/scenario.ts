@@ -10,4 +10,5 @@ export {
   type ScenarioInput,
   type ScenarioKv,
   type Stage,
+  type StageProbe,
 } from "@kvorum/scenario";

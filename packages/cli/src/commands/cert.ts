@@ -5,7 +5,7 @@ import { datacentersOf } from "@kvorum/wan";
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { CliCommand, collect, integerBetween } from "../input/options.ts";
+import { CliCommand, collect, integerBetween, TOPOLOGY_HELP } from "../input/options.ts";
 import { DAY_MS, VALID_DAYS_MAX } from "../limits.ts";
 import { formatTable } from "../output/table.ts";
 
@@ -20,7 +20,7 @@ interface CertOptions extends OutputOptions {
 export function createCertCommand(context: CliContext): Command {
   return new CliCommand("cert")
     .description("create a development CA, node certificates and a root token; run it again to renew the certificates")
-    .option("--topology <name|file>", "a preset, or a YAML file", "deploy")
+    .option("--topology <name|file>", TOPOLOGY_HELP, "deploy")
     .option("--id <cluster>", "the cluster id (KVORUM_CLUSTER of the nodes)", "kvorum")
     .option("--out <dir>", "output directory", "secrets")
     .option(

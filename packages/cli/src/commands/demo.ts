@@ -1,29 +1,32 @@
-// kvorum demo: the default cluster, the replication-lag scenario, a report; needs nothing and leaves nothing running.
-import { join } from "node:path";
-import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
+import { shellWord } from "@kvorum/base";
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { OutputOptions } from "../frame/run-command.ts";
-import { CliCommand, seedOption } from "../input/options.ts";
+import { CliCommand, seedOption, TOPOLOGY_HELP } from "../input/options.ts";
 
 interface DemoOptions extends OutputOptions {
+  readonly topology?: string;
   readonly out?: string;
   readonly seed?: number;
 }
 
-const SCENARIO_FILE = join(KVORUM_DIRECTORY, "scenarios", "replication-lag.yaml");
-
 export function createDemoCommand(context: CliContext): Command {
   return new CliCommand("demo")
-    .description("start seven datacenters in three regions, measure replication lag and write a report")
+    .description("start a multi-region cluster, measure replication lag and write a report")
+    .option("--topology <file or name>", `${TOPOLOGY_HELP} (default: deploy)`)
     .option("--out <dir>", "output directory for report.json and report.html (default: reports/replication-lag)")
     .addOption(seedOption())
     .sharedOptions("json")
-    .examples("kvorum demo", "kvorum demo --out reports/today --seed 7")
+    .examples(
+      "kvorum demo",
+      "kvorum demo --topology us-east-1,eu-central-1,ap-south-1",
+      "kvorum demo --out reports/today --seed 7",
+    )
     .action(async (options: DemoOptions) => {
-      const { runScenarioCommand } = await import("../scenario/scenario-command.ts");
+      const { LAG_SCENARIO_FILE, runScenarioCommand } = await import("../scenario/scenario-command.ts");
       const seed = options.seed === undefined ? "" : ` --seed ${options.seed}`;
-      const command = `npx kvorum demo${seed}`;
-      await runScenarioCommand(context, { ...options, on: "live", file: SCENARIO_FILE, command });
+      const topology = options.topology === undefined ? "" : ` --topology ${shellWord(options.topology)}`;
+      const command = `npx kvorum demo${topology}${seed}`;
+      await runScenarioCommand(context, { ...options, on: "live", file: LAG_SCENARIO_FILE, command });
     });
 }

@@ -6,7 +6,7 @@ import { DATA_DIRECTORY_DEFAULT } from "../dev/limits.ts";
 import type { DevOptions } from "../dev/run-dev.ts";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { runInterruptible } from "../frame/run-command.ts";
-import { CliCommand, collect, integerBetween } from "../input/options.ts";
+import { CliCommand, collect, integerBetween, TOPOLOGY_HELP } from "../input/options.ts";
 import { PORT_MAX } from "../limits.ts";
 
 export function createDevCommand(context: CliContext): Command {
@@ -22,7 +22,7 @@ export function createDevCommand(context: CliContext): Command {
     .addOption(
       new Option("--cluster <dir>", "use a running cluster instead of starting one").conflicts(["topology", "data"]),
     )
-    .option("--topology <file or name>", "a preset (deploy, local, three-continents) or a YAML file", TOPOLOGY_DEFAULT)
+    .option("--topology <file or name>", TOPOLOGY_HELP, TOPOLOGY_DEFAULT)
     .option(
       "--data <dir>",
       "where the cluster keeps its data between runs; the default links to a directory outside the project",

@@ -51,7 +51,8 @@ export function createDownCommand(context: CliContext): Command {
 async function down(context: CliContext, options: DownOptions): Promise<CommandReport> {
   const { dryRun = false, keep = false } = options;
   const { ended, spared } = selectClusters(context, options);
-  const notes = options.all ? await findComposeLeftover() : null;
+  // An invalid Compose file must not keep processes from being stopped.
+  const notes = options.all ? await findComposeLeftover(context.directory).catch(() => null) : null;
   const clusters: EndedCluster[] = [];
   for (const record of ended) {
     const outcome = dryRun ? { stopped: runningDatacenters(record), killed: [] } : await end(context, record, keep);

@@ -2,7 +2,7 @@
 import { Argument, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { CliCommand } from "../input/options.ts";
+import { CliCommand, TOPOLOGY_HELP } from "../input/options.ts";
 import type { NewScenarioOptions } from "../scenario/scenario-commands.ts";
 
 /** Files in scenario/templates/. */
@@ -59,17 +59,21 @@ function createCheckCommand(context: CliContext): CliCommand {
 
 function createNewCommand(context: CliContext): CliCommand {
   return new CliCommand("new")
-    .description("create NAME.yaml in scenarios/, or in the current directory")
-    .argument("<name>", "lower-case letters, digits and hyphens")
+    .description("create NAME.yaml or the script NAME.ts in scenarios/, or in the current directory")
+    .argument("<name>", "lower-case letters, digits and hyphens; with .ts, a script that measures replication lag")
     .addOption(new Option("--template <name>", "the template to start from").choices(SCENARIO_TEMPLATES).default("lag"))
     .addOption(
       new Option("--from <profile>", "model the traffic in a profile.json of kvorum dev --out").conflicts("template"),
     )
     .option(
       "--topology <name>",
-      "with --from: a preset or a file (default: the preset with the profile's primary region)",
+      `${TOPOLOGY_HELP} (default: deploy; with --from, the preset with the profile's primary region)`,
     )
-    .examples("kvorum scenario new my-failover --template failover", "kvorum scenario new my-app --from profile.json")
+    .examples(
+      "kvorum scenario new lag.ts --topology us-east-1,eu-central-1,ap-south-1",
+      "kvorum scenario new my-failover --template failover",
+      "kvorum scenario new my-app --from profile.json",
+    )
     .action((name: string, options: OutputOptions & NewScenarioOptions) =>
       runCommand(context, options, async () => (await load()).createScenario(context, { ...options, name })),
     );

@@ -8,7 +8,6 @@ import {
   addressesOf,
   type ClusterRecord,
   LiveCluster,
-  loadTopology,
   mustFindCluster,
   nameOfCluster,
   watchCluster,
@@ -22,13 +21,13 @@ import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/r
 import type { Copy } from "@kvorum/supervisor";
 import { Databases, planInvocation, SessionRecorder, SourceFiles, Supervisor } from "@kvorum/supervisor";
 import { type Baseline, writeRecording } from "@kvorum/supervisor/races";
-import { clientRegionsOf, createLatencyMatrix, type Topology } from "@kvorum/wan";
+import { createLatencyMatrix, resolveClientRegion, type Topology } from "@kvorum/wan";
 import { isPageWanted, openAddress } from "../console/console-address.ts";
 import { showCluster } from "../console/show-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, reportError, writeReport } from "../frame/run-command.ts";
-import { mustBeRegion } from "../input/region-argument.ts";
+import { loadTopologyOption } from "../frame/topology-option.ts";
 import { ACTIONS_PATH, type BaselineOptions, loadBaseline, searchProject } from "../races/report-races.ts";
 import { ConsoleRaces } from "./console-races.ts";
 import { claimCopyPorts } from "./copy-ports.ts";
@@ -74,7 +73,7 @@ export async function runDev(run: DevRun): Promise<number> {
   const { directory } = context;
   const { json = false, out, open = false } = options;
   const named = options.cluster === undefined ? undefined : mustFindCluster(directory, options.cluster);
-  const topology = named?.topology ?? loadTopology(directory, options.topology);
+  const topology = named?.topology ?? loadTopologyOption(context, options.topology);
   // Copies of a test suite would run at once on one database.
   const regions = selectRegions(topology, options.region ?? (options.races ? [topology.primaryRegion] : undefined));
   const baseline = loadBaseline(directory, options);
@@ -213,7 +212,7 @@ async function finishRecording(
 function selectRegions(topology: Topology, names: readonly string[] | undefined): readonly string[] {
   return names === undefined
     ? topology.regions.map(({ region }) => region)
-    : [...new Set(names)].map((name) => mustBeRegion(name, clientRegionsOf(topology)));
+    : [...new Set(names)].map((name) => resolveClientRegion(topology, name));
 }
 
 /** Resolves with the exit code when all copies have exited, one has failed to start, the cluster is gone, or on Ctrl-C. */

@@ -10,10 +10,9 @@ import {
   runningNodes,
 } from "@kvorum/cluster";
 import { Kv, type KvProvenance, openSubmitter, type Submitter } from "@kvorum/sdk";
-import { clientRegionsOf } from "@kvorum/wan";
+import { resolveClientRegion } from "@kvorum/wan";
 import { type AdviceRequest, withAdvice } from "../advice/advise.ts";
 import type { ConsistencyOptions } from "../input/consistency-options.ts";
-import { mustBeRegion } from "../input/region-argument.ts";
 import type { CliContext } from "./cli-context.ts";
 
 export interface ClientOptions {
@@ -144,7 +143,7 @@ export async function connect(
 }
 
 function regionFrom({ topology }: ClusterRecord, { region }: Pick<ClientOptions, "region">): Region {
-  return region === undefined ? topology.primaryRegion : mustBeRegion(region, clientRegionsOf(topology));
+  return region === undefined ? topology.primaryRegion : resolveClientRegion(topology, region);
 }
 
 async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {

@@ -1,21 +1,25 @@
 // Running a scenario file, as `kvorum demo` and `kvorum run` do it: on processes or on virtual time, then the report.
 
-import { dirname, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { shellWord } from "@kvorum/base";
 import { encodeHistoryEvent, type HistoryEvent } from "@kvorum/checker";
+import { loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { openOutputFile, requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
 import {
   formatReportTable,
   formatVerdict,
   isReportOk,
+  loadScenario,
   type Report,
   type ReportPaths,
   type Scenario,
   writeReport,
 } from "@kvorum/scenario";
-import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { LIBRARY_DIRECTORY } from "@kvorum/scenario/find";
+import { type LoadedScenario, loadScenarioFile } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runInterruptible } from "../frame/run-command.ts";
+import { lagScenarioOf } from "./lag-scenario.ts";
 import { type ClockedRun, runLive, runOnSim } from "./run-on-clock.ts";
 import { createRunView } from "./run-view.ts";
 
@@ -28,18 +32,22 @@ export interface ScenarioOptions extends OutputOptions {
   readonly seed?: number | undefined;
   /** Run on this cluster instead of one of its own. */
   readonly cluster?: string | undefined;
+  /** Replaces the regions of the built-in lag scenario. */
+  readonly topology?: string | undefined;
   /** File for the run's history, relative to the working directory. */
   readonly history?: string | undefined;
   /** The command that reproduces the run. */
   readonly command: string;
 }
 
+export const LAG_SCENARIO_FILE: string = join(LIBRARY_DIRECTORY, "replication-lag.yaml");
+
 const INTERRUPTED = "interrupted: shutting down; press Ctrl-C again to exit immediately";
 
 /** Runs the file and reports; exit code 1 when a check failed or the run was interrupted. */
 export async function runScenarioCommand(context: CliContext, options: ScenarioOptions): Promise<void> {
   await runInterruptible(context, options, async (interruption) => {
-    const loaded = await loadScenarioFile(options.file);
+    const loaded = await loadForRun(context, options);
     const out = resolve(context.directory, options.out ?? `reports/${loaded.scenario.name}`);
     requireOutputDirectory(out);
     const history = options.history === undefined ? null : openHistoryFile(resolve(context.directory, options.history));
@@ -90,6 +98,20 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
       view.clear();
     }
   });
+}
+
+/** The built-in lag scenario measures the regions of the cluster that it runs on. */
+async function loadForRun({ directory }: CliContext, options: ScenarioOptions): Promise<LoadedScenario> {
+  const loaded = await loadScenarioFile(options.file);
+  if (options.file !== LAG_SCENARIO_FILE) {
+    return loaded;
+  }
+  const topology =
+    options.cluster === undefined
+      ? loadTopology(directory, options.topology ?? TOPOLOGY_DEFAULT)
+      : mustFindCluster(directory, options.cluster).topology;
+  const input = { name: loaded.scenario.name, ...lagScenarioOf(topology) };
+  return { ...loaded, input, topology, scenario: loadScenario(JSON.stringify(input)) };
 }
 
 /** A scenario may run on any clock, but is known to pass only on those it declares. */

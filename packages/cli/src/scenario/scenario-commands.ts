@@ -1,15 +1,18 @@
 // kvorum scenario list | check | new: bundled scenarios and the user's own.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, extname, isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { formatExactMs, KvorumError, shellWord } from "@kvorum/base";
+import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { findScenario, LIBRARY_DIRECTORY, libraryFiles } from "@kvorum/scenario/find";
 import { loadScenarioFile, shownPath } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
+import { loadTopologyOption } from "../frame/topology-option.ts";
 import { formatTable } from "../output/table.ts";
 import { scenarioFromProfile } from "./scenario-from-profile.ts";
+import { scriptText, templateText, topologyReference } from "./scenario-templates.ts";
 import { durationMsOf } from "./scenario-texts.ts";
 
 /** Lists the bundled scenarios. @throws KvorumError invalid_config — one of them does not load */
@@ -59,29 +62,42 @@ export interface NewScenarioOptions {
   readonly topology?: string;
 }
 
-const TEMPLATES = new URL("./templates/", import.meta.url);
 const NAME = /^[a-z][a-z0-9-]{0,62}$/;
 
 /**
- * Writes NAME.yaml into scenarios/ if it exists, else into the working directory.
+ * Writes NAME.yaml or NAME.ts into scenarios/ if it exists, else into the working directory.
  * @throws KvorumError invalid_argument — invalid name, or the file exists
  */
 export async function createScenario(
-  { directory }: CliContext,
-  { name, template, from, topology }: NewScenarioOptions & { readonly name: string },
+  context: CliContext,
+  { name: fileName, template, from, topology }: NewScenarioOptions & { readonly name: string },
 ): Promise<CommandReport> {
+  const { directory } = context;
+  const name = fileName.replace(/\.(?:ts|yaml)$/, "");
+  const isScript = fileName.endsWith(".ts");
   if (!NAME.test(name)) {
     const rule = "lower-case letters, digits and hyphens, letter first";
     throw new KvorumError("invalid_argument", `the name of a scenario has ${rule}, found ${JSON.stringify(name)}`);
   }
-  if (topology !== undefined && from === undefined) {
-    throw new KvorumError("invalid_argument", "--topology needs --from: a template has its own topology");
+  if (isScript && (from !== undefined || template !== "lag")) {
+    throw new KvorumError(
+      "invalid_argument",
+      `--template and --from write YAML: omit them, or name the scenario ${name}`,
+    );
   }
   const place = existsSync(join(directory, "scenarios")) ? join(directory, "scenarios") : directory;
-  const file = join(place, `${name}.yaml`);
+  const file = join(place, `${name}.${isScript ? "ts" : "yaml"}`);
+  const fromTemplate = (named: string): string => {
+    const wanted = {
+      name,
+      topology: loadTopologyOption(context, named),
+      reference: topologyReference(named, { directory, file }),
+    };
+    return isScript ? scriptText(wanted) : templateText(template, wanted);
+  };
   const text =
     from === undefined
-      ? readFileSync(new URL(`${template}.yaml`, TEMPLATES), "utf8").replace("name: NAME", `name: ${name}`)
+      ? fromTemplate(topology ?? TOPOLOGY_DEFAULT)
       : scenarioFromProfile({ directory, file, name, from, topology });
   await writeNew(file, text.replace("SCHEMA", schemaSeenFrom(place)));
   const origin = from === undefined ? `the template ${template}` : `the traffic in ${from}`;

@@ -1,5 +1,5 @@
 // kvorum scenario new --from: the text of a scenario with the traffic of a profile.json.
-import { dirname, relative, resolve } from "node:path";
+import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { readTextFile } from "@kvorum/runtime/files";
@@ -9,6 +9,7 @@ import { findPreset, PRESET_NAMES } from "@kvorum/wan";
 import { z } from "zod";
 import { parseJson } from "../input/parse-json.ts";
 import { PROFILE_BYTES_MAX } from "../limits.ts";
+import { fieldText, topologyReference } from "./scenario-templates.ts";
 
 interface ProfileOptions {
   readonly directory: string;
@@ -45,9 +46,6 @@ export function scenarioFromProfile({ directory, file, name, from, topology: giv
   const topology = loadTopology(directory, named);
   const ratePerSecond = workloads.reduce((sum, workload) => sum + workload.ratePerSecond, 0);
   const durationS = Math.min(DURATION_S.max, Math.max(DURATION_S.min, Math.ceil(OPERATIONS_WANTED / ratePerSecond)));
-  const workloadLines = workloads.flatMap((workload) =>
-    Object.entries(workload).map(([field, value], i) => `  ${i === 0 ? "-" : " "} ${field}: ${flowText(value)}`),
-  );
   const text = `# yaml-language-server: $schema=SCHEMA
 #
 # The mix, rates, key skew and value sizes of a profile of kvorum dev, without its keys or values.
@@ -55,12 +53,9 @@ export function scenarioFromProfile({ directory, file, name, from, topology: giv
 #   kvorum sweep ${name} --vary 'workloads.*.ratePerSecond=10..200'
 #   kvorum sweep ${name} --placement
 name: ${name}
-topology: ${PRESET_NAMES.includes(named) ? named : JSON.stringify(relative(dirname(file), resolve(directory, named)))}
-warmup: 2s
+${fieldText("topology", topologyReference(named, { directory, file }))}warmup: 2s
 duration: ${durationS}s
-workloads:
-${workloadLines.join("\n")}
-expectations:
+${fieldText("workloads", workloads)}expectations:
   - { metric: saturation.count, equals: 0 }
   - { metric: durability.lost, equals: 0 }
 `;
@@ -80,13 +75,4 @@ function readProfile(file: string): z.output<typeof profileSchema> {
     );
   };
   return parseJson(readTextFile(file, shownPath(file), PROFILE_BYTES_MAX), profileSchema, refuse);
-}
-
-/** YAML flow style of names, numbers and flat objects of them. */
-function flowText(value: unknown): string {
-  return typeof value === "object" && value !== null
-    ? `{ ${Object.entries(value)
-        .map(([field, inner]) => `${field}: ${inner}`)
-        .join(", ")} }`
-    : String(value);
 }

@@ -1,6 +1,7 @@
+export { clientRegionHint, isClientRegion, resolveClientRegion, withClientRegions } from "./client-region.ts";
 export { type ConfigProblem, configError } from "./config-problem.ts";
 export { createLatencyMatrix, type LatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
-export { describeLatencyTable, isFromLatencyTable } from "./latency-table.ts";
+export { describeEstimates, describeLatencyTable, isFromLatencyTable } from "./latency-table.ts";
 export { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "./limits.ts";
 export type { LinkChange, WanChange } from "./link-change.ts";
 export type { LinkEnds } from "./link-effect.ts";
@@ -20,7 +21,7 @@ export { CLOUD_REGIONS, findCloud, findRegionPlace, placeOf, type RegionPlace } 
 export { ESTIMATE_ERROR_PERCENT } from "./region-rtt.ts";
 export { schemaProblems } from "./schema-problems.ts";
 export { SendBuffer } from "./send-buffer.ts";
-export { placeSuggestion } from "./suggest-place.ts";
+export { findCloudSuggestion, placeSuggestion } from "./suggest-place.ts";
 export {
   clientRegionsOf,
   datacentersOf,
@@ -33,7 +34,8 @@ export {
   type Topology,
   votersOf,
 } from "./topology.ts";
-export { withClientRegions, withDatacenter, withoutDatacenter } from "./topology-change.ts";
+export { withDatacenter, withoutDatacenter } from "./topology-change.ts";
+export { findNamedTopology, REGION_LIST_EXAMPLE, topologyFrom } from "./topology-from.ts";
 export { findVotersProblem } from "./topology-problems.ts";
 export { type Machine, machineSchema, topologySchema } from "./topology-schema.ts";
 export { type LinkCounters, WanModel, type WanModelOptions } from "./wan-model.ts";

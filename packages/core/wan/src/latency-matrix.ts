@@ -3,6 +3,7 @@
 // A place is a datacenter, or a region representing its clients. The most specific setting wins: two datacenters, then
 // a datacenter and a region, then two regions, then the measured table, then an estimate from distance.
 import { KvorumError } from "@kvorum/base";
+import { isClientRegion } from "./client-region.ts";
 import type { LossModel } from "./link-model.ts";
 import { estimateRttMs, findMeasuredRttMs, pairKey } from "./region-rtt.ts";
 import { placeSuggestion } from "./suggest-place.ts";
@@ -113,7 +114,7 @@ function regionsByPlace(topology: Topology): ReadonlyMap<string, string> {
 }
 
 function regionOfPlace(topology: Topology, regions: ReadonlyMap<string, string>, place: string): string {
-  const region = regions.get(place);
+  const region = regions.get(place) ?? (isClientRegion(topology, place) ? place : undefined);
   if (region === undefined) {
     throw new KvorumError(
       "invalid_argument",

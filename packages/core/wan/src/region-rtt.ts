@@ -4,7 +4,7 @@
 // Skyplane's ping grid (NSDI'23, Apache-2.0, 2022-04). The data is from one day, and route changes shift RTTs by tens
 // of ms. A topology may override any value.
 import { parseRegion, type Region } from "@kvorum/base";
-import { distanceKm, findRegionPlace, placeOf } from "./region-places.ts";
+import { distanceKm, findCloud, findRegionPlace, placeOf } from "./region-places.ts";
 import table from "./region-rtt.json" with { type: "json" };
 
 const RTT_MS = new Map(table.links.map((link) => [pairKey(placeOf(link.a), placeOf(link.b)), link.rtt]));
@@ -18,6 +18,13 @@ export const ESTIMATE_ERROR_PERCENT = { median: 14, p90: 30, max: 44, publishedM
 export const MEASURED_REGIONS: readonly Region[] = [...new Set(table.links.flatMap((link) => [link.a, link.b]))]
   .sort()
   .map(parseRegion);
+
+/** One region per measured place: that of the same cloud as `region`, where the cloud has one. */
+export function measuredRegionsLike(region: string): readonly string[] {
+  return MEASURED_REGIONS.map(
+    (measured) => findRegionPlace(measured)?.regions.find((it) => findCloud(it) === findCloud(region)) ?? measured,
+  );
+}
 
 /** Between the places of two different regions, in ms; undefined where the table has none. */
 export function findMeasuredRttMs(a: string, b: string): number | undefined {

@@ -1,8 +1,7 @@
 // Adds a datacenter to a topology or removes one, since clusters grow and shrink at run time.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
-import { checkTopology, createTopology } from "./parse-topology.ts";
-import { CLOUD_REGIONS } from "./region-places.ts";
-import { clientRegionsOf, datacentersOf, regionOf, type Topology } from "./topology.ts";
+import { createTopology } from "./parse-topology.ts";
+import { datacentersOf, regionOf, type Topology } from "./topology.ts";
 
 /**
  * Returns the topology with `datacenter` appended to `region`, or unchanged if it is already there.
@@ -52,15 +51,4 @@ export function withoutDatacenter(topology: Topology, datacenter: DatacenterId):
     clientRegions: isEmptied ? [...topology.clientRegions, left] : topology.clientRegions,
     links: topology.links.filter(({ a, b }) => a !== datacenter && b !== datacenter),
   };
-}
-
-/** Adds the cloud regions among these names as client regions, if it has a round-trip time for each of their links. */
-export function withClientRegions(topology: Topology, names: readonly string[]): Topology {
-  const present: readonly string[] = clientRegionsOf(topology);
-  const added = [...new Set(names)].filter((name) => CLOUD_REGIONS.includes(name) && !present.includes(name));
-  const found =
-    added.length === 0
-      ? undefined
-      : checkTopology({ ...topology, clientRegions: [...topology.clientRegions, ...added] });
-  return found?.ok ? found.topology : topology;
 }

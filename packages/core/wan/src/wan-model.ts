@@ -2,12 +2,12 @@
 // changes. It is pure; the transport's emulated WAN and the simulator's network both use it to compute arrival times.
 import { createPrng, type DatacenterId, KvorumError, type Prng } from "@kvorum/base";
 import { ActiveChanges } from "./active-changes.ts";
+import { clientRegionHint, withClientRegions } from "./client-region.ts";
 import { createLatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
 import type { LinkChange, WanChange } from "./link-change.ts";
 import { type LinkEnds, linksOf, sharedQueueName } from "./link-effect.ts";
 import { type LinkConditions, type LinkLoad, LinkModel } from "./link-model.ts";
 import { LinkQueue } from "./link-queue.ts";
-import { placeSuggestion } from "./suggest-place.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 
 /** A link without delay, used while a cluster bootstraps. */
@@ -44,6 +44,8 @@ type LinkTable = ReadonlyMap<string, ReadonlyMap<string, ModelledLink>>;
 
 export class WanModel {
   #topology: Topology;
+  /** Client regions that the topology does not list. There are over a hundred, so each gets its links on first use. */
+  readonly #addedRegions: string[] = [];
   /** The links by source, then destination. Nested, to avoid building a key for every message. */
   #links: LinkTable = new Map();
   readonly #sharedQueues = new Map<string, LinkQueue>();
@@ -80,7 +82,11 @@ export class WanModel {
    * @throws KvorumError invalid_argument — the topology has no such link
    */
   link(ends: LinkEnds): LinkModel {
-    const link = this.#links.get(ends.from)?.get(ends.to);
+    let link = this.#links.get(ends.from)?.get(ends.to);
+    if (link === undefined) {
+      this.#addClientRegions([ends.from, ends.to]);
+      link = this.#links.get(ends.from)?.get(ends.to);
+    }
     if (link === undefined) {
       throw new KvorumError("invalid_argument", noLinkText(ends, this.topology));
     }
@@ -134,9 +140,9 @@ export class WanModel {
    * changes are kept if their places still exist.
    */
   changeTopology(topology: Topology): void {
-    this.#topology = topology;
-    this.#changes = this.#changes.on(topology);
-    this.#links = this.#linksOn(topology);
+    this.#topology = withClientRegions(topology, this.#addedRegions);
+    this.#changes = this.#changes.on(this.#topology);
+    this.#links = this.#linksOn(this.#topology);
     this.configure({});
   }
 
@@ -146,6 +152,7 @@ export class WanModel {
    * @throws KvorumError invalid_argument — an unknown name, an out-of-range setting, or too many active changes
    */
   configure({ healAll = false, enabled = this.#enabled, seed, changes = [] }: WanChange, nowMs?: number): void {
+    this.#addClientRegions(changes.flatMap(({ from, to }) => (to === null ? [from] : [from, to])));
     const before = healAll ? ActiveChanges.none(this.topology) : this.#changes;
     this.#changes = before.with(changes);
     this.#enabled = enabled;
@@ -169,6 +176,14 @@ export class WanModel {
     }
     for (const requeue of requeues) {
       requeue();
+    }
+  }
+
+  #addClientRegions(places: readonly string[]): void {
+    const added = withClientRegions(this.#topology, places).clientRegions.slice(this.#topology.clientRegions.length);
+    if (added.length > 0) {
+      this.#addedRegions.push(...added);
+      this.changeTopology(this.#topology);
     }
   }
 
@@ -231,5 +246,5 @@ function noLinkText({ from, to }: LinkEnds, topology: Topology): string {
   const unknown = [from, to].find((place) => !places.includes(place));
   return unknown === undefined
     ? `topology ${topology.name} has no link from ${from} to ${to}: its datacenters are ${datacentersOf(topology).join(", ")}`
-    : `topology ${topology.name} has no region or datacenter ${JSON.stringify(unknown)}; ${placeSuggestion(unknown, places)}`;
+    : `topology ${topology.name} has no region or datacenter ${JSON.stringify(unknown)}; ${clientRegionHint(topology, unknown)}`;
 }

@@ -83,6 +83,7 @@ export {
 } from "./live/cluster-record.ts";
 export { describeRecord, readClusterStatus } from "./live/cluster-status.ts";
 export { COMPOSE_CLUSTER, findComposeLeftover, readComposeCluster } from "./live/containers/compose-cluster.ts";
+export { composeFileOf } from "./live/containers/compose-file.ts";
 export { attachmentsOf, ComposeSite, EMPTY_DATA } from "./live/containers/compose-site.ts";
 export { LiveOperator } from "./live/failover/live-operator.ts";
 export { findRunningClusters, mustFindCluster } from "./live/find-cluster.ts";

@@ -6,7 +6,7 @@
 import { randomBytes } from "node:crypto";
 import type { DatacenterId } from "@kvorum/base";
 import { awaitReady } from "@kvorum/cluster";
-import { datacentersOf, mustFindPreset, regionOf, type Topology } from "@kvorum/wan";
+import { datacentersOf, regionOf, type Topology, topologyFrom } from "@kvorum/wan";
 import {
   GenericContainer,
   getContainerRuntimeClient,
@@ -32,8 +32,8 @@ import { StartedKvorumCluster } from "./started-kvorum-cluster.ts";
 import { topologyFile } from "./topology-file.ts";
 
 export interface KvorumClusterOptions {
-  /** A preset's name (deploy, local, three-continents), or a topology from `createTopology()`. Default: deploy. */
-  readonly topology?: string | Topology;
+  /** A preset's name (deploy, local, three-continents), a list of cloud regions with the primary first, or a topology from `createTopology()`. Default: deploy. */
+  readonly topology?: string | readonly string[] | Topology;
   /** Default: KVORUM_IMAGE if set, else kvorum's own image, which is built on first start. */
   readonly image?: string;
   /** Random seed of the emulated WAN. Default: 1. */
@@ -58,7 +58,7 @@ export class KvorumCluster {
   /** @throws KvorumError invalid_argument — unknown topology name */
   constructor(options: KvorumClusterOptions = {}) {
     const { topology = "deploy", image = kvorumImage(), seed = 1, emulatedWan = true } = options;
-    this.#topology = typeof topology === "string" ? mustFindPreset(topology) : topology;
+    this.#topology = topologyFrom(topology);
     this.#image = image;
     this.#accessToken = options.accessToken ?? randomBytes(ACCESS_TOKEN_BYTES).toString("base64url");
     this.#settings = { seed, emulatedWan };

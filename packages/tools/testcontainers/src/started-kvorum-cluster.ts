@@ -7,7 +7,7 @@ import { type ClusterRecord, FaultCalls, LiveCluster, readWanSettings, requirePl
 import type { NodeStatus } from "@kvorum/protocol";
 import { findLeader } from "@kvorum/replica";
 import { type Kv, type OpenKvOptions, openKv } from "@kvorum/sdk";
-import { clientRegionsOf, createLatencyMatrix, datacentersOf, type LinkChange } from "@kvorum/wan";
+import { createLatencyMatrix, datacentersOf, type LinkChange, resolveClientRegion } from "@kvorum/wan";
 import type { StartedNetwork } from "testcontainers";
 import type { Claim } from "./claim.ts";
 import { LEADER_TIMEOUT_MS, POLL_INTERVAL_MS } from "./limits.ts";
@@ -67,7 +67,7 @@ export class StartedKvorumCluster extends FaultCalls<Promise<void>> implements A
    * @throws KvorumError unreachable — no datacenter responds in time
    */
   async client(region: string, options: OpenKvOptions = {}): Promise<Kv> {
-    requirePlace(region, clientRegionsOf(this.#cluster.topology));
+    resolveClientRegion(this.#cluster.topology, region);
     return await openKv(this.target, { region, ...options });
   }
 
@@ -76,7 +76,7 @@ export class StartedKvorumCluster extends FaultCalls<Promise<void>> implements A
    * datacenter serves all reads, whatever consistency the program requests.
    */
   kvConnect(region: string): { readonly url: string; readonly eventualUrl: string } {
-    requirePlace(region, clientRegionsOf(this.#cluster.topology));
+    resolveClientRegion(this.#cluster.topology, region);
     const matrix = createLatencyMatrix(this.#cluster.topology);
     const rttMsTo = ({ datacenter }: StartedDatacenter): number => matrix.settings(region, datacenter).rttMs;
     const nearest = this.datacenters.reduce((best, other) => (rttMsTo(other) < rttMsTo(best) ? other : best));

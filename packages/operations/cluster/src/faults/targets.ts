@@ -1,6 +1,6 @@
 // The targets of faults, datacenters or links: in an action, in a scenario file, and as text.
 import { type DatacenterId, KvorumError, mustExist, type Prng, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { clientRegionsOf, datacentersOf, placeSuggestion, type Topology } from "@kvorum/wan";
+import { clientRegionsOf, datacentersOf, placeSuggestion, type Topology, withClientRegions } from "@kvorum/wan";
 import { z } from "zod";
 import { FAULT_TARGETS_MAX, PLACE_CHARACTERS_MAX } from "../limits.ts";
 
@@ -58,7 +58,7 @@ export function datacentersIn(topology: Topology, name: Place | null): readonly 
 /** @throws KvorumError invalid_argument — an end is not a place of the topology */
 export function requireLinkEnds(topology: Topology, { a, b }: Readonly<Record<"a" | "b", Place | null>>): void {
   for (const end of [a, b].filter((name) => name !== null)) {
-    requirePlace(end, [...datacentersOf(topology), ...clientRegionsOf(topology)]);
+    requirePlace(end, [...datacentersOf(topology), ...clientRegionsOf(withClientRegions(topology, [end]))]);
   }
 }
 

@@ -19,7 +19,7 @@ function createDirectory(): string {
 test("findSavedFaults: a later cluster in the same directory does not inherit faults", async () => {
   const directory = createDirectory();
   const recordOf = (instance: string | null): ClusterRecord => ({
-    ...readComposeCluster(),
+    ...readComposeCluster(import.meta.dirname),
     directory,
     site: { ...HOST_SITE, findInstance: async () => instance },
   });

@@ -19,7 +19,7 @@ import { findClusters } from "./processes/started-clusters.ts";
  */
 export function mustFindCluster(startDirectory: string, named: string | undefined): ClusterRecord {
   if (named === COMPOSE_CLUSTER) {
-    return readComposeCluster();
+    return readComposeCluster(startDirectory);
   }
   if (named !== undefined) {
     const path = resolve(startDirectory, named);

@@ -1,15 +1,17 @@
-// --topology: the name of a preset, or a YAML file.
+// --topology: the name of a preset, a list of regions, or a YAML file.
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { readTextFile } from "@kvorum/runtime/files";
 import {
-  findPreset,
+  findCloudSuggestion,
+  findNamedTopology,
   machineSchema,
   nearestName,
   PRESET_NAMES,
   parseTopology,
   parseYamlFile,
+  REGION_LIST_EXAMPLE,
   schemaProblems,
   type Topology,
   type TopologyFiles,
@@ -19,22 +21,25 @@ import { parseLatencyCsv } from "./latency-csv.ts";
 export const TOPOLOGY_DEFAULT = "deploy";
 
 /**
- * Loads a topology; a preset takes precedence over a file of the same name.
+ * Loads a topology; a preset or a region takes precedence over a file of the same name.
  * @throws KvorumError invalid_argument — neither a preset nor a readable file
  * @throws KvorumError invalid_config — the file is not a valid topology
  */
 export function loadTopology(directory: string, nameOrFile: string): Topology {
-  const preset = findPreset(nameOrFile);
-  if (preset !== undefined) {
-    return preset;
+  const named = findNamedTopology(nameOrFile);
+  if (named !== undefined) {
+    return named;
   }
   const file = resolve(directory, nameOrFile);
   if (!existsSync(file)) {
     const nearest = nearestName(nameOrFile, PRESET_NAMES);
-    const meant = nearest === undefined ? "" : `; did you mean ${nearest}?`;
+    const meant =
+      nearest === undefined
+        ? (findCloudSuggestion(nameOrFile, []) ?? `for your own regions, list them: ${REGION_LIST_EXAMPLE}`)
+        : `did you mean ${nearest}?`;
     throw new KvorumError(
       "invalid_argument",
-      `topology ${nameOrFile} is neither a preset (${PRESET_NAMES.join(", ")}) nor a file${meant}`,
+      `topology ${nameOrFile} is neither a preset (${PRESET_NAMES.join(", ")}) nor a file; ${meant}`,
     );
   }
   return parseTopology(readTextFile(file, nameOrFile), { fileName: nameOrFile, files: topologyFilesIn(dirname(file)) });

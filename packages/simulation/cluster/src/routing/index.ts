@@ -1,4 +1,5 @@
 export { ApplicationTimers } from "./application-timers.ts";
+export { replaceNodeClocks } from "./node-clocks.ts";
 export { type ApplicationClock, replaceClocks } from "./replace-clocks.ts";
 export { replaceProperties } from "./replace-properties.ts";
 export {

@@ -2,11 +2,10 @@
 
 import type { VerdictObserver } from "@kvorum/measurements";
 import { type ReplicaSettings, SILENT_OBSERVER } from "@kvorum/replica";
-import type { Topology, TopologyInput } from "@kvorum/wan";
+import { type Topology, type TopologyInput, topologyFrom } from "@kvorum/wan";
 import { EmulatedCluster } from "./emulated-cluster.ts";
 import { createSimCluster } from "./sim-cluster.ts";
 import { createSimLmdbDisk } from "./sim-lmdb-disk.ts";
-import { topologyFrom } from "./topology-from.ts";
 
 export interface CreateClusterOptions {
   /** Seeds delays and elections: on virtual time and in memory, the same calls give the same run. Default: 1. */
@@ -34,8 +33,8 @@ export interface CreateClusterOptions {
 /**
  * Starts a whole cluster in this process, and resolves when every datacenter serves requests.
  *
- * @param topology the name of a preset ("deploy": three voters in Virginia, learners in Frankfurt and Singapore), or
- * the contents of a topology file
+ * @param topology the name of a preset ("deploy": three voters in Virginia, learners in Frankfurt and Singapore), a list of
+ * cloud regions with the primary first (["us-east-1", "eu-central-1"], or one string with commas), or the contents of a topology file
  * @throws KvorumError invalid_argument, invalid_config — unknown or invalid topology
  * @throws KvorumError data_mismatch, data_locked, disk_full, disk_failed — the storage directory is unusable
  * @example
@@ -45,7 +44,7 @@ export interface CreateClusterOptions {
  * await singapore.get(["a"], { consistency: "eventual" }); // null: not replicated yet
  */
 export async function createCluster(
-  topology: string | TopologyInput | Topology,
+  topology: string | readonly string[] | TopologyInput | Topology,
   options: CreateClusterOptions = {},
 ): Promise<EmulatedCluster> {
   const { seed = 1, time, storage = "memory", regionLeaseMs, observerOf = () => SILENT_OBSERVER } = options;

@@ -1,12 +1,12 @@
 // The API of kvorum/testing: a SimCluster as an application's tests use it, with places named by strings.
 
-import { createInstantMs, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { createInstantMs, KvorumError, parseDatacenterId } from "@kvorum/base";
 import { DEFAULT_RUN, FaultCalls, transferLeadershipTo } from "@kvorum/cluster/portable";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { LostWrites } from "@kvorum/replica";
 import { findLeader } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
-import type { LinkChange, Topology, WanChange } from "@kvorum/wan";
+import { type LinkChange, resolveClientRegion, type Topology, type WanChange } from "@kvorum/wan";
 import { type DatacenterStatus, statusesOf } from "./datacenter-status.ts";
 import type { SimCluster } from "./sim-cluster.ts";
 import { type SimDatacenter, slowDisksOf } from "./sim-datacenter.ts";
@@ -80,7 +80,7 @@ export class EmulatedCluster extends FaultCalls<void> {
   client(region: string, options: ClientOptions = {}): Kv {
     const { consistency = "strong", timeoutMs = TIMEOUT_MS_DEFAULT, database, name, audit } = options;
     const submitter = this.#cluster.connect({
-      region: parseRegion(region),
+      region: resolveClientRegion(this.topology, region),
       // So that a test can tell which datacenter serves a region.
       seeds: this.topology.regions.flatMap(({ datacenters }) => datacenters.slice(0, 1)),
       name: name === undefined ? "unnamed" : this.#newClientName(name),

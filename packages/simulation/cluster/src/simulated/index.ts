@@ -9,5 +9,4 @@ export { createSimCluster, SimCluster } from "./sim-cluster.ts";
 export type { SimDatacenter } from "./sim-datacenter.ts";
 export type { SimDisk } from "./sim-disk.ts";
 export { createSimFileDisk } from "./sim-file-disk.ts";
-export { topologyFrom } from "./topology-from.ts";
 export { VirtualTime } from "./virtual-time.ts";

@@ -7,10 +7,10 @@ import {
   type ApplicationClock,
   ApplicationTimers,
   replaceClocks,
+  replaceNodeClocks,
   replaceProperties,
 } from "@kvorum/sim-cluster/routing";
 import { START_WALL_MS } from "../limits.ts";
-import { replaceNodeClocks } from "./node-clocks.ts";
 import { type Context, currentContext, type Run } from "./run.ts";
 
 /** Changes ids and codes, but hardly ever a jitter or a branch. */

@@ -16,6 +16,7 @@ import {
 } from "@kvorum/wan";
 import { RAMP_FILE_BYTES_MAX } from "../limits.ts";
 import { hasRampFile, type PlayedScenario, scenarioFromInput, scenarioFromYaml } from "../run/load-scenario.ts";
+import type { Play } from "../run/stage.ts";
 import type { RateTable, ReadRateTable } from "../schema/ramp-files.ts";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -23,10 +24,9 @@ import { applySettings } from "../sweep/apply-settings.ts";
 import type { Settings } from "../sweep/setting-values.ts";
 import { libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
 import { readRateTable } from "./read-rate-table.ts";
+import { hostScript, KVORUM_SOURCES, prepareForScripts } from "./script-host.ts";
 
 const KVORUM_MODULE = /^kvorum(?:\/|$)/;
-/** In a clone kvorum itself is TypeScript, which is left to Node. */
-const KVORUM_SOURCES = new URL("../../../../", import.meta.url).href;
 
 export interface LoadedScenario {
   /** Absolute path. */
@@ -35,7 +35,7 @@ export interface LoadedScenario {
   /** The scenario as it was written, before defaults and validation. */
   readonly input: unknown;
   /** A scripted scenario's own steps besides its workloads; null if it has none, or is YAML. */
-  readonly play: PlayedScenario["play"] | null;
+  readonly play: Play | null;
   /** Every region and place that the scenario names exists in it. */
   readonly topology: Topology;
   /** The file as it was read: a pipe cannot be read again. */
@@ -130,7 +130,8 @@ function topologyNamed(file: string, name: string, fail: (message: string) => ne
 
 async function loadModule(file: string): Promise<LoadedScenario> {
   const played = playedFrom(await importModule(file), file);
-  const { input, play } = played;
+  const { input } = played;
+  const play = hostScript(played.play, file, shownPath);
   const readTable = tableReaderBeside(file);
   const scenario = hasRampFile(input) ? scenarioFromInput(input, readTable) : played.scenario;
   const named =
@@ -204,6 +205,7 @@ async function importScenario(file: string): Promise<unknown> {
       `a TypeScript scenario needs Node 22 or newer, found ${process.version}; YAML scenarios work with this version`,
     );
   }
+  prepareForScripts();
   const hooks = module.registerHooks({
     resolve: (specifier, context, next) =>
       next(specifier, KVORUM_MODULE.test(specifier) ? { ...context, parentURL: import.meta.url } : context),

@@ -5,7 +5,7 @@ import { loadScenario } from "../run/load-scenario.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { requireCapabilities } from "./require-capabilities.ts";
 
-const CONTAINERS = readComposeCluster();
+const CONTAINERS = readComposeCluster(import.meta.dirname);
 const INSIDE: ClusterRecord = {
   ...CONTAINERS,
   site: new ComposeSite({ project: "kvorum", wanNetwork: "kvorum_wan", side: "inside" }),

@@ -46,7 +46,7 @@ import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { quiesce, statusOf } from "./quiesce.ts";
-import { createStage, type Stage, StageNotes } from "./stage.ts";
+import { type Play, runPlay, StageNotes } from "./stage.ts";
 import { warmUp } from "./warm-up.ts";
 
 export interface RunOptions {
@@ -65,7 +65,7 @@ export interface RunOptions {
   /** Receives the invocation and the completion of every client operation. */
   readonly onHistoryEvent?: (event: HistoryEvent) => void;
   /** The code of a TypeScript scenario. It runs alongside the workloads from the start of the load. */
-  readonly play?: (stage: Stage) => Promise<void>;
+  readonly play?: Play;
 }
 
 /**
@@ -357,7 +357,7 @@ class Run {
       this.#passPhases(originAtMs),
       ...(this.#sampled === null ? this.#workloads(originAtMs) : [this.#sampled.run()]),
       ...this.#probes(originAtMs),
-      ...(play === undefined ? [] : [play(createStage({ ...this.#stageParts(), originAtMs }))]),
+      ...(play === undefined ? [] : [runPlay(play, { ...this.#stageParts(), originAtMs }, over.signal)]),
     ];
     try {
       await Promise.all(parts);

@@ -1,9 +1,12 @@
 // The API of a TypeScript scenario's `play` function. It runs alongside the workloads from the start of the load, and
 // its measurements, counts and checks go into the same report.
-import { createPrng, KvorumError, type Prng, parseRegion } from "@kvorum/base";
+import { createPrng, KvorumError, type Prng, parseRegion, type Region } from "@kvorum/base";
 import type { Cluster, ClusterKv, ClusterNodeStatus, FaultAction, FaultEffect } from "@kvorum/cluster";
-import type { Topology } from "@kvorum/wan";
-import type { OperationKind } from "../recording/operation-kind.ts";
+import { parseVersionstampHex } from "@kvorum/keyspace";
+import type { KvKey } from "@kvorum/sdk";
+import { resolveClientRegion, type Topology } from "@kvorum/wan";
+import { PROBE_POLL_MS, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
+import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { Check } from "../report/report.ts";
 import type { Timeline } from "../timeline/timeline.ts";
@@ -14,25 +17,49 @@ export interface Stage {
   readonly topology: Topology;
   /** A seeded random stream. Use no other randomness, so that a run on virtual time is reproducible. */
   readonly random: Prng;
-  /** Aborted when the run stops early. */
+  /** Aborted when the run stops early, or the script has failed. Its clients are then closed. */
   readonly signal: AbortSignal;
   nowMs(): number;
   /** Resolves at that time, or when the run stops early. */
   until(atMs: number): Promise<void>;
   /** Opens a client that is closed with the run. `bookmark`: the session to resume. */
   openClient(region: string, bookmark?: string): Promise<ClusterKv>;
+  /** Opens a client that measures the time to visibility in a region. Its reads count in no other result. */
+  openProbe(region: string): Promise<StageProbe>;
   /** The statuses of the nodes that respond. */
   statuses(): Promise<readonly ClusterNodeStatus[]>;
   /** Injects a fault like a timeline step. It is healed when the load ends. */
   inflict(action: FaultAction): Promise<FaultEffect>;
   /**
-   * Records the latency of `work` as an operation of the region. An exception counts as a failure and is not rethrown.
+   * Records the latency of `work` as an operation of the region. A KvorumError counts as a failed operation, and gives
+   * null. Any other exception, such as a failed assertion, is rethrown.
    */
   measure<T>(region: string, kind: OperationKind, work: () => Promise<T>): Promise<T | null>;
   /** Adds to a count of the workload `play`. */
   count(name: string, by: number): void;
   /** Adds a check to the report's expectations. */
   check(check: Check): void;
+}
+
+/** Measures when writes become visible in one region. */
+export interface StageProbe {
+  /**
+   * Call it as soon as a write is acknowledged. It polls `key` with eventual reads, and records the time until the start of the first
+   * that returns this version or a later one, as the region's `timeToVisibleMs`.
+   * @returns that time in ms; null if the version was not seen within 10 s, which counts in `probesUnseen`
+   */
+  timeToVisible(key: KvKey, versionstamp: string): Promise<number | null>;
+}
+
+/** A script as the runner calls it. */
+export type Play = (stage: Stage, context: PlayContext) => Promise<void>;
+
+export interface PlayContext {
+  readonly cluster: Pick<Cluster, "mode" | "clock">;
+  /** Aborted when the load has ended, the script has failed, or the run is stopped. */
+  readonly ended: AbortSignal;
+  /** Stops the script with a failed check. */
+  fail(detail: string): void;
 }
 
 /** What a play recorded. Mutable; written by its stage. */
@@ -68,36 +95,101 @@ export interface StageParts {
   readonly timeline: Timeline;
 }
 
-export function createStage(parts: StageParts): Stage {
+/** Resolves when the script has returned or failed, or the run is stopped. The workloads continue after its failure. */
+export async function runPlay(play: Play, parts: StageParts, loadEnded: AbortSignal): Promise<void> {
+  const failed = new AbortController();
+  const signal = AbortSignal.any([parts.signal, failed.signal]);
+  const fail = (detail: string): void => {
+    if (!signal.aborted) {
+      parts.notes.check({ name: "script: ran without an exception", ok: false, detail });
+      failed.abort();
+    }
+  };
+  const context = { cluster: parts.cluster, ended: AbortSignal.any([signal, loadEnded]), fail };
+  if (!signal.aborted) {
+    const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve));
+    await Promise.race([stopped, play(createStage({ ...parts, signal }), context)]);
+  }
+}
+
+function createStage(parts: StageParts): Stage {
   const { cluster, signal, originAtMs, notes, recorder, participants, timeline } = parts;
+  const clients: ClusterKv[] = [];
+  // The concurrent tasks of a stopped script would otherwise keep the cluster from quiescing.
+  signal.addEventListener("abort", () => clients.map((client) => client[Symbol.dispose]()));
+  const open = async (
+    name: string,
+    options: { bookmark?: string | undefined; isProbe?: boolean },
+  ): Promise<ClusterKv> => {
+    const region = resolveClientRegion(cluster.topology, name);
+    const client = await participants.open({ name: "play", region, bookmark: options.bookmark }, options);
+    signal.throwIfAborted();
+    clients.push(client);
+    return client;
+  };
   return {
     topology: cluster.topology,
     random: createPrng(parts.seed, "play"),
     signal,
     nowMs: () => cluster.clock.nowMs() - originAtMs,
-    until: (atMs) => cluster.clock.sleepUntil(originAtMs + atMs, signal),
-    openClient: (region, bookmark) => participants.open({ name: "play", region: parseRegion(region), bookmark }),
+    until: async (atMs) => {
+      signal.throwIfAborted();
+      await cluster.clock.sleepUntil(originAtMs + atMs, signal);
+    },
+    openClient: (region, bookmark) => open(region, { bookmark }),
+    openProbe: async (region) => createProbe(await open(region, { isProbe: true }), parseRegion(region), parts),
     statuses: async () => {
       const answers = await Promise.allSettled(cluster.nodes.map((node) => node.status()));
       return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
     },
     inflict: (action) => timeline.inflict(action),
     measure: async (region, kind, work) => {
-      const where = parseRegion(region);
+      const where = resolveClientRegion(cluster.topology, region);
+      if (!OPERATION_KINDS.includes(kind)) {
+        throw new TypeError(`measure() has no kind ${JSON.stringify(kind)}; there are ${OPERATION_KINDS.join(", ")}`);
+      }
       const intendedAtMs = cluster.clock.nowMs();
       try {
         const result = await work();
         recorder.succeeded({ region: where, kind, intendedAtMs, endedAtMs: cluster.clock.nowMs() });
         return result;
       } catch (thrown) {
-        recorder.failed(
-          { region: where, kind, intendedAtMs, endedAtMs: cluster.clock.nowMs() },
-          KvorumError.from(thrown).code,
-        );
+        if (signal.aborted || !(thrown instanceof KvorumError)) {
+          throw thrown;
+        }
+        recorder.failed({ region: where, kind, intendedAtMs, endedAtMs: cluster.clock.nowMs() }, thrown.code);
         return null;
       }
     },
     count: (name, by) => notes.count(name, by),
     check: (check) => notes.check(check),
+  };
+}
+
+function createProbe(
+  client: ClusterKv,
+  region: Region,
+  { cluster: { clock }, recorder, signal }: StageParts,
+): StageProbe {
+  return {
+    timeToVisible: async (key, versionstamp) => {
+      parseVersionstampHex(versionstamp);
+      const ackedAtMs = clock.nowMs();
+      for (let atMs = ackedAtMs; atMs < ackedAtMs + PROBE_TIMEOUT_MS; atMs = clock.nowMs()) {
+        const entry = await client.get(key, { consistency: "eventual" }).catch((thrown: unknown) => {
+          if (signal.aborted || !(thrown instanceof KvorumError)) {
+            throw thrown;
+          }
+          return null;
+        });
+        if ((entry?.versionstamp ?? "") >= versionstamp) {
+          recorder.probed(region, { ackedAtMs, atMs, isVisible: true });
+          return atMs - ackedAtMs;
+        }
+        await clock.sleepUntil(atMs + (entry === null ? PROBE_RETRY_MS : PROBE_POLL_MS.dense), signal);
+      }
+      recorder.probed(region, { ackedAtMs, atMs: clock.nowMs(), isVisible: false });
+      return null;
+    },
   };
 }

@@ -2,7 +2,7 @@
 
 import { formatMs } from "@kvorum/base";
 import { DEFAULT_SETTINGS } from "@kvorum/replica";
-import { createLatencyMatrix, describeLatencyTable, ESTIMATE_ERROR_PERCENT, type Topology } from "@kvorum/wan";
+import { describeEstimates, describeLatencyTable, type Topology } from "@kvorum/wan";
 import { PLAUSIBLE_OPERATIONS_PER_SECOND } from "../limits.ts";
 import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
@@ -14,17 +14,13 @@ import type { Findings } from "./findings.ts";
 export function warningsOf(
   scenario: Scenario,
   topology: Topology,
-  { plan, mode, sampled }: Pick<Findings, "plan" | "mode" | "sampled">,
+  { plan, mode, sampled, recorder }: Pick<Findings, "plan" | "mode" | "sampled" | "recorder">,
 ): readonly string[] {
-  const table = describeLatencyTable(
-    topology,
-    scenario.workloads.map(({ clientRegion }) => clientRegion),
-  );
+  const clients = recorder.regions.map(({ region }) => region);
   return [
     ...(sampled === null ? [] : samplingWarnings(sampled, plan)),
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
-    ...(table === null ? [] : [table]),
-    ...estimateWarnings(scenario, topology),
+    ...[describeLatencyTable(topology, clients), describeEstimates(topology, clients)].filter((it) => it !== null),
   ];
 }
 
@@ -63,32 +59,5 @@ function rateWarnings({ workloads }: Scenario, { phases }: RunPlan): readonly st
     : [
         `The leader gets up to ${peak.toLocaleString("en-US")} operations per second, and a real one serves about ${PLAUSIBLE_OPERATIONS_PER_SECOND.toLocaleString("en-US")}. ` +
           "Its CPU and disk are unlimited here: give the topology the machine that kvorum fidelity --calibrate measures.",
-      ];
-}
-
-/**
- * Warns of estimated round-trip times on the links that carry the load: from the primary region, and from clients to their
- * nearest region.
- */
-function estimateWarnings({ workloads }: Scenario, topology: Topology): readonly string[] {
-  const { settings } = createLatencyMatrix(topology);
-  const placed = topology.regions.map(({ region }) => region);
-  const clients = workloads.map(({ clientRegion }) => clientRegion);
-  const nearest = (from: string): string =>
-    placed.reduce((a, b) => (settings(from, b).rttMs < settings(from, a).rttMs ? b : a));
-  const pairs = [
-    ...[...placed, ...clients].map((to) => [topology.primaryRegion, to] as const),
-    ...clients.map((to) => [nearest(to), to] as const),
-  ];
-  const estimated = new Set(
-    pairs
-      .filter(([a, b]) => settings(a, b).isEstimated)
-      .map(([a, b]) => `${a} to ${b} ${formatMs(settings(a, b).rttMs)}`),
-  );
-  const { median, publishedMax } = ESTIMATE_ERROR_PERCENT;
-  return estimated.size === 0
-    ? []
-    : [
-        `Round trips estimated from distance, typically off by ${median}% and on some routes by ${publishedMax}%: ${[...estimated].join(", ")}.`,
       ];
 }

@@ -41,18 +41,22 @@ export function checkExpectation(
   if (expectation.metric === "timeAboveMs") {
     checkTimeAbove(expectation, reportProblem);
   }
-  checkMetric(expectation, scenario, reportProblem);
+  checkMetric(expectation, checked, reportProblem);
   checkBounds(expectation, reportProblem);
 }
 
 /** Validates metrics that need a probe, or that are not per phase. */
-function checkMetric(expectation: Expectation, { probes }: ScenarioFields, reportProblem: ReportProblem): void {
+function checkMetric(
+  expectation: Expectation,
+  { scenario: { probes }, isPlayed }: CheckedScenario,
+  reportProblem: ReportProblem,
+): void {
   const { metric } = expectation;
   const isOfTheAudit = metric === "staleReads.readYourWrites" || metric === "staleReads.monotonicReads";
   if (isOfTheAudit && expectation.phase !== undefined) {
     reportProblem(["phase"], `${metric} applies to the whole run: reads are not audited by phase`);
   }
-  if (measuredByOf(expectation) === "probe" && probes.timeToVisible === undefined) {
+  if (measuredByOf(expectation) === "probe" && probes.timeToVisible === undefined && !isPlayed) {
     reportProblem([], `${metric} needs probes.timeToVisible`);
   }
   if (metric.startsWith("outages.") && probes.availability === undefined) {

@@ -1,7 +1,7 @@
 // Resolves a place named in a scenario: a region, a datacenter, or the current holder of a role.
 import { type DatacenterId, KvorumError, mustExist, type Prng } from "@kvorum/base";
 import { datacentersIn, type Place, type Places, type PolledStatus } from "@kvorum/cluster";
-import { clientRegionsOf, datacentersOf, regionOf, relayOrder, type Topology } from "@kvorum/wan";
+import { clientRegionsOf, datacentersOf, regionOf, relayOrder, type Topology, withClientRegions } from "@kvorum/wan";
 
 /** The context for resolving places. */
 export interface PlaceContext {
@@ -73,7 +73,7 @@ export function placeNamesOf(topology: Topology): readonly string[] {
 }
 
 function placeNamed(name: string, topology: Topology): Place {
-  const known = [...clientRegionsOf(topology), ...datacentersOf(topology)];
+  const known = [...clientRegionsOf(withClientRegions(topology, [name])), ...datacentersOf(topology)];
   const found = known.find((candidate) => candidate === name);
   if (found === undefined) {
     throw new KvorumError(

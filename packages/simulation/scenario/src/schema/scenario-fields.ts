@@ -72,9 +72,19 @@ export const scenarioFields = z.strictObject({
     .default(["live", "sim"])
     .describe("where its expectations apply: on real processes (live), on virtual time (sim), or both"),
   topology: z
-    .union([z.string(), z.record(z.string(), z.unknown())])
+    .union([
+      z.string(),
+      z
+        .array(z.string())
+        .min(1)
+        .readonly()
+        .transform((regions) => regions.join(",")),
+      z.record(z.string(), z.unknown()),
+    ])
     .default("deploy")
-    .describe("a preset's name, a topology file relative to this one, or a topology, which may extend a preset"),
+    .describe(
+      "a preset's name, a list of cloud regions with the primary first, a topology file relative to this one, or a topology, which may extend a preset",
+    ),
   regionLease: durationText
     .optional()
     .describe(

@@ -3,10 +3,11 @@ import { KvorumError } from "@kvorum/base";
 import type { PlannedFault } from "@kvorum/cluster";
 import {
   type ConfigProblem,
+  clientRegionHint,
   clientRegionsOf,
   datacentersOf,
   findVotersProblem,
-  nearestName,
+  placeSuggestion,
   type Topology,
   withClientRegions,
 } from "@kvorum/wan";
@@ -30,7 +31,7 @@ interface Named {
  * @throws KvorumError invalid_config — a client, probe, fault or expectation names a place that is not in the topology
  */
 export function checkScenarioRegions(scenario: Scenario, topology: Topology): void {
-  const problems = findRegionProblems(scenario, topology);
+  const problems = findRegionProblems(scenario, withClientsOf(scenario, topology));
   if (problems.length > 0) {
     const lines = problems.map(({ message }) => message).join("\n");
     throw new KvorumError("invalid_config", `scenario ${scenario.name}: ${lines}`);
@@ -82,8 +83,7 @@ function problemsOf(
   return all
     .filter(({ name }) => !known.includes(name))
     .map(({ name, path }) => {
-      const meant = nearestName(name, known);
-      const hint = meant === undefined ? `it has ${known.join(", ")}` : `did you mean ${meant}?`;
+      const hint = kind === "region" ? clientRegionHint(topology, name) : placeSuggestion(name, known);
       return {
         path,
         at: "value",

@@ -1,7 +1,7 @@
 // The page's clients, each in one region at a time. A client that moves keeps its session, so its reads stay monotonic.
-import { KvorumError, type Region } from "@kvorum/base";
+import type { Region } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
-import { clientRegionsOf, placeSuggestion } from "@kvorum/wan";
+import { resolveClientRegion } from "@kvorum/wan";
 
 export interface ClientRequest {
   readonly name: string;
@@ -53,7 +53,7 @@ export class Clients {
   }
 
   async #moved({ name, region: wanted, timeoutMs }: ClientRequest): Promise<Client> {
-    const region = this.#regionNamed(wanted);
+    const region = resolveClientRegion(this.#cluster.topology, wanted);
     const before = this.#byName.get(name);
     if (before?.region === region) {
       return before;
@@ -77,15 +77,6 @@ export class Clients {
     if (!isOpen && this.#byName.get(name) === client) {
       this.#byName.delete(name);
     }
-  }
-
-  #regionNamed(wanted: string): Region {
-    const known = clientRegionsOf(this.#cluster.topology);
-    const found = known.find((region) => region === wanted);
-    if (found === undefined) {
-      throw new KvorumError("invalid_argument", `there is no region ${wanted}; ${placeSuggestion(wanted, known)}`);
-    }
-    return found;
   }
 }
 

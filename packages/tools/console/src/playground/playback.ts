@@ -2,8 +2,7 @@
 // start. Independent of the page and the worker.
 import { assert, KvorumError } from "@kvorum/base";
 import { loadScenario } from "@kvorum/scenario";
-import { topologyFrom } from "@kvorum/sim-cluster";
-import { createTopology } from "@kvorum/wan";
+import { createTopology, topologyFrom } from "@kvorum/wan";
 import type { Command, Moment } from "../protocol/channel.ts";
 import type { TimeState, Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";

@@ -30,12 +30,12 @@ test("findComposeLeftover: finds the state of removed containers, but not while 
 }) => {
   skip(process.platform === "win32", "the docker stub is a shell script");
   stubDocker("");
-  expect(await findComposeLeftover()).toBeNull();
-  const { directory } = readComposeCluster();
+  expect(await findComposeLeftover(root)).toBeNull();
+  const { directory } = readComposeCluster(root);
   mkdirSync(directory);
-  expect(await findComposeLeftover()).toBe(directory);
+  expect(await findComposeLeftover(root)).toBe(directory);
   stubDocker("us-east4-a 0123456789ab\n");
-  expect(await findComposeLeftover()).toBeNull();
+  expect(await findComposeLeftover(root)).toBeNull();
   stubDocker(null);
-  expect(await findComposeLeftover()).toBeNull();
+  expect(await findComposeLeftover(root)).toBeNull();
 });

@@ -1,7 +1,7 @@
-// Puts the clocks and timers other than the global ones on an actor's time. They stay replaced, and are the real ones outside actors.
+// Puts the clocks and timers other than the global ones on virtual time. They stay replaced, and are the real ones for code without such a clock.
 import { createRequire } from "node:module";
 import process from "node:process";
-import type { ApplicationClock } from "@kvorum/sim-cluster/routing";
+import type { ApplicationClock } from "./replace-clocks.ts";
 
 type FindClock = () => ApplicationClock | undefined;
 type Callback = (...values: unknown[]) => void;
@@ -13,13 +13,13 @@ interface WaitOptions {
 const NS_PER_MS = 1_000_000n;
 const NS_PER_SECOND = 1_000_000_000n;
 
-let isInstalled = false;
+const installed = new Set<FindClock>();
 
 export function replaceNodeClocks(findClock: FindClock): void {
-  if (isInstalled) {
+  if (installed.has(findClock)) {
     return;
   }
-  isInstalled = true;
+  installed.add(findClock);
   /** A replacement that returns undefined leaves the call to the real function. */
   const replace = (
     target: object | undefined,
@@ -99,5 +99,6 @@ async function* repeat(next: () => Promise<unknown>): AsyncGenerator<unknown> {
 }
 
 function nowNs(clock: ApplicationClock): bigint {
-  return BigInt(Math.floor(clock.nowMs())) * NS_PER_MS;
+  const nowMs = clock.nowMs();
+  return BigInt(Math.floor(nowMs)) * NS_PER_MS + BigInt(Math.floor((nowMs % 1) * Number(NS_PER_MS)));
 }

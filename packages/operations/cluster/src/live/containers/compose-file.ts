@@ -1,0 +1,196 @@
+// The Compose file of a topology. The repository's docker-compose.yml is that of `deploy`; compose-cluster.ts reads such a file.
+import { createHash } from "node:crypto";
+import { KvorumError } from "@kvorum/base";
+import { datacentersOf, findNamedTopology, type Topology } from "@kvorum/wan";
+import { TOPOLOGY_DEFAULT } from "../../topology/load-topology.ts";
+
+export interface ComposeFileOptions {
+  /** The value of --topology. The contents of a file are embedded, so that the containers need no mount. */
+  readonly named: string;
+  /** kvorum's directory, as seen from the Compose file. */
+  readonly buildContext: string;
+}
+
+/** The ports of the image. */
+export const CONTAINER_PORTS = { grpcPort: 7400, httpPort: 8400 } as const;
+
+/** A region's published ports start at a multiple of this. */
+const PORTS_PER_REGION = 10;
+const RESERVED_NAMES: readonly string[] = ["single", "scenario", "archive"];
+
+/** @throws KvorumError invalid_argument — a region or a datacenter has the name of another service */
+export function composeFileOf(topology: Topology, { named, buildContext }: ComposeFileOptions): string {
+  const [regions, datacenters] = [topology.regions.map(({ region }) => region), datacentersOf(topology)];
+  const reserved = [...regions, ...datacenters].find((name) => RESERVED_NAMES.includes(name));
+  if (reserved !== undefined) {
+    throw new KvorumError(
+      "invalid_argument",
+      `the Compose file has its own service "${reserved}": rename it in ${named}`,
+    );
+  }
+  const project = named === TOPOLOGY_DEFAULT ? "kvorum" : `kvorum-${digestOf(topology)}`;
+  const wan = wanNetworkOf(topology);
+  // Only in kvorum's own directory does a .env file select the datacenters' profile.
+  const hasProfile = buildContext === ".";
+  const reference = findNamedTopology(named) === undefined ? JSON.stringify(topology) : named;
+  const keys = (names: readonly string[]): string => names.map((name) => `  ${name}:\n`).join("");
+  return `# The topology \`${topology.name}\` in containers, with real-world latencies between its regions. Printed by \`kvorum compose\`.
+# Needs Docker Compose v2. See docs/guides/containers.md.
+#
+#   docker compose up -d --build --wait
+#   docker compose run --rm scenario replication-lag       measures from inside, report in ./reports
+#   docker compose down -v                                 stops, and removes the data
+#   docker compose up -d --build --wait single             one region, one datacenter, no WAN
+#
+# Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they are
+# 741N and 841N in the first region, 742N and 842N in the second, and so on; N counts a region's datacenters from 0.
+name: ${project}
+
+${sharedSettings({ reference, buildContext })}services:
+${datacenterServices(topology, { wan, hasProfile })}
+${otherServices(wan)}# A region's datacenters share a network, and all datacenters share \`${wan}\`. Docker resolves names in the order of the
+# network names: as long as \`${wan}\` sorts last, siblings communicate inside their region, and keep doing so when \`docker
+# network disconnect ${project}_${wan}\` partitions it.
+networks:
+${keys([...regions, wan, "single"])}
+volumes:
+${keys(["archive", ...datacenters, "single"])}`;
+}
+
+/** The network between regions. Its name sorts after every region's, even after westus. */
+export function wanNetworkOf({ regions }: Topology): string {
+  const last =
+    regions
+      .map(({ region }) => region)
+      .sort()
+      .at(-1) ?? "";
+  return last < "wan" ? "wan" : `${last}-wan`;
+}
+
+/** Part of the project's name, so that a cluster never starts on the volumes of one with other members. */
+function digestOf({ primaryRegion, regions }: Topology): string {
+  return createHash("sha256")
+    .update(JSON.stringify([primaryRegion, regions]))
+    .digest("hex")
+    .slice(0, 8);
+}
+
+function datacenterServices(
+  { regions }: Topology,
+  { wan, hasProfile }: { readonly wan: string; readonly hasProfile: boolean },
+): string {
+  const services: string[] = [];
+  let firstOffset = PORTS_PER_REGION;
+  for (const { region, datacenters } of regions) {
+    for (const [i, datacenter] of datacenters.entries()) {
+      const ports = Object.values(CONTAINER_PORTS).map((port) => `"127.0.0.1:${port + firstOffset + i}:${port}"`);
+      const lines = [
+        ...(services.length === 0 ? ["<<: *container", "build: *build"] : ["<<: *datacenter"]),
+        ...(hasProfile ? ["profiles: [deploy]"] : []),
+        `environment: { <<: *environment, KVORUM_DATACENTER: ${datacenter} }`,
+        `networks: [${region}, ${wan}]`,
+        `volumes: ["${datacenter}:/data"]`,
+        `ports: [${ports.join(", ")}]`,
+      ];
+      services.push(`  ${datacenter}:\n${lines.map((line) => `    ${line}\n`).join("")}`);
+    }
+    firstOffset += PORTS_PER_REGION * Math.ceil(datacenters.length / PORTS_PER_REGION);
+  }
+  return services.join("");
+}
+
+/** A YAML string in which Compose substitutes no variables. */
+function quoted(text: string): string {
+  return /^[\w.,/-]+$/.test(text) ? text : `'${text.replace(/['$]/g, "$&$&")}'`;
+}
+
+function sharedSettings({ reference, buildContext }: Record<"reference" | "buildContext", string>): string {
+  return `x-container: &container
+  image: kvorum:\${KVORUM_VERSION:-dev}
+  init: true
+  read_only: true
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  # The node's own shutdown timeout is nine seconds.
+  stop_grace_period: 12s
+
+# The first datacenter builds the image that all run.
+x-datacenter: &datacenter
+  <<: *container
+  pull_policy: never
+x-build: &build
+  context: ${quoted(buildContext)}
+  dockerfile: deploy/docker/Dockerfile
+  args:
+    BASE_IMAGE: \${BASE_IMAGE:-node:24-bookworm-slim}
+
+x-environment: &environment
+  KVORUM_CLUSTER: compose
+  KVORUM_TOPOLOGY: &topology ${quoted(reference)}
+  KVORUM_ACCESS_TOKEN: \${KVORUM_ACCESS_TOKEN:-development-only}
+  # The ports are published on this machine's loopback only.
+  KVORUM_UNPROTECTED: anybody-may-read-and-write
+  KVORUM_LOG_LEVEL: \${KVORUM_LOG_LEVEL:-info}
+  # Set on each datacenter, so that the emulated latencies survive a restart.
+  KVORUM_WAN: \${KVORUM_WAN:-true}
+  KVORUM_SEED: \${KVORUM_SEED:-1}
+
+`;
+}
+
+function otherServices(wan: string): string {
+  return `  # One region with one datacenter, for development.
+  single:
+    <<: *container
+    build: *build
+    profiles: [single]
+    environment:
+      KVORUM_CLUSTER: single
+      KVORUM_ACCESS_TOKEN: \${KVORUM_ACCESS_TOKEN:-development-only}
+      KVORUM_LOG_LEVEL: \${KVORUM_LOG_LEVEL:-info}
+    networks: [single]
+    volumes: ["single:/data"]
+    ports: ["127.0.0.1:7400:7400", "127.0.0.1:8400:8400"]
+
+  # \`docker compose run --rm scenario NAME\`: a scenario on the cluster above, from within its networks.
+  scenario:
+    <<: *datacenter
+    profiles: [scenario]
+    entrypoint: [node, /app/deploy/compose/scenario.mjs]
+    # Starts as root only to switch to the user who owns ./reports, and has no other capability.
+    user: root
+    cap_add: [SETUID, SETGID]
+    healthcheck: { disable: true }
+    environment:
+      KVORUM_CLUSTER_SIDE: inside
+      KVORUM_COMPOSE_TOPOLOGY: *topology
+      KVORUM_ACCESS_TOKEN: \${KVORUM_ACCESS_TOKEN:-development-only}
+    working_dir: /work
+    networks: [${wan}]
+    volumes: ["./reports:/work/reports"]
+
+  # \`docker compose up -d archive\`: continuous backup, to its volume or to KVORUM_ARCHIVE (docs/operations/archive.md).
+  archive:
+    <<: *datacenter
+    profiles: [archive]
+    # The nodes identify a directory by its path and host, which must outlast the container.
+    hostname: archive
+    command: [archive, run, "\${KVORUM_ARCHIVE:-/data/archive}", --cluster, compose]
+    restart: on-failure
+    healthcheck: { disable: true }
+    environment:
+      KVORUM_CLUSTER_SIDE: inside
+      KVORUM_COMPOSE_TOPOLOGY: *topology
+      # A base passes through a temporary file, and /tmp is in memory.
+      TMPDIR: /data
+      AWS_ACCESS_KEY_ID:
+      AWS_SECRET_ACCESS_KEY:
+      AWS_SESSION_TOKEN:
+      AWS_REGION:
+      AWS_ENDPOINT_URL:
+    networks: [${wan}]
+    volumes: ["archive:/data"]
+
+`;
+}
