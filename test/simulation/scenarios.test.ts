@@ -1,12 +1,13 @@
-// Every library scenario meets its expectations on virtual time under one seed, has episodes that agree with its series, and fits
-// one screen. Other seeds are in scenario-seeds.test.ts.
+// Every library scenario meets its expectations on virtual time under one seed, has episodes that agree with its series, states only
+// numbers that are results of report.json, and fits one screen. Other seeds are in scenario-seeds.test.ts.
 import { basename } from "node:path";
-import { formatReportTable, isReportOk, runScenario } from "@kvorum/scenario";
+import { answerOf, formatReportTable, isReportOk, paragraphText, reportSchema, runScenario } from "@kvorum/scenario";
 import { libraryFiles } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
 import { compareEpisodes } from "@kvorum/scenario/testing/compare-episodes";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { expect, test } from "vitest";
+import { findUnexplainedNumbers } from "../support/answer-numbers.ts";
 
 /** A day of virtual time takes minutes. */
 const LONG = { tags: ["full"], timeout: 1_800_000 };
@@ -35,6 +36,9 @@ for (const [position, path] of libraryFiles().entries()) {
       expect(Math.abs(timeMs / 60_000 - 77)).toBeLessThan(8);
     }
     expect(compareEpisodes(report)).toEqual([]);
+    const saved = reportSchema.parse(JSON.parse(JSON.stringify(report)));
+    expect(saved.answer?.map(({ text }) => text)).toEqual(answerOf(saved, { isComplete: true }).map(paragraphText));
+    expect(findUnexplainedNumbers(saved)).toEqual([]);
     const lines = formatReportTable(report, { color: false, width: 100, details: false }).split("\n");
     expect(lines.length + LINES_AFTER_TABLE).toBeLessThanOrEqual(scenario.name === "replication-lag" ? 30 : 40);
     expect(lines.filter((line) => line.length > 100)).toEqual([]);

@@ -1,60 +1,69 @@
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findPreset } from "@kvorum/wan";
-import { expect, test } from "vitest";
+import { composeFileOf, readComposeCluster } from "@kvorum/cluster";
+import { topologyFrom } from "@kvorum/wan";
+import { expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
 import { REPOSITORY_DIRECTORY } from "./source-files.ts";
 
-const read = (path: string): string => readFileSync(join(REPOSITORY_DIRECTORY, path), "utf8");
-const compose = read("docker-compose.yml");
-const cluster = JSON.parse(read("deploy/compose/cluster.json"));
-
-interface Place {
-  readonly datacenter: string;
-  readonly region: string;
-}
-
-function placesOfTopology(): readonly Place[] {
-  const regions = findPreset(cluster.topology)?.regions ?? [];
-  return regions.flatMap(({ region, datacenters }) => datacenters.map((datacenter) => ({ datacenter, region })));
-}
-
-/** The lines of one service, without its comments. */
-function serviceOf(name: string): string {
-  const [, rest = ""] = compose.split(`\n  ${name}:\n`);
-  return rest.split(/\n {2}\S|\n\S/)[0] ?? "";
-}
-
-test("compose: there is a service for each datacenter of the topology, and cluster.json lists the same", () => {
-  const listed = cluster.datacenters.map(({ datacenter, region }: Place) => ({ datacenter, region }));
-  expect(listed).toEqual(placesOfTopology());
-  const served = [...compose.matchAll(/KVORUM_DATACENTER: (\S+)/g)].map(([, datacenter]) => datacenter);
-  expect(served).toEqual(listed.map(({ datacenter }: Place) => datacenter));
+const WIDE = topologyFrom({
+  name: "wide",
+  primaryRegion: "office",
+  regions: [
+    { region: "zurich", datacenters: Array.from({ length: 12 }, (_, i) => `z${i}`) },
+    { region: "office", datacenters: ["a"] },
+  ],
+  links: [{ a: "office", b: "zurich", rttMs: 30 }],
 });
 
-test("compose: each datacenter has its networks, its volume, and the loopback ports of cluster.json", () => {
-  for (const { datacenter, region, host, grpcPort, httpPort, inside } of cluster.datacenters) {
-    const service = serviceOf(datacenter);
-    expect(service).toContain(`networks: [${region}, wan]`);
-    expect(service).toContain(`volumes: ["${datacenter}:/data"]`);
-    expect(service).toContain(
-      `ports: ["${host}:${grpcPort}:${inside.grpcPort}", "${host}:${httpPort}:${inside.httpPort}"]`,
-    );
-    expect(inside.host).toBe(datacenter);
+test.for(["deploy", "local", "us-east-1,eu-west-1,ap-south-1,sa-east-1", "eastus,westus2,westeurope", "wide.yaml"])(
+  "compose: the file of %s protects every datacenter, and --cluster compose reads it",
+  (named) => {
+    const directory = mkdtempSync(join(tmpdir(), "kvorum-compose-file-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const topology = named === "wide.yaml" ? WIDE : topologyFrom(named);
+    const text = composeFileOf(topology, { named, buildContext: "./node_modules/kvorum" });
+    writeFileSync(join(directory, "compose.yaml"), "services: { app: { image: app } }");
+    writeFileSync(join(directory, "kvorum.yaml"), text);
+    const { name, services } = parse(text, { merge: true, maxAliasCount: -1 });
+    const record = readComposeCluster(join(directory, "below"));
+    expect(record.topology).toEqual(topology);
+    for (const { datacenter, region, grpcPort, httpPort } of record.datacenters) {
+      const { networks, profiles, ...service } = services[datacenter];
+      expect(service).toMatchObject({
+        read_only: true,
+        cap_drop: ["ALL"],
+        security_opt: ["no-new-privileges:true"],
+        environment: {
+          KVORUM_DATACENTER: datacenter,
+          KVORUM_TOPOLOGY: services.scenario.environment.KVORUM_COMPOSE_TOPOLOGY,
+        },
+        volumes: [`${datacenter}:/data`],
+        ports: [`127.0.0.1:${grpcPort}:7400`, `127.0.0.1:${httpPort}:8400`],
+      });
+      expect(profiles).toBeUndefined();
+      // Siblings communicate inside their region only if its network sorts first.
+      expect(networks.sort().map((it: string) => `${name}_${it}`)).toEqual([
+        `${name}_${region}`,
+        record.site.project.wanNetwork,
+      ]);
+    }
+    const ports = record.datacenters.flatMap(({ grpcPort, httpPort }) => [grpcPort, httpPort]);
+    expect(new Set(ports).size).toBe(ports.length);
+  },
+);
+
+test("compose: the repository's cluster keeps its released name and ports", () => {
+  const { datacenters, site } = readComposeCluster(REPOSITORY_DIRECTORY);
+  expect(site.project).toMatchObject({ project: "kvorum", wanNetwork: "kvorum_wan" });
+  expect(datacenters.map(({ grpcPort }) => grpcPort)).toEqual([7410, 7411, 7412, 7420, 7421, 7430, 7431]);
+  expect(datacenters.map(({ httpPort }) => httpPort)).toEqual([8410, 8411, 8412, 8420, 8421, 8430, 8431]);
+});
+
+test("image: it listens on the ports that Compose publishes", () => {
+  const dockerfile = readFileSync(join(REPOSITORY_DIRECTORY, "deploy/docker/Dockerfile"), "utf8");
+  for (const line of ["KVORUM_GRPC_PORT=7400", "KVORUM_HTTP_PORT=8400", "EXPOSE 7400 8400"]) {
+    expect(dockerfile).toContain(line);
   }
-});
-
-test("compose: the WAN's network sorts behind every region's, so that siblings talk inside their region", () => {
-  const { project, wanNetwork } = cluster.compose;
-  expect(compose).toContain(`\nname: ${project}\n`);
-  for (const { region } of placesOfTopology()) {
-    expect(wanNetwork > `${project}_${region}`).toBe(true);
-  }
-});
-
-test("image: the ports that it listens on are those of cluster.json", () => {
-  const dockerfile = read("deploy/docker/Dockerfile");
-  const [{ inside }] = cluster.datacenters;
-  expect(dockerfile).toContain(`KVORUM_GRPC_PORT=${inside.grpcPort}`);
-  expect(dockerfile).toContain(`KVORUM_HTTP_PORT=${inside.httpPort}`);
-  expect(dockerfile).toContain(`EXPOSE ${inside.grpcPort} ${inside.httpPort}`);
 });

@@ -30,6 +30,7 @@ const commands = leavesOf(createProgram(context));
 test("program: has the specified commands", () => {
   const expected = [
     "demo",
+    "compose",
     "dev",
     "up",
     "down",

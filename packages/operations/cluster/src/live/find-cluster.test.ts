@@ -1,10 +1,10 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasProcessTable } from "@kvorum/runtime/platform";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { LOCAL_A, startLocalNode, writeLocalCluster } from "../testing/local-cluster.ts";
 import { type ClusterRecord, grpcAddressOf, httpUrlOf } from "./cluster-record.ts";
 import { mustFindCluster } from "./find-cluster.ts";
@@ -104,4 +104,36 @@ test.each(["::1", "[::1]"])("mustFindCluster: the IPv6 host %s of a cluster file
   writeFileSync(join(directory, "ours.json"), JSON.stringify({ id: "ours", topology: "local", datacenters }));
   const nodes = mustFindCluster(directory, "ours.json").datacenters;
   expect(nodes.flatMap((node) => [grpcAddressOf(node), httpUrlOf(node)])).toEqual(["[::1]:7400", "http://[::1]:8400"]);
+});
+
+test.for(["shop/.kvorum/clusters/one", "shop/db", "outside"])(
+  "mustFindCluster: a cluster with its data in %s stays with a renamed project, and a copy does not reach it",
+  async (data, { skip }) => {
+    skip(!hasProcessTable(), "without /proc, a node is recognized by its lock, which this stand-in does not take");
+    const pathOf = (name: string): string => join(directory, name);
+    mkdirSync(pathOf("shop"));
+    const cluster = await record("one", 1, pathOf(data));
+    await start(cluster);
+    if (!data.includes(".kvorum")) {
+      await writePointer(pathOf("shop"), cluster);
+    }
+    cpSync(pathOf("shop"), pathOf("copy"), { recursive: true });
+    expect(() => mustFindCluster(pathOf("copy"), undefined)).toThrow("no running cluster");
+    renameSync(pathOf("shop"), pathOf("store"));
+    expect(() => mustFindCluster(pathOf("copy"), undefined)).toThrow("no running cluster");
+    expect((await stopCluster(mustFindCluster(pathOf("store"), undefined))).stopped).toEqual(["local-a"]);
+  },
+);
+
+test("mustFindCluster: finds the cluster of a project in which no pointer can be written", async () => {
+  vi.stubEnv("XDG_STATE_HOME", join(directory, "state"));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  // Permissions would not stop root.
+  writeFileSync(join(directory, ".kvorum"), "");
+  const cluster = await record("one", 1, join(directory, "db"));
+  await start(cluster);
+  await writePointer(directory, cluster);
+  expect(mustFindCluster(directory, undefined).id).toBe("one");
+  await removePointers(directory, "one");
+  expect(findClusters(directory)).toEqual([]);
 });

@@ -1,10 +1,8 @@
 import { expect, test } from "vitest";
 import { layOutMap, ringAround } from "./lay-out-map.ts";
 
-const APART = 30;
-
 function pointOf(region: string, regions: readonly string[] = [region]) {
-  return layOutMap(regions, APART).regions.get(region) ?? { x: Number.NaN, y: Number.NaN };
+  return layOutMap(regions).regions.get(region) ?? { x: Number.NaN, y: Number.NaN };
 }
 
 test("layOutMap: west is left of east, north above south", () => {
@@ -13,23 +11,17 @@ test("layOutMap: west is left of east, north above south", () => {
   expect(pointOf("asia-northeast1").y).toBeLessThan(pointOf("australia-southeast1").y);
 });
 
-test("layOutMap: close regions are moved apart, and all others keep their geographic position", () => {
+test("layOutMap: even close regions keep their geographic position", () => {
   const regions = ["europe-west2", "europe-west3", "europe-west4", "us-east4"];
-  const { frame, regions: placed } = layOutMap(regions, APART);
-  const points = [...placed.values()];
-  for (const [i, a] of points.entries()) {
-    for (const b of points.slice(i + 1)) {
-      expect(Math.hypot(a.x - b.x, a.y - b.y)).toBeGreaterThan(APART - 1);
-    }
-  }
-  expect(placed.get("us-east4")).toEqual(pointOf("us-east4"));
-  expect(frame).toEqual(layOutMap([], APART).frame);
+  const { frame, regions: placed } = layOutMap(regions);
+  expect([...placed.values()]).toEqual(regions.map((region) => pointOf(region)));
+  expect(frame).toEqual(layOutMap([]).frame);
 });
 
 test("layOutMap: custom regions are in rows below the world, without overlap", () => {
   const own = Array.from({ length: 8 }, (_, i) => `own-${i}`);
-  const world = layOutMap([], APART).frame;
-  const { frame, regions } = layOutMap(["us-east4", ...own], APART);
+  const world = layOutMap([]).frame;
+  const { frame, regions } = layOutMap(["us-east4", ...own]);
   const points = own.map((region) => regions.get(region));
   expect(points.every((point) => point !== undefined && point.y > world.height && point.y < frame.height)).toBe(true);
   expect(new Set(points.map((point) => `${point?.x} ${point?.y}`)).size).toBe(own.length);

@@ -1,7 +1,6 @@
-// Positions regions on a map: geographically, with close ones moved apart and custom ones in rows below.
+// Positions regions on a map: geographically, with custom ones in rows below.
 import { findRegionPlace } from "@kvorum/wan";
 import { type Point, roundTo100, type Size } from "../geometry.ts";
-import { spreadApart } from "./free-space.ts";
 import { projection, WORLD } from "./projection.ts";
 
 export interface MapLayout {
@@ -13,8 +12,8 @@ export interface MapLayout {
 const ROW_HEIGHT = 44;
 const ROW_REGIONS_MAX = 6;
 
-/** @param apart minimum distance between regions, in map units (the world is 720 wide) */
-export function layOutMap(regions: readonly string[], apart: number): MapLayout {
+/** In map units: the world is 720 wide. */
+export function layOutMap(regions: readonly string[]): MapLayout {
   const onEarth = regions.flatMap((region) => {
     const place = findRegionPlace(region);
     const point = place === undefined ? null : projection([place.longitude, place.latitude]);
@@ -24,13 +23,7 @@ export function layOutMap(regions: readonly string[], apart: number): MapLayout 
   const rows = Math.ceil(elsewhere.length / ROW_REGIONS_MAX);
   const frame = { width: WORLD.width, height: WORLD.height + rows * ROW_HEIGHT };
   const placed = [...onEarth, ...elsewhere.map((region, i) => ({ region, ...pointBelow(i, elsewhere.length) }))];
-  const spread = spreadApart(
-    placed.map(({ x, y }) => ({ x, y, width: apart, height: apart })),
-    frame,
-  );
-  const points = spread.map(
-    ({ x, y }, i) => [placed[i]?.region ?? "", { x: roundTo100(x), y: roundTo100(y) }] as const,
-  );
+  const points = placed.map(({ region, x, y }) => [region, { x: roundTo100(x), y: roundTo100(y) }] as const);
   return { frame, regions: new Map(points) };
 }
 

@@ -70,7 +70,7 @@ export class RegionBacklogs {
     });
   }
 
-  /** The periods in which a whole region was behind, by the age of its data at risk. */
+  /** The periods in which a whole region was behind, by the age of what it lacked. */
   periods(rttMs: (a: Region, b: Region) => number): readonly RegionBacklog[] {
     const run = this.#run;
     const primaryRegions = run.load.blocks.map((it) => run.record.history.primaryRegionAt(it.clockFromMs));
@@ -84,7 +84,11 @@ export class RegionBacklogs {
       return periodsBehind(samples, run.plan).flatMap(({ first, last, next }) => {
         const during = samples.slice(samples.indexOf(first), samples.indexOf(last) + 1);
         const uncertainty = new RowUncertainty();
-        const peakLagMs = uncertainty.number("peakLagMs", during.map(({ ageMs }) => ageMs).reduce(largerOf));
+        const afterLoad = next ? [] : exposures.filter(({ atMs }) => atMs > run.endMs);
+        const peakLagMs = uncertainty.number(
+          "peakLagMs",
+          [...during, ...afterLoad].map(({ ageMs }) => ageMs).reduce(largerOf),
+        );
         const times = { fromMs: Math.round(first.atMs), toMs: next ? Math.round(next.atMs) : null };
         return during.some(({ excessMs }) => excessMs > FELL_BEHIND_MS)
           ? { region, ...times, peakLagMs, uncertainty: uncertainty.ranges }

@@ -1,4 +1,4 @@
-// Data at risk: what is committed and on no disk of a region, and would be lost if that region had to take over now.
+// A region's exposure: what is committed and on none of its disks. The smallest exposure of all regions is the data at risk.
 import type { Region } from "@kvorum/base";
 import { SAMPLE_MS_SIM } from "../limits.ts";
 import type { ExposurePoint, Series } from "../report/series-schema.ts";
@@ -33,7 +33,7 @@ export function exposureSeriesOf(record: RunRecord, plan: RunPlan): Series["expo
   });
 }
 
-/** The most data at risk for the region in a period. Null if the region was the primary throughout. */
+/** The highest exposure of the region in a period. Null if the region was the primary throughout. */
 export function peakExposureOf(record: RunRecord, region: Region, fromMs: number, toMs: number): Exposure | null {
   const samples = peakTimesOf(record, region, fromMs, toMs).flatMap(
     (atMs) => exposureBefore(record, region, atMs) ?? [],

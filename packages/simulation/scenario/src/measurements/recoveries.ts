@@ -66,7 +66,7 @@ export function backlogsOf(
     return periodsBehind(samples, plan).flatMap(({ first, last, next }) => {
       const fromMs = Math.max(originAtMs, first.atMs - Math.min(first.excessMs, everyMs));
       const toMs = Math.min(
-        next?.atMs ?? loadEndMs,
+        next?.atMs ?? endMs,
         ...replicas.map((replica) => findCaughtUp(record, replica, last.atMs, last.normalMs)),
       );
       const peakLagMs = roundMs(peakLagMsOf(record, replicas, fromMs, toMs));
@@ -105,7 +105,10 @@ function findCaughtUp({ history, endMs }: RunRecord, replica: ReplicaRecord, fro
   return steps.find((step) => history.backlogOf(step, step.atMs).ageMs <= normalMs)?.atMs ?? Infinity;
 }
 
-/** Lag falls only when an entry is applied, and when a new epoch abandons what a replica lacks. */
+/**
+ * Peak lag, of a region or of one datacenter: the greatest age of the oldest commit that none of these replicas had applied.
+ * Lag falls only when an entry is applied, and when a new epoch abandons what a replica lacks.
+ */
 function peakLagMsOf(record: RunRecord, replicas: readonly ReplicaRecord[], fromMs: number, toMs: number): number {
   const steps = replicas.flatMap((replica) => replica.stepsBetween("furthest", fromMs, toMs).map(({ atMs }) => atMs));
   const epochStarts = record.history.epochStartsMs.filter((atMs) => fromMs < atMs && atMs < toMs);

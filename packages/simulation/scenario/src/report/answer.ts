@@ -5,6 +5,7 @@ import { EPISODES_SHOWN_MAX } from "../limits.ts";
 import { wilsonBounds } from "./bounds.ts";
 import { isAmongFailures } from "./caveats.ts";
 import { resultText } from "./cells.ts";
+import { Citations } from "./citations.ts";
 import { type EpisodeText, episodeText, periodText } from "./episode-text.ts";
 import { type Episode, episodesOf } from "./episodes.ts";
 import { comparedPhasesOf, mediansOf } from "./medians.ts";
@@ -12,7 +13,7 @@ import { REGION_METRICS, regionOf } from "./metrics.ts";
 import type { PhaseRow, RampFileRow, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import { bottleneckLine } from "./summary.ts";
-import { formatTimeAbove, type TimeAboveRow, thresholdText } from "./time-above.ts";
+import { formatTimeAbove, type TimeAboveRow, thresholdText, timeAboveSubject } from "./time-above.ts";
 import { formatRange, rangeOf } from "./uncertainty.ts";
 
 export interface Paragraph extends EpisodeText {
@@ -38,20 +39,23 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
       .map((row) => timeAboveParagraph(row, report)),
     ...shown.map((episode) => ({ ...episodeText(episode, report), episode })),
   ];
+  const cite = new Citations();
   const sentences = [
     ...(omitted > 0 ? [`The details have ${formatCount(omitted, "smaller episode")}.`] : []),
-    bottleneckLine(report),
-    ...sessionSentences(report),
+    bottleneckLine(report, cite),
+    ...sessionSentences(report, cite),
     ...(report.failovers.length > 0
-      ? failoverSentences(report)
+      ? failoverSentences(report, cite)
       : episodes.some(affectsClients)
         ? []
-        : typicalSentences(report)),
-    unaffectedSentence(report, episodes),
+        : typicalSentences(report, cite)),
+    unaffectedSentence(report, episodes, cite),
   ].filter((sentence) => sentence !== "");
   const headline = leading.length === 0 ? (sentences.shift() ?? "") : "";
-  sentences.push(...(report.rampFiles ?? []).map(rampFileSentence));
-  return headline === "" && sentences.length === 0 ? leading : [...leading, { headline, detail: sentences.join(" ") }];
+  sentences.push(...(report.rampFiles ?? []).map((ramp) => rampFileSentence(ramp, cite)));
+  return headline === "" && sentences.length === 0
+    ? leading
+    : [...leading, { headline, detail: sentences.join(" "), results: cite.results }];
 }
 
 export function paragraphText({ headline, detail }: EpisodeText): string {
@@ -72,13 +76,18 @@ function unexplainedLoss(report: Report, episodes: readonly Episode[]): readonly
         {
           headline: `The log lacks ${formatCount(lostUncertified, "acknowledged write")} that no certificate lists.`,
           detail: "",
+          results: [{ name: "durability.lostUncertified", value: lostUncertified }],
         },
       ];
 }
 
 function timeAboveParagraph(row: TimeAboveRow, report: Report): Paragraph {
   const { of, region, phase, intervalMs, totalMs, periodCount, longestPeriods, unmeasured } = row;
-  const time = rangeOf(row, "timeMs", row.timeMs);
+  const cite = new Citations();
+  const scope = { region, phase: phase ?? "", subject: timeAboveSubject(row) };
+  const cited = (field: string, value: number): number => cite.number(`timeAbove.${field}`, value, scope);
+  const time = cite.range("timeAboveMs", rangeOf(row, "timeMs", row.timeMs), scope);
+  cited(of.endsWith("Percent") ? "thresholdPercent" : "thresholdMs", row.threshold);
   const [name, percentile] = of.split(".");
   const heading = REGION_METRICS.find((it) => it.name === name)?.heading;
   const quantity =
@@ -91,23 +100,28 @@ function timeAboveParagraph(row: TimeAboveRow, report: Report): Paragraph {
   const howLong =
     time.low === 0 && time.high >= totalMs
       ? "an unknown time"
-      : `${formatRange(time, formatTimeAbove)} in ${formatExactMs(totalMs)}`;
+      : `${formatRange(time, formatTimeAbove)} in ${formatExactMs(cited("totalMs", totalMs))}`;
   const [longest] = longestPeriods;
-  const count = `${report.scale === undefined ? "" : "about "}${formatCount(periodCount, "period")}, the longest`;
+  const count = `${report.scale === undefined ? "" : "about "}${formatCount(cited("periodCount", periodCount), "period")}, the longest`;
   const sentences = [
-    longest && `That was ${periodCount === 1 ? "" : `in ${count} `}${periodText(longest, report)}.`,
-    intervalMs !== null && `It is taken over intervals of ${formatExactMs(intervalMs)}.`,
+    longest &&
+      `That was ${periodCount === 1 ? "" : `in ${count} `}${periodText(cite.period("timeAbove.longest", longest, scope), report)}.`,
+    intervalMs !== null && `It is taken over intervals of ${formatExactMs(cited("intervalMs", intervalMs))}.`,
     !!unmeasured?.emptyIntervals &&
-      `No operation was due in ${formatCount(unmeasured.emptyIntervals, "interval")}, so they are unknown: set a longer interval, or a phase.`,
+      `No operation was due in ${formatCount(cited("emptyIntervals", unmeasured.emptyIntervals), "interval")}, so they are unknown: set a longer interval, or a phase.`,
   ];
   return {
     headline: `${subject} was ${time.high === 0 ? "never " : ""}above ${thresholdText(row)}${time.high === 0 ? "" : ` for ${howLong}`}.`,
     detail: sentences.filter(Boolean).join(" "),
+    results: cite.results,
   };
 }
 
-function rampFileSentence(ramp: RampFileRow): string {
+function rampFileSentence(ramp: RampFileRow, cite: Citations): string {
   const { file, column, multiplier, startsAt, points, missingPoints, missing, ratePerSecondMax } = ramp;
+  for (const [field, value] of Object.entries({ multiplier, points, missingPoints, ratePerSecondMax })) {
+    cite.number(`rampFile.${field}`, value, { subject: file });
+  }
   const start = startsAt.replace(
     /T(.{8})(.*)/,
     (_, clock, zone) => ` ${clock}${zone && ` UTC${zone.replace("Z", "")}`}`,
@@ -117,20 +131,21 @@ function rampFileSentence(ramp: RampFileRow): string {
 }
 
 /** From the workloads that check whether a client reads its own writes. */
-function sessionSentences({ workloads }: Report): readonly string[] {
+function sessionSentences({ workloads }: Report, cite: Citations): readonly string[] {
   const checked = workloads.filter(({ counts }) => counts.readYourWrites !== undefined);
   const [missing, others] = [true, false].map((wanted) =>
     checked.filter(({ counts }) => (counts.readYourWrites !== 0) === wanted),
   );
   const times = (missing ?? []).map(
-    ({ name, counts }) => `${formatCount(counts.readYourWrites ?? 0, "time")} in ${name}`,
+    ({ name, counts }) =>
+      `${formatCount(cite.number("workload", counts.readYourWrites ?? 0, { subject: `${name} readYourWrites` }), "time")} in ${name}`,
   );
   const never = others?.length ? `, and never in ${formatList(others.map(({ name }) => name))}` : "";
   return times.length === 0 ? [] : [`A read missed its client's own write ${formatList(times)}${never}.`];
 }
 
 /** Compares the last phase before the first failover with the last one after all of them, so that no median pools both sides. */
-function failoverSentences(report: Report): readonly string[] {
+function failoverSentences(report: Report, cite: Citations): readonly string[] {
   const { failovers, faults } = report;
   const phases = report.phases.filter(({ recorded }) => recorded);
   const endMs = Math.max(...faults.map(({ kind, endedAtMs }) => (kind === "failover" ? (endedAtMs ?? 0) : 0)));
@@ -139,7 +154,10 @@ function failoverSentences(report: Report): readonly string[] {
   const changes =
     before && after ? changesBetween(report, before, after).filter(({ to }) => to.name === "writeMs.p50") : [];
   const primary = `${placeOf(failovers.at(-1)?.toRegion ?? "")} is now the primary region`;
-  return [changes.length === 0 ? `${primary}.` : `${primary}: ${changesText(changes)}.`, ...branchSentences(report)];
+  return [
+    changes.length === 0 ? `${primary}.` : `${primary}: ${changesText(changes, cite)}.`,
+    ...branchSentences(report),
+  ];
 }
 
 /** What became of the entries that a forced failover abandoned. */
@@ -151,16 +169,18 @@ function branchSentences({ quarantinedIn = [], topology }: Report): readonly str
 }
 
 /** What changed from the first phase to later ones, or else the reads and lag of the farthest region. */
-function typicalSentences(report: Report): readonly string[] {
+function typicalSentences(report: Report, cite: Citations): readonly string[] {
   const [first, ...later] = comparedPhasesOf(report);
   const changed = later
     .map((phase) => ({ phase, changes: first === undefined ? [] : changesBetween(report, first, phase) }))
     .filter(({ changes }) => changes.length > 0);
   return changed.length === 0
-    ? steadySentences(report)
+    ? steadySentences(report, cite)
     : changed
         .slice(0, EPISODES_SHOWN_MAX)
-        .map(({ phase, changes }) => `In phase ${phase.name}, ${changesText(changes.slice(0, CHANGES_NAMED_MAX))}.`);
+        .map(
+          ({ phase, changes }) => `In phase ${phase.name}, ${changesText(changes.slice(0, CHANGES_NAMED_MAX), cite)}.`,
+        );
 }
 
 interface Change {
@@ -193,10 +213,10 @@ function isSignificant(report: Report, ...shares: readonly Result[]): boolean {
   return a !== undefined && b !== undefined && (a.high < b.low || b.high < a.low);
 }
 
-function changesText(changes: readonly Change[]): string {
+function changesText(changes: readonly Change[], cite: Citations): string {
   const texts = changes.map(({ heading, from, to }) => {
     const subject = from.samples === undefined ? heading : `the median ${heading}`;
-    return `${subject} in ${placeOf(to.region)} ${to.value > from.value ? "rose" : "fell"} from ${resultText(from)} to ${resultText(to)}`;
+    return `${subject} in ${placeOf(to.region)} ${to.value > from.value ? "rose" : "fell"} from ${resultText(cite.result(from))} to ${resultText(cite.result(to))}`;
   });
   return texts.join(", and ");
 }
@@ -208,7 +228,7 @@ const LEADER_METRICS = [
   { name: "transactionMs.p50", label: "a transaction" },
 ] as const;
 
-function steadySentences(report: Report): readonly string[] {
+function steadySentences(report: Report, cite: Citations): readonly string[] {
   const byRegion = (name: string): readonly Result[] =>
     report.regions
       .flatMap(({ region }) => findResult(report, name, { region }) ?? [])
@@ -223,11 +243,13 @@ function steadySentences(report: Report): readonly string[] {
     byRegion(name).find((result) => result.region === region),
   );
   const reads = [
-    ...(remote ? [`${leader.label} takes ${resultText(remote)}`] : []),
-    ...(local ? [`an eventual read ${remote ? "" : "takes "}${resultText(local)}`] : []),
+    ...(remote ? [`${leader.label} takes ${resultText(cite.result(remote))}`] : []),
+    ...(local ? [`an eventual read ${remote ? "" : "takes "}${resultText(cite.result(local))}`] : []),
   ];
-  const staleness = local && stale?.high ? `; ${resultText(stale)} of those are stale` : "";
-  const lags = byRegion("replicationLagMs.p50").map((lag) => `${resultText(lag)} in ${placeOf(lag.region)}`);
+  const staleness = local && stale?.high ? `; ${resultText(cite.result(stale))} of those are stale` : "";
+  const lags = byRegion("replicationLagMs.p50").map(
+    (lag) => `${resultText(cite.result(lag))} in ${placeOf(lag.region)}`,
+  );
   return [
     ...(farthest ? [`From ${placeOf(region)}, ${reads.join(", ")}${staleness}.`] : []),
     ...(lags.length > 0 ? [`Replication lag is ${formatList(lags.slice(0, EPISODES_SHOWN_MAX))}.`] : []),
@@ -235,7 +257,7 @@ function steadySentences(report: Report): readonly string[] {
 }
 
 /** Names the kinds of harm that did not occur. A count is reported as zero only if its upper bound is zero. */
-function unaffectedSentence(report: Report, episodes: readonly Episode[]): string {
+function unaffectedSentence(report: Report, episodes: readonly Episode[], cite: Citations): string {
   const injected = report.faults.filter(({ failure }) => failure === null).length;
   const isZero = (name: string): boolean => findResult(report, name)?.high === 0;
   const clauses = [
@@ -249,6 +271,6 @@ function unaffectedSentence(report: Report, episodes: readonly Episode[]): strin
   }
   const text = clauses.join(", and ");
   return episodes.length === 0
-    ? `Despite ${injected === 1 ? "the fault" : `${injected} faults`}, ${text}.`
+    ? `Despite ${injected === 1 ? "the fault" : `${cite.number("faults.count", injected)} faults`}, ${text}.`
     : `N${text.slice(1)}.`;
 }

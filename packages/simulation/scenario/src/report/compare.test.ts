@@ -129,7 +129,7 @@ test("compareReports: rare events are reported without a verdict", () => {
   expect(events).toEqual([
     { what: "outages", a: "4170 ms, until the end", b: "none" },
     { what: "lost writes", a: "3", b: "none" },
-    { what: "peak age of data at risk in asia-southeast1", a: "at least 913 ms", b: "at least 913 ms" },
+    { what: "peak age of unreplicated data in asia-southeast1", a: "at least 913 ms", b: "at least 913 ms" },
   ]);
   expect(isDifferent).toBe(false);
   expect(compareReports({ ...calm, backlogs: undefined }, SAMPLE_REPORT).events[0]?.a).toMatch(/^not measured/);

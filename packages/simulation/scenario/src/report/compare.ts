@@ -305,7 +305,7 @@ function compareEvents(a: Report, b: Report): readonly EventComparison[] {
     { what: "outages", a: outagesText(a), b: outagesText(b) },
     join("lost writes", "durability.lost"),
     ...regions.map((region) => join(`catch-up time of ${region}`, "catchUpMs", region)),
-    ...regions.map((region) => join(`peak age of data at risk in ${region}`, "rpoExposure.ageMs", region)),
+    ...regions.map((region) => join(`peak age of unreplicated data in ${region}`, "rpoExposure.ageMs", region)),
   ].filter((row) => [row.a, row.b].some((it) => ![NONE, NOT_MEASURED, PERHAPS_NOT_MEASURED, NO_FAULT].includes(it)));
 }
 

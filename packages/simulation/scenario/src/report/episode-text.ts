@@ -5,6 +5,7 @@ import { placeOf } from "@kvorum/wan";
 import { EPISODE_DELAY_MS_MAX, SATURATION } from "../limits.ts";
 import type { Bounds } from "./bounds.ts";
 import { countText } from "./cells.ts";
+import { Citations, type CitedResult } from "./citations.ts";
 import {
   type Episode,
   failedMsOf,
@@ -14,23 +15,25 @@ import {
   periodOfOutage,
   periodOfOverload,
 } from "./episodes.ts";
-import { EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
+import { faultsText } from "./faults-text.ts";
+import { atRiskAmong, EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
 import { momentText } from "./moments.ts";
 import type { Report, Saturation } from "./report.ts";
-import { findResult, peakLagOf } from "./results.ts";
-import { growthText, resourceOf } from "./summary.ts";
-import type { FaultRow, Outage, Recovery, RegionBacklog } from "./trace-schema.ts";
+import { findResult } from "./results.ts";
+import type { ExposurePoint } from "./series-schema.ts";
+import { resourceOf } from "./summary.ts";
+import type { FaultRow, Outage, RegionBacklog } from "./trace-schema.ts";
 import { exactly, formatPeak, formatRange, largest, rangeOf, total, UNKNOWN } from "./uncertainty.ts";
 
 export interface EpisodeText {
   readonly headline: string;
   readonly detail: string;
+  /** Every number of both sentences. */
+  readonly results: readonly CitedResult[];
 }
 
-/** Faults that a sentence names one by one. */
-const FAULTS_NAMED_MAX = 3;
-/** The datacenters of a region apply the same backlog one after the other, so their peaks differ a little. */
-const SAME_PEAK_RATIO_MAX = 1.1;
+type CitedEpisode = Episode & { readonly cite: Citations };
+
 /** From this time on, moments are shown as a clock; and a period this long is shown without seconds. */
 const CLOCK_FROM_MS = 600_000;
 /** A bucket this long, in ms, can be much longer than the failures in it. */
@@ -42,7 +45,9 @@ interface Effect {
   readonly periods: readonly Period[];
 }
 
-export function episodeText(episode: Episode, report: Report): EpisodeText {
+export function episodeText(parts: Episode, report: Report): EpisodeText {
+  const cite = new Citations();
+  const episode = { ...parts, cite };
   const effects = effectsOf(episode, report);
   const [first = "", ...others] = effects.flatMap(({ clauses }) => clauses);
   const overload = overloadClause(episode, report);
@@ -52,7 +57,7 @@ export function episodeText(episode: Episode, report: Report): EpisodeText {
   const otherFaults = episode.faults.filter((fault) => !coinciding.includes(fault));
   const causes = [
     ...(first !== "" && overload !== null ? [`while ${overload}`] : []),
-    ...(coinciding.length === 0 ? [] : [`during ${faultsText(coinciding)}`]),
+    ...(coinciding.length === 0 ? [] : [`during ${faultsText(coinciding, cite)}`]),
   ];
   return {
     headline: sentence([[effect, ...causes].join(", ")]),
@@ -60,14 +65,15 @@ export function episodeText(episode: Episode, report: Report): EpisodeText {
       ...others,
       ...readClauses(episode, report),
       ...riskClauses(episode, report),
-      ...(otherFaults.length === 0 ? [] : [`the episode also had ${faultsText(otherFaults)}`]),
+      ...(otherFaults.length === 0 ? [] : [`the episode also had ${faultsText(otherFaults, cite)}`]),
       recoveryClause(episode, report),
     ]),
+    results: cite.results,
   };
 }
 
 /** The worst first: lost writes, outages, and then the others by their duration. */
-function effectsOf(episode: Episode, report: Report): readonly Effect[] {
+function effectsOf(episode: CitedEpisode, report: Report): readonly Effect[] {
   const { losses, outages, failures, backlogs, slowdowns } = episode;
   const byHarm = [
     { clauses: failureClauses(episode, report), periods: failures, harmMs: failedMsOf(episode, report) },
@@ -119,7 +125,7 @@ function formatEnds({ fromMs, toMs }: Period, report: Report): { from: string; t
   return { from: report.scale === undefined ? from : `about ${from}`, to };
 }
 
-function lossClauses({ losses }: Episode, report: Report): readonly string[] {
+function lossClauses({ losses, cite }: CitedEpisode, report: Report): readonly string[] {
   if (losses.length === 0) {
     return [];
   }
@@ -128,9 +134,12 @@ function lossClauses({ losses }: Episode, report: Report): readonly string[] {
   const lost = findResult(report, "durability.lost");
   if (isOnly && lost !== undefined && lost.high > 0) {
     const { lostUncertified } = report.durability;
-    const listed = lostUncertified === 0 ? "all listed in" : `${lostUncertified} of them missing from`;
+    const listed =
+      lostUncertified === 0
+        ? "all listed in"
+        : `${cite.number("durability.lostUncertified", lostUncertified)} of them missing from`;
     return [
-      `${countText(lost, "acknowledged write")} ${lost.high === 1 ? "was" : "were"} lost, ${listed} the failover's certificate`,
+      `${countText(cite.result(lost), "acknowledged write")} ${lost.high === 1 ? "was" : "were"} lost, ${listed} the failover's certificate`,
     ];
   }
   const commits = total(
@@ -138,29 +147,35 @@ function lossClauses({ losses }: Episode, report: Report): readonly string[] {
       it.certificate?.commits == null ? UNKNOWN : rangeOf(it, "certificate.commits", it.certificate.commits),
     ),
   );
-  const count = commits.high === Infinity ? "an unknown number of commits" : countText(commits, "commit");
+  const count =
+    commits.high === Infinity
+      ? "an unknown number of commits"
+      : countText(cite.range("certificate.commits", commits), "commit");
   return [`the failover discarded ${count}${isOnly ? ", none of them acknowledged" : ""}`];
 }
 
-function outageClauses({ outages }: Episode, report: Report): readonly string[] {
+function outageClauses({ outages, cite }: CitedEpisode, report: Report): readonly string[] {
   const [first, last] = [outages[0], outages.at(-1)];
   if (first === undefined || last === undefined) {
     return [];
   }
-  const period = periodText({ fromMs: first.atMs, toMs: last.atMs + (last.rtoMs ?? Infinity) }, report);
+  const period = periodText(cite.period("outages", periodOfAll(outages.map(periodOfOutage))), report);
   const longest = OUTAGE_METRICS["outages.rtoMs"](outages.filter(({ rtoMs }) => rtoMs !== null));
   const seen = ` from ${placeOf(first.region)}`;
   if (outages.length > 1) {
-    const each = last.rtoMs === null || longest === null ? "" : `, for ${formatPeak(longest, formatMs)} each`;
-    return [`writes${seen} were unavailable ${outages.length} times ${period}${each}`];
+    const each =
+      last.rtoMs === null || longest === null
+        ? ""
+        : `, for ${formatPeak(cite.range("outages.rtoMs", longest), formatMs)} each`;
+    return [`writes${seen} were unavailable ${cite.number("outages.count", outages.length)} times ${period}${each}`];
   }
   return [
-    `writes${seen} were unavailable ${longest === null ? "" : `for ${formatRange(longest, formatMs)}, `}${period}`,
+    `writes${seen} were unavailable ${longest === null ? "" : `for ${formatRange(cite.range("outages.rtoMs", longest), formatMs)}, `}${period}`,
   ];
 }
 
 /** Regions share a clause only if their failures began and ended together. The counts of a sampled run's series are estimates without a range. */
-function failureClauses({ failures }: Episode, report: Report): readonly string[] {
+function failureClauses({ failures, cite }: CitedEpisode, report: Report): readonly string[] {
   const isNear = (a: number, b: number): boolean => a === b || Math.abs(a - b) <= EPISODE_DELAY_MS_MAX;
   const byRegion = [...Map.groupBy(failures, ({ region }) => region).values()].map((own) => ({
     own,
@@ -178,8 +193,11 @@ function failureClauses({ failures }: Episode, report: Report): readonly string[
       const regions = [...new Set(all.map(({ region }) => region))];
       const rows = report.regions.filter(({ region }) => regions.includes(region));
       const codes = [...new Set(rows.flatMap(({ operations }) => Object.keys(operations.errors)))];
+      const scope = { region: regions.join(",") };
+      const count = cite.range("operations.failed", exactly(countOf(all)), scope);
+      const period = cite.period("failures", periodOfAll(all), scope);
       const code = codes.length === 1 ? ` with ${codes[0]}` : "";
-      return `${report.scale === undefined ? "" : "about "}${countText(exactly(countOf(all)), "operation")} in ${formatList(regions.map(placeOf))} failed${code} ${failedPeriodText(periodOfAll(all), report)}`;
+      return `${report.scale === undefined ? "" : "about "}${countText(count, "operation")} in ${formatList(regions.map(placeOf))} failed${code} ${failedPeriodText(period, report)}`;
     });
 }
 
@@ -200,51 +218,42 @@ function periodOfAll(periods: readonly Period[]): Period {
 }
 
 /** The slowest operations have their times, and the others are named. A loss leaves no space for them. */
-function slowdownClauses({ slowdowns, losses }: Episode, report: Report): readonly string[] {
+function slowdownClauses({ slowdowns, losses, cite }: CitedEpisode, report: Report): readonly string[] {
   const [worst] = slowdowns.toSorted((a, b) => b.slowMs - a.slowMs);
   if (worst === undefined || losses.length > 0) {
     return [];
   }
-  const { region, operations, slowMs, usualMs } = worst;
+  const { region, operations } = worst;
+  const scope = { region, subject: operations };
+  const slowMs = cite.number("slowdown.medianMs", worst.slowMs, scope);
+  const usualMs = cite.number("slowdown.usualMs", worst.usualMs, scope);
   const others = slowdowns.filter((it) => it.region !== region || it.operations !== operations);
   const names = [...Map.groupBy(others, (it) => it.operations)].map(
     ([kind, own]) => `${kind} in ${formatList([...new Set(own.map((it) => placeOf(it.region)))])}`,
   );
   return [
-    `${operations} in ${placeOf(region)} took about ${formatMs(slowMs)} instead of ${formatMs(usualMs)} ${periodText(worst, report)}`,
+    `${operations} in ${placeOf(region)} took about ${formatMs(slowMs)} instead of ${formatMs(usualMs)} ${periodText(cite.period("slowdown", worst, scope), report)}`,
     ...(names.length === 0 ? [] : [`${names.join(", and ")} were also slow`]),
   ];
 }
 
 /** The region that was furthest behind has its times, and the others their peaks, unless their backlog is what was lost. */
-function backlogClauses({ backlogs, recoveries, losses }: Episode, report: Report): readonly string[] {
+function backlogClauses({ backlogs, losses, cite }: CitedEpisode, report: Report): readonly string[] {
   const [worst, ...others] = [...Map.groupBy(backlogs, ({ region }) => region)]
-    .map(([region, own]) => {
-      const ofRegion = recoveries.filter((it) => it.region === region);
-      const highestMs = Math.max(...[...own, ...ofRegion].map(({ peakLagMs }) => peakLagMs));
-      const peak = ofRegion.some((it) => isOfOneDatacenter(it, own, report))
-        ? peakOf(own)
-        : peakLagOf(report, region, peakOf(own), { highestMs, isOpen: own.at(-1)?.toMs === null });
-      return { place: placeOf(region), own, peak };
-    })
+    .map(([region, own]) => ({ region, own, peak: peakOf(own) }))
     .sort((a, b) => b.peak.value - a.peak.value);
   if (worst === undefined) {
     return [];
   }
-  const { place, own, peak } = worst;
-  const period = periodText({ fromMs: own[0]?.fromMs ?? 0, toMs: own.at(-1)?.toMs ?? Infinity }, report);
-  const more = formatList(others.map((it) => `${it.place} by ${formatPeak(it.peak, formatMs)}`));
+  const { region, own } = worst;
+  const period = cite.period("backlog", periodOfAll(own.map(periodOfBacklog)), { region });
+  const times = own.length > 1 ? `${cite.number("backlog.count", own.length, { region })} times ` : "";
+  const peakText = (it: typeof worst): string =>
+    formatPeak(cite.range("backlog.peakLagMs", it.peak, { region: it.region }), formatMs);
+  const more = losses.length > 0 ? "" : formatList(others.map((it) => `${placeOf(it.region)} by ${peakText(it)}`));
   return [
-    `${place} fell behind ${own.length > 1 ? `${own.length} times ` : ""}${period}, by ${formatPeak(peak, formatMs)}${more === "" || losses.length > 0 ? "" : ` (${more})`}`,
+    `${placeOf(region)} fell behind ${times}${periodText(period, report)}, by ${peakText(worst)}${more && ` (${more})`}`,
   ];
-}
-
-/** A recovery has the peak of the region's worst datacenter, which may have been behind for much longer than the whole region. */
-function isOfOneDatacenter({ peakLagMs, fault }: Recovery, own: readonly RegionBacklog[], report: Report): boolean {
-  const last = own.at(-1);
-  // A backlog that has not ended still grows after the load, so there only an earlier fault shows that the peak has another cause.
-  const isEarlier = (report.faults[fault]?.atMs ?? 0) + EPISODE_DELAY_MS_MAX < (last?.fromMs ?? 0);
-  return peakLagMs > peakOf(own).value * SAME_PEAK_RATIO_MAX && (last?.toMs !== null || isEarlier);
 }
 
 function peakOf(backlogs: readonly RegionBacklog[]): Bounds {
@@ -252,19 +261,14 @@ function peakOf(backlogs: readonly RegionBacklog[]): Bounds {
 }
 
 /** For an episode in which no whole region was behind, or whose report does not say. */
-function replicaClause(episode: Episode, report: Report): string {
-  const peaks = episode.recoveries.map((it) =>
-    peakLagOf(report, it.region, rangeOf(it, "peakLagMs", it.peakLagMs), {
-      highestMs: it.peakLagMs,
-      isOpen: it.catchUpMs === null,
-    }),
-  );
-  const peak = largest(peaks) ?? UNKNOWN;
+function replicaClause(episode: CitedEpisode, report: Report): string {
+  const { cite, recoveries } = episode;
+  const peak = cite.range("recovery.peakLagMs", RECOVERY_METRICS["recovery.peakLagMs"](recoveries) ?? UNKNOWN);
   const places = formatList([...new Set(episode.recoveries.map(({ region }) => placeOf(region)))]);
-  return `a replica in ${places} fell behind ${periodText(episode, report)}, by ${formatPeak(peak, formatMs)}`;
+  return `a replica in ${places} fell behind ${periodText(cite.period("recovery", episode), report)}, by ${formatPeak(peak, formatMs)}`;
 }
 
-function overloadClause({ overloads, backlogs, outages, failures }: Episode, report: Report): string | null {
+function overloadClause({ overloads, backlogs, outages, failures, cite }: CitedEpisode, report: Report): string | null {
   const [first] = overloads;
   if (first === undefined) {
     return null;
@@ -278,55 +282,24 @@ function overloadClause({ overloads, backlogs, outages, failures }: Episode, rep
   const clause = `${isOwnLink ? "its link" : formatList(names)} ${names.length === 1 ? "was" : "were"} full`;
   const toMs = Math.max(...overloads.map((row) => periodOfOverload(report, row).toMs));
   const isAlone = backlogs.length + outages.length + failures.length === 0;
-  return isAlone ? `${clause} ${periodText({ ...periodOfOverload(report, first), toMs }, report)}` : clause;
-}
-
-function faultsText(faults: readonly FaultRow[]): string {
-  return faults.length > FAULTS_NAMED_MAX
-    ? `${faults.length} faults (${[...new Set(faults.map(({ kind }) => kind))].join(", ")})`
-    : formatList([...new Set(faults.map(faultText))]);
-}
-
-/** The kinds whose name is not a noun that takes "of". */
-const FAULT_PHRASES: Readonly<Record<string, string>> = {
-  kill: "the crash of",
-  stop: "the shutdown of",
-  failover: "the failover to",
-  loss: "packet loss on",
-  bandwidth: "a bandwidth limit on",
-  "clock-step": "a clock step in",
-  "disk-full": "a full disk in",
-  "drop-messages": "dropped messages on",
-  "reset-connections": "connection resets on",
-  "stall-connections": "stalled connections on",
-  "rolling-restart": "the rolling restart of",
-  heal: "the healing of",
-  "slow-link": "a slow link",
-  "slow-disk": "a slow disk in",
-  "transfer-leadership": "the transfer of leadership to",
-};
-
-function faultText({ kind, target }: FaultRow): string {
-  const places = target
-    .replace(/ [↔→] everyone else$/, "")
-    .split(" ")
-    .map(placeOf)
-    .join(" ");
-  const isOneWay = kind === "partition" && target.includes(" → ");
-  return `${FAULT_PHRASES[kind] ?? `the ${isOneWay ? "one-way " : ""}${kind} of`} ${places}`;
+  return isAlone
+    ? `${clause} ${periodText(cite.period("saturation", { ...periodOfOverload(report, first), toMs }), report)}`
+    : clause;
 }
 
 /** A shorter outage has no stages worth naming, and too few reads to tell whether they waited, in ms. */
 const EXPLAINED_OUTAGE_MS_MIN = 1_000;
 
 /** The stages of a single outage, and which reads waited with the writes. A loss leaves no space for them. */
-function readClauses({ outages, failures, losses }: Episode, report: Report): readonly string[] {
+function readClauses({ outages, failures, losses, cite }: CitedEpisode, report: Report): readonly string[] {
   const [outage] = outages;
   if (outage?.rtoMs == null || outage.rtoMs < EXPLAINED_OUTAGE_MS_MIN || outages.length > 1 || losses.length > 0) {
     return [];
   }
   const detect = outage.detectMs
-    ? [`an election began after ${formatRange(rangeOf(outage, "detectMs", outage.detectMs), formatMs)}`]
+    ? [
+        `an election began after ${formatRange(cite.range("outages.detectMs", rangeOf(outage, "detectMs", outage.detectMs)), formatMs)}`,
+      ]
     : [];
   const [strong, eventual] = (["strongReadMsP99", "eventualReadMsP99"] as const).map((it) =>
     wereDelayed(it, outage, report),
@@ -364,20 +337,21 @@ function wereDelayed(
 }
 
 /**
- * Describes the worst backlog's effect on the region's readers and on a failover to it. Empty if the episode has an outage
+ * Describes the worst backlog's effect on the region's readers and on the data at risk. Empty if the episode has an outage
  * or lost writes, which matter more.
  */
-function riskClauses({ backlogs, outages, losses }: Episode, report: Report): readonly string[] {
+function riskClauses({ backlogs, outages, losses, cite }: CitedEpisode, report: Report): readonly string[] {
   const [worst] = backlogs.toSorted((a, b) => b.peakLagMs - a.peakLagMs);
   if (worst === undefined || outages.length + losses.length > 0) {
     return [];
   }
   const { region, fromMs, toMs } = worst;
   const { exposure, bucketMs } = report.series;
-  const points = exposure.find((it) => it.region === region)?.points ?? [];
-  const bytes = EXPOSURE_METRICS["rpoExposure.bytes"](
-    points.filter(({ atMs }) => atMs + bucketMs > fromMs && atMs <= (toMs ?? Infinity)),
-  );
+  const pointsOf = (series: typeof exposure): readonly ExposurePoint[] =>
+    series.flatMap(({ points }) => points).filter(({ atMs }) => atMs + bucketMs > fromMs && atMs <= (toMs ?? Infinity));
+  const lacked = EXPOSURE_METRICS["rpoExposure.bytes"](pointsOf(exposure.filter((it) => it.region === region)));
+  const atRisk = atRiskAmong(pointsOf(exposure), "bytes");
+  const isKnown = (bytes: Bounds | null): bytes is Bounds => bytes !== null && bytes.high > 0 && bytes.high < Infinity;
   // The run's stalest read belongs to this episode if no other lag of the region can explain it.
   const staleness = findResult(report, "staleReads.stalenessMs.max", { region });
   const elsewhere = [
@@ -390,11 +364,16 @@ function riskClauses({ backlogs, outages, losses }: Episode, report: Report): re
   );
   return [
     ...(staleness !== undefined && staleness.value > otherMs
-      ? [`eventual reads in ${placeOf(region)} were stale by ${formatPeak(staleness, formatMs)}`]
+      ? [`eventual reads in ${placeOf(region)} were stale by ${formatPeak(cite.result(staleness), formatMs)}`]
       : []),
-    ...(bytes === null || bytes.high === Infinity || bytes.high === 0
-      ? []
-      : [`the data at risk reached ${formatRange(bytes, formatBytes)}`]),
+    ...(isKnown(lacked) && lacked.value !== atRisk?.value
+      ? [`${placeOf(region)} lacked ${formatPeak(cite.range("rpoExposure.bytes", lacked, { region }), formatBytes)}`]
+      : []),
+    ...(isKnown(atRisk)
+      ? [
+          `the data at risk, which only the primary region had, was ${formatPeak(cite.range("atRisk.bytes", atRisk), formatBytes)}`,
+        ]
+      : []),
   ];
 }
 
@@ -409,12 +388,13 @@ function recoveriesElsewhere(
 }
 
 /** One time per episode: from the end of its last fault until the last replica had caught up. */
-function recoveryClause(episode: Episode, report: Report): string {
-  const { faults, backlogs, overloads, recoveries, toMs } = episode;
+function recoveryClause(episode: CitedEpisode, report: Report): string {
+  const { faults, backlogs, overloads, recoveries, toMs, cite } = episode;
   const lasting = findLastingOverload(episode, report);
   if (lasting !== undefined) {
+    const growth = rangeOf(lasting, "lagGrowthMsPerSecond", lasting.lagGrowthMsPerSecond);
     return lasting.resource === undefined
-      ? `there is no steady state: lag grows by ${growthText(lasting)}, so a longer run would report more`
+      ? `there is no steady state: lag grows by ${formatRange(cite.range("saturation.lagGrowthMsPerSecond", growth), formatMs)} per second, so a longer run would report more`
       : "there is no steady state: operations queue or fail, so a longer run would report worse results";
   }
   if (toMs === Infinity) {
@@ -445,7 +425,7 @@ function recoveryClause(episode: Episode, report: Report): string {
   // A region may have caught up by another route while one of its datacenters was still down.
   const isRegion = backlogs.some((it) => it.region === slowest.region && (it.toMs ?? Infinity) > endOf(last));
   const subject = isRegion ? placeOf(slowest.region) : "the last replica";
-  return `${subject} caught up ${formatRange(catchUp, formatMs)} after ${fault}${snapshot}`;
+  return `${subject} caught up ${formatRange(cite.range("catchUpMs", catchUp, { region: slowest.region }), formatMs)} after ${fault}${snapshot}`;
 }
 
 /** An outage is seen from one region. The clients of another may have a leader again. */

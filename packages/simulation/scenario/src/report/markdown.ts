@@ -4,7 +4,7 @@ import { escapeControls } from "@kvorum/base";
 import { answerOf } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
-import { mediansTable, percentilesTable } from "./medians.ts";
+import { mediansTable, percentilesTable, regionKey } from "./medians.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
 import { detailsOf, failuresLine, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
 
@@ -52,7 +52,7 @@ function checkLine({ name, detail }: Check): string {
 function medians(report: Report): readonly string[] {
   const { head, rows, note } = mediansTable(report);
   const cells = rows.map(({ labels, results }) => [...labels, ...results.map(resultText)]);
-  return [table(head, cells, rows[0]?.labels.length ?? 1), note];
+  return [table(head, cells, rows[0]?.labels.length ?? 1), regionKey(report), note];
 }
 
 function percentiles(report: Report): readonly string[] {

@@ -1,5 +1,7 @@
 // The table that a report shows first: medians, which need few samples and little else to be trusted. A run with several phases has a
 // column for each, since a median of the whole run would hide what changed.
+
+import { placeOf } from "@kvorum/wan";
 import { legendOf } from "./caveats.ts";
 import { markedText, NOT_MEASURED } from "./cells.ts";
 import { columnsFor } from "./metrics.ts";
@@ -63,6 +65,12 @@ export function mediansTable(report: Report): MediansTable {
     rows,
     note: `${pooled} ${noiseNote(report, rows)}`.trim(),
   };
+}
+
+/** Sentences name places, and tables name regions. Empty if all regions are custom ones. */
+export function regionKey({ regions }: Report): string {
+  const names = regions.flatMap(({ region }) => (placeOf(region) === region ? [] : `${region} is ${placeOf(region)}`));
+  return names.length === 0 ? "" : `${names.join(", ")}.`;
 }
 
 function noiseNote({ busy }: Report, rows: MediansTable["rows"]): string {

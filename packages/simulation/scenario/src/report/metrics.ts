@@ -185,7 +185,7 @@ function ifActive({ operations }: RegionMetrics, count: number | undefined): num
   return operations.succeeded + operations.failed === 0 ? null : (count ?? null);
 }
 
-/** What would be lost with the primary region, per destination region: the worst sample. */
+/** What one region lacks of the committed data: the worst sample. Another region may have it; see `atRiskAmong`. */
 export const EXPOSURE_METRICS = {
   "rpoExposure.entries": (points) => largest(points.map((it) => read(it, "entries", it.entries))),
   "rpoExposure.bytes": (points) => largest(points.map((it) => read(it, "bytes", it.bytes) ?? UNKNOWN)),
@@ -267,6 +267,7 @@ export const CLUSTER_METRICS = {
   "disk.utilizationPercent": ({ machines = [] }) => busiest(machines.filter(({ resource }) => resource === "disk")),
   timeAboveMs: ({ timesAbove = [] }) => largest(timesAbove.map((it) => read(it, "timeMs", it.timeMs))),
   "atRisk.ageMs": (run) => atRisk(run, "ageMs"),
+  "atRisk.bytes": (run) => atRisk(run, "bytes"),
   "atRisk.entries": (run) => atRisk(run, "entries"),
   "operations.failedPercent": ({ regions }) => {
     const failed = total(regions.map((row) => read(row, "operations.failed", row.operations.failed)));
@@ -301,11 +302,19 @@ function worstLagMs({ regions }: Measured, percentile: Percentile): Bounds | nul
   return largest(regions.map((row) => read(row, `replicationLagMs.${percentile}`, row.replicationLagMs?.[percentile])));
 }
 
-/** A forced failover keeps what the most advanced region has, so the smallest exposure at each moment counts. */
-function atRisk({ series, phases }: Measured, field: "ageMs" | "entries"): Bounds | null {
+function atRisk({ series, phases }: Measured, field: "ageMs" | "entries" | "bytes"): Bounds | null {
   const points = series.exposure
     .flatMap((region) => region.points)
     .filter(({ atMs }) => phases.some(({ recorded, fromMs, toMs }) => recorded && atMs >= fromMs && atMs < toMs));
+  return atRiskAmong(points, field);
+}
+
+/**
+ * Data at risk: what no region but the primary has. A forced failover keeps what the most advanced region has, so the smallest
+ * exposure at each moment counts.
+ * @param points those of all regions
+ */
+export function atRiskAmong(points: readonly ExposurePoint[], field: "ageMs" | "entries" | "bytes"): Bounds | null {
   const smallest = [...Map.groupBy(points, ({ atMs }) => atMs).values()].map((moment) =>
     combine(
       moment.map((point) => read(point, field, point[field]) ?? { ...ENDLESS, low: 0 }),

@@ -4,7 +4,7 @@ import { styleText } from "node:util";
 import { answerOf } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { builtInTopicOf, checkTitle } from "./check-title.ts";
-import { mediansTable, percentilesTable } from "./medians.ts";
+import { mediansTable, percentilesTable, regionKey } from "./medians.ts";
 import { outcomeOf, type Report } from "./report.ts";
 import { detailsOf, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
 import { type Column, layOutTable } from "./table.ts";
@@ -53,7 +53,7 @@ export function formatReportTable(report: Report, { color, width, details }: Rep
     ]),
     [
       ...tableLines(head, cells, rows[0]?.labels.length ?? 1, look),
-      ...painted("dim", [note]),
+      ...painted("dim", [regionKey(report), note]),
       ...painted("yellow", report.warnings ?? []),
       ...painted("red", troubles),
     ],

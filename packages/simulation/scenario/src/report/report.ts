@@ -1,6 +1,7 @@
 // The schema of report.json. Fields beyond the contract are for report.html and for people; consumers may ignore them.
 
 import { z } from "zod";
+import { answerSchema } from "./citations.ts";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
 import { regionMetricsSchema, regionSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
@@ -219,6 +220,8 @@ export const reportSchema = z
     command: z.string(),
     /** Absent if there are none. Text and charts show times as dates of the first. */
     rampFiles: z.array(rampFileSchema).readonly().optional(),
+    /** The paragraphs that every format begins with. Absent from the reports of earlier releases. */
+    answer: answerSchema.optional(),
     topology: topologySchema,
     links: z.array(linkSchema).readonly(),
     /** Empty: no link was overloaded in a recorded phase. Absent from the reports of earlier releases. */

@@ -49,24 +49,6 @@ export function findResult(report: Measured, name: string, scope: Partial<Result
   return results.get(keyOf(name, { ...WHOLE_RUN, ...scope }));
 }
 
-/**
- * A peak of a region's lag, for display beside the percentiles of its replication lag. Those also cover what was applied after the load, and
- * their histogram rounds up, so the region's highest peak is raised to their maximum where it would contradict them.
- * @param highestMs the highest lag of the region that has the same cause as this peak
- */
-export function peakLagOf(
-  report: Measured,
-  region: string,
-  peak: Bounds,
-  { highestMs, isOpen }: { readonly highestMs: number; readonly isOpen: boolean },
-): Bounds {
-  const [p99, max] = ["p99", "max"].map((it) => findResult(report, `replicationLagMs.${it}`, { region }));
-  const isHighest = [...(report.backlogs ?? []), ...(report.recoveries ?? [])].every(
-    (it) => it.region !== region || it.peakLagMs <= highestMs,
-  );
-  return isHighest && p99 && max && (isOpen ? max : p99).value > peak.value ? max : peak;
-}
-
 /** The results of each region that sweeps and seeds summarize. */
 export function regionSummaryOf(report: Measured): readonly Result[] {
   const latencies = REGION_METRICS.flatMap(({ name, isDetail }) => (isDetail ? [] : [`${name}.p50`, `${name}.p99`]));

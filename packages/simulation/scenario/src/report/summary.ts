@@ -4,11 +4,12 @@ import { formatBytes, formatCount, formatMs, formatNumber, formatPercent } from 
 import { placeOf } from "@kvorum/wan";
 import { isAmongFailures } from "./caveats.ts";
 import { countText, percentText, resultText } from "./cells.ts";
+import type { Citations } from "./citations.ts";
 import { isMeasured } from "./metrics.ts";
 import { momentText } from "./moments.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
-import { findResult, peakLagOf, type Result } from "./results.ts";
+import { findResult, type Result } from "./results.ts";
 import type { FailoverRow, Outage, Recovery, StaleGroup, WorkloadRow } from "./trace-schema.ts";
 import { formatPeak, formatRange, rangeOf, type UncertainRow, withMargin } from "./uncertainty.ts";
 
@@ -103,7 +104,7 @@ function saturationLine(row: Saturation, report: Report): string {
     : `${resourceOf(row)} was full ${when}`;
 }
 
-export function growthText(row: Saturation): string {
+function growthText(row: Saturation): string {
   return `${withMargin(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond, formatMs)} per second`;
 }
 
@@ -124,7 +125,7 @@ export function busiestLinkLine({ links }: Report): string {
 }
 
 /** The busiest of the links, CPUs and disks, and of each other kind; empty without a machine profile. */
-export function bottleneckLine({ links, machines = [], regions, saturation = [] }: Report): string {
+export function bottleneckLine({ links, machines = [], regions, saturation = [] }: Report, cite: Citations): string {
   if (machines.length === 0) {
     return "";
   }
@@ -139,7 +140,10 @@ export function bottleneckLine({ links, machines = [], regions, saturation = [] 
   ].toSorted((a, b) => b.utilizationPercent - a.utilizationPercent);
   const [first, ...others] = all
     .filter(({ resource }, i) => all.findIndex((other) => other.resource === resource) === i)
-    .map((row) => `${row.name}, ${utilizationText(row)}`);
+    .map((row) => {
+      cite.range(`${row.resource}.utilizationPercent`, rangeOf(row, "utilizationPercent", row.utilizationPercent));
+      return `${row.name}, ${utilizationText(row)}`;
+    });
   const ranking = `${first} utilized. Next: ${others.join("; ")}.`;
   const hasRefusals = regions.some(({ operations }) => (operations.errors.resource_exhausted ?? 0) > 0);
   return hasRefusals && saturation.length === 0
@@ -232,13 +236,9 @@ function recoveryLine(report: Report, recovery: Recovery): string {
         ? `fell behind during ${fault}, and caught up before it ended`
         : `caught up ${withMargin(recovery, "catchUpMs", catchUpMs, formatMs)} after the end of ${fault}`;
   const size = risk?.bytes == null ? "" : `, ${withMargin(recovery, "peakExposure.bytes", risk.bytes, formatBytes)}`;
-  const atRisk =
-    risk === null ? "" : `, at risk ${countIn(recovery, "peakExposure.entries", risk.entries)} entries${size}`;
-  const peak = peakLagOf(report, region, rangeOf(recovery, "peakLagMs", peakLagMs), {
-    highestMs: peakLagMs,
-    isOpen: catchUpMs === null,
-  });
-  return `${region} ${caughtUp}: peak lag ${formatRange(peak, formatMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
+  const lacked =
+    risk === null ? "" : `, lacked ${countIn(recovery, "peakExposure.entries", risk.entries)} entries${size}`;
+  return `${region} ${caughtUp}: peak lag ${withMargin(recovery, "peakLagMs", peakLagMs, formatMs)}${lacked}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
 }
 
 export function faultTitle(report: Report, { fault, name }: Recovery): string {

@@ -35,7 +35,7 @@ export const recoverySchema = z
     peakLagMs: ms,
     /** Whether that peak was well above the normal lag. Absent from the reports of earlier releases. */
     fellBehind: z.boolean().optional(),
-    /** Data at risk, as in the series; null for the primary region. */
+    /** What the region lacked, as in the series; null for the primary region. */
     peakExposure: z
       .strictObject({ entries: countOf, bytes: countOf.nullable(), ageMs: ms.nullable() })
       .readonly()
@@ -53,7 +53,7 @@ export const backlogSchema = z
     fromMs: ms,
     /** Null: it was still behind when the load ended. */
     toMs: ms.nullable(),
-    /** While the load ran. */
+    /** Until it had caught up, even if that was after the load. */
     peakLagMs: ms,
     ...uncertaintyField,
   })

@@ -16,6 +16,7 @@ import { type RunFindings, regionMetrics, regionRow } from "../measurements/regi
 import { RegionTallies } from "../measurements/region-tallies.ts";
 import { visibilityOf } from "../measurements/visibility.ts";
 import { availabilityTimeoutMs } from "../probe/availability-probe.ts";
+import { answerOf, paragraphText } from "../report/answer.ts";
 import { withCaveats } from "../report/caveats.ts";
 import { linksCheck } from "../report/links.ts";
 import {
@@ -55,7 +56,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   const measured = metricsOf(subject, findings, rttMs);
   const warnings = warningsOf(scenario, cluster.topology, findings);
   const rampFiles = rampFilesOf(scenario);
-  return {
+  const report: Report = {
     schemaVersion: 1,
     scenario: scenario.name,
     title: scenario.title ?? scenario.name,
@@ -85,6 +86,8 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
       ...runChecks(findings, cluster.topology),
     ],
   };
+  const answer = answerOf(report, { isComplete: true }).map((it) => ({ text: paragraphText(it), results: it.results }));
+  return { ...report, answer };
 }
 
 function rampFilesOf(scenario: Scenario): readonly RampFileRow[] {

@@ -202,8 +202,11 @@ test("episodes: what lasts until the end has not recovered", async () => {
     /^East fell behind from 1\.\d\d s until the end, .*had not recovered when the load ended\.$/,
   );
   const maxMs = Math.round(Number(report.regions.find(({ region }) => region === "east")?.replicationLagMs?.max));
+  const peakMs = Math.round(Number(report.backlogs?.[0]?.peakLagMs));
+  // The histogram has three significant digits.
+  expect(Math.abs(peakMs - maxMs)).toBeLessThanOrEqual(1 + maxMs / 1_000);
   const text = formatReportTable(report, { color: false, width: 200, details: true });
-  expect([text.includes(`by up to ${maxMs} ms`), text.includes(`peak lag ${maxMs} ms`)]).toEqual([true, true]);
+  expect([text.includes(`by up to ${peakMs} ms`), text.includes(`peak lag ${peakMs} ms`)]).toEqual([true, true]);
 });
 
 test("episodes: no sentence pools the medians before and after a failover", async () => {
@@ -219,4 +222,17 @@ test("episodes: no sentence pools the medians before and after a failover", asyn
   });
   expect(pooled).not.toContain("the median write");
   expect(pooled).toContain("These medians cover the time before and after the failover.");
+});
+
+test("episodes: data that a healthy region has is not at risk", async () => {
+  const bytesWithout = async (...regions: string[]): Promise<Record<string, number | null>> => {
+    const timeline = regions.map((a) => ({ at: "1s", for: "3s", fault: { kind: "partition", a } }));
+    const scenario = { name: "test", duration: "6s", workloads: [{ ...WRITES, clientRegion: "us-east4" }], timeline };
+    const { answer } = await runText(JSON.stringify(scenario), { extends: "deploy" });
+    return Object.fromEntries(answer?.[0]?.results.map(({ name, value }) => [name, value]) ?? []);
+  };
+  const [one, both] = [await bytesWithout("asia-southeast1"), await bytesWithout("asia-southeast1", "europe-west3")];
+  const lackedBytes = Number(one["rpoExposure.bytes"]);
+  expect(one["atRisk.bytes"]).toBeLessThan(0.2 * lackedBytes);
+  expect(both["atRisk.bytes"]).toBeGreaterThan(0.8 * lackedBytes);
 });

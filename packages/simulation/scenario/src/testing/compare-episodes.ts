@@ -65,7 +65,8 @@ function backlogDisagreements(
   ];
   const what = `${region} from ${fromMs} to ${toMs}`;
   return [
-    ...(Math.abs(peakMs - peakLagMs) > 0.02 * peakMs + FELL_BEHIND_MS
+    // The series ends with the load, and a backlog that has not ended continues to grow.
+    ...((toMs === null ? peakMs - peakLagMs : Math.abs(peakMs - peakLagMs)) > 0.02 * peakMs + FELL_BEHIND_MS
       ? [`${what}: peak ${peakLagMs}, in the series ${peakMs}`]
       : []),
     ...(firstMs < risenMs ? [`${what}: begins before the series rises`] : []),

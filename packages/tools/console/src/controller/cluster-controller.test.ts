@@ -193,3 +193,14 @@ test("mistakes: an unknown region and an invalid scenario get error messages", a
     message: expect.stringContaining("scenario:2:11"),
   });
 });
+
+test("controller: an idle cluster has no lag to show, and light traffic shows half a round trip", async () => {
+  const { controller, until, samples } = await onStage();
+  const idle = await until(() => samples()[12]);
+  expect([idle.hasWrites, ...idle.regions.map(({ lagMs }) => lagMs)]).toEqual([false, null, null, null]);
+  controller.act({ kind: "traffic" });
+  const busy = await until(() => samples()[24]);
+  expect(busy.hasWrites).toBe(true);
+  expect(busy.regions.find(({ region }) => region === SINGAPORE)?.lagMs).toBeCloseTo(221 / 2, -1);
+  expect(new Set(busy.latencies.map(({ region }) => region)).size).toBe(3);
+});

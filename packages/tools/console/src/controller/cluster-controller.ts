@@ -1,7 +1,7 @@
 // Polls a cluster, performs the user's actions on it, and publishes both as updates. It uses only the Cluster port, so the same
 // code runs in the console's server and in the playground's worker.
 import { KvorumError } from "@kvorum/base";
-import type { Cluster, FaultEffect } from "@kvorum/cluster";
+import type { Cluster, ClusterStatus, FaultEffect } from "@kvorum/cluster";
 import type { Scene } from "../protocol/scene.ts";
 import type { ActionOutcome, Event, Update } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
@@ -9,8 +9,10 @@ import { ClientOperations, type EndedAction } from "./client-operations.ts";
 import { Clients } from "./clients.ts";
 import { eventsBetween } from "./conditions.ts";
 import { Latencies } from "./latencies.ts";
+import { runLightTraffic } from "./light-traffic.ts";
 import { LOST_SHOWN_MAX, POLL_MS_LIVE, POLL_MS_SIM, SAMPLE_MS, TRACE_MS_MAX } from "./limits.ts";
 import { LiveFlows } from "./live-flows.ts";
+import { RegionLags } from "./region-lags.ts";
 import { responsesWithin } from "./responses-within.ts";
 import { ScenarioManager } from "./scenario-manager.ts";
 import { sceneOf } from "./scene-of.ts";
@@ -72,6 +74,9 @@ export class ClusterController {
   readonly #startingNodes = new StartingNodes();
   /** Null for a simulated cluster, which reports its messages itself. */
   readonly #liveFlows: LiveFlows | null;
+  readonly #lags: RegionLags;
+  /** Stops the light traffic. */
+  #traffic = new AbortController();
   #scene: Scene | null = null;
   #sampledAtMs = Number.NEGATIVE_INFINITY;
   #lastId = 0;
@@ -90,6 +95,7 @@ export class ClusterController {
       latencies: this.#latencies,
     });
     this.#branches = new Branches(cluster, shared.onEvent);
+    this.#lags = new RegionLags(cluster);
     this.#watched = new WatchedKey(cluster, this.#clients);
     this.scenarios = new ScenarioManager(cluster, this.#latencies);
     this.#liveFlows = cluster.mode === "live" ? new LiveFlows(cluster.topology) : null;
@@ -114,6 +120,7 @@ export class ClusterController {
     // A final poll publishes the remaining changes, such as a scenario's check results.
     await this.#poll();
     this.scenarios.stop();
+    this.#traffic.abort();
     await this.#clients.close();
   }
 
@@ -146,7 +153,16 @@ export class ClusterController {
         return this.#endNow({ kind: "done" });
       case "fault":
         return this.#endNow(outcomeOf(await this.#cluster.inflict(act.action)));
+      case "traffic":
+        this.#traffic.abort();
+        this.#traffic = new AbortController();
+        await runLightTraffic(
+          { cluster: this.#cluster, clients: this.#clients, latencies: this.#latencies },
+          this.#traffic.signal,
+        );
+        return this.#endNow({ kind: "done" });
       case "run":
+        this.#traffic.abort();
         return this.#endNow(await this.scenarios.perform(act.scenario));
       case "stop_run":
         this.scenarios.stop();
@@ -181,16 +197,22 @@ export class ClusterController {
       { kind: "scene", scene },
       ...(flows.length > 0 ? [{ kind: "flows", flows } as const] : []),
     ]);
-    this.#sample(scene);
+    this.#sample(scene, status);
     this.#traces.poll(status);
     await this.#branches.poll(scene);
   }
 
-  #sample({ atMs, regions }: Scene): void {
+  #sample({ atMs, regions }: Scene, status: ClusterStatus): void {
     if (atMs - this.#sampledAtMs >= SAMPLE_MS) {
       this.#sampledAtMs = atMs;
-      const ages = regions.map(({ region, ageMs }) => ({ region, ageMs }));
-      this.#onUpdates([{ kind: "sample", sample: { atMs, regions: ages, latencies: this.#latencies.take() } }]);
+      void this.#lags.poll(status); // for the next sample: a paused node must not delay this one
+      const ages = regions.map((it) => ({ region: it.region, ageMs: it.ageMs, lagMs: this.#lags.lagMsOf(it) }));
+      this.#onUpdates([
+        {
+          kind: "sample",
+          sample: { atMs, hasWrites: this.#lags.hasWrites, regions: ages, latencies: this.#latencies.take() },
+        },
+      ]);
     }
   }
 

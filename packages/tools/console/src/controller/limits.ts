@@ -27,3 +27,8 @@ export const TRACED_WRITES_MAX = 50;
 export const SHOWN_CHARACTERS_MAX = 200;
 /** Versionstamps of lost writes that are published. The lost-write certificate has all of them. */
 export const LOST_SHOWN_MAX = 100;
+
+/** The lag of a region's latest entry stays in the chart for this long, so that a single write draws a line. */
+export const LAG_SHOWN_MS = 2_000;
+/** One round of operations per region and sample. It ends by itself, since its page may be closed. */
+export const LIGHT_TRAFFIC = { everyMs: SAMPLE_MS, durationMs: 60_000 } as const;

@@ -118,7 +118,14 @@ export type OperationKind = "write" | "strong_read" | "eventual_read";
 /** Measurements since the previous sample. */
 export interface Sample {
   readonly atMs: number;
-  readonly regions: readonly { readonly region: string; readonly ageMs: number | null }[];
+  /** Whether anything was written since the start. */
+  readonly hasWrites: boolean;
+  readonly regions: readonly {
+    readonly region: string;
+    readonly ageMs: number | null;
+    /** Of the latest entry that the region applied, or `ageMs` if that is more; null without a recent write. */
+    readonly lagMs: number | null;
+  }[];
   /** Median latencies of the page's clients and of a running scenario. */
   readonly latencies: readonly {
     readonly region: string;

@@ -24,6 +24,7 @@ export function userActionSchema({ textCharactersMax, scenarioCharactersMax }: A
     z.strictObject({ kind: z.literal("watch"), key: text.nullable() }),
     z.strictObject({ kind: z.literal("fault"), action: fault }),
     z.strictObject({ kind: z.literal("run"), scenario: z.string().max(scenarioCharactersMax) }),
+    z.strictObject({ kind: z.literal("traffic") }),
     z.strictObject({ kind: z.literal("stop_run") }),
   ]);
 }

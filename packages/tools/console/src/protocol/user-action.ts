@@ -30,6 +30,8 @@ export type UserAction =
   | { readonly kind: "watch"; readonly key: string | null }
   /** Also failovers, planned and forced. */
   | { readonly kind: "fault"; readonly action: FaultAction }
+  /** Starts a minute of light traffic in every region. */
+  | { readonly kind: "traffic" }
   /** A scenario in YAML. */
   | { readonly kind: "run"; readonly scenario: string }
   | { readonly kind: "stop_run" };

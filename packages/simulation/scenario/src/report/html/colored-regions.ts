@@ -1,4 +1,4 @@
-// The regions of a report in the order in which colours are assigned: first those with clients, in table order.
+// The regions of a report with their datacenters: first those with clients, in table order.
 import type { ColoredRegion } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 

@@ -23,7 +23,6 @@ const DOT_RADIUS = 3.8;
 /** The ring of a region's datacenters, and the outline around those of the primary region. */
 const RING_RADIUS = 5;
 const PRIMARY_RADIUS = 12;
-const APART = 24;
 
 export function mapSection(report: Report): Markup {
   const { primaryRegion } = report.topology;
@@ -36,10 +35,7 @@ export function regionMap(
   primaryRegion: string,
   textOf: (region: string) => string,
 ): Markup {
-  const { frame, regions: placed } = layOutMap(
-    regions.map(({ region }) => region),
-    APART,
-  );
+  const { frame, regions: placed } = layOutMap(regions.map(({ region }) => region));
   const points = regions.flatMap((row) => {
     const point = placed.get(row.region);
     const radius =

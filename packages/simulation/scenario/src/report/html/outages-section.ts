@@ -108,11 +108,11 @@ export function recoveriesSection(report: Report): Markup | null {
   return markup`${ScrollArea({
     name: "Recovery by fault and region",
     children: markup`<table>
-<thead><tr><th>Region</th><th>fault</th><th>time to catch up</th><th>peak lag</th><th>entries at risk</th><th>data at risk</th><th>snapshot</th></tr></thead>
+<thead><tr><th>Region</th><th>fault</th><th>time to catch up</th><th>peak lag</th><th>entries lacked</th><th>data lacked</th><th>snapshot</th></tr></thead>
 <tbody>${rows}</tbody>
 </table>`,
   })}
-<p class="note">The time to catch up counts from the end of the fault until the lag of the region's slowest datacenter is back to normal. Data at risk was committed and on no disk of the region.</p>`;
+<p class="note">The time to catch up counts from the end of the fault until the lag of the region's slowest datacenter is back to normal. Peak lag is that datacenter's. What the region lacked was committed and on none of its disks; another region may have had it.</p>`;
 }
 
 function recoveryRow(report: Report, recovery: Recovery, path: string): Markup {

@@ -240,9 +240,9 @@ function exposureCharts(report: Report): readonly Chart[] {
     }));
   return [
     {
-      heading: "Data at risk",
+      heading: "Unreplicated data",
       note:
-        "if the primary region failed over to this region: the maximum per interval of entries committed but not " +
+        "the lowest line is the data at risk. Per region, the maximum per interval of entries committed but not " +
         "known to be durable there. While the source is down, its last known position is used as a bound. A gap " +
         "means that there was no leader.",
       unit: "entries",

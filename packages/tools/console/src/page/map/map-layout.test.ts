@@ -1,3 +1,4 @@
+import { layOutMap } from "@kvorum/drawing";
 import { createTopology, mustFindPreset, PRESET_NAMES, type Topology } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { layoutMap, type MapLayout } from "./map-layout.ts";
@@ -80,12 +81,28 @@ test.each(cases)("layoutMap: $name on $width px: no link label covers a region",
   }
 });
 
-test.each(cases)("layoutMap: $name on $width px: client regions overlap nothing", ({ topology, size }) => {
+test.each(cases)("layoutMap: $name on $width px: names of client regions overlap nothing", ({ topology, size }) => {
   const { clientRegions, regions, links } = layoutMap(topology, size);
-  for (const [i, one] of clientRegions.entries()) {
-    const others = [...regions, ...clientRegions.slice(i + 1), ...links.map(({ label }) => ({ ...label, radius: 8 }))];
-    for (const other of others) {
-      expect(Math.hypot(one.x - other.x, one.y - other.y), one.name).toBeGreaterThan(other.radius + one.radius);
+  const labels = clientRegions.flatMap(({ label }) => (label === null ? [] : { ...label, radius: 11 }));
+  expect(labels.length).toBeGreaterThanOrEqual(size.width < 900 ? 0 : clientRegions.length - 1);
+  for (const [i, one] of labels.entries()) {
+    for (const other of [...regions, ...labels.slice(i + 1), ...links.map(({ label }) => ({ ...label, radius: 8 }))]) {
+      expect(Math.hypot(one.x - other.x, one.y - other.y)).toBeGreaterThan(other.radius + one.radius);
     }
   }
 });
+
+test.each(cases)(
+  "layoutMap: $name on $width px: every marker is in view, at its place on the land",
+  ({ topology, size }) => {
+    const { clientRegions, regions, view } = layoutMap(topology, size);
+    for (const { region, marker } of [...regions, ...clientRegions]) {
+      const onLand = {
+        x: expect.closeTo((marker.x - view.x) / view.scale),
+        y: expect.closeTo((marker.y - view.y) / view.scale),
+      };
+      expect(layOutMap([region]).regions.get(region), region).toEqual(onLand);
+      expect(Math.min(marker.x, marker.y, size.width - marker.x, size.height - marker.y), region).toBeGreaterThan(0);
+    }
+  },
+);

@@ -44,13 +44,13 @@ const GAP = 8;
 /** How far the label moves the centre of a region's space below its circle's. */
 const LABEL_OFFSET = (LABEL_HEIGHT - GAP) / 2;
 
-/** Regions with datacenters determine the viewport. Client-only regions outside it are placed at its edge. */
+/** Every region's marker is in view and at its place. Names and rings of datacenters move aside where they would overlap. */
 export function layoutMap(topology: Topology, size: Size): MapLayout {
   const rings = topology.regions.map(({ datacenters }) => ringOf(datacenters.length, size));
   const circles = rings.map((ring) => ring + DATACENTER_WIDTH / 2);
-  const places = layOutMap([...topology.regions.map(({ region }) => region), ...topology.clientRegions], 0).regions;
+  const places = layOutMap([...topology.regions.map(({ region }) => region), ...topology.clientRegions]).regions;
   const worldSpots = topology.regions.map(({ region }) => places.get(region) ?? { x: 0, y: 0 });
-  const view = viewOf(worldSpots, size, Math.max(...circles));
+  const view = viewOf([...places.values()], size, Math.max(...circles));
   const inPixels = ({ x, y }: Point): Point => ({ x: x * view.scale + view.x, y: y * view.scale + view.y });
   const spaces = worldSpots.map((spot, i) => spaceOf(inPixels(spot), circles[i] ?? 0));
   const spots = spreadApart(spaces, size).map(({ x, y }) => ({ x, y: y - LABEL_OFFSET }));
@@ -59,6 +59,7 @@ export function layoutMap(topology: Topology, size: Size): MapLayout {
     const around = ringAround(spot, { count: datacenters.length, radius: rings[i] ?? 0 });
     return {
       ...spot,
+      marker: inPixels(worldSpots[i] ?? spot),
       region,
       name: placeOf(region),
       radius: circles[i] ?? 0,
@@ -128,7 +129,7 @@ function spaceOf({ x, y }: Point, radius: number): Box {
 function viewOf(spots: readonly Point[], { width, height }: Size, radius: number): MapLayout["view"] {
   const [xs, ys] = [spots.map(({ x }) => x), spots.map(({ y }) => y)];
   const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
-  const space = { x: width - Math.max(LABEL_WIDTH, width / 5), y: height - 2 * radius - LABEL_HEIGHT - height / 8 };
+  const space = { x: width - 2 * radius, y: height - 2 * radius - LABEL_HEIGHT };
   const scale = Math.min(
     space.x / Math.max(1, right - left),
     Math.max(space.y, height / 3) / Math.max(1, bottom - top),

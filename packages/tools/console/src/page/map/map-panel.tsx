@@ -17,6 +17,7 @@ import { useSize } from "../hooks/use-size.ts";
 import { ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
 import { DatacenterMark } from "./datacenter-mark.tsx";
 import { linkStateOf } from "./link-state.ts";
+import { linkFaultAt } from "./place-faults.ts";
 import { PlaceTable } from "./place-table.tsx";
 
 const PARTS: readonly Role[] = ["leader", "voter", "relay", "learner"];
@@ -121,10 +122,22 @@ function MapBackground({ layout, topology, scene, seriesOf }: MapGroundProps) {
       {layout.links.map((link) => (
         <Line key={`${link.a.region} ${link.b.region}`} link={link} topology={topology} scene={scene} />
       ))}
-      {regions.map(({ region, x, y, radius }) => (
+      {regions.map(({ region, x, y, radius, marker }) => (
         <g key={region} class={seriesOf(region)}>
           <circle class="map-region" cx={x} cy={y} r={radius} />
-          <circle class="map-people" cx={x} cy={y} r="2.5" />
+          <line class="map-pointer" x1={marker.x} y1={marker.y} x2={x} y2={y} />
+          <circle class="map-people" cx={marker.x} cy={marker.y} r="2.5" />
+        </g>
+      ))}
+      {layout.clientRegions.map(({ region, x, y, radius, label }) => (
+        <g key={region}>
+          {label === null ? null : <line class="map-pointer" x1={x} y1={y} x2={label.x} y2={label.y} />}
+          <circle
+            class={linkFaultAt(scene, region) === "cut" ? "map-marker map-unreached" : "map-marker"}
+            cx={x}
+            cy={y}
+            r={radius}
+          />
         </g>
       ))}
     </svg>

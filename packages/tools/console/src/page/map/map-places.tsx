@@ -107,18 +107,17 @@ interface ClientRegionButtonProps {
   readonly openMenu: OpenMenu;
 }
 
-/** A client-only region. If its label does not fit, it is shown on hover. */
-function ClientRegionButton({
-  placed: { region, name, x, y, side, isNamed },
-  scene,
-  openMenu,
-}: ClientRegionButtonProps) {
+/** The name of a client-only region. If it does not fit, the table of places has the region's menu. */
+function ClientRegionButton({ placed: { region, name, label }, scene, openMenu }: ClientRegionButtonProps) {
+  if (label === null) {
+    return null;
+  }
+  const { x, y } = label;
   const isCut = linkFaultAt(scene, region) === "cut";
-  const classes = ["map-client-region", `map-${side}`, isNamed ? "map-named" : "", isCut ? "map-unreached" : ""];
   return (
     <button
       type="button"
-      class={classes.filter((name) => name !== "").join(" ")}
+      class="map-client-region"
       style={{ left: `${x}px`, top: `${y}px` }}
       aria-label={`${name}, clients only${isCut ? ", cut off" : ""}`}
       aria-haspopup="dialog"

@@ -55,6 +55,18 @@ export function PlaceTable({ layout, topology, scene, isSeen, openMenu }: PlaceT
               );
             }),
           )}
+          {layout.clientRegions
+            .filter(({ label }) => label === null)
+            .map(({ region, name }) => (
+              <tr key={region}>
+                <th scope="row">
+                  <Name isSeen={isSeen} onOpen={(opener) => openMenu({ kind: "region", region }, opener)}>
+                    {name}
+                  </Name>
+                </th>
+                <td colSpan={4}>clients only</td>
+              </tr>
+            ))}
         </tbody>
       </table>
       <table>

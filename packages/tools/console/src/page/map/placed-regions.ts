@@ -1,6 +1,6 @@
 // Regions as they are placed on the map. Those that have only clients get a label where there is space.
 import type { DatacenterId, Region } from "@kvorum/base";
-import { type Box, freestOf, isFree, moveInside, type Point, ringAround, type Size } from "@kvorum/drawing";
+import { type Box, isFree, type Point, ringAround, type Size } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 
 export interface PlacedDatacenter extends Point {
@@ -11,6 +11,8 @@ export interface PlacedDatacenter extends Point {
 
 export interface PlacedRegion extends Point {
   readonly region: Region;
+  /** Its geographic position. A ring of datacenters may be drawn beside it. */
+  readonly marker: Point;
   /** The display name. */
   readonly name: string;
   /** Of the circle around its datacenters. */
@@ -19,16 +21,13 @@ export interface PlacedRegion extends Point {
 }
 
 export interface ClientRegion extends PlacedRegion {
-  /** The side of its label. */
-  readonly side: "left" | "right";
-  /** Whether the label is always visible; false if it would overlap something. */
-  readonly isNamed: boolean;
+  /** Where its name is; null if there is no space for it nearby. */
+  readonly label: Box | null;
 }
 
 const RADIUS = 4;
-/** Wide enough for a finger or an unsteady hand. */
-const TARGET = 24;
-const NAME_HEIGHT = 18;
+/** High enough for a finger or an unsteady hand. */
+const NAME_HEIGHT = 24;
 const CHARACTER_WIDTH = 7;
 /** On a wide map, the lower left corner lists the active faults. */
 const CORNER: Box = { x: 170, y: 0, width: 340, height: 64 };
@@ -45,44 +44,22 @@ export function placeClientRegions(
   const written = [
     ...taken,
     ...(size.width < CORNER_WIDTH_MIN ? [] : [{ ...CORNER, y: size.height - CORNER.height / 2 }]),
+    ...spots.map((spot) => ({ ...spot, width: 2 * RADIUS, height: 2 * RADIUS })),
   ];
-  const free = spots.map((spot) => {
-    const box = freestOf(targetsAround(spot, size), written) ?? spot;
-    written.push(targetAt(box));
-    return box;
-  });
   return regions.map((region, i) => {
-    const spot = free[i] ?? { x: 0, y: 0 };
+    const marker = spots[i] ?? { x: 0, y: 0 };
     const name = placeOf(region);
-    const space = nameBoxes(spot, name).find(({ box }) => isFree(box, written, size));
-    if (space !== undefined) {
-      written.push(space.box);
+    const boxes = spotsAround(marker).map((spot) => ({
+      ...spot,
+      width: (name.length + 1) * CHARACTER_WIDTH,
+      height: NAME_HEIGHT,
+    }));
+    const label = boxes.find((box) => isFree(box, written, size)) ?? null;
+    if (label !== null) {
+      written.push(label);
     }
-    const side = space?.side ?? (spot.x > size.width / 2 ? "left" : "right");
-    return { x: spot.x, y: spot.y, region, name, radius: RADIUS, datacenters: [], side, isNamed: space !== undefined };
+    return { ...marker, marker, region, name, radius: RADIUS, datacenters: [], label };
   });
-}
-
-function nameBoxes(
-  { x, y }: Point,
-  name: string,
-): readonly { readonly side: ClientRegion["side"]; readonly box: Box }[] {
-  const width = name.length * CHARACTER_WIDTH;
-  const aside = (TARGET + width) / 2;
-  return [
-    { side: "right", box: { x: x + aside, y, width, height: NAME_HEIGHT } },
-    { side: "left", box: { x: x - aside, y, width, height: NAME_HEIGHT } },
-  ];
-}
-
-function targetAt({ x, y }: Point): Box {
-  return { x, y, width: TARGET, height: TARGET };
-}
-
-/** Candidate boxes: the geographic position, clamped to the map, and then positions at increasing distance. */
-function targetsAround(spot: Point, size: Size): readonly Box[] {
-  const nearest = moveInside(targetAt(spot), size);
-  return [nearest, ...spotsAround(nearest).map((at) => moveInside(targetAt(at), size))];
 }
 
 /** Nearer ones first. */

@@ -5,7 +5,7 @@ import type { OperationKind, Sample } from "../../protocol/update.ts";
 export interface Curve {
   readonly id: string;
   readonly name: string;
-  /** It has the region's colour, which is that of its position in the topology. */
+  /** It has the region's colour. */
   readonly region: string;
   /** Null: nothing was measured then. */
   readonly valuesMs: readonly (number | null)[];
@@ -32,7 +32,7 @@ export function ageCurves(samples: readonly Sample[]): Curves {
       id: region,
       name: placeOf(region),
       region,
-      valuesMs: samples.map((sample) => sample.regions.find((one) => one.region === region)?.ageMs ?? null),
+      valuesMs: samples.map((sample) => sample.regions.find((one) => one.region === region)?.lagMs ?? null),
       dash: [],
     })),
   };

@@ -53,9 +53,25 @@ function Plots({ model, timeRange }: PlotsProps) {
         <Annotations model={model} timeRange={timeRange} />
         <CurvesChart title="Replication lag by region" isContinuous {...{ data: ages, timeRange, colorClassOf }} />
         <CurvesChart title="Read and write latency" {...{ data: latencies, timeRange, colorClassOf }} />
+        {samples.at(-1)?.hasWrites === true ? null : <NoWrites model={model} />}
       </div>
       <AsTable ages={ages} latencies={latencies} />
     </>
+  );
+}
+
+/** A running scenario brings its own traffic. */
+function NoWrites({ model }: { readonly model: Model }) {
+  const isRunning = useComputed(() => (model.scene.value?.run?.step ?? "done") !== "done");
+  return isRunning.value ? null : (
+    <p class="timeline-empty">
+      {model.world.value?.mode === "live"
+        ? "Nothing was written since the console started."
+        : "Nothing was written yet."}
+      <button type="button" onClick={() => model.act({ kind: "traffic" })}>
+        Start light traffic
+      </button>
+    </p>
   );
 }
 

@@ -1,0 +1,90 @@
+// Scenario scripts and new scenarios, through the command line. Expected times come from the published round trips.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Report } from "@kvorum/scenario";
+import { expect, test } from "vitest";
+import { SCENARIO_TEMPLATES } from "../../packages/cli/src/commands/scenario.ts";
+import { Workplace } from "../support/kvorum.ts";
+
+const FULL = { tags: ["full"] };
+
+/** The body starts in line 6. */
+async function runScript(body: string, on = "sim"): Promise<{ exitCode: number | null; report: Report }> {
+  await using workplace = new Workplace();
+  writeFileSync(
+    join(workplace.directory, "my.ts"),
+    `import assert from "node:assert"; import { setTimeout as delay } from "node:timers/promises";
+    import { defineScenario } from "kvorum/scenario";
+    const { now } = Date;
+    export const scenario = defineScenario({ name: "my", topology: ["us-east-1"], duration: "1s" }, async (stage) => {
+      const kv = await stage.openClient("ap-southeast-1");
+      ${body}
+    });`,
+  );
+  const { exitCode, stderr } = await workplace.run("run", "my.ts", "--on", on);
+  expect(exitCode, stderr).toBeLessThan(2);
+  return { exitCode, report: JSON.parse(readFileSync(join(workplace.directory, "reports/my/report.json"), "utf8")) };
+}
+
+test("scripts: on virtual time, every clock times a write and every timer at its simulated duration", async () => {
+  const { report } = await runScript(`
+    const clocks = [now, () => +new Date(), () => performance.now(), () => Number(process.hrtime.bigint()) / 1e6];
+    const waits = [
+      () => kv.set(["a"], 1),
+      () => delay(222),
+      () => new Promise((done) => setTimeout(done, 222)),
+      () => new Promise((done) => setInterval(done, 222)),
+      () => new Promise((done) => AbortSignal.timeout(222).addEventListener("abort", done)),
+    ];
+    for (const [i, wait] of waits.entries()) {
+      const starts = clocks.map((clock) => clock());
+      await wait();
+      clocks.forEach((clock, j) => stage.count(i + " " + j, Math.round(clock() - starts[j])));
+    }`);
+  expect(Object.values(report.workloads[0]?.counts ?? {})).toEqual(Array(20).fill(expect.closeTo(222, -1)));
+});
+
+const FAILURES = {
+  "an assertion inside measure": 'await stage.measure("us-east-1", "write", async () => assert(false, "boom"));',
+  "an exception": 'throw new TypeError("boom");',
+  "an exception in a timer": 'await new Promise(() => setTimeout(() => assert.fail("boom"), 5));',
+  "a rejection without a handler": 'void kv.get(["a"]).then(() => assert.fail("boom"));',
+  "an unknown region": 'await stage.openClient("boom");',
+  "an assertion beside an endless loop":
+    'void (async () => { for (;;) await stage.measure("us-east-1", "write", () => kv.set(["a"], 1)); })(); assert.fail("boom");',
+};
+
+for (const [i, [name, body]] of Object.entries(FAILURES).entries()) {
+  for (const on of ["sim", "live"]) {
+    test(`scripts: ${name} is a failed check with its line, on ${on}`, i > 0 || on === "live" ? FULL : {}, async () => {
+      const { exitCode, report } = await runScript(body, on);
+      expect(report.checks.filter(({ ok }) => !ok).map(({ detail }) => detail)).toEqual([
+        expect.stringMatching(/^my\.ts:6: .*boom/),
+      ]);
+      expect(exitCode).toBe(1);
+    });
+  }
+}
+
+test("scenario new: the script sees a write after half a round trip, in each region", async () => {
+  await using workplace = new Workplace();
+  await workplace.json("scenario", "new", "lag.ts", "--topology", "us-east-1,eu-central-1,ap-southeast-1");
+  const { regions } = await workplace.json<Report>("run", "lag.ts", "--on", "sim");
+  expect(regions.map((it) => it.timeToVisibleMs?.p50)).toEqual([
+    undefined,
+    expect.closeTo(88 / 2, -1),
+    expect.closeTo(221 / 2, -1),
+  ]);
+});
+
+test.for([
+  ...SCENARIO_TEMPLATES.map((template) => [template, "eu-west-1,us-east-1,ap-south-1"] as const),
+  ...["us-east-1", "eastus,eastus2", "eu-west-2,eu-west-3,eu-central-1", "three-continents"].map(
+    (it) => ["lag", it] as const,
+  ),
+])("scenario new: the template %s passes on %s", FULL, async ([template, topology]) => {
+  await using workplace = new Workplace();
+  await workplace.json("scenario", "new", "my", "--template", template, "--topology", topology);
+  const { exitCode, stdout, stderr } = await workplace.run("run", "my", "--on", "sim");
+  expect(exitCode, stdout + stderr).toBe(0);
+});
