@@ -4,7 +4,7 @@
 #
 # Writes of 4 kB at 50 a second leave a backlog of about 4.1 MB. The link carries 400 kB/s, of which new writes need 210, so
 # catching up takes about as long as the partition did. Look at:
-#   - the line "recovery": the time to catch up, the peak lag, the data at risk, and whether a snapshot was needed;
+#   - the line "recovery": the time to catch up, the peak lag, the data that Singapore lacked, and whether a snapshot was needed;
 #   - stale reads in Singapore: they are as old as the partition, and stay stale long after it has ended;
 #   - how the time to catch up grows as the load nears the link's capacity:
 #       kvorum sweep long-partition --vary workloads.0.ratePerSecond=10,30,50,60

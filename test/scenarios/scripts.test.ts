@@ -70,6 +70,7 @@ test("scenario new: the script sees a write after half a round trip, in each reg
   await using workplace = new Workplace();
   await workplace.json("scenario", "new", "lag.ts", "--topology", "us-east-1,eu-central-1,ap-southeast-1");
   const { regions } = await workplace.json<Report>("run", "lag.ts", "--on", "sim");
+  expect(regions.flatMap(({ unmeasured }) => unmeasured ?? [])).toEqual([]);
   expect(regions.map((it) => it.timeToVisibleMs?.p50)).toEqual([
     undefined,
     expect.closeTo(88 / 2, -1),

@@ -5,7 +5,7 @@ import type { Cluster, ClusterKv, ClusterNodeStatus, FaultAction, FaultEffect } 
 import { parseVersionstampHex } from "@kvorum/keyspace";
 import type { KvKey } from "@kvorum/sdk";
 import { resolveClientRegion, type Topology } from "@kvorum/wan";
-import { PROBE_POLL_MS, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
+import { PROBE_KEY_PART, PROBE_POLL_MS, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { Check } from "../report/report.ts";
@@ -176,17 +176,20 @@ function createProbe(
       parseVersionstampHex(versionstamp);
       const ackedAtMs = clock.nowMs();
       for (let atMs = ackedAtMs; atMs < ackedAtMs + PROBE_TIMEOUT_MS; atMs = clock.nowMs()) {
-        const entry = await client.get(key, { consistency: "eventual" }).catch((thrown: unknown) => {
-          if (signal.aborted || !(thrown instanceof KvorumError)) {
-            throw thrown;
-          }
-          return null;
-        });
-        if ((entry?.versionstamp ?? "") >= versionstamp) {
+        // Nodes identify a read by its first key, which tells this one from the reads that the script measures.
+        const entries = await client
+          .getMany([[PROBE_KEY_PART], key], { consistency: "eventual" })
+          .catch((thrown: unknown) => {
+            if (signal.aborted || !(thrown instanceof KvorumError)) {
+              throw thrown;
+            }
+            return null;
+          });
+        if ((entries?.[1]?.versionstamp ?? "") >= versionstamp) {
           recorder.probed(region, { ackedAtMs, atMs, isVisible: true });
           return atMs - ackedAtMs;
         }
-        await clock.sleepUntil(atMs + (entry === null ? PROBE_RETRY_MS : PROBE_POLL_MS.dense), signal);
+        await clock.sleepUntil(atMs + (entries === null ? PROBE_RETRY_MS : PROBE_POLL_MS.dense), signal);
       }
       recorder.probed(region, { ackedAtMs, atMs: clock.nowMs(), isVisible: false });
       return null;

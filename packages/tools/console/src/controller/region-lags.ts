@@ -44,7 +44,7 @@ export class RegionLags {
       }
       const ends = [leaderId, region === leader.region ? leaderId : datacenter];
       const [source, target] = await Promise.all(
-        ends.map((id) => nodes.find((node) => node.datacenter === id)?.traceEntries({ indexes: [appliedIndex] })),
+        ends.map((id) => nodes.find((node) => node.datacenter === id)?.traceEntries([appliedIndex])),
       );
       const [committedAtMs, appliedAtMs] = [source?.traces[0]?.committedAtMs, target?.traces[0]?.appliedAtMs];
       if (committedAtMs != null && appliedAtMs != null) {

@@ -2,13 +2,19 @@ import { expect, test } from "vitest";
 import type { Sample } from "../../protocol/update.ts";
 import { ageCurves, downsample, latencyCurves } from "./curves.ts";
 
-const sample = (atMs: number, more: Partial<Sample> = {}): Sample => ({ atMs, regions: [], latencies: [], ...more });
+const sample = (atMs: number, more: Partial<Sample> = {}): Sample => ({
+  atMs,
+  hasWrites: true,
+  regions: [],
+  latencies: [],
+  ...more,
+});
 
 test("age curves: a region that is unresponsive for a while has a gap", () => {
   const { atMs, curves } = ageCurves([
-    sample(100, { regions: [{ region: "asia-southeast1", ageMs: 110 }] }),
+    sample(100, { regions: [{ region: "asia-southeast1", ageMs: 0, lagMs: 110 }] }),
     sample(200),
-    sample(300, { regions: [{ region: "asia-southeast1", ageMs: 112 }] }),
+    sample(300, { regions: [{ region: "asia-southeast1", ageMs: 0, lagMs: 112 }] }),
   ]);
   expect(atMs).toEqual([100, 200, 300]);
   expect(curves.map(({ name, valuesMs }) => ({ name, valuesMs }))).toEqual([
@@ -32,7 +38,9 @@ test("latency curves: samples without operations are omitted", () => {
 });
 
 test("thinned curves: at most the requested points, including the latest", () => {
-  const samples = Array.from({ length: 1_001 }, (_, i) => sample(i, { regions: [{ region: "local", ageMs: i }] }));
+  const samples = Array.from({ length: 1_001 }, (_, i) =>
+    sample(i, { regions: [{ region: "local", ageMs: 0, lagMs: i }] }),
+  );
   const { atMs, curves } = downsample(ageCurves(samples), 50);
   expect(atMs.length).toBeLessThanOrEqual(50);
   expect(atMs.at(-1)).toBe(1_000);
