@@ -211,9 +211,7 @@ test("openClientLink: clients in a partitioned region reach only their own regio
 
 test("openClientLink: a region without link settings and a frame from an unknown sender are rejected by name", () => {
   const frankfurt = new Frankfurt();
-  expect(() => frankfurt.wan.openClientLink(parseRegion("asia-east2"))).toThrow(
-    /has no region or datacenter "asia-east2"/,
-  );
+  expect(() => frankfurt.wan.openClientLink(parseRegion("moon"))).toThrow(/has no region or datacenter "moon"/);
   expect(() => frankfurt.receive("echo", 0, FRANKFURT)).toThrow(/no link from datacenter europe-west3-a to/);
 });
 
