@@ -66,7 +66,7 @@ for (const [i, [name, body]] of Object.entries(FAILURES).entries()) {
   }
 }
 
-test("scenario new: the script sees a write after half a round trip, in each region", async () => {
+test("scenario new: the script sees a write after half a round trip, in each region", FULL, async () => {
   await using workplace = new Workplace();
   await workplace.json("scenario", "new", "lag.ts", "--topology", "us-east-1,eu-central-1,ap-southeast-1");
   const { regions } = await workplace.json<Report>("run", "lag.ts", "--on", "sim");

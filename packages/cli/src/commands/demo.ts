@@ -1,3 +1,4 @@
+// kvorum demo: a cluster, the replication-lag scenario, a report; needs nothing and leaves nothing running.
 import { shellWord } from "@kvorum/base";
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";

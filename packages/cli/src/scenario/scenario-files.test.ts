@@ -173,7 +173,9 @@ test("scenario check: lists the valid files, and every problem of the invalid on
 });
 
 test("scenario new: every template is a scenario that an editor can check", async () => {
-  expect(readdirSync(join(import.meta.dirname, "templates"))).toEqual(SCENARIO_TEMPLATES.map((name) => `${name}.yaml`));
+  expect(readdirSync(join(import.meta.dirname, "templates")).filter((name) => name !== "lag.ts.txt")).toEqual(
+    SCENARIO_TEMPLATES.map((name) => `${name}.yaml`),
+  );
   for (const template of SCENARIO_TEMPLATES) {
     const name = `my-${template}`;
     await createScenario(context(), { name, template });

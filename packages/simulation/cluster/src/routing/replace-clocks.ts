@@ -16,7 +16,7 @@ export interface ApplicationClock {
 
 /** @param findClock the clock of the calling code; undefined: the one that it had before */
 export function replaceClocks(findClock: () => ApplicationClock | undefined, ended: AbortSignal): void {
-  const real = { setTimeout, setInterval, clearTimeout, Date };
+  const real = { setTimeout, setInterval, clearTimeout, wallNow: Date.now };
   const [realNow, realTimeout] = [performance.now.bind(performance), AbortSignal.timeout.bind(AbortSignal)];
   const starter =
     (kind: "timeout" | "interval") =>
@@ -43,7 +43,7 @@ export function replaceClocks(findClock: () => ApplicationClock | undefined, end
   replaceProperties(
     globalThis,
     {
-      Date: dateOn(() => findClock()?.wallNowMs() ?? real.Date.now()),
+      Date: dateOn(() => findClock()?.wallNowMs() ?? real.wallNow()),
       setTimeout: startTimeout,
       setInterval: starter("interval"),
       clearTimeout: clear,
@@ -57,10 +57,12 @@ export function replaceClocks(findClock: () => ApplicationClock | undefined, end
 
 /** A proxy and not a subclass, so that dates created before and after are instances of the same class. */
 function dateOn(now: () => number): DateConstructor {
+  const replaced = Date.now;
   return new Proxy(Date, {
     apply: (RealDate) => new RealDate(now()).toString(),
     construct: (RealDate, values, subclass) =>
       Reflect.construct(RealDate, values.length === 0 ? [now()] : values, subclass),
-    get: (RealDate, name) => (name === "now" ? now : Reflect.get(RealDate, name)),
+    // A later replacement of Date.now, such as a spy, takes precedence.
+    get: (RealDate, name) => (name === "now" && RealDate.now === replaced ? now : Reflect.get(RealDate, name)),
   });
 }

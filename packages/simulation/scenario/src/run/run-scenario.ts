@@ -1,6 +1,7 @@
 // Runs a scenario on a cluster and builds its report. The order is fixed: links are verified before anything is
 // measured, and no metric is final until the faults are healed and the replicas are quiescent.
 
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
@@ -198,7 +199,10 @@ class Run {
     // Virtual time is never late.
     const watching = this.#cluster.mode === "live" ? this.#scheduling.run(this.#cluster.clock, over.signal) : null;
     try {
-      const report = buildReport(this.#options, await this.#findings());
+      const findings = await this.#findings();
+      // Node reports a script's unhandled rejections between iterations of the event loop, which virtual time rarely needs.
+      await (this.#options.play && nextIteration());
+      const report = buildReport(this.#options, findings);
       this.#ticker.enter("done");
       return report;
     } catch (thrown) {

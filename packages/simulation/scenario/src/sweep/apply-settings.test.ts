@@ -39,7 +39,7 @@ test.each([
   ["seed", 1, "use --seeds"],
   ["workloads.0.ratePerSecond", 1e7, "1000000"],
   ["workloads.0.arrivals", "poison", "did you mean poisson?"],
-  ["workloads.0.clientRegion", "us-east44", "did you mean us-east4?"],
+  ["workloads.0.clientRegion", "us-east44", "did you mean us-east4 (Virginia)?"],
   ["topology.primaryRegion", "europe-wst3", "did you mean europe-west3"],
   ["topology.profile.lossPercent", 101, "100"],
 ])("applySettings: %s=%s is refused with the nearest valid one", (path, value, hint) => {

@@ -1,6 +1,4 @@
 // The configuration file of one node process, as packages/node reads it.
-
-import { relative } from "node:path";
 import { writeJsonAtomic } from "@kvorum/runtime/files";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf, httpUrlOf } from "../cluster-record.ts";
 import { pathsOf } from "./datacenter-paths.ts";
@@ -16,8 +14,7 @@ export async function writeNodeConfig(
   await writeJsonAtomic(paths.config, {
     cluster: record.id,
     datacenter: node.datacenter,
-    // Relative to the node's working directory, so that a node restarts on its own data after a rename or a copy.
-    dataDirectory: relative(paths.directory, paths.data),
+    dataDirectory: paths.data,
     topology: record.topology,
     host: node.host,
     grpcPort: node.grpcPort,
@@ -35,7 +32,7 @@ export async function writeNodeConfig(
     seed: record.seed,
     wanEnabled: false,
     logLevel: "info",
-    logFile: relative(paths.directory, paths.log),
+    logFile: paths.log,
     ...overrides,
   });
 }

@@ -6,6 +6,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
+import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isErrorCode, KvorumError } from "@kvorum/base";
 import { CONTROL_DIRECTORY_VARIABLE, clearControlFiles, hasProcessTable } from "@kvorum/runtime/platform";
@@ -43,17 +44,17 @@ export async function startNode(
   await migrateSavedFaults(record);
   const environment = nodeEnvironment();
   const stderr = openSync(paths.stderr, "w");
-  const child = spawn(
-    process.execPath,
-    [NODE_PROGRAM, "--config", paths.config, "--cluster", record.id, "--faults-file", faultsFileOf(record)],
-    {
-      cwd: paths.directory,
-      detached: true,
-      windowsHide: true,
-      env: usesControlFiles ? { ...environment, [CONTROL_DIRECTORY_VARIABLE]: paths.control } : environment,
-      stdio: ["ignore", stderr, stderr, ...(record.launcherPid === process.pid ? (["ipc"] as const) : [])],
-    },
-  );
+  // The paths in the configuration file are those of the original after a rename or a copy. A relative path also
+  // stays valid if the project is renamed while the node runs.
+  const data = relative(paths.directory, paths.data);
+  const files = ["--data-directory", data, "--log-file", paths.log, "--faults-file", faultsFileOf(record)];
+  const child = spawn(process.execPath, [NODE_PROGRAM, "--config", paths.config, "--cluster", record.id, ...files], {
+    cwd: paths.directory,
+    detached: true,
+    windowsHide: true,
+    env: usesControlFiles ? { ...environment, [CONTROL_DIRECTORY_VARIABLE]: paths.control } : environment,
+    stdio: ["ignore", stderr, stderr, ...(record.launcherPid === process.pid ? (["ipc"] as const) : [])],
+  });
   closeSync(stderr);
   const ended = new AbortController();
   child.once("exit", () => ended.abort());

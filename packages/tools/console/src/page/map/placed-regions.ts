@@ -1,6 +1,6 @@
 // Regions as they are placed on the map. Those that have only clients get a label where there is space.
 import type { DatacenterId, Region } from "@kvorum/base";
-import { type Box, isFree, type Point, ringAround, type Size } from "@kvorum/drawing";
+import { type Box, isFree, moveInside, type Point, ringAround, type Size } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 
 export interface PlacedDatacenter extends Point {
@@ -33,7 +33,7 @@ const CHARACTER_WIDTH = 7;
 const CORNER: Box = { x: 170, y: 0, width: 340, height: 64 };
 const CORNER_WIDTH_MIN = 500;
 /** The maximum displacement from the ideal position, and its steps. */
-const [RINGS, RING_PX, RING_SPOTS] = [14, 8, 12];
+const [RINGS, RING_PX, RING_SPOTS] = [56, 2, 12];
 
 /** @param spots geographic positions, in the order of the regions @param taken boxes already occupied */
 export function placeClientRegions(
@@ -44,17 +44,20 @@ export function placeClientRegions(
   const written = [
     ...taken,
     ...(size.width < CORNER_WIDTH_MIN ? [] : [{ ...CORNER, y: size.height - CORNER.height / 2 }]),
-    ...spots.map((spot) => ({ ...spot, width: 2 * RADIUS, height: 2 * RADIUS })),
+    // The box of a name is higher than its text, which leaves space for a marker.
+    ...spots.map((spot) => ({ ...spot, width: 4 * RADIUS, height: 1 })),
   ];
-  return regions.map((region, i) => {
-    const marker = spots[i] ?? { x: 0, y: 0 };
+  // A long name has the fewest places to go.
+  const longestFirst = regions.toSorted((a, b) => placeOf(b).length - placeOf(a).length);
+  return longestFirst.map((region) => {
+    const marker = spots[regions.indexOf(region)] ?? { x: 0, y: 0 };
     const name = placeOf(region);
     const boxes = spotsAround(marker).map((spot) => ({
       ...spot,
-      width: (name.length + 1) * CHARACTER_WIDTH,
+      width: name.length * CHARACTER_WIDTH,
       height: NAME_HEIGHT,
     }));
-    const label = boxes.find((box) => isFree(box, written, size)) ?? null;
+    const label = boxes.map((box) => moveInside(box, size)).find((box) => isFree(box, written, size)) ?? null;
     if (label !== null) {
       written.push(label);
     }
