@@ -10,5 +10,4 @@ export type { SimDatacenter } from "./sim-datacenter.ts";
 export type { SimDisk } from "./sim-disk.ts";
 export { createSimFileDisk } from "./sim-file-disk.ts";
 export { createOperator } from "./sim-operator.ts";
-export { topologyFrom } from "./topology-from.ts";
 export { VirtualTime } from "./virtual-time.ts";

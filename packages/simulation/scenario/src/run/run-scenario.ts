@@ -1,6 +1,7 @@
 // Runs a scenario on a cluster and builds its report. The order is fixed: links are verified before anything is
 // measured, and no metric is final until the faults are healed and the replicas are quiescent.
 
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
@@ -46,7 +47,7 @@ import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { quiesce, statusOf } from "./quiesce.ts";
-import { createStage, type Stage, StageNotes } from "./stage.ts";
+import { type Play, runPlay, StageNotes } from "./stage.ts";
 import { warmUp } from "./warm-up.ts";
 
 export interface RunOptions {
@@ -65,7 +66,7 @@ export interface RunOptions {
   /** Receives the invocation and the completion of every client operation. */
   readonly onHistoryEvent?: (event: HistoryEvent) => void;
   /** The code of a TypeScript scenario. It runs alongside the workloads from the start of the load. */
-  readonly play?: (stage: Stage) => Promise<void>;
+  readonly play?: Play;
 }
 
 /**
@@ -198,7 +199,10 @@ class Run {
     // Virtual time is never late.
     const watching = this.#cluster.mode === "live" ? this.#scheduling.run(this.#cluster.clock, over.signal) : null;
     try {
-      const report = buildReport(this.#options, await this.#findings());
+      const findings = await this.#findings();
+      // Node reports a script's unhandled rejections between iterations of the event loop, which virtual time rarely needs.
+      await (this.#options.play && nextIteration());
+      const report = buildReport(this.#options, findings);
       this.#ticker.enter("done");
       return report;
     } catch (thrown) {
@@ -357,7 +361,7 @@ class Run {
       this.#passPhases(originAtMs),
       ...(this.#sampled === null ? this.#workloads(originAtMs) : [this.#sampled.run()]),
       ...this.#probes(originAtMs),
-      ...(play === undefined ? [] : [play(createStage({ ...this.#stageParts(), originAtMs }))]),
+      ...(play === undefined ? [] : [runPlay(play, { ...this.#stageParts(), originAtMs }, over.signal)]),
     ];
     try {
       await Promise.all(parts);
