@@ -60,7 +60,7 @@ export type {
   Provenance,
   TokenId,
 } from "./operations/operation.ts";
-export { DISCOVERY_MEDIA_TYPE, failedOutcome, isForLeader, isLongPoll } from "./operations/operation.ts";
+export { DISCOVERY_MEDIA_TYPE, failedOutcome, isForLeader, isLongPoll, isProbe } from "./operations/operation.ts";
 export {
   attributesOfOperation,
   attributesOfOutcome,

@@ -1,6 +1,6 @@
 // Token permissions, and the permissions that an operation requires.
 import { KvorumError } from "@kvorum/base";
-import { type Operation, validateDatabaseName } from "@kvorum/kv";
+import { isProbe, type Operation, validateDatabaseName } from "@kvorum/kv";
 import { TOKEN_DATABASES_MAX } from "./limits.ts";
 
 /** `monitor`: metrics and status. `operate`: also changing the cluster, copying it and creating tokens. */
@@ -65,6 +65,10 @@ export function validateTokenName(name: string): void {
 }
 
 export function needOf(operation: Operation): RequiredAccess {
+  // A client that may only write must find a path to the leader, too.
+  if (isProbe(operation)) {
+    return { rights: [] };
+  }
   switch (operation.kind) {
     case "read":
     case "watch":

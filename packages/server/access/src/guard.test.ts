@@ -1,6 +1,6 @@
 import { createEpoch, createLogIndex } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { parseGrant } from "./grant.ts";
+import { needOf, parseGrant } from "./grant.ts";
 import { TokenGuard } from "./guard.ts";
 import { TOKEN_CACHE_MS } from "./limits.ts";
 import { createToken, hashOfToken } from "./token.ts";
@@ -39,6 +39,21 @@ test("guard: a token grants access to its databases until it expires", () => {
   ).toEqual(["", "shop-", "shop-1"]);
   world.nowMs = 9_000;
   expect(guard.authorize(token, READ)).toMatchObject({ code: "unauthenticated" });
+});
+
+test("guard: a read of no keys needs a valid token and nothing else", () => {
+  const { guard } = createDatacenter();
+  const probe = {
+    kind: "read",
+    ranges: [],
+    consistency: { level: "strong" },
+    timeoutMs: 1,
+    database: "other",
+  } as const;
+  const range = { start: Uint8Array.of(0), end: Uint8Array.of(255), limit: 1, reverse: false };
+  expect(guard.authorize(token, needOf(probe)).ok).toBe(true);
+  expect(guard.authorize(undefined, needOf(probe))).toMatchObject({ code: "unauthenticated" });
+  expect(guard.authorize(token, needOf({ ...probe, ranges: [range] }))).toMatchObject({ code: "permission_denied" });
 });
 
 test("guard: a revocation takes effect shortly, even if the clock is set back", () => {

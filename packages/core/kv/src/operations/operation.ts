@@ -174,6 +174,11 @@ export function isLongPoll(operation: Operation): boolean {
   return operation.kind === "watch" || (operation.kind === "queue" && operation.step.kind === "take");
 }
 
+/** A read of no keys, by which the SDK finds out what a node can serve. It returns only its provenance. */
+export function isProbe(operation: Operation): boolean {
+  return operation.kind === "read" && operation.ranges.length === 0 && operation.consistency.level !== "session";
+}
+
 /** A failure that names no leader to retry at. */
 export function failedOutcome(code: ErrorCode, message: string): Outcome {
   return { kind: "failed", code, message, leader: null };

@@ -1,7 +1,7 @@
 // The load that a sampled run adds to a simulated cluster without simulating it: reads that are not sampled, and skipped data.
 import { createInstantMs, type DatacenterId } from "@kvorum/base";
 import type { SamplingControls, SamplingHooks } from "@kvorum/cluster/portable";
-import type { Operation, Outcome } from "@kvorum/kv";
+import { isProbe, type Operation, type Outcome } from "@kvorum/kv";
 import type { Clock, PeerMessage } from "@kvorum/replica";
 import { messageBytes, operationBytes, outcomeBytes } from "@kvorum/transport";
 import { CLIENT_MESSAGE_BYTES, CPU_BACKLOG_MS_MAX, REPEATED_READS_KEPT } from "./limits.ts";
@@ -57,7 +57,7 @@ export class SimSampling implements SamplingControls {
     const { client, node, operation } = exchange;
     const bytes = this.#sizeOf(exchange, outcome);
     const isFailed = outcome.kind === "failed";
-    if (this.#hooks !== null && !(isFailed && outcome.code === "resource_exhausted")) {
+    if (this.#hooks !== null && !isProbe(operation) && !(isFailed && outcome.code === "resource_exhausted")) {
       const isList = operation.kind === "read" && (operation.ranges[0]?.limit ?? 0) > 1;
       const ofRead = operation.kind === "read" ? operation.consistency.level : "other";
       const kind = operation.kind === "commit" ? "write" : isList ? "list" : ofRead;
