@@ -2,6 +2,7 @@
 import type { DatacenterId, InstantMs, Region } from "@kvorum/base";
 import { createVersionstamp, POSITION_MAX, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import {
+  isProbe,
   listDatabases,
   type Outcome,
   type Provenance,
@@ -100,7 +101,7 @@ export class ReadServer {
 
   answer({ read, outcome, missed }: PreparedResponse, now: InstantMs): void {
     const { operation, request } = read;
-    if (operation.kind !== "list_databases" && outcome.kind === "read" && !request.answered) {
+    if (operation.kind !== "list_databases" && outcome.kind === "read" && !request.answered && !isProbe(operation)) {
       this.#reportToObservers(request, operation, { outcome, missed, now });
     }
     request.answer(outcome);
