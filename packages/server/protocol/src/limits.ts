@@ -18,8 +18,11 @@ export const SESSION_FRAME_BYTES = 256 * KIBIBYTE;
 export const PROXIED_CALL_BYTES_MAX = 1_000_000;
 /** The frame size through a proxy. A frame that ends with the largest commit must fit in one call. */
 export const PROXIED_FRAME_BYTES = 64 * KIBIBYTE;
-/** A call through a proxy that was unused for this long is replaced: half of nginx's default timeouts for reading either side. */
-export const PROXIED_CALL_UNUSED_MS_MAX = 30_000;
+/**
+ * A call through a proxy takes new operations for this long. Traefik cuts a call 60 s after it began (readTimeout). A take waits for up to
+ * 20 s, so a handler that then blocks its process, and cannot replace the call, has at least 35 s.
+ */
+export const PROXIED_CALL_AGE_MS_MAX = 5_000;
 
 /** An entry's wire overhead beyond key and value: versionstamp, lengths and, in protobuf, the key's parts. */
 export const ENTRY_OVERHEAD_BYTES = 256;

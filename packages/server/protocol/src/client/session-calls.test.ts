@@ -1,11 +1,11 @@
-// Tests a session against an HTTP/2 server that stands for a node or for a proxy. test/long/proxy.test.ts has a real nginx.
+// Tests a session against an HTTP/2 server that stands for a node or for a proxy. test/long/proxy.test.ts has real ones.
 import { once } from "node:events";
 import { createServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
-import type { Operation } from "@kvorum/kv";
+import { isLongPoll, type Operation } from "@kvorum/kv";
 import { expect, onTestFinished, test } from "vitest";
 import { sessionFrameCodec } from "../frame-codec.ts";
-import { PROXIED_CALL_BYTES_MAX, STREAM_WINDOW_BYTES } from "../limits.ts";
+import { PROXIED_CALL_AGE_MS_MAX, PROXIED_CALL_BYTES_MAX, STREAM_WINDOW_BYTES } from "../limits.ts";
 import { decodeOperations } from "../operation-codec.ts";
 import { encodeOutcomes } from "../outcome-codec.ts";
 import { KvChannel } from "./kv-channel.ts";
@@ -20,6 +20,7 @@ const COMMIT: Operation = {
   timeoutMs: 5_000,
 };
 const TAKE: Operation = { kind: "queue", step: { kind: "take", messagesMax: 1 }, timeoutMs: 20_000 };
+const KEEP: Operation = { kind: "queue", step: { kind: "keep", deliveries: [] }, timeoutMs: 2_000 };
 
 interface ServedCall {
   readonly stream: ServerHttp2Stream;
@@ -27,7 +28,7 @@ interface ServedCall {
   receivedBytes: number;
 }
 
-/** Answers every commit, and no take. */
+/** Answers everything but a take. */
 function serveSession(stream: ServerHttp2Stream): ServedCall {
   const served = { stream, kinds: new Set<string>(), receivedBytes: 0 };
   const decoder = new MessageDecoder();
@@ -37,7 +38,7 @@ function serveSession(stream: ServerHttp2Stream): ServedCall {
     const items = decoder.push(chunk).flatMap((message) => decodeOperations(sessionFrameCodec.decode(message).packed));
     for (const { requestId, operation } of items) {
       served.kinds.add(operation.kind);
-      if (operation.kind === "commit") {
+      if (!isLongPoll(operation)) {
         const packed = encodeOutcomes([{ requestId, outcome: { kind: "database_dropped" } }]);
         stream.write(frameMessage(sessionFrameCodec.encode({ packed })));
       }
@@ -68,6 +69,7 @@ async function openSession(initialWindowSize: number) {
   await channel.request("Ping", 20_000);
   const waiting = new Map<number, () => void>();
   const ended = Promise.withResolvers<"ended">();
+  const clock = { nowMs: 0 };
   const session = new SessionCalls(
     channel,
     {
@@ -75,6 +77,7 @@ async function openSession(initialWindowSize: number) {
       onEnd: () => ended.resolve("ended"),
     },
     undefined,
+    () => clock.nowMs,
   );
   const send = (operation: Operation): Promise<"answered" | "ended"> => {
     const requestId = waiting.size + 1;
@@ -82,7 +85,7 @@ async function openSession(initialWindowSize: number) {
     session.send([{ requestId, operation }]);
     return Promise.race([answered, ended.promise]);
   };
-  return { calls, send, ping: () => channel.request("Ping", 20_000) };
+  return { calls, clock, send, ping: () => channel.request("Ping", 20_000) };
 }
 
 test("session: directly at a node, all operations share one call", async () => {
@@ -111,4 +114,13 @@ test("session: a proxy that cuts a call ends the session only if an outcome is o
   expect(await send(COMMIT)).toBe("answered");
   calls[0]?.stream.destroy(new Error("timeout"));
   expect(await taking).toBe("ended");
+});
+
+test("session: through a proxy, a busy call is replaced by its age, and one with a waiting take stays open", async () => {
+  const { calls, clock, send } = await openSession(PROXY_WINDOW_BYTES);
+  void send(TAKE);
+  for (; clock.nowMs < 5 * PROXIED_CALL_AGE_MS_MAX; clock.nowMs += 1_000) {
+    expect(await send(KEEP)).toBe("answered");
+  }
+  await expect.poll(() => calls.map(({ stream }) => stream.closed)).toEqual([false, true, true, false, false]);
 });

@@ -1,7 +1,7 @@
 // The client end of a session: packs operations into frames, and dispatches outcomes.
 //
 // Directly at a node, a session is one Session call, which keeps its operations in order. A proxy treats a call as one request, and cuts
-// it when it is too large or unused for too long. So through a proxy, a call is replaced before it reaches those limits. The old one is
+// it when it is too large or too old. So through a proxy, a call is replaced before it reaches those limits. The old one is
 // half-closed, and the node ends it after its last outcome.
 //
 // Watches and queue steps then have a call of their own. A long poll would otherwise hold each replaced call open, until the proxy's limit
@@ -11,8 +11,8 @@ import { realTime } from "@kvorum/runtime";
 import type { SessionEvents, SessionStream } from "../connections.ts";
 import { sessionFrameCodec } from "../frame-codec.ts";
 import {
+  PROXIED_CALL_AGE_MS_MAX,
   PROXIED_CALL_BYTES_MAX,
-  PROXIED_CALL_UNUSED_MS_MAX,
   PROXIED_FRAME_BYTES,
   SESSION_FRAME_BYTES,
 } from "../limits.ts";
@@ -25,10 +25,10 @@ import { PREFIX_BYTES } from "./message-framing.ts";
 
 interface SessionCall {
   readonly call: Call;
+  readonly openedAtMs: number;
   isHalfClosed: boolean;
-  /** These three are tracked only through a proxy. */
+  /** These two are tracked only through a proxy. */
   sentBytes: number;
-  sentAtMs: number;
   unanswered: number;
 }
 
@@ -36,16 +36,26 @@ export class SessionCalls implements SessionStream {
   readonly #channel: KvChannel;
   readonly #events: SessionEvents;
   readonly #history: string | undefined;
+  readonly #nowMs: () => number;
   readonly #open = new Set<SessionCall>();
   /** The only call, unless there is a proxy. */
   readonly #direct: SessionCall | null;
   /** The calls that take new operations through a proxy. */
   readonly #current: { requests?: SessionCall; polls?: SessionCall } = {};
-  /** The call for polls before the current one. It stays open for the messages that it has delivered. */
-  #previousPolls: SessionCall | undefined;
+  /**
+   * Replaced calls for polls. One stays open while it may deliver a message, and then for one more replacement, by when the listener has
+   * renewed the lease on a newer call.
+   */
+  #replacedPolls: Partial<Record<"waiting" | "answered", readonly SessionCall[]>> = {};
   #hasEnded = false;
 
-  constructor(channel: KvChannel, events: SessionEvents, history: string | undefined) {
+  constructor(
+    channel: KvChannel,
+    events: SessionEvents,
+    history: string | undefined,
+    nowMs: () => number = realTime.nowMs,
+  ) {
+    this.#nowMs = nowMs;
     this.#channel = channel;
     this.#events = events;
     this.#history = history;
@@ -67,7 +77,6 @@ export class SessionCalls implements SessionStream {
         const message = sessionFrameCodec.encode(frame);
         const target = this.#callWithSpace(use, PREFIX_BYTES + message.length);
         target.sentBytes += PREFIX_BYTES + message.length;
-        target.sentAtMs = realTime.nowMs();
         target.unanswered += frame.operationCount;
         target.call.write(message);
       }
@@ -84,17 +93,20 @@ export class SessionCalls implements SessionStream {
       current !== undefined &&
       this.#open.has(current) &&
       current.sentBytes + sizeBytes <= PROXIED_CALL_BYTES_MAX &&
-      realTime.nowMs() - current.sentAtMs < PROXIED_CALL_UNUSED_MS_MAX
+      this.#nowMs() - current.openedAtMs < PROXIED_CALL_AGE_MS_MAX
     ) {
       return current;
     }
-    const retired = use === "polls" ? this.#previousPolls : current;
-    if (retired !== undefined && this.#open.has(retired)) {
+    const replaced = current === undefined ? [] : [current];
+    const { waiting = [], answered = [] } = this.#replacedPolls;
+    for (const retired of (use === "polls" ? answered : replaced).filter((call) => this.#open.has(call))) {
       retired.isHalfClosed = true;
       retired.call.end();
     }
     if (use === "polls") {
-      this.#previousPolls = current;
+      this.#replacedPolls = Object.groupBy([...waiting, ...replaced], ({ unanswered }) =>
+        unanswered > 0 ? "waiting" : "answered",
+      );
     }
     this.#current[use] = this.#openCall();
     return this.#current[use];
@@ -106,7 +118,7 @@ export class SessionCalls implements SessionStream {
       onEnd: (failure: CallFailure | null) => this.#onCallEnd(opened, failure),
     };
     const call = this.#channel.call("Session", events, this.#history);
-    const opened: SessionCall = { call, isHalfClosed: false, sentBytes: 0, sentAtMs: 0, unanswered: 0 };
+    const opened: SessionCall = { call, isHalfClosed: false, sentBytes: 0, openedAtMs: this.#nowMs(), unanswered: 0 };
     this.#open.add(opened);
     return opened;
   }
