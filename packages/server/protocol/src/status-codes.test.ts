@@ -1,6 +1,7 @@
 // KvorumError round-trips through gRPC.
+import { readFileSync } from "node:fs";
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
-import { ERROR_CODES, type ErrorCode, KvorumError } from "@kvorum/base";
+import { ERROR_CODES, type ErrorCode, isTransient, KvorumError } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { errorFromStatus, errorToStatus } from "./status-codes.ts";
 
@@ -68,4 +69,15 @@ test("status codes: a non-gRPC error is passed through unchanged", () => {
   const error = new KvorumError("closed", "closed");
   expect(errorFromStatus(error, "ping")).toBe(error);
   expect(errorFromStatus(new TypeError("bug"), "ping")).toMatchObject({ code: "internal", message: "bug" });
+});
+
+test("status codes: the manual's retry table has exactly the transient codes, each under its status", () => {
+  const page = readFileSync(new URL("../../../../docs/reference/wire.md", import.meta.url), "utf8");
+  const listed = [...page.matchAll(/^\| `([A-Z_]+)` \| `(.*?)` \|/gm)].flatMap(([, name, cell = ""]) =>
+    cell.split("`, `").map((code) => `${name} ${code}`),
+  );
+  const transient = codes
+    .filter(isTransient)
+    .map((code) => `${status[errorToStatus(new KvorumError(code, "")).code]} ${code}`);
+  expect(listed.sort()).toEqual(transient.sort());
 });
