@@ -37,7 +37,7 @@ export { type OpenKvOptions, type OpenStore, openKv, openKvWith } from "./open-k
 export { type OpenSubmitterOptions, openSubmitter } from "./open-submitter.ts";
 export { CommitSequence } from "./remote/commit-sequence.ts";
 export { redirectStores } from "./store-redirect.ts";
-export type { Submitter } from "./submitter.ts";
+export type { SubmitReport, Submitter } from "./submitter.ts";
 export type { KvTarget, StoreTarget } from "./target.ts";
 export { UndecodableValue } from "./values/undecodable-value.ts";
 export { bytesOfDeepValue, v8Codec, v8Serializer } from "./values/v8-serializer.ts";

@@ -113,7 +113,7 @@ export class KvSession {
   /** Must run synchronously within the application's call, while its frames are on the stack. */
   beginCall(method: KvMethod): KvCall {
     if (!this.#needsFrames) {
-      return { method, frames: noFrames };
+      return { method, frames: noFrames, hasReconnected: false };
     }
     const site = captureCallSite(this.beginCall);
     return { method, frames: () => site().frames, library: () => site().library };
@@ -171,6 +171,7 @@ export class KvSession {
   submit(call: KvCall, operation: Operation, signal?: AbortSignal): Promise<Outcome> {
     this.assertOpen();
     checkingArguments(() => validateOperation(operation));
+    call.hasReconnected = false;
     const outcome = this.#sendThrough(0, operation, call, signal);
     if (signal === undefined) {
       this.#inFlight++;
@@ -188,7 +189,7 @@ export class KvSession {
   #sendThrough(position: number, operation: Operation, call: KvCall, signal?: AbortSignal): Promise<Outcome> {
     const observer = this.#observers[position];
     return observer === undefined
-      ? this.submitter.submit(operation, signal)
+      ? this.submitter.submit(operation, signal, call)
       : observer.roundTrip(operation, call, (next) => this.#sendThrough(position + 1, next, call, signal));
   }
 

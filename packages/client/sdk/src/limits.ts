@@ -61,8 +61,18 @@ export const EXPIRY_WALL_MS_MAX = 8_210_266_876_799_999;
  * uses its whole timeout. It gets at least this much, or all that remains, so that short timeouts are not split.
  */
 export const ATTEMPT_MS_MIN = 1_000;
-/** How long a datacenter that could not reach the leader is the last choice for requests that need the leader. */
-export const LEADERLESS_MS = 2_000;
+/** A response is late this long after its expected round trip: more than a replica waits for a session's bookmark (300 ms). */
+export const LATE_MS = 500;
+/** The node's timeout for a probe of its path to the leader. A slower path would not leave an operation time for a retry. */
+export const PROBE_TIMEOUT_MS = 2_000;
+/** Late and failed operations cause at most one check of all datacenters in this time, so that they add little to an overload. */
+export const CHECK_ALL_INTERVAL_MS = 2_000;
+/** How often all paths to the leader are probed during a detour. A long poll on a path that fails gives no sign of it. */
+export const DETOUR_PROBE_MS = 5_000;
+/** The age that a replica can prove exceeds the one that it reports by up to an idle heartbeat interval and a round trip. */
+export const AGE_PROOF_MARGIN_MS = 1_000;
+/** Round trips until a new connection has its first response: TCP, TLS and a ping. */
+export const CONNECT_ROUND_TRIPS = 3;
 
 /** Initial retry backoff; doubles per attempt. */
 export const RETRY_PAUSE_MS_MIN = 10;
@@ -90,7 +100,7 @@ export const PING_TIMEOUT_MS = 2_000;
 export const MEASURE_GRACE_MS_MIN = 50;
 /** Round trips closer than this are equal: datacenters of one region are 1 ms apart, regions more than 5 ms. */
 export const RTT_TOLERANCE_MS = 3;
-/** Health check interval for a datacenter that is down. */
+/** Health check interval for a datacenter that is down, or does not reach the leader. */
 export const RECHECK_MS = 1_000;
 /** The interval while all are down, and once after a failure, which may have been only a broken connection. */
 export const RECHECK_SOON_MS = 100;
@@ -110,7 +120,7 @@ export const CLIENT_IDLE_MS = 30_000;
 export const SESSION_SILENT_MS = 1_000;
 /**
  * Timeout of that ping: four times the longest round-trip time on earth. Failover from a paused node takes 2 s in
- * total.
+ * total. A link that is known to be slower gets two of its round trips.
  */
 export const LIVENESS_TIMEOUT_MS = 1_000;
 /** A session that stays silent for this long while its node answers pings is replaced. */

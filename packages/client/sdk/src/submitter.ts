@@ -3,6 +3,12 @@
 import type { ClientId, DatacenterId } from "@kvorum/base";
 import type { Operation, Outcome, SequenceRange } from "@kvorum/kv";
 
+/** What the submitter tells its caller about an operation, besides the outcome. */
+export interface SubmitReport {
+  /** The operation waited for a connection set-up, because the client had been idle. */
+  hasReconnected?: boolean | undefined;
+}
+
 export interface Submitter {
   /** Identifies this client's commits in the log. */
   readonly clientId: ClientId;
@@ -28,7 +34,7 @@ export interface Submitter {
    *
    * A watch or take waits up to `timeoutMs` for an event, and then returns normally.
    */
-  submit(operation: Operation, signal?: AbortSignal): Promise<Outcome>;
+  submit(operation: Operation, signal?: AbortSignal, report?: SubmitReport): Promise<Outcome>;
   /**
    * Sleeps on the backend's clock, like `pause` in polling.ts. Default: the system clock. It is a background wait: a
    * clock that advances on demand need not advance for it.

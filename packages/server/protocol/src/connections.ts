@@ -50,6 +50,11 @@ export interface KvConnection {
   discover(timeoutMs: number): Promise<ClusterView>;
   /** @throws KvorumError unreachable, deadline_exceeded */
   ping(timeoutMs: number): Promise<Pong>;
+  /**
+   * Calls back when the connection that a call has just begun is established, one round trip before its first response. It never does
+   * through a proxy, which accepts connections while the node is down.
+   */
+  onceConnected?(callback: () => void): void;
   /** Releases the socket once the calls in flight have ended. The next call connects again. */
   disconnect(): void;
   /** Cancels in-flight calls (unary calls fail with KvorumError closed), so none keeps the process alive. */

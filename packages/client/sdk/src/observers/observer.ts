@@ -1,5 +1,6 @@
 // The one interface through which tracing, the audit and the request profile see a client's round trips.
 import type { Operation, Outcome } from "@kvorum/kv";
+import type { SubmitReport } from "../submitter.ts";
 import type { CallSite } from "./call-site.ts";
 
 export type KvMethod =
@@ -15,8 +16,8 @@ export type KvMethod =
   | "listDatabases"
   | "dropDatabase";
 
-/** One call of the API. The round trips of a list, a watch or a queue listener share one object. */
-export interface KvCall {
+/** One call of the API. The round trips of a list, a watch or a queue listener share one object, which has the report of the latest. */
+export interface KvCall extends SubmitReport {
   readonly method: KvMethod;
   /** The innermost application frames as `file:line`. Formatted on first use; empty unless an observer needs frames. */
   frames(): readonly string[];

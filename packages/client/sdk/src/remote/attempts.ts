@@ -1,4 +1,4 @@
-// The failed attempts of one operation: which datacenters to avoid, and the details for the error message.
+// The failed attempts of one operation, for its backoff and its error message.
 import type { DatacenterId, ErrorCode, KvorumError } from "@kvorum/base";
 
 /** A dozen datacenters with one reason each; what exceeds it adds nothing to the diagnosis. */
@@ -6,7 +6,6 @@ const LINES_MAX = 12;
 
 /** Created at an operation's first failure. Identical failures are counted, so a retry loop cannot grow it. */
 export class Attempts {
-  readonly #avoided = new Set<DatacenterId>();
   /** The last message and the count, by datacenter and code. */
   readonly #failures = new Map<string, { readonly text: string; readonly count: number }>();
   #count = 0;
@@ -28,18 +27,10 @@ export class Attempts {
     return this.#wasFenced;
   }
 
-  /** Datacenters that failed the operation; others are tried first. */
-  get avoided(): ReadonlySet<DatacenterId> {
-    return this.#avoided;
-  }
-
-  add(datacenter: DatacenterId, error: KvorumError, avoid: boolean): void {
+  add(datacenter: DatacenterId, error: KvorumError): void {
     this.#count++;
     this.#lastCode = error.code;
     this.#wasFenced ||= error.code === "region_fenced";
-    if (avoid) {
-      this.#avoided.add(datacenter);
-    }
     const kind = `${datacenter} ${error.code}`;
     const known = this.#failures.get(kind);
     if (known !== undefined || this.#failures.size < LINES_MAX) {

@@ -1,31 +1,32 @@
-// Classifies failures: whether to retry, whether a commit may have been applied, and which error the caller gets.
-import { type ErrorCode, isTransient } from "@kvorum/base";
+// Classifies failures: what they say about a datacenter, whether a commit may have been applied, and which error the caller gets.
+import type { ErrorCode } from "@kvorum/base";
 import { failedOutcome, type Outcome } from "@kvorum/kv";
+import { ATTEMPT_MS_MIN } from "../limits.ts";
 import { changesData, nameOfOperation, type PendingOperation } from "./pending-operation.ts";
+import type { Route } from "./routing-table.ts";
 
 /** After these errors from a node, a commit may still be in the log; after any other it is not. */
 const OUTCOME_UNKNOWN_CODES: ReadonlySet<ErrorCode> = new Set(["outcome_unknown", "internal"]);
 
-/** These errors are specific to one datacenter, so another may succeed. */
-const ELSEWHERE_CODES: ReadonlySet<ErrorCode> = new Set([
-  "no_leader",
-  "not_leader",
-  "region_fenced",
-  "replica_diverged",
-  "unreachable",
-  "shutting_down",
-]);
-
-export function isRetryable(code: ErrorCode): boolean {
-  return isTransient(code);
+/** What a node's transient error shows to have failed; `none` if another datacenter would do no better. */
+export function diagnose(
+  code: ErrorCode,
+  route: Route,
+  waitedMs: number,
+): "node" | "leader_path" | "inconclusive" | "none" {
+  if (code === "resource_exhausted" || code === "change_in_flight") {
+    return "none";
+  }
+  // The caller's timeout may simply be too short for a working path.
+  if ((code === "deadline_exceeded" || code === "outcome_unknown") && waitedMs < ATTEMPT_MS_MIN) {
+    return "inconclusive";
+  }
+  const isRefusal = code === "shutting_down" || code === "unreachable";
+  return code === "replica_diverged" || route === "local" || (route === "recent" && isRefusal) ? "node" : "leader_path";
 }
 
 export function leavesOutcomeUnknown(code: ErrorCode): boolean {
   return OUTCOME_UNKNOWN_CODES.has(code);
-}
-
-export function isWorthTryingElsewhere(code: ErrorCode): boolean {
-  return ELSEWHERE_CODES.has(code);
 }
 
 /**

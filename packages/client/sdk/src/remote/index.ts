@@ -7,7 +7,7 @@ export {
 } from "../limits.ts";
 export type { ClientClock } from "./client-clock.ts";
 export { SYSTEM_CLOCK } from "./client-clock.ts";
+export type { Reach } from "./datacenter-health.ts";
 export { pause } from "./polling.ts";
-export type { Reach } from "./remote-datacenter.ts";
 export { RemoteSubmitter } from "./remote-submitter.ts";
 export { DatacenterRouter } from "./router.ts";

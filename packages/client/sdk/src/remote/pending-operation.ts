@@ -1,11 +1,16 @@
 // An operation from submit() until it is answered or abandoned.
+import type { KvorumError } from "@kvorum/base";
 import { type AtomicWrite, isLongPoll, type Mutation, type Operation, type Outcome } from "@kvorum/kv";
+import type { SubmitReport } from "../submitter.ts";
 import type { Attempts } from "./attempts.ts";
 import type { CancelTimer } from "./client-clock.ts";
+import type { RemoteDatacenter } from "./remote-datacenter.ts";
 
 /** The session on which an operation awaits its response. */
 interface AwaitedSession {
   readonly datacenter: string;
+  readonly target: RemoteDatacenter;
+  end(error: KvorumError, options: { readonly reachable: boolean }): void;
   forget(pending: PendingOperation, options: { readonly overdue: boolean }): void;
 }
 
@@ -15,6 +20,7 @@ export class PendingOperation {
   /** Not meaningful while queued: the timeout starts when the operation gets an in-flight slot. */
   deadlineAtMs: number;
   readonly resolve: (outcome: Outcome) => void;
+  readonly report: SubmitReport | undefined;
   /** Bytes of keys and values that a commit writes; 0 for other operations. */
   readonly sizeBytes: number;
   /** A long poll: the lack of a response says nothing about the node's health. */
@@ -27,6 +33,11 @@ export class PendingOperation {
   /** The session on which it awaits a response, and its id there. */
   session: AwaitedSession | null = null;
   requestId = 0;
+  /** When the latest attempt was sent, and whether the router has been told that it is late. */
+  sentAtMs = 0;
+  isLate = false;
+  /** False if its node was known to be able to serve that attempt from its own state. */
+  mayBeForwarded = true;
   /** A write that may have been applied without an acknowledgement. */
   outcomeUnknown = false;
   attempts: Attempts | null = null;
@@ -36,10 +47,12 @@ export class PendingOperation {
     readonly operation: Operation;
     readonly deadlineAtMs: number;
     readonly resolve: (outcome: Outcome) => void;
+    readonly report?: SubmitReport | undefined;
   }) {
     this.operation = fields.operation;
     this.deadlineAtMs = fields.deadlineAtMs;
     this.resolve = fields.resolve;
+    this.report = fields.report;
     this.poll = isLongPoll(fields.operation);
     this.sizeBytes = fields.operation.kind === "commit" ? sizeOfWrite(fields.operation.write) : 0;
   }

@@ -126,7 +126,9 @@ test("fallback: the nearest is used again once it is back", async () => {
   cluster.at("asia-southeast1-a").health = "up";
   await vi.advanceTimersByTimeAsync(1_500);
   expect(kv.connectedDatacenter).toBe("asia-southeast1-a");
-  expect((await passing(kv.get(["a"]))).result).toMatchObject({ provenance: { datacenter: "asia-southeast1-a" } });
+  expect((await passing(kv.get(["a"], { consistency: "eventual" }))).result).toMatchObject({
+    provenance: { datacenter: "asia-southeast1-a" },
+  });
   kv.close();
 });
 
@@ -135,7 +137,7 @@ test("fallback: a datacenter that is frozen, not dead, is left within three seco
   const kv = await open(cluster);
   await passing(kv.set(["a"], 1));
   cluster.at("asia-southeast1-a").health = "paused";
-  const { result, tookMs } = await passing(kv.get(["a"]));
+  const { result, tookMs } = await passing(kv.get(["a"], { consistency: "eventual" }));
   expect(result).toMatchObject({ value: 1, provenance: { datacenter: "europe-west3-a" } });
   expect(tookMs).toBeLessThan(3_000);
   kv.close();
@@ -169,6 +171,7 @@ test("fallback: when all are down operations wait for the first one that is back
 
 test("streams: one that is stuck while its node answers pings is replaced, and its datacenter kept", async () => {
   const cluster = createThreeRegions();
+  cluster.leader = cluster.at("asia-southeast1-a").datacenter;
   const kv = await open(cluster, { timeoutMs: 10_000 });
   await passing(kv.set(["a"], 1));
   const asia = cluster.at("asia-southeast1-a");
@@ -191,11 +194,11 @@ test("streams: one on which operations only ever time out is replaced", async ()
   const asia = cluster.at("asia-southeast1-a");
   asia.streamsStuck = true;
   for (let i = 0; i < 8; i++) {
-    expect((await errorOf(kv.get(["a"]))).code).toBe("deadline_exceeded");
+    expect((await errorOf(kv.get(["a"], { consistency: "eventual" }))).code).toBe("deadline_exceeded");
   }
   asia.streamsStuck = false;
   const frames = asia.frameSizes.length;
-  await passing(kv.get(["a"], { timeoutMs: 3_000 }));
+  await passing(kv.get(["a"], { consistency: "eventual", timeoutMs: 3_000 }));
   expect(asia.frameSizes.length).toBeGreaterThan(frames);
   kv.close();
 });

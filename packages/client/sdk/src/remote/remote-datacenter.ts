@@ -2,12 +2,8 @@
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { KvConnection, Pong, SessionEvents, SessionStream } from "@kvorum/protocol";
 import { PING_TIMEOUT_MS } from "../limits.ts";
+import { DatacenterHealth } from "./datacenter-health.ts";
 import type { HistoryPin } from "./history-pin.ts";
-
-export type Reach =
-  | { readonly status: "unmeasured" }
-  | { readonly status: "live"; readonly rttMs: number }
-  | { readonly status: "down"; readonly error: KvorumError };
 
 /** The history that the latest ping found, relative to the client's. */
 export type HistoryFinding =
@@ -27,11 +23,11 @@ export class RemoteDatacenter {
   voter: boolean;
   readonly connection: KvConnection;
   readonly #pin: HistoryPin;
-  reach: Reach = { status: "unmeasured" };
+  readonly health = new DatacenterHealth();
   finding: HistoryFinding = { kind: "unknown" };
   #measuring = false;
-  /** Until then it is not expected to reach the leader. */
-  leaderlessUntilMs = 0;
+  /** Called for every response to a ping from a node of the client's history. */
+  onPong: (pong: Pong) => void = () => undefined;
 
   constructor(fields: {
     readonly datacenter: DatacenterId;
@@ -71,33 +67,41 @@ export class RemoteDatacenter {
       const text = `this client has used history ${this.#pin.id}, and the node has history ${history}`;
       throw new KvorumError("replica_diverged", text);
     }
+    this.onPong(pong);
     return pong;
   }
 
-  markDown(error: KvorumError): void {
-    this.reach = { status: "down", error };
-  }
-
   /**
-   * Measures the minimum round-trip time, and marks the datacenter live or down. On the first measurement it is live
-   * from the first response. No-op while a measurement is in progress.
+   * Marks the datacenter live, from its first response, or down. With several pings, it also measures the minimum round-trip time; a
+   * single one may include a connection set-up or a delay spike. No-op while a measurement is in progress.
+   * @param onRecovered called at the first response of a datacenter that was down or reconnecting
    */
-  async measure(pings: number): Promise<void> {
+  async measure(pings: number, onRecovered: () => void): Promise<void> {
     if (this.#measuring) {
       return;
     }
     this.#measuring = true;
+    const { health } = this;
+    let { successes } = health;
     try {
       let rttMs = await this.#rttMs();
-      if (this.reach.status === "unmeasured") {
-        this.reach = { status: "live", rttMs };
+      const before = health.reach;
+      health.reach = { status: "live", rttMs: "rttMs" in before ? Math.min(before.rttMs, rttMs) : rttMs };
+      if (before.status === "down" || before.status === "reconnecting") {
+        onRecovered();
       }
       for (let i = 1; i < pings; i++) {
+        successes = health.successes;
         rttMs = Math.min(rttMs, await this.#rttMs());
       }
-      this.reach = { status: "live", rttMs };
-    } catch (error) {
-      this.markDown(KvorumError.from(error));
+      if (pings > 1) {
+        health.reach = { status: "live", rttMs };
+      }
+    } catch (thrown) {
+      const error = KvorumError.from(thrown);
+      if (error.code !== "deadline_exceeded" || health.successes === successes) {
+        health.reach = { status: "down", error };
+      }
     } finally {
       this.#measuring = false;
     }

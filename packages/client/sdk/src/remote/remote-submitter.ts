@@ -6,11 +6,10 @@
 //
 // Long polls do not use the in-flight slots of ordinary operations.
 
-import { assert, type ClientId, type DatacenterId, KvorumError, recreated } from "@kvorum/base";
+import { assert, type ClientId, type DatacenterId, isTransient, KvorumError, recreated } from "@kvorum/base";
 import {
   COMMIT_WINDOW_MAX,
   failedOutcome,
-  isForLeader,
   isLongPoll,
   type Operation,
   type Outcome,
@@ -21,6 +20,7 @@ import {
   ATTEMPT_MS_MIN,
   COMMITS_QUEUED_BYTES_MAX,
   DEADLINE_SWEEP_MS,
+  LATE_MS,
   OPERATIONS_IN_FLIGHT_MAX,
   OPERATIONS_QUEUED_MAX,
   POLL_GRACE_MS,
@@ -30,13 +30,13 @@ import {
   RETRY_PAUSE_MS_MIN,
   SESSION_IDLE_MS,
 } from "../limits.ts";
-import type { Submitter } from "../submitter.ts";
+import type { SubmitReport, Submitter } from "../submitter.ts";
 import { Attempts } from "./attempts.ts";
 import type { CancelTimer, ClientClock } from "./client-clock.ts";
 import type { ClientLifecycle } from "./client-lifecycle.ts";
 import { CommitSequence } from "./commit-sequence.ts";
 import { CommitWindow } from "./commit-window.ts";
-import { abandonedOutcome, isRetryable, isWorthTryingElsewhere, leavesOutcomeUnknown } from "./failure.ts";
+import { abandonedOutcome, leavesOutcomeUnknown } from "./failure.ts";
 import { OperationQueue } from "./operation-queue.ts";
 import { changesData, nameOfOperation, PendingOperation } from "./pending-operation.ts";
 import { pause } from "./polling.ts";
@@ -53,8 +53,6 @@ export interface RemoteSubmitterOptions {
   /** Uniform in [0, 1), for retry jitter. */
   readonly random: () => number;
 }
-
-const NOWHERE_AVOIDED: ReadonlySet<DatacenterId> = new Set();
 
 export class RemoteSubmitter implements Submitter {
   readonly clientId: ClientId;
@@ -109,7 +107,7 @@ export class RemoteSubmitter implements Submitter {
     return this.#sequence.acknowledged;
   }
 
-  submit(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
+  submit(operation: Operation, signal?: AbortSignal, report?: SubmitReport): Promise<Outcome> {
     const { state } = this.#lifecycle;
     if (state.status === "closed" || signal?.aborted) {
       return Promise.resolve(failedOutcome("closed", "the client was closed before the operation was submitted"));
@@ -125,7 +123,7 @@ export class RemoteSubmitter implements Submitter {
       return Promise.resolve(failedOutcome("resource_exhausted", refusal));
     }
     const { promise, resolve } = Promise.withResolvers<Outcome>();
-    const pending = this.#accept(operation, resolve);
+    const pending = this.#accept(operation, resolve, report);
     if (signal === undefined) {
       return promise;
     }
@@ -182,10 +180,14 @@ export class RemoteSubmitter implements Submitter {
       : `${this.#polls} watches and queue listeners are already open (max ${POLLS_MAX})`;
   }
 
-  #accept(operation: Operation, resolve: (outcome: Outcome) => void): PendingOperation {
+  #accept(
+    operation: Operation,
+    resolve: (outcome: Outcome) => void,
+    report: SubmitReport | undefined,
+  ): PendingOperation {
     const graceMs = isLongPoll(operation) ? POLL_GRACE_MS : 0;
     const deadlineAtMs = this.#clock.now() + operation.timeoutMs + graceMs;
-    const pending = new PendingOperation({ operation, deadlineAtMs, resolve });
+    const pending = new PendingOperation({ operation, deadlineAtMs, resolve, report });
     this.#pending.add(pending);
     if (this.#nextSweep?.intervalMs !== DEADLINE_SWEEP_MS) {
       this.#clock.tick();
@@ -231,12 +233,19 @@ export class RemoteSubmitter implements Submitter {
       this.#refuse(pending, state.error);
       return;
     }
-    const route = isForLeader(pending.operation) ? "leader" : "any";
-    const target = this.#router.pick(route, pending.attempts?.avoided ?? NOWHERE_AVOIDED);
-    if (target === null) {
-      void this.#router.whenReachable().then(() => this.#dispatch(pending));
+    const target = this.#router.pick(pending.operation);
+    const reach = target?.health.reach;
+    if (reach?.status === "reconnecting" && pending.report !== undefined) {
+      // On an emulated WAN the socket connects at once, and the node then delays its calls for a round trip.
+      pending.report.hasReconnected ||= !reach.isConnected || this.#timers.nowMs() < reach.sinceMs + reach.rttMs;
+    }
+    if (!target?.health.isConnected) {
+      void this.#router.whenChanged().then(() => this.#dispatch(pending));
       return;
     }
+    pending.sentAtMs = this.#clock.now();
+    pending.isLate = false;
+    pending.mayBeForwarded = !target.health.hasDataFor(pending.operation, this.#timers);
     this.#sessionTo(target).send(pending, this.#operationOf(pending));
   }
 
@@ -261,8 +270,8 @@ export class RemoteSubmitter implements Submitter {
   /**
    * The operation as sent in this attempt: with the node's timeout and, for a commit, the current finished sequences.
    */
-  #operationOf({ operation, sequence, deadlineAtMs, poll }: PendingOperation): Operation {
-    const leftMs = deadlineAtMs - this.#clock.now();
+  #operationOf({ operation, sequence, deadlineAtMs, sentAtMs, poll }: PendingOperation): Operation {
+    const leftMs = deadlineAtMs - sentAtMs;
     const timeoutMs = poll ? Math.max(1, Math.floor(leftMs - POLL_GRACE_MS)) : attemptMsOf(leftMs);
     if (operation.kind !== "commit") {
       return { ...operation, timeoutMs };
@@ -280,26 +289,15 @@ export class RemoteSubmitter implements Submitter {
 
   #onOutcome(pending: PendingOperation, outcome: Outcome, target: RemoteDatacenter): void {
     if (outcome.kind !== "failed") {
-      this.#router.pin.confirm();
-      if (outcome.kind === "read" && outcome.provenance.strong) {
-        this.#router.confirmLeader(outcome.provenance.datacenter);
-      } else if (pending.attempts !== null && isForLeader(pending.operation)) {
-        this.#router.reportServed(target);
-      }
+      this.#router.reportSuccess(target, pending.operation, outcome);
       this.#settle(pending, outcome);
       return;
     }
     const error = new KvorumError(outcome.code, outcome.message);
     pending.outcomeUnknown ||= changesData(pending.operation) && leavesOutcomeUnknown(outcome.code);
-    if (isRetryable(outcome.code)) {
-      if (outcome.code === "replica_diverged") {
-        this.#router.reportDown(target, error);
-      } else if (isWorthTryingElsewhere(outcome.code)) {
-        this.#router.reportLeaderless(target);
-      }
-      if (outcome.leader !== null) {
-        this.#router.reportLeader(outcome.leader);
-      }
+    if (isTransient(outcome.code)) {
+      const waitedMs = this.#clock.now() - pending.sentAtMs;
+      this.#router.reportFailure(target, pending.operation, { error, leader: outcome.leader, waitedMs });
       this.#retry(pending, { datacenter: target.datacenter, error });
       return;
     }
@@ -338,7 +336,7 @@ export class RemoteSubmitter implements Submitter {
 
   #retry(pending: PendingOperation, failure: { datacenter: DatacenterId; error: KvorumError }): void {
     pending.attempts ??= new Attempts();
-    pending.attempts.add(failure.datacenter, failure.error, isWorthTryingElsewhere(failure.error.code));
+    pending.attempts.add(failure.datacenter, failure.error);
     const fullMs = Math.min(RETRY_PAUSE_MS_MAX, RETRY_PAUSE_MS_MIN * 2 ** (pending.attempts.count - 1));
     const pauseMs = fullMs * (0.5 + 0.5 * this.#random());
     pending.cancelRetry = this.#timers.callAfter(pauseMs, () => this.#dispatch(pending));
@@ -360,11 +358,32 @@ export class RemoteSubmitter implements Submitter {
     const nowMs = this.#clock.now();
     for (const pending of this.#pending) {
       if (pending.status === "in_flight" && nowMs >= pending.deadlineAtMs) {
+        if (pending.session !== null) {
+          this.#router.reportLate(pending.session.target, pending);
+        }
         this.#giveUp(pending, "deadline_exceeded", `was not answered within ${pending.operation.timeoutMs} ms`);
+      } else {
+        this.#rerouteIfLate(pending, nowMs - pending.sentAtMs);
       }
     }
     for (const session of [...this.#sessions.values()]) {
       session.checkLiveness();
+    }
+  }
+
+  /** Ends the whole session, because only that cancels a take at the node. Its other operations are routed again, too. */
+  #rerouteIfLate(pending: PendingOperation, waitedMs: number): void {
+    const { session } = pending;
+    if (session === null || waitedMs < LATE_MS + session.target.health.rttMs) {
+      return;
+    }
+    if (!pending.isLate) {
+      pending.isLate = true;
+      this.#router.reportLate(session.target, pending);
+    }
+    const error = this.#router.findReasonToRetry(session.target, pending);
+    if (error !== undefined) {
+      session.end(error, { reachable: true });
     }
   }
 
@@ -384,7 +403,7 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #giveUp(pending: PendingOperation, code: "deadline_exceeded" | "closed", text: string): void {
-    const reach = { down: this.#router.describeDown(), isAnyLive: this.#router.nearest !== null };
+    const reach = { down: this.#router.describeDown(), isAnyLive: this.#router.isAnyLive };
     const outcome = abandonedOutcome(pending, { code, text, ...reach });
     pending.session?.forget(pending, { overdue: code === "deadline_exceeded" });
     this.#settle(pending, outcome);

@@ -1,11 +1,8 @@
-// Routes operations to the nearest reachable datacenter. It measures all of them, fails over to the next nearest, and
-// fails back when a nearer one recovers.
+// Keeps each datacenter's health record current, and routes operations by them (routing-table.ts has the rule).
 //
-// Requests that need the leader go directly to it, if known, to avoid forwarding. If it is unreachable, the nearest
-// datacenter of the primary region is next, then the others by distance: a path through another region is never shorter
-// (Hong Kong to Virginia 202 ms, via Singapore 257). The leader is learned from responses and is only a hint, since
-// other nodes forward. Discovery runs again after a failure and periodically, because a region failover moves the
-// leader and datacenters can be added.
+// Every outcome updates the record of its datacenter. A failed or late one also starts a check of all datacenters at once, so that the
+// retry goes to one that works, and not to each in turn. A datacenter that has failed is checked in the background until it recovers.
+// The leader is learned from responses. Discovery runs again after a failure and periodically, because datacenters can be added.
 import {
   type ClientId,
   crc32Of,
@@ -16,10 +13,13 @@ import {
   type Region,
   sharedUtf8,
 } from "@kvorum/base";
-import type { ClusterView, DatacenterAddress } from "@kvorum/protocol";
+import type { Operation, Outcome } from "@kvorum/kv";
+import type { ClusterView, DatacenterAddress, Pong } from "@kvorum/protocol";
 import {
+  CHECK_ALL_INTERVAL_MS,
+  CONNECT_ROUND_TRIPS,
   INTERVAL_JITTER_SHARE,
-  LEADERLESS_MS,
+  LATE_MS,
   MEASURE_GRACE_MS_MIN,
   MEASURE_PINGS,
   PING_TIMEOUT_MS,
@@ -29,17 +29,19 @@ import {
 } from "../limits.ts";
 import { type CancelTimer, within } from "./client-clock.ts";
 import { ClientLifecycle, type ClientState } from "./client-lifecycle.ts";
+import type { Reach } from "./datacenter-health.ts";
 import { type Discovery, type DiscoveryOptions, discoverCluster } from "./discovery.ts";
+import { diagnose } from "./failure.ts";
 import { HistoryPin } from "./history-pin.ts";
-import { rankDatacenters } from "./ranking.ts";
-import { type Reach, RemoteDatacenter } from "./remote-datacenter.ts";
+import { LeaderProber } from "./leader-prober.ts";
+import type { PendingOperation } from "./pending-operation.ts";
+import { RemoteDatacenter } from "./remote-datacenter.ts";
 import { findReplacement } from "./replaced-history.ts";
+import { RoutingTable, routeOf } from "./routing-table.ts";
 
 export interface RouterOptions extends DiscoveryOptions {
   readonly clientId: ClientId;
 }
-
-const NOWHERE: ReadonlySet<DatacenterId> = new Set();
 
 export class DatacenterRouter {
   readonly lifecycle: ClientLifecycle;
@@ -48,15 +50,15 @@ export class DatacenterRouter {
   readonly #datacenters: RemoteDatacenter[];
   /** The region of the last known leader, where the next one is looked for first. */
   #primaryRegion: Region;
-  /** Live ones, nearest first. */
-  #ranked: readonly RemoteDatacenter[] = [];
-  /** The datacenters to try for an operation that needs the leader: the leader, then the primary region, then the others. */
-  #rankedForLeader: readonly RemoteDatacenter[] = [];
+  #table: RoutingTable;
+  readonly #prober: LeaderProber;
   /** The last reported leader; null if unknown. */
   #leader: DatacenterId | null;
   /** Whether a request for the leader was sent since the last leader lookup. */
   #leaderUsed = false;
-  #queryingLeader = false;
+  /** Set if a check of all datacenters was requested too soon after the last one. */
+  #isCheckDue = false;
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
   /** Set after a failure, or when a response names an unknown datacenter. */
   #isViewSuspect = false;
   #refreshing = false;
@@ -66,8 +68,7 @@ export class DatacenterRouter {
   readonly #dueAtMs = new Map<RemoteDatacenter | "view", number>();
   #cancelRecheck: CancelTimer | null = null;
   #recheckAtMs = Number.POSITIVE_INFINITY;
-  /** Callers waiting for a reachable datacenter. Invariant: empty while #ranked is not. */
-  #waiting: (() => void)[] = [];
+  #changed = Promise.withResolvers<void>();
 
   /** @throws KvorumError unreachable — no datacenter is found able to serve within the timeout; and as discoverCluster */
   static async open(options: RouterOptions): Promise<DatacenterRouter> {
@@ -91,7 +92,7 @@ export class DatacenterRouter {
   ): DatacenterRouter {
     const router = new DatacenterRouter(options, view, null);
     for (const remote of router.#datacenters) {
-      remote.reach = reachOf(remote.datacenter);
+      remote.health.reach = reachOf(remote.datacenter);
     }
     router.#rank();
     router.#scheduleRecheck();
@@ -107,88 +108,114 @@ export class DatacenterRouter {
     this.#primaryRegion = view.primaryRegion;
     this.#leader = view.leader;
     this.#random = createPrng(crc32Of(sharedUtf8(options.clientId)));
+    this.#table = this.#createTable();
+    this.#prober = new LeaderProber({
+      clock: options.clock,
+      isLeader: (remote) => remote === this.#table.leader,
+      onLeader: (leader) => this.#confirmLeader(leader),
+    });
   }
 
   /** The nearest reachable datacenter, or null. */
   get nearest(): RemoteDatacenter | null {
-    return this.#ranked[0] ?? null;
+    return this.#table.ranked[0] ?? null;
   }
 
-  /**
-   * The best datacenter not in `avoided`, or the best overall if all are; null if none is reachable.
-   * @param route `leader` for requests that need the leader, `any` for those that any replica can serve
-   */
-  pick(route: "leader" | "any", avoided: ReadonlySet<DatacenterId>): RemoteDatacenter | null {
-    if (route === "any") {
-      return firstNotIn(avoided, this.#ranked) ?? this.nearest;
+  get isAnyLive(): boolean {
+    return this.#datacenters.some(({ health }) => health.reach.status === "live");
+  }
+
+  /** The datacenter for an operation, which may still be reconnecting; undefined if none is reachable. */
+  pick(operation: Operation): RemoteDatacenter | undefined {
+    const route = routeOf(operation);
+    this.#leaderUsed ||= route === "leader";
+    this.#prober.isEnabled ||= route !== "local";
+    return this.#table.choose(operation, this.#options.clock);
+  }
+
+  /** Resolves when `pick` may have another result; never, if the router is closed first. */
+  whenChanged(): Promise<void> {
+    return this.#changed.promise;
+  }
+
+  /** Why an operation that waits at `target` should be retried now; undefined if it should keep waiting. */
+  findReasonToRetry(target: RemoteDatacenter, pending: PendingOperation): KvorumError | undefined {
+    const { reach } = target.health;
+    if (!this.#table.shouldRetry(target, pending, this.#options.clock)) {
+      return undefined;
     }
-    this.#leaderUsed = true;
-    return this.#pickForLeader(avoided);
+    return reach.status === "down" ? reach.error : new KvorumError("no_leader", "it does not reach the leader");
   }
 
-  /** Makes a datacenter that could not reach the leader, and so does not lead, the last choice for a while. */
-  reportLeaderless(datacenter: RemoteDatacenter): void {
-    datacenter.leaderlessUntilMs = this.#options.clock.nowMs() + LEADERLESS_MS;
-    this.#isViewSuspect = true;
-    if (this.#leader === datacenter.datacenter) {
-      this.#leader = null;
-      this.#rank();
+  reportSuccess({ health }: RemoteDatacenter, operation: Operation, outcome: Outcome): void {
+    this.pin.confirm();
+    health.successes++;
+    if (outcome.kind !== "read") {
+      health.recordLeaderReached();
+    } else if (outcome.provenance.strong) {
+      health.recordLeaderReached();
+      this.#confirmLeader(outcome.provenance.datacenter);
+    } else if (operation.kind === "watch" || routeOf(operation) === "recent") {
+      health.recordLocalRead(outcome, this.#options.clock.nowMs());
     }
   }
 
-  /** Records a leader hint from a node. */
-  reportLeader(leader: DatacenterId): void {
-    if (this.#leader !== leader) {
-      this.#leader = leader;
-      const known = this.#datacenters.find(({ datacenter }) => datacenter === leader);
-      this.#primaryRegion = known?.region ?? this.#primaryRegion;
-      this.#isViewSuspect ||= known === undefined;
-      this.#rank();
+  /** Records a node's transient error, with the leader that it names. */
+  reportFailure(
+    target: RemoteDatacenter,
+    operation: Operation,
+    {
+      error,
+      leader,
+      waitedMs,
+    }: { readonly error: KvorumError; readonly leader: DatacenterId | null; readonly waitedMs: number },
+  ): void {
+    const route = routeOf(operation);
+    const failed = diagnose(error.code, route, waitedMs);
+    this.#takeLeaderHint(target, leader);
+    if (failed === "node") {
+      this.reportDown(target, error);
+    } else if (failed === "leader_path") {
+      target.health.leaderPath = "failed";
+      if (route === "recent") {
+        target.health.recordBehind(operation, this.#options.clock);
+      }
+      this.#isViewSuspect = true;
+      this.#checkAll();
+    } else if (failed === "inconclusive") {
+      this.#checkAll();
     }
   }
 
-  /** Records the leader after it served a leader-only request, and stops avoiding it. */
-  confirmLeader(leader: DatacenterId): void {
-    const known = this.#datacenters.find(({ datacenter }) => datacenter === leader);
-    if (known !== undefined) {
-      known.leaderlessUntilMs = 0;
+  /** Records that a response is late. That is expected of a long poll at a datacenter that need not forward it. */
+  reportLate(target: RemoteDatacenter, { operation, poll, mayBeForwarded }: PendingOperation): void {
+    if (poll && (target === this.#table.leader || !mayBeForwarded)) {
+      return;
     }
-    this.reportLeader(leader);
-  }
-
-  /** Records that a datacenter served a request that another could not, so it knows the current leader. */
-  reportServed(datacenter: RemoteDatacenter): void {
-    void this.#queryLeader(datacenter, (leader) => this.confirmLeader(leader));
-  }
-
-  /** Resolves once some datacenter answers; never, when the router is closed first. */
-  async whenReachable(): Promise<void> {
-    if (this.nearest === null) {
-      await new Promise<void>((resolve) => {
-        this.#waiting.push(resolve);
-      });
+    if (routeOf(operation) === "recent") {
+      target.health.recordBehind(operation, this.#options.clock);
     }
+    if (routeOf(operation) !== "leader") {
+      // It may no longer be the nearest.
+      void this.#measure(target);
+    }
+    this.#checkAll();
   }
 
   /** Marks a datacenter down until it responds to pings again. */
   reportDown(datacenter: RemoteDatacenter, error: KvorumError): void {
-    datacenter.markDown(error);
+    datacenter.health.reach = { status: "down", error };
     datacenter.finding = { kind: "unknown" };
-    // Its whole region may be gone: check the siblings in parallel, rather than wait for a timeout at each in turn.
-    for (const sibling of this.#datacenters) {
-      if (sibling.region === datacenter.region && sibling.reach.status === "live") {
-        void this.#measure(sibling);
-      }
-    }
     this.#isViewSuspect = true;
     this.#rank();
+    this.#checkAll();
     // A diverged node answers pings, so an early recheck would only send operations back to it.
     this.#scheduleRecheck(error.code === "replica_diverged" ? RECHECK_MS : RECHECK_SOON_MS);
   }
 
   /** The unreachable datacenters, grouped by reason: "A and B (connection refused), C (…)". */
   describeDown(): string {
-    const down = this.#datacenters.flatMap(({ datacenter, reach }) =>
+    const down = this.#datacenters.flatMap(({ datacenter, health: { reach } }) =>
       reach.status === "down" ? [{ datacenter, reason: reach.error.details.reason ?? reach.error.message }] : [],
     );
     return [...Map.groupBy(down, ({ reason }) => reason)]
@@ -206,6 +233,7 @@ export class DatacenterRouter {
     if (!this.#isConnected) {
       this.#cancelRecheck?.();
       this.#recheckAtMs = Number.POSITIVE_INFINITY;
+      this.#prober.cancelAll();
       for (const { connection } of this.#datacenters) {
         if (status === "closed") {
           connection.close();
@@ -214,14 +242,39 @@ export class DatacenterRouter {
         }
       }
     } else if (previous.status === "idle") {
-      // The operation waits for the first response. A write to a node that has gone meanwhile would have an unknown outcome.
       for (const datacenter of this.#datacenters) {
-        datacenter.reach = { status: "unmeasured" };
-        datacenter.finding = { kind: "unknown" };
-        void this.#measure(datacenter, 1);
+        void this.#reconnect(datacenter);
       }
-      this.#rank();
+      this.#prober.probeWhereDue(this.#table);
       this.#scheduleRecheck();
+    }
+  }
+
+  async #reconnect(datacenter: RemoteDatacenter): Promise<void> {
+    const { health } = datacenter;
+    datacenter.finding = { kind: "unknown" };
+    if (health.reach.status === "live") {
+      health.reach = {
+        status: "reconnecting",
+        rttMs: health.rttMs,
+        sinceMs: this.#options.clock.nowMs(),
+        isConnected: false,
+      };
+    }
+    const measured = this.#measure(datacenter);
+    datacenter.connection.onceConnected?.(() => {
+      if (health.reach.status === "reconnecting") {
+        health.reach = { ...health.reach, isConnected: true };
+        this.#rank();
+      }
+    });
+    // A slow link to the leader is kept, so the leader gets the whole timeout of its ping.
+    if (datacenter !== this.#table.leader) {
+      await within(this.#options.clock, LATE_MS + CONNECT_ROUND_TRIPS * health.rttMs, measured);
+      if (health.reach.status === "reconnecting") {
+        health.reach = { status: "down", error: new KvorumError("unreachable", "no response on a new connection") };
+        this.#rank();
+      }
     }
   }
 
@@ -235,7 +288,7 @@ export class DatacenterRouter {
     const { seeds, addresses, connect, clientRegion } = this.#options;
     const answered = discovery !== null && datacenter === discovery.view.answeredBy;
     const address = addresses.get(datacenter) ?? grpc;
-    return new RemoteDatacenter({
+    const remote = new RemoteDatacenter({
       datacenter,
       region,
       voter,
@@ -243,14 +296,52 @@ export class DatacenterRouter {
       named: answered || seeds.includes(address),
       connection: answered ? discovery.connection : connect({ address, clientRegion }),
     });
+    remote.onPong = (pong) => this.#onPong(remote, pong);
+    return remote;
   }
 
-  #pickForLeader(avoided: ReadonlySet<DatacenterId>): RemoteDatacenter | null {
+  /** If a node disagrees about the leader, either it is cut off or the client is out of date. */
+  #onPong(from: RemoteDatacenter, { leader, ready }: Pong): void {
+    this.#takeLeaderHint(from, leader);
+    if (from.health.leaderPath !== "failed" && (ready ? leader !== this.#leader : from === this.#table.leader)) {
+      this.#checkAll();
+    }
+  }
+
+  /** Only the datacenter that gets the leader's operations is believed: another may be cut off, and name a former leader. */
+  #takeLeaderHint(from: RemoteDatacenter, leader: DatacenterId | null): void {
+    if (leader !== null && from === this.#table.chooseForLeader()) {
+      this.#setLeader(leader);
+    }
+  }
+
+  /** Records the leader that has served a strong read. */
+  #confirmLeader(leader: DatacenterId): void {
+    this.#setLeader(leader);
+    this.#table.leader?.health.recordLeaderReached();
+  }
+
+  #setLeader(leader: DatacenterId): void {
+    if (this.#leader !== leader) {
+      this.#leader = leader;
+      const known = this.#datacenters.find(({ datacenter }) => datacenter === leader);
+      this.#primaryRegion = known?.region ?? this.#primaryRegion;
+      this.#isViewSuspect ||= known === undefined;
+      this.#rank();
+    }
+  }
+
+  #checkAll(): void {
     const nowMs = this.#options.clock.nowMs();
-    const promising = this.#rankedForLeader.find(
-      ({ datacenter, leaderlessUntilMs }) => leaderlessUntilMs <= nowMs && !avoided.has(datacenter),
-    );
-    return promising ?? firstNotIn(avoided, this.#rankedForLeader) ?? this.#rankedForLeader[0] ?? null;
+    this.#isCheckDue = nowMs < this.#checkedAtMs + CHECK_ALL_INTERVAL_MS;
+    if (this.#isCheckDue || !this.#isConnected) {
+      return;
+    }
+    this.#checkedAtMs = nowMs;
+    for (const datacenter of this.#table.ranked) {
+      void this.#measure(datacenter, 1);
+      this.#prober.probe(datacenter);
+    }
   }
 
   /**
@@ -261,7 +352,7 @@ export class DatacenterRouter {
     const startedAtMs = this.#options.clock.nowMs();
     const all = Promise.all(this.#datacenters.map((datacenter) => this.#measure(datacenter)));
     this.#scheduleRecheck();
-    await within(this.#options.clock, deadlineAtMs - startedAtMs, this.whenReachable());
+    await within(this.#options.clock, deadlineAtMs - startedAtMs, this.whenChanged());
     const nowMs = this.#options.clock.nowMs();
     const graceMs = Math.max(MEASURE_GRACE_MS_MIN, nowMs - startedAtMs);
     await within(this.#options.clock, Math.min(graceMs, deadlineAtMs - nowMs), all);
@@ -270,14 +361,14 @@ export class DatacenterRouter {
 
   async #measure(datacenter: RemoteDatacenter, pings = MEASURE_PINGS): Promise<void> {
     const before = datacenter.finding;
-    await datacenter.measure(pings);
+    await datacenter.measure(pings, () => this.#rank());
     if (!this.#isConnected) {
       datacenter.connection.disconnect();
       return;
     }
     this.#rank();
     if (datacenter.finding.kind === "other" && before.kind !== "other") {
-      for (const live of this.#ranked) {
+      for (const live of this.#table.ranked) {
         void this.#measure(live);
       }
     }
@@ -295,29 +386,17 @@ export class DatacenterRouter {
   }
 
   #rank(): void {
-    const { clientId, clientRegion } = this.#options;
-    const live = this.#datacenters.flatMap((remote) => {
-      const { datacenter, region, named, reach } = remote;
-      return reach.status === "live" ? [{ datacenter, region, named, rttMs: reach.rttMs, remote }] : [];
-    });
-    const rank = (candidates: typeof live): readonly RemoteDatacenter[] =>
-      rankDatacenters(candidates, { region: clientRegion, clientId }).map(({ remote }) => remote);
-    this.#ranked = rank(live);
-    const primary = rank(live.filter(({ region }) => region === this.#primaryRegion));
-    const outward = [...primary, ...this.#ranked.filter(({ region }) => region !== this.#primaryRegion)];
-    const leads = ({ datacenter }: RemoteDatacenter): boolean => datacenter === this.#leader;
-    this.#rankedForLeader = [...outward.filter(leads), ...outward.filter((remote) => !leads(remote))];
-    if (live.length > 0) {
-      this.#resumeWaiting();
+    this.#table = this.#createTable();
+    if (this.nearest !== null) {
+      this.#changed.resolve();
+      this.#changed = Promise.withResolvers();
     }
   }
 
-  #resumeWaiting(): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const resume of waiting) {
-      resume();
-    }
+  #createTable(): RoutingTable {
+    const { clientId, clientRegion: region } = this.#options;
+    const cluster = { leader: this.#leader, primaryRegion: this.#primaryRegion };
+    return new RoutingTable(this.#datacenters, { region, clientId }, cluster);
   }
 
   /** Never postpones a recheck, or a series of failures would prevent it. Does not keep the process alive. */
@@ -335,21 +414,27 @@ export class DatacenterRouter {
     this.#recheckAtMs = Number.POSITIVE_INFINITY;
     // A ping keeps the process alive, and its connection attempt cannot be unreferenced. If pings to silent nodes overlapped, a program
     // that has finished would never exit.
-    if (this.lifecycle.state.status !== "active" && this.#datacenters.some(({ isMeasuring }) => isMeasuring)) {
+    const isBusy = this.#prober.isBusy || this.#datacenters.some(({ isMeasuring }) => isMeasuring);
+    if (this.lifecycle.state.status !== "active" && isBusy) {
       this.#scheduleRecheck();
       return;
     }
     for (const datacenter of this.#datacenters) {
-      if (this.#takeIfDue(datacenter) || datacenter.reach.status === "down") {
+      if (this.#takeIfDue(datacenter) || datacenter.health.reach.status === "down") {
         void this.#measure(datacenter);
       }
     }
+    if (this.#isCheckDue) {
+      this.#checkAll();
+    }
+    this.#prober.probeWhereDue(this.#table);
     if (this.#leaderUsed) {
       this.#leaderUsed = false;
-      const asked = this.#pickForLeader(NOWHERE);
-      if (asked !== null) {
-        void this.#queryLeader(asked, (leader) => this.reportLeader(leader));
-      }
+      // The response to a write does not show that it was forwarded, but a pong names the leader. The session detects a failure.
+      void this.#table
+        .chooseForLeader()
+        ?.ping(PING_TIMEOUT_MS)
+        .catch(() => null);
     }
     if (this.#takeIfDue("view") || this.#isViewSuspect) {
       void this.#refreshView();
@@ -371,36 +456,15 @@ export class DatacenterRouter {
     return Math.round(intervalMs * (1 - INTERVAL_JITTER_SHARE * this.#random.float()));
   }
 
-  /**
-   * Asks the current target for the leader, so that a leader change is noticed within RECHECK_MS even if the target
-   * forwards.
-   */
-  async #queryLeader(asked: RemoteDatacenter, onLeader: (leader: DatacenterId) => void): Promise<void> {
-    if (this.#queryingLeader) {
-      return;
-    }
-    this.#queryingLeader = true;
-    const pong = await asked.ping(PING_TIMEOUT_MS).catch(() => null);
-    this.#queryingLeader = false;
-    if (!this.#isConnected || pong === null) {
-      return; // its session detects whether it is down
-    }
-    if (!pong.ready) {
-      this.reportLeaderless(asked);
-    } else if (pong.leader !== null) {
-      onLeader(pong.leader);
-    }
-  }
-
   /** Merges the view of any reachable datacenter. Removed datacenters stay in the list as unreachable. */
   async #refreshView(): Promise<void> {
-    const asked = this.#pickForLeader(NOWHERE);
-    if (this.#refreshing || asked === null) {
+    const asked = this.#table.chooseForLeader();
+    if (this.#refreshing || asked === undefined) {
       return;
     }
     this.#refreshing = true;
     this.#isViewSuspect = false;
-    const view = await viewOf(asked);
+    const view = await asked.connection.discover(PING_TIMEOUT_MS).catch(() => null);
     this.#refreshing = false;
     if (!this.#isConnected || view === null || this.pin.isOther(view.history)) {
       return;
@@ -415,23 +479,10 @@ export class DatacenterRouter {
       this.#datacenters.push(datacenter);
       void this.#measure(datacenter);
     }
-    if (view.leader !== null) {
-      this.reportLeader(view.leader);
-    } else if (this.#leader === null) {
+    this.#takeLeaderHint(asked, view.leader);
+    if (this.#leader === null) {
       this.#primaryRegion = view.primaryRegion;
     }
     this.#rank();
   }
-}
-
-/** Resolves with that datacenter's view of the cluster; null if it returns none. */
-async function viewOf(asked: RemoteDatacenter): Promise<ClusterView | null> {
-  return await asked.connection.discover(PING_TIMEOUT_MS).catch(() => null);
-}
-
-function firstNotIn(
-  avoided: ReadonlySet<DatacenterId>,
-  ranked: readonly RemoteDatacenter[],
-): RemoteDatacenter | undefined {
-  return ranked.find(({ datacenter }) => !avoided.has(datacenter));
 }

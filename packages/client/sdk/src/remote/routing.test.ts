@@ -220,6 +220,24 @@ test("leader: a node that knows no leader is skipped for its neighbour", async (
   kv.close();
 });
 
+test("probes: a healthy cluster gets none, and they end once a failed path has recovered", async () => {
+  const cluster = createLedFrom("us-east4-a");
+  const kv = await open(cluster);
+  const probesAfterWrites = async (): Promise<number> => {
+    for (let i = 0; i < 10; i++) {
+      await vi.advanceTimersByTimeAsync(4_000);
+      await passing(kv.set(["a"], i));
+    }
+    return cluster.datacenters.reduce((sum, { probesReceived }) => sum + probesReceived, 0);
+  };
+  expect(await probesAfterWrites()).toBe(0);
+  cluster.at("us-east4-a").refuses = "no_leader";
+  expect(await probesAfterWrites()).toBeGreaterThan(0);
+  cluster.at("us-east4-a").refuses = null;
+  expect(await probesAfterWrites()).toBe(await probesAfterWrites());
+  kv.close();
+});
+
 test("remeasuring: clients that start together spread their pings over the period", async () => {
   const cluster = createThreeRegions();
   const opening = Promise.all(Array.from({ length: 60 }, (_, i) => openFakeKv(cluster, { clientDigits: `${10 + i}` })));

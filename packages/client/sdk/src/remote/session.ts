@@ -25,7 +25,7 @@ export interface SessionEnd {
   /** Sent, or about to be, and without an answer. */
   readonly lost: readonly PendingOperation[];
   readonly error: KvorumError;
-  /** The node itself still answers: only the stream is gone. */
+  /** The client ended the stream for a reason of its own, so the end says nothing about the node. */
   readonly reachable: boolean;
 }
 
@@ -43,7 +43,7 @@ type Liveness =
 
 export class Session {
   readonly datacenter: DatacenterId;
-  readonly #target: RemoteDatacenter;
+  readonly target: RemoteDatacenter;
   readonly #handlers: SessionHandlers;
   readonly #clock: ClientClock;
   readonly #stream: SessionStream;
@@ -67,12 +67,12 @@ export class Session {
     readonly clock: ClientClock;
   }) {
     this.datacenter = options.target.datacenter;
-    this.#target = options.target;
+    this.target = options.target;
     this.#handlers = options.handlers;
     this.#clock = options.clock;
-    this.#stream = this.#target.openSession({
+    this.#stream = this.target.openSession({
       onOutcomes: (outcomes) => this.#receive(outcomes),
-      onEnd: (error) => this.end(streamError(this.#target.connection.address, error), { reachable: false }),
+      onEnd: (error) => this.end(streamError(this.target.connection.address, error), { reachable: false }),
     });
   }
 
@@ -114,7 +114,7 @@ export class Session {
     const isAwaitingResponse = this.#hasOverdueResponses || this.#unansweredSoon > 0;
     if (isAwaitingResponse && this.#liveness.status === "answered" && silentMs >= SESSION_STUCK_MS) {
       const text = `the stream was silent for ${Math.round(silentMs)} ms although the node answers pings`;
-      this.end(new KvorumError("unreachable", text), { reachable: true });
+      this.end(new KvorumError("unreachable", text), { reachable: false });
       return;
     }
     const quietMs = this.#liveness.status === "answered" ? nowMs - this.#liveness.atMs : silentMs;
@@ -147,7 +147,8 @@ export class Session {
   async #sendPing(): Promise<void> {
     const asked: Liveness = { status: "asked" };
     this.#liveness = asked;
-    const error = await this.#target.ping(LIVENESS_TIMEOUT_MS).then(() => null, KvorumError.from);
+    const timeoutMs = Math.max(LIVENESS_TIMEOUT_MS, Math.ceil(2 * this.target.health.rttMs));
+    const error = await this.target.ping(timeoutMs).then(() => null, KvorumError.from);
     if (this.#liveness !== asked) {
       return;
     }

@@ -11,7 +11,7 @@ import {
   type Region,
 } from "@kvorum/base";
 import { versionstampToHex } from "@kvorum/keyspace";
-import { isForLeader, type Operation, type Outcome } from "@kvorum/kv";
+import { isForLeader, isProbe, type Operation, type Outcome } from "@kvorum/kv";
 import type { ClusterView, KvConnection, KvConnectionOptions, SessionEvents, SessionStream } from "@kvorum/protocol";
 import { MemoryReplica } from "@kvorum/storage/testing";
 
@@ -38,7 +38,9 @@ export interface FakeDatacenter {
   answersToLose: number;
   /** Operations per frame, of every frame received. */
   readonly frameSizes: number[];
+  /** Without probes. */
   operationsReceived: Operation[];
+  probesReceived: number;
   pingsReceived: number;
 }
 
@@ -205,6 +207,7 @@ function createDatacenter({ datacenter, rttMs }: FakePlace): FakeDatacenter {
     answersToLose: 0,
     frameSizes: [],
     operationsReceived: [],
+    probesReceived: 0,
     pingsReceived: 0,
   };
 }
@@ -243,9 +246,14 @@ class FakeSession implements SessionStream {
     if (!this.#open || target.health === "paused" || target.streamsStuck) {
       return;
     }
-    target.frameSizes.push(items.length);
-    target.operationsReceived.push(...items.map(({ operation }) => operation));
-    const isAnswerLost = target.answersToLose > 0;
+    const isProbing = items.every(({ operation }) => isProbe(operation));
+    if (isProbing) {
+      target.probesReceived++;
+    } else {
+      target.frameSizes.push(items.length);
+      target.operationsReceived.push(...items.map(({ operation }) => operation));
+    }
+    const isAnswerLost = !isProbing && target.answersToLose > 0;
     for (const { requestId, operation } of items) {
       this.#executeSteps(operation, (outcome) => {
         if (!isAnswerLost) {

@@ -98,6 +98,11 @@ export class Http2Connection {
     return call;
   }
 
+  /** Calls back after the handshakes of TCP and TLS, unless they are over already. */
+  onceConnected(callback: () => void): void {
+    this.#session.once("connect", callback);
+  }
+
   /** Accepts no new calls, and closes when those in flight have ended. */
   drain(): void {
     this.#isDraining = true;

@@ -95,6 +95,13 @@ export class KvChannel {
     });
   }
 
+  /** As in KvConnection. */
+  onceConnected(callback: () => void): void {
+    if (!this.#isProxied) {
+      this.#connection?.onceConnected(callback);
+    }
+  }
+
   /** The calls in flight complete. */
   disconnect(): void {
     this.#connection?.drain();

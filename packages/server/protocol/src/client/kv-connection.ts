@@ -20,6 +20,7 @@ export function connectKv(options: KvConnectionOptions, access: ClientAccess = {
       const fields = new MessageFields(await channel.request("Ping", timeoutMs));
       return { ...decodePingResponse(fields), rttMs: realTime.nowMs() - startedAtMs };
     },
+    onceConnected: (callback) => channel.onceConnected(callback),
     disconnect: () => channel.disconnect(),
     close: () => channel.close(),
   };

@@ -15,6 +15,7 @@ import {
 import type { Operation, Outcome } from "@kvorum/kv";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/kv";
 import type { ClusterView } from "@kvorum/protocol";
+import type { SubmitReport } from "@kvorum/sdk";
 import { type ClientClock, DatacenterRouter, type Reach, RemoteSubmitter } from "@kvorum/sdk/remote";
 import { clockBehind, Gate } from "@kvorum/transport";
 import { settlingClock } from "./cluster-time.ts";
@@ -84,10 +85,10 @@ export class SimClient extends RemoteSubmitter {
     this.#connections = connections;
   }
 
-  override async submit(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
+  override async submit(operation: Operation, signal?: AbortSignal, report?: SubmitReport): Promise<Outcome> {
     const { time, polls } = this.#context;
     const end = time.begin(polls.demandOf(operation));
-    const outcome = await super.submit(operation, signal);
+    const outcome = await super.submit(operation, signal, report);
     polls.record(operation, outcome, signal);
     this.#hasLastOperationFailed = outcome.kind === "failed";
     end();

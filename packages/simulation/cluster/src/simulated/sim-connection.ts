@@ -1,5 +1,6 @@
 // A client's connection to one simulated node, in place of gRPC. Messages cross the simulated network as objects.
 // A machine without a process refuses or resets the connection; a paused process and a partitioned link are silent.
+// There is no handshake. After an idle period the client waits for a ping instead, which takes the same round trip.
 
 import { addMs, type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
