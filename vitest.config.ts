@@ -37,7 +37,7 @@ const nativeModules = {
   execArgv: ["--import", import.meta.resolve("./test/support/module-hooks.ts")],
 };
 
-const QUICK_OUTSIDE_PACKAGES = ["test/{archive,replica,faults,tidy,mutants}/**/*.test.ts"];
+const QUICK_OUTSIDE_PACKAGES = ["test/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts"];
 
 /** Most files that take two seconds or more stay out of `npm test`: those that compute, and those that wait for processes or disks. */
 const SLOW_SIMULATED = [

@@ -1,0 +1,63 @@
+// Routing that the seeded runs leave open: what a replica without a path to the leader still serves, and unusual timeouts.
+import { createCluster } from "@kvorum/sim-cluster";
+import { expect, test } from "vitest";
+
+const FRANKFURT = "europe-west3";
+const SINGAPORE = "asia-southeast1";
+
+test("routing: a replica that gets the log through another region keeps its reads while writes take a detour", async () => {
+  await using cluster = await createCluster("deploy");
+  const session = cluster.client(FRANKFURT).session();
+  cluster.partition(FRANKFURT, "us-east4");
+  await cluster.advance(15_000);
+  for (let i = 0; i < 10; i++) {
+    await session.set(["a"], i);
+    const reads = [
+      await session.get(["a"]),
+      await session.get(["a"], { consistency: { level: "bounded", maxStalenessMs: 2_000 } }),
+    ];
+    expect(reads.map(({ provenance }) => provenance.region)).toEqual([FRANKFURT, FRANKFURT]);
+    await cluster.advance(700);
+  }
+});
+
+test("routing: a cut-off replica keeps eventual reads, eventual watches, and the sessions whose data it has", async () => {
+  await using cluster = await createCluster("deploy");
+  const kv = cluster.client(SINGAPORE);
+  const [earlier, later] = [kv.session(), kv.session()];
+  await earlier.set(["a"], "old");
+  await cluster.caughtUp();
+  const watched: unknown[] = [];
+  const sink = new WritableStream({ write: ([entry]) => void watched.push(entry.value) });
+  void kv.watch([["a"]], { consistency: "eventual" }).pipeTo(sink);
+  cluster.disconnect(SINGAPORE);
+  await later.set(["a"], "new");
+  expect((await later.get(["a"])).value).toBe("new");
+  await cluster.advance(25_000);
+  const local = { value: "old", provenance: { region: SINGAPORE } };
+  expect([await earlier.get(["a"]), await kv.get(["a"], { consistency: "eventual" })]).toMatchObject([local, local]);
+  expect(watched).toEqual(["old"]);
+});
+
+test("routing: without a leader, a session read finds a replica that has its write", async () => {
+  await using cluster = await createCluster("deploy");
+  const session = cluster.client(SINGAPORE).session();
+  cluster.disconnect(SINGAPORE);
+  await session.set(["a"], 1);
+  await cluster.advance(1_000);
+  await cluster.kill("us-east4");
+  expect(await session.get(["a"])).toMatchObject({ value: 1, provenance: { region: FRANKFURT } });
+});
+
+test.each([500, 60_000])("routing: with a timeout of %i ms, writes find a detour within 4 s", async (timeoutMs) => {
+  await using cluster = await createCluster("deploy");
+  const kv = cluster.client(FRANKFURT, { timeoutMs });
+  await kv.set(["a"], 1);
+  cluster.partition(FRANKFURT, "us-east4");
+  const untilMs = cluster.nowMs + 4_000;
+  let isWritten = false;
+  while (!isWritten && cluster.nowMs < untilMs) {
+    isWritten = await kv.set(["a"], 2).then(Boolean, () => false);
+  }
+  expect(cluster.nowMs).toBeLessThan(untilMs);
+});
