@@ -17,6 +17,7 @@ export function formatRequest(request: ProfiledRequest, paint: Paint): string {
     failed ? paint.bad("error") : status,
     `${formatMs(durationMs)} (KV ${formatMs(kvMs)})`,
     roundTrips === 0 ? "served by the nearest replica" : `${trips} to ${primaryRegion}`,
+    calls.some(({ hasReconnected }) => hasReconnected) && "includes reconnecting after an idle period",
     staleReads > 0 && paint.warning(counted(staleReads, "stale read")),
     ...[...errors].map(paint.bad),
   ];

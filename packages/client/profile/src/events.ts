@@ -20,7 +20,16 @@ export interface Origin {
 interface RoundTrip
   extends Pick<
     ProfiledCall,
-    "callId" | "method" | "database" | "durationMs" | "outcome" | "toPrimary" | "entries" | "valueBytes" | "frames"
+    | "callId"
+    | "method"
+    | "database"
+    | "durationMs"
+    | "hasReconnected"
+    | "outcome"
+    | "toPrimary"
+    | "entries"
+    | "valueBytes"
+    | "frames"
   > {
   readonly origin: Origin;
   /** The dependency through which the application made the call. */

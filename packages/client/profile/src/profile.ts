@@ -87,6 +87,8 @@ export interface ProfiledCall {
   /** From the start of the request. A call that was not awaited may end after the request. */
   readonly offsetMs: number;
   readonly durationMs: number;
+  /** The duration includes a connection set-up, because the client had been idle. Absent if it does not. */
+  readonly hasReconnected?: boolean;
   /** `ok`, `check_failed` or an error code. */
   readonly outcome: string;
   /** The datacenter; null when the call failed. */

@@ -264,3 +264,12 @@ test("Profiler: traffic has the mix, sizes and key skew of all calls", () => {
     lists: { count: 1, strong: 1, entries: 7 },
   });
 });
+
+test("profile: a call that reconnected says so, and its estimate for another region includes the set-up there", () => {
+  const profiler = create();
+  add(profiler, [read(["a"], 0, { durationMs: 404, hasReconnected: true })], { durationMs: 404 });
+  expect(profiler.snapshot()).toMatchObject({
+    requests: [{ calls: [{ hasReconnected: true }] }],
+    estimates: [{ region: "us", durationMs: 4 }],
+  });
+});

@@ -122,6 +122,7 @@ export class Profiler implements ProfileSource {
       const isAnswered = outcome === "ok" || outcome === "check_failed";
       return {
         ...{ callId, method, database, durationMs, outcome, toPrimary, entries, valueBytes, frames },
+        ...(call.hasReconnected && { hasReconnected: true }),
         key: key === null ? "" : patternText(key),
         keyPattern: key === null ? "" : patternText(pattern),
         consistency: isRead ? call.consistency : null,

@@ -72,8 +72,11 @@ export class RouteTotals {
     if (here === undefined || there === undefined || !isComplete || kind === "background" || kind === "unattributed") {
       return undefined;
     }
-    const durationMs = durationWith(request, ({ toPrimary }) =>
-      toPrimary ? there.primaryMs - here.primaryMs : there.nearestMs - here.nearestMs,
+    // A connection set-up is one more round trip on the same link.
+    const durationMs = durationWith(
+      request,
+      ({ toPrimary, hasReconnected }) =>
+        (hasReconnected ? 2 : 1) * (toPrimary ? there.primaryMs - here.primaryMs : there.nearestMs - here.nearestMs),
     );
     return { route, region, durationMs, kvMs: Math.max(0, request.kvMs + durationMs - request.durationMs) };
   }

@@ -198,7 +198,7 @@ export class RequestRecorder implements KvObserver {
     const origin = request?.origin ?? this.#originWithoutRequest(site.frames, lastIdAtStart);
     const fields = { origin, callId, method: call.method, ...site, startedAtMs, durationMs, followsAtOnce };
     const event = callEventOf(operation, outcome, fields, request?.known);
-    this.#report(event);
+    this.#report(call.hasReconnected ? { ...event, hasReconnected: true } : event);
     if (request !== undefined) {
       request.callsInFlight--;
       request.lastSite = site;
