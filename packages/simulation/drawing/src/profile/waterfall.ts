@@ -31,9 +31,12 @@ function row(call: ProfiledCall, shortKey: string, spanMs: number): Markup {
   const { method, key, consistency, frames, offsetMs, durationMs } = call;
   const percent = (ms: number): string => `${((100 * Math.max(0, ms)) / (spanMs || 1)).toFixed(2)}%`;
   const details = `${key}, database: ${call.database || "default"}, entries: ${call.entries}, bytes: ${call.valueBytes}`;
+  const reconnected = call.hasReconnected
+    ? markup`<span class="tag" title="The client had been idle, so this call includes a connection set-up">reconnected</span> `
+    : null;
   const timing = `from ${formatMs(offsetMs)} to ${formatMs(offsetMs + durationMs)}`;
   return markup`<tr>
-<th scope="row" title=${details}><code><strong>${method}</strong> ${shortKey}</code> <span class="muted">${consistency}</span> ${problem(call)}</th>
+<th scope="row" title=${details}><code><strong>${method}</strong> ${shortKey}</code> <span class="muted">${consistency}</span> ${reconnected}${problem(call)}</th>
 <td title=${framesText(frames)}><code>${frames[0] ?? "–"}</code></td>
 <td class="muted">${call.servedBy ?? "–"}</td>
 <td>${formatMs(durationMs)}</td>

@@ -106,3 +106,12 @@ timeline:
     expect(seconds).toEqual(failure === null ? [[1, 5]] : []);
   },
 );
+
+test("report: calls that had to reconnect are counted in every format", async () => {
+  const quiet = writesFrom("edge", "duration: 100s").replace("ratePerSecond: 10", "clients: 1, ratePerSecond: 0.025");
+  const report = await runText(quiet, PAIR);
+  for (const text of [textOf(report), renderMarkdown(report), renderReportPage(report)]) {
+    expect(text).toMatch(/to reconnect, because their client had been idle: [12] of \d+ in edge/);
+  }
+  expect(textOf(await runText(writesFrom("edge", "duration: 2s"), PAIR))).not.toContain("reconnect");
+});

@@ -8,6 +8,7 @@ import type { RunRecord } from "../measurements/run-record.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { EventualRead } from "../recording/eventual-reads.ts";
+import type { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { ConsistencyRow, LinkRow, Scheduling } from "../report/report.ts";
 import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
@@ -33,6 +34,7 @@ export interface Findings {
   readonly traffic: LinkTrafficLog;
   readonly record: RunRecord;
   readonly reads: readonly EventualRead[];
+  readonly reconnections: Reconnections["regions"];
   readonly recorder: RunRecorder;
   readonly nodeMeasurements: readonly NodeMeasurements[];
   readonly quorums: readonly JournalQuorum[];

@@ -7,6 +7,7 @@ import { VisibilityProbe } from "../probe/visibility-probe.ts";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { ClientHistory } from "../recording/client-history.ts";
 import { EventualReads } from "../recording/eventual-reads.ts";
+import { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { workloadNamesOf } from "../schema/checked-scenario.ts";
 import { preloadShareOf } from "../schema/scale.ts";
@@ -28,6 +29,7 @@ export class Participants {
   readonly writes = new AcknowledgedWrites();
   /** The eventual reads of the run, without the probes' reads. */
   readonly reads: EventualReads;
+  readonly reconnections = new Reconnections();
   readonly drivers: readonly WorkloadDriver[];
   /** Null when the scenario has none. */
   readonly visibility: VisibilityProbe | null;
@@ -80,7 +82,9 @@ export class Participants {
       cluster.openClient({
         ...request,
         timeoutMs: OPERATION_TIMEOUT_MS,
-        observer: isProbe ? observer : this.reads.recording(request.region, observer),
+        observer: isProbe
+          ? observer
+          : this.reconnections.recording(request.region, this.reads.recording(request.region, observer)),
       }),
     );
     this.#clients.push(client);

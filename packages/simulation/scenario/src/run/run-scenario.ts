@@ -262,6 +262,7 @@ class Run {
       writes,
       lost: await writes.findLost(log),
       drivers,
+      reconnections: this.#participants.reconnections.regions,
       availability: availability?.samples ?? null,
       faults: this.#timeline.faults,
       failovers: this.#timeline.failovers,

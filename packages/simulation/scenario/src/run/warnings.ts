@@ -14,7 +14,7 @@ import type { Findings } from "./findings.ts";
 export function warningsOf(
   scenario: Scenario,
   topology: Topology,
-  { plan, mode, sampled }: Pick<Findings, "plan" | "mode" | "sampled">,
+  { plan, mode, sampled, reconnections }: Pick<Findings, "reconnections" | "plan" | "mode" | "sampled">,
 ): readonly string[] {
   const table = describeLatencyTable(
     topology,
@@ -23,6 +23,7 @@ export function warningsOf(
   return [
     ...(sampled === null ? [] : samplingWarnings(sampled, plan)),
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
+    ...reconnectionWarnings(reconnections),
     ...(table === null ? [] : [table]),
     ...estimateWarnings(scenario, topology),
   ];
@@ -48,6 +49,16 @@ function samplingWarnings(
         ]
       : []),
   ];
+}
+
+function reconnectionWarnings(regions: Findings["reconnections"]): readonly string[] {
+  const counts = regions.map(
+    ({ region, calls, reconnected }) =>
+      `${reconnected.toLocaleString("en-US")} of ${calls.toLocaleString("en-US")} in ${region}`,
+  );
+  return counts.length === 0
+    ? []
+    : [`Some calls took one more round trip to reconnect, because their client had been idle: ${counts.join(", ")}.`];
 }
 
 function rateWarnings({ workloads }: Scenario, { phases }: RunPlan): readonly string[] {
