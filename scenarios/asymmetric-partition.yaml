@@ -6,8 +6,8 @@
 # here: the leader keeps accepting writes that can never commit. In kvorum the followers time out and elect a new
 # leader, and the old one steps down because no majority acknowledges it. Look at:
 #   - outages: one, as long as an election, although the fault lasts seven seconds;
-#   - strong reads in Frankfurt: a client cannot tell whether its request or the response was lost. It waits half of
-#     its five-second timeout before it retries elsewhere, so the earliest reads wait longer than the outage;
+#   - strong reads in Frankfurt: a client cannot tell whether its request or the response was lost. It retries once a
+#     probe has found the new leader or its ping has timed out, so the earliest reads wait longer than the outage;
 #   - the increments: none is lost or applied twice, although many were retried, some at another datacenter.
 name: asymmetric-partition
 title: The leader can receive but cannot send
