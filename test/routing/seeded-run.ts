@@ -33,6 +33,7 @@ interface Result {
 
 const SLOW_CALLS_MAX = 2;
 const SLOW_ROUNDS_MAX = 3;
+const REJOIN_MS = 5_000;
 
 export async function runSeeds({ first, last }: { readonly first: number; readonly last: number }): Promise<Totals> {
   const totals: Totals = { failures: [], calls: 0, phases: 0, inconclusive: 0 };
@@ -87,9 +88,9 @@ async function replaceFaults(
       cluster.resume(id);
     }
   }
-  // A restarted node that is cut off before it has caught up may have no state to serve.
+  // A restarted node that is cut off before it has heard from a leader may serve nothing.
   if (after.length > 0 && before.some(({ kind }) => kind === "kill")) {
-    await cluster.caughtUp();
+    await cluster.advance(REJOIN_MS);
   }
   for (const fault of after) {
     if (fault.kind === "partition") {
