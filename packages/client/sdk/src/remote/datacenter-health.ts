@@ -48,7 +48,8 @@ export class DatacenterHealth {
       const { epoch, index } = consistency.bookmark;
       return index <= (this.#position?.index ?? 0) && epoch <= (this.#position?.epoch ?? epoch);
     }
-    if (consistency?.level === "bounded") {
+    // A replica may report a low age that it cannot prove without the leader, so a failed read overrides the report.
+    if (consistency?.level === "bounded" && this.#replication !== "behind") {
       return clock.nowMs() - this.#freshAsOfMs + AGE_PROOF_MARGIN_MS <= consistency.maxStalenessMs;
     }
     return consistency?.level === "eventual";
@@ -77,10 +78,10 @@ export class DatacenterHealth {
 
   /** Records that the replica lacked the data for a session or bounded read. */
   recordBehind(operation: Operation, clock: ClientClock): void {
-    this.#replication = "behind";
     if (this.hasDataFor(operation, clock)) {
       this.#position = null;
       this.#freshAsOfMs = Number.NEGATIVE_INFINITY;
     }
+    this.#replication = "behind";
   }
 }

@@ -61,7 +61,8 @@ export class RoutingTable {
       return this.chooseForLeader();
     }
     const nearest = this.ranked[0];
-    if (route === "local" || nearest?.health.leaderPath !== "failed") {
+    // A replica that follows the log may still be too late for the read. Only the nearest is worth that risk.
+    if (route === "local" || nearest?.health.leaderPath !== "failed" || nearest.health.followsLog) {
       return nearest;
     }
     return this.ranked.find((remote) => isKnownToServe(remote, operation, clock)) ?? nearest;
@@ -95,10 +96,5 @@ export class RoutingTable {
 
 /** Precondition: the datacenter is reachable. */
 function isKnownToServe({ health }: RemoteDatacenter, operation: Operation, clock: ClientClock): boolean {
-  const route = routeOf(operation);
-  return (
-    route === "local" ||
-    health.leaderPath === "working" ||
-    (route === "recent" && (health.followsLog || health.hasDataFor(operation, clock)))
-  );
+  return health.leaderPath === "working" || (routeOf(operation) !== "leader" && health.hasDataFor(operation, clock));
 }
