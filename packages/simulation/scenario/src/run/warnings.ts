@@ -14,12 +14,19 @@ import type { Findings } from "./findings.ts";
 export function warningsOf(
   scenario: Scenario,
   topology: Topology,
-  { plan, mode, sampled, recorder }: Pick<Findings, "plan" | "mode" | "sampled" | "recorder">,
+  {
+    plan,
+    mode,
+    sampled,
+    recorder,
+    reconnections,
+  }: Pick<Findings, "plan" | "mode" | "sampled" | "recorder" | "reconnections">,
 ): readonly string[] {
   const clients = recorder.regions.map(({ region }) => region);
   return [
     ...(sampled === null ? [] : samplingWarnings(sampled, plan)),
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
+    ...reconnectionWarnings(reconnections),
     ...[describeLatencyTable(topology, clients), describeEstimates(topology, clients)].filter((it) => it !== null),
   ];
 }
@@ -44,6 +51,16 @@ function samplingWarnings(
         ]
       : []),
   ];
+}
+
+function reconnectionWarnings(regions: Findings["reconnections"]): readonly string[] {
+  const counts = regions.map(
+    ({ region, calls, reconnected }) =>
+      `${reconnected.toLocaleString("en-US")} of ${calls.toLocaleString("en-US")} in ${region}`,
+  );
+  return counts.length === 0
+    ? []
+    : [`Some calls took one more round trip to reconnect, because their client had been idle: ${counts.join(", ")}.`];
 }
 
 function rateWarnings({ workloads }: Scenario, { phases }: RunPlan): readonly string[] {
