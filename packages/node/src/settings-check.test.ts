@@ -22,8 +22,12 @@ test.for([
   ["us-a us-b us-c eu-a", "eu-a", ["kvorum failover --to eu"]],
   ["us-a us-b us-c eu-a", "us-a us-b us-c", ["kvorum datacenter add us-c --voter"]],
   ["us-a us-b us-c eu-a eu-b", "us-a us-b", ["kvorum datacenter add eu-b"]],
-  ["us-a us-b us-c eu-a:asia", "us-a us-b", ["kvorum datacenter remove eu-a, and then kvorum datacenter add eu-a"]],
-  ["us-a us-b us-c eu-a", "us-a", ["kvorum datacenter remove us-b, and then kvorum datacenter add us-b"]],
+  [
+    "us-a us-b us-c eu-a:asia",
+    "us-a us-b",
+    ["kvorum datacenter remove eu-a --force, and then kvorum datacenter add eu-a"],
+  ],
+  ["us-a us-b us-c eu-a", "us-a", ["kvorum datacenter remove us-b --force, and then kvorum datacenter add us-b"]],
 ] as const)("findDifferences: settings with the members %s and the voters %s", ([members, voters, commands]) => {
   const settings = { members: membersOf(members), voters: namesOf(voters) };
   expect(findDifferences(settings, LOGGED).map(({ command }) => command)).toEqual(commands);

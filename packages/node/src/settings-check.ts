@@ -81,7 +81,7 @@ export function findDifferences(
   for (const { datacenter, region } of settings.members) {
     const isWanted = settings.voters.includes(datacenter);
     const add = `kvorum datacenter add ${datacenter}${isWanted && region === primaryRegion ? " --voter" : ""}`;
-    const addAgain = `kvorum datacenter remove ${datacenter}, and then ${add}`;
+    const addAgain = `kvorum datacenter remove ${datacenter} --force, and then ${add}`;
     const logged = regions.get(datacenter);
     if (logged === undefined) {
       differences.push({ found: `its settings list ${datacenter}, which is not a member`, command: add });
@@ -90,7 +90,8 @@ export function findDifferences(
       differences.push({ found, command: addAgain });
     } else if (!isMoved && isWanted !== configuration.voters.includes(datacenter)) {
       const found = `its settings make ${datacenter} a ${isWanted ? "voter, but it is a learner" : "learner, but it is a voter"}`;
-      differences.push({ found, command: isWanted ? add : addAgain });
+      const demote = region === primaryRegion ? addAgain : `kvorum failover --to ${primaryRegion}`;
+      differences.push({ found, command: isWanted ? add : demote });
     }
   }
   return differences;

@@ -73,13 +73,16 @@ function createRemoveCommand(context: CliContext): CliCommand {
       change(context, options, async (record, run) => {
         const { datacenter, region } = mustFindDatacenter(record, name);
         const isOnHosts = record.site.kind === "hosts";
-        await removeDatacenter(record, { datacenter, force: options.force ?? false }, run);
+        const { endsLease } = await removeDatacenter(record, { datacenter, force: options.force ?? false }, run);
+        const lease = endsLease
+          ? "with fewer than three regions there is no region lease, so a forced failover now needs --primary-down\n"
+          : "";
         const next = isOnHosts
           ? "now stop it, and remove it from the cluster file and from every host's topology and peers\n"
           : "";
         return {
           document: { ok: true, datacenter, region },
-          text: `${datacenter} was removed from the cluster\n${next}`,
+          text: `${datacenter} was removed from the cluster\n${lease}${next}`,
         };
       }),
     );

@@ -64,6 +64,8 @@ export const MOVE_POLL_BACKOFF_SHARE = 0.25;
 export const MOVE_POLL_INTERVAL_MS_MAX = 1_000;
 /** A move that has not ended by then will not: the slowest step is a snapshot of a voter-to-be. */
 export const MOVE_TIMEOUT_MS = 120_000;
+/** A change of members waits this long for a leader: several elections. */
+export const LEADERLESS_MS_MAX = 15_000;
 /** How often a probe writes while the primary region moves: the resolution of the pause. */
 export const PROBE_INTERVAL_MS = 20;
 /** Timeout of a probe write; the cluster has no primary for the duration of a forced failover. */

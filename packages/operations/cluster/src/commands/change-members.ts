@@ -3,7 +3,8 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { type Configuration, membersOf } from "@kvorum/raft";
 import { type DesiredConfiguration, findLeader, nextConfigurationMove } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
-import { VOTERS_TO_LOSE_ONE_MIN } from "../limits.ts";
+import { LEADERLESS_MS_MAX, VOTERS_TO_LOSE_ONE_MIN } from "../limits.ts";
+import { findNewest } from "../operator/find-newest.ts";
 import { configurationFrom, findOtherMemberLists, respondingMembers } from "../operator/member-lists.ts";
 import { memberStatusFrom } from "../operator/move-region.ts";
 import { type MemberOperator, mustGetStatuses, type Operator } from "../operator/operator.ts";
@@ -13,6 +14,11 @@ export interface Admission {
   readonly datacenter: DatacenterId;
   /** Otherwise a new datacenter becomes a learner, and a member keeps its role. */
   readonly asVoter: boolean;
+}
+
+export interface RemovalResult {
+  /** The cluster had a region lease, and now has too few regions for one. */
+  readonly endsLease: boolean;
 }
 
 export interface MemberRemoval {
@@ -59,20 +65,24 @@ export async function admitDatacenter(
  * Removes a datacenter from the configuration, and then its address from the other nodes.
  * @throws KvorumError invalid_argument — it is the last voter, or the removal needs `force`; or as reconcile does
  */
-export async function removeMember(operator: MemberOperator, removal: MemberRemoval, run: Run): Promise<void> {
+export async function removeMember(operator: MemberOperator, removal: MemberRemoval, run: Run): Promise<RemovalResult> {
   const { datacenter, onRemoved } = removal;
+  const before = findNewest(await mustGetStatuses(operator));
+  // The operator may have edited a region in the file, which counts only until the log has the regions.
+  const members = before?.members.length ? before.members : operator.members;
   const want = (present: Configuration): DesiredConfiguration => {
-    requireRemovable(operator, removal, present);
+    requireRemovable(members, removal, present);
     return { voters: without(present.voters, datacenter), learners: without(present.learners, datacenter) };
   };
   await changeConfiguration(operator, want, run);
   await onRemoved?.();
   // A node that is down learns of the removal from the log, and only keeps an unused address.
   await operator.forgetAddress(datacenter, await awaitMembersAgreed(operator, run));
+  return { endsLease: before?.lease != null && findLeader(await operator.statuses())?.lease === null };
 }
 
 function requireRemovable(
-  { members }: MemberOperator,
+  members: MemberOperator["members"],
   { datacenter, force }: MemberRemoval,
   present: Configuration,
 ): void {
@@ -104,9 +114,18 @@ async function changeConfiguration(
   want: (present: Configuration) => DesiredConfiguration,
   run: Run,
 ): Promise<Configuration> {
+  let ledAtMs = operator.clock.nowMs();
   let present = configurationFrom(await mustGetStatuses(operator));
   const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {
-    present = findLeader(statuses)?.configuration ?? present;
+    const leader = findLeader(statuses);
+    if (leader !== undefined) {
+      present = leader.configuration;
+      ledAtMs = operator.clock.nowMs();
+    } else if (operator.clock.nowMs() > ledAtMs + LEADERLESS_MS_MAX) {
+      throw new KvorumError("no_leader", `change the members: no leader was elected within ${LEADERLESS_MS_MAX} ms`, {
+        remedy: "kvorum doctor with --cluster says why, and what to do; then run this command again",
+      });
+    }
     return nextConfigurationMove(want(present), statuses.map(memberStatusFrom));
   };
   await reconcile(operator, next, run);

@@ -1,5 +1,6 @@
 // What `status` and `doctor` say when the copies of one history disagree, after disks were lost, rolled back or cloned.
 import type { DatacenterId } from "@kvorum/base";
+import { membersOf } from "@kvorum/raft";
 import { findLeader, type PeerConflict, RAFT_TIMING } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { findNewest } from "../operator/find-newest.ts";
@@ -26,6 +27,16 @@ export function findNewestCopy(nodes: readonly ClusterNodeStatus[]): ClusterNode
       (a, b) => b.epoch - a.epoch || committedOf(b) - committedOf(a) || Number(a.isRecovering) - Number(b.isRecovering),
     )
     .at(0);
+}
+
+/** Precedes the advice to force a failover, which discards what only the silent members have. Empty if all members respond. */
+function silentMembersCaveat(nodes: readonly ClusterNodeStatus[]): string {
+  const newest = findNewestCopy(nodes);
+  const silent =
+    newest === undefined ? [] : membersOf(newest.configuration).filter((name) => !namesOf(nodes).includes(name));
+  return silent.length === 0
+    ? ""
+    : `${silent.join(", ")} may have newer writes, which a failover without them discards: bring them back first, and run doctor again. If they are lost, then `;
 }
 
 export function forcedFailoverCommand(region: string, { needsPrimaryDown, clusterFlag }: CommandContext): string {
@@ -102,13 +113,13 @@ function votersWithoutData(nodes: readonly ClusterNodeStatus[], context: Command
     return null;
   }
   const found =
-    2 * lost.length > voters.length
+    2 * lost.length > voters.length && !lost.includes(survivor)
       ? `${namesOf(lost).join(", ")} have lost their disks`
-      : `${voters.join(", ")} lack committed writes, as after the rollback of a disk`;
+      : `${voters.join(", ")} lack committed writes, as after the rollback or loss of disks`;
   return {
     verdict: "bad",
     detail: `the voters ${found}, and ${survivor.datacenter} has the newest copy that responds`,
-    remedy: `to write again: ${forcedFailoverCommand(survivor.region, context)}`,
+    remedy: `${silentMembersCaveat(nodes)}to write again: ${forcedFailoverCommand(survivor.region, context)}`,
   };
 }
 

@@ -41,7 +41,7 @@ test("nodeProblems: divergence names the index, and keeps the data unless anothe
 
 test("nodeProblems: recovery says what it means, and an old epoch names the epoch", () => {
   expect(problemsOf(nodeStatus({ isRecovering: true }), nodeStatus({ datacenter: B, epoch: createEpoch(1) }))).toEqual([
-    "dc-a: lost its disk, and does not vote while it is catching up",
+    "dc-a: may have lost data, and does not vote while it is catching up",
     "dc-a: still in epoch 0",
   ]);
 });

@@ -1,5 +1,5 @@
 // What is wrong with each node, according to its status, and what to do about it. `kvorum status` and `kvorum doctor` both print these.
-import { describeRemoval } from "@kvorum/replica";
+import { describeRemoval, findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
 import { replaceDiskAdvice } from "./replace-disk.ts";
@@ -41,7 +41,12 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
       const replaced = nodes.filter((other) => other.diverged !== null).map(({ datacenter }) => datacenter);
       add("bad", "lag", what, replaceDiskAdvice(replaced, nodes));
     } else if (node.isRecovering) {
-      add("bad", "lag", "lost its disk, and does not vote while it is catching up", WAIT);
+      add(
+        "bad",
+        "lag",
+        "may have lost data, and does not vote while it is catching up",
+        findLeader(nodes) === undefined ? "it needs a leader; follow the other findings first" : WAIT,
+      );
     }
     if (catchUp !== null && diverged === null) {
       add("bad", "lag", `catching up: ${formatCatchUp(catchUp)}`, WAIT);

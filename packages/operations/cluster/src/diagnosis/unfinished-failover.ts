@@ -12,6 +12,8 @@ export interface UnfinishedFailover {
   readonly frozen: readonly DatacenterId[];
   /** Set if the cluster can serve without the frozen nodes, so that another forced failover would only risk writes. */
   readonly leftoverAdvice: string | null;
+  /** Set if the claimant does not respond. It may have begun the epoch, and have the only copy of its writes. */
+  readonly silentClaimant: string | null;
 }
 
 /** It cannot tell an interrupted failover from one that is still running. */
@@ -24,7 +26,9 @@ export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): Unf
   if (latest === undefined) {
     return null;
   }
-  const { region } = nodes.find(({ datacenter }) => datacenter === latest.runtime?.promisedTo) ?? latest;
+  const promisedTo = latest.runtime?.promisedTo || null;
+  const claimant = nodes.find(({ datacenter }) => datacenter === promisedTo);
+  const { region } = claimant ?? latest;
   const others = nodes.filter((node) => !frozen.includes(node));
   const leader = findLeader(others);
   const regionsOf = (some: readonly ClusterNodeStatus[]): number => new Set(some.map((node) => node.region)).size;
@@ -35,6 +39,7 @@ export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): Unf
     epoch: epochOf(latest),
     toRegion: region,
     frozen: names,
+    silentClaimant: claimant === undefined ? promisedTo : null,
     leftoverAdvice: isOnlyLeftover ? replaceDiskAdvice(names, nodes) : null,
   };
 }
@@ -45,14 +50,18 @@ export function describeUnfinishedFailover({ epoch, frozen }: UnfinishedFailover
 
 /** @param needsPrimaryDown there is no region lease, so the operator must make sure that the old primary region is down */
 export function finishFailoverAdvice(
-  { toRegion, leftoverAdvice }: UnfinishedFailover,
+  { toRegion, leftoverAdvice, silentClaimant }: UnfinishedFailover,
   { needsPrimaryDown, clusterFlag }: { readonly needsPrimaryDown: boolean; readonly clusterFlag: string },
 ): string {
   if (leftoverAdvice !== null) {
     return `the cluster serves without them. Unless the failover is still running: ${leftoverAdvice}`;
   }
   const command = `kvorum failover --to ${toRegion} --force`;
+  const condition =
+    silentClaimant === null
+      ? "unless it is still running"
+      : `${silentClaimant} claimed that epoch and may have begun it: bring it back first. Only if it is lost, with the writes that only it has`;
   return needsPrimaryDown
-    ? `unless it is still running, stop the old primary region and finish it: ${command} --primary-down${clusterFlag}`
-    : `unless it is still running, finish it: ${command}${clusterFlag}`;
+    ? `${condition}, stop the old primary region and finish it: ${command} --primary-down${clusterFlag}`
+    : `${condition}, finish it: ${command}${clusterFlag}`;
 }

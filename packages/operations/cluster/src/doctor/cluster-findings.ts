@@ -141,7 +141,7 @@ function settings({ statuses, clusterFlag }: Answers): readonly Finding[] {
         verdict: "warning",
         where,
         what,
-        remedy: `correct the topology on that host or, to make the change, run: ${command}${clusterFlag}`,
+        remedy: `correct the topology on that host or, to make the change, run: ${command.replaceAll(", and then", () => `${clusterFlag}, and then`)}${clusterFlag}`,
       }),
     ),
   );

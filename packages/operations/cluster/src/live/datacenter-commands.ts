@@ -2,7 +2,13 @@
 import { join } from "node:path";
 import { KvorumError, parseRegion } from "@kvorum/base";
 import type { Run } from "../cluster.ts";
-import { type Admission, admitDatacenter, type MemberRemoval, removeMember } from "../commands/change-members.ts";
+import {
+  type Admission,
+  admitDatacenter,
+  type MemberRemoval,
+  type RemovalResult,
+  removeMember,
+} from "../commands/change-members.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { LiveMemberOperator } from "./live-member-operator.ts";
 import { addProcess, discardProcess, isMember } from "./processes/change-datacenters.ts";
@@ -58,11 +64,11 @@ export function removeDatacenter(
   known: ClusterRecord,
   removal: Omit<MemberRemoval, "onRemoved">,
   run: Run,
-): Promise<void> {
+): Promise<RemovalResult> {
   return withRecord(known, run, async (record) => {
     using operator = new LiveMemberOperator(record);
     const onRemoved = (): Promise<void> => discardProcess(record, removal.datacenter, run);
-    await removeMember(operator, record.site.kind === "hosts" ? removal : { ...removal, onRemoved }, run);
+    return await removeMember(operator, record.site.kind === "hosts" ? removal : { ...removal, onRemoved }, run);
   });
 }
 
