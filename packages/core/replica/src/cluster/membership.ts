@@ -8,8 +8,7 @@
 // has the epoch that this replica has joined, which may be ahead of what it has applied.
 import { createLogIndex, type DatacenterId, KvorumError, type LogIndex, type Region } from "@kvorum/base";
 import type { ClusterState } from "@kvorum/kv";
-import { type Configuration, decodeConfiguration, type Member, membersOf } from "@kvorum/raft";
-import { APPLY_BATCH_BYTES_MAX } from "../limits.ts";
+import { type Configuration, decodeConfiguration, type Entry, type Member, membersOf } from "@kvorum/raft";
 import { currentEpoch, extendLineage } from "../log/lineage.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
@@ -22,6 +21,7 @@ export class Membership {
   #members: readonly Member[] = [];
   #cluster: ClusterState;
   #configuration: Configuration;
+  #unapplied: { readonly applied: Lineage; readonly logEnd: string; readonly lineage: Lineage } | null = null;
   readonly #log: LogStore;
   readonly #leaseSettingMs: number;
 
@@ -172,20 +172,18 @@ export class Membership {
     ];
   }
 
-  /** Unapplied entries may begin epochs. This is rare: only right after a forced failover. */
+  /** Right after a forced failover, unapplied entries may begin epochs. The loop asks for every message, so the result is cached. */
   #lineageOfLog(applied: Lineage): Lineage {
-    let lineage = applied;
-    let next = createLogIndex(Math.max(this.#log.firstIndex, currentStart(applied)));
-    while (next <= this.#log.lastIndex) {
-      const entries = this.#log.slice(next, this.#log.lastIndex, APPLY_BATCH_BYTES_MAX);
-      for (const { epoch, index } of entries) {
-        if (epoch > currentEpoch(lineage)) {
-          lineage = extendLineage(lineage, epoch, index);
-        }
+    const log = this.#log;
+    const logEnd = `${log.lineage.epoch} ${log.termAt(log.lastIndex)} ${log.lastIndex}`;
+    if (this.#unapplied?.applied !== applied || this.#unapplied.logEnd !== logEnd) {
+      let lineage = applied;
+      for (let first = findEpochStart(log, lineage); first !== undefined; first = findEpochStart(log, lineage)) {
+        lineage = extendLineage(lineage, first.epoch, first.index);
       }
-      next = createLogIndex(next + entries.length);
+      this.#unapplied = { applied, logEnd, lineage };
     }
-    return lineage;
+    return this.#unapplied.lineage;
   }
 
   /** The voters' region; during a move, the target region. */
@@ -193,6 +191,23 @@ export class Membership {
     const [voter] = this.#configuration.voters;
     return (voter === undefined ? undefined : this.findRegion(voter)) ?? this.region;
   }
+}
+
+/** The first entry of an epoch after the lineage's last. Epochs never decrease along a log, so a binary search finds it. */
+function findEpochStart(log: LogStore, lineage: Lineage): Entry | undefined {
+  let found: Entry | undefined;
+  let [low, high] = [Math.max(log.firstIndex, currentStart(lineage)), Number(log.lastIndex)];
+  // The last entry comes first, because a replica that is catching up usually has no later epoch yet.
+  for (let index = high; low <= high; index = Math.floor((low + high) / 2)) {
+    const entry = log.entryAt(createLogIndex(index));
+    if (entry !== undefined && entry.epoch > currentEpoch(lineage)) {
+      found = entry;
+      high = index - 1;
+    } else {
+      low = index + 1;
+    }
+  }
+  return found;
 }
 
 function currentStart(lineage: Lineage): LogIndex {
