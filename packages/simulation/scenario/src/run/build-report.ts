@@ -5,7 +5,6 @@ import { formatCount } from "@kvorum/base";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { NodeMeasurements } from "@kvorum/protocol";
 import { createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
-import { SampledRun } from "../estimates/sampled-run.ts";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
 import { exposureSeriesOf } from "../measurements/exposure.ts";
@@ -36,8 +35,9 @@ import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { eventsOf, outagesFrom, samplesFromWrites } from "../traces/outages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
-import { estimateMetrics, type MetricContext } from "./estimate-metrics.ts";
+import type { MetricContext } from "./estimate-metrics.ts";
 import type { Findings } from "./findings.ts";
+import type { SamplingCode } from "./sampling-code.ts";
 import { timesAboveOf } from "./times-above.ts";
 import { warningsOf } from "./warnings.ts";
 
@@ -47,6 +47,8 @@ export interface ReportSubject {
   readonly cluster: { readonly topology: Topology };
   readonly command: string;
   readonly version: string;
+  /** Null unless the run was sampled. */
+  readonly sampling: SamplingCode | null;
 }
 
 export function buildReport(subject: ReportSubject, findings: Findings): Report {
@@ -103,7 +105,11 @@ function rampFilesOf(scenario: Scenario): readonly RampFileRow[] {
   });
 }
 
-function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rttMs: CheckedMetrics["rttMs"]): Measured {
+function metricsOf(
+  { sampling, scenario, cluster }: ReportSubject,
+  findings: Findings,
+  rttMs: CheckedMetrics["rttMs"],
+): Measured {
   const { sampled, faults } = findings;
   const predict = createPrediction({
     topology: cluster.topology,
@@ -120,8 +126,11 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rtt
     workloads: workloadRows(findings),
     ...availabilityOf({ scenario, cluster }, findings, rttMs),
   };
-  const run = sampled && new SampledRun({ ...findings, load: sampled, isLossy: isLossy(cluster.topology, findings) });
-  const metrics = run === null ? measureMetrics(context) : estimateMetrics(run, context);
+  const run =
+    sampled &&
+    sampling &&
+    new sampling.SampledRun({ ...findings, load: sampled, isLossy: isLossy(cluster.topology, findings) });
+  const metrics = run && sampling ? sampling.estimateMetrics(run, context) : measureMetrics(context);
   const timesAbove = timesAboveOf(scenario, findings, run);
   return {
     topology: topologyOf(cluster.topology, findings),

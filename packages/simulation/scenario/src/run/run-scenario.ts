@@ -30,7 +30,7 @@ import { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
 import { measureLinks, remeasureLinks } from "../report/links.ts";
 import type { Report } from "../report/report.ts";
-import { SampledLoad } from "../sampling/sampled-load.ts";
+import type { SampledLoad } from "../sampling/sampled-load.ts";
 import { ScenarioClock } from "../sampling/scenario-clock.ts";
 import { intervalIn, isRecordedAt, planRun, type RunPlan } from "../schema/run-plan.ts";
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
@@ -47,6 +47,7 @@ import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { quiesce, statusOf } from "./quiesce.ts";
+import type { SamplingCode } from "./sampling-code.ts";
 import { type Play, runPlay, StageNotes } from "./stage.ts";
 import { warmUp } from "./warm-up.ts";
 
@@ -82,7 +83,9 @@ export async function runScenario(options: RunOptions): Promise<Report> {
   } else if (!options.scenario.sampling.startsWith("by_") || options.play !== undefined) {
     requireMemory(options.scenario.workloads, planRun(options.scenario));
   }
-  const run = new Run(options);
+  const isSampled =
+    options.scenario.sampling !== "none" && options.play === undefined && options.cluster.sampling !== undefined;
+  const run = new Run(options, isSampled ? (await import("./sampling-code.ts")).SAMPLING_CODE : null);
   return await run.execute();
 }
 
@@ -122,13 +125,15 @@ class Run {
   readonly #monitor: ClusterMonitor;
   /** Null unless the run is sampled. */
   readonly #sampled: SampledLoad | null;
+  readonly #sampling: SamplingCode | null;
   /** The clock of phases, faults and probes. In a sampled run it includes the skipped time. */
   readonly #schedule: ClusterClock;
   /** The plan by which polling intervals are chosen. A sampled run is short in simulated time. */
   readonly #polled: RunPlan;
   #hasRegionLease = true;
 
-  constructor(options: RunOptions) {
+  constructor(options: RunOptions, sampling: SamplingCode | null) {
+    this.#sampling = sampling;
     const { scenario, onHistoryEvent } = options;
     this.#options = options;
     this.#cluster = options.cluster;
@@ -137,7 +142,7 @@ class Run {
     const given = options.signal === undefined ? [] : [options.signal];
     this.#signal = AbortSignal.any([...given, this.#broken.signal]);
     this.#plan = planRun(scenario);
-    const controls = scenario.sampling === "none" || options.play !== undefined ? undefined : this.#cluster.sampling;
+    const controls = sampling === null ? undefined : this.#cluster.sampling;
     const scenarioClock = new ScenarioClock(this.#cluster.clock);
     this.#schedule = controls === undefined ? this.#cluster.clock : scenarioClock;
     this.#polled =
@@ -188,7 +193,7 @@ class Run {
     const { drivers, writes } = this.#participants;
     const parts = { drivers, writes, plan: this.#plan, journals: this.#journals, timeline: this.#timeline };
     this.#sampled =
-      controls === undefined ? null : new SampledLoad({ ...shared, ...parts, controls, clock: scenarioClock });
+      sampling && controls ? new sampling.SampledLoad({ ...shared, ...parts, controls, clock: scenarioClock }) : null;
     this.#recorder.listener = this.#sampled?.runner ?? null;
     this.#ticker = this.#createTicker();
   }
@@ -202,7 +207,7 @@ class Run {
       const findings = await this.#findings();
       // Node reports a script's unhandled rejections between iterations of the event loop, which virtual time rarely needs.
       await (this.#options.play && nextIteration());
-      const report = buildReport(this.#options, findings);
+      const report = buildReport({ ...this.#options, sampling: this.#sampling }, findings);
       this.#ticker.enter("done");
       return report;
     } catch (thrown) {
