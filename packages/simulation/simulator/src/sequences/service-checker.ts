@@ -127,7 +127,10 @@ export class ServiceChecker {
       return;
     }
     const { running, hasDiskFault } = this.#hosts;
-    const holder = running.find((other) => this.#hasReached(host, other, write.atMs) && holds(other, write));
+    const holders = running.filter((other) => holds(other, write));
+    // A member may have received the write only when its source started again.
+    const heldSinceMs = Math.max(write.atMs, ...holders.map(({ startedAtMs }) => startedAtMs));
+    const holder = holders.find((other) => this.#hasReached(host, other, heldSinceMs));
     if (holder === undefined && (hasDiskFault || (write.epoch > epoch && this.wasPrimaryDeclaredDown))) {
       this.hasUnpreventableLoss = true;
       return;
