@@ -70,9 +70,11 @@ function defineTests(page: string, steps: readonly Step[]): void {
   }
 }
 
-/** Runs only the simulated commands that have a sample, after saving the page's files. */
+/** Runs only the simulated commands that have a sample, after creating the page's files and scripts. */
 function defineRefresh(page: string, steps: readonly Step[]): void {
-  const files = steps.filter(({ kind }) => kind === "save");
+  const files = steps.filter(
+    (step) => step.kind === "save" || (isCommand(step) && /scenario new \S+\.ts /.test(step.command)),
+  );
   const sampled = steps.filter(isCommand).filter(({ command, sample }) => sample !== "" && isSimulated(command));
   for (const { command, sample } of sampled) {
     test(`docs: ${page}: refreshes the sample of ${command}`, { timeout: PAGE_TIMEOUT_MS }, async () => {
