@@ -69,10 +69,9 @@ export class DatacenterHealth {
       this.#position = position;
     }
     this.#freshAsOfMs = ageMs === null ? this.#freshAsOfMs : nowMs - ageMs;
-    if (ageMs === null || ageMs > AGE_PROOF_MARGIN_MS) {
-      this.#replication = "unproven";
-    } else if (this.#replication === "unproven") {
-      this.#replication = "following";
+    // A voter that the leader cannot hear still gets heartbeats, so a low age does not show that it gets entries again.
+    if (this.#replication !== "behind") {
+      this.#replication = ageMs === null || ageMs > AGE_PROOF_MARGIN_MS ? "unproven" : "following";
     }
   }
 
