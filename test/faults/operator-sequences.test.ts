@@ -30,6 +30,7 @@ test.for([
   ["a1 b1", "kill a1; force-primary-down b1; rebuild a1; boot-old-host a1", /a1 status .*duplicate: b1/],
   ["a1 b1", "clone a1", /a1-host1 status .*duplicate: b1/],
   ["a1 b1 c1", "lease-off a1; partition a1; force b1", /force b1 done/],
+  ["a1 b1 c1", "isolate c1; partition b1; force-primary-down b1", /remedy force b1.*force b1 done/s],
   ["a1 b1 c1", "kill a1; kill c1", /force-primary-down b1 done.*remove c1 done/s],
   ["a1 b1", "kill b1; kill a1; start b1; force-primary-down b1", /force-primary-down b1 done/],
 ] as const)("operator sequences: %s survive %s", async ([names, script, expected]) => {

@@ -110,13 +110,9 @@ async function statusesOfLostPrimary(
     if (
       mayBeServing ||
       (serving === undefined && operator.reachesAllRunning) ||
-      isCutOff(statuses, toRegion, unknownAgeMs)
+      isCutOff(statuses, toRegion, unknownAgeMs) ||
+      hasUnfinishedClaim(statuses, toRegion)
     ) {
-      return statuses;
-    }
-    // Nodes that have promised an epoch stay out of the cluster until a forced failover is finished.
-    const begunEpoch = Math.max(...statuses.map(({ epoch }) => epoch));
-    if (statuses.some(({ region, runtime }) => region === toRegion && (runtime?.promisedEpoch ?? 0) > begunEpoch)) {
       return statuses;
     }
     if (askedAtMs > certainAtMs) {
@@ -131,6 +127,15 @@ async function statusesOfLostPrimary(
     }
     await clock.sleepUntil(clock.nowMs() + POLL_INTERVAL_MS, signal);
   }
+}
+
+/** Nodes that have promised an epoch, in this region or to it, stay out of the cluster until a forced failover is finished. */
+function hasUnfinishedClaim(statuses: readonly ClusterNodeStatus[], region: Region): boolean {
+  const begunEpoch = Math.max(...statuses.map(({ epoch }) => epoch));
+  const involved = statuses.flatMap(({ datacenter, runtime }) =>
+    runtime !== undefined && runtime.promisedEpoch > begunEpoch ? [datacenter, runtime.promisedTo] : [],
+  );
+  return statuses.some((status) => status.region === region && involved.includes(status.datacenter));
 }
 
 function isServing({ role, lease, epoch, runtime }: ClusterNodeStatus): boolean {
