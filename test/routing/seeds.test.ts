@@ -12,3 +12,11 @@ test(`routing: with seeds ${FIRST} to ${LAST}, a call takes the path that exists
   expect(calls).toBeGreaterThan(5 * (COUNT - 1));
   expect(inconclusive).toBeLessThanOrEqual(phases / 20);
 });
+
+test.for([
+  ["a session read after an idle period avoids a voter that the leader cannot hear", 13235],
+  ["a strong watch leaves a former detour that fails", 30284],
+  ["the first write after a pause finds a leader that has moved", 31157],
+] as const)("routing: %s", async ([, seed]) => {
+  expect((await runSeeds({ first: seed, last: seed })).failures).toEqual([]);
+});

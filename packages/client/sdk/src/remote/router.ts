@@ -18,6 +18,7 @@ import type { ClusterView, DatacenterAddress, Pong } from "@kvorum/protocol";
 import {
   CHECK_ALL_INTERVAL_MS,
   CONNECT_ROUND_TRIPS,
+  DETOUR_PROBE_MS,
   INTERVAL_JITTER_SHARE,
   LATE_MS,
   MEASURE_GRACE_MS_MIN,
@@ -54,8 +55,8 @@ export class DatacenterRouter {
   readonly #prober: LeaderProber;
   /** The last reported leader; null if unknown. */
   #leader: DatacenterId | null;
-  /** Whether a request for the leader was sent since the last leader lookup. */
-  #leaderUsed = false;
+  /** Whether the leader was needed since the last recheck, in the interval before it, or in neither, so that it may have changed unnoticed. */
+  #leaderUse: "current" | "recent" | "paused" = "recent";
   /** Set if a check of all datacenters was requested too soon after the last one. */
   #isCheckDue = false;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
@@ -128,7 +129,12 @@ export class DatacenterRouter {
   /** The datacenter for an operation, which may still be reconnecting; undefined if none is reachable. */
   pick(operation: Operation): RemoteDatacenter | undefined {
     const route = routeOf(operation);
-    this.#leaderUsed ||= route === "leader";
+    if (route === "leader" && this.#leaderUse !== "current") {
+      if (this.#leaderUse === "paused") {
+        this.#askForLeader();
+      }
+      this.#leaderUse = "current";
+    }
     this.#prober.isEnabled ||= route !== "local";
     return this.#table.choose(operation, this.#options.clock);
   }
@@ -141,6 +147,10 @@ export class DatacenterRouter {
   /** Why an operation that waits at `target` should be retried now; undefined if it should keep waiting. */
   findReasonToRetry(target: RemoteDatacenter, pending: PendingOperation): KvorumError | undefined {
     const { reach } = target.health;
+    // A long poll stays on its detour after the direct path has recovered, and gives no sign if that detour fails.
+    if (pending.poll && routeOf(pending.operation) === "leader" && target !== this.#table.leader) {
+      this.#prober.probe(target, DETOUR_PROBE_MS);
+    }
     if (!this.#table.shouldRetry(target, pending, this.#options.clock)) {
       return undefined;
     }
@@ -428,14 +438,10 @@ export class DatacenterRouter {
       this.#checkAll();
     }
     this.#prober.probeWhereDue(this.#table);
-    if (this.#leaderUsed) {
-      this.#leaderUsed = false;
-      // The response to a write does not show that it was forwarded, but a pong names the leader. The session detects a failure.
-      void this.#table
-        .chooseForLeader()
-        ?.ping(PING_TIMEOUT_MS)
-        .catch(() => null);
+    if (this.#leaderUse === "current") {
+      this.#askForLeader();
     }
+    this.#leaderUse = this.#leaderUse === "current" ? "recent" : "paused";
     if (this.#takeIfDue("view") || this.#isViewSuspect) {
       void this.#refreshView();
     }
@@ -454,6 +460,14 @@ export class DatacenterRouter {
 
   #jittered(intervalMs: number): number {
     return Math.round(intervalMs * (1 - INTERVAL_JITTER_SHARE * this.#random.float()));
+  }
+
+  /** The response to a write does not show that it was forwarded, but a pong names the leader. The session detects a failure. */
+  #askForLeader(): void {
+    void this.#table
+      .chooseForLeader()
+      ?.ping(PING_TIMEOUT_MS)
+      .catch(() => null);
   }
 
   /** Merges the view of any reachable datacenter. Removed datacenters stay in the list as unreachable. */

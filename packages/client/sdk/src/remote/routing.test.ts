@@ -184,7 +184,8 @@ test("leader: a client without leader requests does not look it up", async () =>
   expect(cluster.at("us-east4-a").pingsReceived).toBe(pingsReceived);
   await passing(kv.set(["a"], 1));
   await vi.advanceTimersByTimeAsync(5_000);
-  expect(cluster.at("us-east4-a").pingsReceived).toBe(pingsReceived + 1);
+  // The first write after a pause causes one lookup at once, and one at the next recheck.
+  expect(cluster.at("us-east4-a").pingsReceived).toBe(pingsReceived + 2);
   kv.close();
 });
 
