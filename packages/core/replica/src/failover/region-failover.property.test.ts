@@ -389,31 +389,21 @@ class World {
 
 const run = (seed: number, isPrimaryDown = false): Outcome => new World(seed).run(isPrimaryDown);
 
-/** Each run takes milliseconds, but many times that on a busy machine. */
-const TEST_TIMEOUT_MS = 60_000;
 const SEEDS = fc.integer({ min: 1, max: 2 ** 31 - 1 });
 
-test(
-  "region failover: two leaders never serve at once, and no epoch begins twice",
-  () => {
-    fc.assert(
-      fc.property(SEEDS, (seed) => void run(seed)),
-      { numRuns: 150 },
-    );
-  },
-  TEST_TIMEOUT_MS,
-);
+test("region failover: two leaders never serve at once, and no epoch begins twice", () => {
+  fc.assert(
+    fc.property(SEEDS, (seed) => void run(seed)),
+    { numRuns: 150 },
+  );
+});
 
-test(
-  "region failover: with the primary region permanently down another takes over, and only one serves",
-  () => {
-    fc.assert(
-      fc.property(SEEDS, (seed) => void run(seed, true)),
-      { numRuns: 40 },
-    );
-  },
-  TEST_TIMEOUT_MS,
-);
+test("region failover: with the primary region permanently down another takes over, and only one serves", () => {
+  fc.assert(
+    fc.property(SEEDS, (seed) => void run(seed, true)),
+    { numRuns: 40 },
+  );
+});
 
 test("region failover: in these runs leaders do serve, and epochs do begin", () => {
   const outcomes = Array.from({ length: 20 }, (_, seed) => run(seed + 1));

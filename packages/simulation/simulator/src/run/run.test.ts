@@ -137,7 +137,7 @@ test("run: another region finishes the failover of a claimant whose region is lo
   expect(result.probes).toMatchObject({ lost_for_good: 1, forced_failover: 1, lone_survivor: 1 });
 });
 
-/** Europe has one datacenter, which promises epoch 1 to itself at about 3.2 s. Its claim then reaches no other region. */
+/** Europe has one datacenter, which promises epoch 1 to itself at about 5.3 s. Its claim then reaches no other region. */
 async function runIsolatedClaim(fault: RunPlan["faults"][number]) {
   const regions = [
     { region: "us-east4", datacenters: ["us-a"] },
@@ -147,8 +147,8 @@ async function runIsolatedClaim(fault: RunPlan["faults"][number]) {
   const topology = createTopology({ name: "three", primaryRegion: "us-east4", regions }, { source: "a test" });
   const plan = drawRunPlan({ seed: 1, safetyMs: 20_000, topology });
   const faults: RunPlan["faults"] = [
-    { kind: "lose-primary", to: parseRegion("europe-west3"), how: "cut", atMs: 2_000, durationMs: 2_000 },
-    { kind: "partition", a: "eu-a", b: null, oneWay: true, atMs: 3_100, durationMs: 3_000 },
+    { kind: "lose-primary", to: parseRegion("europe-west3"), how: "cut", atMs: 2_000, durationMs: 4_100 },
+    { kind: "partition", a: "eu-a", b: null, oneWay: true, atMs: 5_200, durationMs: 3_000 },
     fault,
   ];
   const result = await run({ ...plan, settings: { ...plan.settings, regionLeaseMs: 10_000 }, clocks: {}, faults });
@@ -158,7 +158,7 @@ async function runIsolatedClaim(fault: RunPlan["faults"][number]) {
 
 test("run: the operator finishes the claim of a node that was down when the outage ended", async () => {
   const datacenters = [parseDatacenterId("eu-a")];
-  expect((await runIsolatedClaim({ kind: "kill", datacenters, atMs: 3_800, durationMs: 4_000 })).forced_failover).toBe(
+  expect((await runIsolatedClaim({ kind: "kill", datacenters, atMs: 5_900, durationMs: 4_000 })).forced_failover).toBe(
     1,
   );
 });
@@ -173,7 +173,7 @@ test("run: a survivor that returns with the promise of an abandoned claim rejoin
     kind: "lose-region",
     ...lost,
     whileMoving: false,
-    atMs: 4_100,
+    atMs: 6_200,
     durationMs: 1,
   });
   expect(probes).toMatchObject({ lost_for_good: 1, lone_survivor: 1 });
@@ -181,8 +181,9 @@ test("run: a survivor that returns with the promise of an abandoned claim rejoin
 
 test("run: the cluster recovers when the log of a claimant that becomes the only voter is corrupt (seed 1099166)", async () => {
   const datacenters = [parseDatacenterId("eu-a")];
-  const probes = await runIsolatedClaim({ kind: "bit-rot", datacenters, share: 0.5, atMs: 8_000, durationMs: 20_000 });
-  expect([probes.forced_failover, probes.fault_bit_rot]).toEqual([1, 1]);
+  const probes = await runIsolatedClaim({ kind: "bit-rot", datacenters, share: 0.5, atMs: 10_100, durationMs: 20_000 });
+  // The second failover follows the replacement of that disk.
+  expect([probes.forced_failover, probes.fault_bit_rot]).toEqual([2, 1]);
 });
 
 test("run: a finished run is not retained, so a range of seeds needs constant memory", { tags: ["full"] }, async () => {
