@@ -1,4 +1,5 @@
 // Peer messages round-trip on every lane, and malformed input is rejected.
+import { hash } from "node:crypto";
 import {
   createEpoch,
   createInstantMs,
@@ -293,6 +294,19 @@ for (const lane of ["raft", "ship", "forward"] as const) {
     );
   });
 }
+
+// Round trips cannot show that another release reads the same bytes. If the arbitraries or fast-check change, take the new digests
+// in a commit that leaves the codec alone.
+test("peer codec: messages have the bytes that release 0.5.0 writes", () => {
+  const digests = Object.values(LANES).map((lane) =>
+    hash("sha1", encode(fc.sample(lane, { seed: 1, numRuns: 1_000 }))),
+  );
+  expect(digests).toEqual([
+    "eb099fa2007dbd8b16bce7bf887741536922e941",
+    "22647f51faff37b2e97a67a1b6e2a3b3fc57e9f6",
+    "61db8e4cdb2a40640ea039dad977596d81323cb1",
+  ]);
+});
 
 test("peer codec: an entry corrupted in transit fails its checksum", () => {
   const [message] = fc.sample(
