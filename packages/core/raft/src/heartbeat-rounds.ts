@@ -6,13 +6,13 @@
 // arrive together share a round. No read joins a round that has been sent: an echo that predates the read may
 // already be in flight.
 //
-// A round is a broadcast, or thrifty: sent only to the followers that were first to echo a recent broadcast. Both are
-// confirmed by the same rule, so the choice of recipients affects latency and never safety.
+// A round is a broadcast, or thrifty: sent only to a majority, which thrifty-selection.ts chooses.
 import { addMs, assert, broken, createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
 import { READ_BROADCAST_INTERVAL_MS, READ_ROUNDS_IN_FLIGHT_MAX, ROUNDS_UNCONFIRMED_MAX } from "./limits.ts";
 import { majorityValue } from "./quorum.ts";
 import type { ConfirmedRead } from "./ready.ts";
+import { ThriftySelection } from "./thrifty-selection.ts";
 
 interface SentRound {
   readonly round: number;
@@ -25,10 +25,10 @@ interface WaitingRead {
 }
 
 const NEVER = createInstantMs(Number.NaN);
-const NO_ROUND: SentRound = { round: 0, sentAtMs: NEVER };
 
 /** Mutable; owned by RaftState. Invariant: the rounds of `#sent` and of `#waiting` ascend and are at most `#round`. */
 export class HeartbeatRounds {
+  readonly thrifty = new ThriftySelection();
   #round = 0;
   #readSequence = 0;
   #isGathering = false;
@@ -37,10 +37,6 @@ export class HeartbeatRounds {
   #confirmedAtMs = NEVER;
   readonly #echoes = new Map<DatacenterId, number>();
   #isLatestThrifty = false;
-  /** The broadcast that selects the recipients of thrifty rounds for READ_BROADCAST_INTERVAL_MS. */
-  #selection = NO_ROUND;
-  /** The followers whose echoes confirmed `#selection`, or have arrived so far. */
-  readonly #fastest = new Set<DatacenterId>();
 
   /** The latest round, which every heartbeat carries. */
   get round(): number {
@@ -65,16 +61,6 @@ export class HeartbeatRounds {
       : Number.POSITIVE_INFINITY;
   }
 
-  /** The recipients of a thrifty round; undefined if their selection has expired, or they are no quorum of `configuration`. */
-  findThriftyQuorum(
-    now: InstantMs,
-    configuration: Configuration,
-    self: DatacenterId,
-  ): ReadonlySet<DatacenterId> | undefined {
-    const isAsked = (voter: DatacenterId): number => (voter === self || this.#fastest.has(voter) ? 1 : 0);
-    return this.#hasSelection(now) && majorityValue(configuration, isAsked) === 1 ? this.#fastest : undefined;
-  }
-
   /** Adds a read to the next round. @returns its sequence */
   gather(): number {
     if (!this.#isGathering) {
@@ -97,13 +83,9 @@ export class HeartbeatRounds {
    */
   start(now: InstantMs, readIndex: LogIndex | null, kind: "broadcast" | "thrifty"): void {
     this.#round++;
-    const sent = { round: this.#round, sentAtMs: now };
-    this.#sent.push(sent);
+    this.#sent.push({ round: this.#round, sentAtMs: now });
     this.#isLatestThrifty = kind === "thrifty";
-    if (!this.#hasSelection(now)) {
-      this.#selection = sent;
-      this.#fastest.clear();
-    }
+    this.thrifty.recordRound(this.#round, now);
     if (this.#sent.length > ROUNDS_UNCONFIRMED_MAX) {
       this.#sent.shift();
     }
@@ -121,8 +103,8 @@ export class HeartbeatRounds {
       broken(`${from} echoed round ${round}, but the latest is ${this.#round}`);
     }
     const oldest = this.#sent[0];
-    if (oldest !== undefined && oldest.round <= this.#selection.round && this.#selection.round <= round) {
-      this.#fastest.add(from);
+    if (oldest !== undefined) {
+      this.thrifty.recordEcho(from, round, oldest.round);
     }
     this.#echoes.set(from, Math.max(this.#echoes.get(from) ?? 0, round));
   }
@@ -148,12 +130,8 @@ export class HeartbeatRounds {
     this.#sent = [];
     this.#confirmedAtMs = NEVER;
     this.#echoes.clear();
-    this.#selection = NO_ROUND;
+    this.thrifty.expire();
     return sequences;
-  }
-
-  #hasSelection(now: InstantMs): boolean {
-    return now < this.#selection.sentAtMs + READ_BROADCAST_INTERVAL_MS;
   }
 }
 

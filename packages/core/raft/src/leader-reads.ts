@@ -31,7 +31,7 @@ export function startRound(state: RaftState, role: LeaderRole): void {
 /** Starts a round for the waiting reads: a thrifty one shortly after a broadcast. Precondition: isReadRoundDue. */
 export function startReadRound(state: RaftState, role: LeaderRole): void {
   const { rounds, now } = state;
-  const quorum = rounds.findThriftyQuorum(now, state.configuration, state.id);
+  const quorum = rounds.thrifty.findQuorum(now, state.configuration, state.id);
   if (quorum === undefined) {
     startRound(state, role);
     return;
