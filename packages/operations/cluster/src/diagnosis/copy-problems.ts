@@ -15,6 +15,7 @@ export function findCopyProblem(nodes: readonly ClusterNodeStatus[], context: Co
     duplicateHost(members, context) ??
     forkedCopies(nodes, context) ??
     votersWithoutData(members, context) ??
+    membersWithoutData(nodes, context) ??
     unreachableCopy(members, context)
   );
 }
@@ -120,6 +121,28 @@ function votersWithoutData(nodes: readonly ClusterNodeStatus[], context: Command
     verdict: "bad",
     detail: `the voters ${found}, and ${survivor.datacenter} has the newest copy that responds`,
     remedy: `${silentMembersCaveat(nodes)}to write again: ${forcedFailoverCommand(survivor.region, context)}`,
+  };
+}
+
+/** A removed node cannot lead, so its data returns to service only through a restore. */
+function membersWithoutData(
+  nodes: readonly ClusterNodeStatus[],
+  { clusterFlag }: CommandContext,
+): ClusterProblem | null {
+  const members = nodes.filter(({ removal }) => removal === null);
+  const [holder] = nodes
+    .filter(({ removal, lastIndex }) => removal !== null && lastIndex > 0)
+    .toSorted((a, b) => b.epoch - a.epoch || committedOf(b) - committedOf(a));
+  const expected = members.flatMap(({ configuration }) => membersOf(configuration));
+  // A member that does not respond may have newer data.
+  const allRespond = expected.length > 0 && expected.every((name) => namesOf(nodes).includes(name));
+  if (holder === undefined || !allRespond || members.some(({ lastIndex }) => lastIndex > 0)) {
+    return null;
+  }
+  return {
+    verdict: "bad",
+    detail: `the members ${namesOf(members).join(", ")} are all empty. ${holder.datacenter} is not a member, and has a copy that may be old`,
+    remedy: `if an earlier disk of a member still exists, start that member on it. Otherwise save the copy with kvorum backup last-copy.backup --datacenter ${holder.datacenter}${clusterFlag}, and create the cluster again from it or from a newer backup, with kvorum restore`,
   };
 }
 

@@ -177,7 +177,7 @@ export class SequenceRun {
       if (findings.length === 0 && (await this.#servesSoon())) {
         return;
       }
-      if ([...hosts.listed.values()].every(({ process }) => process?.stores.log.lastIndex === 0)) {
+      if (this.#needsRestore(findings)) {
         this.probes.hit("all_data_lost");
         return;
       }
@@ -197,6 +197,16 @@ export class SequenceRun {
       REPAIR_CHECKER,
       `after the doctor's remedies ${state}: ${findings.map(({ detail, remedy }) => `${detail} (${remedy})`).join("; ")}`,
     );
+  }
+
+  /** Whether no member has data. The doctor must then have said how to save a copy that a removed node has. */
+  #needsRestore(findings: readonly Finding[]): boolean {
+    const holders = [...this.#hosts.listed.values()].filter(({ process }) => process?.stores.log.lastIndex !== 0);
+    const isSaved = ({ name }: SimDatacenter): boolean =>
+      findings.some(
+        ({ remedy }) => remedy?.includes(`backup --datacenter ${name}`) && remedy.includes("kvorum restore"),
+      );
+    return holders.length === 0 || (holders.every(({ status }) => status?.removal) && holders.some(isSaved));
   }
 
   /** The first one that was tried least often. */
