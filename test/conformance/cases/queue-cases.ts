@@ -66,8 +66,8 @@ const DELIVERY_CASES: readonly ConformanceCase[] = [
     run: async ({ open }) => {
       const kv = await open();
       const messages = receive(kv, 2);
-      await kv.enqueue("later", { delay: 1500 });
-      await kv.enqueue("now");
+      // One commit, because a second one could take longer than the delay on a busy machine.
+      await kv.atomic().enqueue("later", { delay: 1500 }).enqueue("now").commit();
       return await messages;
     },
     expected: ["now", "later"],
