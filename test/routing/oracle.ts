@@ -22,6 +22,8 @@ export interface Expectation {
 
 /** The manual: a replica that is behind a session waits this long before it asks the leader. */
 const SESSION_WAIT_MS = 300;
+/** The manual: a client leaves a replica without a path to the leader once its response is this late. */
+const LATE_MS = 500;
 /** A longer path leaves no time for a failed attempt within the default timeout of 5 s. */
 const PATH_MS_MAX = 2_000;
 /** Jitter and delay spikes can reverse the order of two datacenters that are this close. */
@@ -105,7 +107,11 @@ export class Oracle {
         return localMs + (slowMs > 0 ? leaderMs : 0);
       case "session":
       case "sessionWatch":
-        return localMs + leaderMs + (slowMs > 0 || this.#mayGetLogIndirectly() ? SESSION_WAIT_MS + 50 : 0);
+        return (
+          localMs +
+          leaderMs +
+          Math.max(slowMs > 0 ? SESSION_WAIT_MS + 50 : 0, this.#mayGetLogIndirectly() ? LATE_MS : 0)
+        );
       case "watch":
         return localMs + leaderMs + slowMs;
       case "write":
