@@ -18,7 +18,8 @@ export { type TwoSampleDistance, twoSampleDistance } from "./report/two-sample-d
 export { type ReportPaths, writeReport } from "./report/write-report.ts";
 export { defineScenario, loadScenario, type PlayedScenario } from "./run/load-scenario.ts";
 export type { LiveRegion, Progress, RunStep } from "./run/progress.ts";
-export { type RunOptions, requireScale, runScenario } from "./run/run-scenario.ts";
+export { requireScale } from "./run/require-scale.ts";
+export { type RunOptions, runScenario } from "./run/run-scenario.ts";
 export type { Stage, StageProbe } from "./run/stage.ts";
 export type { ScenarioInput } from "./schema/scenario-fields.ts";
 export { findRegionProblems, withClientsOf } from "./schema/scenario-regions.ts";

@@ -3,23 +3,13 @@
 // Every outcome updates the record of its datacenter. A failed or late one also starts a check of all datacenters at once, so that the
 // retry goes to one that works, and not to each in turn. A datacenter that has failed is checked in the background until it recovers.
 // The leader is learned from responses. Discovery runs again after a failure and periodically, because datacenters can be added.
-import {
-  type ClientId,
-  crc32Of,
-  createPrng,
-  type DatacenterId,
-  KvorumError,
-  type Prng,
-  type Region,
-  sharedUtf8,
-} from "@kvorum/base";
+import { type ClientId, type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { ClusterView, DatacenterAddress, Pong } from "@kvorum/protocol";
 import {
   CHECK_ALL_INTERVAL_MS,
   CONNECT_ROUND_TRIPS,
   DETOUR_PROBE_MS,
-  INTERVAL_JITTER_SHARE,
   LATE_MS,
   MEASURE_GRACE_MS_MIN,
   MEASURE_PINGS,
@@ -34,6 +24,7 @@ import type { Reach } from "./datacenter-health.ts";
 import { type Discovery, type DiscoveryOptions, discoverCluster } from "./discovery.ts";
 import { diagnose } from "./failure.ts";
 import { HistoryPin } from "./history-pin.ts";
+import { JitteredSchedule } from "./jittered-schedule.ts";
 import { LeaderProber } from "./leader-prober.ts";
 import type { PendingOperation } from "./pending-operation.ts";
 import { RemoteDatacenter } from "./remote-datacenter.ts";
@@ -63,10 +54,8 @@ export class DatacenterRouter {
   /** Set after a failure, or when a response names an unknown datacenter. */
   #isViewSuspect = false;
   #refreshing = false;
-  /** Seeded by the client id, so that clients that start together do not ping together. */
-  readonly #random: Prng;
   /** When each datacenter is measured again, and when the view is refreshed. */
-  readonly #dueAtMs = new Map<RemoteDatacenter | "view", number>();
+  readonly #schedule: JitteredSchedule<RemoteDatacenter | "view">;
   #cancelRecheck: CancelTimer | null = null;
   #recheckAtMs = Number.POSITIVE_INFINITY;
   #changed = Promise.withResolvers<void>();
@@ -108,7 +97,7 @@ export class DatacenterRouter {
     this.#datacenters = view.datacenters.map((address) => this.#datacenterFrom(address, discovery));
     this.#primaryRegion = view.primaryRegion;
     this.#leader = view.leader;
-    this.#random = createPrng(crc32Of(sharedUtf8(options.clientId)));
+    this.#schedule = new JitteredSchedule(options.clientId, options.clock);
     this.#table = this.#createTable();
     this.#prober = new LeaderProber({
       clock: options.clock,
@@ -410,7 +399,7 @@ export class DatacenterRouter {
   }
 
   /** Never postpones a recheck, or a series of failures would prevent it. Does not keep the process alive. */
-  #scheduleRecheck(delayMs = this.nearest === null ? RECHECK_SOON_MS : this.#jittered(RECHECK_MS)): void {
+  #scheduleRecheck(delayMs = this.nearest === null ? RECHECK_SOON_MS : this.#schedule.jittered(RECHECK_MS)): void {
     const { clock } = this.#options;
     const atMs = clock.nowMs() + delayMs;
     if (this.#isConnected && atMs < this.#recheckAtMs) {
@@ -430,7 +419,8 @@ export class DatacenterRouter {
       return;
     }
     for (const datacenter of this.#datacenters) {
-      if (this.#takeIfDue(datacenter) || datacenter.health.reach.status === "down") {
+      // A datacenter was measured when it was added, so its first period is skipped.
+      if (this.#schedule.takeIfDue(datacenter, REMEASURE_MS) || datacenter.health.reach.status === "down") {
         void this.#measure(datacenter);
       }
     }
@@ -442,24 +432,10 @@ export class DatacenterRouter {
       this.#askForLeader();
     }
     this.#leaderUse = this.#leaderUse === "current" ? "recent" : "paused";
-    if (this.#takeIfDue("view") || this.#isViewSuspect) {
+    if (this.#schedule.takeIfDue("view", 0) || this.#isViewSuspect) {
       void this.#refreshView();
     }
     this.#scheduleRecheck();
-  }
-
-  /** Whether a periodic task is due, in which case its next run is scheduled. The first run is at a random point of a period. */
-  #takeIfDue(task: RemoteDatacenter | "view"): boolean {
-    const nowMs = this.#options.clock.nowMs();
-    // A datacenter was measured when it was added, so its first period is skipped.
-    const skippedMs = task === "view" ? 0 : REMEASURE_MS;
-    const dueAtMs = this.#dueAtMs.get(task) ?? nowMs + skippedMs + this.#random.float() * REMEASURE_MS;
-    this.#dueAtMs.set(task, nowMs >= dueAtMs ? nowMs + this.#jittered(REMEASURE_MS) : dueAtMs);
-    return nowMs >= dueAtMs;
-  }
-
-  #jittered(intervalMs: number): number {
-    return Math.round(intervalMs * (1 - INTERVAL_JITTER_SHARE * this.#random.float()));
   }
 
   /** The response to a write does not show that it was forwarded, but a pong names the leader. The session detects a failure. */

@@ -47,6 +47,7 @@ import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { quiesce, statusOf } from "./quiesce.ts";
+import { requireScale } from "./require-scale.ts";
 import type { SamplingCode } from "./sampling-code.ts";
 import { type Play, runPlay, StageNotes } from "./stage.ts";
 import { warmUp } from "./warm-up.ts";
@@ -87,14 +88,6 @@ export async function runScenario(options: RunOptions): Promise<Report> {
     options.scenario.sampling !== "none" && options.play === undefined && options.cluster.sampling !== undefined;
   const run = new Run(options, isSampled ? (await import("./sampling-code.ts")).SAMPLING_CODE : null);
   return await run.execute();
-}
-
-/** @throws KvorumError invalid_argument — the scenario is larger than the cluster can run; a live cluster has a scale of 1 */
-export function requireScale({ name, scale }: Scenario, clusterScale: number): void {
-  if (scale !== clusterScale) {
-    const message = `scenario ${name} must be sampled, because of its size or its scale of ${scale}, and only a simulated cluster can do that`;
-    throw new KvorumError("invalid_argument", message, { remedy: "run it with: kvorum run FILE --on sim" });
-  }
 }
 
 /** The state of one run. */
