@@ -156,6 +156,8 @@ test("removal: a primary region that removed the others stops when it meets the 
   cluster.heal();
   await cluster.clock.advance(5_000);
   expect(await cluster.outcomeOf(leader, getOperation("key", "strong"))).toMatchObject({ code: "shutting_down" });
+  // Refusing new requests is not enough: a serving leader also acknowledges writes in flight, and expires keys.
+  expect(cluster.eventsOf(leader).findLast((event) => event.startsWith("serving_"))).toMatch(/^serving_ended/);
   await expectServing(cluster, ASIA, "new");
 });
 
