@@ -18,7 +18,7 @@ export async function showCluster(
   port: number | null,
   application?: Pick<ConsoleOptions, "profile" | "races">,
 ): Promise<ShownCluster> {
-  // It depends on the scenario runner; loaded on demand so that other commands start faster.
+  // The console depends on the scenario runner; loaded on demand so that other commands start faster.
   const { startConsole } = await import("@kvorum/console/server");
   await using opened = new AsyncDisposableStack();
   const cluster = opened.use(new LiveCluster(record));

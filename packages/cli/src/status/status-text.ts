@@ -118,7 +118,7 @@ function formatRow(
     return [datacenter, `${learner ? nonVoter : "voter"} ${state}`, "", "", "", "", "", ""];
   }
   if (node.diverged !== null || node.removal !== null) {
-    // It follows no leader, so it has neither a lag nor an age.
+    // Such a node follows no leader, so it has neither a lag nor an age.
     return [
       datacenter,
       paint.bad(node.removal === null ? "stopped" : "removed"),

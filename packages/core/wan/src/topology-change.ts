@@ -46,7 +46,7 @@ export function withoutDatacenter(topology: Topology, datacenter: DatacenterId):
   return {
     ...topology,
     regions,
-    // It determines the voters of an empty cluster. In a running one, the log does.
+    // The primary region determines the voters of an empty cluster. In a running one, the log does.
     primaryRegion: isEmptied && left === topology.primaryRegion ? first.region : topology.primaryRegion,
     clientRegions: isEmptied ? [...topology.clientRegions, left] : topology.clientRegions,
     links: topology.links.filter(({ a, b }) => a !== datacenter && b !== datacenter),

@@ -1,5 +1,5 @@
 // A topology: the datacenters, their regions, and the settings of the links between them.
-// It is JSON-serializable: the command line parses it once and passes it to every node. Nodes of earlier releases refuse
+// A topology is JSON-serializable: the command line parses it once and passes it to every node. Nodes of earlier releases refuse
 // unknown fields, so a new field is absent unless the file has it.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { LossModel } from "./link-model.ts";

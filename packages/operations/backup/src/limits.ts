@@ -29,7 +29,7 @@ export const ARCHIVE_IDLE_AFTER_MS = 5_000;
 export const ARCHIVE_IDLE_INTERVAL_MS = 60_000;
 /** How often the archiver checks that its objects still exist, in ms. */
 export const ARCHIVE_CHECK_INTERVAL_MS = 30_000;
-/** It lists this many objects per interval, in three requests. So a larger archive is listed less often, up to the maximum. */
+/** The archiver's check lists this many objects per interval, in three requests. So a larger archive is listed less often, up to the maximum. */
 export const ARCHIVE_CHECK_OBJECTS = 3_000;
 export const ARCHIVE_LIST_INTERVAL_MS_MAX = 600_000;
 /** The log of this period is merged into one object, in ms: 2,016 objects a week, and every byte is rewritten only once. */

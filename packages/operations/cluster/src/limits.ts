@@ -112,5 +112,5 @@ export const DOCTOR_AGE_MS_MAX = 5_000;
 export const CLOCK_SKEW_MS_MAX = 500;
 /** `doctor` fails if the newest restorable point is older, in ms. That of an idle cluster advances once a minute. */
 export const ARCHIVE_AGE_MS_MAX = 75_000;
-/** It also fails if an archiver has not reported for this long, in ms: enough for a restart. */
+/** `doctor` also fails if an archiver has not reported for this long, in ms: enough for a restart. */
 export const ARCHIVE_SILENCE_MS_MAX = 60_000;

@@ -1,6 +1,6 @@
 // Checks every eventual read exactly, after the fact, against the log.
 //
-// It keeps the eventual reads that a replica served. If the replica later applies a write that a read covered, with a
+// The ledger keeps the eventual reads that a replica served. If the replica later applies a write that a read covered, with a
 // commit time before the read, that read was stale by (read time - commit time). Commit times never decrease along the
 // log, so a verdict is final once an entry committed at or after the read is applied, or the replica is known to be
 // complete as of a later instant. Reads are indexed by key only when a late entry requires it, so a replica that keeps

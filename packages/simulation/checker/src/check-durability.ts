@@ -117,7 +117,7 @@ class LogTraces {
     return byId ?? (this.#isUnmistakable(commit) ? this.#bySignature.get(signatureOf(commit.mutations)) : undefined);
   }
 
-  /** It sets a key, and no other commit in the history has the same mutations. */
+  /** Whether the commit sets a key, and no other commit in the history has the same mutations. */
   #isUnmistakable({ mutations }: LogicalCommit): boolean {
     const isSetting = mutations.some(({ kind }) => kind === "set");
     return isSetting && this.#askedBySignature.get(signatureOf(mutations)) === 1;

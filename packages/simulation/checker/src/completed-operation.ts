@@ -15,9 +15,9 @@ export type OperationOutcome =
   | "ok"
   /** A commit with a failed check: it had no effect, but has a position in the serial order. */
   | "check_failed"
-  /** It certainly had no effect, and says nothing about the state. */
+  /** The operation certainly had no effect, and says nothing about the state. */
   | "refused"
-  /** It may have had its effect at any time after the invocation, or never. */
+  /** The operation may have had its effect at any time after the invocation, or never. */
   | "unknown";
 
 export interface CompletedOperation {

@@ -51,7 +51,7 @@ export type OperationRefusal = { readonly failedChecks?: readonly number[] } | {
 /** An operation in flight. Exactly one of its three calls is made, once; one that is never completed counts as unknown. */
 export interface OpenOperation {
   ok(result: OperationResult): void;
-  /** It certainly had no effect. */
+  /** The operation certainly had no effect. */
   fail(refusal: OperationRefusal): void;
   /** Its outcome is unknown. */
   info(error: string): void;

@@ -31,7 +31,7 @@ export async function removeClaimed(claim: string): Promise<void> {
       ...containers.map(({ Id }) => engine.getContainer(Id).remove({ force: true, v: true })),
       ...networks.map(({ Id }) => engine.getNetwork(Id).remove()),
     ]);
-    // It may be gone already, or being removed by another process: the next attempt checks.
+    // The resource may be gone already, or being removed by another process: the next attempt checks.
     const refused = results.find((result) => result.status === "rejected");
     refusal = refused?.reason;
     if (refused !== undefined) {

@@ -1,7 +1,7 @@
 // The Kv API's port over an in-process replica. A direct call cannot lose a response, so nothing is retried, and a
 // commit needs no commit id or deduplication record in the log.
 //
-// It keeps the process alive only while an operation is in flight: as in Deno, an idle program exits even without
+// The submitter keeps the process alive only while an operation is in flight: as in Deno, an idle program exits even without
 // close().
 
 import { type ClientId, type DatacenterId, type ErrorCode, KvorumError } from "@kvorum/base";

@@ -19,8 +19,8 @@ export interface ClientClock {
   /** Calls back in a later iteration of the event loop. */
   callSoon(callback: () => void): void;
   /**
-   * Calls back when the code that awaited a promise resolved just before has run, and before any I/O. Absent on virtual time,
-   * where that code takes no time.
+   * Calls back after the pending microtasks and before any I/O, so the callers whose promises were just resolved have continued by then.
+   * Absent on virtual time, where those callers take no time.
    */
   readonly callAfterMicrotasks?: ((callback: () => void) => void) | undefined;
 }

@@ -10,11 +10,11 @@ import { CLIENT_IDLE_MS } from "../limits.ts";
 import type { CancelTimer, ClientClock } from "./client-clock.ts";
 
 export type ClientState =
-  /** It is being opened, or has sessions. They keep the process alive. */
+  /** The client is being opened, or has sessions. They keep the process alive. */
   | { readonly status: "active" }
-  /** It has no session, but keeps its connections and measures the datacenters. The process may exit. */
+  /** The client has no session, but keeps its connections and measures the datacenters. The process may exit. */
   | { readonly status: "quiet" }
-  /** It has no connection and no timer, so it costs nothing and can be garbage-collected. */
+  /** The client has no connection and no timer, so it costs nothing and can be garbage-collected. */
   | { readonly status: "idle" }
   /** Like quiet, but every operation fails with this error. */
   | { readonly status: "failed"; readonly error: KvorumError }

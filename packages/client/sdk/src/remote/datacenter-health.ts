@@ -1,5 +1,5 @@
 // What one datacenter can serve for this client now: local reads (`reach`), and operations that need the leader (`leaderPath`).
-// It is the client's only memory of failures. Outcomes, pings and probes update it, and it does not expire with time.
+// This record is the client's only memory of failures. Outcomes, pings and probes update it, and it does not expire with time.
 import type { KvorumError } from "@kvorum/base";
 import { type Bookmark, bookmarkOf, type Operation, type Outcome } from "@kvorum/kv";
 import { AGE_PROOF_MARGIN_MS } from "../limits.ts";
@@ -8,7 +8,7 @@ import type { ClientClock } from "./client-clock.ts";
 export type Reach =
   | { readonly status: "unmeasured" }
   | { readonly status: "live"; readonly rttMs: number }
-  /** It was live before the client became idle, and has not responded since. It keeps its rank. */
+  /** The datacenter was live before the client became idle, and has not responded since. It keeps its rank. */
   | { readonly status: "reconnecting"; readonly rttMs: number; readonly sinceMs: number; readonly isConnected: boolean }
   | { readonly status: "down"; readonly error: KvorumError };
 

@@ -195,7 +195,7 @@ export class DatacenterRouter {
       target.health.recordBehind(operation, this.#options.clock);
     }
     if (routeOf(operation) !== "leader") {
-      // It may no longer be the nearest.
+      // The datacenter may no longer be the nearest.
       void this.#measure(target);
     }
     this.#checkAll();

@@ -30,7 +30,7 @@ export interface FakeDatacenter {
   leaderBelieved: DatacenterId | null;
   /** Sessions that name another history are refused. */
   history: string;
-  /** It reports no leader. */
+  /** The node reports no leader. */
   isLeaderless: boolean;
   /** Operations on streams are swallowed, pings are answered. */
   streamsStuck: boolean;

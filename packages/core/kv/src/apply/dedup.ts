@@ -1,6 +1,6 @@
 // The dedup table: client -> session, in memory, with one record per client in the store.
 //
-// It is part of the replicated state: evictions depend only on the log, never on how entries were grouped into
+// The table is part of the replicated state: evictions depend only on the log, never on how entries were grouped into
 // transactions or when a replica was restarted. Changes are staged separately and merged only after the store's
 // transaction has committed, so a failed transaction leaves the table unchanged.
 import { assert, type ClientId, mustExist, successorOf } from "@kvorum/base";

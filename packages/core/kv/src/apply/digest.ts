@@ -1,7 +1,7 @@
 // The rolling digest of the applied state. Replicas that applied the same entries with the same effects have the same
 // digest at each index, and a mismatch identifies the first index at which they diverged.
 //
-// It chains the entry (header fields and payload), each command's result, which depends on the prior state, and every
+// The digest chains the entry (header fields and payload), each command's result, which depends on the prior state, and every
 // written or removed row of records, queues, timers and databases. It is a CRC: it detects bugs and corruption, not
 // tampering.
 import { ByteWriter, crc32Of } from "@kvorum/base";

@@ -4,7 +4,7 @@
 // long as if it had started now. Expiries and delays stay, since it may be the new time that is wrong. Only a message that was
 // already due stays due, if it would otherwise wait longer than any delay allows.
 //
-// It reads all queued messages and the timers of the skipped period in one entry, which is acceptable only because it is rare.
+// A rewind reads all queued messages and the timers of the skipped period in one entry, which is acceptable only because it is rare.
 import { createWallMs, mustExist, type WallMs } from "@kvorum/base";
 import { QUEUE_DELAY_MS_MAX } from "@kvorum/keyspace";
 import { EPHEMERAL_IDLE_MS, QUEUE_LEASE_MS, QUEUE_SCAN_BATCH_ROWS } from "../limits.ts";

@@ -383,7 +383,7 @@ class Schedule {
   }
 }
 
-/** It has no vote, or must not use it: its disk is new, or it is still recovering. */
+/** The voter has no vote, or must not use it: its disk is new, or it is still recovering. */
 function isImpaired({ disk, isWiped }: TestVoter): boolean {
   return isWiped || disk.hardState.term === 0 || disk.hardState.commitIndex === LOG_INDEX_MAX;
 }

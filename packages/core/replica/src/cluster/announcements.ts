@@ -70,7 +70,7 @@ export class Announcements {
       this.tell(from, now);
       return;
     }
-    // It may have just rejected this replica, while it was about to begin the epoch.
+    // The sender may have just rejected this replica, while it was about to begin the epoch.
     this.#options.ranking.answered(from);
     this.#lastAnnounced = {
       by: from,

@@ -6,7 +6,7 @@
 // names former voters; if all were wiped, they would bootstrap a second cluster. So the replica asks every peer whether
 // it has a log. If any does, the replica starts as a learner, and the cluster's configuration decides its role.
 //
-// It bootstraps a new cluster once every member has reported an empty disk. After a grace period, a majority of the members or of the
+// The replica bootstraps a new cluster once every member has reported an empty disk. After a grace period, a majority of the members or of the
 // voters is enough, and the new cluster is provisional towards the others (history-gate.ts).
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { Member } from "@kvorum/raft";

@@ -1,6 +1,6 @@
 // What a replica does about another history (history-gate.ts). It refuses the clients of that history. If its own cluster is provisional
 // and has met an existing one, it joins that history unless it has writes; with writes it stops permanently, and keeps them for a backup.
-// It also refuses all operations while its own history continues without it.
+// The replica also refuses all operations while its own history continues without it.
 
 import { createLogIndex, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { isSameHistory } from "@kvorum/kv";

@@ -1,7 +1,7 @@
 // The replica's tick: region lease and epoch claims, operator requests, snapshot transfers, heartbeats, divergence and
 // compaction.
 //
-// It is off the data path. It runs when a timer or a control message requests it, when leadership changes, while a
+// Housekeeping is off the data path. It runs when a timer or a control message requests it, when leadership changes, while a
 // multi-step operation is in flight, and otherwise once per HOUSEKEEPING_INTERVAL_MS of activity.
 import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
 import { membersOf } from "@kvorum/raft";

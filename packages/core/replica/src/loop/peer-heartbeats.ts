@@ -1,7 +1,7 @@
 // Sends and receives a voter's heartbeat to every member: digest, epoch announcement, disk state and clock in one
 // message.
 //
-// It has no timer. Raft wakes a voter several times a second, and the heartbeat shares a frame with Raft's messages.
+// The heartbeat has no timer. Raft wakes a voter several times a second, and the message shares a frame with Raft's messages.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
 import { votersOf } from "@kvorum/raft";
 import type { VisibleEntries } from "../apply/visible-entries.ts";

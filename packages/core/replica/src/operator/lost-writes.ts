@@ -7,7 +7,7 @@
 // voters have it or some voter knew so, and possibly committed if the unreadable disks could complete a majority. The
 // certificate lists the possible commits, and is exact if all are certain.
 //
-// It lists committed writes, slightly more than the acknowledged ones: a response may have been in flight, or held back
+// The certificate lists committed writes, slightly more than the acknowledged ones: a response may have been in flight, or held back
 // because the region lease had expired.
 
 import { assert, createLogIndex, type DatacenterId, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";

@@ -1,6 +1,6 @@
 // Before a change of members, the leader checks that the result could serve with the members that it hears now.
 //
-// It sends the probe of an epoch claim. The answer travels on the member's own connection, so it proves both directions, and it shows
+// The leader sends the probe of an epoch claim. The answer travels on the member's own connection, so it proves both directions, and it shows
 // whether the member has data and takes part in this epoch. An earlier sign of life would not show a member that has just failed.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
 import { type Configuration, majorityOf, membersOf } from "@kvorum/raft";

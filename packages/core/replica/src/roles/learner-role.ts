@@ -154,7 +154,7 @@ export class LearnerRole implements CommittedLog {
       return false;
     }
     if (this.#options.capacity.isExhausted) {
-      // It still learns the leader and its lag. Once there is free space, it detects the gap and pulls again.
+      // The learner still learns the leader and its lag. Once there is free space, it detects the gap and pulls again.
       this.#learn(message);
       return true;
     }

@@ -35,7 +35,7 @@ export async function prepareStores(
     // A replica without a term has only ever been a learner. Its whole log is committed, and may be the last copy of those entries.
     const mayHaveUncommitted = log.hardState.term > 0 && committedIndex < log.lastIndex;
     if (mayHaveUncommitted && !startsAsVoter({ self, membership, log, appliedIndex: () => appliedIndex })) {
-      // It was about to become a voter: its entries past the commit index may never be committed.
+      // The replica was about to become a voter: its entries past the commit index may never be committed.
       await log.append({ hardState: undefined, entries: [], truncateAfter: createLogIndex(committedIndex) });
     }
     return membership;

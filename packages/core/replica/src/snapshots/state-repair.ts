@@ -1,6 +1,6 @@
 // Fetches a peer's state for a replica that lost both its state and its checkpoint, and whose log is compacted.
 //
-// It runs before the replica starts. The log, the vote and the promises are kept, so to Raft this is a node that was
+// The repair runs before the replica starts. The log, the vote and the promises are kept, so to Raft this is a node that was
 // down, not one that has lost its disk.
 import { addMs, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { REPLICATION_LAG_ENTRIES_MAX, SNAPSHOT_ASK_INTERVAL_MS, STATE_REPAIR_WAIT_MS_MAX } from "../limits.ts";

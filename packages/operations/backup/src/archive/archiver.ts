@@ -1,7 +1,7 @@
 // Copies a cluster's committed entries and periodic bases to an archive. Nodes, store and clock are ports, so it also runs on a
 // simulated cluster.
 //
-// It needs no lock and no state of its own: an entry is the same wherever it is read, so a second archiver only adds copies.
+// The archiver needs no lock and no state of its own: an entry is the same wherever it is read, so a second archiver only adds copies.
 // Bases, checks and cleanups run beside the log and each other, since any of them may take hours.
 import { equalBytes, KvorumError, mustExist } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";

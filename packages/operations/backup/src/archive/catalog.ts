@@ -11,7 +11,7 @@ export interface Retention {
   /** The record with the highest one counts. */
   readonly sequence: number;
   readonly periodMs: number;
-  /** It applies until the grace period ends. Infinite: the archive's format did not record it. */
+  /** The previous retention period applies until the grace period ends. Infinite: the archive's format did not record it. */
   readonly previousMs: number;
   /** 0: there is no grace period. */
   readonly graceEndsAtMs: number;

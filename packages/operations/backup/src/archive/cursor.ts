@@ -34,7 +34,7 @@ export interface Cursor {
   /** The latest time at which the cluster is known to have been on this log, with or without a base. */
   continuedAtMs: number;
   retention: Retention;
-  /** It must be placed again: the cluster has failed over, or the archive has lost objects. */
+  /** The cursor must be placed again: the cluster has failed over, or the archive has lost objects. */
   isStale: boolean;
 }
 

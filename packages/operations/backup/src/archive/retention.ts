@@ -39,7 +39,7 @@ export function appliedPeriodMs({ periodMs, previousMs, graceEndsAtMs }: Retenti
   return nowMs < graceEndsAtMs ? previousMs : periodMs;
 }
 
-/** It follows the period that applies, or a mistyped minute would add a base every few seconds while none expires. */
+/** The interval between bases follows the period that applies, or a mistyped minute would add a base every few seconds while none expires. */
 export function baseIntervalMs(retention: Retention, nowMs: number): number {
   return knownPeriodMs(retention, nowMs) / ARCHIVE_BASES_KEPT;
 }

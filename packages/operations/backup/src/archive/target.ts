@@ -169,7 +169,7 @@ async function readTimes(store: ObjectStore, range: Range, piece: Piece, atMs: n
   return times.flat();
 }
 
-/** It includes every commit of the entry, unless a position is given. */
+/** The versionstamp includes every commit of the entry, unless a position is given. */
 export function versionstampOf(
   { epoch, index }: Pick<Point, "epoch" | "index">,
   position: number = POSITION_MAX,

@@ -80,7 +80,7 @@ export function encodeHeader(facts: BackupMetadata): Uint8Array {
   const block = Buffer.alloc(BACKUP_HEADER_BYTES, " ");
   const text = Buffer.from(`${JSON.stringify({ kvorum: "backup", version: BACKUP_VERSION, ...facts })}\n`);
   if (text.length > BACKUP_HEADER_BYTES - CHECKSUM_BYTES) {
-    // A backup must not fail because of them, and one is enough to show that the cluster was archived.
+    // A long list of archives must not fail the backup. One entry is enough to show that the cluster was archived, so the list is shortened.
     if (facts.archives.length > 0) {
       return encodeHeader({ ...facts, archives: facts.archives.slice(0, -1) });
     }

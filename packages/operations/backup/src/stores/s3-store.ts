@@ -149,7 +149,7 @@ export class S3Store implements ObjectStore {
   }
 }
 
-/** It does not wait for the request to end: the SDK's checksum stream may never report a broken connection. */
+/** The timeout does not wait for the request to end: the SDK's checksum stream may never report a broken connection. */
 async function withTimeout<T>(request: Request<T>, timeoutMs: number, signal: AbortSignal): Promise<T> {
   signal.throwIfAborted();
   const controller = new AbortController();

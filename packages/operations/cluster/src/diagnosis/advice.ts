@@ -155,7 +155,7 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
   }
 }
 
-/** It follows a remedy that loses nothing. None where no other region could take over. */
+/** The advice to force a failover, worded as the alternative to a remedy that loses no writes. Empty if no other region could take over. */
 function failoverAdvice(
   situation: Situation,
   { isCertainlyDown = false }: { readonly isCertainlyDown?: boolean } = {},

@@ -16,7 +16,7 @@ export interface UnfinishedFailover {
   readonly silentClaimant: string | null;
 }
 
-/** It cannot tell an interrupted failover from one that is still running. */
+/** This check cannot tell an interrupted failover from one that is still running. */
 export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): UnfinishedFailover | null {
   const epochOf = ({ runtime }: ClusterNodeStatus): number => runtime?.promisedEpoch ?? 0;
   const begun = Math.max(...nodes.map(({ epoch }) => epoch));

@@ -17,7 +17,7 @@ interface FaultTarget {
 
 export interface InjectedFault {
   readonly action: FaultAction;
-  /** Those whose processes, disks or links it affects. */
+  /** The datacenters whose processes, disks or links the fault affects. */
   readonly datacenters: readonly DatacenterId[];
   /** Settles when the injection is complete. May be ignored: an error is also in `failure`. */
   readonly effect: Promise<FaultEffect>;

@@ -246,7 +246,7 @@ async function fenceVoters(
   { claimant, statuses }: { readonly claimant: ClusterNodeStatus; readonly statuses: readonly ClusterNodeStatus[] },
   { onProgress }: Run,
 ): Promise<void> {
-  // Those of its own region become learners for the claim, unless one of them leads.
+  // The voters of the claimant's own region become learners for the claim, unless one of them leads.
   const isLedHere = statuses.some(({ role, region }) => role === "leader" && region === claimant.region);
   const voters = statuses.filter(
     ({ role, region, diverged, lastIndex }) =>

@@ -32,7 +32,7 @@ export interface FailoverOperator extends Operator {
   submit(datacenter: DatacenterId, operation: Operation): Promise<Outcome>;
   /** @throws KvorumError — the node's error */
   readLog(datacenter: DatacenterId, fromIndex: number): Promise<Pick<NodeLogPage, "firstIndex" | "frames">>;
-  /** Those that cannot be read are left out. */
+  /** Logs that cannot be read are left out. */
   openVoterLogs(voters: readonly DatacenterId[], fork: Fork, history?: string): Promise<VoterLogs>;
 }
 

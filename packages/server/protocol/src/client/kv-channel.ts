@@ -1,5 +1,5 @@
 // Calls to the Kv service of one node. It connects at the first call, and reconnects after a connection is lost.
-// It has no backoff or keepalive: the SDK paces its retries and pings an unresponsive node.
+// The channel has no backoff or keepalive: the SDK paces its retries and pings an unresponsive node.
 import type { SecureContext } from "node:tls";
 import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";

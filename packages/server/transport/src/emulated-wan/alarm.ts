@@ -8,7 +8,7 @@
 // Where timers tick coarsely, as on Windows, the loop spins for the whole last tick: exact, at the cost of CPU time.
 //
 // Measured on two shared vCPUs with a message every 3 ms: median lateness is 0.02-0.04 ms (setTimeout alone: 0.3 ms).
-// It costs about 5% of a core at 330 messages/s on 44 ms links, and 4% on 0.5 ms links (15% without sleeping).
+// The alarm costs about 5% of a core at 330 messages/s on 44 ms links, and 4% on 0.5 ms links (15% without sleeping).
 import type { InstantMs } from "@kvorum/base";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import { monotonicNowMs } from "../monotonic-clock.ts";

@@ -1,5 +1,5 @@
-// Each process models only the links that end at it, so a bandwidth that several share has a queue in each of them. A process
-// tells the others what it has sent, and they add that to their own queue.
+// Emulates a bandwidth limit that the links of several processes share. Each process models only the links that end at it, and so has its
+// own queue for that limit. Each process reports its traffic to the others, which add it to their queues.
 import { ByteReader, ByteWriter } from "@kvorum/base";
 import type { LinkModel } from "@kvorum/wan";
 import { SHARED_USE_AGE_MS_MAX, SHARED_USE_MS_MIN } from "./limits.ts";

@@ -1,5 +1,5 @@
 // Adapts a function from request to messages into a server-streaming handler. A thrown KvorumError becomes the status.
-// It applies backpressure and stops when the caller disconnects.
+// The stream applies backpressure and stops when the caller disconnects.
 import { type EventEmitter, once } from "node:events";
 import type { handleServerStreamingCall, ServerWritableStream } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";

@@ -1,7 +1,7 @@
 // The in-memory counterpart of the gRPC transport, for tests and the simulator, on any clock. Messages are passed as
 // objects, without encoding. It is deterministic: the caller supplies delays and losses.
 //
-// It provides only the port's guarantees. A process dials with its first request. Responses use the requester's
+// The network provides only the port's guarantees. A process dials with its first request. Responses use the requester's
 // connection and lane, and are lost without one. Order is per connection. A connection that breaks or exceeds gRPC's
 // keepalive timeout loses its in-flight messages, and the next request redials. Messages may arrive after their sender
 // has stopped, until its successor's first request arrives on their lane.

@@ -1,5 +1,5 @@
 // The clocks of one machine: a monotonic clock that may drift and start anywhere, and a wall clock that may be wrong or stepped.
-// They outlive its processes.
+// The clocks outlive the datacenter's processes.
 import { createInstantMs, createWallMs, type InstantMs, type WallMs } from "@kvorum/base";
 import type { CancelTimer, Clock } from "@kvorum/replica";
 import { CLOCK_ROUNDING_MS, TIMER_MS_MIN } from "./limits.ts";

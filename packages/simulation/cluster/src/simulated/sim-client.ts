@@ -1,7 +1,7 @@
 // The production SDK client on a simulated cluster's clock, randomness and connections. Routing, retries and deduplication are
 // inherited; this class only tells virtual time what the application waits for.
 //
-// It starts as a client that has already discovered the cluster, so that opening one takes no virtual time and cannot fail.
+// The client starts as a client that has already discovered the cluster, so that opening one takes no virtual time and cannot fail.
 import {
   addMs,
   bytesToHex,

@@ -62,7 +62,7 @@ export function createNode(
       mustAnswer();
       return { datacenter, region, ...metrics().measurements.take(options), inboundLinks: observed.inboundLinks };
     },
-    // It responds while the process is down too, so that nothing is unmeasured on virtual time.
+    // The journal responds while the process is down too, so that nothing is unmeasured on virtual time.
     readJournal: async (cursor) =>
       Object.assign(metrics().measurements.journal.page(cursor), { inboundLinks: observed.inboundLinks }),
     traceEntries: async (indexes) => {

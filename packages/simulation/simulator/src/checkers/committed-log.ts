@@ -47,7 +47,7 @@ export class CommittedLog {
     return entries.filter((entry) => entry !== undefined);
   }
 
-  /** Those in which an entry was applied. */
+  /** The epochs in which an entry was applied. */
   get epochs(): readonly Epoch[] {
     return [...this.#seen.keys()];
   }

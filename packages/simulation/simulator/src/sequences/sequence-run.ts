@@ -1,5 +1,5 @@
 // One run of a sequence: the real commands and host events in their drawn order, and then a repair by the remedies of `kvorum doctor`.
-// It checks the four properties of docs/reference/consistency.md, "An operator's mistakes".
+// The run checks the four properties of docs/reference/consistency.md, "An operator's mistakes".
 import { assert, type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { admitDatacenter, checkAndFailOver, removeMember } from "@kvorum/cluster";
 import type { Finding } from "@kvorum/cluster/doctor";

@@ -15,7 +15,7 @@ import { ComposeSite } from "./compose-site.ts";
 
 /** Its name for `--cluster`. */
 export const COMPOSE_CLUSTER = "compose";
-/** That of docker-compose.yml. */
+/** The default token of docker-compose.yml. */
 const ACCESS_TOKEN_DEFAULT = "development-only";
 
 /** In the order in which Compose looks for them. */

@@ -11,7 +11,7 @@ import type { VoterLogs } from "../../operator/operator.ts";
 import { ClusterConnections } from "../cluster-connections.ts";
 import type { ClusterRecord } from "../cluster-record.ts";
 
-/** Those that cannot be read are left out. @param history if given, so are disks that were replaced by those of another history */
+/** Logs that cannot be read are left out. @param history if given, so are disks that were replaced by those of another history */
 export async function openVoterLogs(
   record: ClusterRecord,
   voters: readonly DatacenterId[],

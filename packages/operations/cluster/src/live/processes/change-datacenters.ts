@@ -40,7 +40,7 @@ export async function addProcess(
   const node: DatacenterRecord = { ...place, host: LOOPBACK, grpcPort, httpPort };
   const present = await presentConfiguration(record);
   const { datacenter } = node;
-  // It starts as a learner before the log says so, which is safe because it has no vote.
+  // The new node starts as a learner before the log says so, which is safe because it has no vote.
   const grown = withConfiguration(withMember(record, node), {
     ...present,
     learners: [...present.learners, datacenter],

@@ -35,7 +35,10 @@ export interface ClusterSettings {
   readonly settings: NodeSettings;
   /** The cluster outlives this command. */
   readonly detached: boolean;
-  /** A resumed cluster that was created without it keeps its own. Absent: any ports, and a new token. */
+  /**
+   * The project's fixed ports and token. If absent, the cluster gets any free ports and a new token. A resumed cluster that was
+   * created without this address keeps the ports and the token that it had.
+   */
   readonly address?: ProjectAddress;
 }
 
@@ -44,7 +47,7 @@ export interface ClusterPlan {
   readonly id: string;
   readonly directory: string;
   readonly keepsData: boolean;
-  /** That of the earlier cluster, which may have grown or shrunk since it was first started. */
+  /** The topology of the earlier cluster, which may have grown or shrunk since it was first started. */
   readonly topology: Topology;
   readonly configuration: Membership | null;
   /** Kept from the earlier cluster, so that programs can continue to use it. */

@@ -1,6 +1,6 @@
 // The process clusters that were started in a directory.
 //
-// They are listed in DIRECTORY/.kvorum/clusters: as the cluster's own directory or, with --data DIR, as a pointer file that
+// Clusters are listed in DIRECTORY/.kvorum/clusters: as the cluster's own directory or, with --data DIR, as a pointer file that
 // is named by the cluster's id. The pointers of a read-only directory are in the user's state directory.
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";

@@ -15,7 +15,7 @@ import { findProcess, isClusterAlive, markStopping, signalNode } from "./cluster
 
 export interface StoppedCluster {
   readonly stopped: readonly DatacenterId[];
-  /** Those that did not end in time and were killed. */
+  /** The nodes that did not end in time and were killed. */
   readonly killed: readonly DatacenterId[];
 }
 

@@ -78,7 +78,7 @@ export class FlowField {
     this.#delayMs = 0;
   }
 
-  /** Those that have not departed are still at 0. */
+  /** Dots that have not departed are still at 0. */
   get dots(): readonly Dot[] {
     return this.#travellingDots;
   }

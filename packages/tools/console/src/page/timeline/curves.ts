@@ -5,7 +5,7 @@ import type { OperationKind, Sample } from "../../protocol/update.ts";
 export interface Curve {
   readonly id: string;
   readonly name: string;
-  /** It has the region's colour. */
+  /** The curve has the region's colour. */
   readonly region: string;
   /** Null: nothing was measured then. */
   readonly valuesMs: readonly (number | null)[];

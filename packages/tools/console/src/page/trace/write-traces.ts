@@ -10,7 +10,7 @@ export interface WriteTrace {
   readonly record: ActionRecord;
   /** Null: its trace is not available yet. */
   readonly spaceTime: SpaceTime | null;
-  /** It was committed, then lost in a forced failover. */
+  /** The write was committed, then lost in a forced failover. */
   readonly isLost: boolean;
 }
 
