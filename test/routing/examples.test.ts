@@ -61,3 +61,15 @@ test.each([500, 60_000])("routing: with a timeout of %i ms, writes find a detour
   }
   expect(cluster.nowMs).toBeLessThan(untilMs);
 });
+
+test("routing: a client that is idle between its calls pays only once for a cut-off replica", async () => {
+  await using cluster = await createCluster("deploy");
+  const kv = cluster.client(FRANKFURT, { timeoutMs: 400, consistency: { level: "bounded", maxStalenessMs: 1_000 } });
+  cluster.disconnect(FRANKFURT);
+  await cluster.advance(2_000);
+  await kv.get(["a"]).catch(() => undefined);
+  for (let i = 0; i < 2; i++) {
+    await cluster.advance(45_000);
+    expect((await kv.get(["a"])).provenance.region).toBe("us-east4");
+  }
+});

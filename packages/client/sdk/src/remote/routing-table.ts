@@ -65,7 +65,12 @@ export class RoutingTable {
     if (route === "local" || nearest?.health.leaderPath !== "failed" || nearest.health.followsLog) {
       return nearest;
     }
-    return this.ranked.find((remote) => isKnownToServe(remote, operation, clock)) ?? nearest;
+    // After an idle period the working paths are unknown until their probes return, while the failed ones stay failed.
+    return (
+      this.ranked.find((remote) => isKnownToServe(remote, operation, clock)) ??
+      this.ranked.find(({ health }) => health.leaderPath === "unknown") ??
+      nearest
+    );
   }
 
   /**
