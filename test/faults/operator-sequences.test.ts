@@ -34,6 +34,7 @@ test.for([
   ["a1 b1 c1", "kill a1; kill c1", /force-primary-down b1 done.*remove c1 done/s],
   ["a1 b1", "kill b1; kill a1; start b1; force-primary-down b1", /force-primary-down b1 done/],
   ["a1 a2 a3", "kill a1,a3; add b1; rebuild a1,a2,a3", /b1\S* status removed learner/],
+  ["a1 b1", "stop a1; force-primary-down b1; stop b1; start a1; remove b1; boot-old-host b1", /remedy list b1/],
 ] as const)("operator sequences: %s survive %s", async ([names, script, expected]) => {
   const steps = script.split("; ").map((text) => {
     const [kind, targets = "", interruptedAfterMs] = text.split(" ");

@@ -244,7 +244,20 @@ function leader(answers: Answers): readonly Finding[] {
           `${leading.datacenter} has no region lease, and acknowledges nothing`,
           "restore its links to a majority of the regions",
         ];
-  return [{ name, verdict: "bad", detail, remedy: findWriteAdvice(answers) ?? ifCauseUnknown }];
+  return [
+    { name, verdict: "bad", detail, remedy: findUnlistedAdvice(answers) ?? findWriteAdvice(answers) ?? ifCauseUnknown },
+  ];
+}
+
+/** If every node that responds was removed, the cluster continues at the nodes that told them so. */
+function findUnlistedAdvice({ statuses, datacenters }: Answers): string | undefined {
+  const reporters = statuses.flatMap(({ removal }) => removal?.datacenter ?? []);
+  const unlisted = [...new Set(reporters)].filter((name) => !datacenters.some(({ datacenter }) => datacenter === name));
+  if (reporters.length < statuses.length || unlisted.length === 0) {
+    return undefined;
+  }
+  const stopped = statuses.map(({ datacenter }) => datacenter).join(", ");
+  return `the cluster continues elsewhere, without these nodes: add ${unlisted.join(", ")} to the cluster file and to their topology, restart ${stopped}, and run doctor again`;
 }
 
 /** A forced failover is the last resort, and is safe to suggest only if it can fence every voter and read every log. */

@@ -8,6 +8,7 @@ export interface RepairStep {
     | CommandKind
     | "start"
     | "wipe"
+    | "list"
     | "restart"
     | "stop"
     | "stop-primary"
@@ -19,6 +20,7 @@ export interface RepairStep {
 /** The first group names datacenters or a region. Without a name there, the step applies to the finding's own datacenters. */
 const PHRASES: readonly (readonly [RegExp, RepairStep["kind"]])[] = [
   [/start it on its host/, "start"],
+  [/add ((?:[abc]\d(?:, )?)+) to the cluster file/, "list"],
   [/restart it with the whole topology/, "restart"],
   [/restart ((?:[abc]\d(?:, )?)+)/, "restart"],
   [/keep ((?:[abc]\d(?:, )?)+) stopped/, "stop"],

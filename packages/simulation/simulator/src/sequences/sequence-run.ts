@@ -236,6 +236,12 @@ export class SequenceRun {
           ? !named.includes(host) && host.status?.role !== "learner"
           : datacenters.includes(host.name) && (kind === "stop" || !named.includes(host));
       await Promise.all(hosts.running.filter(isMeant).map((host) => host.stop()));
+    } else if (kind === "list") {
+      // A host that runs takes precedence over others of its name.
+      for (const host of [...hosts.used, ...hosts.running].filter(({ name }) => datacenters.includes(name))) {
+        hosts.listed.set(host.name, host);
+      }
+      hosts.updateSettings();
     } else if (kind === "remove-if-gone") {
       for (const host of hosts.used.filter(({ name }) => datacenters.includes(name) && !hosts.listed.has(name))) {
         hosts.listed.set(host.name, host);
