@@ -165,6 +165,9 @@ function requireSameDatacenters(earlier: ClusterRecord, topology: Topology): voi
     throw new KvorumError(
       "data_mismatch",
       `${earlier.directory} holds ${held}; the topology ${topology.name} has ${wanted}`,
+      {
+        remedy: `to resume that cluster, pass the --topology that it was started with, which has the regions ${earlier.topology.regions.map(({ region }) => region).join(",")}; for a new cluster, name another directory with --data`,
+      },
     );
   }
 }
