@@ -29,6 +29,8 @@ async function runScript(body: string, on = "sim"): Promise<{ exitCode: number |
 test("scripts: on virtual time, every clock times a write and every timer at its simulated duration", async () => {
   const { report } = await runScript(`
     const clocks = [now, () => +new Date(), () => performance.now(), () => Number(process.hrtime.bigint()) / 1e6];
+    performance.mark("start");
+    clocks.push(() => performance.mark("now").startTime, () => performance.measure("since", "start").duration);
     const waits = [
       () => kv.set(["a"], 1),
       () => delay(222),
@@ -41,7 +43,15 @@ test("scripts: on virtual time, every clock times a write and every timer at its
       await wait();
       clocks.forEach((clock, j) => stage.count(i + " " + j, Math.round(clock() - starts[j])));
     }`);
-  expect(Object.values(report.workloads[0]?.counts ?? {})).toEqual(Array(20).fill(expect.closeTo(222, -1)));
+  expect(Object.values(report.workloads[0]?.counts ?? {})).toEqual(Array(30).fill(expect.closeTo(222, -1)));
+});
+
+test("scripts: a script knows its duration, and measure refuses a function that returns no promise", async () => {
+  const { report } = await runScript(
+    'stage.count("end", stage.endAtMs); await stage.measure("us-east-1", "write", () => {});',
+  );
+  expect(report.workloads[0]?.counts).toEqual({ end: 1_000 });
+  expect(report.checks.find(({ ok }) => !ok)?.detail).toMatch(/^my\.ts:6: .*returned no promise/);
 });
 
 const FAILURES = {

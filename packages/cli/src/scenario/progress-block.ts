@@ -68,7 +68,8 @@ export function formatStep({ step, phase, loadMs, acknowledgedWrites }: Progress
   if (step !== "load") {
     return STEP_TEXTS[step];
   }
-  return `${phase} · ${formatSeconds(loadMs)} · ${acknowledgedWrites} writes`;
+  // The count is that of the workloads, so 0 would be wrong for a script that writes.
+  return `${phase} · ${formatSeconds(loadMs)}${acknowledgedWrites > 0 ? ` · ${acknowledgedWrites} writes` : ""}`;
 }
 
 export function formatBlock(progress: Progress, options: BlockOptions): readonly string[] {

@@ -41,9 +41,15 @@ const ESTIMATED_MS_MIN = 20_000;
 /** Gives the time that the load still needs, from its speed so far; empty while that is unknown, and in a short run. */
 function createEstimator(nowMs: Clock): (progress: Progress) => string {
   let start: { readonly atMs: number; readonly fraction: number } | null = null;
+  let advanced = { atMs: 0, fraction: -1 };
   return ({ step, fraction }) => {
+    advanced = fraction > advanced.fraction ? { atMs: nowMs(), fraction } : advanced;
     start = step === "load" ? (start ?? { atMs: nowMs(), fraction }) : null;
     if (start === null || nowMs() - start.atMs < ESTIMATE_AFTER_MS || fraction <= start.fraction) {
+      return "";
+    }
+    // The speed so far says nothing about a load that has stopped advancing, such as a script that outlasts its duration.
+    if (nowMs() - advanced.atMs >= ESTIMATE_AFTER_MS) {
       return "";
     }
     const leftMs = ((nowMs() - start.atMs) * (1 - fraction)) / (fraction - start.fraction);

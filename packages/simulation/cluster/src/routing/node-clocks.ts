@@ -10,6 +10,12 @@ interface WaitOptions {
   readonly signal?: AbortSignal;
 }
 
+interface MeasureOptions {
+  readonly start?: string | number;
+  readonly end?: string | number;
+  readonly duration?: number;
+}
+
 const NS_PER_MS = 1_000_000n;
 const NS_PER_SECOND = 1_000_000_000n;
 
@@ -61,6 +67,16 @@ export function replaceNodeClocks(findClock: FindClock): void {
     return [Number(elapsedNs / NS_PER_SECOND), Number(elapsedNs % NS_PER_SECOND)];
   });
   replace(process, "uptime", (clock) => clock.nowMs() / 1_000);
+  const { performance } = load("node:perf_hooks");
+  const [mark, measure] = [performance.mark.bind(performance), performance.measure.bind(performance)];
+  replace(performance, "mark", (clock, name: string, options?: object) =>
+    mark(name, { startTime: clock.nowMs(), ...options }),
+  );
+  replace(performance, "measure", (clock, name: string, start?: string | MeasureOptions, endMark?: string) => {
+    const options: MeasureOptions = typeof start === "object" ? start : { start: start ?? 0 };
+    const endsNow = [endMark, options.end, options.duration].every((end) => end === undefined);
+    return endsNow ? measure(name, { ...options, end: clock.nowMs() }) : undefined;
+  });
   const temporal = Reflect.get(globalThis, "Temporal");
   const instantOf = (clock: ApplicationClock) => temporal.Instant.fromEpochMilliseconds(Math.floor(clock.wallNowMs()));
   replace(temporal?.Now, "instant", instantOf);

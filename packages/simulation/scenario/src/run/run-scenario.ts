@@ -449,6 +449,9 @@ class Run {
 
   #currentPhase(): string {
     const sinceStartMs = this.#schedule.nowMs() - this.#recorder.originAtMs;
+    if (this.#options.play !== undefined && this.#recorder.originAtMs > 0 && sinceStartMs > this.#plan.totalMs) {
+      return "past its duration, waiting for the script to return";
+    }
     const phase = this.#plan.phases.findLast(({ fromMs }) => fromMs <= sinceStartMs);
     return phase?.name ?? "";
   }
@@ -458,6 +461,7 @@ class Run {
       cluster: this.#cluster,
       seed: this.#seed,
       signal: this.#signal,
+      endAtMs: this.#plan.totalMs,
       notes: this.#notes,
       recorder: this.#recorder,
       participants: this.#participants,

@@ -19,6 +19,8 @@ export interface Stage {
   readonly random: Prng;
   /** Aborted when the run stops early, or the script has failed. Its clients are then closed. */
   readonly signal: AbortSignal;
+  /** When the scenario's last phase ends. The run waits for a script that returns later. */
+  readonly endAtMs: number;
   nowMs(): number;
   /** Resolves at that time, or when the run stops early. */
   until(atMs: number): Promise<void>;
@@ -89,6 +91,7 @@ export interface StageParts {
   readonly seed: number;
   readonly signal: AbortSignal;
   readonly originAtMs: number;
+  readonly endAtMs: number;
   readonly notes: StageNotes;
   readonly recorder: RunRecorder;
   readonly participants: Participants;
@@ -131,6 +134,7 @@ function createStage(parts: StageParts): Stage {
     topology: cluster.topology,
     random: createPrng(parts.seed, "play"),
     signal,
+    endAtMs: parts.endAtMs,
     nowMs: () => cluster.clock.nowMs() - originAtMs,
     until: async (atMs) => {
       signal.throwIfAborted();
@@ -150,7 +154,11 @@ function createStage(parts: StageParts): Stage {
       }
       const intendedAtMs = cluster.clock.nowMs();
       try {
-        const result = await work();
+        const pending = work();
+        if (typeof pending?.then !== "function") {
+          throw new TypeError("the function of measure() returned no promise, so it would measure 0 ms; add `return`");
+        }
+        const result = await pending;
         recorder.succeeded({ region: where, kind, intendedAtMs, endedAtMs: cluster.clock.nowMs() });
         return result;
       } catch (thrown) {
