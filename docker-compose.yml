@@ -123,7 +123,7 @@ services:
     networks: [wan]
     volumes: ["./reports:/work/reports"]
 
-  # `docker compose up -d archive`: continuous backup, to its volume or to KVORUM_ARCHIVE (docs/operations/archive.md).
+  # `docker compose up -d archive`: continuous backup, to its volume or to KVORUM_ARCHIVE (docs/operations/backup.md).
   archive:
     <<: *datacenter
     profiles: [archive]

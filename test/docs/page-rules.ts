@@ -95,7 +95,7 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
       { command: "kvorum dev", after: "curl -fsS http://127.0.0.1:8000/notes" },
     ],
   },
-  "docs/operations/archive.md": {
+  "docs/operations/backup.md": {
     setup: CLUSTER,
     rules: [
       { command: "archive run", ready: /base/ },
@@ -108,7 +108,13 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
       { command: "kvorum import", after: `kvorum get '["users",1]' | grep Ada` },
     ],
   },
-  "docs/operations/data-in-and-out.md": {
+  "docs/operations/kubernetes.md": {
+    setup: "ln -s node_modules/kvorum/deploy deploy",
+    rules: [{ command: "kvorum cert", replace: ["~/", "./"] }],
+  },
+  "docs/operations/recovery.md": { hasHosts: true, rules: [{ command: "NAME", replace: ["NAME", "virginia-1"] }] },
+  "docs/operations/several-hosts.md": { hasHosts: true },
+  "docs/reference/data-files.md": {
     rules: [
       { command: "export all.ndjson --embedded", before: `echo ${RECORD} | kvorum import --embedded data` },
       { command: "users.ndjson.gz", before: `${CLUSTER}; echo ${RECORD} | gzip > users.ndjson.gz` },
@@ -124,13 +130,7 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
       },
     ],
   },
-  "docs/operations/kubernetes.md": {
-    setup: "ln -s node_modules/kvorum/deploy deploy",
-    rules: [{ command: "kvorum cert", replace: ["~/", "./"] }],
-  },
-  "docs/operations/recovery.md": { hasHosts: true, rules: [{ command: "NAME", replace: ["NAME", "virginia-1"] }] },
-  "docs/operations/security.md": { hasHosts: true },
-  "docs/operations/several-hosts.md": { hasHosts: true },
+  "docs/reference/security.md": { hasHosts: true },
 };
 
 export function rulesFor(page: string, command: string): readonly Rule[] {

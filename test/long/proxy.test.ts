@@ -35,10 +35,10 @@ function codeBlockOf(page: string, language: "nginx" | "toml"): string {
 
 /** Returns the program's arguments. The directives around the manual's blocks only keep nginx's files in one directory. */
 function configureNginx({ address, node, kvConnect }: Omit<Proxied, symbol>): readonly string[] {
-  const grpc = codeBlockOf("operations/several-hosts.md", "nginx")
+  const grpc = codeBlockOf("reference/proxies.md", "nginx")
     .replace("listen 7500", `listen ${address}`)
     .replace("127.0.0.1:7400", node.address);
-  const http = codeBlockOf("guides/kv-connect.md", "nginx")
+  const http = codeBlockOf("reference/kv-connect.md", "nginx")
     .replace("listen 8500", `listen ${kvConnect.deno}`)
     .replace("listen 8501", `listen ${kvConnect.npm}`)
     .replace("127.0.0.1:8400", `127.0.0.1:${node.settings.httpPort}`);
@@ -51,7 +51,7 @@ function configureNginx({ address, node, kvConnect }: Omit<Proxied, symbol>): re
 /** Returns the program's arguments, with which it makes no request to the internet. */
 function configureTraefik({ address, node }: Omit<Proxied, symbol>): readonly string[] {
   const file = join(node.directory, "routes.toml");
-  writeFileSync(file, codeBlockOf("operations/several-hosts.md", "toml").replace("127.0.0.1:7400", node.address));
+  writeFileSync(file, codeBlockOf("reference/proxies.md", "toml").replace("127.0.0.1:7400", node.address));
   const offline = ["--global.checkNewVersion=false", "--global.sendAnonymousUsage=false"];
   return [...offline, `--entryPoints.kvorum.address=${address}`, `--providers.file.filename=${file}`];
 }

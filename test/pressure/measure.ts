@@ -1,4 +1,4 @@
-// `npx node test/pressure/measure.ts [flood …]`: the measurements of docs/operations/limits.md, one line per flood.
+// `npx node test/pressure/measure.ts [flood …]`: the measurements of docs/reference/limits.md, one line per flood.
 import { FLOODS } from "./floods.ts";
 import { runFlood } from "./run-flood.ts";
 

@@ -32,8 +32,8 @@ test.for(FILES.filter(({ path }) => extname(path) === ".yaml"))(
   },
 );
 
-test("library: docs/guides/run-a-scenario.md lists every scenario, and none that is not there", () => {
-  const text = readFileSync(join(LIBRARY_DIRECTORY, "..", "docs", "guides", "run-a-scenario.md"), "utf8");
+test("library: docs/reference/scenario-library.md lists every scenario, and none that is not there", () => {
+  const text = readFileSync(join(LIBRARY_DIRECTORY, "..", "docs", "reference", "scenario-library.md"), "utf8");
   const listed = [...text.matchAll(/^\| \[[a-z0-9-]+\]\(\.\.\/\.\.\/scenarios\/([a-z0-9-]+\.(?:yaml|ts))\)/gm)];
   expect(listed.map(([, file]) => file).sort()).toEqual(FILES.map(({ file }) => file).sort());
 });

@@ -49,7 +49,7 @@ export function apiPage(): string {
   const blocksOf = (entry: Entry): readonly string[] => entryBlocks(entry, usedBy(reader, entry.declared), all);
   return page("API", [
     "The exports of each entry point. `kvorum/register` and `kvorum/testing/register` export nothing: importing one " +
-      "[replaces `Deno.openKv`](../guides/runtimes.md#replace-denoopenkv). For an introduction see [Use the SDK](../guides/use-the-sdk.md).",
+      "[replaces `Deno.openKv`](runtimes.md#replace-denoopenkv). For an introduction see [Use the SDK](../guides/use-the-sdk.md).",
     table(
       ["Import", "Exports"],
       sections.map(({ title, entries }) => [title, entries.map((entry) => linkTo(entry, all)).join(", ")]),

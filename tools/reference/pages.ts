@@ -63,7 +63,7 @@ function configurationPage(): string {
       "override earlier ones. Topology, certificate and token paths are relative to the file. `kvorum up` configures " +
       "its nodes itself, and the [image](../guides/containers.md) presets the settings of a single node.",
     table(["Field", "Flag and variable", "Type", "Default", "Description"], rows),
-    "The standard `OTEL_*` variables configure [tracing](../operations/observe.md#traces).",
+    "The standard `OTEL_*` variables configure [tracing](telemetry.md#traces).",
     "## Clients and the command line",
     table(
       ["Variable", "Description"],
@@ -111,7 +111,7 @@ function errorsPage(): string {
 
 function scenarioPage(): string {
   return page("Scenario file", [
-    "Every field of a scenario. [Write a scenario](../guides/scenarios.md) explains how they work together, and " +
+    "Every field of a scenario. [How a scenario runs](scenarios.md) explains how they work together, and " +
       "[schema.json](../../scenarios/schema.json) gives editors completion. A duration has a unit: `500ms`, `3s`, `1m 30s`.",
     ...schemaBlocks(scenarioJsonSchema() as Schema),
   ]);
@@ -140,7 +140,7 @@ function topologyPage(): string {
   const whole = inputSchemaOf(topologySchema);
   const preset = inputSchemaOf(extendingTopologySchema).properties?.extends ?? {};
   return page("Topology file", [
-    "A YAML file for `--topology`; see the [example](../guides/run-a-cluster.md#custom-topologies). With `extends`, no " +
+    "A YAML file for `--topology`; see the [example](local-clusters.md#topologies). With `extends`, no " +
       "other field is required: fields under `profile` override the preset's individually, and every other field " +
       "replaces the preset's as a whole.",
     ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),

@@ -1,4 +1,4 @@
-// Handles full disks, locally and on the other voters (docs/operations/limits.md).
+// Handles full disks, locally and on the other voters (docs/reference/limits.md).
 //
 // Writes need free space on the leader and on a majority of the voters. A leader with a full disk transfers leadership
 // if the others form such a majority. Deletes, which free space, continue until the disks are exhausted.

@@ -1,4 +1,4 @@
-// Moves leadership away from a stalled disk (docs/operations/limits.md).
+// Moves leadership away from a stalled disk (docs/reference/limits.md).
 //
 // A leader applies and acknowledges only entries that are on its own disk, and its heartbeats need no disk. So a leader
 // whose flushes stall would block all writes without ever causing an election.

@@ -1,4 +1,4 @@
-// Tracks the free space of one data directory (docs/operations/limits.md). The stores write through it, and the replica queries it.
+// Tracks the free space of one data directory (docs/reference/limits.md). The stores write through it, and the replica queries it.
 //
 // It polls, so that writes stop while a margin is left. If another program uses the margin between two polls, a write fails, and then
 // takes space from the ballast or waits. Only writes are retried, never a flush.

@@ -176,7 +176,7 @@ export const workloadRowSchema = z
     name: z.string(),
     kind: z.string(),
     region: z.string(),
-    /** What it counted, by name; docs/guides/scenarios.md says what each means. */
+    /** What it counted, by name; docs/reference/scenarios.md says what each means. */
     counts: z.record(z.string(), z.number()).readonly(),
     ...uncertaintyField,
   })

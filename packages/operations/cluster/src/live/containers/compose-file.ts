@@ -170,7 +170,7 @@ function otherServices(wan: string): string {
     networks: [${wan}]
     volumes: ["./reports:/work/reports"]
 
-  # \`docker compose up -d archive\`: continuous backup, to its volume or to KVORUM_ARCHIVE (docs/operations/archive.md).
+  # \`docker compose up -d archive\`: continuous backup, to its volume or to KVORUM_ARCHIVE (docs/operations/backup.md).
   archive:
     <<: *datacenter
     profiles: [archive]
