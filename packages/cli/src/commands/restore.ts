@@ -31,7 +31,10 @@ export function createRestoreCommand(context: CliContext): Command {
       "--to <point>",
       'the last commit to restore from an archive: "10 minutes ago", "2026-01-31 14:05 UTC" or a versionstamp (default: the newest)',
     )
-    .option("--history <name>", "which history of an archive, if several could be meant; see `kvorum archive list`")
+    .option(
+      "--history <name>",
+      "which cluster history of an archive (not a file), if several could be meant; see `kvorum archive list`",
+    )
     .addOption(new Option("--data <dir>", "an empty directory for the data of all datacenters").makeOptionMandatory())
     .option(
       "--topology <file or name>",

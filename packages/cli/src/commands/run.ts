@@ -29,7 +29,7 @@ export function createRunCommand(context: CliContext): Command {
       "--cluster <dir>",
       "use a running cluster instead of a new one: its directory, `compose`, or a JSON cluster file",
     )
-    .option("--history <file>", "write the history of client operations, one JSON line per event")
+    .option("--history <file>", "write the clients' operation log (not a cluster's history) as JSON lines")
     .addOption(seedOption())
     .addOption(
       seedsOption("with --on sim: run every seed in A..B and report the worst").conflicts([

@@ -43,7 +43,7 @@ export function createSimCommand(context: CliContext): Command {
         "draw sequences of an operator's commands and host events, in place of workloads and faults",
       ).conflicts(["minutes", "topology", "history", "shard", "merge", "replay"]),
     )
-    .option("--history <file>", "write the history of client operations, one JSON line per event")
+    .option("--history <file>", "write the clients' operation log (not a cluster's history) as JSON lines")
     .option(
       "--shrink",
       "minimize a failing run for up to two minutes, and write it to test/fuzz/regressions or the current directory",
