@@ -50,6 +50,7 @@ import { quiesce, statusOf } from "./quiesce.ts";
 import { requireScale } from "./require-scale.ts";
 import type { SamplingCode } from "./sampling-code.ts";
 import { type Play, runPlay, StageNotes } from "./stage.ts";
+import { takeMeasurements } from "./take-measurements.ts";
 import { warmUp } from "./warm-up.ts";
 
 export interface RunOptions {
@@ -493,10 +494,4 @@ class Run {
       onProgress: this.#options.onProgress ?? (() => {}),
     });
   }
-}
-
-/** Resets the nodes' measurements. Skips a node that does not respond: its measurements are lost, or collected later. */
-async function takeMeasurements(nodes: readonly ClusterNode[]): Promise<readonly NodeMeasurements[]> {
-  const taken = await Promise.allSettled(nodes.map((node) => node.takeFigures({ reset: true })));
-  return taken.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
 }
