@@ -182,7 +182,6 @@ test("run: a survivor that returns with the promise of an abandoned claim rejoin
 test("run: the cluster recovers when the log of a claimant that becomes the only voter is corrupt (seed 1099166)", async () => {
   const datacenters = [parseDatacenterId("eu-a")];
   const probes = await runIsolatedClaim({ kind: "bit-rot", datacenters, share: 0.5, atMs: 10_100, durationMs: 20_000 });
-  // The second failover follows the replacement of that disk.
   expect([probes.forced_failover, probes.fault_bit_rot]).toEqual([2, 1]);
 });
 
