@@ -1,7 +1,8 @@
 // Runs routing test cases on a simulated cluster, and compares each call with the oracle.
 //
 // Every call that has a path must succeed. In each phase, two requests may be slow, and two deliveries of a subscription, but none in
-// the last two rounds. The first call after a pause may take one connection set-up more.
+// the last two rounds. The first call after a pause may take one connection set-up more. Retransmissions can delay any call,
+// so with packet loss one of the slow calls may be in the last rounds.
 import { KvorumError } from "@kvorum/base";
 import { createCluster, type EmulatedCluster } from "@kvorum/sim-cluster";
 import { type Call, openCall } from "./calls.ts";
@@ -67,7 +68,8 @@ async function runSeed(seed: number, totals: Totals): Promise<void> {
       continue;
     }
     totals.calls += results.length;
-    const problem = findProblem(results) ?? (oracle.hasWorkingLeader ? await checkWrites(cluster, writes) : null);
+    const problem =
+      findProblem(results, phase) ?? (oracle.hasWorkingLeader ? await checkWrites(cluster, writes) : null);
     if (problem !== null) {
       const text = JSON.stringify({ ...drawn, topology: topology.name });
       totals.failures.push(`seed ${seed}, phase ${i}, leader ${leader}: ${problem}; ${text}`);
@@ -152,12 +154,14 @@ async function checkCall(
   return { verdict: tookMs >= msMin && tookMs <= msMax + setUpMs ? "ok" : "slow", text };
 }
 
-function findProblem(results: readonly Result[]): string | null {
+function findProblem(results: readonly Result[], { faults }: Phase): string | null {
   const unexpected = results.filter(({ verdict }) => verdict !== "ok");
   const deliveries = unexpected.filter(({ kind }) => SUBSCRIPTIONS.some((other) => other === kind)).length;
+  const lateSlowCallsMax = faults.some(({ kind }) => kind === "loss") ? 1 : 0;
   const isWrong =
     Math.max(deliveries, unexpected.length - deliveries) > SLOW_CALLS_MAX ||
-    unexpected.some(({ verdict, round }) => verdict === "failed" || round >= SLOW_ROUNDS_MAX);
+    unexpected.some(({ verdict }) => verdict === "failed") ||
+    unexpected.filter(({ round }) => round >= SLOW_ROUNDS_MAX).length > lateSlowCallsMax;
   return isWrong ? unexpected.map(({ kind, round, text }) => `${kind} #${round} ${text}`).join(", ") : null;
 }
 

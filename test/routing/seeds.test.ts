@@ -17,6 +17,9 @@ test.for([
   ["a session read after an idle period avoids a voter that the leader cannot hear", 13235],
   ["a strong watch leaves a former detour that fails", 30284],
   ["the first write after a pause finds a leader that has moved", 31157],
+  ["a queue listener leaves a former primary region that is cut off", 51642],
+  ["a session watch leaves a former leader that can only receive", 52626],
+  ["a detour survives an idle period that begins during a measurement", 51831],
 ] as const)("routing: %s", async ([, seed]) => {
   expect((await runSeeds({ first: seed, last: seed })).failures).toEqual([]);
 });

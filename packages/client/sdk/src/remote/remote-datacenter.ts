@@ -25,7 +25,7 @@ export class RemoteDatacenter {
   readonly #pin: HistoryPin;
   readonly health = new DatacenterHealth();
   finding: HistoryFinding = { kind: "unknown" };
-  #measuring = false;
+  #measurement: Promise<void> | null = null;
   /** Called for every response to a ping from a node of the client's history. */
   onPong: (pong: Pong) => void = () => undefined;
 
@@ -46,7 +46,7 @@ export class RemoteDatacenter {
   }
 
   get isMeasuring(): boolean {
-    return this.#measuring;
+    return this.#measurement !== null;
   }
 
   /** The node refuses the session's operations unless it has the client's history. */
@@ -73,14 +73,15 @@ export class RemoteDatacenter {
 
   /**
    * Marks the datacenter live, from its first response, or down. With several pings, it also measures the minimum round-trip time; a
-   * single one may include a connection set-up or a delay spike. No-op while a measurement is in progress.
+   * single one may include a connection set-up or a delay spike. A call during a measurement waits for that one.
    * @param onRecovered called at the first response of a datacenter that was down or reconnecting
    */
-  async measure(pings: number, onRecovered: () => void): Promise<void> {
-    if (this.#measuring) {
-      return;
-    }
-    this.#measuring = true;
+  measure(pings: number, onRecovered: () => void): Promise<void> {
+    this.#measurement ??= this.#sendPings(pings, onRecovered);
+    return this.#measurement;
+  }
+
+  async #sendPings(pings: number, onRecovered: () => void): Promise<void> {
     const { health } = this;
     let { successes } = health;
     try {
@@ -103,7 +104,7 @@ export class RemoteDatacenter {
         health.reach = { status: "down", error };
       }
     } finally {
-      this.#measuring = false;
+      this.#measurement = null;
     }
   }
 

@@ -135,10 +135,12 @@ export class DatacenterRouter {
 
   /** Why an operation that waits at `target` should be retried now; undefined if it should keep waiting. */
   findReasonToRetry(target: RemoteDatacenter, pending: PendingOperation): KvorumError | undefined {
-    const { reach } = target.health;
-    // A long poll stays on its detour after the direct path has recovered, and gives no sign if that detour fails.
-    if (pending.poll && routeOf(pending.operation) === "leader" && target !== this.#table.leader) {
-      this.#prober.probe(target, DETOUR_PROBE_MS);
+    const { reach, leaderPath } = target.health;
+    // A forwarded long poll gives no sign when its path fails, and it moves only to a path that is known to work.
+    if (pending.poll && pending.mayBeForwarded && target !== this.#table.leader) {
+      for (const remote of leaderPath === "failed" ? this.#table.ranked : [target]) {
+        this.#prober.probe(remote, DETOUR_PROBE_MS);
+      }
     }
     if (!this.#table.shouldRetry(target, pending, this.#options.clock)) {
       return undefined;
