@@ -13,6 +13,12 @@ test.for([1, 2, 3, 4, 5, 6])("operator sequences: seed %i keeps the four propert
   expect(operations).toBeGreaterThan(0);
 });
 
+test("operator sequences: doctor explains a leader that a former host has told of a later epoch", async () => {
+  const { violations, probes } = await run(draw(311_270));
+  expect(violations).toEqual([]);
+  expect(probes).toHaveProperty("remedy_stop_other_hosts");
+});
+
 test("operator sequences: a replay file reproduces the run", async () => {
   const { plan } = decodeRegression(encodeRegression({ found: "", judge: "", plan: draw(12) }), "file");
   expect((await run(plan)).traceHash).toBe((await run(draw(12))).traceHash);

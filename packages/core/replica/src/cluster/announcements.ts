@@ -31,12 +31,17 @@ interface LastAnnouncement {
   readonly voters: readonly DatacenterId[];
 }
 
+interface PeerEpoch {
+  readonly datacenter: DatacenterId;
+  readonly epoch: Epoch;
+}
+
 export class Announcements {
   readonly #options: AnnouncementsOptions;
   readonly #reportedAtMs = new Map<DatacenterId, InstantMs>();
   #announceFromMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #lastAnnounced: LastAnnouncement | null = null;
-  #later: { readonly datacenter: DatacenterId; readonly epoch: Epoch } | null = null;
+  #later: PeerEpoch | null = null;
 
   constructor(options: AnnouncementsOptions) {
     this.#options = options;
@@ -47,9 +52,14 @@ export class Announcements {
     return this.#lastAnnounced?.epoch === this.#options.log.lineage.epoch ? this.#lastAnnounced : null;
   }
 
+  /** The latest epoch that a peer's message has shown, if this replica has not joined it. */
+  get later(): PeerEpoch | null {
+    return this.#later !== null && this.#later.epoch > this.#options.log.lineage.epoch ? this.#later : null;
+  }
+
   /** A peer known to be in a later epoch, to query for an announcement. */
   get laterAt(): DatacenterId | null {
-    return this.#later !== null && this.#later.epoch > this.#options.log.lineage.epoch ? this.#later.datacenter : null;
+    return this.later?.datacenter ?? null;
   }
 
   /** Handles a message from another epoch: its sender is either queried or sent an announcement. */
@@ -57,7 +67,7 @@ export class Announcements {
     const own = this.#options.log.lineage.epoch;
     if (epoch < own) {
       this.tell(from, now);
-    } else if (epoch > own && (this.laterAt === null || epoch > (this.#later?.epoch ?? own))) {
+    } else if (epoch > (this.later?.epoch ?? own)) {
       this.#later = { datacenter: from, epoch };
     }
   }

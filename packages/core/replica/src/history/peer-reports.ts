@@ -22,7 +22,7 @@ export interface PeerConflict {
    */
   readonly kind: "ahead" | "forked" | "duplicate";
   readonly datacenter: DatacenterId;
-  /** Of the peer's last commit. */
+  /** Of the peer's last commit. The index is 0 if the peer has reported none. */
   readonly epoch: number;
   readonly index: number;
 }

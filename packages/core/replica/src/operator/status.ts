@@ -12,6 +12,7 @@ import {
 } from "@kvorum/base";
 import type { AppliedPosition } from "@kvorum/kv";
 import { type Configuration, isVoter, type Member } from "@kvorum/raft";
+import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { RegionExposure, RpoLedger } from "../cluster/rpo-ledger.ts";
 import type { LeadershipGuard } from "../failover/leadership-guard.ts";
@@ -127,6 +128,7 @@ export interface StatusSources {
   readonly commitTimes: CommitTimes;
   readonly visible: { readonly completeAsOfMs: InstantMs | null };
   readonly rpo: RpoLedger;
+  readonly announcements: Pick<Announcements, "later">;
   readonly guard: Pick<LeadershipGuard, "conflicts">;
   readonly catchUp: { readonly snapshotProgress: SnapshotProgress | null };
   readonly alarm: { readonly divergence: Divergence | null };
@@ -170,7 +172,7 @@ export function describeReplica(
     lineage: membership.readableLineage,
     members,
     removal,
-    conflicts: parts.guard.conflicts(role),
+    conflicts: conflictsOf(parts),
     loggedLeaseMs: regionLeaseMs,
     duplicateCallers: ports.histories?.reports.duplicateCallers ?? [],
     unknownMembers: membership.members.flatMap(({ datacenter }) =>
@@ -195,6 +197,12 @@ export function describeReplica(
     openOperations: parts.router.openCount,
     adversaryBoundMs: parts.adversary.boundMs,
   };
+}
+
+/** A leader also stops serving at any message of a later epoch, whether or not its sender is at a member's address. */
+function conflictsOf({ roles: { role }, guard, announcements: { later } }: StatusSources): readonly PeerConflict[] {
+  const reported = guard.conflicts(role);
+  return role.isLeader && later !== null ? [...reported, { kind: "ahead", ...later, index: 0 }] : reported;
 }
 
 /** A replica that is behind has not received the commit time of the next entry. That is no earlier than the last one's. */

@@ -16,7 +16,8 @@ export function findCopyProblem(nodes: readonly ClusterNodeStatus[], context: Co
     forkedCopies(nodes, context) ??
     votersWithoutData(members, context) ??
     membersWithoutData(nodes, context) ??
-    unreachableCopy(members, context)
+    unreachableCopy(members, context) ??
+    unreachableEpoch(members, context)
   );
 }
 
@@ -166,6 +167,24 @@ function unreachableCopy(nodes: readonly ClusterNodeStatus[], { clusterFlag }: C
     verdict: "bad",
     detail: `${waiting.join(", ")} will not lead without the commits that ${peers} reported, and no such member responds here`,
     remedy: `bring ${peers} back, and run kvorum doctor${clusterFlag}; or, to lose those writes, keep ${peers} stopped and restart ${waiting.join(", ")}`,
+  };
+}
+
+/** A leader that has heard of a later epoch serves nothing, and cannot join that epoch unless a member has it. */
+function unreachableEpoch(nodes: readonly ClusterNodeStatus[], { clusterFlag }: CommandContext): ClusterProblem | null {
+  const leader = findLeader(nodes);
+  const later = leader?.conflicts?.find(
+    ({ kind, epoch }) => kind === "ahead" && nodes.every((node) => node.epoch < epoch),
+  );
+  if (leader === undefined || later === undefined) {
+    return null;
+  }
+  const peer = later.datacenter;
+  const stop = namesOf(nodes).includes(peer) ? `stop every other host that runs as ${peer}` : `keep ${peer} stopped`;
+  return {
+    verdict: "bad",
+    detail: `${leader.datacenter} serves nothing, because ${peer} has called it from epoch ${later.epoch}, which no member that responds is in`,
+    remedy: `that epoch has the writes since a forced failover: run ${peer} on the disk that has them, at its address in the cluster file, and run kvorum doctor${clusterFlag}; or, to lose those writes, ${stop} and restart ${leader.datacenter}`,
   };
 }
 
