@@ -41,8 +41,11 @@ export async function record(application: Application, steps: readonly string[])
   const store = new Store(new Log(), startedAtMs);
   const submitter: KvParts["submitter"] = {
     ...{ clientId: parseClientId("0".repeat(32)), connectedDatacenter: LEADER, wallNowMs: Date.now },
-    ...{ pause: async () => {}, close: () => {} },
+    ...{ pause: () => new Promise<void>(() => {}), close: () => {} },
     submit: async (operation) => {
+      if (operation.kind === "queue") {
+        return await new Promise(() => {}); // messages are delivered only in the replay
+      }
       const outcome = store.execute(operation, () => undefined);
       capture.called(operation, outcome);
       return outcome;
@@ -79,7 +82,8 @@ export async function replay(
   for (let last = messages.at(-1); last?.kind !== "checks" || !last.isLast; last = messages.at(-1)) {
     starts++;
     const resumable = new ResumableSearch(last?.kind === "restart" ? last.checkpoint : undefined);
-    const routes = application(kvOf(followingParts()), (target) => currentContext()?.run.sent.push(sentOf(target)));
+    using kv = kvOf(followingParts());
+    const routes = application(kv, (target) => currentContext()?.run.sent.push(sentOf(target)));
     const servers = [{ send: (http: SavedHttp) => respond(routes, http) }];
     await withRunner((execute) => {
       const replayer = new RequestReplayer({

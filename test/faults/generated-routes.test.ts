@@ -1,0 +1,33 @@
+// The search on generated routes whose answers are known. KVORUM_ROUTE_SEEDS=1..250 tries 500 routes.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { breaksOnDeno, loadRoute, twinsOf, type Verdict, verdictOf } from "../races/generated-routes.ts";
+import { type Application, record, replay } from "../races/replayed-application.ts";
+
+const [first = 1, last = first] = (process.env.KVORUM_ROUTE_SEEDS ?? "1..4").split("..").map(Number);
+const routes = Array.from({ length: last - first + 1 }, (_, i) => twinsOf(first + i)).flat();
+const directory = mkdtempSync(join(tmpdir(), "kvorum-routes-"));
+
+afterAll(() => rmSync(directory, { recursive: true }));
+
+test("generated routes: no false pass, at most 1% false races, and at most 5% not checked", { timeout: routes.length * 20_000 }, async ({ annotate }) => {
+  const labels: Record<Verdict, string[]> = { right: [], "false pass": [], "false race": [], "not checked": [] };
+  for (const route of routes) {
+    const create = loadRoute(route, directory);
+    expect(await breaksOnDeno(route, create), route.label).toBe(route.isRacy);
+    const application: Application = (kv) => {
+      const { routes, onMessage } = create(kv);
+      void (onMessage && kv.listenQueue(async (message) => void (await onMessage(message))));
+      return routes;
+    };
+    const recording = await record(application, route.recorded.map((request) => request.join(" ")));
+    labels[verdictOf(route, await replay(application, recording, { runs: 60 }))].push(route.label);
+  }
+  const summary = JSON.stringify({ ...labels, right: labels.right.length }, null, 2);
+  await annotate(summary);
+  expect(labels["false pass"].length, summary).toBe(0);
+  expect(labels["false race"].length, summary).toBeLessThanOrEqual(0.01 * routes.length);
+  expect(labels["not checked"].length, summary).toBeLessThanOrEqual(0.05 * routes.length);
+});
