@@ -8,6 +8,10 @@ export const PAIR_RUNS_DEFAULT = 200;
 export const PAIR_RUNS_MIN = 8;
 /** Repetitions of the serial orders when their outcomes depend on values that a run does not control. */
 export const UNCONTROLLED_REPEATS = 8;
+/** Pinned random values between two commits. Later ones vary, so that a loop that draws until it has distinct values ends. */
+export const PINNED_DRAWS_MAX = 500;
+/** A masked value that has at most this fraction of its serial size has lost a part. Ids vary less in length. */
+export const LOST_SIZE_FRACTION = 0.8;
 /** Enumeration gets the first runs to itself, because most races need one deviation. After that it alternates with random runs. */
 export const ENUMERATION_FIRST_RUNS = 100;
 /** Schedules that wait to be run, about 100 bytes each. */

@@ -16,11 +16,12 @@ import {
 } from "../report/format-value.ts";
 import { framesOf, type Step, siteOf } from "../run/trace.ts";
 import { type Coverage, search, shrink } from "../search/search.ts";
-import { type Classification, cacheFillsOf, classifyRun, hasDeviation, type References } from "./classify-run.ts";
+import { type Classification, cacheFillsOf, hasDeviation } from "./classify-run.ts";
 import type { OutcomeText } from "./outcome.ts";
 import { comparable, type Finding, type FindingKind } from "./race-report.ts";
 import type { ActionsRun } from "./run-actions.ts";
-import { exactText, keyOf, programOf, SerialOutcomes, type Subject } from "./serial-outcomes.ts";
+import { RunChecker } from "./run-checker.ts";
+import { exactText, programOf, type Subject } from "./serial-outcomes.ts";
 
 export type Anomaly = Omit<Finding, "pairs" | "routes" | "ids" | "isAccepted"> & {
   readonly id: string;
@@ -43,6 +44,11 @@ export interface PairListener {
   readonly shouldStop: (runs: number) => boolean;
 }
 
+interface PairCoverage extends Coverage {
+  /** Why a schedule was neither passed nor reported. */
+  readonly inconclusiveReason: string | undefined;
+}
+
 const SEND_ONCE = " Send only after that commit has succeeded, or with an Idempotency-Key header.";
 const DIFFERENCE_LINES_MAX = 5;
 const DIFFERENCE_CHARS_MAX = 160;
@@ -52,10 +58,10 @@ const NAME = /^[a-z]+(?:[_-][a-z]+|[A-Z][a-z]{2,})*$/;
 /** A word that is not the name of a field, a parameter or a cookie. */
 const VALUE_WORD = /(?<![\w-])[\w-]+(?![\w-]|"?[:=])/g;
 
-export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: PairListener): Promise<Coverage> {
-  const serial = await SerialOutcomes.find(subject);
+export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairListener): Promise<PairCoverage> {
+  const checker = await RunChecker.start(given);
+  const { subject, serial } = checker;
   const program = programOf(subject, "concurrent");
-  const classify = createClassifier(subject, serial);
   const seen = new Set<string>();
   const counts = new Map<string, number>();
   const minimize = async (run: ActionsRun, found: Classification, mistake: string): Promise<Anomaly> => {
@@ -66,7 +72,7 @@ export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: Pai
         : undefined;
     let diagnosis: Diagnosis | undefined;
     const stillFails = async (other: ActionsRun): Promise<boolean> => {
-      diagnosis = diagnosisIn(await classify(other));
+      diagnosis = diagnosisIn(await checker.findViolation(other));
       return diagnosis !== undefined;
     };
     const smallest = await shrink(program, run, stillFails, subject.options.isBudgetSpent);
@@ -81,7 +87,7 @@ export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: Pai
     for (const key of cacheFillsOf(run, serial.runs)) {
       cacheFills.add(key);
     }
-    const found = await classify(run);
+    const found = await checker.findViolation(run);
     for (const diagnosis of found?.diagnoses ?? []) {
       const mistake = mistakeOf(diagnosis, run, subject);
       const example = `${found?.kind} ${mistake} ${diagnosis.mayBeCacheFill} ${found?.isConfirmed ? diagnosis.step?.task.id : found?.key}`;
@@ -103,39 +109,7 @@ export async function checkPair(subject: Subject, { onAnomaly, shouldStop }: Pai
   for (const [, anomaly] of [...doubtful].filter(([key]) => !cacheFills.has(key))) {
     await onAnomaly(anomaly);
   }
-  return coverage;
-}
-
-/** The classifier returns undefined for an outcome that a serial order gives. `key` identifies the masked outcome. */
-function createClassifier(
-  subject: Subject,
-  serial: SerialOutcomes,
-): (run: ActionsRun) => Promise<(Classification & { readonly key: string }) | undefined> {
-  let aloneOutcomes: ReturnType<References["alone"]> | undefined;
-  const alone: References["alone"] = () => {
-    aloneOutcomes ??= findAloneOutcomes(subject, serial);
-    return aloneOutcomes;
-  };
-  return async (run) => {
-    if (serial.hasExactly(run)) {
-      return undefined;
-    }
-    const references = { serial: await serial.masked(), runs: serial.runs, alone };
-    const masked = await serial.mask(run, "concurrent");
-    const key = keyOf(masked);
-    return references.serial.map(keyOf).includes(key)
-      ? undefined
-      : { ...(await classifyRun(run, masked, references)), key };
-  };
-}
-
-async function findAloneOutcomes(subject: Subject, serial: SerialOutcomes): ReturnType<References["alone"]> {
-  const outcomes: (readonly OutcomeText[])[] = [];
-  for (const action of subject.actions) {
-    const alone = await SerialOutcomes.find({ ...subject, actions: [action] }, await serial.isUncontrolled());
-    outcomes.push(await alone.masked());
-  }
-  return outcomes;
+  return { ...coverage, inconclusiveReason: checker.inconclusiveReason };
 }
 
 /** Identifies a mistake across the schedules of a pair, without call sites, which most runs do not capture. */

@@ -60,6 +60,7 @@ interface JobResult {
   readonly writes: readonly (readonly [frames: readonly string[], name: string])[];
   readonly runs: number;
   readonly durationMs: number;
+  readonly inconclusiveReason?: string | undefined;
   readonly end:
     | { readonly kind: "exhaustive" | "finished" | "out-of-time" }
     | { readonly kind: "failed"; readonly reason: string };
@@ -117,8 +118,9 @@ async function runJob(job: Job, fraction: number, options: PairsOptions): Promis
   };
   try {
     const subject = { ...pair, runActions, options: { runs: runsMax, seed, isBudgetSpent } };
-    const { runs, isExhaustive } = await checkPair(subject, { onAnomaly, shouldStop }).finally(start.verify);
+    const { runs, isExhaustive, inconclusiveReason } = await checkPair(subject, { onAnomaly, shouldStop }).finally(start.verify);
     return {
+      inconclusiveReason,
       ...{ found, writes: [...writes.values()], runs: Math.max(job.runs, runs) },
       durationMs: isCutShort ? remainingMs - budget.remainingMs : 0,
       end: { kind: isExhaustive ? "exhaustive" : isCutShort ? "out-of-time" : "finished" },
@@ -138,14 +140,13 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
     end.kind === "out-of-time" ? runs >= PAIR_RUNS_MIN || found.length > 0 : end.kind !== "failed";
   for (const [{ actions }, own] of Map.groupBy(jobs, ({ pair }) => pair)) {
     const lacking = own.find((job) => !isChecked(job))?.end;
-    if (lacking !== undefined) {
-      notChecked.push({
-        names: actions.map(({ name }) => name),
-        reason: lacking.kind === "failed" ? lacking.reason : OUT_OF_TIME,
-      });
+    const reason =
+      lacking?.kind === "failed" ? lacking.reason : lacking ? OUT_OF_TIME : own.map((job) => job.inconclusiveReason).find(Boolean);
+    if (reason !== undefined) {
+      notChecked.push({ names: actions.map(({ name }) => name), reason });
     }
     totals.pairs += Number(own.some(isChecked));
-    totals.exhaustivePairs += Number(own.every(({ end }) => end.kind === "exhaustive"));
+    totals.exhaustivePairs += Number(reason === undefined && own.every(({ end }) => end.kind === "exhaustive"));
     totals.outOfTimePairs += Number(own.some(({ end }) => end.kind === "out-of-time"));
     totals.runs += own.filter(isChecked).reduce((sum, { runs }) => sum + runs, 0);
   }

@@ -159,7 +159,7 @@ function statusesOf({ outcome }: ActionsRun): string | undefined {
     .join();
 }
 
-function isLineOf(key: Uint8Array): (line: string) => boolean {
+export function isLineOf(key: Uint8Array): (line: string) => boolean {
   const start = `${formatValue(partsOfKey(key))} `;
   return (line) => line.startsWith(start);
 }

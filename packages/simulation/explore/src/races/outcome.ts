@@ -139,6 +139,11 @@ export function maskOutcome(outcome: RunOutcome, perturbed: RunOutcome, isOrdere
   });
 }
 
+/** Whether a text of maskOutcome() hides a value that the run wrote. */
+export function hasMask(text: string): boolean {
+  return /<(?:varies|id(?: \d+)?)>/.test(text);
+}
+
 /** Sorts every list, object and text by what is left of its parts once they are masked. */
 function withoutOrder(value: unknown, leaf: MapLeaf, parents: readonly unknown[] = []): unknown {
   const inner = (part: unknown): unknown =>

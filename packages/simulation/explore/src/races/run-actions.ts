@@ -33,6 +33,7 @@ export type RunActions = (
     readonly createChooser: () => Chooser;
     readonly hasCallSites?: boolean;
     readonly isPerturbed?: boolean;
+    readonly pinning?: RunOptions["pinning"];
     readonly planned?: RunOptions["planned"];
   },
 ) => Promise<ActionsRun>;

@@ -184,7 +184,7 @@ function startOf(
     for (const span of result.steps.flatMap(({ task }) => spansOf(task.footprint))) {
       spans.set(span.join(), span);
     }
-    if (options.mode === "serial" && actions.length === pair.length) {
+    if (options.mode === "serial" && actions.length === pair.length && options.pinning === undefined) {
       const first = result.actors.indexOf(result.steps[result.firstActionStep]?.task.actor ?? "");
       statuses.set(first, statusOf(result, first));
       const request = pair[first];

@@ -1,5 +1,6 @@
 // One thread of an application's work, with a clock and random streams that other actors do not disturb.
 import { createPrng, type Prng } from "@kvorum/base";
+import { PINNED_DRAWS_MAX } from "../limits.ts";
 
 /**
  * - main: the function under test. module: code that was started outside any run. Their calls are scheduled only during together().
@@ -19,6 +20,10 @@ export class Actor {
   aheadMs = 0;
   /** Separates the clocks of actors that have read the same write. */
   readonly rank: number;
+  /** The position in together() of this actor, or of the one whose message led to this handler. */
+  origin: number | undefined;
+  /** Since its last attempt to commit. */
+  pinnedDraws = 0;
   onCrash: (() => void) | undefined;
   /** Its tasks that the scheduler has not yet performed. */
   pending = 0;
@@ -59,10 +64,20 @@ export class Actor {
     this.#streams ??= new Map();
     let prng = this.#streams.get(stream);
     if (prng === undefined) {
-      prng = createPrng(0, `${this.id}/${stream}`);
-      prng.float(); // the first draw of similar seeds is similar
+      prng = createStream(`${this.id}/${stream}`);
       this.#streams.set(stream, prng);
     }
     return prng;
   }
+
+  /** For one draw. It starts with the same values every time, also in a retry and in another handler of the same origin. */
+  pinnedRandom(): Prng {
+    return createStream(`pinned/${this.origin}/${Math.max(0, ++this.pinnedDraws - PINNED_DRAWS_MAX)}`);
+  }
+}
+
+function createStream(name: string): Prng {
+  const prng = createPrng(0, name);
+  prng.float(); // the first draw of similar seeds is similar
+  return prng;
 }

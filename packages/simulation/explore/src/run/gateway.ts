@@ -58,8 +58,8 @@ export class Gateway {
   readonly #faults: readonly Fault[];
   /** Watches and queue listeners that wait. */
   readonly #polls = new Set<Request>();
-  /** The clock of each commit's actor, by log index. */
-  readonly #writerAheadMs: number[] = [];
+  /** The actor of each commit as it was then, by log index. */
+  readonly #writers: Pick<Actor, "aheadMs" | "origin">[] = [];
   #planned: PlannedDeviation | undefined;
   #partition: { readonly actor: Actor; callsLeft: number } | undefined;
   #messages = 0;
@@ -144,7 +144,12 @@ export class Gateway {
 
   /** Advances an actor's clock past the commit with that versionstamp. */
   observe(actor: Actor, { versionstamp }: Pick<Delivery, "versionstamp">): void {
-    actor.observe(this.#writerAheadMs[partsOfVersionstamp(versionstamp).index] ?? 0);
+    actor.observe(this.#writers[partsOfVersionstamp(versionstamp).index]?.aheadMs ?? 0);
+  }
+
+  /** That of the actor that enqueued the message. */
+  originOf({ versionstamp }: Delivery): Actor["origin"] {
+    return this.#writers[partsOfVersionstamp(versionstamp).index]?.origin;
   }
 
   #schedule(request: Request, isEnabled: (() => boolean) | undefined): void {
@@ -219,7 +224,10 @@ export class Gateway {
 
   #answer({ actor, answer }: Request, outcome: Outcome): void {
     if (outcome.kind === "committed") {
-      this.#writerAheadMs[partsOfVersionstamp(outcome.versionstamp).index] = actor.aheadMs++;
+      this.#writers[partsOfVersionstamp(outcome.versionstamp).index] = { aheadMs: actor.aheadMs++, origin: actor.origin };
+    }
+    if (outcome.kind === "committed" || outcome.kind === "check_failed") {
+      actor.pinnedDraws = 0;
     }
     for (const entries of outcome.kind === "read" ? outcome.ranges : []) {
       for (const entry of entries) {

@@ -11,7 +11,7 @@ import {
   replaceProperties,
 } from "@kvorum/sim-cluster/routing";
 import { START_WALL_MS } from "../limits.ts";
-import { type Context, currentContext, type Run } from "./run.ts";
+import { type Context, currentContext, type Pinning, type Run } from "./run.ts";
 
 /** Changes ids and codes, but hardly ever a jitter or a branch. */
 const RANDOM_PERTURBATION = 1.234_567e-5;
@@ -27,12 +27,14 @@ export function prepareGlobals(): void {
 export function replaceGlobals(ended: AbortSignal): void {
   replaceClocks(findClock, ended);
   prepareGlobals();
-  replaceInActors(Math, "random", ended, ({ run, actor }) => {
-    const value = actor.random("math").float() + actor.random("math").float() / 2 ** 32;
+  replaceInActors(Math, "random", ended, (caller) => {
+    const { run, actor } = caller;
+    const prng = pinningOf(caller) === undefined ? actor.random("math") : actor.pinnedRandom();
+    const value = prng.float() + prng.float() / 2 ** 32;
     return run.options.isPerturbed ? (value + RANDOM_PERTURBATION) % 1 : value;
   });
   for (const target of [crypto, nodeCrypto]) {
-    replaceInActors(target, "randomUUID", ended, (caller) => uuidFrom(idStream(caller)));
+    replaceInActors(target, "randomUUID", ended, (caller) => uuidFrom(pinningOf(caller) === "distinct" ? caller.actor.random("ids") : idStream(caller)));
   }
   // The real functions validate the arguments and allocate the result.
   replaceInActors(crypto, "getRandomValues", ended, (caller, real) => overwrite(real(), idStream(caller)));
@@ -67,7 +69,9 @@ function findClock(): ApplicationClock | undefined {
     return undefined;
   }
   const { run, actor } = caller;
-  const wallNowMs = (): number => run.store.nowMs + actor.aheadMs;
+  const pinning = pinningOf(caller);
+  const pinnedAtMs = run.pinnedAtMs + (pinning === "distinct" ? (actor.origin ?? 0) : 0);
+  const wallNowMs = (): number => (pinning === undefined ? run.store.nowMs + actor.aheadMs : pinnedAtMs);
   const timers = timersByRun.get(run) ?? new ApplicationTimers((delayMs, callback) => run.setTimer(delayMs, callback));
   timersByRun.set(run, timers);
   const nowMs = (): number => wallNowMs() - START_WALL_MS;
@@ -98,7 +102,16 @@ function replaceInActors(
   replaceProperties(target, { [name]: replaced }, ended);
 }
 
-function idStream({ run, actor }: Context): Prng {
+/** Setup keeps its usual values, so that a pinned run starts on the same data. */
+function pinningOf({ run, actor }: Context): Pinning["values"] | undefined {
+  return actor.origin === undefined ? undefined : run.options.pinning?.values;
+}
+
+function idStream(caller: Context): Prng {
+  const { run, actor } = caller;
+  if (pinningOf(caller) !== undefined) {
+    return actor.pinnedRandom();
+  }
   return actor.random(run.options.isPerturbed ? "perturbed ids" : "ids");
 }
 

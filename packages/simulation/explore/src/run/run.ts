@@ -34,9 +34,18 @@ export interface RunOptions {
   readonly hasCallSites?: boolean | undefined;
   /** Shifts the clock and the random values, to find out which results depend on them. */
   readonly isPerturbed?: boolean | undefined;
+  readonly pinning?: Pinning | undefined;
   /** The actors are recorded HTTP requests to a real server in this thread. */
   readonly isReplay?: boolean | undefined;
   readonly planned?: PlannedDeviation | undefined;
+}
+
+/** The clock stands still, and an action always draws the same random value, as do the handlers of its messages. */
+export interface Pinning {
+  /** distinct: each action has a time of its own, and each UUID is new. equal: these are pinned too. */
+  readonly values: "distinct" | "equal";
+  /** The origin of the first actor, so that an action has the same values alone as in its pair. */
+  readonly firstOrigin: number;
 }
 
 export interface Context {
@@ -85,6 +94,8 @@ export class Run {
   readonly sent: SentRequest[] = [];
   /** Errors that would have ended the application's process. */
   readonly unhandled: unknown[] = [];
+  /** The time that pinned clocks show: just after everything that preceded the latest together(). */
+  pinnedAtMs = 0;
   readonly #scheduler: Scheduler;
   readonly #actors: Actor[] = [];
   readonly #startedAtMs: number;
@@ -192,9 +203,11 @@ export class Run {
     this.#group = { close: resolve, finishedAtMs: null };
     this.#scheduler.mode = mode;
     this.store.replicatedIndex = this.store.log.newest.index;
+    this.pinnedAtMs = this.store.nowMs + this.#main.aheadMs + 1;
     const results = Promise.allSettled(
-      actors.map(([name, work]) => {
+      actors.map(([name, work], i) => {
         const actor = this.#addActor(name, "actor");
+        actor.origin = (this.options.pinning?.firstOrigin ?? 0) + i;
         actor.observe(this.#main.aheadMs);
         return this.#start(actor, { kind: "start" }, work);
       }),
@@ -214,6 +227,7 @@ export class Run {
     const actor = this.#addActor("handler", "handler");
     if (delivery !== undefined) {
       this.gateway.observe(actor, delivery);
+      actor.origin = this.gateway.originOf(delivery);
     }
     return this.#start(actor, { kind: "start", message: delivery?.payload, isRedelivery }, handle);
   }

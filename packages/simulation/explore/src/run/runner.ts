@@ -88,7 +88,7 @@ export function followingParts(): Pick<KvParts, "submitter" | "observer"> {
 
 async function execute(
   body: Body,
-  { createChooser, faults, waits, prefix, hasCallSites, isPerturbed, isReplay, planned }: Parameters<Execute>[1],
+  { createChooser, faults, waits, prefix, hasCallSites, isPerturbed, pinning, isReplay, planned }: Parameters<Execute>[1],
   setRoute: ReturnType<typeof interceptOpenKv>,
   cache: SnapshotCache<Snapshot>,
 ): Promise<Trace> {
@@ -101,6 +101,7 @@ async function execute(
       prefix,
       hasCallSites,
       isPerturbed,
+      pinning,
       isReplay,
       planned,
     });
