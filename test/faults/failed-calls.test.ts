@@ -72,6 +72,24 @@ test.each<[result: string, specimen: Handler, twin: Handler]>([
     async (kv) => void (await kv.set(["name"], "Ada")),
   ],
   [
+    "write-missing",
+    (kv) => kv.delete(["from"]).then(() => ({ signedOut: "ada" }), () => ({})),
+    (kv) => kv.delete(["from"]).then(() => ({ error: null }), () => ({ error: "no database" })),
+  ],
+  [
+    "resend-changes-data",
+    async (kv) => {
+      for (let ok = false; !ok; ) {
+        const log = await kv.get(["log"]);
+        ({ ok } = await kv.atomic().check(log).set(log.key, `${log.value} ${Date.now()}`).commit());
+      }
+    },
+    async (kv) => {
+      const room = { key: ["room"], versionstamp: null };
+      return (await kv.atomic().check(room).set(room.key, "open", { expireIn: 60_000 }).commit()).ok ? 201 : 409;
+    },
+  ],
+  [
     "records-left",
     async (kv) => {
       const id = crypto.randomUUID();

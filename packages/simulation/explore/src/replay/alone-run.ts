@@ -2,12 +2,14 @@
 import type { SavedRequest } from "@kvorum/hook/recording";
 import type { ActionsRun } from "../races/run-actions.ts";
 import type { PlannedDeviation } from "../run/gateway.ts";
+import type { Pinning } from "../run/run.ts";
 import { follow } from "../run/trace.ts";
 import type { RequestReplayer } from "./request-replayer.ts";
 
 export interface Repetition {
   readonly planned?: PlannedDeviation;
   readonly isPerturbed?: boolean;
+  readonly pinning?: Pinning;
   /** The request is sent a second time, when it has been answered. */
   readonly isTwice?: boolean;
 }

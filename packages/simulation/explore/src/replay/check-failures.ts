@@ -9,20 +9,20 @@ import { excerpt, withCounts, without } from "../races/check-pair.ts";
 import { OUT_OF_TIME } from "../races/check-pairs.ts";
 import { anonymous } from "../races/classify-run.ts";
 import { type FailedCallResult, mergeFailedCalls, notCheckedFailedCalls } from "../races/failed-call-results.ts";
-import { maskOutcome, type RunOutcome } from "../races/outcome.ts";
+import { type ActionResult, hasMask, maskOutcome, type RunOutcome } from "../races/outcome.ts";
 import type { ActionsRun } from "../races/run-actions.ts";
 import { exactText, keyOf } from "../races/serial-outcomes.ts";
 import { mutationsOf } from "../report/diagnose.ts";
 import { decodeStored, formatValue, partsOfKey, withHiddenValues } from "../report/format-value.ts";
 import type { FailedCall } from "../run/gateway.ts";
-import { framesOf, type Step, siteOf } from "../run/trace.ts";
+import { attemptedMutationsOf, framesOf, type Step, siteOf } from "../run/trace.ts";
 import { type AloneRun, type Repetition, runAlone } from "./alone-run.ts";
 import { statusOf } from "./behavior.ts";
 import type { ReadsSearch } from "./check-reads.ts";
 
 /** What a run left behind, with ids and timestamps masked. */
 interface Effects {
-  /** Of the last request. */
+  /** Of the last request, without its cookies. */
   readonly response: string;
   readonly status: number | null;
   /** Records and queue messages. */
@@ -36,6 +36,9 @@ interface Effects {
 
 type Effect = Pick<FailedCallResult, "result" | "details">;
 type Change = RunOutcome["changes"][number];
+
+/** With its value, so that `error: null` differs from an error. "injected" is in the message of the injected fault. */
+const ERROR_WORD = /(?:err|fail|false|wrong|unable|unavailable|again|retry|sorry|not\b|n't|injected|\b[45]\d\d\b)\w*(?:: null)?/gi;
 
 const READ_FAULTS: readonly FailedCall["fault"][] = ["lost-request", "partition"];
 const COMMIT_FAULTS: readonly FailedCall["fault"][] = [...READ_FAULTS, "lost-response", "resend"];
@@ -116,6 +119,8 @@ class Comparison {
   readonly #effectsOf: (repetition: Repetition, run?: ActionsRun) => Promise<Effects>;
   readonly #once: Effects;
   readonly #twice: Effects;
+  /** Without a fault. */
+  #pinned: Effects | undefined;
 
   /** @throws KvorumError invalid_argument — the runs without a fault differ from each other */
   static async start(alone: AloneRun, hide: (value: unknown) => unknown): Promise<Comparison> {
@@ -126,7 +131,7 @@ class Comparison {
     const effectsOf = async (repetition: Repetition, run?: ActionsRun): Promise<Effects> => {
       const runs = [
         run ?? (await alone.repeat(repetition)),
-        await alone.repeat({ ...repetition, isPerturbed: true }),
+        await alone.repeat({ ...repetition, isPerturbed: repetition.pinning === undefined }),
       ] as const;
       return withHiddenValues(hide, () => maskedEffectsOf(runs, isOrdered));
     };
@@ -161,7 +166,7 @@ class Comparison {
     if (planned.fault === "resend") {
       // A queue delivers at least once anyway.
       return isSame(recordsOf(failed.data), recordsOf(once.data))
-        ? undefined
+        ? await this.#findMaskedChange(planned, "resend-changes-data")
         : this.#effect("resend-changes-data", failed);
     }
     if (failed.unhandled.length > once.unhandled.length) {
@@ -174,10 +179,29 @@ class Comparison {
       };
     }
     if (failed.response === once.response) {
-      return this.#effectOfUsualResponse(failed);
+      const effect = this.#effectOfUsualResponse(failed);
+      return effect ?? (isSame(failed.data, once.data) ? await this.#findMaskedChange(planned, "wrong-value") : undefined);
+    }
+    // A client that is told of success does not retry.
+    const hasLostWrite = run.steps.some((step) => step.task.id === planned.taskId && attemptedMutationsOf(step).length > 0);
+    if (hasLostWrite && failed.status === once.status && isSuccess(failed, once) && lacksRecord(failed, once)) {
+      return this.#effect("write-missing", failed);
     }
     const isUntouched = failed.data.length + failed.sent.length === 0;
     return isUntouched ? undefined : this.#effectOfRetry(await this.#effectsOf({ planned, isTwice: true }));
+  }
+
+  /** For data that equals the usual data only with masks. With pinned ids and timestamps, it can be compared without them. */
+  async #findMaskedChange(planned: FailedCall, result: Effect["result"]): Promise<Effect | undefined> {
+    if (!recordsOf(this.#once.data).some(hasMask)) {
+      return undefined;
+    }
+    const pinning = { values: "equal", firstOrigin: 0 } as const;
+    this.#pinned ??= await this.#effectsOf({ pinning });
+    const [usual, failed] = [recordsOf(this.#pinned.data), recordsOf((await this.#effectsOf({ planned, pinning })).data)];
+    const [extra, missing] = [without(failed, usual), without(usual, failed)];
+    const details = [["written", excerpt(extra, missing)], ["usual", excerpt(missing, extra)]] as const;
+    return extra.length === 0 ? undefined : { result, details };
   }
 
   #effectOfUsualResponse(failed: Effects): Effect | undefined {
@@ -252,7 +276,7 @@ function maskedEffectsOf(runs: readonly [ActionsRun, ActionsRun], isOrdered: boo
       changes: changes.flatMap((it) => (it.kind === kind && !("key" in it) ? { ...it, value: map(it.value) } : [])),
     }));
   return {
-    response: mask(({ results }) => ({ results: results.slice(-1) })).join(),
+    response: mask(({ results }) => ({ results: results.slice(-1).map(withoutCookies) })).join(),
     status: statusOf(run, run.actors.length - 1),
     data: mask(({ changes }, steps) => ({ changes: lastingData(changes, steps) })),
     stored: mask((_, steps) => ({ changes: valuesStoredBy(steps) })),
@@ -261,13 +285,32 @@ function maskedEffectsOf(runs: readonly [ActionsRun, ActionsRun], isOrdered: boo
   };
 }
 
-/** Without records that were written with an expiry: a rate limiter rightly counts every attempt. */
+function withoutCookies({ verb, value }: ActionResult): ActionResult {
+  return { verb, value: verb === "returned" ? { ...Object(value), sets: undefined } : value };
+}
+
+/** For a response that differs from the usual one. GraphQL servers and forms report errors with status 200. */
+function isSuccess({ status, response }: Effects, usual: Effects): boolean {
+  const errorWordsOf = (text: string): readonly string[] => text.match(ERROR_WORD) ?? [];
+  return (status ?? 500) < 300 && without(errorWordsOf(response), errorWordsOf(usual.response)).length === 0;
+}
+
+function lacksRecord(failed: Effects, usual: Effects): boolean {
+  return without(recordsOf(usual.data).map(keyOfLine), failed.data.map(keyOfLine)).length > 0;
+}
+
+/**
+ * Without records that were set with an expiry: a rate limiter rightly counts every attempt. Any commit counts, since a resent one
+ * is applied although its result is a failed check.
+ */
 function lastingData(changes: readonly Change[], steps: readonly Step[]): readonly Change[] {
   const expiring = steps
-    .flatMap(mutationsOf)
-    .filter(({ mutation }) => "expireAtMs" in mutation && typeof mutation.expireAtMs === "number")
-    .map(({ mutation }) => formatValue(partsOfKey(mutation.key)));
-  return changes.filter((it) => ("key" in it ? !expiring.includes(formatValue(it.key)) : it.kind === "enqueued"));
+    .flatMap(attemptedMutationsOf)
+    .filter((mutation) => "expireAtMs" in mutation && typeof mutation.expireAtMs === "number")
+    .map(({ key }) => formatValue(partsOfKey(key)));
+  return changes.filter((it) =>
+    it.kind === "set" ? !expiring.includes(formatValue(it.key)) : it.kind === "deleted" || it.kind === "enqueued",
+  );
 }
 
 function valuesStoredBy(steps: readonly Step[]): readonly Change[] {

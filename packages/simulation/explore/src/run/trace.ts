@@ -1,5 +1,5 @@
 // What a run records, and the port through which a search makes its choices.
-import type { Operation, Outcome } from "@kvorum/kv";
+import type { Mutation, Operation, Outcome } from "@kvorum/kv";
 import { isApplicationSite, type KvCall } from "@kvorum/sdk";
 import type { Footprint } from "../model/footprint.ts";
 import type { Deviation } from "../model/store.ts";
@@ -93,6 +93,11 @@ export function writeSitesOf(steps: readonly Step[]): readonly (readonly [frames
     .filter(({ task: { action } }) => action.kind === "call" && action.operation.kind === "commit")
     .map((step) => [framesOf(step), step.task.actor] as const)
     .filter(([frames]) => frames.length > 0);
+}
+
+/** Those of a commit, whatever its outcome; empty for any other step. */
+export function attemptedMutationsOf({ task: { action } }: Step): readonly Mutation[] {
+  return action.kind === "call" && action.operation.kind === "commit" ? action.operation.write.mutations : [];
 }
 
 /** A call whose stack shows only a library gets the frames of the actor's last call from the application. */
