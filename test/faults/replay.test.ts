@@ -140,6 +140,18 @@ test("replay: an unhandled rejection that only an interleaving causes is a race"
   expect(findings).toMatchObject([{ kind: "race", observed: ['unhandled Error("not found") ends the process'] }]);
 });
 
+test("replay: behind a rate limiter, the shortest search checks the pair with a key of its own", async () => {
+  const pages = [..."abcdefgh"];
+  const application: Application = (kv) => {
+    const limit = async () => void (await kv.atomic().sum(["limit"], 1n).commit());
+    return { ...Object.fromEntries(pages.map((name) => [name, limit])), vote: () => limit().then(() => vote(kv)) };
+  };
+  const report = await replay(application, await record(application, [...pages, "vote"]), { timeMs: 0 });
+  expect(report).toMatchObject({ pairs: 1, findings: [{ routes: ["POST /vote"] }] });
+  expect(formatRaceReport(report)).toContain(", and 38 more: the time was used up");
+  expect(formatRaceReport(report)).toMatch(/A larger --time would add .*44 pairs sharing only keys that most routes use/);
+});
+
 const DECIDES = /^keep-strong: .* decides what is answered/;
 
 test.each<[what: string, read: (kv: Kv) => Promise<unknown>, verdict: RegExp]>([

@@ -67,6 +67,12 @@ export const LOST_COMMITS_MAX = 3;
 export const PAIRS_PER_ROUTES_MAX = 2;
 /** The same for pairs that differ from those in a status, or in the number of keys that they share. */
 export const DISTINCT_PAIRS_PER_ROUTES_MAX = 8;
+/** A key that more routes use, if they are also most routes, is common: typically a rate limiter's or a session's. */
+export const RARE_KEY_ROUTES_MAX = 4;
+/** A pair that takes longer for one run, as when it hashes a password, is searched after the quicker ones. */
+export const QUICK_PAIR_MS_MAX = 100;
+/** The first replay of each request precedes the time of the pairs, and takes at most this fraction of it. */
+export const FIRST_REPLAYS_TIME_FRACTION_MAX = 0.5;
 /** The newest recorded commits that get a snapshot each. Earlier ones have one per request. Every run copies the list. */
 export const RECORDED_SNAPSHOTS_MAX = 2_000;
 /** Writes to the keys of one read that it is made to miss, before its request and after it: half are the first, half the last. */

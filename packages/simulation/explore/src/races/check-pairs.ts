@@ -1,6 +1,6 @@
 // Checks pairs of actions within a time budget, and groups their anomalies into a report.
 
-import { mustExist } from "@kvorum/base";
+import { mustExist, sumOf } from "@kvorum/base";
 import { PAIR_RUNS_DEFAULT, PAIR_RUNS_MIN } from "../limits.ts";
 import type { CommonOptions } from "../options.ts";
 import { isOverwrite } from "../report/diagnose.ts";
@@ -11,6 +11,7 @@ import {
   isPassing,
   mergeWriteLines,
   type NotChecked,
+  OUT_OF_TIME,
   type RaceReport,
   unusedIdWarnings,
 } from "./race-report.ts";
@@ -21,8 +22,10 @@ import type { TimeBudget } from "./time-budget.ts";
 export interface Pair extends Pick<Subject, "actions" | "hide"> {
   /** The relative time of one run. */
   readonly cost: number;
-  /** One for each state of the data that the pair starts on. */
-  readonly starts: readonly PairStart[];
+  /** It gets only the time that the other pairs leave. */
+  readonly isLowPriority: boolean;
+  /** Called when the pair is searched. Returns a start for each state of the data, or why the pair cannot be checked. */
+  readonly prepare: () => Promise<readonly PairStart[] | string>;
 }
 
 export interface PairStart extends Pick<Subject, "runActions"> {
@@ -41,8 +44,6 @@ export interface PairsOptions extends CommonOptions {
   readonly once?: <T>(key: string, work: () => Promise<T>) => Promise<T>;
 }
 
-export const OUT_OF_TIME = "the time was used up: raise --time";
-
 interface Occurrence {
   readonly anomaly: Anomaly;
   readonly pair: readonly string[];
@@ -51,7 +52,8 @@ interface Occurrence {
 /** The search of one pair from one start. */
 interface Job extends JobResult {
   readonly pair: Pair;
-  readonly start: PairStart;
+  /** Absent if the pair was not prepared. */
+  readonly start?: PairStart;
 }
 
 interface JobResult {
@@ -68,32 +70,49 @@ interface JobResult {
 
 const NOT_STARTED: JobResult = { found: [], writes: [], runs: 0, durationMs: 0, end: { kind: "out-of-time" } };
 
+/** The first pair is checked even if that exceeds the budget, so that every search has a result. */
 export async function checkPairs(pairs: readonly Pair[], options: PairsOptions): Promise<RaceReport> {
   const { budget, once = (_, work) => work() } = options;
-  const jobs = pairs.flatMap((pair) => pair.starts.map((start): Job => ({ pair, start, ...NOT_STARTED })));
-  const fractionOf = (job: Job, rest: readonly Job[]): number =>
-    job.pair.cost / rest.reduce((sum, { pair }) => sum + pair.cost, 0);
-  for (const [i, job] of jobs.entries()) {
-    jobs[i] = { ...job, ...(await once(`pair ${i}`, () => runJob(job, fractionOf(job, jobs.slice(i)), options))) };
-    if (job.pair !== jobs[i + 1]?.pair) {
+  const jobs: Job[] = [];
+  for (const isLowPriority of [false, true]) {
+    const group = pairs.filter((pair) => pair.isLowPriority === isLowPriority);
+    const firstJob = jobs.length;
+    for (const [i, pair] of group.entries()) {
+      const isFirst = jobs.every(({ start }) => start === undefined);
+      const hasTime = await once(`time for pair ${jobs.length}`, async () => isFirst || !budget.isSpent);
+      const starts = hasTime ? await pair.prepare() : OUT_OF_TIME;
+      if (typeof starts === "string") {
+        jobs.push({ pair, ...NOT_STARTED, ...(starts !== OUT_OF_TIME && { end: { kind: "failed", reason: starts } }) });
+      }
+      const laterCost = sumOf(group.slice(i + 1), ({ cost }) => cost);
+      for (const [j, start] of typeof starts === "string" ? [] : starts.entries()) {
+        const job = { pair, start, ...NOT_STARTED };
+        const share = { fraction: pair.cost / (pair.cost * (starts.length - j) + laterCost), isFirst };
+        jobs.push({ ...job, ...(await once(`pair ${jobs.length}`, () => runJob(job, share, options))) });
+      }
       options.onPairDone();
     }
-  }
-  // Later pairs may have left time. A search starts again from its first schedule, so it needs more than it had.
-  for (const [i, job] of [...jobs.entries()].filter(([, { end }]) => end.kind === "out-of-time")) {
-    const resume = async () => (budget.remainingMs > job.durationMs ? await runJob(job, 1, options) : null);
-    jobs[i] = { ...job, ...(await once(`pair ${i} again`, resume)) };
+    // Later pairs may have left time. A search starts again from its first schedule, so it needs more than it had.
+    for (const [i, job] of [...jobs.entries()].slice(firstJob).filter(([, { end }]) => end.kind === "out-of-time")) {
+      const resume = async () =>
+        budget.remainingMs > job.durationMs ? await runJob(job, { fraction: 1, isFirst: false }, options) : null;
+      jobs[i] = { ...job, ...(await once(`pair ${i} again`, resume)) };
+    }
   }
   return reportOf(jobs, options.accept);
 }
 
-/** Null if no time is left. @param fraction of the remaining time */
-async function runJob(job: Job, fraction: number, options: PairsOptions): Promise<JobResult | null> {
+/** Null if no time is left. The fraction is of the remaining time. */
+async function runJob(
+  job: Job,
+  { fraction, isFirst }: { readonly fraction: number; readonly isFirst: boolean },
+  options: PairsOptions,
+): Promise<JobResult | null> {
   const { budget, reasonOf, runs: runsMax = PAIR_RUNS_DEFAULT, seed = 1 } = options;
-  if (budget.isSpent) {
+  const { pair, start } = job;
+  if (start === undefined || (budget.isSpent && !isFirst)) {
     return null;
   }
-  const { pair, start } = job;
   const { remainingMs } = budget;
   const isBudgetSpent = budget.share(fraction);
   const found = [...job.found];
@@ -113,14 +132,14 @@ async function runJob(job: Job, fraction: number, options: PairsOptions): Promis
   };
   let isCutShort = false;
   const shouldStop = (runs: number): boolean => {
-    isCutShort = runs < runsMax && (budget.isSpent || (runs >= PAIR_RUNS_MIN && isBudgetSpent()));
+    isCutShort = runs < runsMax && (runs >= PAIR_RUNS_MIN ? isBudgetSpent() : budget.isSpent && !isFirst);
     return isCutShort;
   };
   try {
     const subject = { ...pair, runActions, options: { runs: runsMax, seed, isBudgetSpent } };
     const { runs, isExhaustive, inconclusiveReason } = await checkPair(subject, { onAnomaly, shouldStop }).finally(start.verify);
     return {
-      inconclusiveReason,
+      inconclusiveReason: inconclusiveReason ?? job.inconclusiveReason,
       ...{ found, writes: [...writes.values()], runs: Math.max(job.runs, runs) },
       durationMs: isCutShort ? remainingMs - budget.remainingMs : 0,
       end: { kind: isExhaustive ? "exhaustive" : isCutShort ? "out-of-time" : "finished" },
@@ -138,12 +157,12 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
   const totals = { pairs: 0, exhaustivePairs: 0, outOfTimePairs: 0, runs: 0 };
   const isChecked = ({ end, runs, found }: Job): boolean =>
     end.kind === "out-of-time" ? runs >= PAIR_RUNS_MIN || found.length > 0 : end.kind !== "failed";
-  for (const [{ actions }, own] of Map.groupBy(jobs, ({ pair }) => pair)) {
+  for (const [{ actions, isLowPriority }, own] of Map.groupBy(jobs, ({ pair }) => pair)) {
     const lacking = own.find((job) => !isChecked(job))?.end;
     const reason =
       lacking?.kind === "failed" ? lacking.reason : lacking ? OUT_OF_TIME : own.map((job) => job.inconclusiveReason).find(Boolean);
     if (reason !== undefined) {
-      notChecked.push({ names: actions.map(({ name }) => name), reason });
+      notChecked.push({ names: actions.map(({ name }) => name), reason, ...(isLowPriority && { isLowPriority }) });
     }
     totals.pairs += Number(own.some(isChecked));
     totals.exhaustivePairs += Number(reason === undefined && own.every(({ end }) => end.kind === "exhaustive"));

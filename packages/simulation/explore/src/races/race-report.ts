@@ -39,6 +39,8 @@ export interface NotChecked {
   readonly reason: string;
   /** The request wrote in the recording, and the application no longer has its route. */
   readonly isOutdated?: boolean;
+  /** The pair shares only keys that most routes use, such as a rate limiter's, and so is searched last. */
+  readonly isLowPriority?: boolean;
 }
 
 export interface WriteLine {
@@ -84,6 +86,8 @@ export interface RaceReport {
   /** What is worse than in the baseline, apart from races. Absent without a baseline. */
   readonly regressions?: readonly string[];
 }
+
+export const OUT_OF_TIME = "the time was used up: raise --time";
 
 const HEADINGS: Readonly<Record<FindingKind, string>> = {
   race: "Race",
@@ -201,8 +205,11 @@ export function formatRaceReportWith(report: RaceReport, notes: readonly string[
 
 /** The requests, pairs and lines that the search left out. */
 export function gapsOf({ notChecked, writeLines = [] }: RaceReport): readonly string[] {
+  const late = notChecked.filter(({ reason }) => reason === OUT_OF_TIME);
+  const others = notChecked.filter(({ reason }) => reason !== OUT_OF_TIME);
   return [
-    ...new Set(notChecked.map(({ names, reason }) => `${names.join(" + ")}: ${reason}`)),
+    ...new Set(others.map(({ names, reason }) => `${names.join(" + ")}: ${reason}`)),
+    ...(late.length === 0 ? [] : [`${formatPairs(late.map(({ names }) => names))}: ${OUT_OF_TIME}`]),
     ...writeLines
       .filter(({ isSearched }) => !isSearched)
       .map(
@@ -220,10 +227,7 @@ export function summaryOfRaceReport(report: RaceReport): string {
 
 function summaryOfSearch(report: RaceReport): string {
   const { findings, pairs, exhaustivePairs, outOfTimePairs, runs, notChecked, requests, writeLines = [] } = report;
-  const further =
-    outOfTimePairs === 0
-      ? ""
-      : ` The time ran out with ${counted(outOfTimePairs, "pair")} unfinished. To search further, raise --time.`;
+  const further = outOfTimePairs === 0 ? "" : ` ${describeUnfinished(report)}`;
   const outdated = notChecked.some(({ isOutdated }) => isOutdated) ? " The recording is outdated: record again." : "";
   const isComplete = outOfTimePairs === 0 && gapsOf(report).length === 0;
   const noRace = isComplete ? "No races" : "Incomplete search: 0 races so far";
@@ -249,9 +253,25 @@ function summaryOfSearch(report: RaceReport): string {
   return `${totals.join(", ")} in ${subject} (${schedules})${rest}.${lines}${further}${outdated}`;
 }
 
+function describeUnfinished({ outOfTimePairs, notChecked }: RaceReport): string {
+  const late = notChecked.filter(({ reason }) => reason === OUT_OF_TIME);
+  const common = late.filter(({ isLowPriority }) => isLowPriority).length;
+  const additions = [
+    [outOfTimePairs - late.length, "more schedules of ", ""],
+    [late.length - common, "", " not yet checked"],
+    [common, "", " sharing only keys that most routes use"],
+  ] as const;
+  const texts = additions.flatMap(([count, before, after]) => (count > 0 ? before + counted(count, "pair") + after : []));
+  return `The time ran out with ${counted(outOfTimePairs, "pair")} unfinished. A larger --time would add ${texts.join(", and ")}.`;
+}
+
+function formatPairs(pairs: Finding["pairs"]): string {
+  const more = pairs.length > PAIRS_SHOWN_MAX ? `, and ${pairs.length - PAIRS_SHOWN_MAX} more` : "";
+  return pairs.slice(0, PAIRS_SHOWN_MAX).map((pair) => pair.join(" + ")).join(", ") + more;
+}
+
 function formatFinding(finding: Finding, report: RaceReport): string {
   const { kind, explanation, fix, pairs, schedule, observed, serial, ids } = finding;
-  const more = pairs.length > PAIRS_SHOWN_MAX ? `, and ${pairs.length - PAIRS_SHOWN_MAX} more` : "";
   const labelled = (label: string, lines: readonly string[]): string[] =>
     lines.map((line, i) => `${(i === 0 ? label : "").padEnd(10)}${line}`);
   const body = [
@@ -260,13 +280,8 @@ function formatFinding(finding: Finding, report: RaceReport): string {
     ...(kind === "race" ? [...formatRows(schedule).split("\n"), ""] : []),
     ...labelled("observed", observed),
     ...labelled("serial", serial),
-    ...labelled("pairs", [
-      `${pairs
-        .slice(0, PAIRS_SHOWN_MAX)
-        .map((pair) => pair.join(" + "))
-        .join(", ")}${more}`,
-    ]),
-    ...labelled("routes", more === "" ? [] : [finding.routes.join(", ")]),
+    ...labelled("pairs", [formatPairs(pairs)]),
+    ...labelled("routes", pairs.length > PAIRS_SHOWN_MAX ? [finding.routes.join(", ")] : []),
     ...labelled("fix", [fix]),
     ...labelled("accept", [ids.map((id) => JSON.stringify(id)).join(", ")]),
   ];

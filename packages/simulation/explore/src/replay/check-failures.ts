@@ -6,7 +6,7 @@ import type { SavedRequest } from "@kvorum/hook/recording";
 import { FAILED_CALLS_PER_LINE_MAX } from "../limits.ts";
 import { describeFailure, invalid } from "../options.ts";
 import { excerpt, withCounts, without } from "../races/check-pair.ts";
-import { OUT_OF_TIME } from "../races/check-pairs.ts";
+import { OUT_OF_TIME } from "../races/race-report.ts";
 import { anonymous } from "../races/classify-run.ts";
 import { type FailedCallResult, mergeFailedCalls, notCheckedFailedCalls } from "../races/failed-call-results.ts";
 import { type ActionResult, hasMask, maskOutcome, type RunOutcome } from "../races/outcome.ts";

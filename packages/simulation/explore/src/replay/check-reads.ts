@@ -8,7 +8,7 @@ import { MISSED_WRITES_MAX } from "../limits.ts";
 import { covers } from "../model/footprint.ts";
 import type { Snapshot } from "../model/log.ts";
 import { excerpt, withCounts, without } from "../races/check-pair.ts";
-import { OUT_OF_TIME } from "../races/check-pairs.ts";
+import { OUT_OF_TIME } from "../races/race-report.ts";
 import { anonymous } from "../races/classify-run.ts";
 import { maskOutcome, type OutcomeText, type RunOutcome } from "../races/outcome.ts";
 import { largestSavings, mergeReads, type ReadEvidence, type ReadResult } from "../races/read-results.ts";

@@ -1,14 +1,43 @@
 // Chooses the pairs of recorded requests that could race: a write with itself, and two requests whose keys conflict.
 import { CRON_METHOD, type Recording, type SavedRequest } from "@kvorum/hook/recording";
-import { DISTINCT_PAIRS_PER_ROUTES_MAX, PAIRS_PER_ROUTES_MAX } from "../limits.ts";
+import { DISTINCT_PAIRS_PER_ROUTES_MAX, PAIRS_PER_ROUTES_MAX, RARE_KEY_ROUTES_MAX } from "../limits.ts";
 import { conflicts, covers } from "../model/footprint.ts";
 
 /** The earlier request first. */
 export type RequestPair = readonly [SavedRequest, SavedRequest];
 
+export interface RankedPair {
+  readonly pair: RequestPair;
+  /** The two share no key, or only keys that most routes use. */
+  readonly isLowPriority: boolean;
+}
+
+/** Stands for the keys of the queue handlers, which are not known. */
+const QUEUE = "queue";
+
 export function pairsOf({ requests, isOnePair }: Recording): readonly RequestPair[] {
   const [first, second = first] = requests;
   return isOnePair && first && second ? [[first, second]] : choosePairs(requests);
+}
+
+/** The pairs, those first that share a key which few routes use. Behind a rate limiter, all requests share one key. */
+export function rankedPairsOf(recording: Recording): readonly RankedPair[] {
+  const { requests } = recording;
+  const writesOf = ({ writes, hasEnqueued }: SavedRequest): readonly string[] => (hasEnqueued ? [...writes, QUEUE] : writes);
+  const uses = (request: SavedRequest, key: string): boolean => writesOf(request).includes(key) || covers(request.reads, key);
+  const countRoutes = (some: readonly SavedRequest[]): number => new Set(some.map(({ route }) => route)).size;
+  const routesByKey = new Map(
+    [...new Set(requests.flatMap(writesOf))].map((key) => [key, countRoutes(requests.filter((it) => uses(it, key)))]),
+  );
+  const rareRoutesMax = Math.max(RARE_KEY_ROUTES_MAX, countRoutes(requests) / 2);
+  return pairsOf(recording)
+    .map((pair) => {
+      const shared = pair.flatMap(writesOf).filter((key) => pair.every((request) => uses(request, key)));
+      const routes = shared.reduce((min, key) => Math.min(min, routesByKey.get(key) ?? min), Number.MAX_SAFE_INTEGER);
+      return { pair, routes };
+    })
+    .sort((a, b) => a.routes - b.routes)
+    .map(({ pair, routes }) => ({ pair, isLowPriority: routes > rareRoutesMax }));
 }
 
 function choosePairs(requests: readonly SavedRequest[]): readonly RequestPair[] {

@@ -7,7 +7,7 @@ import { realTime } from "@kvorum/runtime";
 import { LOAD_TIMEOUT_MS, REPLAY_STUCK_AFTER_MS_MIN, REPLAY_STUCK_FACTOR } from "../limits.ts";
 import type { Snapshot } from "../model/log.ts";
 import { createWaits, describeFailure } from "../options.ts";
-import { OUT_OF_TIME } from "../races/check-pairs.ts";
+import { OUT_OF_TIME } from "../races/race-report.ts";
 import { responseValue } from "../races/outcome.ts";
 import { type ActionsRun, createRunActions, type RaceAction, type RunActions } from "../races/run-actions.ts";
 import { Words } from "../report/format-value.ts";

@@ -1,15 +1,15 @@
 // Searches the recorded requests that one thread of the application serves: first in pairs, and then each by itself.
 import { CRON_METHOD, type Recording, type SavedRequest } from "@kvorum/hook/recording";
-import { CHECKS_TIME_FRACTION_MIN } from "../limits.ts";
+import { CHECKS_TIME_FRACTION_MIN, FIRST_REPLAYS_TIME_FRACTION_MAX, QUICK_PAIR_MS_MAX } from "../limits.ts";
 import { covers, type Span, spansOf } from "../model/footprint.ts";
-import { checkPairs, OUT_OF_TIME, type Pair, type PairStart } from "../races/check-pairs.ts";
-import type { NotChecked } from "../races/race-report.ts";
+import { checkPairs, type Pair, type PairStart } from "../races/check-pairs.ts";
+import { type NotChecked, OUT_OF_TIME } from "../races/race-report.ts";
 import type { RunActions } from "../races/run-actions.ts";
 import type { SearchMessage, SearchRequest, SearchResult } from "../races/search-messages.ts";
 import { type Behavior, behaviorOf, isFirstAlone, statusOf } from "./behavior.ts";
 import { checkFailures } from "./check-failures.ts";
 import { checkReads } from "./check-reads.ts";
-import { pairsOf, type RequestPair } from "./choose-pairs.ts";
+import { rankedPairsOf, type RequestPair } from "./choose-pairs.ts";
 import { type RecordedState, savedKeyOf } from "./recorded-states.ts";
 import type { RequestReplayer } from "./request-replayer.ts";
 import { RestartNeeded, type ResumableSearch } from "./resumable-search.ts";
@@ -54,8 +54,8 @@ export async function searchRecording(search: RecordingSearch): Promise<void> {
 
 async function searchPairs(search: RecordingSearch, timeMs: number): Promise<SearchResult> {
   const { recording, program, replayer, resumable, accept, runs, seed, onPairs } = search;
-  const chosen = pairsOf(recording).filter(([first]) => first.program === program);
-  const paired = new Set(chosen.flat());
+  const chosen = rankedPairsOf(recording).filter(({ pair }) => pair[0].program === program);
+  const paired = new Set(chosen.flatMap(({ pair }) => pair));
   const requests = recording.requests.filter((request) => paired.has(request) && request.program === program);
   // A framework may take long to compile the routes, so the time starts after that.
   await resumable.once("warm-up", async () => {
@@ -64,44 +64,40 @@ async function searchPairs(search: RecordingSearch, timeMs: number): Promise<Sea
     }
     return null;
   });
+  const byPriority = [...paired].filter((request) => request.program === program);
+  // The first pair is searched however short the time is.
+  await replayer.replayEach(byPriority.filter((request) => chosen[0]?.pair.includes(request)));
+  resumable.beginPhase("first replays", timeMs * FIRST_REPLAYS_TIME_FRACTION_MAX);
+  await replayer.replayEach(byPriority);
   resumable.beginPhase("pairs", timeMs);
-  await replayer.replayEach(requests);
-  const notChecked = requests.flatMap((request) => gapsOfRequest(replayer, request));
-  const pairs: Pair[] = [];
-  for (const [i, pair] of chosen.entries()) {
-    const names = pair.map((request) => replayer.nameOf(request));
+  const pairs = chosen.flatMap(({ pair, isLowPriority }, i): readonly Pair[] => {
     const firsts = pair.filter((it) => it.program === program).map((request) => replayer.firstReplayOf(request));
     if (firsts.some((first) => first.kind === "failed" && first.reason !== OUT_OF_TIME)) {
-      continue;
-    }
-    const states = await statesOf(search, pair, `states ${i}`);
-    if (typeof states === "string") {
-      notChecked.push({ names, reason: states });
-      continue;
+      return [];
     }
     const cost = firsts.reduce((sum, first) => sum + (first.kind === "replayed" ? first.durationMs : 0), 0);
-    pairs.push({
-      actions: pair.map((request, position) => replayer.actionOf(request, position)),
-      starts: states.map((state) => startOf(search, { pair, state, cost })),
-      cost,
-      hide: replayer.secrets.hide,
-    });
-  }
+    const prepare: Pair["prepare"] = async () => {
+      const isReplayed = firsts.every(({ kind }) => kind === "replayed");
+      const states = isReplayed ? await statesOf(search, pair, `states ${i}`) : OUT_OF_TIME;
+      return typeof states === "string" ? states : states.map((state) => startOf(search, { pair, state, cost }));
+    };
+    const actions = pair.map((request, position) => replayer.actionOf(request, position));
+    return [{ actions, prepare, cost, isLowPriority, hide: replayer.secrets.hide }];
+  });
   let pairsDone = 0;
   onPairs(0, pairs.length);
   const report = await checkPairs(
-    // The quick ones first, so that slow ones get what they leave.
-    pairs.sort((a, b) => Math.floor(Math.log10(a.cost)) - Math.floor(Math.log10(b.cost))),
+    pairs.sort((a, b) => Number(a.cost > QUICK_PAIR_MS_MAX) - Number(b.cost > QUICK_PAIR_MS_MAX)),
     {
       ...{ accept, runs, seed, budget: resumable.budget, once: resumable.once },
       onPairDone: () => onPairs(++pairsDone, pairs.length),
       reasonOf: (error) => replayer.reasonOf(error),
     },
   );
-  const outOfTimePairs = report.outOfTimePairs + notChecked.filter(({ reason }) => reason === OUT_OF_TIME).length;
-  notChecked.push(...report.notChecked, ...unrecordedJobs(search));
+  const gaps = requests.flatMap((request) => gapsOfRequest(replayer, request));
+  const notChecked = [...gaps, ...report.notChecked, ...unrecordedJobs(search)];
   const replayed = requests.filter((request) => replayer.firstReplayOf(request).kind === "replayed").length;
-  return { report: { ...report, outOfTimePairs, notChecked, requests: replayed }, cases: resumable.checkpoint.cases };
+  return { report: { ...report, notChecked, requests: replayed }, cases: resumable.checkpoint.cases };
 }
 
 /** A request that the time did not suffice for is listed with its pairs. */
@@ -141,9 +137,6 @@ async function statesOf(
     .map(savedKeyOf)
     .filter((it) => earlier.hasEnqueued || later.hasEnqueued || covers(earlier.reads, it) || covers(later.reads, it));
   const replaysLater = await resumable.once(key, async () => {
-    if (resumable.budget.isSpent) {
-      return OUT_OF_TIME;
-    }
     if (changed.length === 0 || (await replayer.replaysBefore(earlier, later))) {
       return changed.length > 0;
     }
