@@ -205,10 +205,12 @@ test.each<[what: string, read: (kv: Kv) => Promise<unknown>, verdict: RegExp]>([
   });
   const recording = await record(application, ["price 5", "price 7", "read"]);
   // The first price is on every replica, as seed data is.
-  const { reads = [] } = await replay(
+  const report = await replay(
     application,
     { ...recording, requests: recording.requests.slice(1) },
     { runs: 2 },
   );
+  const { reads = [] } = report;
+  expect(formatRaceReport(report).includes(`${reads[0]?.reason}`)).toBe(reads[0]?.result === "older-data");
   expect(reads.map(({ result, reason }) => `${result}: ${reason}`)).toEqual([expect.stringMatching(verdict)]);
 });

@@ -1,5 +1,5 @@
 // Whether each line's strong read could be eventual: the result of the check, and its text.
-import { formatMs, mustExist } from "@kvorum/base";
+import { counted, formatMs, mustExist } from "@kvorum/base";
 
 export interface ReadResult {
   /** `file:line` of the strong read. */
@@ -82,12 +82,18 @@ export function detailsOfRead({
   return details.filter(([, lines]) => lines.length > 0);
 }
 
+/** Only the reads that can be eventual call for an action, so the others share one line. */
 export function formatReads(reads: readonly ReadResult[]): string {
-  const lines = reads.flatMap((read) => [
+  const rest = (["keep-strong", "not-checked"] as const).flatMap((kind) => {
+    const { length } = reads.filter(({ result }) => result === kind);
+    return length === 0 ? [] : `${READ_LABELS[kind]}: ${counted(length, "read")}`;
+  });
+  const summary = rest.length === 0 ? [] : [`  ${rest.join("; ")}. For the reasons, add --out DIR or --json.`];
+  const lines = reads.filter(({ result }) => result === "older-data").flatMap((read) => [
     `  ${read.site}  ${READ_LABELS[read.result]}: ${read.reason}`,
     ...detailsOfRead(read).flatMap(([label, texts]) =>
       texts.map((text, i) => `    ${(i === 0 ? label : "").padEnd(8)}${text}`),
     ),
   ]);
-  return reads.length === 0 ? "" : ["Which reads can be eventual?", ...lines].join("\n");
+  return reads.length === 0 ? "" : ["Which reads can be eventual?", ...lines, ...summary].join("\n");
 }
