@@ -154,6 +154,7 @@ test("recorded races: --no-record writes no recording", async () => {
 
 test("recorded races: dev --races fails on a race in what the command requested, and passes once it is fixed", async () => {
   const source = `${application('{ hit: () => count("hits") }')}
+    if (process.env.PORT !== undefined) throw new Error("one region must not set PORT");
     server.on("listening", async () => {
       await (await fetch("http://127.0.0.1:" + server.address().port + "/hit", { method: "POST" })).text();
       process.exit(0);
@@ -210,12 +211,12 @@ for (const runtime of ["deno", "node"] as const) {
     const project = createProject(
       `${application('{ hit: () => count("hits") }', runtime)}
       process.once("SIGTERM", () => process.exit(0));
-      server.on("listening", async () => (await import("node:fs")).writeFileSync("listening", ""));`,
+      server.on("listening", async () => (await import("node:fs")).writeFileSync("listening", String(server.address().port)));`,
     );
     const write = (name: string, text: string): void => writeFileSync(join(project.directory, name), text);
-    write("e2e.mjs", 'await fetch("http://127.0.0.1:" + process.env.PORT + "/hit", { method: "POST" });');
-    const start = `rm -f listening; ${COMMANDS[runtime].join(" ")} & until [ -e listening ]; do sleep 0.05; done`;
-    write("e2e.sh", `${start}; node e2e.mjs; kill $!`);
+    write("e2e.mjs", 'await fetch("http://127.0.0.1:" + process.argv[2] + "/hit", { method: "POST" });');
+    const start = `rm -f listening; ${COMMANDS[runtime].join(" ")} & until [ -s listening ]; do sleep 0.05; done`;
+    write("e2e.sh", `${start}; node e2e.mjs $(cat listening); kill $!`);
     expect(await project.run(...DEV, "--", "sh", "e2e.sh")).toMatchObject({ exitCode: 0 });
     // As when the tests give up at once.
     write("e2e.sh", `${start}; kill $!`);

@@ -83,6 +83,7 @@ export async function runDev(run: DevRun): Promise<number> {
   const clusterHosts = addressesOf(named?.datacenters ?? []).map((address) => address.replace(/^.*=|:\d+$/g, ""));
   const invocation = planInvocation(command, directory, ["127.0.0.1", ...clusterHosts]);
   const isExact = options.port !== undefined;
+  const overridesPort = isExact || regions.length > 1;
   const first = options.port ?? invocation.servePort ?? FIRST_PORT_DEFAULT;
 
   await using opened = new AsyncDisposableStack();
@@ -119,7 +120,7 @@ export async function runDev(run: DevRun): Promise<number> {
   const onRequest = out === undefined ? undefined : (request: SavedRequest) => secrets.learnRequest(request);
   const recorder =
     options.record || out !== undefined
-      ? new SessionRecorder({ ...session, roundTripTimes }, directory, onRequest)
+      ? new SessionRecorder({ ...session, roundTripTimes, setsPort: overridesPort }, directory, onRequest)
       : undefined;
   const application = {
     profile: profiler,
@@ -131,7 +132,7 @@ export async function runDev(run: DevRun): Promise<number> {
     new Supervisor({
       ...{ directory, invocation, record, regions, ports, json, profiler, terminal, databases, recorder },
       ownsCluster: named === undefined,
-      overridesPort: isExact || regions.length > 1,
+      overridesPort,
     }),
   );
   killers.push(() => supervisor.kill());

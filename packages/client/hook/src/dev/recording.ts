@@ -1,6 +1,6 @@
 // What `kvorum dev` records and `kvorum races` replays. Bytes are base64. Versionstamps and keys are hex, which sorts as they do.
 
-export const RECORDING_VERSION = 3;
+export const RECORDING_VERSION = 4;
 
 /** A run of a cron job is saved as a request with this method, the job's name as its path, and the status 200, or 500 if it threw. */
 export const CRON_METHOD = "(cron)";
@@ -71,6 +71,8 @@ export interface Recording {
   readonly version: typeof RECORDING_VERSION;
   readonly command: readonly string[];
   readonly region: string;
+  /** Whether the command got the variable PORT. A replay does the same, so that its tests find their server. */
+  readonly setsPort: boolean;
   /** Of the names that ":memory:" databases got. */
   readonly memoryPrefix: string;
   readonly startedAtMs: number;

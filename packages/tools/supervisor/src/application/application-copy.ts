@@ -10,6 +10,8 @@ export interface CopyOptions {
   readonly invocation: Invocation;
   readonly directory: string;
   readonly port: number;
+  /** Whether the variable PORT names that port. */
+  readonly setsPort: boolean;
   /** NODE_OPTIONS that load the hook. */
   readonly nodeOptions: string;
   /** The only copy gets the terminal, except for a standard output that is reserved for JSON. */
@@ -95,13 +97,13 @@ export class Copy {
   }
 }
 
-function environmentOf({ region, port, nodeOptions, invocation }: CopyOptions): NodeJS.ProcessEnv {
+function environmentOf({ region, port, setsPort, nodeOptions, invocation }: CopyOptions): NodeJS.ProcessEnv {
   return {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !UNSET_VARIABLES.includes(name))),
     NODE_OPTIONS: [nodeOptions, process.env.NODE_OPTIONS].filter(Boolean).join(" "),
     DENO_REGION: region,
     // An API that reads it would leave the port that the frontend forwards to.
-    ...(!invocation.hasSeparateFrontend && { PORT: `${port}` }),
+    ...(setsPort && !invocation.hasSeparateFrontend && { PORT: `${port}` }),
     // Wherever the hook is missing, Deno's own openKv then refuses a local database.
     DENO_KV_REQUIRES_DISTRIBUTED_DATABASE: "error",
     ...invocation.environment,

@@ -22,7 +22,7 @@ import {
   RECORDED_REQUESTS_PER_OPERATION_MAX,
 } from "./limits.ts";
 
-type Session = Pick<Recording, "command" | "region" | "memoryPrefix" | "startedAtMs" | "roundTripTimes">;
+type Session = Pick<Recording, "command" | "region" | "setsPort" | "memoryPrefix" | "startedAtMs" | "roundTripTimes">;
 type Accesses = Pick<SavedRequest, "reads" | "writes" | "hasEnqueued" | "lines">;
 
 export class SessionRecorder {

@@ -18,9 +18,11 @@ const body = z.string().nullable();
 const fetches = z.array(z.object({ method: z.string(), url: z.url(), status: z.int().nullable(), headers, body }));
 const line = z.object({ site: z.string(), code: z.string().nullable() });
 const recordingSchema: z.ZodType<Recording> = z.object({
-  version: z.literal([1, 2, RECORDING_VERSION]).transform((): typeof RECORDING_VERSION => RECORDING_VERSION),
+  version: z.literal([1, 2, 3, RECORDING_VERSION]).transform((): typeof RECORDING_VERSION => RECORDING_VERSION),
   command: z.array(z.string()).min(1),
   region: z.string(),
+  // Before version 4, PORT was always set.
+  setsPort: z.boolean().default(true),
   memoryPrefix: z.string(),
   startedAtMs: z.int().positive(),
   changes: z.array(

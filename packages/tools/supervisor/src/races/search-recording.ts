@@ -151,7 +151,8 @@ class Replay {
         }, RACES_WATCHER_GRACE_MS);
       }
     };
-    return await Copy.start({ region: recording.region, invocation, directory, port, nodeOptions, output });
+    const { region, setsPort } = recording;
+    return await Copy.start({ region, invocation, directory, port, setsPort, nodeOptions, output });
   }
 
   #connect(send: (message: SupervisorMessage) => void): HookConnection {
