@@ -19,7 +19,7 @@ const RUN = "deno run -ER main.js";
 const member = (name: string, more = {}) => ({
   name,
   exports: "./main.js",
-  tasks: { start: RUN, build: RUN },
+  tasks: { start: RUN },
   ...more,
 });
 const FILES: Readonly<Record<string, object | string>> = {
@@ -41,8 +41,7 @@ const FILES: Readonly<Record<string, object | string>> = {
       second: { command: `${RUN} second`, dependencies: ["first"] },
       "all:a": `${RUN} a`,
       "all:b": `${RUN} b`,
-      broken: { command: RUN, dependencies: ["fails"] },
-      fails: `${RUN} fail`,
+      prepared: { command: "deno run -A main.js", dependencies: ["full"] },
       loop: { command: RUN, dependencies: ["loop"] },
     },
   },
@@ -54,7 +53,6 @@ const FILES: Readonly<Record<string, object | string>> = {
   "app/src/main.js": PROBE,
   "app/unrelated/deno.json": {},
   "npm/package.json": {
-    ...{ name: "shop", version: "1.2.3", config: { port: 80, db: { name: "it's" } } },
     scripts: { prestart: `${RUN} pre`, start: RUN, poststart: "deno run -A main.js post" },
   },
   "mono/deno.json": {
@@ -65,9 +63,9 @@ const FILES: Readonly<Record<string, object | string>> = {
   "mono/api/deno.json": member("@shop/api"),
   "mono/admin-api/deno.json": member("@shop/admin-api"),
   "mono/apps/web/deno.json": member("@front/site"),
-  "ordered/deno.json": { workspace: ["db", "api"] },
-  "ordered/db/deno.json": member("@shop/db", { version: "1.0.0" }),
-  "ordered/api/deno.json": member("@shop/api", { imports: { db: "jsr:@shop/db@^1" } }),
+  "nested/deno.json": { workspace: ["db", "packages/*/*"] },
+  "nested/db/deno.json": member("@shop/db", { tasks: { start: "deno run -A main.js" } }),
+  "nested/packages/shop/cart/deno.json": member("@shop/cart"),
 };
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), "kvorum-commands-")));
@@ -107,19 +105,11 @@ test.each([
   ["app", "deno task bare"],
   ["app", "deno task flags"],
   ["app", "deno task nested"],
-  ["app", "deno task second x"],
-  ["app", "deno task all:*"],
   ["app", "deno task --env-file --if-present start fail"],
   ["app", "deno task --cwd src start"],
   ["app", "deno task -c other.json start"],
-  ["app", "deno task broken"],
   ["app/src", "deno task start"],
-  ["npm", "deno task start x"],
-  ["mono", "deno task --filter api start"],
-  ["mono", "deno task -f web start fail"],
-  ["mono", "deno task -f @shop/* start"],
-  ["mono", "deno task --members start"],
-  ["mono/api", "deno task -r start"],
+  ["mono/api", "deno task start fail"],
   ["mono/api", "deno run -P=shared main.js"],
 ])("dev commands: in %s, `%s` keeps its meaning and may reach the cluster", (directory, command) => {
   const { status, probes } = run(command.split(" "), join(root, directory));
@@ -136,7 +126,8 @@ test.each([
   ["app", "deno run -P=wide main.js"],
   ["app", "deno test -P"],
   ["app", "deno task full"],
-  ["app", "deno task loop"],
+  ["app", "deno task prepared"],
+  ["nested", "deno task -f db start"],
   ["app", "deno task missing"],
   ["app", "deno fmt main.js"],
   ["app/unrelated", "deno task start"],
@@ -146,12 +137,23 @@ test.each([
 
 test.each([
   ["app", "deno run --deny-net -E main.js", "deno run -E main.js"],
-  ["app", "deno task -j 1 all:*", `${RUN} b`],
-  ["mono", "deno task -r start x", "deno task --cwd "],
-  ["app", "deno task all:* x", `${RUN} b`],
-  ["ordered", "deno task -r build", "deno task --cwd "],
+  ["app", "deno task -j 1 bare", "deno task --eval 'MODE=test deno -E main.js "],
+  ["app", "deno task all:*", `${RUN} a`],
+  ["app", "deno task second x", `${RUN} second x`],
+  ["app", "deno task loop", RUN],
+  ["npm", "deno task start x", `${RUN} x`],
+  ["mono", "deno task -f web start x", `deno task --cwd apps/web --eval '${RUN} x'`],
+  ["mono", "deno task --members start", "deno task --cwd admin-api "],
+  ["mono/api", "deno task -r start", "deno task --cwd ../admin-api "],
+  ["nested", "deno task -r start", "deno task --cwd packages/shop/cart "],
 ])("dev commands: in %s, `%s` is refused, with the command to use", (directory, command, plain) => {
   expect(() => plan(directory, command)).toThrow(
     expect.objectContaining({ remedy: expect.stringContaining(`kvorum dev -- ${plain}`) }),
   );
+});
+
+test("dev commands: the command that a refusal gives for a member does what its task does", () => {
+  const cwd = join(root, "mono");
+  const { args } = planInvocation(["deno", "task", "--cwd", "apps/web", "--eval", `${RUN} fail`], cwd, ["127.0.0.1"]);
+  expect(run(args, cwd)).toEqual({ ...run("deno task -f web start fail".split(" "), cwd), loopback: ["granted"] });
 });
