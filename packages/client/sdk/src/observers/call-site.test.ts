@@ -46,6 +46,8 @@ test.each([
   ["async Collection.find (https://jsr.io/@olli/kvdex/3.1.4/src/collection.ts:3:1)", { name: "kvdex", method: "find" }],
   ["get (/app/node_modules/.pnpm/a@1/node_modules/@b/orm/index.js:3:1)", { name: "orm", method: "get" }],
   ["/home/ada/.cache/deno/npm/registry.npmjs.org/orm/1.0.0/index.js:3:1", { name: "orm", method: "" }],
+  ["/deno-dir/npm/localhost_4873/@b/orm/1.0.0-rc.1/index.js:3:1", { name: "orm", method: "" }],
+  ["/app/npm/src/db.js:3:1", undefined],
   ["load (/app/db.js:3:1)", undefined],
 ])("callSiteOf: the library of %s", (frame, library) => {
   expect(siteOf(frame, "/app/main.js:1:1", "/app/node_modules/hono/a.js:1:1").library).toEqual(library);

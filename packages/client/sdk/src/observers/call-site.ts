@@ -15,7 +15,9 @@ export interface StackContext {
 const FRAME =
   /^\s+at (?:async )?(?:(?<callee>.*?) \((?<named>.+):(?<namedLine>\d+):\d+\)|(?<bare>.+):(?<bareLine>\d+):\d+)$/;
 const RUNTIME = /^(?:node:|ext:|native$|eval at |<anonymous>)/;
-const DEPENDENCY = /^https?:|[\\/](?:node_modules|deno[\\/]npm|vendor[\\/](?:jsr\.io|deno\.land))[\\/]/;
+/** Deno's cache may have any name. It keeps a package under `npm/REGISTRY/NAME/VERSION`, and a vendored one under `vendor/HOST`. */
+const DEPENDENCY =
+  /^https?:|[\\/](?:node_modules|npm(?:[\\/][^\\/]+){2,}[\\/]\d+\.\d+\.\d[^\\/]*|vendor[\\/][\w.-]+\.[a-z]+)[\\/]/;
 /** The name of a package without its scope, in the path or URL of one of its files. */
 const PACKAGE =
   /.*(?:node_modules|jsr\.io|deno\.land\/x|esm\.sh|npm[\\/][^\\/]+)[\\/](?:@[^\\/]+[\\/])?(?<name>[^\\/@]+)/;
