@@ -13,6 +13,11 @@ const SLUG = /^[^-]+(?:-[^-]+){2,}$/;
 /** The part of a request's name that precedes its first resource. */
 const PATH_START = /^\S+ (?:\/api|\/v\d+)*\/$/;
 
+/** The keys of a rate limiter name routes, and not records. */
+const LIMITER = /^(?:rl|rate|(?:rate.?)?limit(?:s|er)?|throttle)$/i;
+/** Such as `"/api/login"` and `"POST /login"` in a router, and not the target of a link. */
+const PATH_LITERAL = /(?<=(?<!\w=)["'`](?:[A-Z]+ )?)\/[\w/:.*-]+(?=["'`])/g;
+
 /** Null stands for a part that varies. */
 type Pattern = readonly (KeyPart | null)[];
 
@@ -49,18 +54,44 @@ export function patternText(pattern: Pattern): string {
   return text.length <= KEY_TEXT_LENGTH_MAX ? text : `${text.slice(0, half)}…${text.slice(1 - half)}`;
 }
 
-/** @param variableParts of the request's keys: a path segment that equals one is an identifier too */
-export function routeOf(name: string, variableParts: ReadonlySet<string>, keys: readonly Key[]): string {
+/** A key of a request, with the pattern of its call site. */
+interface PatternedKey {
+  readonly key: Key;
+  readonly pattern: Pattern;
+}
+
+/**
+ * A path segment is an identifier if it looks like one, names a record, or equals a part of a key that varies.
+ * @param readCode returns the source files of the request's calls
+ */
+export function routeOf(name: string, allKeys: readonly PatternedKey[], readCode: () => string): string {
   let previous = "";
   return name.replace(/(?<=\/)[^/]+/g, (segment, at: number) => {
     const text = decodeSegment(segment);
     const parent = PATH_START.test(name.slice(0, at)) || previous === ":id" ? undefined : previous;
-    const isSlug = keys.some(
-      (key) => namesRecord(key, text, parent) || (SLUG.test(text) && isSameNoun(key[0], parent)),
+    const isOfParent = ({ key }: PatternedKey): boolean => isSameNoun(key[0], parent);
+    const isLimiter = ({ key }: PatternedKey): boolean => key.slice(0, 2).some((part) => part !== text && LIMITER.test(String(part)));
+    const keys = allKeys.filter(
+      (it) => (isOfParent(it) || !isLimiter(it)) &&
+        (variablePartsOf(it).includes(text) || namesRecord(it.key, text, parent) || (SLUG.test(text) && isOfParent(it))),
     );
-    previous = IDENTIFIER.test(text) || variableParts.has(text) || isSlug ? ":id" : segment;
+    // One helper may get several constants, which then look like a part that varies.
+    const isFixed = (): boolean =>
+      PATH_START.test(`${name.slice(0, at)}${segment}/`) || (!keys.some(isOfParent) && hasPathLiteral(readCode(), text));
+    previous = IDENTIFIER.test(text) || (keys.length > 0 && !isFixed()) ? ":id" : segment;
     return previous;
   });
+}
+
+/** kvdex encodes the values of an index as JSON bytes. */
+function variablePartsOf({ key, pattern }: PatternedKey): readonly string[] {
+  return key
+    .filter((_, i) => pattern[i] === null)
+    .map((part) => (part instanceof Uint8Array ? new TextDecoder().decode(part).replaceAll('"', "") : String(part)));
+}
+
+function hasPathLiteral(code: string, segment: string): boolean {
+  return [...code.matchAll(PATH_LITERAL)].some(([path]) => path.split("/").includes(segment));
 }
 
 /** As `hello` does in `/posts/hello` with the key `["post", "hello"]`. @param parent the segment before it, if that may name a collection */

@@ -149,6 +149,16 @@ test.each<[string, Key, string]>([
   expect(add(create(), [read(key, 0)], { name: `GET ${path}` }).snapshot().routes[0]?.route).toBe(`GET ${route}`);
 });
 
+test.each([
+  ["rate_limit", "", "/api/signup"],
+  ["hits", 'app.post("/signup", signUp);', "/api/signup"],
+  ["page", '<a href="/api/signup">', "/api/:id"],
+])("routes: one line that uses several segments below the key %s, in the code %j, gives %s", (prefix, code, route) => {
+  const profiler = new Profiler({ command: [], regions: ["us"], nowMs: () => 0, readSource: () => [code] });
+  const calls = ["api", "signup"].map((bucket, i) => write([prefix, bucket, "client"], 10 * i));
+  expect(add(profiler, calls, { name: "POST /api/signup" }).snapshot().routes[0]?.route).toBe(`POST ${route}`);
+});
+
 test("findings: unattributed calls have none", () => {
   const loop = NAMES.map((name, i) => read(["user", name], 10 * i));
   expect(add(create(), loop, { trigger: "unattributed" }).snapshot()).toMatchObject({ findings: [], estimates: [] });

@@ -108,15 +108,8 @@ export class Profiler implements ProfileSource {
     for (const call of keyed) {
       this.#patterns.learn(call.event, call.key ?? []);
     }
-    const variableParts = new Set<string>();
-    const calls = keyed.map(({ event: call, key, differsAtLeader }): ProfiledCall => {
-      const pattern = this.#patterns.learn(call, key ?? []);
-      for (const part of key?.filter((_, i) => pattern[i] === null) ?? []) {
-        // kvdex encodes the values of an index as JSON bytes.
-        variableParts.add(
-          part instanceof Uint8Array ? new TextDecoder().decode(part).replaceAll('"', "") : String(part),
-        );
-      }
+    const patterned = keyed.map((call) => ({ ...call, pattern: this.#patterns.learn(call.event, call.key ?? []) }));
+    const calls = patterned.map(({ event: call, key, pattern, differsAtLeader }): ProfiledCall => {
       const { callId, method, database, durationMs, outcome, toPrimary, entries, valueBytes, frames } = call;
       const isRead = call.kind === "read";
       const isAnswered = outcome === "ok" || outcome === "check_failed";
@@ -131,19 +124,18 @@ export class Profiler implements ProfileSource {
         ...(isRead && !toPrimary ? this.writes.stalenessOf(call, differsAtLeader) : FRESH),
       };
     });
-    const own =
-      kind === "http" || kind === "websocket"
-        ? routeOf(
-            event.name,
-            variableParts,
-            keyed.map(({ key }) => key ?? []),
-          )
-        : event.name;
+    const { readSource = () => [] } = this.#options;
+    const readCode = (): string => {
+      const files = new Set(calls.flatMap(({ frames }) => frames.map((frame) => frame.replace(/:\d+$/, ""))));
+      return [...files].flatMap((file) => readSource(file)).join("\n");
+    };
+    const keys = patterned.flatMap(({ key, pattern }) => (key === null ? [] : { key, pattern }));
+    const own = kind === "http" || kind === "websocket" ? routeOf(event.name, keys, readCode) : event.name;
     const route = this.#totalsByRoute.has(own) || this.#totalsByRoute.size < ROUTES_MAX ? own : `(other ${kind})`;
     const withEvents = calls.flatMap((call, i) => (keyed[i] ? { ...call, event: keyed[i].event } : []));
     // Unattributed calls may belong to several requests, so their order means nothing.
     const findings =
-      kind === "unattributed" ? [] : findingsOf(withEvents, wholeLists, this.#options.readSource ?? (() => []));
+      kind === "unattributed" ? [] : findingsOf(withEvents, wholeLists, readSource);
     const kvMs = busyMs(calls, event.durationMs);
     return { id: ++this.#lastId, kind, route, ...event, ...rest, kvMs, calls, findings };
   }
