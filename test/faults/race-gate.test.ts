@@ -1,10 +1,10 @@
 // The baseline of `kvorum races`, over the commits of one application.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { type Baseline, baselineOf, compareWithBaseline, formatBaseline, readBaseline } from "@kvorum/supervisor/races";
-import { formatRaceReport } from "kvorum/testing";
+import { formatRaceReport, type RaceReport } from "kvorum/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Application, record, replay } from "../races/replayed-application.ts";
 
@@ -34,11 +34,13 @@ const directory = mkdtempSync(join(tmpdir(), "kvorum-gate-"));
 const file = join(directory, "shop.cjs");
 let baseline: Baseline;
 
-function checkOut(source: string): Application {
+function checkOut(source: string, path = file): Application {
   const require = createRequire(file);
-  writeFileSync(file, source);
-  delete require.cache[require.resolve(file)];
-  return require(file);
+  rmSync(file, { force: true });
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, source);
+  delete require.cache[require.resolve(path)];
+  return require(path);
 }
 
 async function gate(source: string, steps = STEPS) {
@@ -86,9 +88,61 @@ test.each(["show", "display"])("gate: one more round trip fails in the route %s,
 test("gate: a line that no test reaches any more fails, until it is removed", async () => {
   const steps = ["buy ada", "show"];
   const { ok, text } = await gate(SHOP, steps);
-  expect(text).toMatch(/Regression: shop.cjs:14 < \S+ was searched in POST \/rename, and is no longer searched\n/);
+  expect(text).toMatch(/Regression: shop.cjs:14 < \S+ was searched in POST \/rename, and is no longer searched: /);
   expect(ok).toBe(false);
   expect(await gate(SHOP.replace(/ {2}rename:.*?\n {2}},\n/s, ""), steps)).toMatchObject({ ok: true, regressions: [] });
+});
+
+/** The requests to /rename become the messages of a WebSocket, which are not replayed. */
+async function searchWithSocket(source: string, path = file) {
+  const application = checkOut(source, path);
+  const recorded = await record(application, STEPS);
+  const requests = recorded.requests.filter(({ route }) => route !== "POST /rename");
+  const writeLines = recorded.writeLines.map((it) => ({ ...it, route: it.route.replace("POST /rename", "WS /chat") }));
+  return await replay(application, { ...recorded, requests, writeLines }, { accept: baseline.accepted });
+}
+
+test.each([
+  ["a reformat", SHOP.replaceAll(";", "").replaceAll('"', "'"), file],
+  ["a renamed variable", SHOP.replaceAll("kv", "store"), file],
+  ["a move to another file", SHOP, join(directory, "moved.cjs")],
+])("gate: %s passes, also with a write that is not searched", async (_, source, path) => {
+  const old = baselineOf(await searchWithSocket(SHOP), { accept: [] }, directory);
+  expect(old.notSearched).toEqual([{ route: "WS /chat", key: "shop" }]);
+  expect(compareWithBaseline(await searchWithSocket(source, path), old, directory)).toMatchObject({ ok: true });
+  const other = await searchWithSocket(source.replace(/set\(\[.shop./, 'set(["title"'), path);
+  expect(compareWithBaseline(other, old, directory).regressions).toEqual([expect.stringContaining("writes in WS /chat")]);
+});
+
+test("gate: a reformat does not hide a write that no test reaches any more", async () => {
+  const { regressions } = await gate(SHOP.replaceAll(";", ""), ["buy ada", "show"]);
+  expect(regressions).toEqual([expect.stringContaining("the write to shop/name was searched in POST /rename")]);
+});
+
+test("gate: a fixed race must leave the baseline", async () => {
+  const report = await gate(SHOP.replace(/await kv.set\(key.*/, "await kv.atomic().sum(key, 1n).commit();"));
+  expect(report).toMatchObject({ ok: false, warnings: [], regressions: [expect.stringMatching(/shop\/views" was not found/)] });
+});
+
+test("gate: a baseline of version 1 passes after a reformat, and fails on an untested line", async () => {
+  const path = join(directory, "old.json");
+  const searched = baseline.searched.map(({ line, caller, route }) => ({ line, caller, routes: [route] }));
+  const notSearched = [{ line: "shop.cjs: await kv.set(key, data);", routes: ["WS /chat"] }];
+  writeFileSync(path, JSON.stringify({ ...baseline, version: 1, searched, notSearched }));
+  const regressionsOf = (report: RaceReport) => compareWithBaseline(report, readBaseline(path), directory).regressions;
+  expect(regressionsOf(await gate(SHOP))).toEqual([]);
+  expect(regressionsOf(await searchWithSocket(SHOP.replaceAll(";", "")))).toEqual([]);
+  expect(regressionsOf(await gate(SHOP, ["buy ada", "show"]))?.[0]).toContain("was searched in POST /rename");
+});
+
+test("gate: a call whose stack shows only a library leaves no path in the baseline", async () => {
+  const [site, route] = ["/deno-dir/npm/registry.npmjs.org/orm/1.0.0/index.js:3", "POST /buy"];
+  const writeLines = [
+    { site, routes: [route], isSearched: true },
+    { site, routes: [`background ${site}`], isSearched: false },
+  ];
+  const report = { ...(await gate(SHOP)), writeLines, routes: [{ route, roundTrips: 1, sites: [site] }] };
+  expect(formatBaseline(baselineOf(report, { accept: [] }, directory))).not.toContain("deno-dir");
 });
 
 const SETTINGS = `const save = async (kv, key) => {
@@ -115,7 +169,7 @@ test("gate: a branch that writes through a shared helper must stay searched, unt
   const regressionsOf = async (source: string, steps: string[]) =>
     compareWithBaseline(await search(source, steps), old, directory).regressions?.map((it) => it.replaceAll(file, ""));
   expect(await regressionsOf(`\n${SETTINGS}`, ["settings user"])).toEqual([
-    ":3 < :8 was searched in POST /settings, and is no longer searched",
+    ":3 < :8 was searched in POST /settings, and is no longer searched: test it again, or add --update-baseline",
   ]);
   expect(await regressionsOf(SETTINGS.replace('await save(kv, "adminTheme");', ""), both)).toEqual([]);
   const extracted = SETTINGS.replace('await save(kv, "theme");', "await saveTheme(kv);");

@@ -1,6 +1,7 @@
 // For the process that starts a search and shows its result.
 export { type FailedCallResult, notCheckedFailedCalls, rowsOfFailedCalls } from "./races/failed-call-results.ts";
 export type { RaceProgress } from "./races/find-races.ts";
+export { NO_KEY, writtenKeyNameOf } from "./races/key-names.ts";
 export {
   comparable,
   formatRaceReportWith,
@@ -13,6 +14,7 @@ export {
   type RaceReport,
   type RouteRoundTrips,
   summaryOfRaceReport,
+  unusedIdWarnings,
   type WriteLine,
 } from "./races/race-report.ts";
 export { detailsOfRead, mergeReads, READ_LABELS, type ReadResult } from "./races/read-results.ts";

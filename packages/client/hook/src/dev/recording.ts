@@ -57,6 +57,8 @@ export interface SavedWriteLine extends SavedLine {
   /** The line that called this line's function, if the stack showed it. */
   readonly caller?: SavedLine | undefined;
   readonly route: string;
+  /** The first parts of its keys. Empty before version 4. */
+  readonly keys: readonly string[];
 }
 
 export interface SavedChange {

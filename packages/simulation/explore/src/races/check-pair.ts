@@ -1,6 +1,5 @@
 // Compares the outcomes of two concurrent actions with those of their serial orders.
 import { mustExist } from "@kvorum/base";
-import { isSingleKeyRange } from "@kvorum/keyspace";
 import { MISTAKE_EXAMPLES_MAX } from "../limits.ts";
 import { conflicts, keyId } from "../model/footprint.ts";
 import { describeFailure } from "../options.ts";
@@ -8,15 +7,15 @@ import { type Diagnosis, firstKeyOf, refineWithSerialRuns } from "../report/diag
 import { rowsOf, shorten } from "../report/format-trace.ts";
 import {
   collectionOf,
-  decodeStored,
   formatValue,
   partsOfKey,
   subcollectionOf,
   withHiddenValues,
 } from "../report/format-value.ts";
-import { framesOf, type Step, siteOf } from "../run/trace.ts";
+import { framesOf, siteOf } from "../run/trace.ts";
 import { type Coverage, search, shrink } from "../search/search.ts";
 import { type Classification, cacheFillsOf, hasDeviation } from "./classify-run.ts";
+import { keyNameOf } from "./key-names.ts";
 import type { OutcomeText } from "./outcome.ts";
 import { comparable, type Finding, type FindingKind } from "./race-report.ts";
 import type { ActionsRun } from "./run-actions.ts";
@@ -52,11 +51,6 @@ interface PairCoverage extends Coverage {
 const SEND_ONCE = " Send only after that commit has succeeded, or with an Idempotency-Key header.";
 const DIFFERENCE_LINES_MAX = 5;
 const DIFFERENCE_CHARS_MAX = 160;
-
-/** Such as `views`, `by_email` or `lastSeen`, and hardly ever a random id. */
-const NAME = /^[a-z]+(?:[_-][a-z]+|[A-Z][a-z]{2,})*$/;
-/** A word that is not the name of a field, a parameter or a cookie. */
-const VALUE_WORD = /(?<![\w-])[\w-]+(?![\w-]|"?[:=])/g;
 
 export async function checkPair(given: Subject, { onAnomaly, shouldStop }: PairListener): Promise<PairCoverage> {
   const checker = await RunChecker.start(given);
@@ -238,33 +232,3 @@ export function without(lines: readonly string[], removed: readonly string[]): s
   return lines.filter((line) => !rest.includes(line) || rest.splice(rest.indexOf(line), 1).length === 0);
 }
 
-/**
- * Names the record of a finding in its id. The name must not depend on the data, and must tell ["shop", "views"] from ["shop", "balance"].
- * So it is the key's collection and its later parts that the code names, such as `user/balance` for ["user", "ada", "balance"].
- * A part is data if the actor had received or read it by that step.
- * @param input what the actor's request holds
- */
-function keyNameOf(key: Uint8Array | undefined, step: Step | undefined, input = ""): string | undefined {
-  const collection = collectionOf(key);
-  if (key === undefined || collection === undefined) {
-    return undefined;
-  }
-  const parts = partsOfKey(key);
-  const names = parts.slice(parts.indexOf(collection) + 1).filter((it) => typeof it === "string" && NAME.test(it));
-  const texts = [input];
-  for (let earlier = step; earlier !== undefined && names.length > 0; earlier = earlier.previous) {
-    texts.push(formatValue(receivedBy(earlier)));
-  }
-  const data = new Set(texts.join(" ").toLowerCase().match(VALUE_WORD));
-  return [collection, ...names.filter((name) => !data.has(String(name).toLowerCase()))].join("/");
-}
-
-function receivedBy({ task: { action }, outcome }: Step): unknown {
-  if (action.kind === "start") {
-    return action.message && decodeStored({ encoding: "v8", data: action.message });
-  }
-  const isList =
-    action.kind === "call" && action.operation.kind === "read" && !action.operation.ranges.every(isSingleKeyRange);
-  const entries = outcome?.kind === "read" ? outcome.ranges.flat() : [];
-  return entries.map(({ key, value }) => [isList ? partsOfKey(key).at(-1) : null, decodeStored(value)]);
-}

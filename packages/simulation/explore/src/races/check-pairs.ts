@@ -4,8 +4,9 @@ import { mustExist, sumOf } from "@kvorum/base";
 import { PAIR_RUNS_DEFAULT, PAIR_RUNS_MIN } from "../limits.ts";
 import type { CommonOptions } from "../options.ts";
 import { isOverwrite } from "../report/diagnose.ts";
-import { writeSitesOf } from "../run/trace.ts";
+import { attemptedMutationsOf, framesOf, locatedCommitsOf } from "../run/trace.ts";
 import { type Anomaly, checkPair } from "./check-pair.ts";
+import { NO_KEY, writtenKeyNameOf } from "./key-names.ts";
 import {
   type Finding,
   isPassing,
@@ -58,8 +59,8 @@ interface Job extends JobResult {
 
 interface JobResult {
   readonly found: readonly Occurrence[];
-  /** The lines that wrote in some schedule, each with its action. */
-  readonly writes: readonly (readonly [frames: readonly string[], name: string])[];
+  /** The lines that wrote in some schedule, each with its action and a key. */
+  readonly writes: readonly (readonly [frames: readonly string[], name: string, key: string])[];
   readonly runs: number;
   readonly durationMs: number;
   readonly inconclusiveReason?: string | undefined;
@@ -117,11 +118,21 @@ async function runJob(
   const isBudgetSpent = budget.share(fraction);
   const found = [...job.found];
   const writes = new Map(job.writes.map((write) => [write.join(), write]));
+  const namedCommits = new Set<string>();
   const runActions: RunActions = async (actions, runOptions) => {
     const run = await start.runActions(actions, runOptions);
-    for (const [frames, actor] of writeSitesOf(run.steps.slice(run.firstActionStep))) {
-      const write = [frames, actions[run.actors.indexOf(actor)]?.name ?? "queue"] as const;
-      writes.set(write.join(), write);
+    // A pinned random id repeats one character, and may look like a name.
+    for (const step of runOptions.pinning === undefined ? locatedCommitsOf(run.steps.slice(run.firstActionStep)) : []) {
+      const { name = "queue", input } = actions[run.actors.indexOf(step.task.actor)] ?? {};
+      const commit = `${framesOf(step)} ${name} ${step.task.footprint.writes}`;
+      if (!namedCommits.has(commit)) {
+        namedCommits.add(commit);
+        const keys = attemptedMutationsOf(step).map(({ key }) => writtenKeyNameOf(key, step, input));
+        for (const key of keys.length > 0 ? keys : [NO_KEY]) {
+          const write = [framesOf(step), name, String(pair.hide?.(key) ?? key)] as const;
+          writes.set(write.join(), write);
+        }
+      }
     }
     return run;
   };
@@ -179,7 +190,7 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
   const warnings = unusedIdWarnings(accept, findings);
   const writeLines = mergeWriteLines(
     jobs.flatMap((job) =>
-      job.writes.map(([[site = "", caller], name]) => ({ site, caller, routes: [name], isSearched: isChecked(job) })),
+      job.writes.map(([[site = "", caller], route, key]) => ({ site, caller, routes: [route], keys: [{ route, key }], isSearched: isChecked(job) })),
     ),
   );
   return { ok: isPassing(findings, totals.pairs, notChecked), findings, ...totals, notChecked, warnings, writeLines };

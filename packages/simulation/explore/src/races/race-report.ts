@@ -49,6 +49,8 @@ export interface WriteLine {
   /** `file:line` of the call to that line's function, if the stack shows it. A shared helper has one entry per caller. */
   readonly caller?: string | undefined;
   readonly routes: readonly string[];
+  /** The fixed parts of the keys that it wrote in each route, such as `user/balance`. */
+  readonly keys?: readonly { readonly route: string; readonly key: string }[] | undefined;
   /** These routes ran it in a pair that was checked. */
   readonly isSearched: boolean;
 }
@@ -109,10 +111,13 @@ export function mergeWriteLines(lines: readonly WriteLine[]): readonly WriteLine
       const { site, caller } = mustExist(group[0], "a line");
       const searched = routesOf(group.filter(({ isSearched }) => isSearched));
       const others = routesOf(group).filter((route) => !searched.includes(route));
+      const keys = [...new Map(group.flatMap((it) => it.keys ?? []).map((it) => [`${it.route}\n${it.key}`, it])).values()];
       return [
         { site, caller, routes: searched, isSearched: true },
         { site, caller, routes: others, isSearched: false },
-      ].filter(({ routes }) => routes.length > 0);
+      ]
+        .filter(({ routes }) => routes.length > 0)
+        .map((line) => ({ ...line, keys: keys.filter(({ route }) => line.routes.includes(route)) }));
     })
     .sort((a, b) => placeOf(a).localeCompare(placeOf(b), "en", { numeric: true }));
 }

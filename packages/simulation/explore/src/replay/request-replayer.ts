@@ -13,7 +13,7 @@ import { type ActionsRun, createRunActions, type RaceAction, type RunActions } f
 import { Words } from "../report/format-value.ts";
 import { type Context, context } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
-import { follow, writeSitesOf } from "../run/trace.ts";
+import { follow, locatedCommitsOf } from "../run/trace.ts";
 import { type Behavior, behaviorOf, findDifference, statusOf } from "./behavior.ts";
 import { roundTripsOf } from "./network-time.ts";
 import { RecordedStates } from "./recorded-states.ts";
@@ -250,7 +250,7 @@ export class RequestReplayer {
       server: this.#parts.host.targetsOf(request).indexOf(server),
       behavior: behaviorOf(run, 0),
       cost: roundTripsOf(run.steps, run.actors[0] ?? ""),
-      hasWritten: writeSitesOf(run.steps).length > 0,
+      hasWritten: locatedCommitsOf(run.steps).length > 0,
       durationMs: realTime.nowMs() - startedAtMs,
       hasUndeliveredMessage: deliveries.length < messages.length,
     };

@@ -87,12 +87,11 @@ export function siteOf(step: Step): string {
   return framesOf(step)[0] ?? "";
 }
 
-/** The frames and the actor of each commit, in a run that captured call sites. */
-export function writeSitesOf(steps: readonly Step[]): readonly (readonly [frames: readonly string[], actor: string])[] {
+/** The commits that have frames, whatever their outcomes. Empty for a run that captured no call sites. */
+export function locatedCommitsOf(steps: readonly Step[]): readonly Step[] {
   return steps
     .filter(({ task: { action } }) => action.kind === "call" && action.operation.kind === "commit")
-    .map((step) => [framesOf(step), step.task.actor] as const)
-    .filter(([frames]) => frames.length > 0);
+    .filter((step) => framesOf(step).length > 0);
 }
 
 /** Those of a commit, whatever its outcome; empty for any other step. */

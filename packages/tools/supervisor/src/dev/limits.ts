@@ -31,3 +31,6 @@ export const RECORDED_REQUESTS_PER_OPERATION_MAX = 6;
 export const RECORDED_REQUESTS_MAX = 1_000;
 /** Pairs of a route and a line that makes a strong read, and the same for writes: 50 lines for each route of a full profile. */
 export const RECORDED_LINES_MAX = 10_000;
+
+/** The first parts of keys that are recorded per line that writes. A line with more takes them from its data. */
+export const RECORDED_KEYS_PER_LINE_MAX = 20;

@@ -1,5 +1,6 @@
 // Collects the recording of one run of `kvorum dev`, within its limits.
-import { KvorumError } from "@kvorum/base";
+import { hexToBytes, KvorumError } from "@kvorum/base";
+import { NO_KEY, writtenKeyNameOf } from "@kvorum/explore/reports";
 import {
   RECORDING_VERSION,
   type Recording,
@@ -17,6 +18,7 @@ import {
   RECORDED_BASE_BYTES_MAX,
   RECORDED_DATA_BYTES_MAX,
   RECORDED_HTTP_BYTES_MAX,
+  RECORDED_KEYS_PER_LINE_MAX,
   RECORDED_LINES_MAX,
   RECORDED_REQUESTS_MAX,
   RECORDED_REQUESTS_PER_OPERATION_MAX,
@@ -103,7 +105,8 @@ export class SessionRecorder {
       }
       const isStartUp = trigger === "background" && call.startedAtMs < this.#servingSinceMs;
       if (call.kind === "write" && site !== undefined && !isStartUp) {
-        this.#addWriteLine(site, caller, route);
+        const keys = call.keys.map((key) => writtenKeyNameOf(hexToBytes(key)));
+        this.#addWriteLine({ site, caller, route }, keys.length > 0 ? keys : [NO_KEY]);
       }
       this.#hasHandledMessage ||= trigger === "queue";
     }
@@ -157,13 +160,17 @@ export class SessionRecorder {
     };
   }
 
-  #addWriteLine(site: string, caller: string | undefined, route: string): void {
+  #addWriteLine({ site, caller, route }: { site: string; caller: string | undefined; route: string }, written: readonly string[]): void {
     const id = `${site}\n${caller}\n${route}`;
-    if (!this.#writeLines.has(id) && this.#writeLines.size < RECORDED_LINES_MAX) {
+    const known = this.#writeLines.get(id);
+    const keys = [...new Set([...(known?.keys ?? []), ...written])].slice(0, RECORDED_KEYS_PER_LINE_MAX);
+    if (known !== undefined) {
+      this.#writeLines.set(id, { ...known, keys });
+    } else if (this.#writeLines.size < RECORDED_LINES_MAX) {
       // The file is read now, because it may be edited while the application runs.
       const source = new SourceFiles(this.#directory);
       const lineAt = (at: string): SavedLine => ({ site: at, code: source.codeAt(at) });
-      this.#writeLines.set(id, { ...lineAt(site), caller: caller === undefined ? undefined : lineAt(caller), route });
+      this.#writeLines.set(id, { ...lineAt(site), caller: caller === undefined ? undefined : lineAt(caller), route, keys });
     }
   }
 

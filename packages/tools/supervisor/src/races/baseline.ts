@@ -1,39 +1,27 @@
 // The committed file against which a search fails a build: what is accepted, what was searched, and what each route costs.
-// Lines are identified by their statements, so that moving code within a file does not change it.
 import { existsSync } from "node:fs";
 import { counted, KvorumError } from "@kvorum/base";
 import {
   comparable,
-  placeOf,
   type RaceReport,
   type RouteRoundTrips,
   type SearchRequest,
-  type WriteLine,
+  unusedIdWarnings,
 } from "@kvorum/explore/reports";
 import { readTextFile } from "@kvorum/runtime/files";
+import { isApplicationSite } from "@kvorum/sdk";
 import { z } from "zod";
-import { fileOf, SourceFiles } from "../application/source-files.ts";
-import { findUnsearched } from "./write-lines.ts";
+import { SourceFiles } from "../application/source-files.ts";
+import { type BaselineWrites, baselineRouteOf, baselineWritesOf, findUnsearchedWrites, lineAt, presentSitesOf } from "./baseline-writes.ts";
 
-export interface Baseline {
-  readonly version: 1;
+export interface Baseline extends BaselineWrites {
+  readonly version: 1 | 2;
   /** The budget of the search. Absent: the defaults of --runs and --seed. */
   readonly schedulesPerPair?: number | undefined;
   readonly seed?: number | undefined;
   /** The ids of races. */
   readonly accepted: readonly string[];
-  /** The lines that write. */
-  readonly searched: readonly BaselineLine[];
-  readonly notSearched: readonly BaselineLine[];
   readonly routes: Readonly<Record<string, BaselineRoute>>;
-}
-
-interface BaselineLine {
-  /** `file: statement`, or `file:line` if the file cannot be read. */
-  readonly line: string;
-  /** In the same form. It tells apart the uses of a shared helper. */
-  readonly caller?: string | undefined;
-  readonly routes: readonly string[];
 }
 
 interface BaselineRoute {
@@ -42,18 +30,20 @@ interface BaselineRoute {
   readonly calls: Readonly<Record<string, number>>;
 }
 
-const SEPARATOR = ": ";
-
-const linesSchema = z.array(
-  z.strictObject({ line: z.string(), caller: z.string().optional(), routes: z.array(z.string()) }),
-);
+const optionalText = z.string().optional();
+const writeSchema = z.strictObject({ route: z.string(), key: optionalText, line: optionalText, caller: optionalText });
+/** Version 1 lists lines with their routes, and no keys. */
+const lineSchema = z
+  .strictObject({ line: z.string(), caller: optionalText, routes: z.array(z.string()) })
+  .transform(({ routes, ...code }) => routes.map((route) => ({ route: baselineRouteOf(route), ...code })));
+const writesSchema = z.array(z.union([writeSchema, lineSchema])).transform((writes) => writes.flat());
 const baselineSchema: z.ZodType<Baseline> = z.strictObject({
-  version: z.literal(1),
+  version: z.literal([1, 2]),
   schedulesPerPair: z.int().positive().optional(),
   seed: z.int().nonnegative().optional(),
   accepted: z.array(z.string()),
-  searched: linesSchema,
-  notSearched: linesSchema,
+  searched: writesSchema,
+  notSearched: writesSchema,
   routes: z.record(
     z.string(),
     z.strictObject({ roundTrips: z.int().nonnegative(), calls: z.record(z.string(), z.int()) }),
@@ -86,18 +76,12 @@ export function readBaseline(path: string): Baseline {
 export function baselineOf(report: RaceReport, { runs, seed }: SearchRequest, directory: string): Baseline {
   const source = new SourceFiles(directory);
   const { findings, writeLines = [], routes = [] } = report;
-  const linesOf = (isSearched: boolean): readonly BaselineLine[] =>
-    writeLines
-      .filter((it) => it.isSearched === isSearched)
-      .map((it) => ({ ...statementsOf(it, source), routes: it.routes.map(comparable) }))
-      .sort((a, b) => (`${a.line} ${a.caller} ${a.routes}` < `${b.line} ${b.caller} ${b.routes}` ? -1 : 1));
   return {
-    version: 1,
+    version: 2,
     schedulesPerPair: runs,
     seed,
     accepted: [...new Set(findings.flatMap(({ kind, ids }) => (kind === "race" ? ids : [])))].sort(),
-    searched: linesOf(true),
-    notSearched: linesOf(false),
+    ...baselineWritesOf(writeLines, source),
     routes: Object.fromEntries(
       routes.map((it) => [comparable(it.route), { roundTrips: it.roundTrips, calls: callsOf(it, source) }]),
     ),
@@ -113,7 +97,10 @@ export function compareWithBaseline(report: RaceReport, baseline: Baseline, dire
   const source = new SourceFiles(directory);
   const { writeLines = [], routes = [] } = report;
   const regressions = [
-    ...findLostLines(baseline, writeLines, source),
+    ...findFixedRaces(baseline, report).map(
+      (id) => `the accepted race ${JSON.stringify(id)} was not found: add --update-baseline to remove it, so that it cannot return unnoticed`,
+    ),
+    ...findUnsearchedWrites(baseline, writeLines, source),
     ...Object.entries(baseline.routes).flatMap(([route, old]) => {
       const now = routes.find((it) => comparable(it.route) === route) ?? findRenamed(old, routes, baseline, source);
       return now === undefined ? findUnmeasured(route, old, routes, source) : findSlowdown(now, old, source);
@@ -121,30 +108,17 @@ export function compareWithBaseline(report: RaceReport, baseline: Baseline, dire
   ];
   const added = routes.map(({ route }) => comparable(route)).filter((route) => !Object.hasOwn(baseline.routes, route));
   const note = `the baseline lacks ${added.join(", ")}: add --update-baseline to limit the round trips there`;
-  const warnings = [...report.warnings, ...(added.length > 0 ? [note] : [])];
+  const superseded = unusedIdWarnings(baseline.accepted, []);
+  const warnings = [...report.warnings.filter((it) => !superseded.includes(it)), ...(added.length > 0 ? [note] : [])];
   return { ...report, ok: report.ok && regressions.length === 0, regressions, warnings };
 }
 
-/** Those that were searched and are still in the source, and new ones that the recording shows. */
-function findLostLines({ searched, notSearched }: Baseline, now: readonly WriteLine[], source: SourceFiles): string[] {
-  const known = searched.map(({ line, caller, routes }) => ({
-    ...parseLine(line),
-    caller: caller === undefined ? undefined : parseLine(caller),
-    routes,
-  }));
-  const lost = findUnsearched(known, now, source);
-  const isListed = (write: WriteLine): boolean => {
-    const { line, caller } = statementsOf(write, source);
-    return (
-      lost.some((it) => placeOf(it) === placeOf(write)) ||
-      notSearched.some((it) => it.line === line && it.caller === caller)
-    );
-  };
-  const added = now.filter((it) => !it.isSearched && !isListed(it));
-  return [
-    ...lost.map((it) => `${placeOf(it)} was searched in ${it.routes.join(", ")}, and is no longer searched`),
-    ...added.map((it) => `${placeOf(it)} writes in ${it.routes.join(", ")}, and is not searched`),
-  ];
+/** One race may have an id for each of its symptoms, and other test data may show only some of them. */
+function findFixedRaces({ accepted }: Baseline, { findings }: RaceReport): readonly string[] {
+  const withoutCause = (id: string): string => id.replace(/^[^:]*/, "");
+  const occurs = (id: string): boolean =>
+    findings.some(({ kind, ids }) => ids.includes(id) || (kind === "race" && ids.map(withoutCause).includes(withoutCause(id))));
+  return accepted.filter((id) => !occurs(id));
 }
 
 /** A route that the baseline lacks, and that runs all the lines of one that is gone. */
@@ -180,28 +154,13 @@ function findUnmeasured(
   const measured = new Set(routes.flatMap(({ sites }) => sites.map((site) => lineAt(site, source))));
   const left = Object.keys(old.calls)
     .filter((line) => !measured.has(line))
-    .map(parseLine)
-    .flatMap(({ site, code }) => (code === null ? site : source.sitesOf(site, code)));
+    .flatMap((line) => presentSitesOf(line, source));
   return left.length === 0
     ? []
     : [`${route} is no longer replayed, so its calls at ${left.join(", ")} are not measured`];
 }
 
 function callsOf({ sites }: RouteRoundTrips, source: SourceFiles): BaselineRoute["calls"] {
-  const lines = sites.map((site) => lineAt(site, source)).sort();
+  const lines = sites.filter((site) => isApplicationSite([site])).map((site) => lineAt(site, source)).sort();
   return Object.fromEntries([...Map.groupBy(lines, (line) => line)].map(([line, { length }]) => [line, length]));
-}
-
-function statementsOf({ site, caller }: WriteLine, source: SourceFiles): Omit<BaselineLine, "routes"> {
-  return { line: lineAt(site, source), caller: caller && lineAt(caller, source) };
-}
-
-function lineAt(site: string, source: SourceFiles): string {
-  const code = source.codeAt(site);
-  return code === null ? site : fileOf(site) + SEPARATOR + code;
-}
-
-function parseLine(line: string): { readonly site: string; readonly code: string | null } {
-  const [site = "", ...rest] = line.split(SEPARATOR);
-  return { site, code: rest.length === 0 ? null : rest.join(SEPARATOR) };
 }

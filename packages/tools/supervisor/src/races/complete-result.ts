@@ -78,7 +78,8 @@ function withRecordedWrites(
         isReplaced || (line.code !== null && source.sitesOf(fileOf(line.site), line.code).length > 0)
           ? line
           : { site: line.site, code: null };
-      return { ...located({ site, code }), caller: caller && located(caller), routes: group.map((it) => it.route) };
+      const keys = group.flatMap((it) => it.keys.map((key) => ({ route: it.route, key: secrets.hideIn(key) })));
+      return { ...located({ site, code }), keys, caller: caller && located(caller), routes: group.map((it) => it.route) };
     });
     return findUnsearched(known, own, source);
   });

@@ -3,10 +3,11 @@ import { mergeWriteLines, placeOf, type WriteLine } from "@kvorum/explore/report
 import type { SavedLine } from "@kvorum/hook/recording";
 import { fileOf, type SourceFiles } from "../application/source-files.ts";
 
-/** A site is `file:line` when it was noted, or only the file. */
+/** A site is `file:line` when it was noted. */
 export interface KnownLine extends SavedLine {
   readonly caller?: SavedLine | undefined;
   readonly routes: readonly string[];
+  readonly keys: NonNullable<WriteLine["keys"]>;
 }
 
 /** Those of the known lines that are still in the source and were not searched from their callers, at their present positions. */
@@ -34,7 +35,7 @@ export function findUnsearched(
           (same[0]?.caller === undefined ? [undefined] : callers).map((caller) => ({ site, caller })),
         );
         const missing = places.filter((place) => !searched.some((it) => placeOf(it) === placeOf(place)));
-        const noted = same.map(({ site, caller, routes }) => ({ site, caller: caller?.site, routes }));
+        const noted = same.map(({ site, caller, routes, keys }) => ({ site, caller: caller?.site, routes, keys }));
         const isAmong = (all: typeof places, line: (typeof noted)[number]): boolean =>
           all.some((place) => placeOf(place) === placeOf(line));
         if (noted.every((line) => isAmong(places, line))) {
@@ -42,7 +43,7 @@ export function findUnsearched(
         }
         // Equal statements that have moved cannot be told apart, so they are counted.
         const isCovered = places.length - missing.length >= same.length;
-        return isCovered ? [] : missing.map((place) => ({ ...place, routes: same.flatMap(({ routes }) => routes) }));
+        return isCovered ? [] : missing.map((place) => ({ ...place, routes: same.flatMap(({ routes }) => routes), keys: same.flatMap(({ keys }) => keys) }));
       });
     },
   );
