@@ -73,8 +73,16 @@ test.each<[result: string, specimen: Handler, twin: Handler]>([
   ],
   [
     "write-missing",
-    (kv) => kv.delete(["from"]).then(() => ({ signedOut: "ada" }), () => ({})),
-    (kv) => kv.delete(["from"]).then(() => ({ error: null }), () => ({ error: "no database" })),
+    (kv) =>
+      kv.delete(["from"]).then(
+        () => ({ signedOut: "ada" }),
+        () => ({}),
+      ),
+    (kv) =>
+      kv.delete(["from"]).then(
+        () => ({ error: null }),
+        () => ({ error: "no database" }),
+      ),
   ],
   [
     "resend-changes-data",

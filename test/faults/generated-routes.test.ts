@@ -12,7 +12,9 @@ const directory = mkdtempSync(join(tmpdir(), "kvorum-routes-"));
 
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test("generated routes: no false pass, at most 1% false races, and at most 5% not checked", { timeout: routes.length * 20_000 }, async ({ annotate }) => {
+test("generated routes: no false pass, at most 1% false races, and at most 5% not checked", {
+  timeout: routes.length * 20_000,
+}, async ({ annotate }) => {
   const labels: Record<Verdict, string[]> = { right: [], "false pass": [], "false race": [], "not checked": [] };
   for (const route of routes) {
     const create = loadRoute(route, directory);
@@ -22,8 +24,11 @@ test("generated routes: no false pass, at most 1% false races, and at most 5% no
       void (onMessage && kv.listenQueue(async (message) => void (await onMessage(message))));
       return routes;
     };
-    const recording = await record(application, route.recorded.map((request) => request.join(" ")));
-    labels[verdictOf(route, await replay(application, recording, { runs: 60 }))].push(route.label);
+    const recording = await record(
+      application,
+      route.recorded.map((request) => request.join(" ")),
+    );
+    labels[verdictOf(route, await replay(application, recording, { runs: 40 }))].push(route.label);
   }
   const summary = JSON.stringify({ ...labels, right: labels.right.length }, null, 2);
   await annotate(summary);

@@ -111,7 +111,9 @@ test.each([
   expect(old.notSearched).toEqual([{ route: "WS /chat", key: "shop" }]);
   expect(compareWithBaseline(await searchWithSocket(source, path), old, directory)).toMatchObject({ ok: true });
   const other = await searchWithSocket(source.replace(/set\(\[.shop./, 'set(["title"'), path);
-  expect(compareWithBaseline(other, old, directory).regressions).toEqual([expect.stringContaining("writes in WS /chat")]);
+  expect(compareWithBaseline(other, old, directory).regressions).toEqual([
+    expect.stringContaining("writes in WS /chat"),
+  ]);
 });
 
 test("gate: a reformat does not hide a write that no test reaches any more", async () => {
@@ -121,7 +123,11 @@ test("gate: a reformat does not hide a write that no test reaches any more", asy
 
 test("gate: a fixed race must leave the baseline", async () => {
   const report = await gate(SHOP.replace(/await kv.set\(key.*/, "await kv.atomic().sum(key, 1n).commit();"));
-  expect(report).toMatchObject({ ok: false, warnings: [], regressions: [expect.stringMatching(/shop\/views" was not found/)] });
+  expect(report).toMatchObject({
+    ok: false,
+    warnings: [],
+    regressions: [expect.stringMatching(/shop\/views" was not found/)],
+  });
 });
 
 test("gate: a baseline of version 1 passes after a reformat, and fails on an untested line", async () => {

@@ -149,7 +149,9 @@ test("replay: behind a rate limiter, the shortest search checks the pair with a 
   const report = await replay(application, await record(application, [...pages, "vote"]), { timeMs: 0 });
   expect(report).toMatchObject({ pairs: 1, findings: [{ routes: ["POST /vote"] }] });
   expect(formatRaceReport(report)).toContain(", and 38 more: the time was used up");
-  expect(formatRaceReport(report)).toMatch(/A larger --time would add .*44 pairs sharing only keys that most routes use/);
+  expect(formatRaceReport(report)).toMatch(
+    /A larger --time would add .*44 pairs sharing only keys that most routes use/,
+  );
 });
 
 const DECIDES = /^keep-strong: .* decides what is answered/;
@@ -205,11 +207,7 @@ test.each<[what: string, read: (kv: Kv) => Promise<unknown>, verdict: RegExp]>([
   });
   const recording = await record(application, ["price 5", "price 7", "read"]);
   // The first price is on every replica, as seed data is.
-  const report = await replay(
-    application,
-    { ...recording, requests: recording.requests.slice(1) },
-    { runs: 2 },
-  );
+  const report = await replay(application, { ...recording, requests: recording.requests.slice(1) }, { runs: 2 });
   const { reads = [] } = report;
   expect(formatRaceReport(report).includes(`${reads[0]?.reason}`)).toBe(reads[0]?.result === "older-data");
   expect(reads.map(({ result, reason }) => `${result}: ${reason}`)).toEqual([expect.stringMatching(verdict)]);

@@ -21,7 +21,7 @@ export interface GeneratedRoute {
   readonly recorded: GeneratedRoute["rivals"];
 }
 
-export type RouteModule = (kv: unknown) => {
+export type RouteModule = (kv: unknown, beforeCommit?: () => Promise<void>) => {
   readonly routes: Routes;
   readonly onMessage?: (message: unknown) => Promise<unknown>;
   /** After the two rivals. */
@@ -84,7 +84,10 @@ const ENCODINGS = {
   nested: ["({ version: 1, data: JSON.stringify(it) })", "JSON.parse(it.data)"],
   bytes: ["new TextEncoder().encode(JSON.stringify(it))", "JSON.parse(new TextDecoder().decode(it))"],
   base64: ["btoa(JSON.stringify(it))", "JSON.parse(atob(it))"],
-  compressed: ["zlib.deflateSync(JSON.stringify(it)).toString('hex')", "JSON.parse(zlib.inflateSync(Buffer.from(it, 'hex')))"],
+  compressed: [
+    "zlib.deflateSync(JSON.stringify(it)).toString('hex')",
+    "JSON.parse(zlib.inflateSync(Buffer.from(it, 'hex')))",
+  ],
   joined: ["it.join('|')", "it.split('|')"],
 };
 const CONTENTS = {
@@ -129,7 +132,6 @@ const MIDDLEWARE = {
   lastSeen: `const session = await kv.get([NAME + '-session']);
     await kv.set(session.key, JSON.stringify({ ...JSON.parse(session.value ?? '{}'), seenAt: Date.now() }));`,
 };
-const CONFIRMATION_TRIES = 5;
 
 export function twinsOf(seed: number): readonly GeneratedRoute[] {
   return [true, false].map((isRacy) => drawRoute(seed, isRacy));
@@ -141,23 +143,19 @@ export function loadRoute({ name, source }: GeneratedRoute, directory: string): 
   return createRequire(file)(file);
 }
 
-/** Whether the two rivals break the route's invariant on Deno's store. Their messages are handled concurrently too. */
+/** Whether the two rivals break the route's invariant on the store of @deno/kv, when both read before either commits. */
 export async function breaksOnDeno({ rivals }: GeneratedRoute, create: RouteModule): Promise<boolean> {
-  for (let i = 0; i < CONFIRMATION_TRIES; i++) {
-    const kv = await openKv("", { implementation: "in-memory" });
-    const messages: unknown[] = [];
-    const { routes, onMessage, isIntact } = create(Object.assign(kv, { enqueue: (it: unknown) => messages.push(it) }));
-    await Promise.all(rivals.map(([path, body]) => routes[path]?.(body)));
-    while (messages.length > 0) {
-      await Promise.all(messages.splice(0).map((message) => onMessage?.(message)));
-    }
-    const isBroken = !(await isIntact());
-    kv.close();
-    if (isBroken) {
-      return true;
-    }
+  const kv = await openKv("", { implementation: "in-memory" });
+  const messages: unknown[] = [];
+  const bothHaveRead = Promise.withResolvers<void>();
+  let arrivals = 0;
+  const beforeCommit = async (): Promise<void> => (++arrivals < rivals.length ? await bothHaveRead.promise : bothHaveRead.resolve());
+  const { routes, onMessage, isIntact } = create(Object.assign(kv, { enqueue: (it: unknown) => messages.push(it) }), beforeCommit);
+  await Promise.all(rivals.map(([path, body]) => routes[path]?.(body)));
+  while (messages.length > 0) {
+    await Promise.all(messages.splice(0).map((message) => onMessage?.(message)));
   }
-  return false;
+  return !(await isIntact().finally(() => kv.close()));
 }
 
 export function verdictOf({ name, isRacy }: GeneratedRoute, report: RaceReport): Verdict {
@@ -196,7 +194,7 @@ let ids = 0;
 const encode = (it) => ${encode};
 const load = ({ value: it }) => (it === null ? [] : ${decode});
 const draw = () => ${pick(CONTENTS)};
-module.exports = (kv) => {
+module.exports = (kv, beforeCommit) => {
   let commits = 0;
   async function update(job) {
     const { side } = job;
@@ -211,6 +209,7 @@ module.exports = (kv) => {
       const fresh = ${pick(DRAWS)};
       const next = ${next};
       const write = kv.atomic().check(${checks}).set(own.key, encode(next), ${pick(EXPIRIES)})${write};
+      await beforeCommit?.();
       if ((await write${isQueued ? ".check(done).set(done.key, true)" : ""}.commit()).ok) {
         commits++;
         return ${pick(RESPONSES)};
@@ -234,5 +233,12 @@ module.exports = (kv) => {
     [shape === "two" ? `${name}/other` : name, sides === undefined ? "left" : "right"],
   ] as const;
   const recorded = rivals.slice(0, (shape === "single" || isQueued) && sides === undefined ? 1 : 2);
-  return { name, label: `seed ${seed}, ${isRacy ? "racy" : "safe"}: ${choices.join(" ")}`, isRacy, source, rivals, recorded };
+  return {
+    name,
+    label: `seed ${seed}, ${isRacy ? "racy" : "safe"}: ${choices.join(" ")}`,
+    isRacy,
+    source,
+    rivals,
+    recorded,
+  };
 }

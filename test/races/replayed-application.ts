@@ -30,7 +30,14 @@ const directory = process.cwd();
 /** @param steps each a route's name, and optionally a space and a body */
 export async function record(application: Application, steps: readonly string[]): Promise<Recording> {
   const startedAtMs = Date.now();
-  const session = { command: [PROGRAM], region: "", setsPort: false, memoryPrefix: "", startedAtMs, roundTripTimes: [] };
+  const session = {
+    command: [PROGRAM],
+    region: "",
+    setsPort: false,
+    memoryPrefix: "",
+    startedAtMs,
+    roundTripTimes: [],
+  };
   const recorder = new SessionRecorder(session, directory);
   const capture = new RequestCapture((it) => it.kind === "saved_changes" && recorder.addChanges(it.changes));
   const calls: CallEvent[] = [];

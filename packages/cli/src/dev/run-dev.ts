@@ -131,8 +131,7 @@ export async function runDev(run: DevRun): Promise<number> {
   const supervisor = opened.use(
     new Supervisor({
       ...{ directory, invocation, record, regions, ports, json, profiler, terminal, databases, recorder },
-      ownsCluster: named === undefined,
-      overridesPort,
+      ...{ overridesPort, ownsCluster: named === undefined },
     }),
   );
   killers.push(() => supervisor.kill());

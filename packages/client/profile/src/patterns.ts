@@ -70,14 +70,19 @@ export function routeOf(name: string, allKeys: readonly PatternedKey[], readCode
     const text = decodeSegment(segment);
     const parent = PATH_START.test(name.slice(0, at)) || previous === ":id" ? undefined : previous;
     const isOfParent = ({ key }: PatternedKey): boolean => isSameNoun(key[0], parent);
-    const isLimiter = ({ key }: PatternedKey): boolean => key.slice(0, 2).some((part) => part !== text && LIMITER.test(String(part)));
+    const isLimiter = ({ key }: PatternedKey): boolean =>
+      key.slice(0, 2).some((part) => part !== text && LIMITER.test(String(part)));
     const keys = allKeys.filter(
-      (it) => (isOfParent(it) || !isLimiter(it)) &&
-        (variablePartsOf(it).includes(text) || namesRecord(it.key, text, parent) || (SLUG.test(text) && isOfParent(it))),
+      (it) =>
+        (isOfParent(it) || !isLimiter(it)) &&
+        (variablePartsOf(it).includes(text) ||
+          namesRecord(it.key, text, parent) ||
+          (SLUG.test(text) && isOfParent(it))),
     );
     // One helper may get several constants, which then look like a part that varies.
     const isFixed = (): boolean =>
-      PATH_START.test(`${name.slice(0, at)}${segment}/`) || (!keys.some(isOfParent) && hasPathLiteral(readCode(), text));
+      PATH_START.test(`${name.slice(0, at)}${segment}/`) ||
+      (!keys.some(isOfParent) && hasPathLiteral(readCode(), text));
     previous = IDENTIFIER.test(text) || (keys.length > 0 && !isFixed()) ? ":id" : segment;
     return previous;
   });

@@ -134,8 +134,7 @@ export class Profiler implements ProfileSource {
     const route = this.#totalsByRoute.has(own) || this.#totalsByRoute.size < ROUTES_MAX ? own : `(other ${kind})`;
     const withEvents = calls.flatMap((call, i) => (keyed[i] ? { ...call, event: keyed[i].event } : []));
     // Unattributed calls may belong to several requests, so their order means nothing.
-    const findings =
-      kind === "unattributed" ? [] : findingsOf(withEvents, wholeLists, readSource);
+    const findings = kind === "unattributed" ? [] : findingsOf(withEvents, wholeLists, readSource);
     const kvMs = busyMs(calls, event.durationMs);
     return { id: ++this.#lastId, kind, route, ...event, ...rest, kvMs, calls, findings };
   }

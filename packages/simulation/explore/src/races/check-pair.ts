@@ -5,13 +5,7 @@ import { conflicts, keyId } from "../model/footprint.ts";
 import { describeFailure } from "../options.ts";
 import { type Diagnosis, firstKeyOf, refineWithSerialRuns } from "../report/diagnose.ts";
 import { rowsOf, shorten } from "../report/format-trace.ts";
-import {
-  collectionOf,
-  formatValue,
-  partsOfKey,
-  subcollectionOf,
-  withHiddenValues,
-} from "../report/format-value.ts";
+import { collectionOf, formatValue, partsOfKey, subcollectionOf, withHiddenValues } from "../report/format-value.ts";
 import { framesOf, siteOf } from "../run/trace.ts";
 import { type Coverage, search, shrink } from "../search/search.ts";
 import { type Classification, cacheFillsOf, hasDeviation } from "./classify-run.ts";
@@ -231,4 +225,3 @@ export function without(lines: readonly string[], removed: readonly string[]): s
   const rest = [...removed];
   return lines.filter((line) => !rest.includes(line) || rest.splice(rest.indexOf(line), 1).length === 0);
 }
-

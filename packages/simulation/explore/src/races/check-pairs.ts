@@ -148,7 +148,9 @@ async function runJob(
   };
   try {
     const subject = { ...pair, runActions, options: { runs: runsMax, seed, isBudgetSpent } };
-    const { runs, isExhaustive, inconclusiveReason } = await checkPair(subject, { onAnomaly, shouldStop }).finally(start.verify);
+    const { runs, isExhaustive, inconclusiveReason } = await checkPair(subject, { onAnomaly, shouldStop }).finally(
+      start.verify,
+    );
     return {
       inconclusiveReason: inconclusiveReason ?? job.inconclusiveReason,
       ...{ found, writes: [...writes.values()], runs: Math.max(job.runs, runs) },
@@ -171,7 +173,11 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
   for (const [{ actions, isLowPriority }, own] of Map.groupBy(jobs, ({ pair }) => pair)) {
     const lacking = own.find((job) => !isChecked(job))?.end;
     const reason =
-      lacking?.kind === "failed" ? lacking.reason : lacking ? OUT_OF_TIME : own.map((job) => job.inconclusiveReason).find(Boolean);
+      lacking?.kind === "failed"
+        ? lacking.reason
+        : lacking
+          ? OUT_OF_TIME
+          : own.map((job) => job.inconclusiveReason).find(Boolean);
     if (reason !== undefined) {
       notChecked.push({ names: actions.map(({ name }) => name), reason, ...(isLowPriority && { isLowPriority }) });
     }
@@ -190,7 +196,13 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
   const warnings = unusedIdWarnings(accept, findings);
   const writeLines = mergeWriteLines(
     jobs.flatMap((job) =>
-      job.writes.map(([[site = "", caller], route, key]) => ({ site, caller, routes: [route], keys: [{ route, key }], isSearched: isChecked(job) })),
+      job.writes.map(([[site = "", caller], route, key]) => ({
+        site,
+        caller,
+        routes: [route],
+        keys: [{ route, key }],
+        isSearched: isChecked(job),
+      })),
     ),
   );
   return { ok: isPassing(findings, totals.pairs, notChecked), findings, ...totals, notChecked, warnings, writeLines };

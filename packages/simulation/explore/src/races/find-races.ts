@@ -81,7 +81,12 @@ export async function findRacesWith<Fixture>(
   const budget = new TimeBudget(options.timeMs ?? Number.POSITIVE_INFINITY);
   const warnings = await inspectActions(actions, runnerFor);
   const report = await checkPairs(
-    pairs.map((pair) => ({ actions: pair, prepare: async () => [{ runActions: runnerFor(pair) }], cost: 1, isLowPriority: false })),
+    pairs.map((pair) => ({
+      actions: pair,
+      prepare: async () => [{ runActions: runnerFor(pair) }],
+      cost: 1,
+      isLowPriority: false,
+    })),
     { ...options, accept, budget, onPairDone: () => pairsDone++ },
   );
   return { ...report, warnings: [...warnings, ...report.warnings] };

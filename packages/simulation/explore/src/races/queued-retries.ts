@@ -10,7 +10,11 @@ import type { ActionsRun } from "./run-actions.ts";
 export function withoutQueuedRetries(run: ActionsRun, serial: readonly ActionsRun[]): ActionsRun {
   const { steps, outcome } = run;
   const retries = steps.flatMap((step, i) => payloadsOf(step).filter((it) => isRetry(it, step, steps.slice(i))));
-  if (outcome === undefined || retries.length === 0 || !serial.map(countMessages).includes(countMessages(run) - retries.length)) {
+  if (
+    outcome === undefined ||
+    retries.length === 0 ||
+    !serial.map(countMessages).includes(countMessages(run) - retries.length)
+  ) {
     return run;
   }
   const changes = [...outcome.changes];
@@ -38,7 +42,9 @@ function isRetry(payload: Uint8Array, enqueue: Step, later: readonly Step[]): bo
   const handlers = later
     .filter((step) => equalBytes(messageOf(step) ?? new Uint8Array(), payload))
     .map(({ task }) => task.actor);
-  return later.some(({ task }) => handlers.includes(task.actor) && keys.some((key) => covers(task.footprint.reads, key)));
+  return later.some(
+    ({ task }) => handlers.includes(task.actor) && keys.some((key) => covers(task.footprint.reads, key)),
+  );
 }
 
 function messageOf({ task: { action } }: Step): Uint8Array | undefined {

@@ -111,7 +111,9 @@ export function mergeWriteLines(lines: readonly WriteLine[]): readonly WriteLine
       const { site, caller } = mustExist(group[0], "a line");
       const searched = routesOf(group.filter(({ isSearched }) => isSearched));
       const others = routesOf(group).filter((route) => !searched.includes(route));
-      const keys = [...new Map(group.flatMap((it) => it.keys ?? []).map((it) => [`${it.route}\n${it.key}`, it])).values()];
+      const keys = [
+        ...new Map(group.flatMap((it) => it.keys ?? []).map((it) => [`${it.route}\n${it.key}`, it])).values(),
+      ];
       return [
         { site, caller, routes: searched, isSearched: true },
         { site, caller, routes: others, isSearched: false },
@@ -266,13 +268,20 @@ function describeUnfinished({ outOfTimePairs, notChecked }: RaceReport): string 
     [late.length - common, "", " not yet checked"],
     [common, "", " sharing only keys that most routes use"],
   ] as const;
-  const texts = additions.flatMap(([count, before, after]) => (count > 0 ? before + counted(count, "pair") + after : []));
+  const texts = additions.flatMap(([count, before, after]) =>
+    count > 0 ? before + counted(count, "pair") + after : [],
+  );
   return `The time ran out with ${counted(outOfTimePairs, "pair")} unfinished. A larger --time would add ${texts.join(", and ")}.`;
 }
 
 function formatPairs(pairs: Finding["pairs"]): string {
   const more = pairs.length > PAIRS_SHOWN_MAX ? `, and ${pairs.length - PAIRS_SHOWN_MAX} more` : "";
-  return pairs.slice(0, PAIRS_SHOWN_MAX).map((pair) => pair.join(" + ")).join(", ") + more;
+  return (
+    pairs
+      .slice(0, PAIRS_SHOWN_MAX)
+      .map((pair) => pair.join(" + "))
+      .join(", ") + more
+  );
 }
 
 function formatFinding(finding: Finding, report: RaceReport): string {

@@ -89,11 +89,13 @@ export function formatReads(reads: readonly ReadResult[]): string {
     return length === 0 ? [] : `${READ_LABELS[kind]}: ${counted(length, "read")}`;
   });
   const summary = rest.length === 0 ? [] : [`  ${rest.join("; ")}. For the reasons, add --out DIR or --json.`];
-  const lines = reads.filter(({ result }) => result === "older-data").flatMap((read) => [
-    `  ${read.site}  ${READ_LABELS[read.result]}: ${read.reason}`,
-    ...detailsOfRead(read).flatMap(([label, texts]) =>
-      texts.map((text, i) => `    ${(i === 0 ? label : "").padEnd(8)}${text}`),
-    ),
-  ]);
+  const lines = reads
+    .filter(({ result }) => result === "older-data")
+    .flatMap((read) => [
+      `  ${read.site}  ${READ_LABELS[read.result]}: ${read.reason}`,
+      ...detailsOfRead(read).flatMap(([label, texts]) =>
+        texts.map((text, i) => `    ${(i === 0 ? label : "").padEnd(8)}${text}`),
+      ),
+    ]);
   return reads.length === 0 ? "" : ["Which reads can be eventual?", ...lines, ...summary].join("\n");
 }

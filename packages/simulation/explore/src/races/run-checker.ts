@@ -78,7 +78,8 @@ export class RunChecker {
   /** For a run that differs from a serial order only in masked values. */
   #decideByCalls(run: ActionsRun, masked: OutcomeText): Violation | undefined {
     const { runs } = this.serial;
-    const isHidden = (key: Uint8Array): boolean => hasMask(masked.data.find(isLineOf(key)) ?? valuesOfCollection(masked, key));
+    const isHidden = (key: Uint8Array): boolean =>
+      hasMask(masked.data.find(isLineOf(key)) ?? valuesOfCollection(masked, key));
     const hidden = keysAtRisk(run, runs).filter(isHidden);
     const hasShrunk = (key: Uint8Array): boolean =>
       runs.every((other) => (sizesOf(run, key).at(-1) ?? 0) <= LOST_SIZE_FRACTION * (sizesOf(other, key).at(-1) ?? 0));

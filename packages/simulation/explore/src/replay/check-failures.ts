@@ -6,10 +6,10 @@ import type { SavedRequest } from "@kvorum/hook/recording";
 import { FAILED_CALLS_PER_LINE_MAX } from "../limits.ts";
 import { describeFailure, invalid } from "../options.ts";
 import { excerpt, withCounts, without } from "../races/check-pair.ts";
-import { OUT_OF_TIME } from "../races/race-report.ts";
 import { anonymous } from "../races/classify-run.ts";
 import { type FailedCallResult, mergeFailedCalls, notCheckedFailedCalls } from "../races/failed-call-results.ts";
 import { type ActionResult, hasMask, maskOutcome, type RunOutcome } from "../races/outcome.ts";
+import { OUT_OF_TIME } from "../races/race-report.ts";
 import type { ActionsRun } from "../races/run-actions.ts";
 import { exactText, keyOf } from "../races/serial-outcomes.ts";
 import { mutationsOf } from "../report/diagnose.ts";
@@ -38,7 +38,8 @@ type Effect = Pick<FailedCallResult, "result" | "details">;
 type Change = RunOutcome["changes"][number];
 
 /** With its value, so that `error: null` differs from an error. "injected" is in the message of the injected fault. */
-const ERROR_WORD = /(?:err|fail|false|wrong|unable|unavailable|again|retry|sorry|not\b|n't|injected|\b[45]\d\d\b)\w*(?:: null)?/gi;
+const ERROR_WORD =
+  /(?:err|fail|false|wrong|unable|unavailable|again|retry|sorry|not\b|n't|injected|\b[45]\d\d\b)\w*(?:: null)?/gi;
 
 const READ_FAULTS: readonly FailedCall["fault"][] = ["lost-request", "partition"];
 const COMMIT_FAULTS: readonly FailedCall["fault"][] = [...READ_FAULTS, "lost-response", "resend"];
@@ -180,10 +181,14 @@ class Comparison {
     }
     if (failed.response === once.response) {
       const effect = this.#effectOfUsualResponse(failed);
-      return effect ?? (isSame(failed.data, once.data) ? await this.#findMaskedChange(planned, "wrong-value") : undefined);
+      return (
+        effect ?? (isSame(failed.data, once.data) ? await this.#findMaskedChange(planned, "wrong-value") : undefined)
+      );
     }
     // A client that is told of success does not retry.
-    const hasLostWrite = run.steps.some((step) => step.task.id === planned.taskId && attemptedMutationsOf(step).length > 0);
+    const hasLostWrite = run.steps.some(
+      (step) => step.task.id === planned.taskId && attemptedMutationsOf(step).length > 0,
+    );
     if (hasLostWrite && failed.status === once.status && isSuccess(failed, once) && lacksRecord(failed, once)) {
       return this.#effect("write-missing", failed);
     }
@@ -198,9 +203,15 @@ class Comparison {
     }
     const pinning = { values: "equal", firstOrigin: 0 } as const;
     this.#pinned ??= await this.#effectsOf({ pinning });
-    const [usual, failed] = [recordsOf(this.#pinned.data), recordsOf((await this.#effectsOf({ planned, pinning })).data)];
+    const [usual, failed] = [
+      recordsOf(this.#pinned.data),
+      recordsOf((await this.#effectsOf({ planned, pinning })).data),
+    ];
     const [extra, missing] = [without(failed, usual), without(usual, failed)];
-    const details = [["written", excerpt(extra, missing)], ["usual", excerpt(missing, extra)]] as const;
+    const details = [
+      ["written", excerpt(extra, missing)],
+      ["usual", excerpt(missing, extra)],
+    ] as const;
     return extra.length === 0 ? undefined : { result, details };
   }
 

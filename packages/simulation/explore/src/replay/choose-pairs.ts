@@ -23,8 +23,10 @@ export function pairsOf({ requests, isOnePair }: Recording): readonly RequestPai
 /** The pairs, those first that share a key which few routes use. Behind a rate limiter, all requests share one key. */
 export function rankedPairsOf(recording: Recording): readonly RankedPair[] {
   const { requests } = recording;
-  const writesOf = ({ writes, hasEnqueued }: SavedRequest): readonly string[] => (hasEnqueued ? [...writes, QUEUE] : writes);
-  const uses = (request: SavedRequest, key: string): boolean => writesOf(request).includes(key) || covers(request.reads, key);
+  const writesOf = ({ writes, hasEnqueued }: SavedRequest): readonly string[] =>
+    hasEnqueued ? [...writes, QUEUE] : writes;
+  const uses = (request: SavedRequest, key: string): boolean =>
+    writesOf(request).includes(key) || covers(request.reads, key);
   const countRoutes = (some: readonly SavedRequest[]): number => new Set(some.map(({ route }) => route)).size;
   const routesByKey = new Map(
     [...new Set(requests.flatMap(writesOf))].map((key) => [key, countRoutes(requests.filter((it) => uses(it, key)))]),

@@ -9,7 +9,7 @@ import type { SearchMessage, SearchRequest, SearchResult } from "../races/search
 import { type Behavior, behaviorOf, isFirstAlone, statusOf } from "./behavior.ts";
 import { checkFailures } from "./check-failures.ts";
 import { checkReads } from "./check-reads.ts";
-import { rankedPairsOf, type RequestPair } from "./choose-pairs.ts";
+import { type RequestPair, rankedPairsOf } from "./choose-pairs.ts";
 import { type RecordedState, savedKeyOf } from "./recorded-states.ts";
 import type { RequestReplayer } from "./request-replayer.ts";
 import { RestartNeeded, type ResumableSearch } from "./resumable-search.ts";

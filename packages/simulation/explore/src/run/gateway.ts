@@ -224,7 +224,10 @@ export class Gateway {
 
   #answer({ actor, answer }: Request, outcome: Outcome): void {
     if (outcome.kind === "committed") {
-      this.#writers[partsOfVersionstamp(outcome.versionstamp).index] = { aheadMs: actor.aheadMs++, origin: actor.origin };
+      this.#writers[partsOfVersionstamp(outcome.versionstamp).index] = {
+        aheadMs: actor.aheadMs++,
+        origin: actor.origin,
+      };
     }
     if (outcome.kind === "committed" || outcome.kind === "check_failed") {
       actor.pinnedDraws = 0;

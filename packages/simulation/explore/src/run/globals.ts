@@ -34,7 +34,9 @@ export function replaceGlobals(ended: AbortSignal): void {
     return run.options.isPerturbed ? (value + RANDOM_PERTURBATION) % 1 : value;
   });
   for (const target of [crypto, nodeCrypto]) {
-    replaceInActors(target, "randomUUID", ended, (caller) => uuidFrom(pinningOf(caller) === "distinct" ? caller.actor.random("ids") : idStream(caller)));
+    replaceInActors(target, "randomUUID", ended, (caller) =>
+      uuidFrom(pinningOf(caller) === "distinct" ? caller.actor.random("ids") : idStream(caller)),
+    );
   }
   // The real functions validate the arguments and allocate the result.
   replaceInActors(crypto, "getRandomValues", ended, (caller, real) => overwrite(real(), idStream(caller)));

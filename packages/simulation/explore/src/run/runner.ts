@@ -88,7 +88,17 @@ export function followingParts(): Pick<KvParts, "submitter" | "observer"> {
 
 async function execute(
   body: Body,
-  { createChooser, faults, waits, prefix, hasCallSites, isPerturbed, pinning, isReplay, planned }: Parameters<Execute>[1],
+  {
+    createChooser,
+    faults,
+    waits,
+    prefix,
+    hasCallSites,
+    isPerturbed,
+    pinning,
+    isReplay,
+    planned,
+  }: Parameters<Execute>[1],
   setRoute: ReturnType<typeof interceptOpenKv>,
   cache: SnapshotCache<Snapshot>,
 ): Promise<Trace> {

@@ -55,9 +55,7 @@ function startsSeparateFrontend(firstScripts: readonly string[], project: Projec
       const isMentioned = (name: string): boolean =>
         args.some((word, i) => matches(word.replace(/^p?npm:/, ""), name) && !FRONTEND_PROGRAM.test(args[i - 1] ?? ""));
       const ofTasks = [...(project?.tasks ?? [])].flatMap(([name, { command, dependencies }]) =>
-        isMentioned(name)
-          ? [command, textOf(["deno", "task", ...dependencies].map(wordOf))]
-          : [],
+        isMentioned(name) ? [command, textOf(["deno", "task", ...dependencies].map(wordOf))] : [],
       );
       for (const inner of [...args.filter((word) => word.includes(" ")), ...ofTasks]) {
         scripts.add(inner);

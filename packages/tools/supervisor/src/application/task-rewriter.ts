@@ -1,7 +1,7 @@
 // Replaces `deno task NAME` by `deno task --eval SCRIPT`, where the script is the task's with its `deno` commands rewritten.
 //
-// This is deliberately not a task runner. It rewrites one task of deno.json that has no dependencies. Any other form is left to Deno
-// if none of its tasks needs a change, and is refused otherwise.
+// This is deliberately not a task runner. It rewrites one task of deno.json, or a group of such tasks that run in parallel. Any other
+// form is left to Deno if none of its tasks needs a change, and is refused otherwise.
 import { basename, dirname, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { KvorumError } from "@kvorum/base";
@@ -82,7 +82,9 @@ export class TaskRewriter {
         remedy: `run ${tasks.length > 1 ? "the other tasks separately, and this one" : "it"} with: kvorum dev -- ${plain}`,
       });
     }
-    return [...call.head, ...["--cwd", changed.cwd, "--eval", withParameters(changed.rewritten)].map(wordOf)];
+    const group = tasks.slice(1).map(({ rewritten }) => `(${rewritten})`);
+    const script = group.length > 0 ? group.join(" & ") : withParameters(changed.rewritten);
+    return [...call.head, ...["--cwd", changed.cwd, "--eval", script].map(wordOf)];
   }
 
   #rewriteTask({ command, cwd }: ReachedTask): string {
@@ -109,7 +111,7 @@ export class TaskRewriter {
   }
 }
 
-/** The named tasks come before their dependencies. The list only decides on a refusal, unless it has one task. */
+/** The named tasks come before their dependencies. */
 function tasksOf(call: TaskCall, startDirectory: string): readonly ReachedTask[] {
   const { options, name: pattern } = call;
   const directory = resolve(startDirectory, options.get("cwd") ?? "");
@@ -148,7 +150,7 @@ function projectsOf({ options, name }: TaskCall, startDirectory: string): readon
   );
 }
 
-function findUnsupportedForm({ options, name }: TaskCall, [task]: readonly ReachedTask[]): string | undefined {
+function findUnsupportedForm({ options, name, parameters }: TaskCall, [task, ...others]: readonly ReachedTask[]): string | undefined {
   const option = [...options.keys()].find((it) => !SUPPORTED_OPTIONS.includes(it));
   if (option !== undefined) {
     return `deno task --${option}`;
@@ -159,13 +161,19 @@ function findUnsupportedForm({ options, name }: TaskCall, [task]: readonly Reach
   if (task.isScript) {
     return "a script of package.json";
   }
-  return task.dependencies.length > 0 ? "a task with dependencies" : undefined;
+  const isSingle = ({ command, dependencies, isScript, cwd }: ReachedTask): boolean =>
+    command !== "" && dependencies.length === 0 && !isScript && cwd === task.cwd;
+  const isGroup = task.command === "" && others.length === task.dependencies.length && others.every(isSingle);
+  const isParallel = isGroup && parameters.length === 0 && process.env.DENO_JOBS === undefined;
+  return isSingle(task) || isParallel ? undefined : "a task with dependencies";
 }
 
 /** A script with operators, variables or another directory needs Deno's shell. @param cwd relative */
 function plainCommandOf(script: string, cwd: string): string {
   const isPlain = cwd === "" && textOf(commandsOf(script)[0]?.words ?? []) === script;
-  return isPlain ? script : textOf(["deno", "task", ...(cwd === "" ? [] : ["--cwd", cwd]), "--eval", script].map(wordOf));
+  return isPlain
+    ? script
+    : textOf(["deno", "task", ...(cwd === "" ? [] : ["--cwd", cwd]), "--eval", script].map(wordOf));
 }
 
 function parseTaskCall(words: readonly Word[]): TaskCall | undefined {

@@ -160,7 +160,10 @@ export class SessionRecorder {
     };
   }
 
-  #addWriteLine({ site, caller, route }: { site: string; caller: string | undefined; route: string }, written: readonly string[]): void {
+  #addWriteLine(
+    { site, caller, route }: { site: string; caller: string | undefined; route: string },
+    written: readonly string[],
+  ): void {
     const id = `${site}\n${caller}\n${route}`;
     const known = this.#writeLines.get(id);
     const keys = [...new Set([...(known?.keys ?? []), ...written])].slice(0, RECORDED_KEYS_PER_LINE_MAX);
@@ -170,7 +173,12 @@ export class SessionRecorder {
       // The file is read now, because it may be edited while the application runs.
       const source = new SourceFiles(this.#directory);
       const lineAt = (at: string): SavedLine => ({ site: at, code: source.codeAt(at) });
-      this.#writeLines.set(id, { ...lineAt(site), caller: caller === undefined ? undefined : lineAt(caller), route, keys });
+      this.#writeLines.set(id, {
+        ...lineAt(site),
+        caller: caller === undefined ? undefined : lineAt(caller),
+        route,
+        keys,
+      });
     }
   }
 

@@ -83,7 +83,15 @@ export class Supervisor implements AsyncDisposable {
         isRecording: this.#options.recorder !== undefined,
       });
       this.copies.push(
-        await Copy.start({ region, invocation, directory, port, setsPort: overridesPort, nodeOptions, output: this.#outputOf(region) }),
+        await Copy.start({
+          region,
+          invocation,
+          directory,
+          port,
+          setsPort: overridesPort,
+          nodeOptions,
+          output: this.#outputOf(region),
+        }),
       );
     }
     this.#shareInput();

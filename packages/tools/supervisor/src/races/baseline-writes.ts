@@ -35,7 +35,11 @@ export function baselineWritesOf(lines: readonly WriteLine[], source: SourceFile
 }
 
 /** The writes that are no longer searched although their code may remain, and new ones that are not searched. */
-export function findUnsearchedWrites(old: BaselineWrites, lines: readonly WriteLine[], source: SourceFiles): readonly string[] {
+export function findUnsearchedWrites(
+  old: BaselineWrites,
+  lines: readonly WriteLine[],
+  source: SourceFiles,
+): readonly string[] {
   const { searched } = baselineWritesOf(lines, source);
   const lost = old.searched.filter((write) => isLost(write, { old: old.searched, now: searched }, source));
   const listed = [...lost, ...old.notSearched];

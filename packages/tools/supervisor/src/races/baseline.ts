@@ -12,7 +12,14 @@ import { readTextFile } from "@kvorum/runtime/files";
 import { isApplicationSite } from "@kvorum/sdk";
 import { z } from "zod";
 import { SourceFiles } from "../application/source-files.ts";
-import { type BaselineWrites, baselineRouteOf, baselineWritesOf, findUnsearchedWrites, lineAt, presentSitesOf } from "./baseline-writes.ts";
+import {
+  type BaselineWrites,
+  baselineRouteOf,
+  baselineWritesOf,
+  findUnsearchedWrites,
+  lineAt,
+  presentSitesOf,
+} from "./baseline-writes.ts";
 
 export interface Baseline extends BaselineWrites {
   readonly version: 1 | 2;
@@ -98,7 +105,8 @@ export function compareWithBaseline(report: RaceReport, baseline: Baseline, dire
   const { writeLines = [], routes = [] } = report;
   const regressions = [
     ...findFixedRaces(baseline, report).map(
-      (id) => `the accepted race ${JSON.stringify(id)} was not found: add --update-baseline to remove it, so that it cannot return unnoticed`,
+      (id) =>
+        `the accepted race ${JSON.stringify(id)} was not found: add --update-baseline to remove it, so that it cannot return unnoticed`,
     ),
     ...findUnsearchedWrites(baseline, writeLines, source),
     ...Object.entries(baseline.routes).flatMap(([route, old]) => {
@@ -117,7 +125,9 @@ export function compareWithBaseline(report: RaceReport, baseline: Baseline, dire
 function findFixedRaces({ accepted }: Baseline, { findings }: RaceReport): readonly string[] {
   const withoutCause = (id: string): string => id.replace(/^[^:]*/, "");
   const occurs = (id: string): boolean =>
-    findings.some(({ kind, ids }) => ids.includes(id) || (kind === "race" && ids.map(withoutCause).includes(withoutCause(id))));
+    findings.some(
+      ({ kind, ids }) => ids.includes(id) || (kind === "race" && ids.map(withoutCause).includes(withoutCause(id))),
+    );
   return accepted.filter((id) => !occurs(id));
 }
 
@@ -161,6 +171,9 @@ function findUnmeasured(
 }
 
 function callsOf({ sites }: RouteRoundTrips, source: SourceFiles): BaselineRoute["calls"] {
-  const lines = sites.filter((site) => isApplicationSite([site])).map((site) => lineAt(site, source)).sort();
+  const lines = sites
+    .filter((site) => isApplicationSite([site]))
+    .map((site) => lineAt(site, source))
+    .sort();
   return Object.fromEntries([...Map.groupBy(lines, (line) => line)].map(([line, { length }]) => [line, length]));
 }

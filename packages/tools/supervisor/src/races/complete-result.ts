@@ -79,7 +79,12 @@ function withRecordedWrites(
           ? line
           : { site: line.site, code: null };
       const keys = group.flatMap((it) => it.keys.map((key) => ({ route: it.route, key: secrets.hideIn(key) })));
-      return { ...located({ site, code }), keys, caller: caller && located(caller), routes: group.map((it) => it.route) };
+      return {
+        ...located({ site, code }),
+        keys,
+        caller: caller && located(caller),
+        routes: group.map((it) => it.route),
+      };
     });
     return findUnsearched(known, own, source);
   });

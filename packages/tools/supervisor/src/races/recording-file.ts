@@ -45,7 +45,9 @@ const recordingSchema: z.ZodType<Recording> = z.object({
   strongReads: z.array(z.object({ site: z.string(), route: z.string() })).default([]),
   roundTripTimes: z.array(z.object({ region: z.string(), primaryMs: z.number(), nearestMs: z.number() })).default([]),
   // Versions 1 and 2 lack these, and the lines of a request.
-  writeLines: z.array(line.extend({ caller: line.optional(), route: z.string(), keys: z.array(z.string()).default([]) })).default([]),
+  writeLines: z
+    .array(line.extend({ caller: line.optional(), route: z.string(), keys: z.array(z.string()).default([]) }))
+    .default([]),
   warnings: z.array(z.string()),
   isOnePair: z.boolean().optional(),
 });

@@ -43,7 +43,13 @@ export function findUnsearched(
         }
         // Equal statements that have moved cannot be told apart, so they are counted.
         const isCovered = places.length - missing.length >= same.length;
-        return isCovered ? [] : missing.map((place) => ({ ...place, routes: same.flatMap(({ routes }) => routes), keys: same.flatMap(({ keys }) => keys) }));
+        return isCovered
+          ? []
+          : missing.map((place) => ({
+              ...place,
+              routes: same.flatMap(({ routes }) => routes),
+              keys: same.flatMap(({ keys }) => keys),
+            }));
       });
     },
   );
