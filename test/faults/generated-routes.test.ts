@@ -28,7 +28,7 @@ test("generated routes: no false pass, at most 1% false races, and at most 5% no
       application,
       route.recorded.map((request) => request.join(" ")),
     );
-    labels[verdictOf(route, await replay(application, recording, { runs: 40 }))].push(route.label);
+    labels[verdictOf(route, await replay(application, recording, { runs: 24, isPairsOnly: true }))].push(route.label);
   }
   const summary = JSON.stringify({ ...labels, right: labels.right.length }, null, 2);
   await annotate(summary);

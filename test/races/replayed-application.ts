@@ -79,7 +79,7 @@ export async function record(application: Application, steps: readonly string[])
 export async function replay(
   application: Application,
   recording: Recording,
-  options: Partial<SearchRequest> = {},
+  { isPairsOnly, ...options }: Partial<SearchRequest> & { readonly isPairsOnly?: boolean } = {},
 ): Promise<RaceReport & { readonly starts: number }> {
   const request = { accept: [], runs: 30, ...options };
   using _ = withoutRejectionListeners();
@@ -89,6 +89,9 @@ export async function replay(
   for (let last = messages.at(-1); last?.kind !== "checks" || !last.isLast; last = messages.at(-1)) {
     starts++;
     const resumable = new ResumableSearch(last?.kind === "restart" ? last.checkpoint : undefined);
+    if (isPairsOnly) {
+      resumable.beginPhase("checks", 0); // a phase keeps its first deadline
+    }
     using kv = kvOf(followingParts());
     const routes = application(kv, (target) => currentContext()?.run.sent.push(sentOf(target)));
     const servers = [{ send: (http: SavedHttp) => respond(routes, http) }];

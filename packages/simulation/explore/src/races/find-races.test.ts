@@ -64,6 +64,32 @@ test("findRaces: a lost timestamp is a race", async () => {
   expect(report.findings.flatMap(({ pairs }) => pairs)).toContainEqual(["see", "pay"]);
 });
 
+test.each<[what: string, update: (old: never) => unknown, races: number]>([
+  ["a deadline that is extended", (old: number | null) => Math.max(old ?? 0, Date.now()) + 86_400_000, 1],
+  ["a map by time in a string", (old: string) => JSON.stringify({ ...JSON.parse(old), [Date.now()]: 1 }), 1],
+  ["the times of the first and last use", (old: number[] | null) => [old?.[0] ?? Date.now(), Date.now()], 0],
+])("findRaces: an unchecked update of %s", async (_, update, races) => {
+  const save = async (kv: Kv) => void (await kv.set(["a"], update((await kv.get(["a"])).value as never)));
+  expect(await findRaces({ actions: { save } })).toMatchObject({ findings: { length: races }, notChecked: [] });
+});
+
+test("findRaces: a retry that reads again, and commits the value of its first attempt, is a race", async () => {
+  const append = async (kv: Kv): Promise<void> => {
+    let entry = await kv.get(["log"]);
+    const text = `${entry.value} ${crypto.randomUUID()}`;
+    while (!(await kv.atomic().check(entry).set(entry.key, text).commit()).ok) {
+      entry = await kv.get(["log"]);
+    }
+  };
+  expect((await findRaces({ actions: { append } })).ok).toBe(false);
+});
+
+test("findRaces: an overwritten value that no run can repeat is not checked", async () => {
+  let id = 1_000_000;
+  const count = async (kv: Kv) => void (await kv.set(["a"], `${Number((await kv.get<string>(["a"])).value?.[0] ?? 0) + 1} ${id++}`));
+  expect(formatRaceReport(await findRaces({ actions: { count } }))).toMatch(/^Not checked: count \+ count: \["a"\].*\n\nIncomplete/);
+});
+
 test("findRaces: says what it could not examine", async () => {
   const broken = (): never => {
     throw new Error("typo");
