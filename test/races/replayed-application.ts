@@ -89,9 +89,6 @@ export async function replay(
   for (let last = messages.at(-1); last?.kind !== "checks" || !last.isLast; last = messages.at(-1)) {
     starts++;
     const resumable = new ResumableSearch(last?.kind === "restart" ? last.checkpoint : undefined);
-    if (isPairsOnly) {
-      resumable.beginPhase("checks", 0); // a phase keeps its first deadline
-    }
     using kv = kvOf(followingParts());
     const routes = application(kv, (target) => currentContext()?.run.sent.push(sentOf(target)));
     const servers = [{ send: (http: SavedHttp) => respond(routes, http) }];
@@ -103,7 +100,12 @@ export async function replay(
       });
       return searchRecording({
         ...{ ...request, recording, replayer, resumable, program: PROGRAM, cronJobs: () => [], onPairs: () => {} },
-        tell: (message) => messages.push(JSON.parse(JSON.stringify(message))),
+        tell: (message) => {
+          messages.push(JSON.parse(JSON.stringify(message)));
+          if (isPairsOnly && message.kind === "result") {
+            resumable.beginPhase("checks", 0); // a phase keeps its first deadline
+          }
+        },
       });
     });
   }

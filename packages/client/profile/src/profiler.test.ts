@@ -154,7 +154,7 @@ test.each([
   ["hits", 'app.post("/signup", signUp);', "/api/signup"],
   ["page", '<a href="/api/signup">', "/api/:id"],
 ])("routes: one line that uses several segments below the key %s, in the code %j, gives %s", (prefix, code, route) => {
-  const profiler = new Profiler({ command: [], regions: ["us"], nowMs: () => 0, readSource: () => [code] });
+  const profiler = new Profiler({ command: [], regions: ["asia"], nowMs: () => 0, readSource: () => [code] });
   const calls = ["api", "signup"].map((bucket, i) => write([prefix, bucket, "client"], 10 * i));
   expect(add(profiler, calls, { name: "POST /api/signup" }).snapshot().routes[0]?.route).toBe(`POST ${route}`);
 });
