@@ -1,8 +1,8 @@
 // The baseline of `kvorum races`, over the commits of one application.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { type Baseline, baselineOf, compareWithBaseline, formatBaseline, readBaseline } from "@kvorum/supervisor/races";
 import { formatRaceReport, type RaceReport } from "kvorum/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -37,7 +37,6 @@ let baseline: Baseline;
 function checkOut(source: string, path = file): Application {
   const require = createRequire(file);
   rmSync(file, { force: true });
-  mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, source);
   delete require.cache[require.resolve(path)];
   return require(path);

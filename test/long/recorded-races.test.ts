@@ -176,6 +176,16 @@ test("recorded races: a run fails if no request replays to its recorded status",
   });
 });
 
+test("recorded races: a search that checked nothing writes no baseline", async () => {
+  const project = createProject(application('{ look: async () => void (await kv.get(["hits"])) }'));
+  await record(project, ["--", ...COMMANDS.deno], { look: {} });
+  expect(await project.run("races", "--baseline", "b.json", "--update-baseline")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("b.json was not written"),
+  });
+  expect(existsSync(join(project.directory, "b.json"))).toBe(false);
+});
+
 test("recorded races: --no-record writes no recording", async () => {
   const project = createProject(application('{ hit: () => count("hits") }'));
   await record(project, ["--no-record", "--", ...COMMANDS.deno], { hit: {} });

@@ -32,7 +32,7 @@ export function createRacesCommand(context: CliContext): Command {
     .addOption(
       new Option(
         "--baseline <file>",
-        "exit with 1 on a new race, a slower route, or a write that is no longer searched",
+        "exit with 1 on a new or fixed race, a slower route, or a write that is no longer searched",
       ).conflicts("time"),
     )
     .option("--update-baseline", "write that file from this search, and accept its races")

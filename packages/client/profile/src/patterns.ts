@@ -82,7 +82,7 @@ export function routeOf(name: string, allKeys: readonly PatternedKey[], readCode
     // One helper may get several constants, which then look like a part that varies.
     const isFixed = (): boolean =>
       PATH_START.test(`${name.slice(0, at)}${segment}/`) ||
-      (!keys.some(isOfParent) && hasPathLiteral(readCode(), text));
+      hasPathLiteral(readCode(), keys.some(isOfParent) ? `${parent}/${text}` : text);
     previous = IDENTIFIER.test(text) || (keys.length > 0 && !isFixed()) ? ":id" : segment;
     return previous;
   });
@@ -95,8 +95,8 @@ function variablePartsOf({ key, pattern }: PatternedKey): readonly string[] {
     .map((part) => (part instanceof Uint8Array ? new TextDecoder().decode(part).replaceAll('"', "") : String(part)));
 }
 
-function hasPathLiteral(code: string, segment: string): boolean {
-  return [...code.matchAll(PATH_LITERAL)].some(([path]) => path.split("/").includes(segment));
+function hasPathLiteral(code: string, segments: string): boolean {
+  return [...code.matchAll(PATH_LITERAL)].some(([path]) => `${path}/`.includes(`/${segments}/`));
 }
 
 /** As `hello` does in `/posts/hello` with the key `["post", "hello"]`. @param parent the segment before it, if that may name a collection */

@@ -159,6 +159,12 @@ test.each([
   expect(add(profiler, calls, { name: "POST /api/signup" }).snapshot().routes[0]?.route).toBe(`POST ${route}`);
 });
 
+test("routes: a segment that the router names stays, although a key has it after the collection", () => {
+  const profiler = new Profiler({ command: [], regions: ["asia"], nowMs: () => 0, readSource: () => ['"/cup/entry"'] });
+  add(profiler, [write(["cup", "entry", "ada"], 0)], { name: "POST /cup/entry" });
+  expect(profiler.snapshot().routes[0]?.route).toBe("POST /cup/entry");
+});
+
 test("findings: unattributed calls have none", () => {
   const loop = NAMES.map((name, i) => read(["user", name], 10 * i));
   expect(add(create(), loop, { trigger: "unattributed" }).snapshot()).toMatchObject({ findings: [], estimates: [] });

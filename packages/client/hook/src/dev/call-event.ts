@@ -61,7 +61,7 @@ export function callEventOf(
     ranges: answer === undefined ? [] : ranges.map((range, i) => coveredRange(range, answer.ranges[i] ?? [])),
     entries: entries.length,
     valueBytes: sumOf(entries, ({ value }) => value.data.length),
-    // Without a request's earlier results, it may depend on any call.
+    // If the request's earlier results are not known, this read counts as depending on all earlier calls.
     dependsOnCallId: known?.addRead(call.callId, ranges, entries) ?? call.callId,
     servedBy: answer?.provenance.datacenter ?? null,
     versionstamp: answer === undefined ? null : versionstampToHex(answer.provenance.versionstamp),
