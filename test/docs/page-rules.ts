@@ -72,7 +72,7 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
   },
   "docs/guides/races.md": {
     setup: `${NOTES}
-      echo 'import { handle } from "./routes.ts"; const { addr } = Deno.serve({ hostname: "127.0.0.1", port: 0 }, handle); await import("./main.ts"); await fetch("http://127.0.0.1:" + addr.port + "/notes/1/like", { method: "POST" }).then((it) => it.text()); Deno.exit();' > e2e.ts`,
+      echo 'import { seedNotes } from "./db.ts"; import { handle } from "./routes.ts"; await seedNotes(); const { addr } = Deno.serve({ hostname: "127.0.0.1", port: 0 }, handle); await fetch("http://127.0.0.1:" + addr.port + "/notes/1/like", { method: "POST" }).then((it) => it.text()); Deno.exit();' > e2e.ts`,
     rules: [{ command: "--baseline", replace: ["-- npm run test:e2e", "--update-baseline -- deno run -A e2e.ts"] }],
   },
   "docs/guides/run-a-scenario.md": {

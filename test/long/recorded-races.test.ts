@@ -107,9 +107,11 @@ for (const runtime of ["deno", "node"] as const) {
 test.each([
   ["deno", [5, 6, 7]],
   ["node", [8, 9, 10]],
-] as const)("recorded races: under %s, the generated routes of the seeds %j get the right verdicts", async (runtime, seeds) => {
-  const generated = seeds.flatMap(twinsOf);
-  const project = createProject(`${application("{}", runtime)}
+] as const)(
+  "recorded races: under %s, the generated routes of the seeds %j get the right verdicts",
+  async (runtime, seeds) => {
+    const generated = seeds.flatMap(twinsOf);
+    const project = createProject(`${application("{}", runtime)}
     const require = (await import("node:module")).createRequire(import.meta.url);
     const names = ${JSON.stringify(generated.map(({ name }) => name))};
     const modules = new Map(names.map((name) => [name, require("./" + name + ".cjs")(kv)]));
@@ -118,21 +120,22 @@ test.each([
     }
     kv.listenQueue((job) => modules.get(job.name).onMessage(job));
     console.log("routes are loaded");`);
-  for (const route of generated) {
-    loadRoute(route, project.directory);
-  }
-  const dev = new DevSession(project.start(...DEV, "--json", "--", ...COMMANDS[runtime]));
-  const [url] = (await dev.ready()).urls;
-  await dev.logged(/routes are loaded/);
-  const requests = generated.flatMap(({ recorded }) => recorded);
-  for (const [path, body] of requests) {
-    expect((await fetch(`${url}/${path}`, { method: "POST", body })).status).toBe(200);
-  }
-  await dev.logged(new RegExp(`POST /${requests.at(-1)?.[0]} `));
-  expect(await dev.stop()).toBe(0);
-  const report = await search(project, "--runs", "24", "--time", "4m");
-  expect(generated.filter((route) => verdictOf(route, report) !== "right").map(({ label }) => label)).toEqual([]);
-});
+    for (const route of generated) {
+      loadRoute(route, project.directory);
+    }
+    const dev = new DevSession(project.start(...DEV, "--json", "--", ...COMMANDS[runtime]));
+    const [url] = (await dev.ready()).urls;
+    await dev.logged(/routes are loaded/);
+    const requests = generated.flatMap(({ recorded }) => recorded);
+    for (const [path, body] of requests) {
+      expect((await fetch(`${url}/${path}`, { method: "POST", body })).status).toBe(200);
+    }
+    await dev.logged(new RegExp(`POST /${requests.at(-1)?.[0]} `));
+    expect(await dev.stop()).toBe(0);
+    const report = await search(project, "--runs", "24", "--time", "4m");
+    expect(generated.filter((route) => verdictOf(route, report) !== "right").map(({ label }) => label)).toEqual([]);
+  },
+);
 
 test("recorded races: a sign-up's race is reported without its secrets, and ids and timestamps are no race", async () => {
   const project = createProject(

@@ -21,7 +21,10 @@ export interface GeneratedRoute {
   readonly recorded: GeneratedRoute["rivals"];
 }
 
-export type RouteModule = (kv: unknown, beforeCommit?: () => Promise<void>) => {
+export type RouteModule = (
+  kv: unknown,
+  beforeCommit?: () => Promise<void>,
+) => {
   readonly routes: Routes;
   readonly onMessage?: (message: unknown) => Promise<unknown>;
   /** After the two rivals. */
@@ -149,8 +152,12 @@ export async function breaksOnDeno({ rivals }: GeneratedRoute, create: RouteModu
   const messages: unknown[] = [];
   const bothHaveRead = Promise.withResolvers<void>();
   let arrivals = 0;
-  const beforeCommit = async (): Promise<void> => (++arrivals < rivals.length ? await bothHaveRead.promise : bothHaveRead.resolve());
-  const { routes, onMessage, isIntact } = create(Object.assign(kv, { enqueue: (it: unknown) => messages.push(it) }), beforeCommit);
+  const beforeCommit = async (): Promise<void> =>
+    ++arrivals < rivals.length ? await bothHaveRead.promise : bothHaveRead.resolve();
+  const { routes, onMessage, isIntact } = create(
+    Object.assign(kv, { enqueue: (it: unknown) => messages.push(it) }),
+    beforeCommit,
+  );
   await Promise.all(rivals.map(([path, body]) => routes[path]?.(body)));
   while (messages.length > 0) {
     await Promise.all(messages.splice(0).map((message) => onMessage?.(message)));

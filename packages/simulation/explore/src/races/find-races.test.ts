@@ -86,8 +86,11 @@ test("findRaces: a retry that reads again, and commits the value of its first at
 
 test("findRaces: an overwritten value that no run can repeat is not checked", async () => {
   let id = 1_000_000;
-  const count = async (kv: Kv) => void (await kv.set(["a"], `${Number((await kv.get<string>(["a"])).value?.[0] ?? 0) + 1} ${id++}`));
-  expect(formatRaceReport(await findRaces({ actions: { count } }))).toMatch(/^Not checked: count \+ count: \["a"\].*\n\nIncomplete/);
+  const count = async (kv: Kv) =>
+    void (await kv.set(["a"], `${Number((await kv.get<string>(["a"])).value?.[0] ?? 0) + 1} ${id++}`));
+  expect(formatRaceReport(await findRaces({ actions: { count } }))).toMatch(
+    /^Not checked: count \+ count: \["a"\].*\n\nIncomplete/,
+  );
 });
 
 test("findRaces: says what it could not examine", async () => {

@@ -150,7 +150,10 @@ function projectsOf({ options, name }: TaskCall, startDirectory: string): readon
   );
 }
 
-function findUnsupportedForm({ options, name, parameters }: TaskCall, [task, ...others]: readonly ReachedTask[]): string | undefined {
+function findUnsupportedForm(
+  { options, name, parameters }: TaskCall,
+  [task, ...others]: readonly ReachedTask[],
+): string | undefined {
   const option = [...options.keys()].find((it) => !SUPPORTED_OPTIONS.includes(it));
   if (option !== undefined) {
     return `deno task --${option}`;
