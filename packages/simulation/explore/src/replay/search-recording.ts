@@ -87,7 +87,7 @@ async function searchPairs(search: RecordingSearch, timeMs: number): Promise<Sea
   let pairsDone = 0;
   onPairs(0, pairs.length);
   const report = await checkPairs(
-    pairs.sort((a, b) => Number(a.cost > QUICK_PAIR_MS_MAX) - Number(b.cost > QUICK_PAIR_MS_MAX)),
+    pairs.sort((a, b) => Math.max(a.cost, QUICK_PAIR_MS_MAX) - Math.max(b.cost, QUICK_PAIR_MS_MAX)),
     {
       ...{ accept, runs, seed, budget: resumable.budget, once: resumable.once },
       onPairDone: () => onPairs(++pairsDone, pairs.length),
