@@ -1,5 +1,5 @@
 // One run of a sequence: the real commands and host events in their drawn order, and then a repair by the remedies of `kvorum doctor`.
-// It checks the four properties of docs/reference/consistency.md, "An operator's mistakes".
+// The run checks the four properties of docs/reference/consistency.md, "An operator's mistakes".
 import { assert, type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { admitDatacenter, checkAndFailOver, removeMember } from "@kvorum/cluster";
 import type { Finding } from "@kvorum/cluster/doctor";
@@ -236,6 +236,12 @@ export class SequenceRun {
           ? !named.includes(host) && host.status?.role !== "learner"
           : datacenters.includes(host.name) && (kind === "stop" || !named.includes(host));
       await Promise.all(hosts.running.filter(isMeant).map((host) => host.stop()));
+    } else if (kind === "list") {
+      // A host that runs takes precedence over others of its name.
+      for (const host of [...hosts.used, ...hosts.running].filter(({ name }) => datacenters.includes(name))) {
+        hosts.listed.set(host.name, host);
+      }
+      hosts.updateSettings();
     } else if (kind === "remove-if-gone") {
       for (const host of hosts.used.filter(({ name }) => datacenters.includes(name) && !hosts.listed.has(name))) {
         hosts.listed.set(host.name, host);
