@@ -7,13 +7,13 @@ import { realTime } from "@kvorum/runtime";
 import { LOAD_TIMEOUT_MS, REPLAY_STUCK_AFTER_MS_MIN, REPLAY_STUCK_FACTOR } from "../limits.ts";
 import type { Snapshot } from "../model/log.ts";
 import { createWaits, describeFailure } from "../options.ts";
-import { OUT_OF_TIME } from "../races/check-pairs.ts";
 import { responseValue } from "../races/outcome.ts";
+import { OUT_OF_TIME } from "../races/race-report.ts";
 import { type ActionsRun, createRunActions, type RaceAction, type RunActions } from "../races/run-actions.ts";
 import { Words } from "../report/format-value.ts";
 import { type Context, context } from "../run/run.ts";
 import type { Execute } from "../run/runner.ts";
-import { follow, writeSitesOf } from "../run/trace.ts";
+import { follow, locatedCommitsOf } from "../run/trace.ts";
 import { type Behavior, behaviorOf, findDifference, statusOf } from "./behavior.ts";
 import { roundTripsOf } from "./network-time.ts";
 import { RecordedStates } from "./recorded-states.ts";
@@ -250,7 +250,7 @@ export class RequestReplayer {
       server: this.#parts.host.targetsOf(request).indexOf(server),
       behavior: behaviorOf(run, 0),
       cost: roundTripsOf(run.steps, run.actors[0] ?? ""),
-      hasWritten: writeSitesOf(run.steps).length > 0,
+      hasWritten: locatedCommitsOf(run.steps).length > 0,
       durationMs: realTime.nowMs() - startedAtMs,
       hasUndeliveredMessage: deliveries.length < messages.length,
     };
