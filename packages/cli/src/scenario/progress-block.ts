@@ -1,7 +1,7 @@
 // Renders a run's progress as terminal lines: a bar, a row per client region, and the active faults. Pure; no line is
 // wider than the terminal.
 
-import { formatMs, formatSeconds } from "@kvorum/base";
+import { formatCount, formatMs, formatSeconds } from "@kvorum/base";
 import type { LiveRegion, Progress } from "@kvorum/scenario";
 import type { Paint } from "../output/paint.ts";
 import { BAR_COLUMNS, formatBar } from "../output/progress-line.ts";
@@ -69,7 +69,7 @@ export function formatStep({ step, phase, loadMs, acknowledgedWrites }: Progress
     return STEP_TEXTS[step];
   }
   // The count is that of the workloads, so 0 would be wrong for a script that writes.
-  return `${phase} · ${formatSeconds(loadMs)}${acknowledgedWrites > 0 ? ` · ${acknowledgedWrites} writes` : ""}`;
+  return `${phase} · ${formatSeconds(loadMs)}${acknowledgedWrites > 0 ? ` · ${formatCount(acknowledgedWrites, "write")}` : ""}`;
 }
 
 export function formatBlock(progress: Progress, options: BlockOptions): readonly string[] {

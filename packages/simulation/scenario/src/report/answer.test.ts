@@ -86,3 +86,18 @@ test("answerOf: a run that measured nothing has no answer", () => {
     headlineOf({ ...VIRGINIA, strongReadMs: NONE, writeMs: NONE, transactionMs: NONE, eventualReadMs: NONE }),
   ).toBeUndefined();
 });
+
+test.for([
+  [6_000, "Despite the fault, no operation failed"],
+  [1_000, "but the run recorded no operation during the fault."],
+  [20_000, "but the run recorded no operation during the fault."],
+] as const)("answerOf: with a fault from 5 s to 9 s and operations at %i ms, it says '%s'", ([atMs, expected]) => {
+  const faults = SAMPLE_REPORT.faults.slice(0, 1).map((fault) => ({ ...fault, atMs: 5_000, endedAtMs: 9_000 }));
+  const clients = SAMPLE_REPORT.series.clients.map(({ region, points }) => ({
+    region,
+    points: points.slice(0, 1).map((point) => ({ ...point, atMs, succeeded: 5, failed: 0 })),
+  }));
+  expect(textOf({ ...CALM, regions: [VIRGINIA], faults, series: { ...CALM.series, clients } }).join()).toContain(
+    expected,
+  );
+});

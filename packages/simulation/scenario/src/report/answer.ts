@@ -14,6 +14,7 @@ import type { PhaseRow, RampFileRow, Report } from "./report.ts";
 import { findResult, type Result } from "./results.ts";
 import { bottleneckLine } from "./summary.ts";
 import { formatTimeAbove, type TimeAboveRow, thresholdText, timeAboveSubject } from "./time-above.ts";
+import type { FaultRow } from "./trace-schema.ts";
 import { formatRange, rangeOf } from "./uncertainty.ts";
 
 export interface Paragraph extends EpisodeText {
@@ -258,7 +259,8 @@ function steadySentences(report: Report, cite: Citations): readonly string[] {
 
 /** Names the kinds of harm that did not occur. A count is reported as zero only if its upper bound is zero. */
 function unaffectedSentence(report: Report, episodes: readonly Episode[], cite: Citations): string {
-  const injected = report.faults.filter(({ failure }) => failure === null).length;
+  const faults = report.faults.filter(({ failure }) => failure === null);
+  const injected = faults.length;
   const isZero = (name: string): boolean => findResult(report, name)?.high === 0;
   const clauses = [
     ...(isZero("operations.failedPercent") && report.regions.some((it) => it.operations.succeeded > 0)
@@ -270,7 +272,22 @@ function unaffectedSentence(report: Report, episodes: readonly Episode[], cite: 
     return "";
   }
   const text = clauses.join(", and ");
-  return episodes.length === 0
-    ? `Despite ${injected === 1 ? "the fault" : `${cite.number("faults.count", injected)} faults`}, ${text}.`
-    : `N${text.slice(1)}.`;
+  const plain = `N${text.slice(1)}`;
+  if (episodes.length > 0) {
+    return `${plain}.`;
+  }
+  if (!faults.every((fault) => hasOperationsDuring(fault, report))) {
+    return `${plain}, but the run recorded no operation during ${injected === 1 ? "the fault" : "some of the faults"}.`;
+  }
+  return `Despite ${injected === 1 ? "the fault" : `${cite.number("faults.count", injected)} faults`}, ${text}.`;
+}
+
+/** As far as the buckets of the series can tell. */
+function hasOperationsDuring({ atMs: fromMs, endedAtMs }: FaultRow, { series }: Report): boolean {
+  const toMs = endedAtMs ?? Number.POSITIVE_INFINITY;
+  return series.clients.some(({ points }) =>
+    points.some(
+      ({ atMs, succeeded, failed }) => succeeded + failed > 0 && atMs + series.bucketMs > fromMs && atMs <= toMs,
+    ),
+  );
 }
