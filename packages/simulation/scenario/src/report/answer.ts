@@ -45,14 +45,10 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
     ...(omitted > 0 ? [`The details have ${formatCount(omitted, "smaller episode")}.`] : []),
     bottleneckLine(report, cite),
     ...sessionSentences(report, cite),
-    ...(report.failovers.length > 0
-      ? failoverSentences(report, cite)
-      : episodes.some(affectsClients)
-        ? []
-        : typicalSentences(report, cite)),
+    ...latencySentences(report, episodes, cite),
     unaffectedSentence(report, episodes, cite),
   ].filter((sentence) => sentence !== "");
-  const headline = leading.length === 0 ? (sentences.shift() ?? "") : "";
+  const [headline = ""] = leading.length === 0 ? sentences.splice(0, 1) : [];
   sentences.push(...(report.rampFiles ?? []).map((ramp) => rampFileSentence(ramp, cite)));
   return headline === "" && sentences.length === 0
     ? leading
@@ -61,6 +57,14 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
 
 export function paragraphText({ headline, detail }: EpisodeText): string {
   return `${headline} ${detail}`.trim();
+}
+
+/** Typical latencies would misrepresent a run in which an episode has affected clients. */
+function latencySentences(report: Report, episodes: readonly Episode[], cite: Citations): readonly string[] {
+  if (report.failovers.length > 0) {
+    return failoverSentences(report, cite);
+  }
+  return episodes.some(affectsClients) ? [] : typicalSentences(report, cite);
 }
 
 /** False if only a part of a region was behind. */
@@ -89,15 +93,7 @@ function timeAboveParagraph(row: TimeAboveRow, report: Report): Paragraph {
   const cited = (field: string, value: number): number => cite.number(`timeAbove.${field}`, value, scope);
   const time = cite.range("timeAboveMs", rangeOf(row, "timeMs", row.timeMs), scope);
   cited(of.endsWith("Percent") ? "thresholdPercent" : "thresholdMs", row.threshold);
-  const [name, percentile] = of.split(".");
-  const heading = REGION_METRICS.find((it) => it.name === name)?.heading;
-  const quantity =
-    heading === undefined
-      ? "The share of failures"
-      : intervalMs === null
-        ? "Replication lag"
-        : `The ${heading} ${percentile}`;
-  const subject = `${quantity} in ${placeOf(region)}${phase === null ? "" : `, in phase ${phase},`}`;
+  const subject = `${quantityOf(row)} in ${placeOf(region)}${phase === null ? "" : `, in phase ${phase},`}`;
   const howLong =
     time.low === 0 && time.high >= totalMs
       ? "an unknown time"
@@ -116,6 +112,15 @@ function timeAboveParagraph(row: TimeAboveRow, report: Report): Paragraph {
     detail: sentences.filter(Boolean).join(" "),
     results: cite.results,
   };
+}
+
+function quantityOf({ of, intervalMs }: TimeAboveRow): string {
+  const [name, percentile] = of.split(".");
+  const metric = REGION_METRICS.find((it) => it.name === name);
+  if (metric === undefined) {
+    return "The share of failures";
+  }
+  return intervalMs === null ? "Replication lag" : `The ${metric.heading} ${percentile}`;
 }
 
 function rampFileSentence(ramp: RampFileRow, cite: Citations): string {
@@ -149,7 +154,8 @@ function sessionSentences({ workloads }: Report, cite: Citations): readonly stri
 function failoverSentences(report: Report, cite: Citations): readonly string[] {
   const { failovers, faults } = report;
   const phases = report.phases.filter(({ recorded }) => recorded);
-  const endMs = Math.max(...faults.map(({ kind, endedAtMs }) => (kind === "failover" ? (endedAtMs ?? 0) : 0)));
+  const failoverFaults = faults.filter(({ kind }) => kind === "failover");
+  const endMs = Math.max(...failoverFaults.flatMap(({ endedAtMs }) => endedAtMs ?? []));
   const before = phases.find(({ toMs }) => toMs <= (failovers[0]?.atMs ?? 0));
   const after = phases.findLast(({ fromMs }) => fromMs >= Math.max(endMs, failovers.at(-1)?.atMs ?? 0));
   const changes =

@@ -297,7 +297,10 @@ function compareEvents(a: Report, b: Report): readonly EventComparison[] {
       if (result === undefined) {
         return name === "catchUpMs" && report.faults.length === 0 ? NO_FAULT : NOT_MEASURED;
       }
-      return result.low === Infinity ? "still behind at the end" : result.high > 0 ? resultText(result) : NONE;
+      if (result.low === Infinity) {
+        return "still behind at the end";
+      }
+      return result.high > 0 ? resultText(result) : NONE;
     });
     return { what, a: inA, b: inB };
   };
@@ -310,8 +313,11 @@ function compareEvents(a: Report, b: Report): readonly EventComparison[] {
 }
 
 function outagesText({ outages, backlogs, durability }: Report): string {
+  if (outages.length === 0 && durability.acknowledged === 0) {
+    return NOT_MEASURED;
+  }
   if (outages.length === 0) {
-    return durability.acknowledged === 0 ? NOT_MEASURED : backlogs === undefined ? PERHAPS_NOT_MEASURED : NONE;
+    return backlogs === undefined ? PERHAPS_NOT_MEASURED : NONE;
   }
   return outages
     .map((it) => (it.rtoMs === null ? "until the end" : withMargin(it, "rtoMs", it.rtoMs, formatMs)))

@@ -51,7 +51,8 @@ export function episodeText(parts: Episode, report: Report): EpisodeText {
   const effects = effectsOf(episode, report);
   const [first = "", ...others] = effects.flatMap(({ clauses }) => clauses);
   const overload = overloadClause(episode, report);
-  const effect = first === "" ? (overload ?? replicaClause(episode, report)) : first;
+  const indirectEffect = (): string => overload ?? replicaClause(episode, report);
+  const effect = first === "" ? indirectEffect() : first;
   // A long fault joins others into one episode, even those that have nothing to do with the worst effect.
   const coinciding = episode.faults.filter((fault) => effects[0]?.periods.some((it) => overlaps(fault, it)) ?? true);
   const otherFaults = episode.faults.filter((fault) => !coinciding.includes(fault));
@@ -118,7 +119,8 @@ function formatEnds({ fromMs, toMs }: Period, report: Report): { from: string; t
     toMs - fromMs >= CLOCK_FROM_MS ? formatClock(atMs + 30_000).slice(0, -3) : formatClock(atMs);
   const date = (atMs: number): string =>
     toMs - fromMs >= CLOCK_FROM_MS ? momentText(atMs + 30_000, report).slice(0, -3) : momentText(atMs, report);
-  const format = report.rampFiles === undefined ? (isLong ? clock : formatMoment) : date;
+  const sinceStart = isLong ? clock : formatMoment;
+  const format = report.rampFiles === undefined ? sinceStart : date;
   const from = format(fromMs);
   // The end repeats the date only if it is on another day.
   const to = toMs === Infinity ? null : format(toMs).replace(/^[A-Z].* /.exec(from)?.[0] ?? "", "");
@@ -389,7 +391,7 @@ function recoveriesElsewhere(
 
 /** One time per episode: from the end of its last fault until the last replica had caught up. */
 function recoveryClause(episode: CitedEpisode, report: Report): string {
-  const { faults, backlogs, overloads, recoveries, toMs, cite } = episode;
+  const { faults, backlogs, recoveries, toMs, cite } = episode;
   const lasting = findLastingOverload(episode, report);
   if (lasting !== undefined) {
     const growth = rangeOf(lasting, "lagGrowthMsPerSecond", lasting.lagGrowthMsPerSecond);
@@ -406,11 +408,7 @@ function recoveryClause(episode: CitedEpisode, report: Report): string {
   const catchUp = RECOVERY_METRICS.catchUpMs(own);
   const [slowest] = own.toSorted((a, b) => (b.catchUpMs ?? Infinity) - (a.catchUpMs ?? Infinity));
   if (last === undefined || catchUp === null || slowest === undefined || backlogs.length + recoveries.length === 0) {
-    return backlogs.length > 0
-      ? "the backlog then drained"
-      : overloads.length > 0
-        ? "the overload ended before the load did"
-        : "the cluster had recovered before the load ended";
+    return untimedRecoveryClause(episode);
   }
   if (catchUp.value === Infinity) {
     return `a replica in ${placeOf(slowest.region)} was still behind when the load ended`;
@@ -426,6 +424,16 @@ function recoveryClause(episode: CitedEpisode, report: Report): string {
   const isRegion = backlogs.some((it) => it.region === slowest.region && (it.toMs ?? Infinity) > endOf(last));
   const subject = isRegion ? placeOf(slowest.region) : "the last replica";
   return `${subject} caught up ${formatRange(cite.range("catchUpMs", catchUp, { region: slowest.region }), formatMs)} after ${fault}${snapshot}`;
+}
+
+/** For an episode that has no time to catch up after a fault. */
+function untimedRecoveryClause({ backlogs, overloads }: Episode): string {
+  if (backlogs.length > 0) {
+    return "the backlog then drained";
+  }
+  return overloads.length > 0
+    ? "the overload ended before the load did"
+    : "the cluster had recovered before the load ended";
 }
 
 /** An outage is seen from one region. The clients of another may have a leader again. */

@@ -68,8 +68,8 @@ export function loadEndMsOf({ phases, series, aborted }: Report): number {
 
 /** Releases before 0.4 give only the phase of an overload. */
 export function periodOfOverload({ phases }: Report, { phase, fromMs, toMs }: Saturation): Period {
-  const within = phases.find(({ name }) => name === phase);
-  return { fromMs: fromMs ?? within?.fromMs ?? 0, toMs: toMs ?? within?.toMs ?? 0 };
+  const wholePhase = phases.find(({ name }) => name === phase) ?? { fromMs: 0, toMs: 0 };
+  return { fromMs: fromMs ?? wholePhase.fromMs, toMs: toMs ?? wholePhase.toMs };
 }
 
 export function periodOfOutage({ atMs, rtoMs }: Outage): Period {
@@ -129,8 +129,11 @@ function failuresOf(report: Report): readonly Failures[] {
   return clients.flatMap(({ region, points }) => {
     const runs: ClientPoint[][] = [];
     for (const [i, point] of points.entries()) {
-      if (point.failed > 0) {
-        runs.push([...((points[i - 1]?.failed ? runs.pop() : undefined) ?? []), point]);
+      const continuesRun = point.failed > 0 && Boolean(points[i - 1]?.failed);
+      if (continuesRun) {
+        runs.at(-1)?.push(point);
+      } else if (point.failed > 0) {
+        runs.push([point]);
       }
     }
     return runs.map((run) => ({

@@ -12,8 +12,9 @@ import { detailsOf, failuresLine, regionSentence, schedulingLine, troublesOf, ve
 export function renderMarkdown(report: Report): string {
   const checksThat = (outcome: CheckOutcome): readonly string[] =>
     report.checks.filter((check) => outcomeOf(check) === outcome).map(checkLine);
+  const passedMark = failuresLine(report) === "" ? "✅" : "⚠️";
   const sections = [
-    `## ${isReportOk(report) ? (failuresLine(report) === "" ? "✅" : "⚠️") : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
+    `## ${isReportOk(report) ? passedMark : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
     escapeText(report.description),
     ...answerOf(report, { isComplete: true }).map(({ headline, detail }) =>
       `${headline === "" ? "" : `**${escapeText(headline)}**`} ${escapeText(detail)}`.trim(),

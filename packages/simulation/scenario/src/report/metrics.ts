@@ -182,7 +182,8 @@ export const REGION_COUNTS = {
 
 /** Null if the region's clients did nothing. */
 function ifActive({ operations }: RegionMetrics, count: number | undefined): number | null {
-  return operations.succeeded + operations.failed === 0 ? null : (count ?? null);
+  const isActive = operations.succeeded + operations.failed > 0;
+  return isActive && count !== undefined ? count : null;
 }
 
 /** What one region lacks of the committed data: the worst sample. Another region may have it; see `atRiskAmong`. */

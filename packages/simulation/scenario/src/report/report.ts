@@ -94,7 +94,10 @@ export type Check = z.output<typeof checkSchema>;
 export type CheckOutcome = "holds" | "failed" | "not_judged";
 
 export function outcomeOf({ ok, notJudged }: Check): CheckOutcome {
-  return notJudged === undefined ? (ok ? "holds" : "failed") : "not_judged";
+  if (notJudged !== undefined) {
+    return "not_judged";
+  }
+  return ok ? "holds" : "failed";
 }
 
 /**

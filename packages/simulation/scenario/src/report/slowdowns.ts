@@ -58,7 +58,11 @@ function slowPeriodsOf(
       const previous = runs.at(-1)?.at(-1);
       const isContinued =
         previous !== undefined && (previous === samples[i - 1] || sample.atMs - previous.atMs <= EPISODE_DELAY_MS_MAX);
-      runs.push([...((isContinued ? runs.pop() : undefined) ?? []), sample]);
+      if (isContinued) {
+        runs.at(-1)?.push(sample);
+      } else {
+        runs.push([sample]);
+      }
     }
   }
   return runs.flatMap((run) => {

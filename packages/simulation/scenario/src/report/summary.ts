@@ -227,18 +227,23 @@ export function notableRecoveries({ recoveries = [] }: Report): readonly Recover
 
 /** One line per fault and region. */
 function recoveryLine(report: Report, recovery: Recovery): string {
-  const { region, catchUpMs, peakLagMs, peakExposure: risk, neededSnapshot } = recovery;
-  const fault = faultTitle(report, recovery);
-  const caughtUp =
-    catchUpMs === null
-      ? `was still behind when the load ended, after ${fault}`
-      : catchUpMs === 0
-        ? `fell behind during ${fault}, and caught up before it ended`
-        : `caught up ${withMargin(recovery, "catchUpMs", catchUpMs, formatMs)} after the end of ${fault}`;
+  const { region, peakLagMs, peakExposure: risk, neededSnapshot } = recovery;
+  const caughtUp = catchUpText(recovery, faultTitle(report, recovery));
   const size = risk?.bytes == null ? "" : `, ${withMargin(recovery, "peakExposure.bytes", risk.bytes, formatBytes)}`;
   const lacked =
     risk === null ? "" : `, lacked ${countIn(recovery, "peakExposure.entries", risk.entries)} entries${size}`;
   return `${region} ${caughtUp}: peak lag ${withMargin(recovery, "peakLagMs", peakLagMs, formatMs)}${lacked}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
+}
+
+function catchUpText(recovery: Recovery, fault: string): string {
+  const { catchUpMs } = recovery;
+  if (catchUpMs === null) {
+    return `was still behind when the load ended, after ${fault}`;
+  }
+  if (catchUpMs === 0) {
+    return `fell behind during ${fault}, and caught up before it ended`;
+  }
+  return `caught up ${withMargin(recovery, "catchUpMs", catchUpMs, formatMs)} after the end of ${fault}`;
 }
 
 export function faultTitle(report: Report, { fault, name }: Recovery): string {

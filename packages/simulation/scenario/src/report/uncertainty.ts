@@ -61,8 +61,11 @@ const MARGIN_PERCENT_MAX = 25;
 
 /** A number with its range: `120 ms ±3%`, `80 ms to 300 ms`, or `at least 80 ms`. A wide range is shown without the number. */
 export function formatRange({ value, low, high }: Bounds, format: Format = formatNumber): string {
+  if (low === Infinity) {
+    return "∞";
+  }
   if (high === Infinity) {
-    return low === 0 ? "unknown" : low === Infinity ? "∞" : `at least ${format(low)}`;
+    return low === 0 ? "unknown" : `at least ${format(low)}`;
   }
   if (format(low) === format(high)) {
     return format(value);

@@ -38,12 +38,8 @@ export function regionMap(
   const { frame, regions: placed } = layOutMap(regions.map(({ region }) => region));
   const points = regions.flatMap((row) => {
     const point = placed.get(row.region);
-    const radius =
-      row.region === primaryRegion
-        ? PRIMARY_RADIUS
-        : row.datacenters.length > 1
-          ? RING_RADIUS + DOT_RADIUS
-          : DOT_RADIUS;
+    const replicaRadius = row.datacenters.length > 1 ? RING_RADIUS + DOT_RADIUS : DOT_RADIUS;
+    const radius = row.region === primaryRegion ? PRIMARY_RADIUS : replicaRadius;
     return point === undefined ? [] : [{ ...row, ...point, radius, text: textOf(row.region) }];
   });
   const primary = placed.get(primaryRegion);

@@ -23,7 +23,8 @@ export function metricValue({ path, value, text, format }: MetricOptions): Marku
     // The row of a number is the innermost element of an array on its path.
     const [, rowPath = "", name = ""] = /^(?:(.*\d)\]\.)?(.*)$/.exec(path) ?? [];
     const row = rowPath.split(/\W+/).reduce((parent: UncertainRow, key) => Reflect.get(parent, key) ?? parent, report);
-    return (typeof text === "function" ? text(report) : text) ?? withMargin(row, name, value, format);
+    const givenText = typeof text === "function" ? text(report) : text;
+    return givenText ?? withMargin(row, name, value, format);
   };
   return markup`<span class="figure" data-path="${path}" data-value="${value}">${h(Fragment, null, h(PAGE_REPORT.Consumer, { children }))}</span>`;
 }

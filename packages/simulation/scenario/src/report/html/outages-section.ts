@@ -115,15 +115,18 @@ export function recoveriesSection(report: Report): Markup | null {
 <p class="note">The time to catch up counts from the end of the fault until the lag of the region's slowest datacenter is back to normal. Peak lag is that datacenter's. What the region lacked was committed and on none of its disks; another region may have had it.</p>`;
 }
 
+function catchUpCell(catchUpMs: number | null, path: string): Markup | string {
+  if (catchUpMs === null) {
+    return markup`<strong class="bad">still behind when the load ended</strong>`;
+  }
+  return catchUpMs === 0 ? "before the fault ended" : duration(`${path}.catchUpMs`, catchUpMs);
+}
+
 function recoveryRow(report: Report, recovery: Recovery, path: string): Markup {
   const { region, catchUpMs, peakLagMs, peakExposure: risk, neededSnapshot } = recovery;
   const cells = [
     faultTitle(report, recovery),
-    catchUpMs === null
-      ? markup`<strong class="bad">still behind when the load ended</strong>`
-      : catchUpMs === 0
-        ? "before the fault ended"
-        : duration(`${path}.catchUpMs`, catchUpMs),
+    catchUpCell(catchUpMs, path),
     duration(`${path}.peakLagMs`, peakLagMs),
     risk === null ? "–" : count(`${path}.peakExposure.entries`, risk.entries),
     risk?.bytes == null

@@ -214,7 +214,8 @@ ${body}
 /** Title, verdict, description, and the kind of run. A verdict is green only if nothing went wrong. */
 function headerSection(report: Report): Markup {
   const isCalm = failuresLine(report) === "" && episodesOf(report).length === 0;
-  const [tone, mark] = !isReportOk(report) ? ["bad", "✗ "] : isCalm ? ["good", "✓ "] : ["open", ""];
+  const passedStyle = isCalm ? { tone: "good", mark: "✓ " } : { tone: "open", mark: "" };
+  const { tone, mark } = isReportOk(report) ? passedStyle : { tone: "bad", mark: "✗ " };
   return markup`<header class="run">
 <h1>${report.title}</h1>
 <p class="verdict ${tone}"><span aria-hidden="true">${mark}</span>${verdictOf(report)}</p>
