@@ -206,3 +206,14 @@ test("run view: without a terminal, a long run prints the time left after three 
   }
   expect(lines).toEqual(["measure · 12.3 s · 99 writes\n", "measure · 12.3 s · 99 writes · about 10 min left\n"]);
 });
+
+test("run view: a load that has stopped advancing has no estimate, and a script no count of writes", () => {
+  const { view, written, pass } = viewOn({ isTty: true, columns: 200 });
+  const lines = [0.01, 0.02, 0.02].map((fraction) => {
+    pass(5_000);
+    view.show(progress({ fraction, acknowledgedWrites: 0 }));
+    return screenOf(written)[0];
+  });
+  expect(lines[1]).toMatch(/12\.3 s · about .* left$/);
+  expect(lines[2]).toMatch(/12\.3 s$/);
+});
