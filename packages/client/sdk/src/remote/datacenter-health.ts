@@ -75,6 +75,13 @@ export class DatacenterHealth {
     }
   }
 
+  /** An earlier read no longer shows that the replica gets the log. */
+  recordLocalReadLate(): void {
+    if (this.followsLog) {
+      this.#replication = "unproven";
+    }
+  }
+
   /** Records that the replica lacked the data for a session or bounded read. */
   recordBehind(operation: Operation, clock: ClientClock): void {
     if (this.hasDataFor(operation, clock)) {

@@ -74,7 +74,11 @@ export class LeaderProber {
     const { health } = remote;
     const { leaderSuccesses } = health;
     const atMs = clock.nowMs();
+    let hasReadLocally = false;
     const fail = (): void => {
+      if (!hasReadLocally) {
+        health.recordLocalReadLate();
+      }
       if (health.leaderSuccesses === leaderSuccesses) {
         health.leaderPath = "failed";
       }
@@ -110,6 +114,7 @@ export class LeaderProber {
           if (requestId === LEADER_READ.requestId) {
             settle(outcome);
           } else if (outcome.kind === "read") {
+            hasReadLocally = true;
             health.recordLocalRead(outcome, clock.nowMs());
           }
         }

@@ -62,12 +62,18 @@ export class RoutingTable {
     }
     const nearest = this.ranked[0];
     // A replica that follows the log may still be too late for the read. Only the nearest is worth that risk.
-    if (route === "local" || nearest?.health.leaderPath !== "failed" || nearest.health.followsLog) {
+    if (
+      route === "local" ||
+      nearest?.health.leaderPath !== "failed" ||
+      nearest.health.followsLog ||
+      nearest.health.hasDataFor(operation, clock)
+    ) {
       return nearest;
     }
     // After an idle period the working paths are unknown until their probes return, while the failed ones stay failed.
     return (
-      this.ranked.find((remote) => isKnownToServe(remote, operation, clock)) ??
+      this.ranked.find(({ health }) => health.leaderPath === "working") ??
+      this.ranked.find(({ health }) => health.hasDataFor(operation, clock)) ??
       this.ranked.find(({ health }) => health.leaderPath === "unknown") ??
       nearest
     );
