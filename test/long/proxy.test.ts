@@ -38,7 +38,7 @@ function configureNginx({ address, node, kvConnect }: Omit<Proxied, symbol>): re
   const grpc = codeBlockOf("reference/proxies.md", "nginx")
     .replace("listen 7500", `listen ${address}`)
     .replace("127.0.0.1:7400", node.address);
-  const http = codeBlockOf("reference/kv-connect.md", "nginx")
+  const http = codeBlockOf("guides/kv-connect.md", "nginx")
     .replace("listen 8500", `listen ${kvConnect.deno}`)
     .replace("listen 8501", `listen ${kvConnect.npm}`)
     .replace("127.0.0.1:8400", `127.0.0.1:${node.settings.httpPort}`);
