@@ -14,7 +14,7 @@ test.for([1, 2, 3, 4, 5, 6])("operator sequences: seed %i keeps the four propert
 });
 
 test("operator sequences: doctor explains a leader that a former host has told of a later epoch", async () => {
-  const { violations, probes } = await run(draw(311_270));
+  const { violations, probes } = await run(draw(310_718));
   expect(violations).toEqual([]);
   expect(probes).toHaveProperty("remedy_stop_other_hosts");
 });
@@ -34,6 +34,7 @@ test.for([
   ["a1 b1", "copy-disk a1; failover b1; roll-back a1", /a1 status learner, epoch 0/],
   ["a1 b1", "copy-disk a1; kill b1; roll-back a1; start b1", /remedy wipe/],
   ["a1 b1", "kill a1; force-primary-down b1; rebuild a1; boot-old-host a1", /a1 status .*duplicate: b1/],
+  ["a1 b1 c1", "partition a1; force c1; kill c1; remove c1", /remove c1 .*a1 leads epoch 0, which b1 has left/],
   ["a1 b1", "clone a1", /a1-host1 status .*duplicate: b1/],
   ["a1 b1 c1", "lease-off a1; partition a1; force b1", /force b1 done/],
   ["a1 b1 c1", "isolate c1; partition b1; force-primary-down b1", /remedy force b1.*force b1 done/s],

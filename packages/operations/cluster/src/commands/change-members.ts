@@ -118,19 +118,40 @@ async function changeConfiguration(
   let present = configurationFrom(await mustGetStatuses(operator));
   const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {
     const leader = findLeader(statuses);
-    if (leader !== undefined) {
+    const superseded = leader && describeEndedEpoch(leader, statuses);
+    if (leader !== undefined && superseded === undefined) {
       present = leader.configuration;
       ledAtMs = operator.clock.nowMs();
     } else if (operator.clock.nowMs() > ledAtMs + LEADERLESS_MS_MAX) {
-      throw new KvorumError("no_leader", `change the members: no leader was elected within ${LEADERLESS_MS_MAX} ms`, {
+      const found = superseded ?? `no leader was elected within ${LEADERLESS_MS_MAX} ms`;
+      throw new KvorumError("no_leader", `change the members: ${found}`, {
         remedy: "kvorum doctor with --cluster says why, and what to do; then run this command again",
       });
     }
-    return nextConfigurationMove(want(present), statuses.map(memberStatusFrom));
+    return superseded === undefined
+      ? nextConfigurationMove(want(present), statuses.map(memberStatusFrom))
+      : { kind: "wait", why: superseded };
   };
   await reconcile(operator, next, run);
   await operator.saveConfiguration(present);
   return present;
+}
+
+/**
+ * A leader that is cut off does not know of a forced failover. A removal could end its need for the region lease, and it would then
+ * serve without the later epoch's writes. A promise alone does not count against a leader that can still serve.
+ */
+function describeEndedEpoch(leader: ClusterNodeStatus, statuses: readonly ClusterNodeStatus[]): string | undefined {
+  const isFenced = leader.lease?.held === false;
+  const departed = statuses
+    .filter(({ datacenter }) => membersOf(leader.configuration).includes(datacenter))
+    .find(
+      ({ epoch, runtime }) => epoch > leader.epoch || (isFenced && (runtime?.promisedEpoch ?? epoch) > leader.epoch),
+    );
+  return (
+    departed &&
+    `${leader.datacenter} leads epoch ${leader.epoch}, which ${departed.datacenter} has left in a forced failover`
+  );
 }
 
 /** Waits until the datacenter has applied what the leader had committed at the time of the call. */
