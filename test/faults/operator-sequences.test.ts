@@ -13,10 +13,13 @@ test.for([1, 2, 3, 4, 5, 6])("operator sequences: seed %i keeps the four propert
   expect(operations).toBeGreaterThan(0);
 });
 
-test("operator sequences: doctor explains a leader that a former host has told of a later epoch", async () => {
-  const { violations, probes } = await run(draw(310_718));
+test.for([
+  ["a leader that a former host has told of a later epoch", 310_718, "remedy_stop_other_hosts"],
+  ["an empty node whose admission was interrupted", 330_073, "remedy_add"],
+] as const)("operator sequences: doctor has the remedy for %s", async ([, seed, remedy]) => {
+  const { violations, probes } = await run(draw(seed));
   expect(violations).toEqual([]);
-  expect(probes).toHaveProperty("remedy_stop_other_hosts");
+  expect(probes).toHaveProperty(remedy);
 });
 
 test("operator sequences: a replay file reproduces the run", async () => {

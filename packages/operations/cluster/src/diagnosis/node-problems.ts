@@ -1,4 +1,5 @@
 // What is wrong with each node, according to its status, and what to do about it. `kvorum status` and `kvorum doctor` both print these.
+import { membersOf } from "@kvorum/raft";
 import { describeRemoval, findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
@@ -21,6 +22,7 @@ const WAIT = "wait for it before you stop another datacenter; if it does not fin
 
 /** In the order of the nodes; empty for a healthy cluster. */
 export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: string): readonly NodeProblem[] {
+  const leader = findLeader(nodes);
   // The epochs of different histories cannot be compared.
   const epoch = groupByHistory(nodes).length > 1 ? 0 : Math.max(...nodes.map((node) => node.epoch));
   const problems: NodeProblem[] = [];
@@ -40,12 +42,23 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
       const what = `diverged at index ${diverged.index} (state digest ${diverged.own}, the others have ${diverged.others}); it has stopped serving`;
       const replaced = nodes.filter((other) => other.diverged !== null).map(({ datacenter }) => datacenter);
       add("bad", "lag", what, replaceDiskAdvice(replaced, nodes));
+    } else if (
+      node.isRecovering &&
+      leader !== undefined &&
+      !membersOf(leader.configuration).includes(node.datacenter)
+    ) {
+      add(
+        "bad",
+        "lag",
+        "waits for data, but is not a member",
+        `kvorum datacenter add ${node.datacenter}${clusterFlag}, or stop it and remove it from the cluster file`,
+      );
     } else if (node.isRecovering) {
       add(
         "bad",
         "lag",
         "may have lost data, and does not vote while it is catching up",
-        findLeader(nodes) === undefined ? "it needs a leader; follow the other findings first" : WAIT,
+        leader === undefined ? "it needs a leader; follow the other findings first" : WAIT,
       );
     }
     if (catchUp !== null && diverged === null) {
