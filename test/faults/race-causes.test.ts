@@ -93,3 +93,37 @@ test.for([false, true])(
     expect(findings).toMatchObject([{ fix: expect.stringContaining("version key") }]);
   },
 );
+
+test("findRaces: a faulty retry is blamed on the retry, and not on the order of calls", async () => {
+  const keepsValue = async (kv: Kv): Promise<void> => {
+    let entry = await kv.get<number>(["views"]);
+    const next = (entry.value ?? 0) + 1;
+    while (!(await kv.atomic().check(entry).set(entry.key, next).commit()).ok) {
+      entry = await kv.get<number>(["views"]);
+    }
+  };
+  const dropsCheck = async (kv: Kv): Promise<void> => {
+    const entry = await kv.get<number>(["views"]);
+    const next = (entry.value ?? 0) + 1;
+    if (!(await kv.atomic().check(entry).set(entry.key, next).commit()).ok) {
+      await kv.set(entry.key, next);
+    }
+  };
+  expect((await findRaces({ setup, actions: { keepsValue } })).findings).toMatchObject([
+    { kind: "race", ids: ["failed-check:keepsValue:views"], fix: expect.stringContaining("inside the retry loop") },
+  ]);
+  expect((await findRaces({ setup, actions: { dropsCheck } })).findings).toMatchObject([
+    { ids: ["lost-update:dropsCheck:views"] },
+  ]);
+});
+
+test("formatRaceReport: a hundred routes that were not checked take a few lines", async () => {
+  const routes = Array.from({ length: 100 }, (_, i) => `POST /${i}`);
+  const text = formatRaceReport({
+    ...(await findRaces({ setup, actions: { increment } })),
+    writeLines: routes.map((route) => ({ site: "main.ts:1", routes: [route], isSearched: false })),
+    failedCalls: routes.map((route) => ({ route, result: "not-checked", site: "", reason: "no time", details: [] })),
+  });
+  expect(text).toContain("100 routes  not checked: no time");
+  expect(text).toContain("Not checked: 88 more");
+});

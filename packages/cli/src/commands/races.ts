@@ -23,7 +23,7 @@ export function createRacesCommand(context: CliContext): Command {
     .argument("[file]", "a module that exports `actions`, or a recording (.json)")
     .option(
       "--time <duration>",
-      "the time that the pairs share (default: 60s for a recording)",
+      "the time that the pairs share; the other checks may take as long again (default: 60s for a recording)",
       wholeMsBetween(1_000, 86_400_000),
     )
     .option("--runs <number>", "maximum number of schedules per pair (default: 200)", integerBetween(1, 100_000_000))

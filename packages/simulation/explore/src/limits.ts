@@ -97,3 +97,6 @@ export const TRACE_ROWS_MAX = 60;
 export const TRACE_VALUE_CHARS_MAX = 48;
 /** Steps that the diagnosis looks at: its rules take cubic time. */
 export const DIAGNOSIS_STEPS_MAX = 400;
+
+/** Lines of one section about what was not checked. More would push the findings off a terminal. */
+export const GAPS_SHOWN_MAX = 12;

@@ -1,6 +1,7 @@
 // What a failed KV call leaves behind in each route: the result of the check, and its text. It states what happened, and calls
 // nothing a bug: a used sign-in token, a visit counter and an abandoned upload look exactly like damage.
 import { counted } from "@kvorum/base";
+import { GAPS_SHOWN_MAX } from "../limits.ts";
 
 export interface FailedCallResult {
   readonly route: string;
@@ -76,7 +77,14 @@ export function rowsOfFailedCalls(
 }
 
 export function formatFailedCalls(results: readonly FailedCallResult[]): string {
-  const lines = rowsOfFailedCalls(results).flatMap(({ subject, label, details }) => [
+  // A large application can have a hundred routes with one reason. The page and the JSON name them all.
+  const byLabel = Map.groupBy(rowsOfFailedCalls(results), ({ label }) => label);
+  const rows = [...byLabel].flatMap(([label, own]) =>
+    own.length > GAPS_SHOWN_MAX && label.startsWith(FAILED_CALL_LABELS["not-checked"])
+      ? [{ subject: counted(own.length, "route"), label, details: [] }]
+      : own,
+  );
+  const lines = rows.flatMap(({ subject, label, details }) => [
     `  ${subject}  ${label}`,
     ...details.flatMap(([name, texts]) => texts.map((text, i) => `    ${(i === 0 ? name : "").padEnd(9)}${text}`)),
   ]);

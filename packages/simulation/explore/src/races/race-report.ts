@@ -1,6 +1,7 @@
 // The result of findRaces(), which is also the JSON of `kvorum races`, and its text.
 
 import { counted, mustExist } from "@kvorum/base";
+import { GAPS_SHOWN_MAX } from "../limits.ts";
 import type { Cause } from "../report/diagnose.ts";
 import { formatRows, type TraceRow } from "../report/format-trace.ts";
 import { type FailedCallResult, formatFailedCalls, mergeFailedCalls } from "./failed-call-results.ts";
@@ -199,15 +200,19 @@ export function formatRaceReportWith(report: RaceReport, notes: readonly string[
     ...open.map((it) => formatFinding(it, report)),
     formatReads(report.reads ?? []),
     formatFailedCalls(report.failedCalls ?? []),
-    gapsOf(report)
-      .map((gap) => `Not checked: ${gap}`)
-      .join("\n"),
+    formatGaps(gapsOf(report)),
     ...report.warnings.map((warning) => `Warning: ${warning}`),
     ...notes,
     (report.regressions ?? []).map((regression) => `Regression: ${regression}`).join("\n"),
     summaryOfRaceReport(report) + (sites.length === 0 ? "" : ` To fix: ${sites.join(", ")}.`),
   ];
   return `${paragraphs.filter(Boolean).join("\n\n")}\n`;
+}
+
+function formatGaps(gaps: readonly string[]): string {
+  const omitted = gaps.length - GAPS_SHOWN_MAX;
+  const shown = omitted > 1 ? [...gaps.slice(0, GAPS_SHOWN_MAX), `${omitted} more; --json and --out list all`] : gaps;
+  return shown.map((gap) => `Not checked: ${gap}`).join("\n");
 }
 
 /** The requests, pairs and lines that the search left out. */

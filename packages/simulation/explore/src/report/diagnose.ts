@@ -187,9 +187,12 @@ export function uncheckedReads(allSteps: readonly Step[]): readonly Diagnosis[] 
     for (const [writeAt, write] of commit.outcome?.kind === "committed" ? steps.slice(0, at).entries() : []) {
       // A write of the same actor counts only if the two were in flight together.
       for (const { id, mutation } of write.task.actor !== actor || writeAt >= sinceStep ? mutationsOf(write) : []) {
-        const readAt = steps.findLastIndex(
-          ({ task }, i) => i < sinceStep && task.actor === actor && covers(task.footprint.reads, id),
-        );
+        // A failed check tells its actor of the other write, but not the value that it is about to replace.
+        const informs = ({ task, outcome }: Step): boolean =>
+          task.actor === actor &&
+          covers(task.footprint.reads, id) &&
+          !(outcome?.kind === "check_failed" && writes(commit, id));
+        const readAt = steps.findLastIndex((step, i) => i < sinceStep && informs(step));
         const read = steps[readAt];
         // An update that was complete before the other write, such as a rate limiter's, does not concern later commits.
         const isComplete = (): boolean =>
@@ -286,9 +289,32 @@ function tornRead(steps: readonly Step[]): Diagnosis | undefined {
     (first, other, second) =>
       isRead(first) && isRead(second) && mutationsOf(other).some(({ id }) => covers(second.task.footprint.reads, id)),
   );
+  const retry = found && incompleteRetry(found, steps);
+  if (retry !== undefined) {
+    return retry;
+  }
   const explanation = `${found?.last.task.actor} combined reads from before and after a commit of ${found?.between.task.actor}.`;
   const fix = "Read keys that belong together with one getMany(), or tolerate the mismatch.";
   return found && { cause: "torn-read", ...locate(found), explanation, fix };
+}
+
+/** The second read follows a failed check of its key, and the actor then writes that key. */
+function incompleteRetry({ first, between, last }: Interleaving, steps: readonly Step[]): Diagnosis | undefined {
+  const own = steps.filter(({ task }) => task.actor === last.task.actor);
+  const failed = own
+    .slice(own.indexOf(first), own.indexOf(last))
+    .filter(({ outcome }) => outcome?.kind === "check_failed");
+  const contested = mutationsOf(between).find(
+    ({ id }) => covers(last.task.footprint.reads, id) && failed.some(({ task }) => covers(task.footprint.reads, id)),
+  );
+  const step = contested && own.slice(own.indexOf(last)).find((later) => writes(later, contested.id));
+  if (contested === undefined || step === undefined) {
+    return undefined;
+  }
+  const { key } = contested.mutation;
+  const explanation = `${last.task.actor} retried after its check of ${formatKey(key)} failed, but its first attempt still affected the result.`;
+  const fix = "Repeat every read, decision and computation inside the retry loop, and keep side effects out of it.";
+  return { cause: "failed-check", step, first, key, explanation, fix };
 }
 
 function messageOrder(steps: readonly Step[]): Diagnosis | undefined {
