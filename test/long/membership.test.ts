@@ -86,7 +86,8 @@ test("datacenter add: in a partition it says why it waits, and after Ctrl-C that
   expect(stderr).toMatch(/links have injected faults.*\(kvorum fault heal\).*the change may be incomplete/s);
   await workplace.json("fault", "heal");
   expect(isConverged(await statusWhen(workplace, isConverged))).toBe(true);
-  await workplace.json("datacenter", "remove", "west-z");
+  // The leader has refused it, so the command has discarded the new process.
+  expect((await workplace.run("status")).stdout).not.toContain("west-z");
 });
 
 test("fault slow-disk: a write that times out names the fault", async () => {
