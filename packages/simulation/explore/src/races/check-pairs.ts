@@ -84,9 +84,11 @@ export async function checkPairs(pairs: readonly Pair[], options: PairsOptions):
       const starts = hasTime ? await pair.prepare() : OUT_OF_TIME;
       if (typeof starts === "string") {
         jobs.push({ pair, ...NOT_STARTED, ...(starts !== OUT_OF_TIME && { end: { kind: "failed", reason: starts } }) });
+        options.onPairDone();
+        continue;
       }
       const laterCost = sumOf(group.slice(i + 1), ({ cost }) => cost);
-      for (const [j, start] of typeof starts === "string" ? [] : starts.entries()) {
+      for (const [j, start] of starts.entries()) {
         const job = { pair, start, ...NOT_STARTED };
         const share = { fraction: pair.cost / (pair.cost * (starts.length - j) + laterCost), isFirst };
         jobs.push({ ...job, ...(await once(`pair ${jobs.length}`, () => runJob(job, share, options))) });
@@ -172,12 +174,8 @@ function reportOf(jobs: readonly Job[], accept: readonly string[]): RaceReport {
     end.kind === "out-of-time" ? runs >= PAIR_RUNS_MIN || found.length > 0 : end.kind !== "failed";
   for (const [{ actions, isLowPriority }, own] of Map.groupBy(jobs, ({ pair }) => pair)) {
     const lacking = own.find((job) => !isChecked(job))?.end;
-    const reason =
-      lacking?.kind === "failed"
-        ? lacking.reason
-        : lacking
-          ? OUT_OF_TIME
-          : own.map((job) => job.inconclusiveReason).find(Boolean);
+    const reasonOfLacking = lacking?.kind === "failed" ? lacking.reason : OUT_OF_TIME;
+    const reason = lacking ? reasonOfLacking : own.map((job) => job.inconclusiveReason).find(Boolean);
     if (reason !== undefined) {
       notChecked.push({ names: actions.map(({ name }) => name), reason, ...(isLowPriority && { isLowPriority }) });
     }
