@@ -75,7 +75,7 @@ export class DatacenterHealth {
     }
   }
 
-  /** An earlier read no longer shows that the replica gets the log. */
+  /** Records that the replica has not answered a probe's local read, so it may have stopped following the log. */
   recordLocalReadLate(): void {
     if (this.followsLog) {
       this.#replication = "unproven";

@@ -37,7 +37,7 @@ interface Effects {
 type Effect = Pick<FailedCallResult, "result" | "details">;
 type Change = RunOutcome["changes"][number];
 
-/** With its value, so that `error: null` differs from an error. "injected" is in the message of the injected fault. */
+/** A word that suggests an error. The match includes a null value, so that `error: null` differs from an error. "injected" is in the message of the injected fault. */
 const ERROR_WORD =
   /(?:err|fail|false|wrong|unable|unavailable|again|retry|sorry|not\b|n't|injected|\b[45]\d\d\b)\w*(?:: null)?/gi;
 
@@ -120,7 +120,7 @@ class Comparison {
   readonly #effectsOf: (repetition: Repetition, run?: ActionsRun) => Promise<Effects>;
   readonly #once: Effects;
   readonly #twice: Effects;
-  /** Without a fault. */
+  /** The effects of a run with pinned values and no fault. */
   #pinned: Effects | undefined;
 
   /** @throws KvorumError invalid_argument — the runs without a fault differ from each other */

@@ -22,7 +22,7 @@ export class Actor {
   readonly rank: number;
   /** The position in together() of this actor, or of the one whose message led to this handler. */
   origin: number | undefined;
-  /** Since its last attempt to commit. */
+  /** The pinned random values that this actor has drawn since its last attempt to commit. */
   pinnedDraws = 0;
   onCrash: (() => void) | undefined;
   /** Its tasks that the scheduler has not yet performed. */

@@ -147,7 +147,7 @@ export class Gateway {
     actor.observe(this.#writers[partsOfVersionstamp(versionstamp).index]?.aheadMs ?? 0);
   }
 
-  /** That of the actor that enqueued the message. */
+  /** The origin of the actor that enqueued the message. */
   originOf({ versionstamp }: Delivery): Actor["origin"] {
     return this.#writers[partsOfVersionstamp(versionstamp).index]?.origin;
   }

@@ -23,7 +23,7 @@ const OPTIONS = {
 } as const;
 const SUPPORTED_OPTIONS = ["config", "cwd", "quiet", "env-file", "if-present", "eval"];
 const WORKSPACE_OPTIONS = ["filter", "recursive", "members"];
-/** The rewritten command has its own. */
+/** The options that the rewritten command sets itself. */
 const REPLACED_OPTIONS = ["cwd", "eval"];
 
 interface TaskCall {
