@@ -16,6 +16,7 @@ test.for([1, 2, 3, 4, 5, 6])("operator sequences: seed %i keeps the four propert
 test.for([
   ["a leader that a former host has told of a later epoch", 310_718, "remedy_stop_other_hosts"],
   ["an empty node whose admission was interrupted", 330_073, "remedy_add"],
+  ["an empty node whose forced failover was interrupted", 344_272, "remedy_wipe"],
 ] as const)("operator sequences: doctor has the remedy for %s", async ([, seed, remedy]) => {
   const { violations, probes } = await run(draw(seed));
   expect(violations).toEqual([]);

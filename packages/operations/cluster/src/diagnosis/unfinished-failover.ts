@@ -20,8 +20,11 @@ export interface UnfinishedFailover {
 export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): UnfinishedFailover | null {
   const epochOf = ({ runtime }: ClusterNodeStatus): number => runtime?.promisedEpoch ?? 0;
   const begun = Math.max(...nodes.map(({ epoch }) => epoch));
-  // A wiped node adopts the highest epoch that it hears of as a promise, until it has caught up.
-  const frozen = nodes.filter((node) => epochOf(node) > begun && node.lastIndex > 0);
+    // A wiped node adopts the highest epoch that it hears of as a promise. That epoch may have begun at a node that does not respond.
+  const isKnownNotBegun = ({ runtime }: ClusterNodeStatus): boolean =>
+    findLeader(nodes) !== undefined && nodes.some(({ datacenter }) => datacenter === runtime?.promisedTo);
+  const frozen = nodes.filter((node) => epochOf(node) > begun && (node.lastIndex > 0 || isKnownNotBegun(node)));
+
   const [latest] = frozen.toSorted((a, b) => epochOf(b) - epochOf(a));
   if (latest === undefined) {
     return null;
@@ -32,8 +35,10 @@ export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): Unf
   const others = nodes.filter((node) => !frozen.includes(node));
   const leader = findLeader(others);
   const regionsOf = (some: readonly ClusterNodeStatus[]): number => new Set(some.map((node) => node.region)).size;
-  // Without a lease, the leader may be the one that the operator has declared down.
-  const isOnlyLeftover = leader?.lease?.held === true && 2 * regionsOf(others) > regionsOf(nodes);
+    // Without a lease, the leader may be the one that the operator has declared down. But empty nodes cannot replace it.
+  const isOnlyLeftover =
+    (leader?.lease?.held === true && 2 * regionsOf(others) > regionsOf(nodes)) ||
+    frozen.every(({ lastIndex }) => lastIndex === 0);
   const names = frozen.map(({ datacenter }) => datacenter);
   return {
     epoch: epochOf(latest),
