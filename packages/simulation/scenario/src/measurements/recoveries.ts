@@ -1,6 +1,6 @@
 // When each region was behind, and what each fault cost it: how long it took to catch up, and how far it was behind until then.
 import type { Region } from "@kvorum/base";
-import { BACKLOG_CALM_MS, CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
+import { BACKLOG_CALM_MS, BACKLOGS_PER_BUCKET_MAX, CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
 import type { FaultRow, Recovery, RegionBacklog } from "../report/trace-schema.ts";
 import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import { peakExposureOf, roundMs } from "./exposure.ts";
@@ -78,22 +78,24 @@ export function backlogsOf(
 }
 
 /**
- * The runs of samples whose lag exceeds the normal one, each with the sample that follows it. A pause that is shorter than a bucket of
- * the series does not end a run, which bounds their number.
+ * The runs of samples whose lag exceeds the normal one, each with the sample that follows it. A link near its capacity has
+ * thousands, so only the highest of those that begin in one bucket of the series are kept.
  */
 export function periodsBehind<Sample extends { readonly atMs: number; readonly excessMs: number }>(
   samples: readonly Sample[],
   { bucketMs }: RunPlan,
 ): readonly { readonly first: Sample; readonly last: Sample; readonly next: Sample | undefined }[] {
-  const periods: { first: Sample; last: Sample; next: Sample | undefined }[] = [];
+  const periods: { first: Sample; last: Sample; next: Sample | undefined; peakMs: number }[] = [];
   for (const [i, sample] of samples.entries()) {
     if (sample.excessMs > 0) {
       const pauseMs = sample.atMs - (periods.at(-1)?.next?.atMs ?? -Infinity);
-      const continued = pauseMs < Math.max(BACKLOG_CALM_MS, bucketMs) ? periods.pop() : undefined;
-      periods.push({ first: continued?.first ?? sample, last: sample, next: samples[i + 1] });
+      const { first = sample, peakMs = 0 } = (pauseMs < BACKLOG_CALM_MS ? periods.pop() : undefined) ?? {};
+      periods.push({ first, last: sample, next: samples[i + 1], peakMs: Math.max(peakMs, sample.excessMs) });
     }
   }
-  return periods;
+  return [...Map.groupBy(periods, ({ first }) => Math.floor(first.atMs / bucketMs)).values()]
+    .flatMap((inBucket) => inBucket.sort((a, b) => b.peakMs - a.peakMs).slice(0, BACKLOGS_PER_BUCKET_MAX))
+    .sort((a, b) => a.first.atMs - b.first.atMs);
 }
 
 /** The first time from `fromMs` on at which the oldest entry that it lacks is no older than `normalMs`; Infinity if there is none. */
