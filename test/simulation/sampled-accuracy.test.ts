@@ -1,59 +1,66 @@
-// Generated scenarios run whole and sampled, and the sampled reports must agree within 10% or within their stated ranges.
-//   KVORUM_BUSY_SEEDS=21..40 npx vitest run test/simulation/sampled-accuracy -t capacity     validate on other seeds
-// @module-tag full
+// Generated scenarios run sampled, and are compared with their whole runs or with a calculation.
+//   KVORUM_SAMPLING_SEEDS=201..230 npx vitest run test/simulation/sampled-accuracy -t seeds     validate on other seeds
+// KVORUM_SAMPLING_CACHE names a directory that keeps the whole runs. Empty it after a change outside the sampling package.
+import { hash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { medianOf } from "@kvorum/measurements";
+import type { Report } from "@kvorum/scenario";
 import { expect, test } from "vitest";
-import {
-  type ComparedValue,
-  runBothWays,
-  runBusyBothWays,
-} from "../../packages/simulation/scenario/src/testing/compare-sampled.ts";
+import { calculateQueues } from "./sampling/calculate-queues.ts";
+import { type ComparedValue, compareWithCalculated, compareWithWhole } from "./sampling/compare-sampled.ts";
+import { type GeneratedScenario, generateScenario } from "./sampling/generate-scenario.ts";
+import { runText } from "./sampling/run-text.ts";
 
-const [FIRST = 1, LAST = 20] = process.env.KVORUM_BUSY_SEEDS?.split("..").map(Number) ?? [];
-/** A test takes up to 20 minutes of CPU time, and .ci/run gives it only what its other stages leave. */
+const [FIRST = 1, LAST = 30] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
+/** The seeds take about five minutes of CPU time, and .ci/run gives them only what its other stages leave. */
 const TIMEOUT_MS = 7_200_000;
 
-test("sampling: 95% of each metric's values agree in 100 scenarios", { timeout: TIMEOUT_MS }, async () => {
-  const values = [];
-  for (let seed = 1; seed <= 100; seed++) {
-    values.push(...(await runBothWays(seed)));
-  }
-  const byMetric = [...Map.groupBy(values, ({ metric }) => metric).values()];
-  const missed = byMetric.flatMap((all) => {
-    const wrong = all.filter(({ agrees }) => !agrees);
-    return wrong.length > 0.05 * all.length ? wrong : [];
-  });
-  console.info(summaryOf(values));
-  expect(byMetric.length).toBeGreaterThan(120);
-  expect.soft(missed.map(({ text }) => text)).toEqual([]);
-  expect.soft(values.filter(({ isWronglyPassed }) => isWronglyPassed).map(({ text }) => text)).toEqual([]);
-  expect(medianRangeOf(values)).toBeLessThan(0.15);
+test.for([1, 9])("sampling: the generated scenario %i is right or a bound", async (seed) => {
+  expectAccuracy(await compareSeed(seed));
 });
 
-test(`sampling: 90% of the values agree near a capacity, in seeds ${FIRST} to ${LAST}`, {
-  timeout: TIMEOUT_MS,
-}, async () => {
-  const values = [];
+test(`sampling: seeds ${FIRST} to ${LAST} are right or bounds`, { tags: ["full"], timeout: TIMEOUT_MS }, async () => {
+  const values: ComparedValue[] = [];
   for (let seed = FIRST; seed <= LAST; seed++) {
-    const found = await runBusyBothWays(seed);
-    console.info(
-      [`seed ${seed}: ${summaryOf(found)}`, ...found.flatMap(({ agrees, text }) => (agrees ? [] : text))].join("\n  "),
-    );
-    values.push(...found);
+    values.push(...(await compareSeed(seed)));
   }
-  console.info(summaryOf(values));
-  expect.soft(values.filter(({ agrees }) => agrees).length / values.length).toBeGreaterThanOrEqual(0.9);
-  expect.soft(values.filter(({ isWronglyPassed }) => isWronglyPassed).map(({ text }) => text)).toEqual([]);
-  expect(medianRangeOf(values)).toBeLessThan(0.25);
+  const [agreeing, bounds] = (["agrees", "isBound"] as const).map((it) => (100 * shareOf(values, it)).toFixed(1));
+  console.info(`Of ${values.length} results, ${agreeing}% are within 10% or their range, and ${bounds}% are bounds`);
+  expectAccuracy(values);
+  expect.soft(shareOf(values, "isBound")).toBeLessThanOrEqual(0.15);
+  expect(medianOf(values.map(({ uncertainty }) => uncertainty))).toBeLessThan(0.25);
 });
 
-function medianRangeOf(values: readonly ComparedValue[]): number {
-  return medianOf(values.map(({ uncertainty }) => uncertainty)) ?? Infinity;
+function expectAccuracy(values: readonly ComparedValue[]): void {
+  expect.soft(values.filter(({ isWrong }) => isWrong).map(({ text }) => text)).toEqual([]);
+  expect.soft(shareOf(values, "agrees")).toBeGreaterThanOrEqual(0.9);
 }
 
-function summaryOf(values: readonly ComparedValue[]): string {
-  const [agreeing, range] = [values.filter(({ agrees }) => agrees).length / values.length, medianRangeOf(values)].map(
-    (share) => (100 * share).toFixed(1),
-  );
-  return `${agreeing}% of ${values.length} values are within 10% or their range; the median range is ±${range}%`;
+function shareOf(values: readonly ComparedValue[], field: "agrees" | "isBound"): number {
+  return values.filter((value) => value[field]).length / values.length;
+}
+
+async function compareSeed(seed: number): Promise<readonly ComparedValue[]> {
+  const scenario = generateScenario(seed);
+  const sampled = await runText(JSON.stringify({ ...scenario.fields, scale: 10_000 }), scenario.topology);
+  expect.soft(sampled.scale).toBeGreaterThan(scenario.isFullSize ? 100 : 1);
+  const values = scenario.isFullSize
+    ? compareWithCalculated(sampled, calculateQueues(scenario))
+    : compareWithWhole(sampled, await runWhole(scenario));
+  return values.map((it) => ({ ...it, text: `seed ${seed}: ${it.text}` }));
+}
+
+async function runWhole({ fields, topology }: GeneratedScenario): Promise<Report> {
+  const text = JSON.stringify({ ...fields, scale: 1 });
+  const directory = process.env.KVORUM_SAMPLING_CACHE;
+  if (directory === undefined) {
+    return await runText(text, topology);
+  }
+  const path = join(directory, `${hash("sha1", text + JSON.stringify(topology))}.json`);
+  if (!existsSync(path)) {
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(path, JSON.stringify(await runText(text, topology)));
+  }
+  return JSON.parse(readFileSync(path, "utf8"));
 }

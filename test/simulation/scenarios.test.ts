@@ -1,6 +1,8 @@
 // Every library scenario meets its expectations on virtual time under one seed, has episodes that agree with its series, states only
 // numbers that are results of report.json, and fits one screen. Other seeds are in scenario-seeds.test.ts.
+
 import { basename } from "node:path";
+import { importSampling } from "@kvorum/sampling";
 import { answerOf, formatReportTable, isReportOk, paragraphText, reportSchema, runScenario } from "@kvorum/scenario";
 import { libraryFiles } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
@@ -23,6 +25,7 @@ for (const [position, path] of libraryFiles().entries()) {
   test(`scenarios: ${basename(path)} meets its expectations`, options, async () => {
     await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax });
     const report = await runScenario({
+      importSampling,
       scenario,
       cluster,
       ...(play === null ? {} : { play }),

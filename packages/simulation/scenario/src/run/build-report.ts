@@ -35,9 +35,8 @@ import { isRecordedAt } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { eventsOf, outagesFrom, samplesFromWrites } from "../traces/outages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
-import type { MetricContext } from "./estimate-metrics.ts";
 import type { Findings } from "./findings.ts";
-import type { SamplingCode } from "./sampling-code.ts";
+import type { LoadPort, MetricContext, ResultsPort } from "./sampling-ports.ts";
 import { timesAboveOf } from "./times-above.ts";
 import { warningsOf } from "./warnings.ts";
 
@@ -48,15 +47,17 @@ export interface ReportSubject {
   readonly command: string;
   readonly version: string;
   /** Null unless the run was sampled. */
-  readonly sampling: SamplingCode | null;
+  readonly sampled: LoadPort | null;
 }
 
 export function buildReport(subject: ReportSubject, findings: Findings): Report {
   const { scenario, cluster } = subject;
   const matrix = createLatencyMatrix(cluster.topology);
   const rttMs = (a: string, b: string): number => matrix.settings(a, b).rttMs;
-  const measured = metricsOf(subject, findings, rttMs);
-  const warnings = warningsOf(scenario, cluster.topology, findings);
+  const context = contextOf(subject, findings, rttMs);
+  const estimated = subject.sampled?.estimate(context) ?? null;
+  const measured = metricsOf(subject, context, estimated);
+  const warnings = [...(estimated?.warnings ?? []), ...warningsOf(scenario, cluster.topology, findings)];
   const rampFiles = rampFilesOf(scenario);
   const report: Report = {
     schemaVersion: 1,
@@ -70,7 +71,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     aborted: findings.aborted,
     ...(findings.busy === null ? {} : { busy: findings.busy }),
     ...(findings.scheduling && { scheduling: findings.scheduling }),
-    ...(findings.sampled && { scale: Math.ceil(findings.plan.totalMs / findings.sampled.simulatedMs) }),
+    ...(estimated && { scale: estimated.scale }),
     ...(warnings.length > 0 && { warnings }),
     versions: { kvorum: subject.version, node: versions.node },
     command: subject.command,
@@ -85,7 +86,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
         busy: findings.busy,
         scheduling: findings.scheduling,
       }),
-      ...runChecks(findings, cluster.topology),
+      ...runChecks(findings, cluster.topology, estimated !== null),
     ],
   };
   const answer = answerOf(report, { isComplete: true }).map((it) => ({ text: paragraphText(it), results: it.results }));
@@ -105,19 +106,18 @@ function rampFilesOf(scenario: Scenario): readonly RampFileRow[] {
   });
 }
 
-function metricsOf(
-  { sampling, scenario, cluster }: ReportSubject,
+function contextOf(
+  { scenario, cluster }: ReportSubject,
   findings: Findings,
   rttMs: CheckedMetrics["rttMs"],
-): Measured {
-  const { sampled, faults } = findings;
+): MetricContext {
   const predict = createPrediction({
     topology: cluster.topology,
     seed: findings.seed,
     writerRegion: scenario.probes.timeToVisible?.writerRegion ?? cluster.topology.primaryRegion,
     leader: findings.statuses.find(({ role }) => role === "leader")?.datacenter ?? null,
   });
-  const context: MetricContext = {
+  return {
     findings,
     predict,
     rttMs,
@@ -126,18 +126,22 @@ function metricsOf(
     workloads: workloadRows(findings),
     ...availabilityOf({ scenario, cluster }, findings, rttMs),
   };
-  const run =
-    sampled &&
-    sampling &&
-    new sampling.SampledRun({ ...findings, load: sampled, isLossy: isLossy(cluster.topology, findings) });
-  const metrics = run && sampling ? sampling.estimateMetrics(run, context) : measureMetrics(context);
-  const timesAbove = timesAboveOf(scenario, findings, run);
+}
+
+function metricsOf(
+  { scenario, cluster }: ReportSubject,
+  context: MetricContext,
+  estimated: ResultsPort | null,
+): Measured {
+  const { findings } = context;
+  const metrics = estimated?.metrics ?? measureMetrics(context);
+  const timesAbove = timesAboveOf(scenario, findings, estimated);
   return {
     topology: topologyOf(cluster.topology, findings),
     ...metrics,
     ...(timesAbove.length > 0 && { timesAbove }),
     ...unmeasuredOf(findings, metrics.durability),
-    faults,
+    faults: findings.faults,
   };
 }
 
@@ -170,11 +174,6 @@ function availabilityOf(
     availability: samplesFromWrites(own, outages, availabilityTimeoutMs(rttMs(region, primaryRegion))),
     outages,
   };
-}
-
-function isLossy(topology: Topology, { links, faults }: Findings): boolean {
-  const { settings } = createLatencyMatrix(topology);
-  return links.some(({ from, to }) => settings(from, to).lossPercent > 0) || faults.some(({ kind }) => kind === "loss");
 }
 
 /** The metrics of a run of every operation. */
@@ -310,11 +309,11 @@ function expected(expectations: readonly Expectation[], measurements: CheckedMet
 }
 
 /** What every run must satisfy, whatever its scenario expects. */
-function runChecks(findings: Findings, topology: Topology): readonly Check[] {
+function runChecks(findings: Findings, topology: Topology, isSampled: boolean): readonly Check[] {
   const { acknowledged, lost, lostUncertified } = durabilityOf(findings);
-  const { faults, sampled } = findings;
+  const { faults } = findings;
   const ofSample = (check: Check): Check =>
-    sampled === null ? check : { ...check, detail: `in the simulated part, ${check.detail}` };
+    isSampled ? { ...check, detail: `in the simulated part, ${check.detail}` } : check;
   const failed = faults.filter(({ failure }) => failure !== null);
   const { quiesceFailures } = findings;
   const { unread } = findings.lost;

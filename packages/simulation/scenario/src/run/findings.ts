@@ -1,4 +1,4 @@
-// The raw results of a run, from which the report is built.
+// The raw results of a run, from which the report is built. In a sampled run, they describe the simulated part.
 
 import type { ClusterNodeStatus } from "@kvorum/cluster";
 import type { JournalQuorum, NodeMeasurements } from "@kvorum/protocol";
@@ -12,7 +12,6 @@ import type { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { ConsistencyRow, LinkRow, Scheduling } from "../report/report.ts";
 import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
-import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Traces } from "../traces/collect-traces.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
@@ -51,6 +50,4 @@ export interface Findings {
   readonly samples: Pick<ClusterSampler, "replicas" | "machines">;
   readonly spaceTimeTraces: Traces;
   readonly notes: StageNotes;
-  /** Set if only a part of the scenario was simulated. The other fields describe that part. */
-  readonly sampled: SampledLoad | null;
 }

@@ -2,7 +2,7 @@
 // measured, and no metric is final until the faults are healed and the replicas are quiescent.
 
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { createPrng, KvorumError } from "@kvorum/base";
+import { createPrng, KvorumError, mustExist } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import type { NodeMeasurements } from "@kvorum/protocol";
@@ -30,8 +30,6 @@ import { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
 import { measureLinks, remeasureLinks } from "../report/links.ts";
 import type { Report } from "../report/report.ts";
-import type { SampledLoad } from "../sampling/sampled-load.ts";
-import { ScenarioClock } from "../sampling/scenario-clock.ts";
 import { intervalIn, isRecordedAt, planRun, type RunPlan } from "../schema/run-plan.ts";
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -47,7 +45,8 @@ import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { quiesce, statusOf } from "./quiesce.ts";
-import type { SamplingCode } from "./sampling-code.ts";
+import type { LoadPort, StartSampling } from "./sampling-ports.ts";
+import { ScenarioClock } from "./scenario-clock.ts";
 import { type Play, runPlay, StageNotes } from "./stage.ts";
 import { warmUp } from "./warm-up.ts";
 
@@ -68,6 +67,8 @@ export interface RunOptions {
   readonly onHistoryEvent?: (event: HistoryEvent) => void;
   /** The code of a TypeScript scenario. It runs alongside the workloads from the start of the load. */
   readonly play?: Play;
+  /** From @kvorum/sampling. Required if the scenario may be sampled. */
+  readonly importSampling?: () => Promise<StartSampling>;
 }
 
 /**
@@ -85,7 +86,7 @@ export async function runScenario(options: RunOptions): Promise<Report> {
   }
   const isSampled =
     options.scenario.sampling !== "none" && options.play === undefined && options.cluster.sampling !== undefined;
-  const run = new Run(options, isSampled ? (await import("./sampling-code.ts")).SAMPLING_CODE : null);
+  const run = new Run(options, isSampled ? await mustExist(options.importSampling, "the sampling package")() : null);
   return await run.execute();
 }
 
@@ -124,16 +125,14 @@ class Run {
   readonly #consistency: ConsistencyCheck;
   readonly #monitor: ClusterMonitor;
   /** Null unless the run is sampled. */
-  readonly #sampled: SampledLoad | null;
-  readonly #sampling: SamplingCode | null;
+  readonly #sampled: LoadPort | null;
   /** The clock of phases, faults and probes. In a sampled run it includes the skipped time. */
   readonly #schedule: ClusterClock;
   /** The plan by which polling intervals are chosen. A sampled run is short in simulated time. */
   readonly #polled: RunPlan;
   #hasRegionLease = true;
 
-  constructor(options: RunOptions, sampling: SamplingCode | null) {
-    this.#sampling = sampling;
+  constructor(options: RunOptions, startSampling: StartSampling | null) {
     const { scenario, onHistoryEvent } = options;
     this.#options = options;
     this.#cluster = options.cluster;
@@ -142,7 +141,7 @@ class Run {
     const given = options.signal === undefined ? [] : [options.signal];
     this.#signal = AbortSignal.any([...given, this.#broken.signal]);
     this.#plan = planRun(scenario);
-    const controls = sampling === null ? undefined : this.#cluster.sampling;
+    const controls = startSampling === null ? undefined : this.#cluster.sampling;
     const scenarioClock = new ScenarioClock(this.#cluster.clock);
     this.#schedule = controls === undefined ? this.#cluster.clock : scenarioClock;
     this.#polled =
@@ -193,8 +192,8 @@ class Run {
     const { drivers, writes } = this.#participants;
     const parts = { drivers, writes, plan: this.#plan, journals: this.#journals, timeline: this.#timeline };
     this.#sampled =
-      sampling && controls ? new sampling.SampledLoad({ ...shared, ...parts, controls, clock: scenarioClock }) : null;
-    this.#recorder.listener = this.#sampled?.runner ?? null;
+      startSampling && controls ? startSampling({ ...shared, ...parts, controls, clock: scenarioClock }) : null;
+    this.#recorder.listener = this.#sampled?.listener ?? null;
     this.#ticker = this.#createTicker();
   }
 
@@ -207,7 +206,7 @@ class Run {
       const findings = await this.#findings();
       // Node reports a script's unhandled rejections between iterations of the event loop, which virtual time rarely needs.
       await (this.#options.play && nextIteration());
-      const report = buildReport({ ...this.#options, sampling: this.#sampling }, findings);
+      const report = buildReport({ ...this.#options, sampled: this.#sampled }, findings);
       this.#ticker.enter("done");
       return report;
     } catch (thrown) {
@@ -282,7 +281,6 @@ class Run {
         originAtMs: this.#recorder.originAtMs,
         clientNameOf: (id) => this.#participants.clientNameOf(id),
       }),
-      sampled: this.#sampled?.isPartial ? this.#sampled : null,
       notes: this.#notes,
       consistency: await this.#consistency.check({ start, end, log, monitor: this.#monitor, hasAdversary }),
     };
@@ -482,7 +480,7 @@ class Run {
           ? Math.min(this.#plan.totalMs / PROGRESS_REPORTS_SIM, PROGRESS_INTERVAL_SIM_MS_MAX)
           : 0,
       ),
-      loadFraction: sampled === null ? undefined : () => sampled.fraction,
+      loadFraction: sampled?.fraction,
       clock: this.#cluster.clock,
       snapshot: () => ({
         phase: this.#currentPhase(),

@@ -1,7 +1,6 @@
 // The report's rows for the expectations on `timeAboveMs`.
+
 import { mustExist } from "@kvorum/base";
-import { estimateTimeAbove } from "../estimates/estimate-time-above.ts";
-import type { SampledRun } from "../estimates/sampled-run.ts";
 import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
 import { TIME_ABOVE_PERIODS_MAX } from "../limits.ts";
 import { roundMs } from "../measurements/exposure.ts";
@@ -12,15 +11,16 @@ import { regionsOfWorkload } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { RateCurve } from "../workload/arrivals.ts";
 import type { Findings } from "./findings.ts";
+import type { ResultsPort } from "./sampling-ports.ts";
 
 /** An expectation has no row if nothing was measured. @param sampled null in a run of every operation */
 export function timesAboveOf(
   scenario: Scenario,
   findings: Findings,
-  sampled: SampledRun | null,
+  sampled: ResultsPort | null,
 ): readonly TimeAboveRow[] {
   return timeAboveQueriesOf(scenario, findings.plan).flatMap((query, position) => {
-    const found = sampled === null ? measure(query, position, scenario, findings) : estimateTimeAbove(sampled, query);
+    const found = sampled === null ? measure(query, position, scenario, findings) : sampled.timeAbove(query);
     return found === null ? [] : rowOf(query, found, sampled !== null);
   });
 }

@@ -1,10 +1,7 @@
 // What a reader must know about a run's model before using its results.
 
-import { formatMs } from "@kvorum/base";
-import { DEFAULT_SETTINGS } from "@kvorum/replica";
 import { describeEstimates, describeLatencyTable, type Topology } from "@kvorum/wan";
 import { PLAUSIBLE_OPERATIONS_PER_SECOND } from "../limits.ts";
-import type { SampledLoad } from "../sampling/sampled-load.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
@@ -14,42 +11,13 @@ import type { Findings } from "./findings.ts";
 export function warningsOf(
   scenario: Scenario,
   topology: Topology,
-  {
-    plan,
-    mode,
-    sampled,
-    recorder,
-    reconnections,
-  }: Pick<Findings, "plan" | "mode" | "sampled" | "recorder" | "reconnections">,
+  { plan, mode, recorder, reconnections }: Pick<Findings, "plan" | "mode" | "recorder" | "reconnections">,
 ): readonly string[] {
   const clients = recorder.regions.map(({ region }) => region);
   return [
-    ...(sampled === null ? [] : samplingWarnings(sampled, plan)),
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
     ...reconnectionWarnings(reconnections),
     ...[describeLatencyTable(topology, clients), describeEstimates(topology, clients)].filter((it) => it !== null),
-  ];
-}
-
-function samplingWarnings(
-  { simulatedMs, runner, blocks, backlogs }: SampledLoad,
-  { totalMs }: RunPlan,
-): readonly string[] {
-  const reads = runner.hasSampledReads ? " and a sample of the reads" : " and read";
-  const isCompacted = backlogs.points.some(({ replicas }) =>
-    replicas.some(({ bytes, capacityBytes }) => capacityBytes === 0 && bytes > DEFAULT_SETTINGS.logKeptBytesMax / 4),
-  );
-  return [
-    `Sampled run: ${formatMs(simulatedMs)} of ${formatMs(totalMs)} were simulated, with every write${reads}. ` +
-      "Results are at full size, with the range in which a run of every operation would have them.",
-    ...(blocks.some(({ isOverloaded }) => isOverloaded)
-      ? ["Client operations were piling up, so latencies and failures in that period are known only from below."]
-      : []),
-    ...(isCompacted
-      ? [
-          "Whether a disconnected replica needs a snapshot depends on when the log was last compacted. The ranges do not cover the other case.",
-        ]
-      : []),
   ];
 }
 

@@ -1,0 +1,389 @@
+// The log and each replica's backlog at full size, as functions of time. Where a replica is behind or its link is busy, the queue model
+// gives the backlog, in many repetitions. Elsewhere it is as simulated.
+
+import { countBefore, mustExist, type Prng, sumOf } from "@kvorum/base";
+import { findPosition, intersectionOf, startingIn, unionOf } from "@kvorum/scenario/internals";
+import { BLOCK } from "../load/limits.ts";
+import { isBusy, type QueueLoad, type QueueStep, REPETITIONS, repeatQueue } from "../load/queue-model.ts";
+import {
+  type AbandonedLog,
+  clamp,
+  type Interval,
+  type LogPoint,
+  lengthMsOf,
+  type ReplicaBacklog,
+} from "../load/sample.ts";
+import { around, type Estimate, mapEstimate, spreadOf, times, widened } from "./estimate.ts";
+
+type Total = "bytes" | "entries" | "writes";
+
+export type Backlog = Readonly<Record<Total | "ageMs", Estimate>>;
+
+/** The log's way to one replica between two points. Work is in bytes. */
+interface LinkLoad extends QueueLoad {
+  /** At its end. */
+  readonly state: ReplicaBacklog;
+  readonly entries: number;
+  readonly isSteady: boolean;
+  /** The sum of the capacities of all earlier loads. */
+  readonly capacityBefore: number;
+}
+
+export interface LinkStep extends QueueStep<LinkLoad> {
+  /** Per repetition, at its start: the lag of an entry that is committed then, and the age of the oldest missing entry. */
+  readonly lagsMs: Float32Array;
+  readonly agesMs: Float32Array;
+  /** For how long the replica had stopped before that entry was written. It cannot prove its freshness for that time either. */
+  idleMs: number;
+}
+
+/** Bounded reads, which a replica forwards over its link once its lag exceeds their bound. */
+export interface ForwardedReads {
+  readonly maxStalenessMs: number;
+  /** The size of the responses to the reads that are due in the interval. */
+  readonly bytesIn: (interval: Interval) => number;
+}
+
+interface CurveOptions {
+  readonly abandoned: readonly AbandonedLog[];
+  readonly forwardedBy: (replica: number) => readonly ForwardedReads[];
+  readonly random: Prng;
+}
+
+interface ReplicaQueue {
+  readonly loads: readonly LinkLoad[];
+  readonly steps: readonly LinkStep[];
+  /** The time that the steps cover. */
+  readonly modelled: readonly Interval[];
+  /** The repetition with the median of the mean ages, and the range of those as shares of that median. */
+  readonly typical: number;
+  readonly ageShares: Estimate;
+  readonly entryMsMax: number;
+}
+
+/** When a replica stops or resumes is known to within a block. */
+const RESOLUTION_MS = BLOCK.durationMsMax / 2;
+
+/** Replicas are named by their position among the cluster's nodes. */
+export class BacklogCurves {
+  readonly points: readonly LogPoint[];
+  readonly #abandoned: readonly AbandonedLog[];
+  readonly #queues: readonly ReplicaQueue[];
+
+  constructor(points: readonly LogPoint[], { abandoned, forwardedBy, random }: CurveOptions) {
+    this.points = points;
+    this.#abandoned = abandoned;
+    // All replicas receive the same writes, and so get the same random numbers.
+    this.#queues = (points[0]?.replicas ?? []).map((_, replica) =>
+      this.#queueOf(replica, forwardedBy(replica), random.stream("log")),
+    );
+  }
+
+  /** The longest that one entry of a steady load occupies a modelled link. */
+  get entryMsMax(): number {
+    return this.#queues.reduce((max, { entryMsMax }) => Math.max(max, entryMsMax), 0);
+  }
+
+  totalIn(total: Total, { fromMs, toMs }: Interval): number {
+    return this.#convert("atMs", toMs, (it) => it[total]) - this.#convert("atMs", fromMs, (it) => it[total]);
+  }
+
+  /** Whether the model gives the replica's backlog at any moment of the interval. */
+  isCalculatedIn(replica: number, { fromMs, toMs }: Interval): boolean {
+    const modelled = this.#queues[replica]?.modelled ?? [];
+    return (modelled[countBefore(modelled, (it) => it.toMs < fromMs)]?.fromMs ?? Infinity) <= toMs;
+  }
+
+  /** The time in which the model gives the backlogs of all these replicas. */
+  modelledFor(replicas: readonly number[]): readonly Interval[] {
+    const [first = [], ...others] = replicas.map((replica) => this.#queue(replica).modelled);
+    return others.reduce(intersectionOf, first);
+  }
+
+  stepsIn(replica: number, interval: Interval): readonly LinkStep[] {
+    return startingIn(this.#queue(replica).steps, interval);
+  }
+
+  findStep(replica: number, atMs: number): LinkStep | undefined {
+    const { steps } = this.#queue(replica);
+    return steps[findPosition(steps, atMs)];
+  }
+
+  /** Whether a forced failover abandons an entry of this time before the replica has it. */
+  isAbandoned(committedAtMs: number, lagMs: number): boolean {
+    return this.#abandoned.some(({ atMs, fromBytes }) => {
+      const isPending = committedAtMs <= atMs && atMs < committedAtMs + lagMs;
+      return isPending && fromBytes < this.#convert("atMs", committedAtMs, (it) => it.bytes);
+    });
+  }
+
+  /** The lag of an entry that is committed at this time; null if a forced failover abandons it first. */
+  lagAt(replica: number, atMs: number): Estimate | null {
+    const { loads } = this.#queue(replica);
+    const lagMs =
+      this.#spreadAt(replica, atMs, "lagsMs") ??
+      around(
+        lagMsOf(
+          loads,
+          atMs,
+          this.#convert("atMs", atMs, (it) => waitingBytesOf(it, replica)),
+        ),
+      );
+    return this.isAbandoned(atMs, lagMs.value) ? null : widened(lagMs, RESOLUTION_MS);
+  }
+
+  /** The age at this time in a typical repetition, with the range that the mean age has among the repetitions. */
+  typicalAgeAt(replica: number, atMs: number): Estimate {
+    const { typical, ageShares } = this.#queue(replica);
+    const ageMs = this.findStep(replica, atMs)?.agesMs[typical];
+    return ageMs === undefined ? this.backlogAt(replica, atMs).ageMs : times(ageShares, ageMs);
+  }
+
+  backlogAt(replica: number, atMs: number): Backlog {
+    const [step, waiting, ageMs] = [
+      this.findStep(replica, atMs),
+      this.#spreadAt(replica, atMs, "backlogs"),
+      this.#spreadAt(replica, atMs, "agesMs"),
+    ];
+    return step === undefined || waiting === null || ageMs === null
+      ? this.#followedAt(replica, atMs)
+      : this.#backlogOf(step, { waiting, ageMs });
+  }
+
+  /** The largest backlog of each repetition in the intervals, and when the median one had it. Null if the model did not run in them. */
+  findPeakIn(replica: number, intervals: readonly Interval[]): (Backlog & { readonly atMs: number }) | null {
+    const steps = intervals.flatMap((interval) => this.stepsIn(replica, interval));
+    if (steps.length === 0) {
+      return null;
+    }
+    const peaks = REPETITIONS.map((i) => {
+      const step = steps.reduce((a, b) => ((b.peaks[i] ?? 0) > (a.peaks[i] ?? 0) ? b : a));
+      return {
+        step,
+        bytes: step.peaks[i] ?? 0,
+        ageMs: steps.reduce((max, it) => Math.max(max, (it.agesMs[i] ?? 0) + riseMsOf(it, i)), 0),
+      };
+    });
+    const waiting = spreadOf(peaks.map(({ bytes }) => bytes));
+    const { step } = mustExist(
+      peaks.find(({ bytes }) => bytes === waiting.value),
+      "the median repetition",
+    );
+    return { ...this.#backlogOf(step, { waiting, ageMs: spreadOf(peaks.map((it) => it.ageMs)) }), atMs: step.fromMs };
+  }
+
+  /** The size of the part of the log that ends at a position, and the age of its start at a given time. */
+  endingAt(toBytes: number, bytes: Estimate, atMs: number): Backlog {
+    const estimate = (field: "entries" | "writes" | "atMs"): Estimate => {
+      const end = field === "atMs" ? atMs : this.#convert("bytes", toBytes, (it) => it[field]);
+      return mapEstimate(bytes, (size) => size && end - this.#convert("bytes", toBytes - size, (it) => it[field]));
+    };
+    return { bytes, entries: estimate("entries"), writes: estimate("writes"), ageMs: estimate("atMs") };
+  }
+
+  /** The backlog that the run followed itself, without the model. */
+  #followedAt(replica: number, atMs: number): Backlog {
+    const toBytes = this.#convert("atMs", atMs, ({ bytes }) => bytes);
+    return this.endingAt(toBytes, around(this.#convert("atMs", atMs, (it) => stateOf(it, replica).bytes)), atMs);
+  }
+
+  #backlogOf({ load, toMs }: LinkStep, { waiting, ageMs }: Record<"waiting" | "ageMs", Estimate>): Backlog {
+    const inFlightBytes = (load.state.delayMs * load.work) / lengthMsOf(load);
+    const toBytes = this.#convert("atMs", toMs, ({ bytes }) => bytes);
+    const bytes = mapEstimate(waiting, (size) => size + inFlightBytes);
+    return { ...this.endingAt(toBytes, bytes, toMs), ageMs: widened(ageMs, Math.min(ageMs.low / 10, RESOLUTION_MS)) };
+  }
+
+  /** Interpolates between the starts of two steps. Null if the model did not run then. */
+  #spreadAt(replica: number, atMs: number, field: "backlogs" | "lagsMs" | "agesMs"): Estimate | null {
+    const { steps } = this.#queue(replica);
+    const position = findPosition(steps, atMs);
+    const [step, next] = [steps[position], steps[position + 1]];
+    if (step === undefined) {
+      return null;
+    }
+    const ends = next?.fromMs === step.toMs ? next[field] : step[field];
+    const share = (atMs - step.fromMs) / lengthMsOf(step);
+    return spreadOf(step[field].map((value, i) => value + share * ((ends[i] ?? 0) - value)));
+  }
+
+  #queueOf(replica: number, forwarded: readonly ForwardedReads[], random: Prng): ReplicaQueue {
+    const loads = loadsOf(this.points, replica, this.#abandoned).map((load) => withForwardedReads(load, forwarded));
+    const steps = repeatQueue(loads, random).map((step): LinkStep => {
+      const lagsMs = step.backlogs.map((bytes) => lagMsOf(loads, step.fromMs, bytes + entryBytesOf(step.load)));
+      return { ...step, lagsMs, agesMs: new Float32Array(lagsMs.length), idleMs: 0 };
+    });
+    const modelled = unionOf(steps);
+    for (const interval of modelled) {
+      const followedAgeMsAt = (atMs: number): number => this.#followedAt(replica, atMs).ageMs.value;
+      setAges(startingIn(steps, interval), followedAgeMsAt(interval.fromMs));
+      removeIdleTime(startingIn(steps, interval), followedAgeMsAt);
+    }
+    const sums = REPETITIONS.map((i) => sumOf(steps, (step) => (step.agesMs[i] ?? 0) * lengthMsOf(step)));
+    const spread = spreadOf(sums);
+    const entryMsMax = steps.reduce((max, { load }) => Math.max(max, load.isSteady ? entryMsOf(load) : 0), 0);
+    const [typical, ageShares] = [sums.indexOf(spread.value), times(spread, 1 / spread.value)];
+    return { loads, steps, modelled, typical, ageShares, entryMsMax };
+  }
+
+  #queue(replica: number): ReplicaQueue {
+    return mustExist(this.#queues[replica], "a replica's queue");
+  }
+
+  /** Interpolates between the points around a time or a position. */
+  #convert(field: "atMs" | "bytes", given: number, of: (point: LogPoint) => number): number {
+    // Sums of bytes have rounding errors, which must not move a position to before an idle period.
+    const limit = field === "bytes" ? given + 0.5 : given;
+    const next = Math.min(
+      countBefore(this.points, (point) => point[field] <= limit),
+      this.points.length - 1,
+    );
+    const [from, to] = [this.#point(next - 1), this.#point(next)];
+    return of(from) + (of(to) - of(from)) * clamp((given - from[field]) / (to[field] - from[field]) || 0, 0, 1);
+  }
+
+  #point(index: number): LogPoint {
+    return mustExist(this.points[Math.max(0, index)], "a point of the log");
+  }
+}
+
+export function stateOf({ replicas }: LogPoint, replica: number): ReplicaBacklog {
+  return mustExist(replicas[replica], "a replica's backlog");
+}
+
+function entryBytesOf({ work, entries }: LinkLoad): number {
+  return entries && work / entries;
+}
+
+/** The time that the link takes for one entry; 0 while it carries none. */
+export function entryMsOf(load: LinkLoad): number {
+  return load.capacity && (entryBytesOf(load) * lengthMsOf(load)) / load.capacity;
+}
+
+/**
+ * By how much the highest lag or age during the step exceeds that at its start: a burst raises both, but the age not faster than time
+ * passes. The values at the start are those of one more entry, while the peak includes its last entry.
+ */
+export function riseMsOf(step: LinkStep, repetition: number): number {
+  const { load, peaks, backlogs } = step;
+  const riseMs = (((peaks[repetition] ?? 0) - (backlogs[repetition] ?? 0)) * lengthMsOf(load)) / load.capacity;
+  return Math.min((riseMs || 0) - entryMsOf(load), lengthMsOf(step));
+}
+
+/** What the followed replica lacks beside the entries that are in flight to it. */
+function waitingBytesOf(point: LogPoint, replica: number): number {
+  const { bytes, delayMs } = stateOf(point, replica);
+  return Math.max(0, bytes - delayMs * point.writtenBytesPerMs);
+}
+
+function loadsOf(
+  points: readonly LogPoint[],
+  replica: number,
+  abandoned: readonly AbandonedLog[],
+): readonly LinkLoad[] {
+  let capacityBefore = 0;
+  const loads = points.flatMap((to, i): LinkLoad | never[] => {
+    const from = points[i - 1];
+    if (from === undefined || to.atMs <= from.atMs) {
+      return [];
+    }
+    const { growth } = to;
+    const state = stateOf(to, replica);
+    const capacity = Math.max(0, state.capacityBytes);
+    const flow = { fromMs: from.atMs, toMs: to.atMs, work: growth.bytes, variance: growth.variance, capacity };
+    const load = {
+      ...flow,
+      error: growth.errorBytes + state.errorBytes,
+      // A replica's machine cannot be overloaded by the log alone, since the leader's is no faster.
+      isRequired:
+        state.isCalculated ||
+        stateOf(from, replica).isCalculated ||
+        (to.isSteady && (state.limitedBy !== null || capacity === 0) && isBusy(flow)),
+      backlog: waitingBytesOf(from, replica),
+      // A wipe raises the backlog at once, and a forced failover cuts it.
+      isRestart:
+        (!from.isSteady && stateOf(from, replica).capacityBytes < -1) ||
+        abandoned.some(({ atMs }) => atMs === points[i - 2]?.atMs),
+      state,
+      entries: growth.entries,
+      isSteady: to.isSteady,
+      capacityBefore,
+    };
+    capacityBefore += capacity;
+    return load;
+  });
+  // A backlog that lasts into skipped time is modelled from its beginning.
+  let isRequired = false;
+  return loads
+    .toReversed()
+    .map((load) => {
+      isRequired = load.isRequired || (isRequired && load.state.isLate);
+      return { ...load, isRequired };
+    })
+    .reverse();
+}
+
+/** Forwarded reads take capacity from the log, so a lag that has exceeded their bound tends to stay above it. */
+function withForwardedReads(load: LinkLoad, reads: readonly ForwardedReads[]): LinkLoad {
+  const { limitedBy, delayMs } = load.state;
+  if (reads.length === 0 || limitedBy === null || !load.isSteady || load.work === 0) {
+    return load;
+  }
+  const sizes = reads.map(({ maxStalenessMs, bytesIn }) => ({ maxStalenessMs, bytes: bytesIn(load) }));
+  // Client traffic that the windows measured is already subtracted from the capacity.
+  const seenBytes = limitedBy.otherShare * limitedBy.bytesPerMs * lengthMsOf(load);
+  const droppedShareAt = (backlog: number): number => {
+    const ageMs = (backlog * lengthMsOf(load)) / load.capacity + 2 * delayMs;
+    const bytes = sumOf(sizes, (it) => (ageMs > it.maxStalenessMs ? it.bytes : 0));
+    return -Math.max(0, bytes - seenBytes) / load.work;
+  };
+  return { ...load, bound: { backlogMax: Infinity, droppedShareAt } };
+}
+
+/** The time until the replica has received this many bytes, counted from a given time. */
+function lagMsOf(loads: readonly LinkLoad[], atMs: number, bytes: number): number {
+  const load = loads[findPosition(loads, atMs)] ?? loads.at(-1);
+  if (load === undefined) {
+    return 0;
+  }
+  const needed = load.capacityBefore + (load.capacity * (atMs - load.fromMs)) / lengthMsOf(load) + bytes;
+  const isAfter = (it: LinkLoad): boolean => it.capacityBefore + it.capacity <= needed;
+  // After the last point, the last rate continues.
+  const last = isAfter(load) ? (loads[Math.min(countBefore(loads, isAfter), loads.length - 1)] ?? load) : load;
+  const share = last.capacity === 0 ? 1 : (needed - last.capacityBefore) / last.capacity;
+  return Math.max(0, last.fromMs + share * lengthMsOf(last) - atMs) + load.state.delayMs;
+}
+
+/** The age at a time is the time since the commit of the entry that arrives then. @param steps consecutive */
+function setAges(steps: readonly LinkStep[], firstAgeMs: number): void {
+  const startMs = steps[0]?.fromMs ?? 0;
+  for (const repetition of REPETITIONS) {
+    const arrivalMsOf = (step: LinkStep | undefined): number =>
+      step === undefined ? Infinity : step.fromMs + (step.lagsMs[repetition] ?? 0);
+    let missing = 0;
+    for (const { fromMs, agesMs } of steps) {
+      while (arrivalMsOf(steps[missing]) < fromMs) {
+        missing++;
+      }
+      const [before, after] = [steps[missing - 1], steps[missing]];
+      const share = (fromMs - arrivalMsOf(before)) / (arrivalMsOf(after) - arrivalMsOf(before));
+      agesMs[repetition] = fromMs - (before ? before.fromMs + share * lengthMsOf(before) : startMs - firstAgeMs);
+    }
+  }
+}
+
+/** The ages count from when a replica stopped. If it lacked nothing then, its lag counts only from the next write. */
+function removeIdleTime(steps: readonly LinkStep[], followedAgeMsAt: (atMs: number) => number): void {
+  let stoppedAtMs = steps[0]?.fromMs ?? 0;
+  let completeAtMs = -Infinity;
+  for (const step of steps) {
+    const { fromMs, toMs, load, agesMs } = step;
+    if (load.capacity === 0) {
+      const writtenAtMs = fromMs - followedAgeMsAt(fromMs);
+      completeAtMs = writtenAtMs > stoppedAtMs + BLOCK.durationMsMax ? writtenAtMs : completeAtMs;
+    }
+    stoppedAtMs = load.capacity > 0 ? toMs : stoppedAtMs;
+    step.idleMs = Math.max(0, Math.min(...agesMs) - (fromMs - completeAtMs));
+    agesMs.set(agesMs.map((ageMs) => Math.min(ageMs, fromMs - completeAtMs)));
+  }
+}

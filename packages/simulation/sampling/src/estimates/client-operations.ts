@@ -1,0 +1,196 @@
+// The operations of a region's clients at full size: their latencies, and how many failed.
+import { countBefore, sumOf } from "@kvorum/base";
+import {
+  type ClientPoint,
+  OPERATION_KINDS,
+  OPERATION_TIMEOUT_MS,
+  type OperationKind,
+  type RegionMetrics,
+} from "@kvorum/scenario/internals";
+import type { Delivery } from "../load/demand.ts";
+import { BEHIND_MS, FAULT_SETTLE_MS } from "../load/limits.ts";
+import { type Block, lengthMsOf, type SampledOperation, type Stream } from "../load/sample.ts";
+import { atMost, countMaxOf, type Estimate, type RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
+import { Population, type PopulationSource, type Scope } from "./population.ts";
+import type { OperationSample } from "./queued-operations.ts";
+import type { SampledRun } from "./sampled-run.ts";
+
+export type OperationsByKind = ReadonlyMap<OperationKind | null, Population<OperationSample>>;
+
+/** The operations of its block that one simulated operation stands for. */
+export function weightOf({ counters }: Block, stream: Stream): number {
+  // Deliveries are not scheduled, so they have neither counter.
+  return counters.get(`due ${stream}`) / Math.max(1, counters.get(`simulated ${stream}`)) || 1;
+}
+
+export class ClientOperations {
+  readonly #run: SampledRun;
+  readonly #region: string;
+  readonly #samples = new Map<OperationKind | null, ReadonlyMap<Block, readonly OperationSample[]>>();
+
+  constructor(run: SampledRun, region: string) {
+    this.#run = run;
+    this.#region = region;
+    const inWindows = new Set(run.load.gaps.flatMap(({ windows }) => windows.flat()));
+    const own = run.load.runner.operations.filter((operation) => operation.region === region);
+    for (const [kind, operations] of Map.groupBy(own, (operation) => operation.kind)) {
+      const failuresMs = operations.flatMap((it) => (it.code === null ? [] : it.dueAtClockMs)).sort((a, b) => a - b);
+      const inBlock = run.byBlock(operations, ({ dueAtClockMs }) => dueAtClockMs);
+      // As in any run, a failed operation ranks above every successful one.
+      const failedMs = operations.reduce(
+        (max, it) => Math.max(max, it.code === null ? it.durationMs : 0),
+        OPERATION_TIMEOUT_MS,
+      );
+      const samplesOf = (block: Block): readonly OperationSample[] => {
+        const weight = kind === null ? 1 : weightOf(block, `${region} ${kind}`);
+        const sinceFailureMs =
+          block.clockFromMs -
+          (failuresMs[countBefore(failuresMs, (atMs) => atMs < block.clockFromMs) - 1] ?? -Infinity);
+        const isCrowded = kind !== "eventualRead" && run.mayShareLinkIn(region, block);
+        const isAfterOutage = sinceFailureMs < FAULT_SETTLE_MS && !inWindows.has(block);
+        return inBlock(block).map((it) =>
+          sampleOf(it, block.isOverloaded || isAfterOutage || isCrowded, { weight, failedMs }),
+        );
+      };
+      this.#samples.set(kind, new Map(run.load.blocks.map((block) => [block, samplesOf(block)])));
+    }
+  }
+
+  /** Null stands for the failed writes of probes. */
+  in(scope: Scope): OperationsByKind {
+    const populationOf = (kind: OperationKind | null): Population<OperationSample> =>
+      new Population(scope, {
+        trafficOf: (block) => (kind === null ? lengthMsOf(block) : block.counters.get(`due ${this.#region} ${kind}`)),
+        trafficIn: (skipped) =>
+          kind === null ? lengthMsOf(skipped) : this.#run.load.demand.countOf(`${this.#region} ${kind}`, skipped),
+        samplesOf: (block) => this.#samples.get(kind)?.get(block) ?? [],
+        modelled: this.#run.queued.of(
+          this.#run.load.demand.activities.filter((it) => it.stream === `${this.#region} ${kind}`),
+        ),
+      });
+    return new Map(
+      [...OPERATION_KINDS, null].map((kind) => {
+        const deliveries = this.#run.load.demand.deliveries.filter((it) => it.stream === `${this.#region} ${kind}`);
+        return [
+          kind,
+          deliveries.length > 0 ? new Population(scope, this.#sourceOf(deliveries, kind)) : populationOf(kind),
+        ];
+      }),
+    );
+  }
+
+  /**
+   * Queue messages and watch notifications wait for as long as a backlog or a fault lasts, but skipped time does not add to their
+   * simulated latency. So the latency of one that had to wait, or that stands for a time with a backlog, is a lower bound.
+   */
+  #sourceOf(deliveries: readonly Delivery[], kind: OperationKind | null): PopulationSource<OperationSample> {
+    const { load, curves, record } = this.#run;
+    const local = this.#run.replicasIn(this.#region);
+    const replicas = local.length > 0 ? local : [...record.replicas.keys()];
+    const mayPileUp = deliveries.some((it) => it.mayPileUp);
+    const isBacklogAt = (atMs: number): boolean =>
+      replicas.some((replica) => curves.isCalculatedIn(replica, { fromMs: atMs, toMs: atMs }));
+    return {
+      trafficOf: ({ counters }) => sumOf(deliveries, (it) => it.perWrite * counters.get(`workload ${it.position} due`)),
+      trafficIn: (skipped) =>
+        sumOf(deliveries, (it) => it.perWrite * (load.demand.curves[it.position]?.countIn(skipped) ?? 0)),
+      samplesOf: (block, nextMs) =>
+        (this.#samples.get(kind)?.get(block) ?? []).map((it) =>
+          mayPileUp || it.value > BEHIND_MS || isBacklogAt(nextMs?.() ?? block.fromMs) ? { ...it, high: Infinity } : it,
+        ),
+    };
+  }
+
+  series(bucketMs: number): readonly ClientPoint[] {
+    const starts = Array.from(
+      { length: this.#samples.size && Math.ceil(this.#run.endMs / bucketMs) },
+      (_, i) => i * bucketMs,
+    );
+    const points = starts.map((atMs) => {
+      const byKind = this.in(this.#run.scopeOf([{ fromMs: atMs, durationMs: bucketMs }]));
+      const countOf = (isFailed: boolean): number =>
+        Math.round(sumOf([...byKind.values()], (it) => it.sum(({ code }) => Number((code !== null) === isFailed))));
+      const valueAt = (kind: OperationKind, share: number): number | null =>
+        Math.round(1e3 * (byKind.get(kind)?.valueAt(share) ?? 0)) / 1e3 || null;
+      return {
+        atMs,
+        succeeded: countOf(false),
+        failed: countOf(true),
+        writeMsP50: valueAt("write", 0.5),
+        writeMsP99: valueAt("write", 0.99),
+        strongReadMsP50: valueAt("strongRead", 0.5),
+        strongReadMsP99: valueAt("strongRead", 0.99),
+        eventualReadMsP50: valueAt("eventualRead", 0.5),
+        eventualReadMsP99: valueAt("eventualRead", 0.99),
+      };
+    });
+    return points.filter(({ succeeded, failed }) => succeeded + failed > 0);
+  }
+}
+
+export function succeededOf(population: Population<OperationSample>): Estimate {
+  const succeeded = population.total(({ code }) => Number(code === null));
+  return widened(succeeded, doubtfulOf(population), 0);
+}
+
+export function estimateOperations(
+  byKind: OperationsByKind,
+  uncertainty: RowUncertainty,
+  codes: readonly string[],
+): RegionMetrics["operations"] {
+  const populations = [...byKind.values()];
+  const failedOf = (population: Population<OperationSample>, wanted?: string): Estimate =>
+    widened(
+      population.total(({ code }) => Number(code !== null && code === (wanted ?? code))),
+      0,
+      doubtfulOf(population) + countMaxOf(population.unsampledAtRisk),
+    );
+  const succeeded = sumOfEstimates(populations.map((it) => widened(succeededOf(it), 0, countMaxOf(it.unsampled))));
+  const failed = sumOfEstimates(populations.map((it) => failedOf(it)));
+  const all = succeeded.value + failed.value + sumOf(populations, ({ unsampled }) => unsampled);
+  if (all > 0) {
+    const percent = {
+      value: (100 * failed.value) / all,
+      low: (100 * failed.low) / all,
+      high: (100 * failed.high) / all,
+    };
+    uncertainty.number("operations.failedPercent", atMost(percent, 100));
+  }
+  const counts = (field: string, entries: readonly (readonly [string, Estimate])[]): Record<string, number> =>
+    Object.fromEntries(
+      entries.flatMap(([name, it]) =>
+        it.value > 0 ? [[name, uncertainty.count(`operations.${field}.${name}`, it)]] : [],
+      ),
+    );
+  // Which error an operation gets in an outage depends on where its last attempt happened to go.
+  const withCode = (code: string): Estimate => {
+    const own = sumOfEstimates(populations.map((it) => failedOf(it, code)));
+    return widened(own, Math.min(own.value, failed.value - own.value), failed.value - own.value);
+  };
+  const byMetric = [...byKind].flatMap(([kind, it]) => (kind === null ? [] : [[`${kind}Ms`, failedOf(it)] as const]));
+  return {
+    succeeded: uncertainty.count("operations.succeeded", succeeded),
+    failed: uncertainty.count("operations.failed", atMost(failed, Math.max(all, failed.high - succeeded.value))),
+    errors: counts(
+      "errors",
+      codes.map((code) => [code, withCode(code)]),
+    ),
+    ...(failed.value > 0 && { failedByMetric: counts("failedByMetric", byMetric) }),
+  };
+}
+
+/** The operations that count as successful but may fail in another run. A failure needs a cause, so fast windows rule one out. */
+function doubtfulOf(population: Population<OperationSample>): number {
+  const isSlow = ({ value, code }: OperationSample): boolean => code === null && value > OPERATION_TIMEOUT_MS / 2;
+  const unseen = population.windows.samples.some((samples) => samples.some(isSlow)) ? population.unseenShare : 0;
+  return population.sum((it) => (it.code === null ? Math.max(Number(it.mayFail), Math.min(1, unseen)) : 0));
+}
+
+function sampleOf(
+  { durationMs, code }: SampledOperation,
+  mayFail: boolean,
+  { weight, failedMs }: Record<"weight" | "failedMs", number>,
+): OperationSample {
+  const value = code === null ? durationMs : Math.max(durationMs, failedMs);
+  return { value, low: value, high: code === null && !mayFail ? value : Infinity, weight, code, mayFail };
+}

@@ -1,0 +1,173 @@
+// Outages and lost writes at full size. Faults are simulated at the full write rate, so these are as observed, unless time was skipped during
+// an outage, or a forced failover abandoned a backlog from skipped time.
+import { sumOf } from "@kvorum/base";
+import {
+  type AvailabilitySample,
+  type FailoverRow,
+  type Outage,
+  type OutageContext,
+  outagesFrom,
+  type Report,
+} from "@kvorum/scenario/internals";
+import { REACTION_MS } from "../load/limits.ts";
+import {
+  around,
+  countMarginOf,
+  type Estimate,
+  mapEstimate,
+  RowUncertainty,
+  spreadOf,
+  sumOfEstimates,
+  widened,
+} from "./estimate.ts";
+import type { SampledRun } from "./sampled-run.ts";
+
+/** The interval at which a region lease is renewed by default. */
+const LEASE_RENEWAL_MS = 2_000;
+/** A default lease lasts five renewals. It may have ended after this many, since the fault can begin just before one. */
+const LEASE_RENEWALS_MISSED = 3;
+/** 95% of the pauses between random writes are shorter than this many mean ones. */
+const PAUSES_MAX = 3;
+
+/** By this share, the number of writes that fail in an outage differs between runs: a second of an outage of a few. */
+const FAILED_WRITES_ERROR = 0.25;
+
+/** @param samples and the context's events: their times do not count the gaps */
+export function estimateOutages(
+  run: SampledRun,
+  samples: readonly AvailabilitySample[],
+  context: OutageContext,
+  ofRun: RowUncertainty,
+): readonly Outage[] {
+  const { originAtMs } = run.record;
+  const convert = (atMs: number): number => run.scenarioMsOf(originAtMs + atMs);
+  const outages = outagesFrom(
+    samples.map((it) => ({
+      ...it,
+      issuedAtMs: convert(it.issuedAtMs),
+      endedAtMs: convert(it.issuedAtMs) + it.endedAtMs - it.issuedAtMs,
+    })),
+    { ...context, events: context.events.map((event) => ({ ...event, atMs: convert(event.atMs) })) },
+  );
+  const inBlock = run.byBlock(samples, ({ issuedAtMs }) => originAtMs + issuedAtMs);
+  // If only some probes next to a gap failed, the gap may hold any number of outages.
+  const isIntermittent = run.load.gaps.some(({ windows }) => {
+    const outcomes = new Set(windows.flat().flatMap((block) => inBlock(block).map(({ code }) => code === null)));
+    return outcomes.size > 1 || (outcomes.has(true) && (run.isLossy || windows.flat().some((it) => it.isOverloaded)));
+  });
+  ofRun.count("outages.count", widened(around(outages.length), 0, isIntermittent ? Infinity : 0));
+  return outages.map((outage) => {
+    const uncertainty = new RowUncertainty();
+    const marginMs = run.reactionMsFor(outage.rtoMs ?? 0);
+    for (const name of ["rtoMs", "detectMs", "electMs", "firstCommitMs"] as const) {
+      if (outage[name] !== null) {
+        uncertainty.number(name, around(outage[name], isIntermittent ? Infinity : marginMs));
+      }
+    }
+    return { ...outage, uncertainty: uncertainty.ranges };
+  });
+}
+
+export function estimateFailovers(run: SampledRun, simulated: readonly FailoverRow[]): readonly FailoverRow[] {
+  return simulated.map((failover) => {
+    const { certificate } = failover;
+    if (certificate === null) {
+      return failover;
+    }
+    const uncertainty = new RowUncertainty();
+    const lost = lostIn(run, failover);
+    const take = (name: string, value: number, field: keyof typeof lost): number =>
+      uncertainty.count(`certificate.${name}`, lost[field](value));
+    const { entries, commits, bytes, oldestAgeMs, spanMs = null } = certificate;
+    return {
+      ...failover,
+      certificate: {
+        ...certificate,
+        entries: take("entries", entries, "entries"),
+        commits: commits === null ? null : take("commits", commits, "writes"),
+        bytes: bytes === null ? null : take("bytes", bytes, "bytes"),
+        oldestAgeMs: oldestAgeMs === null ? null : take("oldestAgeMs", oldestAgeMs, "ageMs"),
+        spanMs: spanMs === null ? null : take("spanMs", spanMs, "spanMs"),
+      },
+      uncertainty: uncertainty.ranges,
+    };
+  });
+}
+
+export function estimateDurability(
+  run: SampledRun,
+  { durability, failovers }: Pick<Report, "durability" | "failovers">,
+  uncertainty: RowUncertainty,
+): Report["durability"] {
+  const { demand, gaps } = run.load;
+  // A write that times out behind a full CPU is committed all the same.
+  const unacknowledged = spreadOf(
+    run.queued
+      .of(demand.writes)
+      .repetitionsIn(gaps)
+      .map((samples) => sumOf(samples, ({ code, weight }) => (code === "outcome_unknown" ? weight : 0))),
+  );
+  const acknowledged =
+    durability.acknowledged + sumOf(gaps, (gap) => run.curves.totalIn("writes", gap)) - unacknowledged.value;
+  const committed = sumOfEstimates(
+    demand.writes.map((it) => run.committed.countIn(it, { fromMs: 0, toMs: run.endMs })),
+  );
+  // The length of an outage varies, and the share of the writes that fail in an overload is a lower bound.
+  const failed = Math.max(0, demand.writesIn({ fromMs: 0, toMs: run.endMs }) - acknowledged);
+  const isAnyFailed =
+    run.load.runner.operations.some(({ code }) => code !== null) || run.load.blocks.some((it) => it.isOverloaded);
+  const failedMargin = Math.max(
+    committed.high - committed.low + (unacknowledged.high - unacknowledged.low) / 2,
+    isAnyFailed ? FAILED_WRITES_ERROR * failed : 0,
+  );
+  const lost = failovers.reduce((sum, failover) => {
+    const commits = failover.certificate?.commits ?? failover.certificate?.entries ?? 0;
+    const { value, low, high } = failover.certificate === null ? around(0) : lostIn(run, failover).writes(commits);
+    return { value: sum.value + value - commits, low: sum.low + low - commits, high: sum.high + high - commits };
+  }, around(durability.lost));
+  return {
+    ...durability,
+    acknowledged: uncertainty.count(
+      "durability.acknowledged",
+      around(acknowledged, countMarginOf(acknowledged) + failedMargin),
+    ),
+    lost: uncertainty.count("durability.lost", widened({ ...lost, value: Math.max(0, lost.value) }, 0)),
+  };
+}
+
+/** Turns the numbers of a simulated certificate into those at full size. */
+function lostIn(
+  { load, curves }: SampledRun,
+  { epoch, atMs, certificate }: FailoverRow,
+): Record<"entries" | "writes" | "bytes" | "ageMs" | "spanMs", (simulated: number) => Estimate> {
+  const abandoned = load.backlogs.abandoned.find((it) => it.epoch === epoch);
+  const { fromBytes = 0, toBytes = 0, skippedBytes = 0, keptReplica = -1 } = abandoned ?? {};
+  // What the kept replica lacked differs between repetitions. The entries in flight to it are lost in all of them.
+  const step = skippedBytes === 0 || keptReplica < 0 ? undefined : curves.findStep(keptReplica, abandoned?.atMs ?? 0);
+  const spread = spreadOf(step?.backlogs ?? []);
+  const lostBytes = mapEstimate(spread, (bytes) => Math.max(0, toBytes - fromBytes + bytes - spread.value));
+  const calculated = curves.endingAt(toBytes, lostBytes, atMs);
+  const idleMs = curves.endingAt(toBytes, around(1), atMs).ageMs.value;
+  const spanMs = skippedBytes === 0 ? (certificate?.spanMs ?? 0) : Math.max(0, calculated.ageMs.value - idleMs);
+  const count = Math.max(1, calculated.writes.value);
+  // The first and the last lost write vary by a few pauses between writes. If the primary region was cut off for long, it acknowledged
+  // writes until its lease ended, which depends on when the lease was last renewed.
+  const hasLeaseEnded = spanMs > LEASE_RENEWALS_MISSED * LEASE_RENEWAL_MS;
+  const marginMs = (PAUSES_MAX * spanMs) / count + (hasLeaseEnded ? LEASE_RENEWAL_MS : 0);
+  const share = countMarginOf(count) / count + (spanMs && marginMs / spanMs);
+  const size =
+    (field: "entries" | "writes" | "bytes") =>
+    (simulated: number): Estimate =>
+      skippedBytes === 0
+        ? around(simulated, share * simulated)
+        : widened(calculated[field], share * calculated[field].value);
+  const timeErrorMs = marginMs + (skippedBytes === 0 ? 0 : calculated.ageMs.high - calculated.ageMs.value);
+  const hasGap = load.gaps.some((gap) => gap.toMs > atMs - calculated.ageMs.value && gap.fromMs < atMs);
+  return {
+    entries: size("entries"),
+    writes: size("writes"),
+    bytes: size("bytes"),
+    ageMs: (simulated) => around(hasGap ? calculated.ageMs.value : simulated, timeErrorMs + (hasGap ? REACTION_MS : 0)),
+    spanMs: () => around(spanMs, timeErrorMs),
+  };
+}

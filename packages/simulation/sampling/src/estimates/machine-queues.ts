@@ -1,0 +1,158 @@
+// The queues in front of busy CPUs and disks, over the whole run, and what they do to a request.
+//
+// The backlog is all the work that clients wait for, in ms. Its first part waits at the node. Beyond a CPU's bound, requests are rejected
+// and retried. Beyond a client's limit of requests in flight, they wait in the client, where their timeout does not run yet. Beyond a
+// workload's limit, operations are refused at once.
+
+import { type Prng, sumOf } from "@kvorum/base";
+import { findPosition, IN_FLIGHT_MAX, OPERATION_TIMEOUT_MS } from "@kvorum/scenario/internals";
+import { COMMITS_IN_FLIGHT_BYTES_MIN, COMMITS_QUEUED_BYTES_MAX, OPERATIONS_IN_FLIGHT_MAX } from "@kvorum/sdk/remote";
+import type { Activity } from "../load/demand.ts";
+import { MACHINE_ERROR } from "../load/limits.ts";
+import { MACHINE_RESOURCES, type MachineLoad, type MachineResource } from "../load/machine-demand.ts";
+import {
+  errorShareOf,
+  isBusy,
+  type QueueBound,
+  type QueueLoad,
+  type QueueStep,
+  repeatQueue,
+} from "../load/queue-model.ts";
+import { abandonedShareOf, drawRetriesMs, rejectedShareOf } from "../load/retry-model.ts";
+import { clamp } from "../load/sample.ts";
+import type { SampledLoad } from "../load/sampled-load.ts";
+
+interface BoundedLoad extends MachineLoad, QueueLoad {
+  readonly resource: MachineResource;
+  readonly bound: QueueBound;
+  /** The backlog beyond which the node rejects requests, and the one beyond which clients stop sending them. */
+  readonly acceptedMsMax: number;
+  readonly sentMsMax: number;
+  /** The activities whose workloads are the first to refuse operations. */
+  readonly refusing: readonly Activity[];
+}
+
+export type MachineStep = QueueStep<BoundedLoad>;
+
+export interface MachineQueue {
+  readonly datacenter: string;
+  readonly resource: MachineResource;
+  readonly steps: readonly MachineStep[];
+}
+
+/** An operation on its way through the queues. */
+export interface Passage {
+  readonly activity: Activity;
+  readonly repetition: number;
+  /** Whether it finds the largest backlog of a step, rather than the one at its start. */
+  readonly isAtPeak: boolean;
+  /** Its duration so far, and the part of that which counts for its timeout. */
+  durationMs: number;
+  timedMs: number;
+  code: string | null;
+  mayFail: boolean;
+}
+
+/** A backlog within this share of its limit is at the limit: a served request makes space for only a moment. */
+const FULL_SHARE = 0.98;
+
+/** Only those that were busy at some time. */
+export function modelMachineQueues({ machines, backlogs, blocks }: SampledLoad, random: Prng): readonly MachineQueue[] {
+  const endMs = blocks.at(-1)?.toMs ?? 0;
+  const intervals = backlogs.points.flatMap(({ atMs: toMs }, i) => {
+    const fromMs = backlogs.points[i - 1]?.atMs ?? toMs;
+    return fromMs < toMs && toMs <= endMs ? { fromMs, toMs } : [];
+  });
+  return (machines.machine === undefined ? [] : backlogs.replicas).flatMap(({ datacenter }) =>
+    MACHINE_RESOURCES.flatMap((resource) => {
+      const demands = intervals.map((interval) => machines.loadOf(datacenter, resource, interval));
+      let isRequired = false;
+      const loads = (demands.some(isBusy) ? demands : []).map((load) => {
+        // A gap does not drain the simulated queue, so the blocks in which that happens say nothing about their time.
+        const block = blocks[findPosition(blocks, load.fromMs)];
+        isRequired = isBusy(load) || (isRequired && (block?.counters.get(`${resource}Full ${datacenter}`) ?? 0) > 0);
+        return boundedLoadOf(load, { resource, isRequired, cpuBacklogMsMax: machines.cpuBacklogMsMax });
+      });
+      const steps = repeatQueue(loads, random.stream(`${resource} ${datacenter}`));
+      return steps.length === 0 ? [] : { datacenter, resource, steps };
+    }),
+  );
+}
+
+/** Adds what one request experiences in the queue. */
+export function passThrough({ load, backlogs, peaks }: MachineStep, passage: Passage, random: Prng): void {
+  const { activity, repetition, isAtPeak } = passage;
+  const backlogMs = (isAtPeak ? peaks : backlogs)[repetition] ?? 0;
+  const sentMs = Math.min(backlogMs, load.sentMsMax);
+  const rejectedShare = rejectedShareOf(meanRetriesMsOf(load, backlogMs));
+  const retriesMs = drawRetriesMs(rejectedShare, random) * (1 + MACHINE_ERROR.retries * errorShareOf(repetition));
+  // A write waits for the flush in progress, and then for all of its own flush, which includes later writes.
+  const groupMs =
+    load.resource === "disk" ? Math.min(backlogMs, load.sentMsMax / 2) * Math.min(1, utilizationOf(load)) : 0;
+  // A request that competes for a place gets it within one job's time below the bound.
+  const acceptedMs = sentMs <= load.acceptedMsMax ? sentMs : load.acceptedMsMax - jobMsOf(load) / 2;
+  const waitMs = acceptedMs + retriesMs + groupMs;
+  passage.timedMs += waitMs;
+  passage.durationMs += waitMs + backlogMs - sentMs;
+  // A write whose attempt times out is logged again. That can overload a disk further, which the model leaves out.
+  passage.mayFail ||= load.resource === "disk" && waitMs > OPERATION_TIMEOUT_MS / 2;
+  if (retriesMs === Infinity || random.float() < refusedShareOf(load, activity, backlogMs)) {
+    passage.code ??= "resource_exhausted";
+  }
+}
+
+function boundedLoadOf(
+  load: MachineLoad,
+  { resource, isRequired, cpuBacklogMsMax }: Pick<BoundedLoad, "resource" | "isRequired"> & { cpuBacklogMsMax: number },
+): BoundedLoad {
+  // By Little's law, a workload's limit is a time for which it can wait. The backlog is the work of that time.
+  const limits = [...Map.groupBy(load.byActivity.keys(), ({ workload }) => workload)].map(
+    ([{ clients }, activities]) => {
+      const count = sumOf(activities, ({ countIn }) => countIn(load));
+      const bytes = sumOf(activities, ({ countIn, valueBytes }) => countIn(load) * valueBytes);
+      const backlogMsAt = (operations: number, bytesPerClient: number): number =>
+        load.work * Math.min(operations / count, (clients * bytesPerClient) / bytes) || Infinity;
+      return {
+        activities,
+        sentMs: backlogMsAt(clients * OPERATIONS_IN_FLIGHT_MAX, COMMITS_IN_FLIGHT_BYTES_MIN),
+        heldMs: backlogMsAt(IN_FLIGHT_MAX, COMMITS_QUEUED_BYTES_MAX),
+      };
+    },
+  );
+  const backlogMax = Math.min(...limits.map(({ heldMs }) => heldMs));
+  const bounded: BoundedLoad = {
+    ...load,
+    resource,
+    isRequired,
+    error: MACHINE_ERROR[resource] * load.work,
+    acceptedMsMax: resource === "cpu" ? cpuBacklogMsMax : Infinity,
+    sentMsMax: Math.min(...limits.map(({ sentMs }) => sentMs)),
+    refusing: limits.flatMap(({ heldMs, activities }) => (heldMs <= 2 * backlogMax ? activities : [])),
+    bound: { backlogMax, droppedShareAt: (backlogMs) => abandonedShareOf(meanRetriesMsOf(bounded, backlogMs)) },
+  };
+  return bounded;
+}
+
+function utilizationOf({ work, capacity }: MachineLoad): number {
+  return work / capacity;
+}
+
+function jobMsOf({ work, variance }: MachineLoad): number {
+  return work && variance / work;
+}
+
+/** Negative while the node accepts every request. The last request that it accepts takes it beyond its bound. */
+function meanRetriesMsOf(load: BoundedLoad, backlogMs: number): number {
+  return (
+    (Math.min(backlogMs, load.sentMsMax) - load.acceptedMsMax - jobMsOf(load) / 2) / Math.max(1, utilizationOf(load))
+  );
+}
+
+/** At the limit, the work that is neither served nor abandoned is refused. */
+function refusedShareOf(load: BoundedLoad, activity: Activity, backlogMs: number): number {
+  if (backlogMs < FULL_SHARE * load.bound.backlogMax || !load.refusing.includes(activity)) {
+    return 0;
+  }
+  const excessWork = load.work - load.capacity / (1 - load.bound.droppedShareAt(backlogMs));
+  return clamp(excessWork / sumOf(load.refusing, (it) => load.byActivity.get(it) ?? 0), 0, 1);
+}

@@ -1,0 +1,437 @@
+// All operations or entries of one kind in a part of the run, estimated from those that were simulated.
+//
+// A block stands for itself. Skipped time has a known amount of traffic, which is assigned to the windows that match it. A window's
+// samples are weighted by that traffic over its own: a ratio estimator. Samples close in time are correlated, so variances are taken
+// between blocks, not between samples (batch means). Where two windows that stand for the same time differ by more than that, their
+// difference is used instead, which covers slow changes and the error of interpolating between loads. A percentile's range is that of
+// the share of samples below it, mapped through the distribution (Woodruff's method).
+//
+// Where a queue model replaces the windows, its repetitions give the samples, and their differences give the range.
+import { countBefore, mustExist, sumOf } from "@kvorum/base";
+import { medianOf } from "@kvorum/measurements";
+import { SPIKE_MS, STANDARD_ERRORS } from "../load/limits.ts";
+import { type Block, clamp, type Interval, lengthMsOf, overlapping, type Window } from "../load/sample.ts";
+import type { Estimate } from "./estimate.ts";
+import type { MatchedPart } from "./match-windows.ts";
+
+/** `weight`: the operations of its block that it stands for. */
+export interface Sample extends Estimate {
+  readonly weight: number;
+}
+
+export interface PopulationSource<S extends Sample> {
+  /** The traffic of a block, and that of skipped time in the same unit. */
+  readonly trafficOf: (block: Block) => number;
+  readonly trafficIn: (skipped: Interval) => number;
+  /** @param nextMs set if the samples stand for skipped time; each call gives another time in it, distributed as its traffic is */
+  readonly samplesOf: (block: Block, nextMs: (() => number) | null) => readonly S[];
+  readonly modelled?: Modelled<S>;
+  /** Whether the samples for this skipped time are calculated from `nextMs`. Two windows then differ by their times, not by an error. */
+  readonly isCalculatedIn?: (skipped: Interval) => boolean;
+}
+
+/** The time for which a model gives the samples instead of the windows. */
+export interface Modelled<S extends Sample> {
+  /** Ascending, disjoint, and aligned to the edges of blocks. */
+  readonly intervals: readonly Interval[];
+  /** Each repetition is one possible run, with its own extremes. Weights count operations at full size. */
+  readonly repetitionsIn: (intervals: readonly Interval[]) => readonly (readonly S[])[];
+}
+
+/** The simulated and the skipped time of a run, and the intervals that are estimated. */
+export interface Scope {
+  readonly blocks: readonly Block[];
+  readonly skipped: readonly MatchedPart[];
+  readonly intervals: readonly Interval[];
+}
+
+interface Cell<S> {
+  readonly samples: readonly S[];
+  readonly traffic: number;
+  readonly block: Block;
+}
+
+/** A window, and the skipped traffic that it stands for. */
+interface Stratum<S> {
+  readonly traffic: number;
+  readonly cells: readonly Cell<S>[];
+}
+
+/** How the skipped traffic of a scope is divided among the windows. */
+interface Assignment {
+  readonly portions: Map<Window, Portions>;
+  /** By pairs of windows: the traffic to which their difference applies as an error. */
+  readonly errorTraffic: Map<Window, Map<Window, number>>;
+  unsampled: number;
+  unsampledAtRisk: number;
+}
+
+/** Values, ascending, with the weight at or below each. */
+type Curve = readonly (readonly [value: number, weight: number])[];
+
+type Visitor<S> = (sample: S, weight: number) => void;
+
+/** Multiples of this, modulo 1, cover the unit interval evenly for any number of them. */
+const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
+/** Values within 0.05% share a bucket. */
+const BUCKETS_PER_LOG = 2_000;
+/** An event that did not occur in n trials has a probability below this over n, with 95% confidence. */
+const UNSEEN_MAX = 3;
+
+export class Population<S extends Sample> {
+  /** The skipped traffic that no window with its conditions had a sample of. */
+  readonly unsampled: number;
+  /** The part of that traffic during which operations had a cause to fail. */
+  readonly unsampledAtRisk: number;
+  /** The number of operations or entries. */
+  readonly size: number;
+  readonly intervals: readonly Interval[];
+  readonly #own: readonly Cell<S>[];
+  readonly #strata: ReadonlyMap<Window, Stratum<S>>;
+  readonly #errorTraffic: Assignment["errorTraffic"];
+  readonly #repetitions: readonly (readonly S[])[];
+  /** The part of `size` that is estimated from simulated samples. */
+  readonly #sampledSize: number;
+  readonly #curves = new Map<string, Curve>();
+
+  constructor(scope: Scope, source: PopulationSource<S>) {
+    const { blocks } = scope;
+    const intervals = scope.intervals.flatMap((it) => partsOutside(it, source.modelled?.intervals ?? []));
+    this.intervals = scope.intervals;
+    const repetitions = source.modelled?.repetitionsIn(scope.intervals) ?? [];
+    this.#repetitions = repetitions.some(({ length }) => length > 0) ? repetitions : [];
+    const cellOf = (block: Block, nextMs: (() => number) | null): Cell<S> => ({
+      samples: source.samplesOf(block, nextMs),
+      traffic: source.trafficOf(block),
+      block,
+    });
+    const positionsOf = ({ fromMs, toMs }: Interval): number[] =>
+      [fromMs, toMs].map((atMs) => countBefore(blocks, (block) => block.fromMs < atMs));
+    this.#own = intervals.flatMap((it) => blocks.slice(...positionsOf(it))).map((block) => cellOf(block, null));
+    const { portions, errorTraffic, unsampled, unsampledAtRisk } = assignTraffic({ ...scope, intervals }, source);
+    this.#strata = new Map(
+      [...portions].map(([window, own]) => [
+        window,
+        { traffic: own.traffic, cells: window.map((block) => cellOf(block, () => own.nextMs())) },
+      ]),
+    );
+    this.#errorTraffic = errorTraffic;
+    this.unsampled = unsampled;
+    this.unsampledAtRisk = unsampledAtRisk;
+    this.#sampledSize = this.#sampledSum(() => 1);
+    this.size = this.sum(() => 1);
+  }
+
+  /** The sum of a function over the population, without its uncertainty. */
+  sum(of: (sample: S) => number): number {
+    return this.#sampledSum(of) + meanOf(this.#modelledSums(of));
+  }
+
+  largest(of: (sample: S) => number): number {
+    let largest = medianOf(this.#repetitions.map((all) => all.reduce((max, it) => Math.max(max, of(it)), 0))) ?? 0;
+    this.#forEachSampled((sample) => {
+      largest = Math.max(largest, of(sample));
+    });
+    return largest;
+  }
+
+  /** The range covers the error of the sample, and the difference between two runs of the same scenario. */
+  total(of: (sample: S) => number = () => 1): Estimate {
+    const value = this.sum(of);
+    const margin = STANDARD_ERRORS * Math.sqrt(this.#varianceOf(of));
+    return { value, low: Math.max(0, value - margin), high: value + margin };
+  }
+
+  /** The mean of a function with values from 0 to 1. */
+  share(of: (sample: S) => number): Estimate {
+    const count = this.size;
+    const value = count && this.sum(of) / count;
+    const error = count && Math.sqrt(this.#varianceOf((sample) => of(sample) - value)) / count;
+    const margin = STANDARD_ERRORS * error + this.#unsampledShare;
+    return { value, low: Math.max(0, value - margin), high: Math.min(1, value + margin) };
+  }
+
+  get hasModel(): boolean {
+    return this.#repetitions.length > 0;
+  }
+
+  /** The largest share of the population that a kind of sample can have if the windows had none. */
+  get unseenShare(): number {
+    const cells = [...new Map(this.#windowCells.flat().map((it) => [it.block, it])).values()];
+    // A latency spike affects all samples of its time, so these are no independent trials.
+    const trialsIn = (list: readonly Cell<S>[]): number =>
+      sumOf(list, (it) => Math.min(it.samples.length, lengthMsOf(it.block) / SPIKE_MS));
+    return (this.#sampledShare * UNSEEN_MAX) / Math.max(1, trialsIn(cells) || trialsIn(this.#own));
+  }
+
+  /** Of all repetitions together. */
+  valueAt(share: number, end: keyof Estimate = "value"): number {
+    return this.#valueIn(null, share, end);
+  }
+
+  /**
+   * @param limits the least and the most that a sample outside the simulated ones can be
+   * @param faultShare the share of the population that faults affect in some runs only. The repetitions all have the same faults.
+   */
+  quantile(wanted: number, limits: Pick<Estimate, "low" | "high">, faultShare = 0): Estimate {
+    // Samples may be improbable, and so weigh less than one operation. The extremes are those of whole operations.
+    const count = Math.max(1, this.size);
+    const share = clamp(wanted, 0.5 / count, 1 - 0.5 / count);
+    const repetitions = this.#repetitions.length === 0 ? [null] : [...this.#repetitions.keys()];
+    const valuesAt = (at: number, end: keyof Estimate): number[] => repetitions.map((it) => this.#valueIn(it, at, end));
+    const value = medianOf(valuesAt(share, "value")) ?? 0;
+    // The error of the sample does not affect a modelled value that is above all that the sample can have missed.
+    const isModelled = this.hasModel && (this.#sampledSize === 0 || value > limits.high);
+    // A fault may affect one operation more or less. With that margin, the minimum also reaches its limit.
+    const leastMargin = wanted === 0 || faultShare > 0 ? 1 / count : 0;
+    const ofModel = this.#unsampledShare + Math.max(leastMargin, Math.min(faultShare, (1 - share) / 2));
+    const { margin, unseen } = isModelled ? { margin: ofModel, unseen: 0 } : this.#errorAt(share, value);
+    return {
+      value,
+      low: Math.min(...valuesAt(share - margin, "low"), share - margin > 0 ? Infinity : limits.low),
+      high: Math.max(...valuesAt(share + margin, "high"), share + unseen + this.#unsampledShare < 1 ? 0 : limits.high),
+    };
+  }
+
+  /** The samples of each window, and how many times as much traffic the run has as the windows. */
+  get windows(): { readonly samples: readonly (readonly S[])[]; readonly factor: number } {
+    const windows = this.#strata.size === 0 ? [this.#own] : this.#windowCells;
+    const simulated = sumOf(this.#own, ({ samples }) => samples.length);
+    return {
+      samples: windows.map((cells) => cells.flatMap(({ samples }) => samples)),
+      factor: Math.max(1, this.#sampledSize / Math.max(1, simulated)),
+    };
+  }
+
+  /** Of the windows that stand for some traffic. */
+  get #windowCells(): readonly (readonly Cell<S>[])[] {
+    return [...this.#strata.values()].filter(({ traffic }) => traffic > 0).map(({ cells }) => cells);
+  }
+
+  get #sampledShare(): number {
+    return this.size === 0 ? 1 : this.#sampledSize / this.size;
+  }
+
+  get #unsampledShare(): number {
+    return this.unsampled && this.unsampled / (this.size + this.unsampled);
+  }
+
+  /** The number of equally weighted samples that would be as precise (Kish). */
+  get #effectiveCount(): number {
+    const sumAt = (power: number): number =>
+      sumOf(this.#own, ({ samples }) => sumOf(samples, ({ weight }) => weight ** power));
+    return Math.max(1, sumAt(1) ** 2 / sumAt(2) || 0);
+  }
+
+  /**
+   * `margin`: by how much the share of the population below a value can differ from the estimated `share`, as far as the simulated
+   * samples cause it. `unseen`: the share that can be above all of them.
+   */
+  #errorAt(share: number, value: number): { readonly margin: number; readonly unseen: number } {
+    const count = Math.max(1, this.#sampledSize);
+    const trials = Math.min(count, this.#effectiveCount);
+    const isBelow = (sample: S): number => Number(sample.value <= value);
+    const below = this.#sampledSum(isBelow) / count;
+    const betweenBlocks = Math.sqrt(this.#sampledVarianceOf((sample) => isBelow(sample) - below)) / count;
+    // Few blocks can agree by chance, so the error is at least that of independent trials.
+    const chance = this.#repetitions.length === 0 ? share : clamp(below, 0, 1);
+    const independent = Math.sqrt(chance * (1 - chance) * (1 / trials + 1 / count));
+    const error = this.#sampledShare * STANDARD_ERRORS * Math.max(betweenBlocks, independent) + this.#unsampledShare;
+    const unseen = Math.max(this.unseenShare, (this.#sampledShare * UNSEEN_MAX) / trials);
+    return { margin: Math.hypot(error, unseen + UNSEEN_MAX / Math.max(1, this.size)), unseen };
+  }
+
+  #sampledSum(of: (sample: S) => number): number {
+    let sum = 0;
+    this.#forEachSampled((sample, weight) => {
+      sum += weight * of(sample);
+    });
+    return sum;
+  }
+
+  #modelledSums(of: (sample: S) => number): readonly number[] {
+    return this.#repetitions.map((samples) => sumOf(samples, (sample) => sample.weight * of(sample)));
+  }
+
+  #forEachSampled(visit: Visitor<S>): void {
+    const visitAll = (cells: readonly Cell<S>[], factor: number): void => {
+      for (const { samples } of cells) {
+        for (const sample of samples) {
+          visit(sample, factor * sample.weight);
+        }
+      }
+    };
+    visitAll(this.#own, 1);
+    for (const { traffic, cells } of this.#strata.values()) {
+      if (traffic > 0) {
+        visitAll(cells, traffic / sumOf(cells, (cell) => cell.traffic));
+      }
+    }
+  }
+
+  /** @param repetition null: all of them together */
+  #valueIn(repetition: number | null, share: number, end: keyof Estimate): number {
+    const sampled = entryOf(this.#curves, end, () => curveOf(end, (visit: Visitor<S>) => this.#forEachSampled(visit)));
+    const modelled = entryOf(this.#curves, `${end} ${repetition}`, () => {
+      const repetitions = this.#repetitions.filter((_, i) => repetition === null || i === repetition);
+      return curveOf(end, (visit: Visitor<S>) => {
+        for (const sample of repetitions.flat()) {
+          visit(sample, sample.weight / repetitions.length);
+        }
+      });
+    });
+    return valueAtShare([sampled, modelled], share);
+  }
+
+  /** The variance of the difference between the estimated sum and the sum in a run of every operation. */
+  #varianceOf(of: (sample: S) => number): number {
+    const sums = this.#modelledSums(of);
+    const mean = meanOf(sums);
+    return this.#sampledVarianceOf(of) + sumOf(sums, (sum) => (sum - mean) ** 2) / Math.max(1, sums.length - 1);
+  }
+
+  #sampledVarianceOf(of: (sample: S) => number): number {
+    const sumIn = ({ samples }: Cell<S>): number => sumOf(samples, (sample) => sample.weight * of(sample));
+    // Both runs vary in the simulated time. The square of the difference between consecutive blocks estimates twice a block's variance.
+    const own = this.#own.map(sumIn);
+    let betweenRuns = own.reduce((sum, it, i) => sum + (it - (own[i - 1] ?? it)) ** 2, 0);
+    let withinWindows = 0;
+    const ratios = new Map<Window, number>();
+    for (const [window, { traffic, cells }] of this.#strata) {
+      const sums = cells.map((cell) => ({ sum: sumIn(cell), traffic: cell.traffic }));
+      const sampled = sumOf(sums, (it) => it.traffic);
+      const ratio = sumOf(sums, (it) => it.sum) / sampled;
+      const squares = (sumOf(sums, (it) => (it.sum - ratio * it.traffic) ** 2) * cells.length) / (cells.length - 1);
+      withinWindows += squares * (traffic / sampled) ** 2;
+      // The skipped traffic of the other run is a Poisson number of samples.
+      betweenRuns += traffic * (squares / sampled + ratio ** 2);
+      ratios.set(window, ratio);
+    }
+    const betweenWindows = sumOf([...this.#errorTraffic], ([a, others]) =>
+      sumOf([...others], ([b, traffic]) => (traffic * ((ratios.get(a) ?? 0) - (ratios.get(b) ?? 0))) ** 2 / 2),
+    );
+    return betweenRuns + Math.max(withinWindows, betweenWindows);
+  }
+}
+
+function curveOf<S extends Sample>(end: keyof Estimate, forEach: (visit: Visitor<S>) => void): Curve {
+  const buckets = new Map<number, [value: number, weight: number]>();
+  forEach((sample, weight) => {
+    const key = Math.round(Math.log(sample[end]) * BUCKETS_PER_LOG);
+    const bucket = buckets.get(key) ?? [0, 0];
+    bucket[0] = Math.max(bucket[0], sample[end]);
+    bucket[1] += weight;
+    buckets.set(key, bucket);
+  });
+  let below = 0;
+  return [...buckets.values()]
+    .filter(([, weight]) => weight > 0)
+    .sort(([a], [b]) => a - b)
+    .map(([value, weight]) => {
+      below += weight;
+      return [value, below];
+    });
+}
+
+/** The least value with at least this share of the weight of all curves at or below it; 0 if they are empty. */
+function valueAtShare(curves: readonly Curve[], share: number): number {
+  const weightUpTo = (limit: number): number =>
+    sumOf(curves, (curve) => curve[countBefore(curve, ([value]) => value <= limit) - 1]?.[1] ?? 0);
+  const wanted = (Math.min(1, share) - 1e-12) * weightUpTo(Infinity);
+  const values = curves.flatMap((curve) => curve[countBefore(curve, ([it]) => weightUpTo(it) < wanted)]?.[0] ?? []);
+  return values.length === 0 ? 0 : Math.min(...values);
+}
+
+function meanOf(values: readonly number[]): number {
+  return sumOf(values, (value) => value) / Math.max(1, values.length);
+}
+
+/** What remains of an interval without the others, which are ascending and disjoint. */
+function partsOutside({ fromMs, toMs }: Interval, others: readonly Interval[]): readonly Interval[] {
+  const inside = overlapping(others, { fromMs, toMs });
+  return [fromMs, ...inside.map((it) => it.toMs)]
+    .map((startMs, i) => ({ fromMs: startMs, toMs: inside[i]?.fromMs ?? toMs }))
+    .filter((part) => lengthMsOf(part) > 0);
+}
+
+function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSource<Sample>, "samplesOf">): Assignment {
+  const assignment: Assignment = { portions: new Map(), errorTraffic: new Map(), unsampled: 0, unsampledAtRisk: 0 };
+  const { portions, errorTraffic } = assignment;
+  const ownTraffic = new Map<Window, number>();
+  const hasTraffic = (window: Window): boolean =>
+    entryOf(ownTraffic, window, () => sumOf(window, source.trafficOf)) > 0;
+  // A window in modelled time has a busy queue, which the remaining time does not have. It is matched only if its period has no other.
+  const usable = new Map<Window, boolean>();
+  const isModelled = (block: Block): boolean => overlapping(source.modelled?.intervals ?? [], block).length > 0;
+  const isUsable = (window: Window): boolean =>
+    entryOf(usable, window, () => hasTraffic(window) && !window.some(isModelled));
+  for (const interval of intervals) {
+    for (const part of overlapping(skipped, interval)) {
+      const { near, far, farShare, errorShare } = part;
+      const [fromMs, toMs] = [Math.max(interval.fromMs, part.fromMs), Math.min(interval.toMs, part.toMs)];
+      const traffic = source.trafficIn({ fromMs, toMs });
+      if (traffic <= 0) {
+        continue;
+      }
+      const assign = (window: Window, share: number): void => {
+        entryOf(portions, window, () => new Portions()).add(fromMs, toMs, share * traffic);
+      };
+      if (near !== far && isUsable(near) && isUsable(far)) {
+        assign(near, 1 - farShare);
+        assign(far, farShare);
+        const [a, b] = (near[0]?.fromMs ?? 0) < (far[0]?.fromMs ?? 0) ? [near, far] : [far, near];
+        const ofPairs = entryOf(errorTraffic, a, () => new Map<Window, number>());
+        ofPairs.set(b, (ofPairs.get(b) ?? 0) + (source.isCalculatedIn?.(part) ? 0 : errorShare * traffic));
+        continue;
+      }
+      const candidates = [near, farShare > 0 ? far : near, part.fallback];
+      const window = candidates.find(isUsable) ?? (part.isAlike ? candidates.find(hasTraffic) : undefined);
+      if (window === undefined) {
+        assignment.unsampled += traffic;
+        assignment.unsampledAtRisk += part.isAtRisk ? traffic : 0;
+      } else {
+        assign(window, 1);
+      }
+    }
+  }
+  return assignment;
+}
+
+/** The value of a key, which is created if the map lacks it. */
+function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value): Value {
+  const value = map.get(key) ?? create();
+  map.set(key, value);
+  return value;
+}
+
+/**
+ * The skipped time that one window stands for, with its traffic. A week has hundreds of populations with thousands of portions each.
+ * As objects, V8 would allocate those in its old generation, where 250 MB of them piled up.
+ */
+class Portions {
+  traffic = 0;
+  readonly #startsMs: number[] = [];
+  readonly #endsMs: number[] = [];
+  /** The traffic up to the end of each. */
+  readonly #totals: number[] = [];
+  #share = 0;
+
+  add(fromMs: number, toMs: number, traffic: number): void {
+    this.traffic += traffic;
+    this.#startsMs.push(fromMs);
+    this.#endsMs.push(toMs);
+    this.#totals.push(this.traffic);
+  }
+
+  /** Each call gives another time in the portions, distributed as their traffic is. Precondition: there is one. */
+  nextMs(): number {
+    this.#share = (this.#share + GOLDEN_RATIO) % 1;
+    const wanted = this.#share * this.traffic;
+    const position = countBefore(this.#totals, (it) => it < wanted);
+    const fromMs = mustExist(this.#startsMs[position], "a portion of skipped time");
+    const [before = 0, after = 0] = [this.#totals[position - 1], this.#totals[position]];
+    return (
+      fromMs + ((this.#endsMs[position] ?? fromMs) - fromMs) * clamp((wanted - before) / (after - before) || 0, 0, 1)
+    );
+  }
+}

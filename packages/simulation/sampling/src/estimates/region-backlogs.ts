@@ -1,0 +1,354 @@
+// How far each region was behind at full size: data at risk over time, and the recovery from each fault.
+
+import { countBefore, type Region, sumOf } from "@kvorum/base";
+import { medianOf } from "@kvorum/measurements";
+import {
+  CAUGHT_UP_MARGIN_MS,
+  FELL_BEHIND_MS,
+  intersectionOf,
+  OPERATION_TIMEOUT_MS,
+  peakExposureOf,
+  periodsBehind,
+  type Recovery,
+  type RegionBacklog,
+  type ReplicaPoint,
+  recoveriesOf,
+  type Series,
+  WorstPoints,
+  worstReplica,
+} from "@kvorum/scenario/internals";
+import { REACTION_MS, SPIKE_MS } from "../load/limits.ts";
+import { REPETITIONS } from "../load/queue-model.ts";
+import { type Block, countIn, type Interval, lengthMsOf } from "../load/sample.ts";
+import { type LinkStep, stateOf } from "./backlog-curves.ts";
+import { extrapolateMax } from "./distributions.ts";
+import { around, countMarginOf, type Estimate, largerOf, RowUncertainty, spreadOf, widened } from "./estimate.ts";
+import type { MatchedPart } from "./match-windows.ts";
+import type { SampledRun } from "./sampled-run.ts";
+
+type Field = "entries" | "bytes" | "ageMs";
+type Exposure = Readonly<Record<Field, Estimate>>;
+type SteadyExposure = Exposure & {
+  /** The age at that time in most runs, if the worst moment is much worse. */
+  readonly typicalAgeMs?: number;
+};
+/** The worst exposure in a block, or in a step of a gap. */
+type TimedExposure = SteadyExposure & { readonly atMs: number; readonly toMs: number };
+
+export class RegionBacklogs {
+  readonly #run: SampledRun;
+  readonly #exposures: ReadonlyMap<Region, readonly TimedExposure[]>;
+
+  constructor(run: SampledRun) {
+    this.#run = run;
+    const regions = new Set(run.record.replicas.map(({ region }) => region));
+    this.#exposures = new Map([...regions].map((region) => [region, this.#exposuresOf(region)]));
+  }
+
+  get exposureSeries(): Series["exposure"] {
+    return [...this.#exposures].flatMap(([region, exposures]) => {
+      const series = new WorstPoints<TimedExposure>(this.#run.plan, (a, b) => ({ ...a, ...worseOf(a, b) }));
+      for (const exposure of exposures.filter(({ atMs }) => atMs <= this.#run.endMs)) {
+        series.note(exposure);
+      }
+      const points = series.points.map((point) => {
+        const uncertainty = new RowUncertainty();
+        return { atMs: point.atMs, ...rowOf(point, uncertainty, ""), uncertainty: uncertainty.ranges };
+      });
+      return points.length === 0 ? [] : { region, points };
+    });
+  }
+
+  get replicaSeries(): Series["replicas"] {
+    const { record, curves, plan, endMs } = this.#run;
+    return record.replicas.map(({ datacenter }, replica) => {
+      const series = new WorstPoints<ReplicaPoint>(plan, worstReplica);
+      for (const point of curves.points.filter(({ atMs }) => atMs <= endMs)) {
+        const { role, freshnessAgeMs, isCalculated } = stateOf(point, replica);
+        const { entries, ageMs } = curves.backlogAt(replica, point.atMs);
+        series.note({
+          atMs: point.atMs,
+          lagEntries: role === null ? null : Math.round(entries.value),
+          freshnessAgeMs: isCalculated && role !== null ? Math.round(ageMs.value) || null : freshnessAgeMs,
+          role,
+        });
+      }
+      return { datacenter, points: series.points };
+    });
+  }
+
+  /** The periods in which a whole region was behind, by the age of what it lacked. */
+  periods(rttMs: (a: Region, b: Region) => number): readonly RegionBacklog[] {
+    const run = this.#run;
+    const primaryRegions = run.load.blocks.map((it) => run.record.history.primaryRegionAt(it.clockFromMs));
+    return [...this.#exposures].flatMap(([region, exposures]) => {
+      const samples = exposures
+        .filter(({ atMs }) => atMs <= run.endMs)
+        .map(({ atMs, ageMs, typicalAgeMs = ageMs.value }) => {
+          const primary = primaryRegions[countBefore(run.load.blocks, ({ fromMs }) => fromMs <= atMs) - 1] ?? region;
+          return { atMs, ageMs, excessMs: typicalAgeMs - rttMs(primary, region) - CAUGHT_UP_MARGIN_MS };
+        });
+      return periodsBehind(samples, run.plan).flatMap(({ first, last, next }) => {
+        const during = samples.slice(samples.indexOf(first), samples.indexOf(last) + 1);
+        const uncertainty = new RowUncertainty();
+        const afterLoad = next ? [] : exposures.filter(({ atMs }) => atMs > run.endMs);
+        const peakLagMs = uncertainty.number(
+          "peakLagMs",
+          [...during, ...afterLoad].map(({ ageMs }) => ageMs).reduce(largerOf),
+        );
+        const times = { fromMs: Math.round(first.atMs), toMs: next ? Math.round(next.atMs) : null };
+        return during.some(({ excessMs }) => excessMs > FELL_BEHIND_MS)
+          ? { region, ...times, peakLagMs, uncertainty: uncertainty.ranges }
+          : [];
+      });
+    });
+  }
+
+  /** @param rttMs the configured round trip between two regions */
+  recoveries(rttMs: (a: Region, b: Region) => number): readonly Recovery[] {
+    const run = this.#run;
+    const { record, faults } = run;
+    const simulatedMsOf = (atMs: number): number => run.clockMsOf(atMs) - record.originAtMs;
+    const simulated = faults.map((it) => ({
+      ...it,
+      atMs: simulatedMsOf(it.atMs),
+      endedAtMs: it.endedAtMs && simulatedMsOf(it.endedAtMs),
+    }));
+    return recoveriesOf(record, simulated, rttMs).map((recovery) => {
+      const region = recovery.region as Region;
+      const fault = { fromMs: faults[recovery.fault]?.atMs ?? 0, toMs: faults[recovery.fault]?.endedAtMs ?? run.endMs };
+      const normalMs = rttMs(record.history.primaryRegionAt(run.clockMsOf(fault.toMs)), region) + CAUGHT_UP_MARGIN_MS;
+      return this.#recoveryOf(recovery, fault, normalMs);
+    });
+  }
+
+  #recoveryOf(simulated: Recovery, fault: Interval, normalMs: number): Recovery {
+    const run = this.#run;
+    const { curves } = run;
+    const simulatedEndMs = run.scenarioMsOf(run.clockMsOf(fault.toMs) + (simulated.catchUpMs ?? Infinity));
+    const calculated = run
+      .replicasIn(simulated.region)
+      .filter((it) => curves.isCalculatedIn(it, { ...fault, toMs: simulatedEndMs }));
+    // The model's steps are too long to show a quick catch-up, so the simulated time is a lower bound.
+    const caughtUp = calculated
+      .map((replica) => this.#catchUpOf(replica, Math.min(fault.toMs, run.endMs), normalMs))
+      .reduce(
+        largerOf,
+        around(Math.min(simulated.catchUpMs ?? Infinity, calculated.length === 0 ? Infinity : REACTION_MS)),
+      );
+    const isDuring = ({ atMs }: { readonly atMs: number }): boolean => atMs <= fault.toMs + caughtUp.value;
+    const points = curves.points.filter((point) => point.atMs >= fault.fromMs && isDuring(point));
+    const exposures =
+      this.#exposures.get(simulated.region as Region)?.filter((it) => it.toMs > fault.fromMs && isDuring(it)) ?? [];
+    const peakLag = calculated
+      .map(
+        (replica) => curves.findPeakIn(replica, [{ ...fault, toMs: fault.toMs + caughtUp.value }])?.ageMs ?? around(0),
+      )
+      .reduce(largerOf, around(calculated.length === 0 ? simulated.peakLagMs : 0));
+    const fellBehind = peakLag.value > normalMs + FELL_BEHIND_MS;
+    const isUnderLoad = caughtUp.value === 0 || fault.toMs + caughtUp.value <= run.endMs;
+    const uncertainty = new RowUncertainty();
+    const margin =
+      caughtUp.value &&
+      run.reactionMsFor(caughtUp.value) +
+        (calculated.length === 0 ? this.#catchUpMarginMs(simulated, caughtUp.value) : 0);
+    return {
+      ...simulated,
+      catchUpMs: isUnderLoad ? uncertainty.number("catchUpMs", widened(caughtUp, margin)) : null,
+      peakLagMs: uncertainty.number(
+        "peakLagMs",
+        widened(
+          peakLag,
+          fellBehind || run.isReconnectingIn({ ...fault, toMs: fault.toMs + REACTION_MS })
+            ? run.reactionMsFor(peakLag.value)
+            : 2 * SPIKE_MS,
+        ),
+      ),
+      fellBehind,
+      peakExposure:
+        exposures.length === 0
+          ? null
+          : rowOf(
+              exposures.reduce<Exposure>(
+                worseOf,
+                exposureOf(() => around(0)),
+              ),
+              uncertainty,
+              "peakExposure.",
+            ),
+      neededSnapshot:
+        calculated.length === 0
+          ? simulated.neededSnapshot
+          : calculated.some((replica) => points.some((point) => stateOf(point, replica).needsSnapshot)),
+      uncertainty: uncertainty.ranges,
+    };
+  }
+
+  /** A backlog of random size drains in a time that varies as much. */
+  #catchUpMarginMs({ peakExposure }: Recovery, catchUpMs: number): number {
+    const entries = Math.max(1, peakExposure?.entries ?? 0);
+    return catchUpMs * Math.min(1, countMarginOf(entries) / entries);
+  }
+
+  /** The time from the end of a fault until the replica's lag is normal. */
+  #catchUpOf(replica: number, healedAtMs: number, normalMs: number): Estimate {
+    const { curves, endMs } = this.#run;
+    const modelled = curves.modelledFor([replica]).findLast(({ fromMs }) => fromMs <= healedAtMs + REACTION_MS);
+    if (modelled === undefined || modelled.toMs <= healedAtMs) {
+      return around(0);
+    }
+    const steps = curves.stepsIn(replica, { fromMs: healedAtMs, toMs: modelled.toMs });
+    const { value, low, high } = spreadOf(
+      REPETITIONS.map((i) => {
+        const isNormal = ({ agesMs, load }: LinkStep): boolean => load.capacity > 0 && (agesMs[i] ?? 0) <= normalMs;
+        const atMs = steps.find(isNormal)?.fromMs ?? (steps.at(-1)?.load.capacity === 0 ? Infinity : modelled.toMs);
+        return atMs - healedAtMs;
+      }),
+    );
+    // No repetition completes a snapshot before the others, so they show its error only on one side.
+    const hasSnapshot = steps.some(({ load }) => load.state.needsSnapshot);
+    return {
+      value,
+      low: hasSnapshot ? Math.max(0, Math.min(low, 2 * value - high) || 0) : low,
+      high: healedAtMs + high > endMs ? Infinity : high,
+    };
+  }
+
+  /** The worst moment of each bucket of the series, of each phase, and of the run. Each repetition has them at other times. */
+  #modelledPeaksOf(replicas: readonly number[]): readonly TimedExposure[] {
+    const { curves, plan, endMs } = this.#run;
+    const modelled = curves.modelledFor(replicas);
+    const whole = { fromMs: 0, toMs: endMs };
+    const buckets = Array.from({ length: Math.ceil(endMs / plan.bucketMs) }, (_, i) => ({
+      fromMs: i * plan.bucketMs,
+      toMs: Math.min(endMs, (i + 1) * plan.bucketMs),
+    }));
+    return [...buckets, ...this.#run.scopeOf(plan.phases).intervals, whole].flatMap((interval) => {
+      const peaks = replicas.flatMap(
+        (replica) => curves.findPeakIn(replica, intersectionOf([interval], modelled)) ?? [],
+      );
+      if (peaks.length === 0) {
+        return [];
+      }
+      const peak = peaks.reduce((a, b) => (b.bytes.value < a.bytes.value ? b : a));
+      const typicalAgeMs = Math.min(...replicas.map((replica) => curves.backlogAt(replica, peak.atMs).ageMs.value));
+      return { ...peak, toMs: peak.atMs, typicalAgeMs };
+    });
+  }
+
+  #exposuresOf(region: Region): readonly TimedExposure[] {
+    const { record, curves, load, skipped } = this.#run;
+    const replicas = this.#run.replicasIn(region);
+    const observed = new Map(
+      load.blocks.map((block) => [
+        block,
+        peakExposureOf(record, region, block.clockFromMs, block.clockFromMs + lengthMsOf(block)),
+      ]),
+    );
+    const calculatedAt = (atMs: number): Exposure =>
+      replicas
+        .map((replica) => curves.backlogAt(replica, atMs))
+        .reduce((a, b) => (b.bytes.value < a.bytes.value ? b : a));
+    const isCalculatedIn = (interval: Interval): boolean =>
+      replicas.every((replica) => curves.isCalculatedIn(replica, interval));
+    const inBlock = (block: Block): Exposure => {
+      const peak = observed.get(block);
+      const exposure =
+        isCalculatedIn(block) || peak?.bytes == null
+          ? calculatedAt(block.toMs)
+          : withChance(this.#run, (field) => peak[field] ?? 0);
+      // The writes that waited for a new leader are committed at once, in few entries or in many.
+      const waited = { fromMs: block.toMs - OPERATION_TIMEOUT_MS, toMs: block.toMs };
+      const margins = {
+        entries: curves.totalIn("writes", waited),
+        bytes: curves.totalIn("bytes", waited),
+        ageMs: this.#run.reactionMsFor(exposure.ageMs.value),
+      };
+      return this.#run.isReconnectingIn(block)
+        ? exposureOf((field) => widened(exposure[field], margins[field]))
+        : exposure;
+    };
+    const steadyIn = ({ near, far, farShare, fallback, isAlike }: MatchedPart): SteadyExposure => {
+      const matched = farShare > 0 ? [...near, ...far] : near;
+      const blocks = [matched, fallback].find((window) => countIn(window, "entries") > 0) ?? [];
+      const simulated = blocks.filter((block) => !isCalculatedIn(block));
+      const peaks = (simulated.length === 0 && isAlike ? blocks : simulated).map(inBlock);
+      return {
+        ...(peaks.length === 0 ? exposureOf(() => around(0, Infinity)) : this.#steadyExposure(peaks)),
+        typicalAgeMs: medianOf(peaks.map(({ ageMs }) => ageMs.value)) ?? 0,
+      };
+    };
+    // Many parts have the same windows.
+    const steady = new Map<string, SteadyExposure>();
+    const inPart = (part: MatchedPart): readonly TimedExposure[] => {
+      const { near, far, farShare, fallback, isAlike } = part;
+      const key = `${near[0]?.fromMs} ${farShare > 0 && far[0]?.fromMs} ${fallback.length} ${isAlike}`;
+      const exposure = steady.get(key) ?? steadyIn(part);
+      steady.set(key, exposure);
+      const ofWindows = curves.totalIn("entries", part) > 0 ? exposure : exposureOf(() => around(0));
+      return curves.points
+        .slice(...[part.fromMs, part.toMs].map((ms) => countBefore(curves.points, ({ atMs }) => atMs < ms)))
+        .map(({ atMs }) => ({
+          atMs,
+          toMs: atMs,
+          ...(isCalculatedIn({ fromMs: atMs, toMs: atMs }) ? calculatedAt(atMs) : ofWindows),
+        }));
+    };
+    return [
+      ...load.blocks.flatMap((block) =>
+        observed.get(block) === null ? [] : { atMs: block.fromMs, toMs: block.toMs, ...inBlock(block) },
+      ),
+      ...skipped.flatMap((part) => (part.near.some((block) => observed.get(block) === null) ? [] : inPart(part))),
+      ...this.#modelledPeaksOf(replicas).filter(({ atMs }) => {
+        const block = load.blocks[countBefore(load.blocks, ({ fromMs }) => fromMs <= atMs) - 1];
+        return block !== undefined && observed.get(block) !== null;
+      }),
+      ...(observed.get(load.blocks.at(-1) as Block) === null ? [] : curves.points)
+        .filter(({ atMs }) => atMs > this.#run.endMs && isCalculatedIn({ fromMs: atMs, toMs: atMs }))
+        .map(({ atMs }) => ({ atMs, toMs: atMs, ...calculatedAt(atMs) })),
+    ].sort((a, b) => a.atMs - b.atMs);
+  }
+
+  /** The worst moment of a gap is worse than that of its windows. A latency spike delays all that is written meanwhile. */
+  #steadyExposure(peaks: readonly Exposure[]): Exposure {
+    const { load, endMs, isLossy } = this.#run;
+    const size = { count: load.blocks.length, factor: endMs / sumOf(load.blocks, lengthMsOf) };
+    const sorted = (field: Field): number[] => peaks.map((peak) => peak[field].value).sort((a, b) => a - b);
+    const spikeShare = SPIKE_MS / Math.max(1, sorted("ageMs").at(-1) ?? 0);
+    return exposureOf((field) => ({
+      value: sorted(field).at(-1) ?? 0,
+      low: 0,
+      high: isLossy ? Infinity : extrapolateMax(sorted(field), size, spikeShare * (sorted(field).at(-1) ?? 0)),
+    }));
+  }
+}
+
+function exposureOf(of: (field: Field) => Estimate): Exposure {
+  return { entries: of("entries"), bytes: of("bytes"), ageMs: of("ageMs") };
+}
+
+/** An observed exposure, with the range that it has in another run. */
+function withChance(run: SampledRun, observed: (field: Field) => number): Exposure {
+  const [entries, ageMs] = [Math.max(1, observed("entries")), observed("ageMs")];
+  const marginMs = ageMs > REACTION_MS / 2 ? run.reactionMsFor(ageMs) : SPIKE_MS;
+  const share = Math.min(1, countMarginOf(entries) / entries + (ageMs > REACTION_MS / 2 ? marginMs / ageMs : 0));
+  return exposureOf((field) =>
+    around(observed(field), field === "ageMs" ? ageMs && marginMs : share * observed(field)),
+  );
+}
+
+function worseOf(a: Exposure, b: Exposure): Exposure {
+  return exposureOf((field) => largerOf(a[field], b[field]));
+}
+
+function rowOf(
+  { entries, bytes, ageMs }: Exposure,
+  uncertainty: RowUncertainty,
+  prefix: string,
+): Record<Field, number> {
+  return {
+    entries: uncertainty.count(`${prefix}entries`, entries),
+    bytes: uncertainty.count(`${prefix}bytes`, bytes),
+    ageMs: uncertainty.number(`${prefix}ageMs`, ageMs),
+  };
+}

@@ -1,0 +1,105 @@
+// The rows of a client region at full size: for the whole run, and for each phase.
+import { mustExist } from "@kvorum/base";
+import type { Distribution } from "@kvorum/measurements";
+import {
+  type Cdf,
+  type OperationKind,
+  PERCENTILE_SHARES,
+  PERCENTILES,
+  PROBE_TIMEOUT_MS,
+  type RegionMetrics,
+} from "@kvorum/scenario/internals";
+import { ClientOperations, estimateOperations, succeededOf } from "./client-operations.ts";
+import { cdfOf, estimateDistribution } from "./distributions.ts";
+import { type Estimate, RowUncertainty } from "./estimate.ts";
+import { entryLagsIn, timesToVisibleIn } from "./lags.ts";
+import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
+import { QUEUE_ERROR_CODES } from "./queued-operations.ts";
+import type { SampledRun } from "./sampled-run.ts";
+import type { StaleReads } from "./stale-reads.ts";
+
+type LagName = "replicationLagMs" | "shipLagMs" | "durableLagMs" | "timeToVisibleMs";
+
+export interface EstimatedRegion {
+  readonly metrics: RegionMetrics;
+  readonly cdf: Readonly<Record<string, Cdf>>;
+}
+
+export class RegionEstimates {
+  readonly operations: ClientOperations;
+  readonly #run: SampledRun;
+  readonly #region: string;
+  readonly #staleReads: StaleReads;
+  readonly #lags: Readonly<Record<LagName, PopulationSource<Sample>>>;
+
+  constructor(run: SampledRun, region: string, staleReads: StaleReads) {
+    this.operations = new ClientOperations(run, region);
+    this.#run = run;
+    this.#region = region;
+    this.#staleReads = staleReads;
+    this.#lags = {
+      replicationLagMs: entryLagsIn(run, region, "applied"),
+      shipLagMs: entryLagsIn(run, region, "received"),
+      durableLagMs: entryLagsIn(run, region, "flushed"),
+      timeToVisibleMs: timesToVisibleIn(run, region),
+    };
+  }
+
+  in(scope: Scope): EstimatedRegion {
+    const uncertainty = new RowUncertainty();
+    const cdf: Record<string, Cdf> = {};
+    const failedPercentiles: Record<string, readonly [number, null]> = {};
+    const distribution = (name: string, population: Population<Sample>, count: Estimate): Distribution => {
+      if (population.size > 0) {
+        cdf[name] = cdfOf(population);
+      }
+      return estimateDistribution(population, { run: this.#run, name, uncertainty, count });
+    };
+    const byKind = this.operations.in(scope);
+    const latency = (kind: OperationKind): Distribution => {
+      const population = mustExist(byKind.get(kind), kind);
+      const succeeded = succeededOf(population);
+      const found = distribution(`${kind}Ms`, population, succeeded);
+      const share = succeeded.value / population.size;
+      for (const percentile of PERCENTILES.filter((it) => share === 0 || PERCENTILE_SHARES[it] > share + 1e-9)) {
+        failedPercentiles[`${kind}Ms.${percentile}`] = [found[percentile], null];
+      }
+      return found;
+    };
+    const lag = (name: LagName): Distribution | null => {
+      const population = new Population(scope, this.#lags[name]);
+      return population.size === 0 ? null : distribution(name, population, population.total());
+    };
+    const probes = new Population(scope, this.#lags.timeToVisibleMs);
+    const unseenAt = (end: keyof Estimate): number =>
+      probes.total((it) => Number(it.high === Infinity || it[end] >= PROBE_TIMEOUT_MS))[end];
+    const simulatedCodes = this.#run.load.runner.operations.flatMap(({ code }) => code ?? []);
+    const codes = [...new Set([...simulatedCodes, ...QUEUE_ERROR_CODES])].sort();
+    const measured = {
+      region: this.#region,
+      writeMs: latency("write"),
+      strongReadMs: latency("strongRead"),
+      eventualReadMs: latency("eventualRead"),
+      sessionReadMs: latency("sessionRead"),
+      boundedReadMs: latency("boundedRead"),
+      listMs: latency("list"),
+      transactionMs: latency("transaction"),
+      queueDeliveryMs: latency("queueDelivery"),
+      watchMs: latency("watch"),
+      replicationLagMs: lag("replicationLagMs"),
+      shipLagMs: lag("shipLagMs"),
+      durableLagMs: lag("durableLagMs"),
+      timeToVisibleMs: lag("timeToVisibleMs"),
+      staleReads: this.#staleReads.estimate(this.#region, scope, uncertainty),
+      operations: estimateOperations(byKind, uncertainty, codes),
+      probesUnseen: uncertainty.count("probesUnseen", {
+        value: unseenAt("value"),
+        low: unseenAt("low"),
+        high: unseenAt("high"),
+      }),
+    };
+    const unmeasured = { entries: 0, reads: 0, probes: 0, bounds: failedPercentiles };
+    const hasFailures = Object.keys(failedPercentiles).length > 0;
+    return { metrics: { ...measured, ...(hasFailures && { unmeasured }), uncertainty: uncertainty.ranges }, cdf };
+  }
+}

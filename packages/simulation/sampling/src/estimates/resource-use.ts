@@ -1,0 +1,282 @@
+// The use of links, CPUs and disks at full size, and the periods in which one of them was saturated.
+
+import { sumOf } from "@kvorum/base";
+import {
+  findPosition,
+  findSaturation,
+  type LinkLog,
+  type LinkTraffic,
+  MACHINE_SATURATION,
+  type MachineRow,
+  machineSaturationOf,
+  type PlacedPhase,
+  rangeOf,
+  SATURATION,
+  type Saturation,
+  startingIn,
+  unionOf,
+} from "@kvorum/scenario/internals";
+import { MACHINE_RESOURCES } from "../load/machine-demand.ts";
+import { type QueueLoad, type QueueStep, REPETITIONS } from "../load/queue-model.ts";
+import { type CounterName, type Interval, lengthMsOf } from "../load/sample.ts";
+import type { LinkStep } from "./backlog-curves.ts";
+import { around, atMost, type Estimate, largerOf, RowUncertainty, spreadOf, times, widened } from "./estimate.ts";
+import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
+import type { SampledRun } from "./sampled-run.ts";
+
+/** A period of saturation, and whether a run has it: 1 or 0. */
+interface Found {
+  readonly row: Saturation;
+  readonly isSaturated: Estimate;
+}
+
+interface EstimatedSaturation {
+  readonly rows: readonly Saturation[];
+  /** These two include the backlogs that only some repetitions of the queue model have. */
+  readonly count: Estimate;
+  readonly lagGrowthMsPerSecond: Estimate;
+}
+
+/** The growth of a backlog, and what its link carried meanwhile. */
+export interface Rise extends Interval {
+  readonly source: string;
+  readonly bytes: number;
+  readonly capacityBytes: number;
+}
+
+/** The share by which a backlog's growth can differ between runs after a fault, as measured in forced failovers. */
+const MOVED_BACKLOG_SHARE = 0.5;
+/** The most that one strong read adds to a link between voters: a heartbeat or its response. */
+const READ_INDEX_BYTES = 60;
+/**
+ * A counter's traffic is measured as entries, plus one for each so many ms. The first choice measures in effect the time, which suits
+ * heartbeats and a full link. The second measures the entries, which suits replication.
+ */
+const MS_PER_ENTRY_CHOICES = [0.001, 1_000];
+
+/** The total of a counter, by the choice that fits it better and so gives the narrower range. */
+function totalOf(run: SampledRun, scope: Scope, name: CounterName, modelled?: Modelled<Sample>): Estimate {
+  const totalWith = (entryMs: number): Estimate => {
+    const population = new Population(scope, {
+      trafficOf: (block) => lengthMsOf(block) / entryMs + block.counters.get("entries"),
+      trafficIn: (skipped) => lengthMsOf(skipped) / entryMs + run.curves.totalIn("entries", skipped),
+      samplesOf: ({ counters }) => [{ ...around(Math.max(0, counters.get(name))), weight: 1 }],
+      ...(modelled && { modelled }),
+    });
+    const total = population.total(({ value }) => value);
+    return widened(total, 0, population.unsampled > 0 ? Infinity : 0);
+  };
+  return MS_PER_ENTRY_CHOICES.map(totalWith).reduce((a, b) => (b.high - b.value < a.high - a.value ? b : a));
+}
+
+/** @param useIn what a step adds to a counter, if the queue is in use for this share of its time */
+function modelledUseOf<Step extends QueueStep<QueueLoad>>(
+  steps: readonly Step[],
+  useIn: (step: Step, busyShare: number) => number,
+): Modelled<Sample> {
+  const repetitionsIn = (intervals: readonly Interval[]): readonly (readonly Sample[])[] => {
+    const inside = intervals.flatMap((interval) => startingIn(steps, interval));
+    return (inside.length === 0 ? [] : REPETITIONS).map((i) => [
+      { ...around(sumOf(inside, (step) => useIn(step, step.busyShares[i] ?? 0))), weight: 1 },
+    ]);
+  };
+  return { intervals: unionOf(steps), repetitionsIn };
+}
+
+function durationMsOf({ intervals }: Scope): number {
+  return Math.max(1, sumOf(intervals, lengthMsOf));
+}
+
+export function estimateLink(run: SampledRun, scope: Scope, { from, to }: Record<"from" | "to", string>): LinkTraffic {
+  const uncertainty = new RowUncertainty();
+  const areVoters = run.load.backlogs.replicas.every(
+    (it) => ![from, to].includes(it.datacenter) || it.status?.role !== "learner",
+  );
+  const streams = new Set(
+    run.load.demand.activities.flatMap((it) => (areVoters && it.kind === "strongRead" ? it.stream : [])),
+  );
+  const unconfirmed = sumOf(
+    [...streams],
+    (it) => totalOf(run, scope, `due ${it}`).value - totalOf(run, scope, `simulated ${it}`).value,
+  );
+  const receiver = run.record.replicas.findIndex(({ datacenter }) => datacenter === to);
+  const steps = run.curves
+    .stepsIn(receiver, { fromMs: 0, toMs: run.endMs })
+    .filter(({ load }) => load.isSteady && load.state.limitedBy?.source === from && load.state.limitedBy.target === to);
+  // The log's capacity is what headers and other traffic leave of the link. Other traffic continues while no entries wait.
+  const busyMsIn = (step: LinkStep, busyShare: number): number =>
+    lengthMsOf(step) * (busyShare + (1 - busyShare) * (step.load.state.limitedBy?.otherShare ?? 0));
+  const bytesIn = (step: LinkStep, busyShare: number): number =>
+    busyMsIn(step, busyShare) * (step.load.state.limitedBy?.bytesPerMs ?? 0);
+  const sampled = totalOf(run, scope, `bytes ${from} ${to}`, modelledUseOf(steps, bytesIn));
+  const bytes = widened(sampled, 0, READ_INDEX_BYTES * unconfirmed);
+  const busyMs = totalOf(run, scope, `busyMs ${from} ${to}`, modelledUseOf(steps, busyMsIn));
+  const utilization = times(
+    { ...busyMs, high: busyMs.high * (bytes.high / sampled.high || 1) },
+    100 / durationMsOf(scope),
+  );
+  return {
+    from,
+    to,
+    bytes: uncertainty.count("bytes", bytes),
+    bytesPerSecond: uncertainty.count("bytesPerSecond", times(bytes, 1e3 / durationMsOf(scope))),
+    utilizationPercent: uncertainty.utilization(utilization),
+    uncertainty: uncertainty.ranges,
+  };
+}
+
+export function estimateMachine(run: SampledRun, scope: Scope, { datacenter, resource }: MachineRow): MachineRow {
+  const uncertainty = new RowUncertainty();
+  const { steps = [] } = run.machineQueues.find((it) => it.datacenter === datacenter && it.resource === resource) ?? {};
+  const modelled = modelledUseOf(steps, (step, busyShare) => busyShare * lengthMsOf(step));
+  const percent = times(totalOf(run, scope, `${resource} ${datacenter}`, modelled), 100 / durationMsOf(scope));
+  return {
+    datacenter,
+    resource,
+    utilizationPercent: uncertainty.utilization(percent),
+    uncertainty: uncertainty.ranges,
+  };
+}
+
+/** By the rules of a run that is not sampled. */
+export function estimateSaturation(run: SampledRun, links: readonly LinkLog[]): EstimatedSaturation {
+  const recorded = run.plan.phases.filter((phase) => phase.recorded);
+  const regionOf = (name: string): string | undefined =>
+    run.record.replicas.find((it) => it.datacenter === name)?.region;
+  const sources = [...Map.groupBy(run.record.replicas, ({ region }) => region).values()].map((all) =>
+    all.map((it) => it.datacenter),
+  );
+  const found = [
+    ...recorded.flatMap((phase) =>
+      run.record.replicas.flatMap((_, replica) => sources.flatMap((from) => findRise(run, phase, replica, from) ?? [])),
+    ),
+    ...simulatedSaturation(run, links).map((row) => ({ row, isSaturated: { value: 1, low: 1, high: 1 } })),
+  ];
+  const byLink = [
+    ...Map.groupBy(found, ({ row }) => `${row.phase} ${regionOf(row.from)} ${regionOf(row.to)}`).values(),
+  ];
+  const ofLinks = byLink.flatMap((group) => group.find(({ isSaturated }) => isSaturated.value > 0)?.row ?? []);
+  const machines = machineSaturation(run);
+  const ofMachines = machines.flatMap(({ row, isSaturated }) => (isSaturated.value > 0 ? row : []));
+  const countAt = (end: keyof Estimate): number =>
+    sumOf(machines, ({ isSaturated }) => isSaturated[end]) +
+    byLink.filter((group) => group.some((it) => it.isSaturated[end] > 0)).length;
+  // After a fault, a replica may pull its backlog over another link for a while.
+  const mayMove = ofLinks.length > 0 && run.faults.length > 0;
+  return {
+    rows: [...ofLinks.toSorted((a, b) => b.lagGrowthMsPerSecond - a.lagGrowthMsPerSecond), ...ofMachines],
+    count: { value: countAt("value"), low: countAt("low"), high: countAt("high") + (mayMove ? 1 : 0) },
+    lagGrowthMsPerSecond: found
+      .map(({ row, isSaturated }) => {
+        const growth = rangeOf(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond);
+        return { ...growth, value: isSaturated.value * growth.value };
+      })
+      .reduce(largerOf, around(0)),
+  };
+}
+
+/** The largest growth of a replica's backlog while its link from one of the sources was full. */
+function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources: readonly string[]): Found | null {
+  const to = run.record.replicas[replica]?.datacenter ?? "";
+  const steps = run
+    .scopeOf([phase])
+    .intervals.flatMap((interval) => run.curves.stepsIn(replica, interval))
+    .filter(({ load }) => load.state.limitedBy?.target === to && sources.includes(load.state.limitedBy.source));
+  const rises = REPETITIONS.map((repetition) => largestRiseOf(steps, repetition));
+  const isSaturated = spreadOf(rises.map((rise) => Number(rise !== null)));
+  const found = rises.filter((rise) => rise !== null).sort((a, b) => a.bytes - b.bytes);
+  const median = found[found.length >> 1];
+  if (median === undefined) {
+    return null;
+  }
+  const { fromMs, toMs, source } = median;
+  const ends = { from: source, to };
+  const { bytes: _bytes, ...link } = estimateLink(run, { ...run.scopeOf([]), intervals: [{ fromMs, toMs }] }, ends);
+  const growth = spreadOf(found.map((it) => (1e3 * it.bytes) / (it.bytes + it.capacityBytes)));
+  // After a fault, a sibling may share the link for a while, or a change of source may resend entries.
+  const margin = run.faults.some(({ atMs }) => atMs < toMs) ? MOVED_BACKLOG_SHARE * growth.value : 0;
+  // A rise that happens to begin late is steeper, so the growth has a long upper tail.
+  const upperMargin = Math.max(margin, (growth.high - growth.low) / 2);
+  const uncertainty = new RowUncertainty();
+  // A run in which the link does not saturate reports no growth.
+  const range = widened(growth, isSaturated.low === 0 ? growth.low : margin, upperMargin);
+  const lagGrowthMsPerSecond = uncertainty.number("lagGrowthMsPerSecond", atMost(range, 1e3));
+  const { bytes: _range, ...ofLink } = link.uncertainty ?? {};
+  const period = { phase: phase.name, fromMs: Math.round(fromMs), toMs: Math.round(toMs) };
+  return {
+    row: { ...link, ...period, lagGrowthMsPerSecond, uncertainty: { ...ofLink, ...uncertainty.ranges } },
+    isSaturated,
+  };
+}
+
+/** Null unless it is more than a queue with a steady state fluctuates. */
+export function largestRiseOf(steps: readonly LinkStep[], repetition: number): Rise | null {
+  let lowest: { readonly step: LinkStep; readonly bytes: number } | null = null;
+  let largest: Rise | null = null;
+  let limitedAtMs = -Infinity;
+  // Of all steps, since a single one may have no entry.
+  const entryBytes = sumOf(steps, ({ load }) => load.work) / sumOf(steps, ({ load }) => load.entries) || 0;
+  for (const step of steps) {
+    const { load, fromMs, toMs } = step;
+    const source = load.state.limitedBy?.source ?? "";
+    const troughBytes = step.troughs[repetition] ?? 0;
+    if (lowest === null || troughBytes <= lowest.bytes || fromMs - limitedAtMs > SATURATION.pauseMsMax) {
+      lowest = { step, bytes: troughBytes };
+    }
+    limitedAtMs = toMs;
+    // Within one step, the peak may come before the trough, as while a backlog drains.
+    const fromBytes = lowest.step === step ? (step.backlogs[repetition] ?? 0) : lowest.bytes;
+    const bytes = (step.peaks[repetition] ?? 0) - fromBytes;
+    const [durationMs, bytesPerMs] = [toMs - lowest.step.fromMs, load.state.limitedBy?.bytesPerMs ?? 0];
+    const entriesMin = durationMs >= SATURATION.longMs ? SATURATION.longRiseEntriesMin : SATURATION.riseEntriesMin;
+    if (bytes > Math.max(SATURATION.riseMsMin * bytesPerMs, entriesMin * entryBytes, largest?.bytes ?? 0)) {
+      largest = { fromMs: lowest.step.fromMs, toMs, source, bytes, capacityBytes: durationMs * bytesPerMs };
+    }
+  }
+  return largest;
+}
+
+/** What the simulated time shows by itself: short overloads, and those of client traffic. */
+function simulatedSaturation(run: SampledRun, links: readonly LinkLog[]): readonly Saturation[] {
+  const { record, curves } = run;
+  const phases = run.plan.phases.map((phase) => ({
+    ...phase,
+    fromMs: run.clockMsOf(phase.fromMs) - record.originAtMs,
+  }));
+  return findSaturation(record, links, phases).flatMap((row) => {
+    const [fromMs = 0, toMs = 0] = [row.fromMs, row.toMs].map((ms = 0) => run.scenarioMsOf(record.originAtMs + ms));
+    const replica = record.replicas.findIndex(({ datacenter }) => datacenter === row.to);
+    // The model did not follow this backlog, so its growth at full size is unknown: from none, to a replica that stands still.
+    const uncertainty = { lagGrowthMsPerSecond: [0, 1_000] } as const;
+    return curves.isCalculatedIn(replica, { fromMs, toMs }) ? [] : { ...row, fromMs, toMs, uncertainty };
+  });
+}
+
+/** The longest period in which each CPU and disk was full. */
+function machineSaturation({ record, load, plan, machineQueues }: SampledRun): readonly Found[] {
+  const phaseAt = (atMs: number): PlacedPhase | undefined => plan.phases.findLast(({ fromMs }) => fromMs <= atMs);
+  return record.replicas.flatMap(({ datacenter }) =>
+    MACHINE_RESOURCES.flatMap((resource) => {
+      const { steps = [] } = machineQueues.find((it) => it.datacenter === datacenter && it.resource === resource) ?? {};
+      const fullBlocks = load.blocks.filter(
+        ({ fromMs, counters }) => counters.get(`${resource}Full ${datacenter}`) > 0 && findPosition(steps, fromMs) < 0,
+      );
+      const periods = REPETITIONS.map((i) => {
+        const full = [...fullBlocks, ...steps.filter(({ troughs }) => (troughs[i] ?? 0) > 0)];
+        return unionOf(full.filter(({ fromMs }) => phaseAt(fromMs)?.recorded))
+          .filter((it) => lengthMsOf(it) >= MACHINE_SATURATION.durationMsMin)
+          .sort((a, b) => lengthMsOf(b) - lengthMsOf(a))[0];
+      });
+      const found = periods.filter((it) => it !== undefined).sort((a, b) => lengthMsOf(a) - lengthMsOf(b));
+      const median = found[found.length >> 1];
+      if (median === undefined) {
+        return [];
+      }
+      const [fromMs, toMs] = [Math.round(median.fromMs), Math.round(median.toMs)];
+      return {
+        row: machineSaturationOf(datacenter, resource, { fromMs, toMs, phase: phaseAt(toMs - 1)?.name ?? "" }),
+        isSaturated: spreadOf(periods.map((it) => Number(it !== undefined))),
+      };
+    }),
+  );
+}

@@ -1,0 +1,171 @@
+// A finished sampled run, as the estimates read it.
+
+import { countBefore, mustExist } from "@kvorum/base";
+import { type FaultRow, type RunPlan, type RunRecord, unionOf } from "@kvorum/scenario/internals";
+import { isBounded } from "../load/demand.ts";
+import { BEHIND_MS, FAILOVER_REACTION_MS, REACTION_MS } from "../load/limits.ts";
+import { type Block, clamp, type Interval } from "../load/sample.ts";
+import type { SampledLoad } from "../load/sampled-load.ts";
+import { BacklogCurves, type ForwardedReads } from "./backlog-curves.ts";
+import { CommittedWrites } from "./committed-writes.ts";
+import { type MachineQueue, modelMachineQueues } from "./machine-queues.ts";
+import { type MatchedPart, matchWindows } from "./match-windows.ts";
+import type { Scope } from "./population.ts";
+import { QueuedOperations } from "./queued-operations.ts";
+
+interface SampledRunOptions {
+  readonly load: SampledLoad;
+  /** Its times are by the cluster's clock. */
+  readonly record: RunRecord;
+  readonly plan: RunPlan;
+  readonly faults: readonly FaultRow[];
+  /** Packets are lost, so that a retransmission can take any time. */
+  readonly isLossy: boolean;
+}
+
+export class SampledRun {
+  readonly load: SampledLoad;
+  readonly record: RunRecord;
+  readonly plan: RunPlan;
+  readonly faults: readonly FaultRow[];
+  readonly isLossy: boolean;
+  readonly curves: BacklogCurves;
+  readonly machineQueues: readonly MachineQueue[];
+  readonly queued: QueuedOperations;
+  readonly committed: CommittedWrites;
+  readonly skipped: readonly MatchedPart[];
+  /** When a datacenter stopped or changed its role. */
+  readonly #roleChangesMs: readonly number[];
+
+  constructor({ load, record, plan, faults, isLossy }: SampledRunOptions) {
+    this.load = load;
+    this.record = record;
+    this.plan = plan;
+    this.faults = faults;
+    this.isLossy = isLossy;
+    this.curves = new BacklogCurves(load.backlogs.points, {
+      abandoned: load.backlogs.abandoned,
+      forwardedBy: (replica) => forwardedReadsOf(load, record.replicas[replica]?.region),
+      random: load.randomFor("links"),
+    });
+    this.machineQueues = modelMachineQueues(load, load.randomFor("machines"));
+    this.queued = new QueuedOperations(this, load.randomFor("operations"));
+    this.committed = new CommittedWrites(
+      load,
+      this.byBlock(load.runner.operations, (it) => it.dueAtClockMs),
+    );
+    this.skipped = matchWindows(load, {
+      // Outside the model, a gap keeps the bytes that were in flight before it. At a lower load, these only look like a backlog.
+      behindAt: (atMs) =>
+        load.backlogs.replicas.map(
+          ({ delayMs }, i) =>
+            this.curves.findStep(i, atMs) !== undefined &&
+            this.curves.backlogAt(i, atMs).ageMs.value > delayMs + BEHIND_MS,
+        ),
+      drainingIn: (window) =>
+        load.backlogs.replicas.map(({ ageMsAfter, delayMs }, i) => {
+          const [fromMs = 0, toMs = 0] = [window[0]?.fromMs, window.at(-1)?.toMs];
+          const realMsAfter = (block: Block): number =>
+            this.curves.isCalculatedIn(i, block) ? this.curves.backlogAt(i, block.toMs).ageMs.high : delayMs;
+          // The simulated backlog can outlast the model's by a few blocks.
+          return (
+            this.curves.isCalculatedIn(i, { fromMs: 2 * fromMs - toMs, toMs }) &&
+            window.some((block) => (ageMsAfter.get(block) ?? 0) > realMsAfter(block) + BEHIND_MS)
+          );
+        }),
+      busyTimes: [
+        ...load.backlogs.replicas.map((_, i) => this.curves.modelledFor([i])),
+        ...this.machineQueues.map(({ steps }) => unionOf(steps)),
+      ],
+      isAtRisk: ({ isDegraded, fromMs, toMs }) =>
+        isDegraded || isLossy || faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity)),
+    });
+    const { points } = this.curves;
+    this.#roleChangesMs = points
+      .filter(
+        ({ replicas }, i) =>
+          i > 0 && replicas.some(({ role }, replica) => role !== points[i - 1]?.replicas[replica]?.role),
+      )
+      .map(({ atMs }) => atMs);
+  }
+
+  /** The end of the load, which is early if the run was stopped. */
+  get endMs(): number {
+    return this.load.blocks.at(-1)?.toMs ?? 0;
+  }
+
+  /** Whether replicas may be looking for a new leader or source, which takes a different time in every run. */
+  isReconnectingIn({ fromMs, toMs }: Interval): boolean {
+    return this.#roleChangesMs.some((atMs) => fromMs - 2 * REACTION_MS <= atMs && atMs <= toMs);
+  }
+
+  /** By how much a duration that a fault caused differs between runs. */
+  reactionMsFor(durationMs: number): number {
+    return this.load.backlogs.abandoned.length === 0
+      ? REACTION_MS
+      : clamp(durationMs / 2, REACTION_MS, FAILOVER_REACTION_MS);
+  }
+
+  /** Whether a region's datacenters may each be pulling a backlog from before a forced failover, and so crowd its link. */
+  mayShareLinkIn(region: string, block: Block): boolean {
+    const [relay = 0, ...siblings] = this.replicasIn(region);
+    const wasBehind = this.load.backlogs.abandoned.some(
+      ({ atMs }) => atMs < block.toMs && this.curves.isCalculatedIn(relay, { fromMs: atMs, toMs: atMs }),
+    );
+    return siblings.length > 0 && wasBehind && this.curves.isCalculatedIn(relay, block);
+  }
+
+  scopeOf(parts: readonly { readonly fromMs: number; readonly durationMs: number }[]): Scope {
+    const intervals = parts.map(
+      ({ fromMs, durationMs }): Interval => ({
+        fromMs,
+        toMs: Math.max(fromMs, Math.min(fromMs + durationMs, this.endMs)),
+      }),
+    );
+    return { blocks: this.load.blocks, skipped: this.skipped, intervals };
+  }
+
+  /** Converts a time of the cluster's clock. */
+  scenarioMsOf(clockMs: number): number {
+    const block = this.#blockAt("clockFromMs", clockMs);
+    return block.fromMs + clockMs - block.clockFromMs;
+  }
+
+  /** Precondition: the time was not skipped. */
+  clockMsOf(scenarioMs: number): number {
+    const block = this.#blockAt("fromMs", scenarioMs);
+    return block.clockFromMs + scenarioMs - block.fromMs;
+  }
+
+  /** Groups what happened during the load by its block. */
+  byBlock<T>(items: readonly T[], clockMsOf: (item: T) => number): (block: Block) => readonly T[] {
+    const { originAtMs, loadEndMs } = this.record;
+    const during = items.filter((item) => originAtMs <= clockMsOf(item) && clockMsOf(item) <= loadEndMs);
+    const groups = Map.groupBy(during, (item) => this.#blockAt("clockFromMs", clockMsOf(item)));
+    return (block) => groups.get(block) ?? [];
+  }
+
+  /** The positions of a region's datacenters among the cluster's nodes. */
+  replicasIn(region: string): readonly number[] {
+    return this.record.replicas.flatMap((replica, position) => (replica.region === region ? position : []));
+  }
+
+  #blockAt(field: "fromMs" | "clockFromMs", atMs: number): Block {
+    const { blocks } = this.load;
+    return mustExist(blocks[Math.max(0, countBefore(blocks, (block) => block[field] <= atMs) - 1)], "a block");
+  }
+}
+
+/** The responses have the size that they have in the middle of the run. */
+function forwardedReadsOf(
+  { demand, keys, blocks }: SampledLoad,
+  region: string | undefined,
+): readonly ForwardedReads[] {
+  return demand.activities
+    .filter((activity) => activity.workload.clientRegion === region && isBounded(activity))
+    .map(({ workload, kind, countIn }) => {
+      const bytes =
+        keys.readBytesAt(workload, (blocks.at(-1)?.toMs ?? 0) / 2) * (kind === "list" ? workload.listLimit : 1);
+      return { maxStalenessMs: workload.maxStalenessMs, bytesIn: (interval) => bytes * countIn(interval) };
+    });
+}

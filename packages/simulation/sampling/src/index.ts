@@ -1,0 +1,1 @@
+export { importSampling } from "./import-sampling.ts";
