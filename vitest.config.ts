@@ -42,10 +42,11 @@ const QUICK_OUTSIDE_PACKAGES = ["test/{archive,routing,replica,faults,tidy,mutan
 /** Most files that take two seconds or more stay out of `npm test`: those that compute, and those that wait for processes or disks. */
 const SLOW_SIMULATED = [
   "packages/simulation/simulator/src/run/run.test.ts",
-  "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines,sampled-runs,sampled-queues}.test.ts",
+  "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines}.test.ts",
   "packages/simulation/scenario/src/run/{episodes,missing-journals,complete-reports,times-above,saturation}.test.ts",
-  "packages/simulation/scenario/src/{sweep/rank-placements,estimates/population,workload/key-chooser.property}.test.ts",
-  "packages/simulation/scenario/src/{testing/compare-sampled,probe/probes,timeline/timeline,estimates/resource-use}.test.ts",
+  "packages/simulation/scenario/src/{sweep/rank-placements,workload/key-chooser.property}.test.ts",
+  "packages/simulation/scenario/src/{probe/probes,timeline/timeline}.test.ts",
+  "packages/simulation/sampling/src/estimates/{population,resource-use}.test.ts",
   "packages/simulation/scenario/src/workload/kinds/{kv,queue,counter,traveller,watch,bank}.test.ts",
   "packages/simulation/cluster/src/simulated/{faults,adversary,adversary-reads,shared-apply,measurements}.test.ts",
   "packages/simulation/explore/src/model/store.property.test.ts",

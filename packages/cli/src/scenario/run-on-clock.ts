@@ -1,6 +1,8 @@
 // One run of a scenario, on processes or on virtual time: from a loaded file to a report.
+
 import type { HistoryEvent } from "@kvorum/checker";
 import { LiveCluster, mustFindCluster, type NodeSettings, readClusterStatus, TemporaryCluster } from "@kvorum/cluster";
+import { importSampling } from "@kvorum/sampling";
 import { type Progress, type Report, requireScale, runScenario, type Scenario } from "@kvorum/scenario";
 import type { LoadedScenario } from "@kvorum/scenario/loading";
 import { requireCapabilities } from "@kvorum/scenario/loading";
@@ -34,7 +36,7 @@ export async function runOnSim(run: ClockedRun): Promise<Report> {
     regionLeaseMs: scenario.regionLeaseMs,
     operationsOpenMax: scenario.operationsOpenMax,
   });
-  return await runScenario({ ...runOptions(run), cluster });
+  return await runScenario({ ...runOptions(run), cluster, importSampling });
 }
 
 /** Runs on an existing cluster, or on a temporary one. */

@@ -1,5 +1,7 @@
 // A worker of `kvorum run --seeds` and `kvorum sweep`.
+
 import { shellWord } from "@kvorum/base";
+import { importSampling } from "@kvorum/sampling";
 import { type Report, runScenario } from "@kvorum/scenario";
 import { type LoadedScenario, loadScenarioFile, withSettings } from "@kvorum/scenario/loading";
 import type { Settings } from "@kvorum/scenario/sweep";
@@ -27,6 +29,7 @@ async function runSeed({ file, scenario, play, topology }: LoadedScenario, seed:
   const { regionLeaseMs, operationsOpenMax } = scenario;
   await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax });
   return await runScenario({
+    importSampling,
     scenario,
     cluster,
     seed,

@@ -1,6 +1,8 @@
 // Tracks the running scenario, whether the page or the CLI started it.
+
 import { KvorumError } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
+import { importSampling } from "@kvorum/sampling";
 import { loadScenario, type Progress, type Report, runScenario } from "@kvorum/scenario";
 import type { SceneRun } from "../protocol/scene.ts";
 import type { ActionOutcome } from "../protocol/update.ts";
@@ -35,6 +37,7 @@ export class ScenarioManager {
     this.begin(scenario.title ?? scenario.name);
     try {
       const report = await runScenario({
+        importSampling,
         scenario,
         cluster: this.#cluster,
         command: `npx kvorum run ${scenario.name}`,
