@@ -78,12 +78,38 @@ test.for([
   ["t,v\n2026-05-04,900\n2026-05-05,1,200\n", /row 3, column 3: expected 2 cells/],
   ["t;v\n2026-05-04;1,5\n2026-05-05;2.5\n", /row 3, column 2: "2.5" is not a number with ","/],
   ['t,v,note\n2026-05-04,1,\n2026-05-05,2,"a\n2026-05-06,3,\n', /row 3, column 3: this cell continues/],
-  ["t,v\n2026-10-25 02:30,1\n2026-10-25 02:30,2\n", /row 2 has the same time and another value/],
+  ['t,v\n2026-05-04,"1,234"\n2026-05-05,900\n', /"1,234" may have a thousands separator/],
   ["t,v\n2026-05-04 10:00,1\n2026-05-04T10:05Z,2\n", /do not both have a time zone/],
   ["t,get,put\n2026-05-04,1,2\n", /set the ramp's column to one of "get", "put"/],
   ["get,put\n1,2\n", /expected rows of a time and a number/],
 ] as const)("readRateTable: refuses %j", ([text, message]) => {
   expect(() => readRateTable(text, "t.csv", undefined)).toThrow(message);
+});
+
+test.for([
+  [["1.2K msg/s", "900 msg/s"], 1_200],
+  [["1,200", "900"], 1_200],
+  [["1\u202f200,5\u00a0msg/s", "900\u00a0msg/s"], 1_200.5],
+  [["12,34,567", "900"], 1_234_567],
+] as const)("readRateTable: reads Grafana's %j", ([cells, first]) => {
+  const { rows } = readRateTable(csvOf(cells.map((cell) => `"${cell}"`)), "t.csv", undefined);
+  expect(rows.map(({ value }) => value)).toEqual([first, 900]);
+});
+
+test("a ramp from a file: a repeated hour is refused only if the run replays it", async () => {
+  const files = { "t.csv": `t,v\n${[1, 2, 2, 3, 4].map((hour, i) => `2026-10-25 0${hour}:00,${i + 1}\n`).join("")}` };
+  const whole = ["ramp: { file: t.csv, per: 1s }"];
+  await expect(load(files, whole)).rejects.toThrow("the same time and different values in rows 3 and 4");
+  expect(ratesOf(await load(files, whole, "duration: 1h"))).toEqual([1]);
+  expect(ratesOf(await load(files, ["ramp: { file: t.csv, per: 1s, from: 2026-10-25 03:00 }"]))).toEqual([4, 5]);
+});
+
+test("a ramp from a file: one from is the same instant in files with different time zones", async () => {
+  const csvIn = (zone: number): string => `t,v\n${[1, 2, 3, 4].map((hour) => `2026-05-04T0${hour + zone}:00+0${zone}:00,${hour}\n`).join("")}`;
+  const ramps = ["a", "b"].map((name) => `ramp: { file: ${name}.csv, per: 1s, from: 2026-05-04 04:00 }`);
+  const loaded = await load({ "a.csv": csvIn(2), "b.csv": csvIn(0) }, ramps);
+  expect(ratesOf(loaded, 0)).toEqual([2, 3, 4]);
+  expect(ratesOf(loaded, 1)).toEqual([2, 3, 4]);
 });
 
 test("readRateTable: a column is chosen by any of its headings, or by its number", () => {

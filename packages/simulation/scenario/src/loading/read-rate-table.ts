@@ -1,5 +1,6 @@
 // Reads one column of a time series from a CSV file, as CloudWatch, Grafana, Prometheus tools and spreadsheets save it. Whatever could be
 // read in two ways is refused, with its row and column.
+import { mustExist } from "@kvorum/base";
 import {
   CSV_DELIMITERS,
   type CsvCell,
@@ -18,7 +19,9 @@ type Fail = (cell: CsvCell, message: string) => never;
 const SAMPLE = { characters: 65_536, rows: 100 };
 /** Grafana's formatted data has a prefix and a unit, as in `1.2K req/s`. */
 const NUMBER =
-  /^(\d[\d.,'’\s]{0,30}?|\.\d+)(e[+-]?\d+)? ?(k|K|M|Mil)? ?(?:(?:req|ops|c|rd|wr|io|reads|writes)\/([sm])(?:in)?|[rqc]p([sm]))?$/i;
+  /^(\d[\d.,'’\s]{0,30}?|\.\d+)(e[+-]?\d+)?\s?(k|K|M|Mil)?\s?(?:(?:req|ops|c|rd|wr|io|reads|writes|msgs?|evts?|rec|rows)\/([sm])(?:in)?|[rqc]p([sm]))?$/i;
+/** As in 12,34,567. */
+const INDIAN_GROUPS = String.raw`[1-9]\d?(?:,\d\d)+,\d{3}`;
 const PREFIXES: Readonly<Record<string, number>> = { k: 1e3, K: 1e3, M: 1e6, Mil: 1e6 };
 /** Heads the column of times in a header whose other cells may be numbers, such as status codes. */
 const TIME_HEADING = /time|date|label|^id$|^ts$/i;
@@ -44,19 +47,16 @@ export function readRateTable(text: string, fileName: string, wanted: string | n
   const sorted = times
     .map((time, i) => ({ ...time, value: values[i] ?? null, row: body[i] ?? 0 }))
     .sort((a, b) => a.atMs - b.atMs);
-  const distinct = sorted.filter(({ atMs, value, row }, i) => {
-    const before = sorted[i - 1];
-    if (before?.atMs === atMs && before.value !== value) {
-      const remedy = "export one series per column, and use UTC if the clocks were set back";
-      fail([row, timeColumn], `row ${before.row + 1} has the same time and another value; ${remedy}`);
-    }
-    return before?.atMs !== atMs;
+  const distinct = [...Map.groupBy(sorted, ({ atMs }) => atMs)].map(([atMs, same]) => {
+    const { value, row } = mustExist(same[0], "a row");
+    const other = same.find((it) => it.value !== value);
+    return { atMs, value, ...(other && { conflictingRows: [row + 1, other.row + 1] }) };
   });
   return {
-    heading: rows[header]?.[column] || `column ${column + 1}`,
-    offsetMs: distinct[0]?.offsetMs ?? null,
+ heading: rows[header]?.[column] || `column ${column + 1}`,
+    offsetMs: sorted[0]?.offsetMs ?? null,
     perMs,
-    rows: distinct.map(({ atMs, value }) => ({ atMs, value })),
+    rows: distinct,
   };
 }
 
@@ -190,13 +190,13 @@ function readValues(
   // A file whose delimiter is the comma has a decimal point, unless a cell shows otherwise.
   const mark =
     digits.map(findDecimalMark).find(Boolean) ??
-    (marked === undefined || (delimiter === "," && !digits.some((text) => text.includes(",")))
+    (marked === undefined || (delimiter === "," && (!digits.some((text) => text.includes(",")) || hasThousandsCommas(matches)))
       ? "."
       : fail(
           marked.at,
           `"${marked.text}" may have a thousands separator or three decimals; save the numbers without separators, with two decimals`,
         ));
-  const wellFormed = new RegExp(`^(?:\\d*|[1-9]\\d{0,2}(?:[^\\d${mark}]\\d{3})+)(?:[${mark}]\\d+)?$`);
+  const wellFormed = new RegExp(`^(?:\\d*|[1-9]\\d{0,2}(?:[^\\d${mark}]\\d{3})+|${mark === "." ? INDIAN_GROUPS : ""})(?:[${mark}]\\d+)?$`);
   const units = matches.map((match) => (match?.[4] ?? match?.[5])?.toLowerCase());
   const unit = units.find(Boolean);
   const values = cells.map((cell, i) => {
@@ -215,6 +215,15 @@ function readValues(
         );
   });
   return { values, perMs: unit === undefined ? null : unit === "s" ? 1_000 : 60_000 };
+}
+
+/**
+ * Whether `1,200` beside `900` must be twelve hundred. As decimals, a format that keeps trailing zeros would give `900,000`, and one that
+ * drops them would give `1,2`. With a prefix such as K, the number of decimals varies.
+ */
+function hasThousandsCommas(matches: readonly (RegExpExecArray | null)[]): boolean {
+  const has = (pattern: RegExp): boolean => matches.some((match) => pattern.test(match?.[1] ?? ""));
+  return has(/,\d\d0$/) && has(/^[1-9]\d{0,2}$/) && !has(/\d{4}|\./) && matches.every((match) => match?.[3] === undefined);
 }
 
 /** Undefined if the number does not show it: it has no mark, or is like 1,200. */

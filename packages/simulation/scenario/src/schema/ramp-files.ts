@@ -18,7 +18,9 @@ export interface RateTable {
   /** Set if the cells have a unit, such as req/s. */
   readonly perMs: number | null;
   /** In the order of time, one per time. A value is null if its cell is blank. */
-  readonly rows: readonly { readonly atMs: number; readonly value: number | null }[];
+  readonly rows: readonly { readonly atMs: number; readonly value: number | null;
+/** The numbers of two rows that have this time and different values, as when clocks are set back. */
+readonly conflictingRows?: readonly number[] }[];
 }
 
 /** @throws KvorumError */
@@ -55,9 +57,13 @@ export function withRampFiles(
       return undefined;
     }
   };
-  const files = scenario.workloads.map(({ ramp }, i) =>
-    ramp !== undefined && "file" in ramp ? attempt(i, () => sourceOf(ramp, readTable(ramp))) : undefined,
+  const tables = scenario.workloads.map(({ ramp }, i) =>
+    ramp !== undefined && "file" in ramp ? attempt(i, () => ({ ramp, table: readTable(ramp) })) : undefined,
   );
+  // One `from` is the same instant in all files, so the first file with a time zone gives it to the others.
+  const [zoneMs = null] = tables.flatMap((it) => it?.table.offsetMs ?? []);
+  const inZone = (table: RateTable): RateTable => (table.offsetMs === null ? table : { ...table, offsetMs: zoneMs });
+  const files = tables.map((it, i) => it && attempt(i, () => sourceOf(it.ramp, inZone(it.table))));
   // Files that begin at different times stay aligned.
   const sharedStartMs = Math.max(...files.flatMap((it) => (it && it.ramp.from === undefined ? it.startMs : [])));
   const sources = files.map((it) => (it && it.ramp.from === undefined ? { ...it, startMs: sharedStartMs } : it));
@@ -140,7 +146,7 @@ function readRamp(source: Source, lengthMs: number): RampFile {
     const found = `${formatCount(missing.length, "point")} at steps of ${formatExactMs(stepMs)}, the first at ${timeText(missing[0].atMs)}`;
     refuse(ramp, `lacks ${found}; add missing: interpolate, or missing: zero if there was no traffic then`);
   }
-  const known = table.rows.filter(({ value }) => value !== null);
+  const known = table.rows.filter(({ value, conflictingRows }) => value !== null && conflictingRows === undefined);
   const points = rows.map(({ atMs, value }): RampPoint => {
     const count = value ?? (ramp.missing === "zero" ? 0 : interpolate(known, atMs));
     return { atMs: Math.max(0, atMs - startMs), ratePerSecond: (1_000 * count * ramp.multiplier) / ramp.per };
@@ -157,6 +163,11 @@ function rowsIn({ ramp, table: { rows }, stepMs, startMs }: Source, lengthMs: nu
     countBefore(rows, ({ atMs }) => atMs < limitMs),
   );
   const own = rows.slice(first - 1, end);
+  const conflict = own.find((row) => row.conflictingRows)?.conflictingRows;
+  if (conflict !== undefined) {
+    const remedy = "export one series per column, and use UTC if the clocks were set back";
+    refuse(ramp, `has the same time and different values in rows ${conflict.join(" and ")}; ${remedy}`);
+  }
   const count = Math.max(own.length, Math.ceil(lengthMs / stepMs));
   if (count > RAMP_POINTS_MAX) {
     const found = `${formatCount(count, "point")} at steps of ${formatExactMs(stepMs)}`;
