@@ -128,7 +128,7 @@ export class SimCluster implements Cluster {
     const { createDisk = createSimMemoryDisk, flushJitterShare = 0 } = options;
     const time = timeOf(options.time);
     const network = new SimNetwork({ topology, seed, clock: time.clock, traffic, listener });
-    this.sampling = new SimSampling(network, time.clock);
+    this.sampling = new SimSampling(network, time.clock, settingsOf(options));
     this.topology = topology;
     this.time = time;
     this.network = network;

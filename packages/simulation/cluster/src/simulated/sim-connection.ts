@@ -117,10 +117,11 @@ export class SimConnection implements KvConnection {
     this.#streams.add(stream);
     return {
       send: (requests) => {
+        const sentAtMs = this.#context.time.clock.now();
         for (const { requestId, operation } of requests) {
           this.#context.listener.requested?.(this.#client.name, this.address, operation);
           this.#toNode(stream.socket, { kind: "request", contentBytes: operationBytes({ operation }) }, () =>
-            this.#serve(stream, requestId, operation),
+            this.#serve(stream, requestId, operation, sentAtMs),
           );
         }
       },
@@ -174,7 +175,7 @@ export class SimConnection implements KvConnection {
     });
   }
 
-  #serve(stream: Stream, requestId: number, operation: Operation): void {
+  #serve(stream: Stream, requestId: number, operation: Operation, sentAtMs: number): void {
     stream.server ??= this.#accept(stream);
     if (stream.server === null || stream.server.process !== this.server) {
       this.#reset(stream);
@@ -184,15 +185,22 @@ export class SimConnection implements KvConnection {
     const { process, gateway } = stream.server;
     const { machine } = this.#datacenter;
     const arrivedAtMs = time.clock.now();
+    const exchange = { client: this.#client.name, socket: stream.socket, node: this.#datacenter, operation };
+    let processedAtMs: number | null = null;
     const respond = (outcome: Outcome): void => {
       const atMs = time.clock.now();
-      const contentBytes = sampling.responseBytesOf(
-        { client: this.#client.name, socket: stream.socket, node: this.#datacenter, operation },
-        outcome,
-      );
+      const contentBytes = sampling.responseBytesOf(exchange, outcome);
       const clientMs = machine?.respond(contentBytes);
       served.set(outcome, { datacenter: this.address, atMs });
       this.#toStream(stream, { kind: "answer", contentBytes, workedMs: atMs - arrivedAtMs, clientMs }, () => {
+        sampling.reportDelivery(exchange, {
+          outcome,
+          contentBytes,
+          sentAtMs,
+          arrivedAtMs,
+          processedAtMs,
+          respondedAtMs: atMs,
+        });
         listener.responded?.(this.#client.name, operation, outcome);
         stream.events.onOutcomes([{ requestId, outcome }]);
       });
@@ -200,12 +208,14 @@ export class SimConnection implements KvConnection {
     const isConnected = (): boolean => gateway.isConnected;
     const context = { clientRegion: this.#client.region, source: "sdk", history: stream.history, isConnected } as const;
     // The inner gate drops what a replica responds while it is being killed.
-    const submit = (): void =>
+    const submit = (): void => {
+      processedAtMs = time.clock.now();
       process.gate.enter(() =>
         gateway.submit(sampling.withSkippedAge(operation, this.#datacenter.id), context, (outcome) =>
           process.gate.enter(() => respond(outcome)),
         ),
       );
+    };
     if (machine === undefined) {
       submit();
     } else if (!machine.accept(operation, submit)) {

@@ -16,6 +16,13 @@ interface Exchange {
   readonly operation: Operation;
 }
 
+/** A response that has reached its client, and when its request passed each step. */
+interface Delivery extends Readonly<Record<"sentAtMs" | "arrivedAtMs" | "respondedAtMs" | "contentBytes", number>> {
+  readonly outcome: Outcome;
+  /** Null if the CPU rejected it. */
+  readonly processedAtMs: number | null;
+}
+
 interface ServedRead extends Exchange {
   /** Another datacenter than `node` if the read was forwarded. */
   readonly servedBy: DatacenterId;
@@ -24,13 +31,15 @@ interface ServedRead extends Exchange {
 
 export class SimSampling implements SamplingControls {
   readonly cpuBacklogMsMax: number = CPU_BACKLOG_MS_MAX;
+  readonly settings: SamplingControls["settings"];
   readonly #network: SimNetwork;
   readonly #clock: Clock;
   readonly #groups = new Map<string, { readonly reads: ServedRead[]; added: number; repeated: number }>();
   readonly #peerPaths = new Map<string, Path>();
   #hooks: SamplingHooks | null = null;
 
-  constructor(network: SimNetwork, clock: Clock) {
+  constructor(network: SimNetwork, clock: Clock, settings: SamplingControls["settings"]) {
+    this.settings = settings;
     this.#network = network;
     this.#clock = clock;
   }
@@ -46,25 +55,41 @@ export class SimSampling implements SamplingControls {
     return { bytesPerMs: bytesPerSecond / 1e3, oneWayMs: conditions.oneWayMs };
   }
 
-  linkTotals(from: DatacenterId, to: DatacenterId): ReturnType<SamplingControls["linkTotals"]> {
+  linkTotals(from: string, to: string): ReturnType<SamplingControls["linkTotals"]> {
     const link = this.#network.link({ from, to });
     const { bytes, busyMs } = link.load(this.#clock.now());
     return { bytes, busyMs, offeredBytes: link.queue.offeredBytes };
   }
 
-  /** The size of a response's keys and values. */
-  responseBytesOf(exchange: Exchange, outcome: Outcome): number {
-    const { client, node, operation } = exchange;
-    const bytes = this.#sizeOf(exchange, outcome);
-    const isFailed = outcome.kind === "failed";
-    if (this.#hooks !== null && !isProbe(operation) && !(isFailed && outcome.code === "resource_exhausted")) {
-      const isList = operation.kind === "read" && (operation.ranges[0]?.limit ?? 0) > 1;
-      const ofRead = operation.kind === "read" ? operation.consistency.level : "other";
-      const kind = operation.kind === "commit" ? "write" : isList ? "list" : ofRead;
-      const cpuMs = node.machine?.cpuMsOf(operation, bytes) ?? 0;
-      this.#hooks.onServed({ client, kind, datacenter: node.id, cpuMs, isFailed });
+  reportDelivery({ client, socket, node, operation }: Exchange, delivery: Delivery): void {
+    const { outcome, sentAtMs, arrivedAtMs, processedAtMs, respondedAtMs, contentBytes } = delivery;
+    if (this.#hooks === null || processedAtMs === null || isProbe(operation)) {
+      return;
     }
-    return bytes;
+    const [outbound, inbound] = [this.#network.link(socket.outbound), this.#network.link(socket.inbound)];
+    const workMs = {
+      request: (1e3 * (CLIENT_MESSAGE_BYTES + operationBytes({ operation }))) / outbound.bytesPerSecond,
+      cpu: node.machine?.cpuMsOf(operation, contentBytes) ?? 0,
+      response: (1e3 * (CLIENT_MESSAGE_BYTES + contentBytes)) / inbound.bytesPerSecond,
+    };
+    const isList = operation.kind === "read" && (operation.ranges[0]?.limit ?? 0) > 1;
+    const ofRead = operation.kind === "read" ? operation.consistency.level : "other";
+    const nowMs = this.#clock.now();
+    this.#hooks.onServed({
+      client,
+      clientRegion: socket.outbound.from,
+      kind: operation.kind === "commit" ? "write" : isList ? "list" : ofRead,
+      datacenter: node.id,
+      outcome: outcome.kind !== "failed" ? "succeeded" : outcome.code === "resource_exhausted" ? "rejected" : "failed",
+      durationMs: nowMs - sentAtMs,
+      replicaMs: respondedAtMs - processedAtMs,
+      workMs,
+      waitMs: {
+        request: Math.max(0, arrivedAtMs - sentAtMs - workMs.request - outbound.conditions.oneWayMs),
+        cpu: Math.max(0, processedAtMs - arrivedAtMs - workMs.cpu),
+        response: Math.max(0, nowMs - respondedAtMs - workMs.response - inbound.conditions.oneWayMs),
+      },
+    });
   }
 
   /** Skipped time does not age a replica, so the bound of a bounded read is lowered by the age that is missing. */
@@ -77,7 +102,8 @@ export class SimSampling implements SamplingControls {
     return { ...operation, consistency: { ...operation.consistency, maxStalenessMs } };
   }
 
-  #sizeOf(exchange: Exchange, outcome: Outcome): number {
+  /** The size of a response's keys and values. */
+  responseBytesOf(exchange: Exchange, outcome: Outcome): number {
     const { client, node, operation } = exchange;
     const bytes = outcomeBytes({ outcome });
     if (
