@@ -49,8 +49,8 @@ export function generateScenario(seed: number): GeneratedScenario {
   // The calculation has no timeouts, so a queue of requests must stay short in it.
   const utilization = pick(random, isFullSize && resource !== "log" ? [0.6, 0.7, 0.8] : [0.6, 0.85, 0.95, 1.05, 1.25]);
   const serviceMs = (1e3 * utilization) / peak;
-  const valueBytes = isFullSize ? 30_000 : pick(random, [4_000, 8_000, 16_000]);
-  const durationMs = isFullSize ? 3_600_000 * random.integer(16, 24) : 60_000 * random.integer(6, 9);
+  const valueBytes = isFullSize ? 60_000 : pick(random, [4_000, 8_000, 16_000]);
+  const durationMs = isFullSize ? 3_600_000 * random.integer(16, 24) : 20_000 * random.integer(11, 14);
   const fromMs = 1_000 * Math.round((durationMs * (0.2 + 0.3 * random.float())) / 1_000);
   const isShort = isFullSize && resource === "log";
   const faults = faultsOf(random, (1e3 * valueBytes) / serviceMs);
@@ -68,7 +68,7 @@ export function generateScenario(seed: number): GeneratedScenario {
       ? pick(random, [null, ...calculable])
       : cycle([null, ...Object.values(faults).flat()], seed - Math.floor(seed / 3)),
     // A longer partition would end in a snapshot.
-    faultTime: { fromMs, toMs: fromMs + (isShort ? 120_000 : durationMs * pick(random, [0.1, 0.25])) },
+    faultTime: { fromMs, toMs: fromMs + (isShort ? 120_000 : durationMs * pick(random, [0.2, 0.3])) },
   };
   return { ...traffic, fields: fieldsOf(traffic, random), topology: topologyOf(traffic, random) };
 }

@@ -1,18 +1,13 @@
 // Implements the runner's two ports. docs/internals/sampling.md has the design.
+
 import { formatMs } from "@kvorum/base";
-import { DEFAULT_SETTINGS } from "@kvorum/replica";
-import type {
-  Findings,
-  LoadPort,
-  MetricContext,
-  ResultsPort,
-  RunPlan,
-  SampledLoadOptions,
-} from "@kvorum/scenario/internals";
+import type { Findings, LoadPort, MetricContext, ResultsPort, SampledLoadOptions } from "@kvorum/scenario/internals";
+import { unionOf } from "@kvorum/scenario/internals";
 import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import { estimateMetrics } from "./estimates/estimate-metrics.ts";
 import { estimateTimeAbove } from "./estimates/estimate-time-above.ts";
 import { SampledRun } from "./estimates/sampled-run.ts";
+import type { Interval } from "./load/sample.ts";
 import { SampledLoad } from "./load/sampled-load.ts";
 
 export function startSampling(options: SampledLoadOptions): LoadPort {
@@ -28,35 +23,45 @@ export function startSampling(options: SampledLoadOptions): LoadPort {
 
 function resultsOf(load: SampledLoad, topology: Topology, context: MetricContext): ResultsPort {
   const { findings } = context;
-  const run = new SampledRun({ ...findings, load, isLossy: isLossy(topology, findings) });
+  const run = new SampledRun({ ...findings, load, lossyTimes: lossyTimesOf(topology, findings) });
   const metrics = estimateMetrics(run, context);
   return {
     scale: Math.ceil(findings.plan.totalMs / load.simulatedMs),
     metrics,
-    warnings: samplingWarnings(load, findings.plan),
+    warnings: warningsOf(run),
     timeAbove: (query) => estimateTimeAbove(run, query),
   };
 }
 
-function isLossy(topology: Topology, { links, faults }: Findings): boolean {
+function lossyTimesOf(topology: Topology, { links, faults }: Findings): readonly Interval[] {
   const { settings } = createLatencyMatrix(topology);
-  return links.some(({ from, to }) => settings(from, to).lossPercent > 0) || faults.some(({ kind }) => kind === "loss");
+  return links.some(({ from, to }) => settings(from, to).lossPercent > 0)
+    ? [{ fromMs: 0, toMs: Infinity }]
+    : unionOf(
+        faults.flatMap(({ kind, atMs, endedAtMs }) =>
+          kind === "loss" || kind === "drop-messages" ? { fromMs: atMs, toMs: endedAtMs ?? Infinity } : [],
+        ),
+      );
 }
 
-function samplingWarnings(
-  { simulatedMs, runner, blocks, backlogs }: SampledLoad,
-  { totalMs }: RunPlan,
-): readonly string[] {
+function warningsOf({ load, plan: { totalMs }, limits, lossyTimes }: SampledRun): readonly string[] {
+  const { simulatedMs, runner, backlogs, controls, demand, keys } = load;
   const reads = runner.hasSampledReads ? " and a sample of the reads" : " and read";
   const isCompacted = backlogs.points.some(({ replicas }) =>
-    replicas.some(({ bytes, capacityBytes }) => capacityBytes === 0 && bytes > DEFAULT_SETTINGS.logKeptBytesMax / 4),
+    replicas.some(({ bytes, capacityBytes }) => capacityBytes === 0 && bytes > controls.settings.logKeptBytesMax / 4),
   );
   return [
     `Sampled run: ${formatMs(simulatedMs)} of ${formatMs(totalMs)} were simulated, with every write${reads}. ` +
       "Results are at full size, with the range in which a run of every operation would have them.",
-    ...(blocks.some(({ isOverloaded }) => isOverloaded)
-      ? ["Client operations were piling up, so latencies and failures in that period are known only from below."]
+    ...limits.lines,
+    ...(lossyTimes.length > 0
+      ? ["Maximums and peaks are lower bounds: packets are lost, and a retransmission can take any time."]
       : []),
+    ...(demand.workloads.every((it) => keys.isRandom(it.keys.prefix))
+      ? []
+      : [
+          "Stale reads are only bounded: reads of the latest keys follow the writes, which no fixed probability describes.",
+        ]),
     ...(isCompacted
       ? [
           "Whether a disconnected replica needs a snapshot depends on when the log was last compacted. The ranges do not cover the other case.",

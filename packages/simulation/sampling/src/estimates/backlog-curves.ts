@@ -11,6 +11,7 @@ import {
   type Interval,
   type LogPoint,
   lengthMsOf,
+  numberAt,
   type ReplicaBacklog,
 } from "../load/sample.ts";
 import { around, type Estimate, mapEstimate, spreadOf, times, widened } from "./estimate.ts";
@@ -139,6 +140,17 @@ export class BacklogCurves {
     return ageMs === undefined ? this.backlogAt(replica, atMs).ageMs : times(ageShares, ageMs);
   }
 
+  /** The age in a typical repetition at the start of each step, and wherever its queue was empty within one. */
+  typicalAgesIn(replica: number, interval: Interval): readonly Record<"atMs" | "ageMs", number>[] {
+    const { typical } = this.#queue(replica);
+    return this.stepsIn(replica, interval).flatMap(({ fromMs, toMs, agesMs, troughs, load }) => [
+      { atMs: fromMs, ageMs: numberAt(agesMs, typical) },
+      ...(troughs[typical] === 0 && load.capacity > load.work
+        ? [{ atMs: (fromMs + toMs) / 2, ageMs: load.state.delayMs }]
+        : []),
+    ]);
+  }
+
   backlogAt(replica: number, atMs: number): Backlog {
     const [step, waiting, ageMs] = [
       this.findStep(replica, atMs),
@@ -157,11 +169,11 @@ export class BacklogCurves {
       return null;
     }
     const peaks = REPETITIONS.map((i) => {
-      const step = steps.reduce((a, b) => ((b.peaks[i] ?? 0) > (a.peaks[i] ?? 0) ? b : a));
+      const step = steps.reduce((a, b) => (numberAt(b.peaks, i) > numberAt(a.peaks, i) ? b : a));
       return {
         step,
-        bytes: step.peaks[i] ?? 0,
-        ageMs: steps.reduce((max, it) => Math.max(max, (it.agesMs[i] ?? 0) + riseMsOf(it, i)), 0),
+        bytes: numberAt(step.peaks, i),
+        ageMs: steps.reduce((max, it) => Math.max(max, numberAt(it.agesMs, i) + riseMsOf(it, i)), 0),
       };
     });
     const waiting = spreadOf(peaks.map(({ bytes }) => bytes));
@@ -204,7 +216,7 @@ export class BacklogCurves {
     }
     const ends = next?.fromMs === step.toMs ? next[field] : step[field];
     const share = (atMs - step.fromMs) / lengthMsOf(step);
-    return spreadOf(step[field].map((value, i) => value + share * ((ends[i] ?? 0) - value)));
+    return spreadOf(step[field].map((value, i) => value + share * (numberAt(ends, i) - value)));
   }
 
   #queueOf(replica: number, forwarded: readonly ForwardedReads[], random: Prng): ReplicaQueue {
@@ -219,7 +231,7 @@ export class BacklogCurves {
       setAges(startingIn(steps, interval), followedAgeMsAt(interval.fromMs));
       removeIdleTime(startingIn(steps, interval), followedAgeMsAt);
     }
-    const sums = REPETITIONS.map((i) => sumOf(steps, (step) => (step.agesMs[i] ?? 0) * lengthMsOf(step)));
+    const sums = REPETITIONS.map((i) => sumOf(steps, (step) => numberAt(step.agesMs, i) * lengthMsOf(step)));
     const spread = spreadOf(sums);
     const entryMsMax = steps.reduce((max, { load }) => Math.max(max, load.isSteady ? entryMsOf(load) : 0), 0);
     const [typical, ageShares] = [sums.indexOf(spread.value), times(spread, 1 / spread.value)];
@@ -266,7 +278,7 @@ export function entryMsOf(load: LinkLoad): number {
  */
 export function riseMsOf(step: LinkStep, repetition: number): number {
   const { load, peaks, backlogs } = step;
-  const riseMs = (((peaks[repetition] ?? 0) - (backlogs[repetition] ?? 0)) * lengthMsOf(load)) / load.capacity;
+  const riseMs = ((numberAt(peaks, repetition) - numberAt(backlogs, repetition)) * lengthMsOf(load)) / load.capacity;
   return Math.min((riseMs || 0) - entryMsOf(load), lengthMsOf(step));
 }
 
@@ -282,6 +294,7 @@ function loadsOf(
   abandoned: readonly AbandonedLog[],
 ): readonly LinkLoad[] {
   let capacityBefore = 0;
+  let isLinkBusy = false;
   const loads = points.flatMap((to, i): LinkLoad | never[] => {
     const from = points[i - 1];
     if (from === undefined || to.atMs <= from.atMs) {
@@ -291,6 +304,8 @@ function loadsOf(
     const state = stateOf(to, replica);
     const capacity = Math.max(0, state.capacityBytes);
     const flow = { fromMs: from.atMs, toMs: to.atMs, work: growth.bytes, variance: growth.variance, capacity };
+    // A block is too short to show whether a link is busy, so a link stays busy until the next gap shows otherwise.
+    isLinkBusy = to.isSteady ? state.limitedBy !== null && isBusy(flow) : isLinkBusy;
     const load = {
       ...flow,
       error: growth.errorBytes + state.errorBytes,
@@ -298,7 +313,8 @@ function loadsOf(
       isRequired:
         state.isCalculated ||
         stateOf(from, replica).isCalculated ||
-        (to.isSteady && (state.limitedBy !== null || capacity === 0) && isBusy(flow)),
+        (isLinkBusy && state.limitedBy !== null) ||
+        (to.isSteady && capacity === 0),
       backlog: waitingBytesOf(from, replica),
       // A wipe raises the backlog at once, and a forced failover cuts it.
       isRestart:
@@ -359,7 +375,7 @@ function setAges(steps: readonly LinkStep[], firstAgeMs: number): void {
   const startMs = steps[0]?.fromMs ?? 0;
   for (const repetition of REPETITIONS) {
     const arrivalMsOf = (step: LinkStep | undefined): number =>
-      step === undefined ? Infinity : step.fromMs + (step.lagsMs[repetition] ?? 0);
+      step === undefined ? Infinity : step.fromMs + numberAt(step.lagsMs, repetition);
     let missing = 0;
     for (const { fromMs, agesMs } of steps) {
       while (arrivalMsOf(steps[missing]) < fromMs) {
@@ -380,7 +396,8 @@ function removeIdleTime(steps: readonly LinkStep[], followedAgeMsAt: (atMs: numb
     const { fromMs, toMs, load, agesMs } = step;
     if (load.capacity === 0) {
       const writtenAtMs = fromMs - followedAgeMsAt(fromMs);
-      completeAtMs = writtenAtMs > stoppedAtMs + BLOCK.durationMsMax ? writtenAtMs : completeAtMs;
+      const isIdle = load.work === 0 && writtenAtMs === fromMs;
+      completeAtMs = isIdle || writtenAtMs > stoppedAtMs + BLOCK.durationMsMax ? writtenAtMs : completeAtMs;
     }
     stoppedAtMs = load.capacity > 0 ? toMs : stoppedAtMs;
     step.idleMs = Math.max(0, Math.min(...agesMs) - (fromMs - completeAtMs));

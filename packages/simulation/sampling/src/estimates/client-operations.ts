@@ -1,5 +1,5 @@
 // The operations of a region's clients at full size: their latencies, and how many failed.
-import { countBefore, sumOf } from "@kvorum/base";
+import { mustExist, sumOf } from "@kvorum/base";
 import {
   type ClientPoint,
   OPERATION_KINDS,
@@ -8,7 +8,6 @@ import {
   type RegionMetrics,
 } from "@kvorum/scenario/internals";
 import type { Delivery } from "../load/demand.ts";
-import { BEHIND_MS, FAULT_SETTLE_MS } from "../load/limits.ts";
 import { type Block, lengthMsOf, type SampledOperation, type Stream } from "../load/sample.ts";
 import { atMost, countMaxOf, type Estimate, type RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
 import { Population, type PopulationSource, type Scope } from "./population.ts";
@@ -31,10 +30,9 @@ export class ClientOperations {
   constructor(run: SampledRun, region: string) {
     this.#run = run;
     this.#region = region;
-    const inWindows = new Set(run.load.gaps.flatMap(({ windows }) => windows.flat()));
+
     const own = run.load.runner.operations.filter((operation) => operation.region === region);
     for (const [kind, operations] of Map.groupBy(own, (operation) => operation.kind)) {
-      const failuresMs = operations.flatMap((it) => (it.code === null ? [] : it.dueAtClockMs)).sort((a, b) => a - b);
       const inBlock = run.byBlock(operations, ({ dueAtClockMs }) => dueAtClockMs);
       // As in any run, a failed operation ranks above every successful one.
       const failedMs = operations.reduce(
@@ -43,14 +41,8 @@ export class ClientOperations {
       );
       const samplesOf = (block: Block): readonly OperationSample[] => {
         const weight = kind === null ? 1 : weightOf(block, `${region} ${kind}`);
-        const sinceFailureMs =
-          block.clockFromMs -
-          (failuresMs[countBefore(failuresMs, (atMs) => atMs < block.clockFromMs) - 1] ?? -Infinity);
-        const isCrowded = kind !== "eventualRead" && run.mayShareLinkIn(region, block);
-        const isAfterOutage = sinceFailureMs < FAULT_SETTLE_MS && !inWindows.has(block);
-        return inBlock(block).map((it) =>
-          sampleOf(it, block.isOverloaded || isAfterOutage || isCrowded, { weight, failedMs }),
-        );
+
+        return inBlock(block).map((it) => sampleOf(it, { weight, failedMs }));
       };
       this.#samples.set(kind, new Map(run.load.blocks.map((block) => [block, samplesOf(block)])));
     }
@@ -64,6 +56,7 @@ export class ClientOperations {
         trafficIn: (skipped) =>
           kind === null ? lengthMsOf(skipped) : this.#run.load.demand.countOf(`${this.#region} ${kind}`, skipped),
         samplesOf: (block) => this.#samples.get(kind)?.get(block) ?? [],
+        limitedTimes: (effect) => (kind === null ? [] : this.#run.limits.timesOf(`${this.#region} ${kind}`, effect)),
         modelled: this.#run.queued.of(
           this.#run.load.demand.activities.filter((it) => it.stream === `${this.#region} ${kind}`),
         ),
@@ -79,25 +72,15 @@ export class ClientOperations {
     );
   }
 
-  /**
-   * Queue messages and watch notifications wait for as long as a backlog or a fault lasts, but skipped time does not add to their
-   * simulated latency. So the latency of one that had to wait, or that stands for a time with a backlog, is a lower bound.
-   */
+  /** Queue messages and watch notifications have no schedule of their own: they follow from writes. */
   #sourceOf(deliveries: readonly Delivery[], kind: OperationKind | null): PopulationSource<OperationSample> {
-    const { load, curves, record } = this.#run;
-    const local = this.#run.replicasIn(this.#region);
-    const replicas = local.length > 0 ? local : [...record.replicas.keys()];
-    const mayPileUp = deliveries.some((it) => it.mayPileUp);
-    const isBacklogAt = (atMs: number): boolean =>
-      replicas.some((replica) => curves.isCalculatedIn(replica, { fromMs: atMs, toMs: atMs }));
+    const { load, limits } = this.#run;
     return {
       trafficOf: ({ counters }) => sumOf(deliveries, (it) => it.perWrite * counters.get(`workload ${it.position} due`)),
       trafficIn: (skipped) =>
-        sumOf(deliveries, (it) => it.perWrite * (load.demand.curves[it.position]?.countIn(skipped) ?? 0)),
-      samplesOf: (block, nextMs) =>
-        (this.#samples.get(kind)?.get(block) ?? []).map((it) =>
-          mayPileUp || it.value > BEHIND_MS || isBacklogAt(nextMs?.() ?? block.fromMs) ? { ...it, high: Infinity } : it,
-        ),
+        sumOf(deliveries, (it) => it.perWrite * mustExist(load.demand.curves[it.position], "a rate").countIn(skipped)),
+      samplesOf: (block) => this.#samples.get(kind)?.get(block) ?? [],
+      limitedTimes: (effect) => limits.timesOf(mustExist(deliveries[0], "a delivery").stream, effect),
     };
   }
 
@@ -183,14 +166,17 @@ export function estimateOperations(
 function doubtfulOf(population: Population<OperationSample>): number {
   const isSlow = ({ value, code }: OperationSample): boolean => code === null && value > OPERATION_TIMEOUT_MS / 2;
   const unseen = population.windows.samples.some((samples) => samples.some(isSlow)) ? population.unseenShare : 0;
-  return population.sum((it) => (it.code === null ? Math.max(Number(it.mayFail), Math.min(1, unseen)) : 0));
+  return Math.min(
+    population.sum(({ code }) => Number(code === null)),
+    population.size * (unseen + population.limitedShare.failed),
+  );
 }
 
 function sampleOf(
   { durationMs, code }: SampledOperation,
-  mayFail: boolean,
+
   { weight, failedMs }: Record<"weight" | "failedMs", number>,
 ): OperationSample {
   const value = code === null ? durationMs : Math.max(durationMs, failedMs);
-  return { value, low: value, high: code === null && !mayFail ? value : Infinity, weight, code, mayFail };
+  return { value, low: value, high: code === null ? value : Infinity, weight, code };
 }

@@ -16,17 +16,18 @@ export class CommittedWrites {
   readonly #parts = new Map<Activity, readonly Part[]>();
 
   /** @param dueIn the simulated operations that were due in a block */
-  constructor({ demand, blocks, gaps, machines }: SampledLoad, dueIn: (block: Block) => readonly SampledOperation[]) {
+  constructor({ demand, blocks, gaps, requests }: SampledLoad, dueIn: (block: Block) => readonly SampledOperation[]) {
     const intervals = [...blocks, ...gaps.flatMap(({ parts }) => parts)].sort((a, b) => a.fromMs - b.fromMs);
-    const shareIn = (interval: Block | GapPart, { stream, kind, workload }: Activity, before: Estimate): Estimate => {
+    const shareIn = (interval: Block | GapPart, writer: Activity, before: Estimate): Estimate => {
+      const { stream, kind, workload } = writer;
       if ("window" in interval) {
         const { share, error } = mustExist(interval.window.successes.get(stream), "a writer's success");
-        return times(atMost(around(share, error), 1), machines.admittedShareIn(interval));
+        return times(atMost(around(share, error), 1), requests.admittedShareOf(writer, interval));
       }
       const own = dueIn(interval).filter((it) => it.kind === kind && it.region === workload.clientRegion);
       if (own.length === 0) {
         // A fault may have stopped a rare writer without a simulated failure.
-        return machines.isSettledAt(interval.fromMs) ? before : { value: before.value, low: 0, high: 1 };
+        return requests.isSettledAt(interval.fromMs) ? before : { value: before.value, low: 0, high: 1 };
       }
       return around(sumOf(own, ({ code }) => Number(code === null)) / own.length);
     };

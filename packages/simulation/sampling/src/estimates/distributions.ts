@@ -5,7 +5,7 @@
 import { sumOf } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import { CDF_POINTS, type Cdf, PERCENTILE_SHARES, type Percentile } from "@kvorum/scenario/internals";
-import { REACTION_MS, SPIKE_MS } from "../load/limits.ts";
+import { REACTION_MS, SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
 import { lengthMsOf } from "../load/sample.ts";
 import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";
 import type { Population, Sample } from "./population.ts";
@@ -93,23 +93,24 @@ function tailsOf(
       Math.max(extrapolateMax(sorted, { count, factor }, spikeIn(sorted)), spikeIn(sorted) || 2 * (sorted[0] ?? 0)),
     ),
   );
-  // A transaction may conflict twice more than any that was simulated.
-  const retriesMs = name === "transactionMs" ? 2 * population.valueAt(0.5) : 0;
-  // On a busy link, a response may wait behind one entry more than any that was simulated.
-  const entryMs = name.endsWith("ReadMs") && steadyMsMax > SPIKE_MS ? run.curves.entryMsMax : 0;
-  // Even on a CPU that is seldom busy, a read may wait for two others although none that was simulated did.
-  const cpuMs = name.endsWith("ReadMs") ? 2 * (run.load.machines.machine?.readCpuMs ?? 0) : 0;
-  const isReconnecting = name !== "eventualReadMs" && population.intervals.some((it) => run.isReconnectingIn(it));
+  // In another run, an operation may be in flight when a fault begins or ends, and then takes as long as those just after that.
+  const atFaults = run.faults
+    .flatMap(({ atMs, endedAtMs }) => [atMs, endedAtMs ?? atMs])
+    .filter((atMs) => population.intervals.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs + REACTION_MS))
+    .flatMap((fromMs) => population.samplesIn({ fromMs, toMs: fromMs + REACTION_MS }));
+  const isReconnecting = population.intervals.some((it) => run.isReconnectingIn(it));
+  // So few samples say nothing about the tail of many more.
+  const isRare = !population.hasModel && factor > 1 && sumOf(samples, ({ length }) => length) < WINDOW_BLOCKS_MIN;
   // The model's entries all have the mean size, but a small one crosses a link almost at once.
   const leastMs = population.valueAt(0) - (name.endsWith("LagMs") && population.hasModel ? run.curves.entryMsMax : 0);
   const low = Math.max(0, leastMs + population.valueAt(0) - population.valueAt(0.1 + population.unseenShare));
   return {
     limits: {
-      low,
+      low: atFaults.reduce((least, it) => Math.min(least, it.low), low),
       high:
-        run.isLossy || population.unsampled >= 1
+        population.intervals.some((it) => run.isLossyIn(it)) || isRare || population.unsampled >= 1
           ? Infinity
-          : steadyMsMax + retriesMs + entryMs + cpuMs + (Number(isReconnecting) * REACTION_MS) / 2,
+          : atFaults.reduce((most, it) => Math.max(most, it.high), steadyMsMax + (isReconnecting ? REACTION_MS : 0)),
     },
     steadyMsMax,
   };

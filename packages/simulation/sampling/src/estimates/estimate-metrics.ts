@@ -12,10 +12,12 @@ import {
   type RegionRow,
   type Report,
   rangeOf,
+  unionOf,
   visibilityOfCurve,
   type WorkloadRow,
   withCaveats,
 } from "@kvorum/scenario/internals";
+import type { Activity } from "../load/demand.ts";
 import { countIn } from "../load/sample.ts";
 import { estimateDistribution } from "./distributions.ts";
 import { around, countMaxOf, largerOf, RowUncertainty, widened } from "./estimate.ts";
@@ -133,9 +135,15 @@ function quorumOf(
   const inBlock = run.byBlock(quorums, ({ atMs }) => atMs);
   const population = new Population(scope, {
     ...perEntry(run),
+    // The windows do not have the queue of a busy disk at full size.
+    limitedTimes: () =>
+      unionOf([
+        ...run.load.blocks.filter((it) => it.isOverloaded),
+        ...run.requestQueues.flatMap((it) => (it.resource.kind === "disk" ? it.steps : [])),
+      ]),
     samplesOf: (block) =>
       inBlock(block).map(({ quorumMs }) => ({
-        ...widened(around(quorumMs), 0, block.isOverloaded ? Infinity : 0),
+        ...around(quorumMs),
         weight: 1,
       })),
   });
@@ -144,7 +152,8 @@ function quorumOf(
 
 function workloadRow(run: SampledRun, row: WorkloadRow, position: number): WorkloadRow {
   const uncertainty = new RowUncertainty();
-  const curve = mustExist(run.load.demand.curves[position], "a workload's rate");
+  const { demand } = run.load;
+  const curve = mustExist(demand.curves[position], "a workload's rate");
   const canRetry = countIn(run.load.blocks, `workload ${position} transactions`) > 0;
   const counts = Object.entries(row.counts).map(([name, simulated]) => {
     if (FINAL_COUNTS.includes(name)) {
@@ -152,11 +161,15 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
     }
     // A message that waits through a gap is delivered outside the windows, so deliveries are estimated from the enqueued messages.
     const [counter, share] = name === "delivered" ? ["enqueued", simulated / (row.counts.enqueued || 1)] : [name, 1];
+    const activities = demand.activities.filter(
+      ({ workload, action }) => workload === demand.workloads[position] && COUNT_OF[action] === name,
+    );
     const population = new Population(run.scopeOf(run.plan.phases), {
       trafficOf: ({ counters }) => counters.get(`workload ${position} due`),
       trafficIn: (skipped) => curve.countIn(skipped),
       samplesOf: ({ counters }) => [{ ...around(share * counters.get(`workload ${position} ${counter}`)), weight: 1 }],
-      modelled: modelledCountOf(run, position, name),
+      modelled: modelledCountOf(run, activities),
+      limitedTimes: (effect) => unionOf(activities.flatMap(({ stream }) => run.limits.timesOf(stream, effect))),
     });
     // Conflicts and redeliveries come in bursts, which the windows may all have missed.
     const unseen =
@@ -167,7 +180,7 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
         `counts.${name}`,
         widened(
           population.total(({ value }) => value),
-          0,
+          population.limitedShare.failed * population.sum(({ value }) => value),
           unseen + countMaxOf(population.unsampled),
         ),
       ),
@@ -177,11 +190,8 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
 }
 
 /** The successes that a workload counts under a name, for the time in which a queue decides them. */
-function modelledCountOf(run: SampledRun, position: number, name: string): Modelled<Sample> {
-  const { activities, workloads } = run.load.demand;
-  const { intervals, repetitionsIn } = run.queued.of(
-    activities.filter(({ workload, action }) => workload === workloads[position] && COUNT_OF[action] === name),
-  );
+function modelledCountOf(run: SampledRun, activities: readonly Activity[]): Modelled<Sample> {
+  const { intervals, repetitionsIn } = run.queued.of(activities);
   const countOf = (samples: readonly OperationSample[]): Sample[] => [
     { ...around(sumOf(samples, ({ code, weight }) => (code === null ? weight : 0))), weight: 1 },
   ];

@@ -6,6 +6,7 @@ import { medianOf } from "@kvorum/measurements";
 import {
   intersectionOf,
   lengthOf,
+  OPERATION_KINDS,
   OPERATION_TIMEOUT_MS,
   type Quantity,
   type TimeAbove,
@@ -16,10 +17,19 @@ import {
 import type { Activity } from "../load/demand.ts";
 import { STANDARD_ERRORS } from "../load/limits.ts";
 import { REPETITIONS, stepMsFor } from "../load/queue-model.ts";
-import { clamp, divide, type Interval, lengthMsOf, overlapping, type SampledOperation } from "../load/sample.ts";
+import {
+  clamp,
+  divide,
+  type Interval,
+  lengthMsOf,
+  numberAt,
+  overlapping,
+  type SampledOperation,
+} from "../load/sample.ts";
 import { entryMsOf } from "./backlog-curves.ts";
 import { ClientOperations } from "./client-operations.ts";
 import { around, atMost, type Estimate, mapEstimate, spreadOf, sumOfEstimates, widened } from "./estimate.ts";
+import type { Subject } from "./limits-met.ts";
 import { Population, type Sample } from "./population.ts";
 import type { OperationSample } from "./queued-operations.ts";
 import type { SampledRun } from "./sampled-run.ts";
@@ -27,7 +37,7 @@ import type { SampledRun } from "./sampled-run.ts";
 type IntervalQuery = TimeAboveQuery & { readonly quantity: Exclude<Quantity, { readonly kind: "lag" }> };
 
 /** Consecutive intervals are estimated together, in about this many groups: each takes a few ms of CPU time. */
-const GROUPS_MAX = { sampled: 300, modelled: 1_000 } as const;
+const GROUPS_MAX = 300;
 /** The operations that are drawn for one interval of one repetition, at most, and the moments at which they are. */
 const DRAWS = { operationsMax: 100, moments: 10 } as const;
 /** If the windows have a value above this share of the threshold, they may have missed one above the threshold. */
@@ -41,9 +51,14 @@ export function estimateTimeAbove(run: SampledRun, query: TimeAboveQuery): TimeA
   const spans = intersectionOf(query.spans, [{ fromMs: 0, toMs: run.endMs }]);
   const found =
     quantity.kind === "lag" ? lagAbove(run, { ...query, spans }) : intervalsAbove(run, { ...query, spans, quantity });
-  // The model has no queue of client traffic, so it cannot know how long a skipped overload keeps a link full.
-  const overload = run.load.gaps.flatMap(({ parts }) => parts).find(({ window }) => window.isLinkOverloaded);
-  const unknownMs = lengthOf(intersectionOf(query.spans, [{ fromMs: overload?.fromMs ?? run.endMs, toMs: Infinity }]));
+  const subjects: readonly Subject[] =
+    quantity.kind === "lag"
+      ? [`${query.region} lag`]
+      : (quantity.kind === "latency" ? [quantity.operation] : OPERATION_KINDS).map(
+          (kind): Subject => `${query.region} ${kind}`,
+        );
+  const limited = subjects.flatMap((it) => run.limits.timesOf(it, quantity.kind === "failures" ? "failed" : "slower"));
+  const unknownMs = lengthOf(intersectionOf(query.spans, unionOf([...limited, { fromMs: run.endMs, toMs: Infinity }])));
   return found && { ...found, timeMs: atMost(widened(found.timeMs, 0, unknownMs), lengthOf(query.spans)) };
 }
 
@@ -61,7 +76,7 @@ function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
   const steps = replicas.flatMap((replica) => modelled.flatMap((interval) => curves.stepsIn(replica, interval)));
   // The model's age is that of an entry whose last byte arrives. The oldest missing entry is half sent, on average.
   const byRepetition = REPETITIONS.map((i) =>
-    unionOf(steps.filter(({ agesMs, load }) => (agesMs[i] ?? 0) - entryMsOf(load) / 2 > threshold)),
+    unionOf(steps.filter(({ agesMs, load }) => numberAt(agesMs, i) - entryMsOf(load) / 2 > threshold)),
   );
   const ofModel = spreadOf(byRepetition.map(lengthOf));
   const populationOf = (found: TimeAbove | null, intervals: readonly Interval[]): Population<Sample> =>
@@ -82,7 +97,8 @@ function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
     );
   const sampled = populationOf(simulated, spans);
   const isNear =
-    run.isLossy || populationOf(simulatedAbove(NEAR_SHARE * threshold), spans).sum(({ value }) => value) > 0;
+    spans.some((it) => run.isLossyIn(it)) ||
+    populationOf(simulatedAbove(NEAR_SHARE * threshold), spans).sum(({ value }) => value) > 0;
   const unseenMs = isNear ? sampled.unseenShare * (lengthOf(spans) - lengthOf(modelled)) : 0;
   const ofWindows = widened(
     sampled.total(({ value }) => value),
@@ -90,7 +106,7 @@ function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
     unseenMs + sampled.unsampled,
   );
   const mostlyAbove = spans
-    .flatMap((span) => cut(span, run.endMs / GROUPS_MAX.sampled))
+    .flatMap((span) => cut(span, run.endMs / GROUPS_MAX))
     .filter(
       (part) => ofWindows.value > 0 && 2 * populationOf(simulated, [part]).sum(({ value }) => value) > lengthMsOf(part),
     );
@@ -137,9 +153,9 @@ function intervalsAbove(run: SampledRun, query: IntervalQuery): TimeAbove | null
   });
   const timeWhere = (share: (group: (typeof groups)[number]) => number): number =>
     sumOf(groups, (group) => share(group) * lengthMsOf(group));
-  const [atStarts, atPeaks] = (["atStarts", "atPeaks"] as const).map((field) =>
-    spreadOf(REPETITIONS.map((i) => timeWhere(({ drawn }) => drawn?.[field][i] ?? 0))),
-  );
+  const timeWith = (field: "atStarts" | "atPeaks"): Estimate =>
+    spreadOf(REPETITIONS.map((i) => timeWhere(({ drawn }) => (drawn ? numberAt(drawn[field], i) : 0))));
+  const atStarts = timeWith("atStarts");
   const [value = 0, low = 0, high = 0] = (["value", "low", "high"] as const).map((end) =>
     timeWhere(({ chance }) => chance[end]),
   );
@@ -150,8 +166,8 @@ function intervalsAbove(run: SampledRun, query: IntervalQuery): TimeAbove | null
     );
   const ofWindows = widened({ value, low, high }, marginAt("low"), marginAt("value"));
   // The effect of a fault may reach into one interval more or less.
-  const faultsMs = value + (atStarts?.value ?? 0) && run.faults.length * quantity.intervalMs;
-  const ofModel = { ...(atStarts ?? around(0)), high: Math.max(atStarts?.high ?? 0, atPeaks?.high ?? 0) };
+  const faultsMs = value + atStarts.value && run.faults.length * quantity.intervalMs;
+  const ofModel = { ...atStarts, high: timeWith("atPeaks").high };
   return {
     timeMs: widened(sumOfEstimates([ofWindows, ofModel]), faultsMs),
     periods: unionOf(groups.filter(({ above, drawn }) => (medianOf(drawn?.atStarts ?? []) ?? above.value) > 0.5)),
@@ -165,7 +181,7 @@ function groupsOf(
   modelled: readonly Interval[],
 ): readonly Interval[] {
   const groups: { fromMs: number; toMs: number; kind: "modelled" | "sampled" | null }[] = [];
-  const limitsMs = { modelled: lengthOf(modelled) / GROUPS_MAX.modelled, sampled: run.endMs / GROUPS_MAX.sampled };
+  const limitsMs = { modelled: lengthOf(modelled) / GROUPS_MAX, sampled: run.endMs / GROUPS_MAX };
   for (const span of spans) {
     for (let fromMs = span.fromMs; fromMs < span.toMs; fromMs += quantity.intervalMs) {
       const interval = { fromMs, toMs: Math.min(span.toMs, fromMs + quantity.intervalMs) };
@@ -193,10 +209,7 @@ function chanceInWindows(
   const bad = sumOfEstimates(
     populations.map((population) => {
       const countAt = (end: keyof Estimate): number =>
-        population.size *
-        population.share((it) =>
-          Number(isBad({ code: it.code, durationMs: it[end] }, query) || (end === "high" && it.mayFail)),
-        )[end];
+        population.size * population.share((it) => Number(isBad({ code: it.code, durationMs: it[end] }, query)))[end];
       const nearMs = NEAR_SHARE * (quantity.kind === "latency" ? threshold : OPERATION_TIMEOUT_MS);
       const unseen = population.largest(({ value }) => value) > nearMs ? population.unseenShare * population.size : 0;
       return {
@@ -234,7 +247,8 @@ function drawIntervals(
     }
     return Number(bad > allowedShareOf(query) * all + 1e-9);
   };
-  return { atStarts: REPETITIONS.map((i) => isAbove(i, false)), atPeaks: REPETITIONS.map((i) => isAbove(i, true)) };
+  const atPeaks = REPETITIONS.map((i) => isAbove(i, true));
+  return { atStarts: atPeaks.map((mayBe, i) => mayBe && isAbove(i, false)), atPeaks };
 }
 
 function isBad(

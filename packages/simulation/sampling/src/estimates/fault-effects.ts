@@ -1,15 +1,19 @@
 // Outages and lost writes at full size. Faults are simulated at the full write rate, so these are as observed, unless time was skipped during
 // an outage, or a forced failover abandoned a backlog from skipped time.
+
 import { sumOf } from "@kvorum/base";
+import { REGION_LEASE_RENEWAL_SHARE } from "@kvorum/replica";
 import {
   type AvailabilitySample,
   type FailoverRow,
+  intersectionOf,
   type Outage,
   type OutageContext,
   outagesFrom,
   type Report,
 } from "@kvorum/scenario/internals";
 import { REACTION_MS } from "../load/limits.ts";
+import { type Gap, intervalOf } from "../load/sample.ts";
 import {
   around,
   countMarginOf,
@@ -22,15 +26,8 @@ import {
 } from "./estimate.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
-/** The interval at which a region lease is renewed by default. */
-const LEASE_RENEWAL_MS = 2_000;
-/** A default lease lasts five renewals. It may have ended after this many, since the fault can begin just before one. */
-const LEASE_RENEWALS_MISSED = 3;
 /** 95% of the pauses between random writes are shorter than this many mean ones. */
 const PAUSES_MAX = 3;
-
-/** By this share, the number of writes that fail in an outage differs between runs: a second of an outage of a few. */
-const FAILED_WRITES_ERROR = 0.25;
 
 /** @param samples and the context's events: their times do not count the gaps */
 export function estimateOutages(
@@ -51,12 +48,22 @@ export function estimateOutages(
   );
   const inBlock = run.byBlock(samples, ({ issuedAtMs }) => originAtMs + issuedAtMs);
   // If only some probes next to a gap failed, the gap may hold any number of outages.
-  const isIntermittent = run.load.gaps.some(({ windows }) => {
-    const outcomes = new Set(windows.flat().flatMap((block) => inBlock(block).map(({ code }) => code === null)));
-    return outcomes.size > 1 || (outcomes.has(true) && (run.isLossy || windows.flat().some((it) => it.isOverloaded)));
-  });
-  ofRun.count("outages.count", widened(around(outages.length), 0, isIntermittent ? Infinity : 0));
+  const outcomesOf = ({ windows }: Gap): ReadonlySet<boolean> =>
+    new Set(windows.flat().flatMap((block) => inBlock(block).map(({ code }) => code === null)));
+  const intermittent = run.load.gaps.filter((gap) => outcomesOf(gap).size > 1);
+  const limited = run.limits.timesOf(`${context.region} write`, "failed");
+  const mayHaveMore =
+    intermittent.length > 0 ||
+    run.load.gaps.some(
+      (gap) => outcomesOf(gap).has(true) && (run.isLossyIn(gap) || intersectionOf([gap], limited).length > 0),
+    );
+  ofRun.count("outages.count", widened(around(outages.length), 0, mayHaveMore ? Infinity : 0));
   return outages.map((outage) => {
+    // An outage whose start and end were both simulated is known, whatever happened at other times.
+    const isIntermittent = intermittent.some(({ windows, toMs }) => {
+      const observed = intervalOf(windows.flat());
+      return outage.atMs < Math.max(toMs, observed.toMs) && observed.fromMs < outage.atMs + (outage.rtoMs ?? Infinity);
+    });
     const uncertainty = new RowUncertainty();
     const marginMs = run.reactionMsFor(outage.rtoMs ?? 0);
     for (const name of ["rtoMs", "detectMs", "electMs", "firstCommitMs"] as const) {
@@ -112,14 +119,8 @@ export function estimateDurability(
   const committed = sumOfEstimates(
     demand.writes.map((it) => run.committed.countIn(it, { fromMs: 0, toMs: run.endMs })),
   );
-  // The length of an outage varies, and the share of the writes that fail in an overload is a lower bound.
-  const failed = Math.max(0, demand.writesIn({ fromMs: 0, toMs: run.endMs }) - acknowledged);
-  const isAnyFailed =
-    run.load.runner.operations.some(({ code }) => code !== null) || run.load.blocks.some((it) => it.isOverloaded);
-  const failedMargin = Math.max(
-    committed.high - committed.low + (unacknowledged.high - unacknowledged.low) / 2,
-    isAnyFailed ? FAILED_WRITES_ERROR * failed : 0,
-  );
+  const limited = sumOf(demand.writes, ({ stream, countIn }) => sumOf(run.limits.timesOf(stream, "failed"), countIn));
+  const failedMargin = limited + committed.high - committed.low + (unacknowledged.high - unacknowledged.low) / 2;
   const lost = failovers.reduce((sum, failover) => {
     const commits = failover.certificate?.commits ?? failover.certificate?.entries ?? 0;
     const { value, low, high } = failover.certificate === null ? around(0) : lostIn(run, failover).writes(commits);
@@ -152,8 +153,10 @@ function lostIn(
   const count = Math.max(1, calculated.writes.value);
   // The first and the last lost write vary by a few pauses between writes. If the primary region was cut off for long, it acknowledged
   // writes until its lease ended, which depends on when the lease was last renewed.
-  const hasLeaseEnded = spanMs > LEASE_RENEWALS_MISSED * LEASE_RENEWAL_MS;
-  const marginMs = (PAUSES_MAX * spanMs) / count + (hasLeaseEnded ? LEASE_RENEWAL_MS : 0);
+  const { regionLeaseMs } = load.controls.settings;
+  const renewalMs = REGION_LEASE_RENEWAL_SHARE * regionLeaseMs;
+  const hasLeaseEnded = spanMs > regionLeaseMs - 2 * renewalMs;
+  const marginMs = (PAUSES_MAX * spanMs) / count + (hasLeaseEnded ? renewalMs : 0);
   const share = countMarginOf(count) / count + (spanMs && marginMs / spanMs);
   const size =
     (field: "entries" | "writes" | "bytes") =>

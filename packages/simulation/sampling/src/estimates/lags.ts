@@ -4,7 +4,7 @@
 import { mustExist } from "@kvorum/base";
 import { type EntryLag, entryLagsOf, intersectionOf, unionOf } from "@kvorum/scenario/internals";
 import { REPETITIONS } from "../load/queue-model.ts";
-import { type Block, type Interval, lengthMsOf } from "../load/sample.ts";
+import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
 import { type LinkStep, riseMsOf } from "./backlog-curves.ts";
 import { around, widened } from "./estimate.ts";
 import type { Modelled, PopulationSource, Sample } from "./population.ts";
@@ -43,7 +43,12 @@ export function entryLagsIn(
     countIn: (step) => (step.load.entries * lengthMsOf(step)) / lengthMsOf(step.load),
     countsAbandoned: false,
   });
-  return { ...perEntry(run), samplesOf: samplerOf(run, observed), modelled };
+  return {
+    ...perEntry(run),
+    samplesOf: samplerOf(run, observed),
+    modelled,
+    limitedTimes: (effect) => run.limits.timesOf(`${region} lag`, effect),
+  };
 }
 
 /** The highest lag, and evenly spaced ones with the weight of all others. */
@@ -89,6 +94,7 @@ export function timesToVisibleIn(run: SampledRun, region: string): PopulationSou
     trafficOf: (block) => started(block).length,
     trafficIn: (skipped) => demand.visibilityProbesIn(skipped),
     samplesOf: samplerOf(run, observed),
+    limitedTimes: (effect) => run.limits.timesOf(`${region} lag`, effect),
     modelled: modelledLagsOf(run, region, {
       intervals: unionOf(running),
       // A probe reads from one datacenter of the region.
@@ -121,7 +127,7 @@ function modelledLagsOf(run: SampledRun, region: string, options: ModelledLagOpt
       const samples = new RepetitionSamples();
       let [peakMs, abandonedLagMs] = [0, 0];
       for (const { step, count } of steps) {
-        const lagMs = step.lagsMs[repetition] ?? 0;
+        const lagMs = numberAt(step.lagsMs, repetition);
         if (curves.isAbandoned(step.fromMs, lagMs)) {
           abandonedLagMs = lagMs;
         } else {

@@ -1,5 +1,6 @@
 // Decides which windows stand for each part of the skipped time: those of its period that have the same replicas behind, no busy queue
 // that the part lacks, and the nearest load on either side of its own. Among windows with equal loads, the nearest in time are taken.
+
 import { sumOf } from "@kvorum/base";
 import { LOAD_DISTANCE_MAX } from "../load/limits.ts";
 import { distanceBetween, findNearest } from "../load/load-levels.ts";
@@ -10,6 +11,7 @@ import {
   type Load,
   type LoadPart,
   lengthMsOf,
+  numberAt,
   overlapping,
   type SteadyWindow,
   type Window,
@@ -68,8 +70,12 @@ export function matchWindows(
   return gaps.flatMap((gap) => {
     const isGapAtRisk = isAtRisk(gap);
     const msFromGap = (window: Interval): number => Math.max(gap.fromMs - window.toMs, window.fromMs - gap.toMs);
+    // An overload can outlast its cause, so its windows say nothing about earlier gaps with the same load.
+    const usable = (byPeriod.get(gap.period) ?? []).filter(
+      (it) => !it.isOverloaded || it.fromMs < gap.toMs || it.blocks === gap.windows[1],
+    );
     // Of several candidates with the same load, findNearest takes the last.
-    const candidates = (byPeriod.get(gap.period) ?? []).toSorted((a, b) => msFromGap(b) - msFromGap(a));
+    const candidates = usable.toSorted((a, b) => msFromGap(b) - msFromGap(a));
     const byState = Map.groupBy(candidates, ({ state }) => state);
     return gap.parts
       .flatMap((part) => divide(part, lengthMsOf(gap) / GAP_PARTS_MIN))
@@ -114,7 +120,8 @@ function interpolate(
   const near = findNearest(similar, load) ?? { blocks: [], load };
   const isOpposite = (other: Candidate): boolean =>
     other !== near &&
-    sumOf([...load.entries()], ([i, share]) => ((near.load[i] ?? 0) - share) * ((other.load[i] ?? 0) - share)) <= 0;
+    sumOf([...load.entries()], ([i, share]) => (numberAt(near.load, i) - share) * (numberAt(other.load, i) - share)) <=
+      0;
   const opposite = findNearest(similar.filter(isOpposite), load);
   const nearDistance = distanceBetween(near.load, load);
   if (opposite !== undefined) {

@@ -46,7 +46,7 @@ function populationOf(design: Design) {
       load,
       successes: new Map(),
       writeCost,
-      isLinkOverloaded: false,
+      overloadedRegions: [],
     };
   });
   const gaps = windows.map((window, i): Gap => {

@@ -7,11 +7,13 @@
 // the share of samples below it, mapped through the distribution (Woodruff's method).
 //
 // Where a queue model replaces the windows, its repetitions give the samples, and their differences give the range.
+
 import { countBefore, mustExist, sumOf } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
+import { intersectionOf } from "@kvorum/scenario/internals";
 import { SPIKE_MS, STANDARD_ERRORS } from "../load/limits.ts";
-import { type Block, clamp, type Interval, lengthMsOf, overlapping, type Window } from "../load/sample.ts";
-import type { Estimate } from "./estimate.ts";
+import { type Block, clamp, type Interval, intervalOf, lengthMsOf, overlapping, type Window } from "../load/sample.ts";
+import { type Estimate, spreadOf } from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 
 /** `weight`: the operations of its block that it stands for. */
@@ -26,6 +28,8 @@ export interface PopulationSource<S extends Sample> {
   /** @param nextMs set if the samples stand for skipped time; each call gives another time in it, distributed as its traffic is */
   readonly samplesOf: (block: Block, nextMs: (() => number) | null) => readonly S[];
   readonly modelled?: Modelled<S>;
+  /** The time in which a limit of sampling has this effect on the samples. */
+  readonly limitedTimes?: (effect: "slower" | "failed") => readonly Interval[];
   /** Whether the samples for this skipped time are calculated from `nextMs`. Two windows then differ by their times, not by an error. */
   readonly isCalculatedIn?: (skipped: Interval) => boolean;
 }
@@ -83,9 +87,13 @@ export class Population<S extends Sample> {
   readonly unsampled: number;
   /** The part of that traffic during which operations had a cause to fail. */
   readonly unsampledAtRisk: number;
+  /** The shares of the traffic that a limit of sampling may make slower, or fail. */
+  readonly limitedShare: Readonly<Record<"slower" | "failed", number>>;
   /** The number of operations or entries. */
   readonly size: number;
   readonly intervals: readonly Interval[];
+  /** What was simulated in any interval of the run. */
+  readonly samplesIn: (interval: Interval) => readonly S[];
   readonly #own: readonly Cell<S>[];
   readonly #strata: ReadonlyMap<Window, Stratum<S>>;
   readonly #errorTraffic: Assignment["errorTraffic"];
@@ -107,6 +115,7 @@ export class Population<S extends Sample> {
     });
     const positionsOf = ({ fromMs, toMs }: Interval): number[] =>
       [fromMs, toMs].map((atMs) => countBefore(blocks, (block) => block.fromMs < atMs));
+    this.samplesIn = (it) => blocks.slice(...positionsOf(it)).flatMap((block) => source.samplesOf(block, null));
     this.#own = intervals.flatMap((it) => blocks.slice(...positionsOf(it))).map((block) => cellOf(block, null));
     const { portions, errorTraffic, unsampled, unsampledAtRisk } = assignTraffic({ ...scope, intervals }, source);
     this.#strata = new Map(
@@ -118,6 +127,11 @@ export class Population<S extends Sample> {
     this.#errorTraffic = errorTraffic;
     this.unsampled = unsampled;
     this.unsampledAtRisk = unsampledAtRisk;
+    const shareWith = (effect: "slower" | "failed"): number => {
+      const traffic = sumOf(intersectionOf(scope.intervals, source.limitedTimes?.(effect) ?? []), source.trafficIn);
+      return traffic > 0 ? traffic / sumOf(scope.intervals, source.trafficIn) : 0;
+    };
+    this.limitedShare = { slower: shareWith("slower"), failed: shareWith("failed") };
     this.#sampledSize = this.#sampledSum(() => 1);
     this.size = this.sum(() => 1);
   }
@@ -179,17 +193,23 @@ export class Population<S extends Sample> {
     const share = clamp(wanted, 0.5 / count, 1 - 0.5 / count);
     const repetitions = this.#repetitions.length === 0 ? [null] : [...this.#repetitions.keys()];
     const valuesAt = (at: number, end: keyof Estimate): number[] => repetitions.map((it) => this.#valueIn(it, at, end));
-    const value = medianOf(valuesAt(share, "value")) ?? 0;
+    const value = spreadOf(valuesAt(share, "value")).value;
     // The error of the sample does not affect a modelled value that is above all that the sample can have missed.
     const isModelled = this.hasModel && (this.#sampledSize === 0 || value > limits.high);
     // A fault may affect one operation more or less. With that margin, the minimum also reaches its limit.
     const leastMargin = wanted === 0 || faultShare > 0 ? 1 / count : 0;
     const ofModel = this.#unsampledShare + Math.max(leastMargin, Math.min(faultShare, (1 - share) / 2));
     const { margin, unseen } = isModelled ? { margin: ofModel, unseen: 0 } : this.#errorAt(share, value);
+    // If the limited samples are all slower than the others, the wanted one has a rank that is higher by their share.
+    const highShare = share + this.limitedShare.slower;
+    const beyondSample = highShare >= 1 ? Infinity : limits.high;
     return {
       value,
       low: Math.min(...valuesAt(share - margin, "low"), share - margin > 0 ? Infinity : limits.low),
-      high: Math.max(...valuesAt(share + margin, "high"), share + unseen + this.#unsampledShare < 1 ? 0 : limits.high),
+      high: Math.max(
+        ...valuesAt(highShare + margin, "high"),
+        highShare + unseen + this.#unsampledShare < 1 ? 0 : beyondSample,
+      ),
     };
   }
 
@@ -308,7 +328,11 @@ export class Population<S extends Sample> {
       ratios.set(window, ratio);
     }
     const betweenWindows = sumOf([...this.#errorTraffic], ([a, others]) =>
-      sumOf([...others], ([b, traffic]) => (traffic * ((ratios.get(a) ?? 0) - (ratios.get(b) ?? 0))) ** 2 / 2),
+      sumOf(
+        [...others],
+        ([b, traffic]) =>
+          (traffic * (mustExist(ratios.get(a), "a ratio") - mustExist(ratios.get(b), "a ratio"))) ** 2 / 2,
+      ),
     );
     return betweenRuns + Math.max(withinWindows, betweenWindows);
   }
@@ -379,7 +403,7 @@ function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSou
       if (near !== far && isUsable(near) && isUsable(far)) {
         assign(near, 1 - farShare);
         assign(far, farShare);
-        const [a, b] = (near[0]?.fromMs ?? 0) < (far[0]?.fromMs ?? 0) ? [near, far] : [far, near];
+        const [a, b] = intervalOf(near).fromMs < intervalOf(far).fromMs ? [near, far] : [far, near];
         const ofPairs = entryOf(errorTraffic, a, () => new Map<Window, number>());
         ofPairs.set(b, (ofPairs.get(b) ?? 0) + (source.isCalculatedIn?.(part) ? 0 : errorShare * traffic));
         continue;

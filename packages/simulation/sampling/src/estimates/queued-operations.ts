@@ -1,45 +1,51 @@
-// The client operations whose outcome the queue model gives instead of the windows: those that pass a busy CPU or disk, and bounded
-// reads at a replica that is behind. An operation takes its duration on an idle cluster, as simulated, plus its time in the queues.
+// The client operations whose outcome the queue model gives instead of the windows: those that pass a busy CPU, disk or link, and
+// bounded reads at a replica that is behind. A request takes as long as a simulated one under the same faults, with that one's time in
+// the modelled queues replaced by the model's.
 
 import { type Prng, sumOf } from "@kvorum/base";
 import { SHIP_HEARTBEAT_INTERVAL_MS } from "@kvorum/replica";
 import { findPosition, intersectionOf, OPERATION_TIMEOUT_MS, pick, unionOf } from "@kvorum/scenario/internals";
 import { type Activity, isBounded } from "../load/demand.ts";
-import type { Route } from "../load/machine-demand.ts";
-import { errorShareOf, REPETITIONS, stepMsFor } from "../load/queue-model.ts";
-import { divide, type Interval, type SampledOperation } from "../load/sample.ts";
+import { REPETITIONS, stepMsFor } from "../load/queue-model.ts";
+import type { Resource, Route } from "../load/request-demand.ts";
+import { divide, type Interval, numberAt, type SampledOperation } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import type { BacklogCurves, LinkStep } from "./backlog-curves.ts";
-import { type MachineQueue, type MachineStep, type Passage, passThrough } from "./machine-queues.ts";
 import type { Modelled, Sample } from "./population.ts";
 import { RepetitionSamples } from "./repetition-samples.ts";
+import { type Passage, passThrough, type RequestQueue, type RequestStep } from "./request-queues.ts";
 
 export interface OperationSample extends Sample {
   /** Null if it succeeded. */
   readonly code: string | null;
-  /** It could fail in a run of every operation: in an overload, or just after an outage, whose length varies. */
-  readonly mayFail: boolean;
 }
 
 /** What this needs of a sampled run. */
 interface QueuedRun {
   readonly load: SampledLoad;
   readonly curves: BacklogCurves;
-  readonly machineQueues: readonly MachineQueue[];
+  readonly requestQueues: readonly RequestQueue[];
   readonly endMs: number;
   scenarioMsOf(clockMs: number): number;
 }
 
-type Outcome = Pick<SampledOperation, "durationMs" | "code"> & { readonly mayFail?: boolean };
+type Outcome = Pick<SampledOperation, "durationMs" | "code">;
 
 /** Draws what happens to an operation of one activity at one time. */
 type DrawOperation = (repetition: number, random: Prng, isAtPeak?: boolean) => Passage;
+
+/** A route at one time, with its busy queues. */
+interface Path {
+  readonly successes: number;
+  readonly steps: readonly RequestStep[];
+  readonly drawUnqueuedMs: (random: Prng) => number;
+}
 
 /** The simulated operations of an activity, by the conditions that they met. */
 interface Observed {
   readonly modelled: readonly Interval[];
   readonly leastMs: number;
-  /** Without a busy queue; a bounded read among them was served locally. */
+  /** Bounded reads that a replica served itself, without a busy queue. */
   readonly usual: readonly Outcome[];
   /** Bounded reads at a replica that was too old, and had or lacked a connection to its source. */
   readonly forwarded: readonly Outcome[];
@@ -48,9 +54,6 @@ interface Observed {
 
 /** The errors that the model can give an operation, although no simulated one had them. */
 export const QUEUE_ERROR_CODES: readonly string[] = ["deadline_exceeded", "outcome_unknown", "resource_exhausted"];
-
-/** The few simulated operations of a kind lack its extremes. The repetitions assume that they are off by up to this share. */
-const POOL_ERROR = { usual: 1, forwarded: 0.25 } as const;
 
 export class QueuedOperations {
   readonly #run: QueuedRun;
@@ -75,29 +78,49 @@ export class QueuedOperations {
     return { intervals, repetitionsIn: (scope) => this.#repeat(activities, stepsIn(scope)) };
   }
 
-  drawerAt(activity: Activity, atMs: number): DrawOperation {
-    const { machines } = this.#run.load;
-    const observed = this.#observedOf(activity);
-    const requests = machines.routesOf(activity, atMs).map((routes, i, { length }) => ({
-      routes,
-      steps: routes.map(({ datacenter }) => this.#stepsAt(datacenter, atMs, activity.isWrite && i === length - 1)),
+  /** The steps of each busy queue that the activity's requests pass. */
+  queuesOf(activity: Activity): readonly RequestQueue[] {
+    const {
+      requestQueues,
+      load: { requests },
+    } = this.#run;
+    return requestQueues.map(({ resource, steps }) => ({
+      resource,
+      steps: steps.filter(({ fromMs }) =>
+        requests
+          .routesOf(activity, fromMs)
+          .flat()
+          .some((route) => this.#resourcesOf(route, activity.isWrite).includes(resource)),
+      ),
     }));
-    const isQueued = requests.some(({ steps }) => steps.flat().length > 0);
+  }
+
+  /** The time in which bounded reads may be forwarded, although no simulated one shows how long that takes. */
+  unseenForwardingOf(activity: Activity): readonly Interval[] {
+    const { forwarded, cutOff } = this.#observedOf(activity);
+    return this.#agedStepsOf(activity).filter(
+      (step) =>
+        (step.load.capacity === 0 ? cutOff : forwarded).length === 0 &&
+        REPETITIONS.some((i) => isTooOld(step, activity, i)),
+    );
+  }
+
+  drawerAt(activity: Activity, atMs: number): DrawOperation {
+    const observed = this.#observedOf(activity);
+    const requests = this.#run.load.requests
+      .routesOf(activity, atMs)
+      .map((routes, i, { length }) =>
+        routes.map((route) => this.#pathOf(route, atMs, activity.isWrite && i === length - 1)),
+      );
     const link = this.#findLinkStep(activity, atMs);
-    // The fastest operation had no random delay. The repetitions assume from none to twice the mean of those.
-    const { wakeUpMs = 0, clientMs = 0 } = machines.machine ?? {};
-    const delayMs = 2 * wakeUpMs + clientMs + observed.leastMs / 50;
     return (repetition, random, isAtPeak = false) => {
-      const idle =
-        (link && drawIfTooOld(link, { activity, repetition, observed }, random)) ??
-        (isQueued || observed.usual.length === 0
-          ? { durationMs: observed.leastMs + delayMs * (1 + errorShareOf(repetition)), code: null }
-          : stretched(pick(random, observed.usual), observed, POOL_ERROR.usual * errorShareOf(repetition)));
-      const { durationMs, code, mayFail = false }: Outcome = idle;
-      const passage: Passage = { activity, repetition, isAtPeak, durationMs, timedMs: 0, code, mayFail };
-      for (const { routes, steps } of isQueued ? requests : []) {
-        passage.timedMs = durationMs / requests.length;
-        for (const step of steps[drawRoute(routes, random)] ?? []) {
+      const byAge = link && drawBoundedRead(link, { activity, repetition, observed }, random);
+      const passage: Passage = { activity, repetition, isAtPeak, durationMs: 0, timedMs: 0, code: byAge?.code ?? null };
+      for (const paths of requests) {
+        const path = drawPath(paths, random);
+        passage.timedMs = byAge?.durationMs ?? path?.drawUnqueuedMs(random) ?? observed.leastMs / requests.length;
+        passage.durationMs += passage.timedMs;
+        for (const step of path?.steps ?? []) {
           passThrough(step, passage, random);
         }
         if (passage.timedMs > OPERATION_TIMEOUT_MS) {
@@ -115,10 +138,10 @@ export class QueuedOperations {
       steps.map((step) => ({ count: activity.countIn(step), draw: this.drawerAt(activity, step.fromMs + 1e-3) })),
     );
     return REPETITIONS.map((repetition) => {
-      const groups = new Map<string | boolean, RepetitionSamples>();
-      const add = ({ durationMs, code, mayFail }: Outcome & Pick<Passage, "mayFail">, weight: number): void => {
-        const group = groups.get(code ?? mayFail) ?? new RepetitionSamples();
-        groups.set(code ?? mayFail, group);
+      const groups = new Map<string | null, RepetitionSamples>();
+      const add = ({ durationMs, code }: Outcome, weight: number): void => {
+        const group = groups.get(code) ?? new RepetitionSamples();
+        groups.set(code, group);
         group.add(code === null ? durationMs : OPERATION_TIMEOUT_MS, weight);
       };
       let slowestMs = 0;
@@ -129,14 +152,41 @@ export class QueuedOperations {
           slowestMs = atPeak.durationMs;
         }
       }
-      add({ durationMs: slowestMs, code: null, mayFail: false }, Number(slowestMs > 0));
+      add({ durationMs: slowestMs, code: null }, Number(slowestMs > 0));
       return samplesOf(groups, random);
     });
   }
 
-  #stepsAt(datacenter: string, atMs: number, usesDisk: boolean): readonly MachineStep[] {
-    return this.#run.machineQueues.flatMap(({ datacenter: at, resource, steps }) =>
-      at === datacenter && (usesDisk || resource === "cpu") ? (steps[findPosition(steps, atMs)] ?? []) : [],
+  #resourcesOf({ stages, datacenter }: Route, usesDisk: boolean): readonly Resource[] {
+    const disk = usesDisk ? this.#run.load.requests.findResource("disk", datacenter) : undefined;
+    return [...stages.map(({ resource }) => resource), ...(disk ? [disk] : [])];
+  }
+
+  #pathOf(route: Route, atMs: number, usesDisk: boolean): Path {
+    const { requestQueues, load } = this.#run;
+    const resources = this.#resourcesOf(route, usesDisk);
+    const queues = requestQueues.filter(({ resource }) => resources.includes(resource));
+    const stages = route.stages.filter((it) => queues.some(({ resource }) => resource === it.resource));
+    const steps = queues.flatMap((queue) => queue.steps[findPosition(queue.steps, atMs)] ?? []);
+    const isDiskBusy = steps.some((step) => step.load.resource.kind === "disk");
+    const drawUnqueuedMs = (random: Prng): number => {
+      const { durationMs, waitMs, replicaMs } = pick(random, route.successes);
+      return (
+        durationMs -
+        sumOf(stages, ({ stage }) => waitMs[stage]) -
+        (isDiskBusy ? replicaMs - load.requests.commitMsMin : 0)
+      );
+    };
+    return { successes: route.outcomes.succeeded, steps, drawUnqueuedMs };
+  }
+
+  /** The steps in which the model gives the age of the replica that serves the activity's bounded reads. */
+  #agedStepsOf(activity: Activity): readonly LinkStep[] {
+    const { load, curves, endMs } = this.#run;
+    return (isBounded(activity) ? load.backlogs.replicas : []).flatMap((_, replica) =>
+      curves
+        .stepsIn(replica, { fromMs: 0, toMs: endMs })
+        .filter((step) => this.#findLinkStep(activity, step.fromMs) === step && load.requests.isSettledAt(step.fromMs)),
     );
   }
 
@@ -147,7 +197,7 @@ export class QueuedOperations {
     if (!isBounded(activity)) {
       return undefined;
     }
-    const [route] = (load.machines.routesOf(activity, atMs)[0] ?? []).toSorted((a, b) => b.requests - a.requests);
+    const [route] = (load.requests.routesOf(activity, atMs)[0] ?? []).toSorted((a, b) => b.requests - a.requests);
     const replica = load.backlogs.replicas.findIndex(({ record: it }) =>
       route === undefined ? it.region === workload.clientRegion : it.datacenter === route.datacenter,
     );
@@ -163,33 +213,19 @@ export class QueuedOperations {
 
   #observe(activity: Activity): Observed {
     const run = this.#run;
-    const { machines, runner } = run.load;
+    const { requests, runner } = run.load;
     const queued = unionOf(
-      run.machineQueues.flatMap(({ datacenter, steps }) =>
-        steps.filter(({ fromMs, load }) => {
-          const isOnRoute = machines
-            .routesOf(activity, fromMs)
-            .some((all) => all.some((it) => it.datacenter === datacenter));
-          return (
-            isOnRoute &&
-            load.byActivity.has(activity) &&
-            machines.isSettledAt(fromMs) &&
-            machines.isServedAt(activity, fromMs)
-          );
-        }),
-      ),
+      this.queuesOf(activity)
+        .flatMap(({ steps }) => steps)
+        .filter(({ fromMs }) => requests.isSettledAt(fromMs) && requests.isServedAt(activity, fromMs)),
     );
-    const aged = run.load.backlogs.replicas.flatMap((_, replica) =>
-      run.curves
-        .stepsIn(replica, { fromMs: 0, toMs: run.endMs })
-        .filter((step) => this.#findLinkStep(activity, step.fromMs) === step && machines.isSettledAt(step.fromMs)),
-    );
+    const aged = this.#agedStepsOf(activity);
     const own = runner.operations.filter(({ region, kind }) => `${region} ${kind}` === activity.stream);
     const leastMs = own.reduce((least, it) => (it.code === null ? Math.min(least, it.durationMs) : least), Infinity);
-    const groups = Object.groupBy(own, ({ dueAtClockMs, durationMs, code }) => {
+    const groups = Object.groupBy(isBounded(activity) ? own : [], ({ dueAtClockMs, durationMs, code }) => {
       const atMs = run.scenarioMsOf(dueAtClockMs);
       const link = this.#findLinkStep(activity, atMs);
-      if (!machines.isSettledAt(atMs) || findPosition(queued, atMs) >= 0) {
+      if (!requests.isSettledAt(atMs) || findPosition(queued, atMs) >= 0) {
         return "other";
       }
       if (link?.load.capacity === 0 && Math.min(...link.agesMs) + link.idleMs > activity.workload.maxStalenessMs) {
@@ -204,53 +240,46 @@ export class QueuedOperations {
   }
 }
 
-/** Null if the replica serves the read itself. If not, it forwards the read to the leader, as it was seen to do. */
-function drawIfTooOld(
-  { agesMs, idleMs, load }: LinkStep,
+/** A replica proves its age with the echo of its own last message. */
+function isTooOld({ agesMs, idleMs, load }: LinkStep, { workload }: Activity, repetition: number): boolean {
+  return (
+    numberAt(agesMs, repetition) + idleMs + load.state.delayMs + SHIP_HEARTBEAT_INTERVAL_MS > workload.maxStalenessMs
+  );
+}
+
+/** A replica that is too old forwards the read to the leader. Without a simulated read of the same case, this is a lower bound. */
+function drawBoundedRead(
+  step: LinkStep,
   { activity, repetition, observed }: Pick<Passage, "activity" | "repetition"> & { readonly observed: Observed },
   random: Prng,
-): Outcome | null {
-  const { delayMs } = load.state;
-  // A replica proves its age with the echo of its own last message.
-  const provenAgeMs = (agesMs[repetition] ?? 0) + idleMs + delayMs + SHIP_HEARTBEAT_INTERVAL_MS;
-  if (provenAgeMs <= activity.workload.maxStalenessMs) {
-    return null;
+): Outcome {
+  const { usual, cutOff, forwarded, leastMs } = observed;
+  const drawFrom = (seen: readonly Outcome[], least: Outcome): Outcome =>
+    seen.length > 0 ? pick(random, seen) : least;
+  if (!isTooOld(step, activity, repetition)) {
+    return drawFrom(usual, { durationMs: leastMs, code: null });
   }
-  const seen = load.capacity === 0 ? observed.cutOff : observed.forwarded;
-  if (seen.length > 0) {
-    return stretched(pick(random, seen), observed, POOL_ERROR.forwarded * errorShareOf(repetition));
-  }
-  // On a full link, a response also waits behind the entries in flight. No simulated read shows for how long, so this is a lower bound.
-  const durationMs = observed.leastMs + 2 * delayMs;
-  return { durationMs, code: load.capacity === 0 ? "deadline_exceeded" : null, mayFail: true };
+  const durationMs = leastMs + 2 * step.load.state.delayMs;
+  return step.load.capacity === 0
+    ? drawFrom(cutOff, { durationMs, code: "deadline_exceeded" })
+    : drawFrom(forwarded, { durationMs, code: null });
 }
 
-/** Changes the part of the duration that is above the shortest one, by a share. */
-function stretched({ durationMs, code }: Outcome, { leastMs }: Observed, share: number): Outcome {
-  return { durationMs: durationMs + share * (durationMs - leastMs), code };
-}
-
-/** The position of one of the routes, by their shares of the requests. */
-function drawRoute(routes: readonly Route[], random: Prng): number {
-  let left = routes.length > 1 ? random.float() * sumOf(routes, ({ requests }) => requests) : 0;
-  return routes.findIndex(({ requests }) => {
-    left -= requests;
+/** One of the paths, by their shares of the successful requests; undefined if none succeeded. */
+function drawPath(paths: readonly Path[], random: Prng): Path | undefined {
+  let left = paths.length > 1 ? random.float() * sumOf(paths, ({ successes }) => successes) : 0;
+  return paths.find(({ successes }) => {
+    left -= successes;
     return left < 0;
   });
 }
 
-/** @param groups by error code; for successes, by whether they may fail */
-function samplesOf(groups: ReadonlyMap<string | boolean, RepetitionSamples>, random: Prng): readonly OperationSample[] {
-  const samples = [...groups].flatMap(([key, group]) =>
-    group
-      .toSamples(random)
-      .map((sample) => ({ ...sample, code: typeof key === "string" ? key : null, mayFail: key === true })),
+/** @param groups by error code */
+function samplesOf(groups: ReadonlyMap<string | null, RepetitionSamples>, random: Prng): readonly OperationSample[] {
+  const samples = [...groups].flatMap(([code, group]) =>
+    group.toSamples(random).map((sample) => ({ ...sample, code })),
   );
   // As in any run, a failed operation ranks above every successful one.
   const failedMs = samples.reduce((max, it) => Math.max(max, it.code === null ? it.value : 0), OPERATION_TIMEOUT_MS);
-  return samples.map((it) =>
-    it.code === null
-      ? { ...it, high: it.mayFail ? Infinity : it.high }
-      : { ...it, value: failedMs, low: failedMs, high: Infinity },
-  );
+  return samples.map((it) => (it.code === null ? it : { ...it, value: failedMs, low: failedMs, high: Infinity }));
 }

@@ -1,10 +1,11 @@
 // How far each region was behind at full size: data at risk over time, and the recovery from each fault.
 
-import { countBefore, type Region, sumOf } from "@kvorum/base";
+import { countBefore, mustExist, type Region, sumOf } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
 import {
   CAUGHT_UP_MARGIN_MS,
   FELL_BEHIND_MS,
+  findPosition,
   intersectionOf,
   OPERATION_TIMEOUT_MS,
   peakExposureOf,
@@ -19,7 +20,7 @@ import {
 } from "@kvorum/scenario/internals";
 import { REACTION_MS, SPIKE_MS } from "../load/limits.ts";
 import { REPETITIONS } from "../load/queue-model.ts";
-import { type Block, countIn, type Interval, lengthMsOf } from "../load/sample.ts";
+import { type Block, countIn, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
 import { type LinkStep, stateOf } from "./backlog-curves.ts";
 import { extrapolateMax } from "./distributions.ts";
 import { around, countMarginOf, type Estimate, largerOf, RowUncertainty, spreadOf, widened } from "./estimate.ts";
@@ -53,7 +54,9 @@ export class RegionBacklogs {
       }
       const points = series.points.map((point) => {
         const uncertainty = new RowUncertainty();
-        return { atMs: point.atMs, ...rowOf(point, uncertainty, ""), uncertainty: uncertainty.ranges };
+        const bucket = { fromMs: point.atMs, toMs: point.atMs + this.#run.plan.bucketMs };
+        const exposure = exposureOf((field) => this.#limited(point[field], region, bucket));
+        return { atMs: point.atMs, ...rowOf(exposure, uncertainty, ""), uncertainty: uncertainty.ranges };
       });
       return points.length === 0 ? [] : { region, points };
     });
@@ -82,20 +85,34 @@ export class RegionBacklogs {
     const run = this.#run;
     const primaryRegions = run.load.blocks.map((it) => run.record.history.primaryRegionAt(it.clockFromMs));
     return [...this.#exposures].flatMap(([region, exposures]) => {
-      const samples = exposures
+      const replicas = run.replicasIn(region);
+      const modelled = run.curves.modelledFor(replicas);
+      // The median of the repetitions never empties on a busy link, although each of them does. So one repetition gives the times.
+      const typical = modelled.flatMap((interval) =>
+        replicas
+          .map((replica) => run.curves.typicalAgesIn(replica, interval))
+          .reduce((a, b) => (meanAgeMsOf(b) < meanAgeMsOf(a) ? b : a)),
+      );
+      const simulated = exposures
+        .filter(({ atMs }) => findPosition(modelled, atMs) < 0)
+        .map(({ atMs, ageMs, typicalAgeMs = ageMs.value }) => ({ atMs, ageMs: typicalAgeMs }));
+      const samples = (exposures.length === 0 ? [] : [...simulated, ...typical])
+        .sort((a, b) => a.atMs - b.atMs)
         .filter(({ atMs }) => atMs <= run.endMs)
-        .map(({ atMs, ageMs, typicalAgeMs = ageMs.value }) => {
+        .map(({ atMs, ageMs }) => {
           const primary = primaryRegions[countBefore(run.load.blocks, ({ fromMs }) => fromMs <= atMs) - 1] ?? region;
-          return { atMs, ageMs, excessMs: typicalAgeMs - rttMs(primary, region) - CAUGHT_UP_MARGIN_MS };
+          return { atMs, ageMs, excessMs: ageMs - rttMs(primary, region) - CAUGHT_UP_MARGIN_MS };
         });
       return periodsBehind(samples, run.plan).flatMap(({ first, last, next }) => {
         const during = samples.slice(samples.indexOf(first), samples.indexOf(last) + 1);
         const uncertainty = new RowUncertainty();
-        const afterLoad = next ? [] : exposures.filter(({ atMs }) => atMs > run.endMs);
-        const peakLagMs = uncertainty.number(
-          "peakLagMs",
-          [...during, ...afterLoad].map(({ ageMs }) => ageMs).reduce(largerOf),
-        );
+        const period = { fromMs: first.atMs, toMs: next?.atMs ?? Infinity };
+        const peaks = [
+          ...exposures.filter(({ atMs }) => period.fromMs <= atMs && atMs < period.toMs),
+          ...this.#modelledPeakIn(replicas, period),
+        ];
+        const peak = peaks.map(({ ageMs }) => ageMs).reduce(largerOf, around(0));
+        const peakLagMs = uncertainty.number("peakLagMs", this.#limited(peak, region, period));
         const times = { fromMs: Math.round(first.atMs), toMs: next ? Math.round(next.atMs) : null };
         return during.some(({ excessMs }) => excessMs > FELL_BEHIND_MS)
           ? { region, ...times, peakLagMs, uncertainty: uncertainty.ranges }
@@ -152,13 +169,15 @@ export class RegionBacklogs {
       caughtUp.value &&
       run.reactionMsFor(caughtUp.value) +
         (calculated.length === 0 ? this.#catchUpMarginMs(simulated, caughtUp.value) : 0);
+    const limited = (estimate: Estimate): Estimate =>
+      this.#limited(estimate, simulated.region, { ...fault, toMs: fault.toMs + caughtUp.value });
     return {
       ...simulated,
-      catchUpMs: isUnderLoad ? uncertainty.number("catchUpMs", widened(caughtUp, margin)) : null,
+      catchUpMs: isUnderLoad ? uncertainty.number("catchUpMs", widened(limited(caughtUp), margin)) : null,
       peakLagMs: uncertainty.number(
         "peakLagMs",
         widened(
-          peakLag,
+          limited(peakLag),
           fellBehind || run.isReconnectingIn({ ...fault, toMs: fault.toMs + REACTION_MS })
             ? run.reactionMsFor(peakLag.value)
             : 2 * SPIKE_MS,
@@ -171,7 +190,7 @@ export class RegionBacklogs {
           : rowOf(
               exposures.reduce<Exposure>(
                 worseOf,
-                exposureOf(() => around(0)),
+                exposureOf(() => limited(around(0))),
               ),
               uncertainty,
               "peakExposure.",
@@ -200,7 +219,7 @@ export class RegionBacklogs {
     const steps = curves.stepsIn(replica, { fromMs: healedAtMs, toMs: modelled.toMs });
     const { value, low, high } = spreadOf(
       REPETITIONS.map((i) => {
-        const isNormal = ({ agesMs, load }: LinkStep): boolean => load.capacity > 0 && (agesMs[i] ?? 0) <= normalMs;
+        const isNormal = ({ agesMs, load }: LinkStep): boolean => load.capacity > 0 && numberAt(agesMs, i) <= normalMs;
         const atMs = steps.find(isNormal)?.fromMs ?? (steps.at(-1)?.load.capacity === 0 ? Infinity : modelled.toMs);
         return atMs - healedAtMs;
       }),
@@ -216,24 +235,33 @@ export class RegionBacklogs {
 
   /** The worst moment of each bucket of the series, of each phase, and of the run. Each repetition has them at other times. */
   #modelledPeaksOf(replicas: readonly number[]): readonly TimedExposure[] {
-    const { curves, plan, endMs } = this.#run;
-    const modelled = curves.modelledFor(replicas);
+    const { plan, endMs } = this.#run;
     const whole = { fromMs: 0, toMs: endMs };
     const buckets = Array.from({ length: Math.ceil(endMs / plan.bucketMs) }, (_, i) => ({
       fromMs: i * plan.bucketMs,
       toMs: Math.min(endMs, (i + 1) * plan.bucketMs),
     }));
-    return [...buckets, ...this.#run.scopeOf(plan.phases).intervals, whole].flatMap((interval) => {
-      const peaks = replicas.flatMap(
-        (replica) => curves.findPeakIn(replica, intersectionOf([interval], modelled)) ?? [],
-      );
-      if (peaks.length === 0) {
-        return [];
-      }
-      const peak = peaks.reduce((a, b) => (b.bytes.value < a.bytes.value ? b : a));
-      const typicalAgeMs = Math.min(...replicas.map((replica) => curves.backlogAt(replica, peak.atMs).ageMs.value));
-      return { ...peak, toMs: peak.atMs, typicalAgeMs };
-    });
+    return [...buckets, ...this.#run.scopeOf(plan.phases).intervals, whole].flatMap((interval) =>
+      this.#modelledPeakIn(replicas, interval),
+    );
+  }
+
+  /** Of the replica that lacked least. Empty if the model did not run in the interval. */
+  #modelledPeakIn(replicas: readonly number[], interval: Interval): readonly TimedExposure[] {
+    const { curves } = this.#run;
+    const modelled = intersectionOf([interval], curves.modelledFor(replicas));
+    const [peak] = replicas
+      .flatMap((replica) => curves.findPeakIn(replica, modelled) ?? [])
+      .sort((a, b) => a.bytes.value - b.bytes.value);
+    return peak === undefined ? [] : [{ ...peak, toMs: peak.atMs }];
+  }
+
+  /** A lower bound, if a limit of sampling affects the region's lag in the interval. */
+  #limited(estimate: Estimate, region: string, interval: Interval): Estimate {
+    return intersectionOf([interval], this.#run.limits.timesOf(`${region} lag`, "slower")).length > 0 ||
+      this.#run.isLossyIn(interval)
+      ? { ...estimate, high: Infinity }
+      : estimate;
   }
 
   #exposuresOf(region: Region): readonly TimedExposure[] {
@@ -253,10 +281,14 @@ export class RegionBacklogs {
       replicas.every((replica) => curves.isCalculatedIn(replica, interval));
     const inBlock = (block: Block): Exposure => {
       const peak = observed.get(block);
-      const exposure =
+      // The point at the end of a block already shows a fault of that instant, which belongs to the next block.
+      const atMs = this.#run.faults.some((it) => Math.round(it.atMs) === block.toMs) ? block.fromMs : block.toMs;
+      const known =
         isCalculatedIn(block) || peak?.bytes == null
-          ? calculatedAt(block.toMs)
-          : withChance(this.#run, (field) => peak[field] ?? 0);
+          ? calculatedAt(atMs)
+          : withChance(this.#run, (field) => mustExist(peak[field] ?? undefined, "an exposure"));
+      // An emptied disk also lacks what was committed before the run, whose age is unknown.
+      const exposure = peak?.ageMs === null ? { ...known, ageMs: widened(known.ageMs, 0, Infinity) } : known;
       // The writes that waited for a new leader are committed at once, in few entries or in many.
       const waited = { fromMs: block.toMs - OPERATION_TIMEOUT_MS, toMs: block.toMs };
       const margins = {
@@ -311,16 +343,20 @@ export class RegionBacklogs {
 
   /** The worst moment of a gap is worse than that of its windows. A latency spike delays all that is written meanwhile. */
   #steadyExposure(peaks: readonly Exposure[]): Exposure {
-    const { load, endMs, isLossy } = this.#run;
+    const { load, endMs } = this.#run;
     const size = { count: load.blocks.length, factor: endMs / sumOf(load.blocks, lengthMsOf) };
     const sorted = (field: Field): number[] => peaks.map((peak) => peak[field].value).sort((a, b) => a - b);
     const spikeShare = SPIKE_MS / Math.max(1, sorted("ageMs").at(-1) ?? 0);
     return exposureOf((field) => ({
       value: sorted(field).at(-1) ?? 0,
       low: 0,
-      high: isLossy ? Infinity : extrapolateMax(sorted(field), size, spikeShare * (sorted(field).at(-1) ?? 0)),
+      high: extrapolateMax(sorted(field), size, spikeShare * (sorted(field).at(-1) ?? 0)),
     }));
   }
+}
+
+function meanAgeMsOf(samples: readonly { readonly ageMs: number }[]): number {
+  return sumOf(samples, ({ ageMs }) => ageMs) / samples.length;
 }
 
 function exposureOf(of: (field: Field) => Estimate): Exposure {

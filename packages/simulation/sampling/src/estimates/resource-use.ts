@@ -16,9 +16,9 @@ import {
   startingIn,
   unionOf,
 } from "@kvorum/scenario/internals";
-import { MACHINE_RESOURCES } from "../load/machine-demand.ts";
 import { type QueueLoad, type QueueStep, REPETITIONS } from "../load/queue-model.ts";
-import { type CounterName, type Interval, lengthMsOf } from "../load/sample.ts";
+import { MACHINE_RESOURCES } from "../load/request-demand.ts";
+import { type CounterName, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
 import type { LinkStep } from "./backlog-curves.ts";
 import { around, atMost, type Estimate, largerOf, RowUncertainty, spreadOf, times, widened } from "./estimate.ts";
 import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
@@ -44,8 +44,6 @@ export interface Rise extends Interval {
   readonly capacityBytes: number;
 }
 
-/** The share by which a backlog's growth can differ between runs after a fault, as measured in forced failovers. */
-const MOVED_BACKLOG_SHARE = 0.5;
 /** The most that one strong read adds to a link between voters: a heartbeat or its response. */
 const READ_INDEX_BYTES = 60;
 /**
@@ -77,7 +75,7 @@ function modelledUseOf<Step extends QueueStep<QueueLoad>>(
   const repetitionsIn = (intervals: readonly Interval[]): readonly (readonly Sample[])[] => {
     const inside = intervals.flatMap((interval) => startingIn(steps, interval));
     return (inside.length === 0 ? [] : REPETITIONS).map((i) => [
-      { ...around(sumOf(inside, (step) => useIn(step, step.busyShares[i] ?? 0))), weight: 1 },
+      { ...around(sumOf(inside, (step) => useIn(step, numberAt(step.busyShares, i)))), weight: 1 },
     ]);
   };
   return { intervals: unionOf(steps), repetitionsIn };
@@ -127,7 +125,8 @@ export function estimateLink(run: SampledRun, scope: Scope, { from, to }: Record
 
 export function estimateMachine(run: SampledRun, scope: Scope, { datacenter, resource }: MachineRow): MachineRow {
   const uncertainty = new RowUncertainty();
-  const { steps = [] } = run.machineQueues.find((it) => it.datacenter === datacenter && it.resource === resource) ?? {};
+  const { steps = [] } =
+    run.requestQueues.find((it) => it.resource.place === datacenter && it.resource.kind === resource) ?? {};
   const modelled = modelledUseOf(steps, (step, busyShare) => busyShare * lengthMsOf(step));
   const percent = times(totalOf(run, scope, `${resource} ${datacenter}`, modelled), 100 / durationMsOf(scope));
   return {
@@ -193,13 +192,10 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
   const ends = { from: source, to };
   const { bytes: _bytes, ...link } = estimateLink(run, { ...run.scopeOf([]), intervals: [{ fromMs, toMs }] }, ends);
   const growth = spreadOf(found.map((it) => (1e3 * it.bytes) / (it.bytes + it.capacityBytes)));
-  // After a fault, a sibling may share the link for a while, or a change of source may resend entries.
-  const margin = run.faults.some(({ atMs }) => atMs < toMs) ? MOVED_BACKLOG_SHARE * growth.value : 0;
-  // A rise that happens to begin late is steeper, so the growth has a long upper tail.
-  const upperMargin = Math.max(margin, (growth.high - growth.low) / 2);
+
   const uncertainty = new RowUncertainty();
   // A run in which the link does not saturate reports no growth.
-  const range = widened(growth, isSaturated.low === 0 ? growth.low : margin, upperMargin);
+  const range = widened(growth, isSaturated.low === 0 ? growth.low : 0, 0);
   const lagGrowthMsPerSecond = uncertainty.number("lagGrowthMsPerSecond", atMost(range, 1e3));
   const { bytes: _range, ...ofLink } = link.uncertainty ?? {};
   const period = { phase: phase.name, fromMs: Math.round(fromMs), toMs: Math.round(toMs) };
@@ -219,14 +215,14 @@ export function largestRiseOf(steps: readonly LinkStep[], repetition: number): R
   for (const step of steps) {
     const { load, fromMs, toMs } = step;
     const source = load.state.limitedBy?.source ?? "";
-    const troughBytes = step.troughs[repetition] ?? 0;
+    const troughBytes = numberAt(step.troughs, repetition);
     if (lowest === null || troughBytes <= lowest.bytes || fromMs - limitedAtMs > SATURATION.pauseMsMax) {
       lowest = { step, bytes: troughBytes };
     }
     limitedAtMs = toMs;
     // Within one step, the peak may come before the trough, as while a backlog drains.
-    const fromBytes = lowest.step === step ? (step.backlogs[repetition] ?? 0) : lowest.bytes;
-    const bytes = (step.peaks[repetition] ?? 0) - fromBytes;
+    const fromBytes = lowest.step === step ? numberAt(step.backlogs, repetition) : lowest.bytes;
+    const bytes = numberAt(step.peaks, repetition) - fromBytes;
     const [durationMs, bytesPerMs] = [toMs - lowest.step.fromMs, load.state.limitedBy?.bytesPerMs ?? 0];
     const entriesMin = durationMs >= SATURATION.longMs ? SATURATION.longRiseEntriesMin : SATURATION.riseEntriesMin;
     if (bytes > Math.max(SATURATION.riseMsMin * bytesPerMs, entriesMin * entryBytes, largest?.bytes ?? 0)) {
@@ -253,16 +249,17 @@ function simulatedSaturation(run: SampledRun, links: readonly LinkLog[]): readon
 }
 
 /** The longest period in which each CPU and disk was full. */
-function machineSaturation({ record, load, plan, machineQueues }: SampledRun): readonly Found[] {
+function machineSaturation({ record, load, plan, requestQueues }: SampledRun): readonly Found[] {
   const phaseAt = (atMs: number): PlacedPhase | undefined => plan.phases.findLast(({ fromMs }) => fromMs <= atMs);
   return record.replicas.flatMap(({ datacenter }) =>
     MACHINE_RESOURCES.flatMap((resource) => {
-      const { steps = [] } = machineQueues.find((it) => it.datacenter === datacenter && it.resource === resource) ?? {};
+      const { steps = [] } =
+        requestQueues.find((it) => it.resource.place === datacenter && it.resource.kind === resource) ?? {};
       const fullBlocks = load.blocks.filter(
         ({ fromMs, counters }) => counters.get(`${resource}Full ${datacenter}`) > 0 && findPosition(steps, fromMs) < 0,
       );
       const periods = REPETITIONS.map((i) => {
-        const full = [...fullBlocks, ...steps.filter(({ troughs }) => (troughs[i] ?? 0) > 0)];
+        const full = [...fullBlocks, ...steps.filter(({ troughs }) => numberAt(troughs, i) > 0)];
         return unionOf(full.filter(({ fromMs }) => phaseAt(fromMs)?.recorded))
           .filter((it) => lengthMsOf(it) >= MACHINE_SATURATION.durationMsMin)
           .sort((a, b) => lengthMsOf(b) - lengthMsOf(a))[0];

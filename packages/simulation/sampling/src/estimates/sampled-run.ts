@@ -4,14 +4,15 @@ import { countBefore, mustExist } from "@kvorum/base";
 import { type FaultRow, type RunPlan, type RunRecord, unionOf } from "@kvorum/scenario/internals";
 import { isBounded } from "../load/demand.ts";
 import { BEHIND_MS, FAILOVER_REACTION_MS, REACTION_MS } from "../load/limits.ts";
-import { type Block, clamp, type Interval } from "../load/sample.ts";
+import { type Block, clamp, type Interval, intervalOf } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import { BacklogCurves, type ForwardedReads } from "./backlog-curves.ts";
 import { CommittedWrites } from "./committed-writes.ts";
-import { type MachineQueue, modelMachineQueues } from "./machine-queues.ts";
+import { LimitsMet } from "./limits-met.ts";
 import { type MatchedPart, matchWindows } from "./match-windows.ts";
 import type { Scope } from "./population.ts";
 import { QueuedOperations } from "./queued-operations.ts";
+import { modelRequestQueues, type RequestQueue } from "./request-queues.ts";
 
 interface SampledRunOptions {
   readonly load: SampledLoad;
@@ -19,8 +20,8 @@ interface SampledRunOptions {
   readonly record: RunRecord;
   readonly plan: RunPlan;
   readonly faults: readonly FaultRow[];
-  /** Packets are lost, so that a retransmission can take any time. */
-  readonly isLossy: boolean;
+  /** When packets are lost, so that a retransmission can take any time. */
+  readonly lossyTimes: readonly Interval[];
 }
 
 export class SampledRun {
@@ -28,27 +29,28 @@ export class SampledRun {
   readonly record: RunRecord;
   readonly plan: RunPlan;
   readonly faults: readonly FaultRow[];
-  readonly isLossy: boolean;
+  readonly lossyTimes: readonly Interval[];
   readonly curves: BacklogCurves;
-  readonly machineQueues: readonly MachineQueue[];
+  readonly requestQueues: readonly RequestQueue[];
   readonly queued: QueuedOperations;
+  readonly limits: LimitsMet;
   readonly committed: CommittedWrites;
   readonly skipped: readonly MatchedPart[];
-  /** When a datacenter stopped or changed its role. */
-  readonly #roleChangesMs: readonly number[];
+  /** When a fault began or ended, or a datacenter stopped or changed its role. */
+  readonly #changesMs: readonly number[];
 
-  constructor({ load, record, plan, faults, isLossy }: SampledRunOptions) {
+  constructor({ load, record, plan, faults, lossyTimes }: SampledRunOptions) {
     this.load = load;
     this.record = record;
     this.plan = plan;
     this.faults = faults;
-    this.isLossy = isLossy;
+    this.lossyTimes = lossyTimes;
     this.curves = new BacklogCurves(load.backlogs.points, {
       abandoned: load.backlogs.abandoned,
       forwardedBy: (replica) => forwardedReadsOf(load, record.replicas[replica]?.region),
       random: load.randomFor("links"),
     });
-    this.machineQueues = modelMachineQueues(load, load.randomFor("machines"));
+    this.requestQueues = modelRequestQueues(load, load.randomFor("machines"));
     this.queued = new QueuedOperations(this, load.randomFor("operations"));
     this.committed = new CommittedWrites(
       load,
@@ -64,39 +66,47 @@ export class SampledRun {
         ),
       drainingIn: (window) =>
         load.backlogs.replicas.map(({ ageMsAfter, delayMs }, i) => {
-          const [fromMs = 0, toMs = 0] = [window[0]?.fromMs, window.at(-1)?.toMs];
+          const { fromMs, toMs } = intervalOf(window);
           const realMsAfter = (block: Block): number =>
             this.curves.isCalculatedIn(i, block) ? this.curves.backlogAt(i, block.toMs).ageMs.high : delayMs;
           // The simulated backlog can outlast the model's by a few blocks.
           return (
             this.curves.isCalculatedIn(i, { fromMs: 2 * fromMs - toMs, toMs }) &&
-            window.some((block) => (ageMsAfter.get(block) ?? 0) > realMsAfter(block) + BEHIND_MS)
+            window.some((block) => mustExist(ageMsAfter.get(block), "an age") > realMsAfter(block) + BEHIND_MS)
           );
         }),
       busyTimes: [
         ...load.backlogs.replicas.map((_, i) => this.curves.modelledFor([i])),
-        ...this.machineQueues.map(({ steps }) => unionOf(steps)),
+        ...this.requestQueues.map(({ steps }) => unionOf(steps)),
       ],
       isAtRisk: ({ isDegraded, fromMs, toMs }) =>
-        isDegraded || isLossy || faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity)),
+        isDegraded ||
+        this.isLossyIn({ fromMs, toMs }) ||
+        faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity)),
     });
+    this.limits = new LimitsMet(this);
     const { points } = this.curves;
-    this.#roleChangesMs = points
+    this.#changesMs = points
       .filter(
         ({ replicas }, i) =>
           i > 0 && replicas.some(({ role }, replica) => role !== points[i - 1]?.replicas[replica]?.role),
       )
-      .map(({ atMs }) => atMs);
+      .map(({ atMs }) => atMs)
+      .concat(faults.flatMap(({ atMs, endedAtMs }) => [atMs, endedAtMs ?? atMs].map(Math.floor)));
   }
 
   /** The end of the load, which is early if the run was stopped. */
   get endMs(): number {
-    return this.load.blocks.at(-1)?.toMs ?? 0;
+    return intervalOf(this.load.blocks).toMs;
   }
 
-  /** Whether replicas may be looking for a new leader or source, which takes a different time in every run. */
+  isLossyIn({ fromMs, toMs }: Interval): boolean {
+    return this.lossyTimes.some((it) => it.fromMs < toMs && fromMs < it.toMs);
+  }
+
+  /** Whether replicas and clients may be looking for a new leader, source or connection, which takes a different time in every run. */
   isReconnectingIn({ fromMs, toMs }: Interval): boolean {
-    return this.#roleChangesMs.some((atMs) => fromMs - 2 * REACTION_MS <= atMs && atMs <= toMs);
+    return this.#changesMs.some((atMs) => fromMs - 2 * REACTION_MS <= atMs && atMs <= toMs);
   }
 
   /** By how much a duration that a fault caused differs between runs. */
@@ -104,15 +114,6 @@ export class SampledRun {
     return this.load.backlogs.abandoned.length === 0
       ? REACTION_MS
       : clamp(durationMs / 2, REACTION_MS, FAILOVER_REACTION_MS);
-  }
-
-  /** Whether a region's datacenters may each be pulling a backlog from before a forced failover, and so crowd its link. */
-  mayShareLinkIn(region: string, block: Block): boolean {
-    const [relay = 0, ...siblings] = this.replicasIn(region);
-    const wasBehind = this.load.backlogs.abandoned.some(
-      ({ atMs }) => atMs < block.toMs && this.curves.isCalculatedIn(relay, { fromMs: atMs, toMs: atMs }),
-    );
-    return siblings.length > 0 && wasBehind && this.curves.isCalculatedIn(relay, block);
   }
 
   scopeOf(parts: readonly { readonly fromMs: number; readonly durationMs: number }[]): Scope {
@@ -165,7 +166,7 @@ function forwardedReadsOf(
     .filter((activity) => activity.workload.clientRegion === region && isBounded(activity))
     .map(({ workload, kind, countIn }) => {
       const bytes =
-        keys.readBytesAt(workload, (blocks.at(-1)?.toMs ?? 0) / 2) * (kind === "list" ? workload.listLimit : 1);
+        keys.readBytesAt(workload, intervalOf(blocks).toMs / 2) * (kind === "list" ? workload.listLimit : 1);
       return { maxStalenessMs: workload.maxStalenessMs, bytesIn: (interval) => bytes * countIn(interval) };
     });
 }

@@ -2,7 +2,6 @@
 
 import { KvorumError, mustExist, sumOf } from "@kvorum/base";
 import type { Cluster, PolledStatus, SamplingControls, Shipment } from "@kvorum/cluster";
-import { DEFAULT_SETTINGS } from "@kvorum/replica";
 import type { JournalReader } from "@kvorum/scenario/internals";
 import type { Demand } from "./demand.ts";
 import { advance, applyRetention, backlogBytesOf, type FluidLog, type Inflow } from "./fluid-model.ts";
@@ -65,8 +64,7 @@ export class Backlogs {
   readonly #log: FluidLog;
   /** The last gap, and its inflows at its end. */
   #lastGap: { readonly growthIn: PlannedGap["growthIn"]; readonly inflows: readonly Inflow[] } | null = null;
-  /** What a forced failover has added to the error of each replica's backlog since the last point. */
-  readonly #errorBytes = new Map<FollowedReplica, number>();
+
   #writtenBytesPerMs = 0;
 
   constructor(options: BacklogsOptions) {
@@ -74,7 +72,14 @@ export class Backlogs {
     const { machine } = cluster.topology;
     this.#options = options;
     this.replicas = journals.replicas.map((record) => new FollowedReplica({ record, controls, machine }));
-    this.#log = { bytes: 0, entries: 0, writes: 0, startBytes: 0, replicas: this.replicas.map(({ fluid }) => fluid) };
+    this.#log = {
+      bytes: 0,
+      entries: 0,
+      writes: 0,
+      startBytes: 0,
+      logKeptBytesMax: controls.settings.logKeptBytesMax,
+      replicas: this.replicas.map(({ fluid }) => fluid),
+    };
   }
 
   /** Whether the simulated replicas look to clients as they would at full size. */
@@ -90,7 +95,7 @@ export class Backlogs {
     if (isPreloadPartial) {
       this.#log.bytes = Math.max(this.#log.bytes, keys.stateBytesAt(0));
       // A database in use may be anywhere between two compactions. The middle gives the likelier outcome of a partition.
-      this.#log.startBytes = this.#log.bytes > DEFAULT_SETTINGS.logKeptBytesMax / 2 ? this.#log.bytes / 2 : 0;
+      this.#log.startBytes = this.#log.bytes > this.#log.logKeptBytesMax / 2 ? this.#log.bytes / 2 : 0;
     }
     this.#readStatus(polled);
     this.#addPoint(0, { growth: NO_GROWTH, inflows: this.#inflowsIn([]) });
@@ -149,7 +154,7 @@ export class Backlogs {
   /** Whether a backlog changes at a rate that its link does not explain, as while a transfer speeds up, or is just ending. */
   isChangingIn(window: Window): boolean {
     return this.replicas.some((replica) => {
-      const agesMs = window.map((block) => replica.ageMsAfter.get(block) ?? 0);
+      const agesMs = window.map((block) => mustExist(replica.ageMsAfter.get(block), "an age"));
       const isEnding = !replica.isLate && Math.max(...agesMs) > replica.delayMs + BEHIND_MS;
       return isEnding || this.#isUnexplained(replica, window);
     });
@@ -208,7 +213,7 @@ export class Backlogs {
     this.#writtenBytesPerMs = 0;
     // The repetitions of the queue model may have a backlog even if the followed replicas have none.
     for (let step = 0; step === 0 || (step <= 2 * GAP_STEPS && this.replicas.some(hasBacklog)); step++) {
-      const atMs = (this.points.at(-1)?.atMs ?? 0) + durationMs;
+      const atMs = mustExist(this.points.at(-1), "a point").atMs + durationMs;
       advance(this.#log, inflows, growth);
       applyRetention(this.#log, inflows, this.#options.keys.stateBytesAt(atMs));
       this.#addPoint(atMs, { growth, inflows, behind });
@@ -297,9 +302,6 @@ export class Backlogs {
       replica.simulated = { ...replica.simulated, bytes: Math.max(0, replica.simulated.bytes - abandonedBytes) };
       replica.fluid.snapshot = null;
       replica.setRemaining(remainingBytes);
-      // Until a relay has reached the new epoch, its siblings may pull the same backlog over its link.
-      const siblings = this.replicas.filter(({ record }) => record.region === replica.record.region).length;
-      this.#errorBytes.set(replica, replica.isCalculated && siblings > 1 ? siblings * remainingBytes : 0);
     }
   }
 
@@ -384,10 +386,6 @@ export class Backlogs {
     }));
     const [writtenBytesPerMs, isSteady] = [this.#writtenBytesPerMs, observed === undefined];
     this.points.push({ atMs, bytes, entries, writes, writtenBytesPerMs, growth, isSteady, replicas });
-    // The model restarts after the step of a failover, so the error belongs to the next one.
-    if (this.abandoned.at(-1)?.atMs !== observed?.fromMs) {
-      this.#errorBytes.clear();
-    }
   }
 
   /** What the queue model lets the replica receive in a step. @param followers the replicas that receive the log through it */
@@ -399,7 +397,7 @@ export class Backlogs {
     }
     // A replica that keeps up with another learner shares that one's queue, unless its own link between regions is slower.
     const excessBytes = backlogBytesOf(this.#log, replica.fluid) - backlogBytesOf(this.#log, source.fluid);
-    const isConnected = (step.inflows[this.replicas.indexOf(replica)]?.bytesPerMs ?? 0) > 0;
+    const isConnected = mustExist(step.inflows[this.replicas.indexOf(replica)], "an inflow").bytesPerMs > 0;
     const ofSource = this.#capacityOf(source, step, [...followers, replica]);
     const isSlower = source.record.region !== replica.record.region && own.capacityBytes < ofSource.capacityBytes;
     return isConnected && !isSlower && excessBytes <= 2 * BEHIND_MS * this.#writtenBytesPerMs ? ofSource : own;
@@ -412,7 +410,7 @@ export class Backlogs {
     const before = this.points.at(-1)?.replicas[position];
     const { bytesPerMs, errorBytesPerMs, link } = mustExist(inflows[position], "a replica's inflow");
     const receivedBytes = (before?.bytes ?? bytes) + growth.bytes - bytes;
-    const errorBytes = errorBytesPerMs * growth.durationMs + (this.#errorBytes.get(replica) ?? 0);
+    const errorBytes = errorBytesPerMs * growth.durationMs;
     const isHeldUp =
       observed !== undefined && (receivedBytes < -1 || (replica.isLate && !replica.isLinkFullIn([observed])));
     // A snapshot changes the backlog only when it is complete.

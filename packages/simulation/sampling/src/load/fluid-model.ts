@@ -2,7 +2,7 @@
 // written, and shrinks by what its link carries. The log is compacted by the replica's own rule, and a replica that needs compacted entries
 // fetches a snapshot instead. Random arrivals are added after the run, by queue-model.ts.
 import { createInstantMs, createLogIndex } from "@kvorum/base";
-import { DEFAULT_SETTINGS, nextCompaction } from "@kvorum/replica";
+import { nextCompaction } from "@kvorum/replica";
 import { clamp, type Growth } from "./sample.ts";
 
 /** Positions count the bytes of the log at full size. */
@@ -12,6 +12,8 @@ export interface FluidLog {
   writes: number;
   /** The position up to which it was compacted. */
   startBytes: number;
+  /** The cluster's setting. */
+  readonly logKeptBytesMax: number;
   readonly replicas: FluidReplica[];
 }
 
@@ -87,7 +89,11 @@ export function applyRetention(log: FluidLog, inflows: readonly Inflow[], stateB
   }
 }
 
-function compactedStartOf({ bytes, startBytes }: FluidLog, stateBytes: number, neededBytes: readonly number[]): number {
+function compactedStartOf(
+  { bytes, startBytes, logKeptBytesMax }: FluidLog,
+  stateBytes: number,
+  neededBytes: readonly number[],
+): number {
   const indexAt = (position: number) => createLogIndex(Math.max(0, Math.floor(position / UNIT_BYTES)));
   const step = nextCompaction(
     {
@@ -102,7 +108,7 @@ function compactedStartOf({ bytes, startBytes }: FluidLog, stateBytes: number, n
       acknowledged: () => neededBytes.map(indexAt),
       now: createInstantMs(0),
     },
-    { logKeptBytesMax: DEFAULT_SETTINGS.logKeptBytesMax, checkpointIntervalMsMin: 0 },
+    { logKeptBytesMax, checkpointIntervalMsMin: 0 },
   );
   return step.kind === "none" ? startBytes : step.through * UNIT_BYTES;
 }

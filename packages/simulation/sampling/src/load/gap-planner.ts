@@ -6,14 +6,14 @@ import type { Backlogs, PlannedGap } from "./backlogs.ts";
 import type { Demand } from "./demand.ts";
 import { EXTRA_WINDOWS, GAP_STEPS, LEAD_IN_MS, LOAD_DISTANCE_MAX, SPIKE_RATE_FACTOR } from "./limits.ts";
 import { distanceBetween, findNearest, type LoadLevels } from "./load-levels.ts";
-import type { MachineDemand } from "./machine-demand.ts";
+import type { RequestDemand } from "./request-demand.ts";
 import { type GapPart, type Interval, lengthMsOf, type SteadyWindow } from "./sample.ts";
 import { simulatedRateIn, type WindowSize } from "./window-plan.ts";
 
 interface GapPlannerOptions {
   readonly demand: Demand;
   readonly backlogs: Backlogs;
-  readonly machines: MachineDemand;
+  readonly requests: RequestDemand;
   readonly timeline: Timeline;
   readonly gapMsMax: number;
 }
@@ -155,16 +155,20 @@ export class GapPlanner {
 
   /** What is committed if writes succeed and take space as in the window with the nearest load. */
   #growthIn(parts: readonly GapPart[], isCommitting: boolean): PlannedGap["growthIn"] {
-    const { demand, machines } = this.#options;
+    const { demand, requests } = this.#options;
     return (interval: Interval) => {
       const part = parts[Math.max(0, countBefore(parts, ({ fromMs }) => fromMs <= interval.fromMs) - 1)];
       const { successes, writeCost: cost } = mustExist(part, "a part of the gap").window;
       const probes = isCommitting ? demand.probeWritesIn(interval) : 0;
-      const admittedShare = machines.admittedShareIn(interval);
+
       const growth = { writes: probes, bytes: probes * cost.overheadBytes, errorBytes: 0, variance: 0 };
-      for (const { countIn: dueIn, stream, valueBytes, workload } of demand.writes) {
+      for (const writer of demand.writes) {
+        const { countIn: dueIn, stream, valueBytes, workload } = writer;
         const { share, error } = mustExist(successes.get(stream), "a writer's success");
-        const [due, sizeBytes] = [admittedShare * dueIn(interval), valueBytes + cost.overheadBytes];
+        const [due, sizeBytes] = [
+          requests.admittedShareOf(writer, interval) * dueIn(interval),
+          valueBytes + cost.overheadBytes,
+        ];
         const { min, max } = sizesFrom(valueBytes && workload.valueSizeBytes);
         growth.writes += share * due;
         growth.bytes += share * due * sizeBytes;

@@ -69,25 +69,31 @@ export class KeyModel {
     });
   }
 
-  /** The probability that the key exists at this time, and the mean size of its value if it does. */
+  /**
+   * The probability that the key exists at this time, and the mean size of its value if it does. The last write to a key decides both,
+   * and each of its n expected writes is equally likely to be the last:
+   *
+   *     P(unwritten) = exp(−n)
+   *     P(exists)    = P(unwritten) × (1 if it was preloaded) + (1 − P(unwritten)) × sets / n
+   */
   contentOf({ prefix, number }: WorkloadKey, atMs: number): { readonly presence: number; readonly valueBytes: number } {
     const { workloads = [], writers = [] } = this.#prefixes.get(prefix) ?? {};
-    let [untouched, writes, sets, bytes] = [1, 0, 0, 0];
+    let [unwrittenChance, expectedWrites, expectedSets, expectedBytes] = [1, 0, 0, 0];
     for (const { writer, shareBelow } of writers) {
       const total = writer.countIn({ fromMs: 0, toMs: atMs });
       const count = total * (shareBelow(number + 1) - shareBelow(number));
       const isInserted = count > 0 && number < preloadedKeysOf(writer.workload) + total;
-      untouched *= inserts(writer) ? Number(!isInserted) : Math.exp(-count);
-      writes += count;
-      sets += writer.action === "delete" ? 0 : count;
-      bytes += count * writer.valueBytes;
+      unwrittenChance *= inserts(writer) ? Number(!isInserted) : Math.exp(-count);
+      expectedWrites += count;
+      expectedSets += writer.action === "delete" ? 0 : count;
+      expectedBytes += count * writer.valueBytes;
     }
     const preloader = workloads.find((workload) => number < preloadedKeysOf(workload));
-    const preloaded = preloader === undefined ? 0 : untouched;
-    const written = writes && (1 - untouched) / writes;
-    const presence = preloaded + written * sets;
-    const meanBytes = preloaded * sizesFrom(preloader?.valueSizeBytes ?? 0).max + written * bytes;
-    return { presence, valueBytes: presence && meanBytes / presence };
+    const preloadedChance = preloader === undefined ? 0 : unwrittenChance;
+    const lastWriteChance = expectedWrites === 0 ? 0 : (1 - unwrittenChance) / expectedWrites;
+    const presence = preloadedChance + lastWriteChance * expectedSets;
+    const meanBytes = preloadedChance * sizesFrom(preloader?.valueSizeBytes ?? 0).max + lastWriteChance * expectedBytes;
+    return { presence, valueBytes: presence === 0 ? 0 : meanBytes / presence };
   }
 
   /** The mean size of the value that a read of one of the workload's keys finds. */

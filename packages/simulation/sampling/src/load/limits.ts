@@ -48,8 +48,7 @@ export const DELIVERY_ROUND_TRIPS_MS: number = 2 * LEAD_IN_MS;
 export const FAULT_SETTLE_MS = 7_000;
 /** Elections that continue for longer after a fault, in ms, are its steady state. */
 export const FAULT_EFFECT_MS_MAX = 30_000;
-/** A region lease with less than this share of its duration left has missed two renewals, and may expire. */
-export const LEASE_LEFT_SHARE_MIN = 0.6;
+
 /** How long the queue of a CPU, a disk or a link is given to drain after an overload, in simulated ms: 5 s of work, at 92% utilization. */
 export const DRAIN_MS_MAX = 60_000;
 /** How long a growing queue is simulated before time is skipped anyway. */
@@ -84,8 +83,8 @@ export const PACED_BYTES_PER_MS_MIN = 50;
  * traffic on the link, and of a rate that no link limits.
  */
 export const DRAIN_ERROR = { link: 0.0005, headers: 0.1, otherTraffic: 0.1, unlimited: 0.2 } as const;
-/** The assumed error of the work for a CPU, which is measured, of that for a disk, and of the time that retries take. */
-export const MACHINE_ERROR = { cpu: 0.002, disk: 0.01, retries: 0.1 } as const;
+/** The assumed error of the work that requests give a CPU, a disk or a link, and of the time that retries take. */
+export const REQUEST_ERROR = { work: 0.005, retries: 0.1 } as const;
 /** What a stored key takes beside its value, and a write beside its value until one was measured, in bytes. */
 export const OVERHEAD_BYTES = { row: 40, write: 120 } as const;
 

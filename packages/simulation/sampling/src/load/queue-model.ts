@@ -118,7 +118,7 @@ function usualBacklogMaxOf(load: QueueLoad): number {
 /** Advances the queue through a share of the load. */
 function advance(queue: Queue, load: QueueLoad, { share, random }: { share: number; random: Prng }): void {
   const { bound } = load;
-  // The error changes the arrivals as far as it can, so that a repetition may have none.
+  // Each repetition adds its part of the error to the arriving work. Work cannot be negative, so any remainder is added to the capacity.
   const assumedWork = share * (load.work + queue.errorShare * load.error);
   const work = Math.max(0, assumedWork);
   const variance = load.work && (load.variance * work) / load.work;

@@ -1,7 +1,7 @@
 // What a sampled run has observed. It simulates some of the scenario's time at the full write rate, in short blocks, and skips the gaps
 // between them. A window is a sequence of blocks in a steady state, and stands for the skipped time that has about its load.
 // Unless a name says otherwise, times are scenario time: ms since the start of the load, including the gaps.
-import { countBefore, type DatacenterId, type Region, sumOf } from "@kvorum/base";
+import { countBefore, type DatacenterId, mustExist, type Region, sumOf } from "@kvorum/base";
 import type { OperationKind } from "@kvorum/scenario/internals";
 
 export interface Interval {
@@ -42,8 +42,8 @@ export interface SteadyWindow extends LoadPart {
   /** By the streams that write. */
   readonly successes: ReadonlyMap<Stream, Success>;
   readonly writeCost: WriteCost;
-  /** Whether client traffic filled a link. */
-  readonly isLinkOverloaded: boolean;
+  /** The regions whose link for the log was filled by client traffic. */
+  readonly overloadedRegions: readonly string[];
 }
 
 export interface GapPart extends LoadPart {
@@ -81,8 +81,8 @@ export type CounterName =
   /** By the workload's position, then `due`, or the name of one of its counts. */
   | `workload ${number} ${string}`
   | `${"bytes" | "busyMs" | "offeredBytes"} ${string} ${string}`
-  /** Busy time in ms. `cpuFull` and `diskFull` are 1 in a block in which the node was saturated. */
-  | `${"cpu" | "disk" | "cpuFull" | "diskFull"} ${string}`
+  /** Busy time in ms. The counters that end in `Full` are 1 in a block in which the resource was saturated. */
+  | `${"cpu" | "disk" | "cpuFull" | "diskFull" | "linkFull"} ${string}`
   /** Of the log on its way to a datacenter: sent without and with headers, and flushed there. */
   | `${"frameBytes" | "wireBytes" | "flushedBytes"} ${string}`
   | "entries";
@@ -120,6 +120,16 @@ export function divide(part: LoadPart, lengthMsMax: number): readonly LoadPart[]
   const count = Math.ceil(lengthMsOf(part) / lengthMsMax);
   const atMs = (i: number): number => part.fromMs + (i * lengthMsOf(part)) / count;
   return Array.from({ length: count }, (_, i) => ({ fromMs: atMs(i), toMs: atMs(i + 1), load: part.load }));
+}
+
+/** For a position that must exist, such as that of a repetition. A missing value is a bug, and never 0. */
+export function numberAt(values: ArrayLike<number>, position: number): number {
+  return mustExist(values[position], "a value at the position");
+}
+
+/** Precondition: the window has a block. */
+export function intervalOf(window: Window): Interval {
+  return { fromMs: mustExist(window[0], "a block").fromMs, toMs: mustExist(window.at(-1), "a block").toMs };
 }
 
 export function clamp(value: number, low: number, high: number): number {

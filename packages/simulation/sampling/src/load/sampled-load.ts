@@ -1,15 +1,14 @@
 // The load of a sampled run. It simulates block after block, and skips ahead whenever the last blocks show a steady state.
 
 import { createPrng, KvorumError, type Prng, sumOf } from "@kvorum/base";
+import type { SamplingControls } from "@kvorum/cluster";
 import { ClusterPoller, type PolledStatus, type SampledRead } from "@kvorum/cluster";
 import {
   canSaturate,
   MACHINE_SATURATION,
   OPERATION_TIMEOUT_MS,
-  type PlacedPhase,
   preloadShareOf,
   READ_KIND,
-  SATURATION,
   type SampledLoadOptions,
   UNSCALED,
 } from "@kvorum/scenario/internals";
@@ -18,25 +17,16 @@ import { BlockRunner } from "./block-runner.ts";
 import { Demand } from "./demand.ts";
 import { GapPlanner, type SampledPhase } from "./gap-planner.ts";
 import { KeyModel, workloadKeyOf } from "./key-model.ts";
-import {
-  DRAIN_MS_MAX,
-  FAULT_EFFECT_MS_MAX,
-  FAULT_SETTLE_MS,
-  LEAD_IN_MS,
-  LEASE_LEFT_SHARE_MIN,
-  LOAD_PARTS,
-  OVERHEAD_BYTES,
-  SPIKE_RATE_FACTOR,
-} from "./limits.ts";
+import { LEAD_IN_MS, LOAD_PARTS, OVERHEAD_BYTES, SPIKE_RATE_FACTOR } from "./limits.ts";
 import { LoadLevels } from "./load-levels.ts";
-import { MachineDemand } from "./machine-demand.ts";
+import { Periods } from "./periods.ts";
+import { RequestDemand } from "./request-demand.ts";
 import {
   type Block,
   clamp,
   countIn,
   type Gap,
-  type Load,
-  type LoadPart,
+  intervalOf,
   lengthMsOf,
   type SteadyWindow,
   type Stream,
@@ -44,6 +34,7 @@ import {
   type Window,
 } from "./sample.ts";
 import { SimulatedLog } from "./simulated-log.ts";
+import { SimulatedQueues } from "./simulated-queues.ts";
 import { planWindows, simulatedRateIn, type WindowPlan, type WindowSize } from "./window-plan.ts";
 
 export class SampledLoad {
@@ -55,31 +46,24 @@ export class SampledLoad {
   readonly keys: KeyModel;
   readonly runner: BlockRunner;
   readonly backlogs: Backlogs;
-  readonly machines: MachineDemand;
+  readonly requests: RequestDemand;
+  readonly controls: SamplingControls;
+  readonly #periods: Periods;
+  readonly #queues: SimulatedQueues;
   readonly #options: SampledLoadOptions;
   readonly #windows: WindowPlan;
   readonly #planner: GapPlanner;
   readonly #simulated: SimulatedLog;
   readonly #poller: ClusterPoller;
   readonly #random: Prng;
-  /** For the rate at the start of the current block. */
-  #size: WindowSize;
+
   #nowMs = 0;
   #simulatedMs = 0;
-  /** The conditions under which the windows of the current period were taken. */
-  #period = { number: 0, phase: "", faults: 0, leader: "" };
-  #faultAtMs = Number.NEGATIVE_INFINITY;
-  /** Until then, the cluster reacts to a fault. */
-  #disturbedUntilMs = 0;
-  /** The last time at which the load kept a CPU or a disk busy, by the simulated time. Null once their queues have drained. */
-  #busyAtMs: number | null = null;
-  /** Set if client traffic overloaded a link in the last window, which ended at `atMs` of the simulated time. */
-  #linkOverload: { readonly load: Load; readonly offeredShare: number; readonly atMs: number } | null = null;
-  #leaseMs = 0;
-  /** No window begins before this. */
-  #settledAtMs: number;
-  /** The latest blocks since then, up to a window of them. */
+  /** The end of the lead-in after the start or the last gap. */
+  #resumedAtMs: number;
+  /** The latest usable blocks, up to a window of them. */
   #window: Block[] = [];
+  /** Time was skipped while operations were piling up, and every window since has shown the same. */
   #isOverloaded = false;
 
   /** @throws KvorumError invalid_config — its faults need more operations than a run can hold */
@@ -92,22 +76,24 @@ export class SampledLoad {
     this.demand = new Demand(scenario, plan, cluster.topology.primaryRegion);
     this.keys = new KeyModel(this.demand);
     this.#windows = planWindows(scenario, plan, this.demand);
-    this.#size = this.#windows.sizeAt(0);
+    this.controls = options.controls;
+    this.#periods = new Periods(options.timeline, options.controls.settings.regionLeaseMs);
     // The adversary needs its whole bound before it holds back as much as it may.
-    this.#settledAtMs = LEAD_IN_MS + this.#size.blockMs + (scenario.adversaryMs ?? 0);
+    this.#resumedAtMs = LEAD_IN_MS + this.#windows.sizeAt(0).blockMs + (scenario.adversaryMs ?? 0);
     const { demand, keys } = this;
     const samplesReads = scenario.sampling !== "preload_only";
     this.runner = new BlockRunner({ ...options, demand, samplesReads, random: this.#random.stream("reads") });
     this.backlogs = new Backlogs({ ...options, demand, keys, simulated: this.#simulated });
-    this.machines = new MachineDemand({
+    this.requests = new RequestDemand({
       demand,
       machine: cluster.topology.machine,
-      cpuBacklogMsMax: options.controls.cpuBacklogMsMax,
+      controls: options.controls,
       clients: options.drivers.map(({ name }) => name),
-      datacenters: cluster.nodes.map(({ datacenter }) => datacenter),
+      replicas: this.backlogs.replicas,
     });
-    const { backlogs, machines } = this;
-    this.#planner = new GapPlanner({ ...options, demand, backlogs, machines, gapMsMax: this.#windows.gapMsMax });
+    const { backlogs, requests } = this;
+    this.#queues = new SimulatedQueues({ demand, requests, replicas: backlogs.replicas });
+    this.#planner = new GapPlanner({ ...options, demand, backlogs, requests, gapMsMax: this.#windows.gapMsMax });
     this.#requireSize(this.#windows.faultOperations);
   }
 
@@ -139,7 +125,7 @@ export class SampledLoad {
     controls.attach({
       weigh: (shipment) => this.backlogs.weigh(shipment, this.runner.counters),
       describeRead: (read) => this.#describeRead(read),
-      onServed: (request) => this.machines.count(request),
+      onServed: (request) => this.requests.count(request),
       skippedAgeMsOf: (datacenter) => this.backlogs.skippedAgeMsOf(datacenter),
     });
     try {
@@ -162,28 +148,30 @@ export class SampledLoad {
   }
 
   async #runBlock(phase: SampledPhase): Promise<void> {
-    this.#size = this.#windows.sizeAt(this.#nowMs);
-    const { blockMs, windowMs, steadyWaitMsMax } = this.#size;
+    const size = this.#windows.sizeAt(this.#nowMs);
+    const { blockMs, windowMs, steadyWaitMsMax } = size;
     const toMs = Math.min(this.#nowMs + blockMs, phase.fromMs + phase.durationMs);
     const block = await this.runner.run({ fromMs: this.#nowMs, toMs }, phase);
     await this.#options.journals.readAll();
     const polled = await this.#poller.poll();
     this.#nowMs = block.toMs;
     this.#simulatedMs += lengthMsOf(block);
-    this.#planner.countSimulated(block, this.#size);
+    this.#planner.countSimulated(block, size);
     this.blocks.push(block);
-    this.#detectDisturbance(phase, polled);
-    const isSettled = block.toMs > this.#disturbedUntilMs;
-    this.machines.observe(block, { isSettled, leader: polled.leader?.datacenter });
+    this.#periods.observe(block.toMs, phase, polled);
+    const isSettled = block.toMs > this.#periods.reactsUntilMs;
+    this.requests.observe(block, { isSettled, leader: polled.leader?.datacenter });
     this.#markFullMachines(block, polled);
-    this.backlogs.observe(block, polled, this.gaps.at(-1)?.period === this.#period.number);
+    this.backlogs.observe(block, polled, this.gaps.at(-1)?.period === this.#periods.current);
     this.#requireSize(this.runner.operations.length);
-    const isDraining = this.#isMachineDrainingIn(block) || this.#isLinkDrainingIn(block, phase);
-    // Clients retry what a full node rejects, and the reads that are not sampled do not. Outside faults, the queue model knows that.
+    const isDraining = this.#queues.observeBlock(block, phase.levels.loadIn(block));
+    const settledAtMs = Math.max(this.#resumedAtMs, this.#periods.steadyFromMs);
+    // A full node rejects requests. Clients retry those, but the reads that are not sampled are never retried, so the simulated node has
+    // too little load. That matters only during the reaction to a fault: at other times, the queue model gives the results.
     block.isOverloaded =
-      this.#isOverloaded || (!isSettled && this.runner.hasSampledReads && this.#isMachineFullIn([block]));
-    const hasWaited = block.fromMs >= this.#settledAtMs + steadyWaitMsMax;
-    const isUsable = block.fromMs >= this.#settledAtMs && !isDraining && (hasWaited || this.backlogs.isRepresentative);
+      this.#isOverloaded || (!isSettled && this.runner.hasSampledReads && this.#queues.isAnyFullIn([block]));
+    const hasWaited = block.fromMs >= settledAtMs + steadyWaitMsMax;
+    const isUsable = block.fromMs >= settledAtMs && !isDraining && (hasWaited || this.backlogs.isRepresentative);
     this.#window = isUsable ? [...this.#window, block].filter((it) => it.toMs > block.toMs - windowMs) : [];
     if (
       sumOf(this.#window, lengthMsOf) < windowMs ||
@@ -193,23 +181,20 @@ export class SampledLoad {
       return;
     }
     const [window, lastGap] = [this.#window, this.gaps.at(-1)];
-    const isQueueGrowing = this.#isQueueGrowingIn(window);
-    const offeredShare = this.#offeredShareIn(window);
-    const load = phase.levels.loadIn({ fromMs: window[0]?.fromMs ?? 0, toMs: block.toMs });
-    this.#linkOverload = offeredShare > SATURATION.fullShare ? { load, offeredShare, atMs: this.#simulatedMs } : null;
-    if (lastGap?.period === this.#period.number && lastGap.windows.length === 1) {
+    const isQueueGrowing = this.#queues.observeWindow(window, phase.levels.loadIn(intervalOf(window)));
+    if (lastGap?.period === this.#periods.current && lastGap.windows.length === 1) {
       lastGap.windows.push(window);
       this.windows.push(this.#describe(window, phase, isQueueGrowing));
     }
     this.#isOverloaded &&= isQueueGrowing;
     // A backlog ends up to two windows after a gap, and the next window must lie wholly after its end.
-    const hasWaitedForWindow = block.fromMs >= this.#settledAtMs + steadyWaitMsMax + 3 * windowMs;
+    const hasWaitedForWindow = block.fromMs >= settledAtMs + steadyWaitMsMax + 3 * windowMs;
     if (
       (isQueueGrowing ? hasWaited : hasWaitedForWindow) ||
       this.#isOverloaded ||
       !(isQueueGrowing || this.backlogs.isChangingIn(window))
     ) {
-      this.#skip(window, phase, isQueueGrowing);
+      this.#skip(window, { phase, size }, isQueueGrowing);
     }
   }
 
@@ -229,96 +214,18 @@ export class SampledLoad {
     }
   }
 
-  /** Whether a simulated queue still holds the work of an overload that has ended, perhaps long ago in a gap. */
-  #isMachineDrainingIn(block: Block): boolean {
-    if (this.machines.isAnyBusyIn(block)) {
-      this.#busyAtMs = this.#simulatedMs;
-      return false;
-    }
-    const isDraining =
-      this.#simulatedMs - (this.#busyAtMs ?? -Infinity) < DRAIN_MS_MAX && this.#isMachineFullIn([block]);
-    this.#busyAtMs = isDraining ? this.#busyAtMs : null;
-    return isDraining;
-  }
-
-  /** Whether operations still wait for a link whose overload has ended. They then take longer than any round trip explains. */
-  #isLinkDrainingIn(block: Block, { levels }: SampledPhase): boolean {
-    return (
-      this.#simulatedMs - (this.#linkOverload?.atMs ?? -Infinity) < DRAIN_MS_MAX &&
-      block.slowestMs > 2 * LEAD_IN_MS &&
-      this.#isLinkOverloadOverAt(levels.loadIn(block))
-    );
-  }
-
-  /** The workload whose rate has fallen most is taken to be the cause. */
-  #isLinkOverloadOverAt(load: Load): boolean {
-    const { load: before = [], offeredShare = 0 } = this.#linkOverload ?? {};
-    return before.some((share, i) => offeredShare * (load[i] ?? share) < SATURATION.fullShare * share);
-  }
-
-  /** The most that client traffic offered to any link, as a share of its rate. */
-  #offeredShareIn(window: Window): number {
-    const links = this.backlogs.replicas.map((replica) => replica.otherTrafficIn(window));
-    return Math.max(...links.map(({ otherPerMs, linkPerMs }) => otherPerMs / linkPerMs));
-  }
-
-  #isMachineFullIn(window: Window): boolean {
-    return this.#options.cluster.nodes.some(({ datacenter }) =>
-      (["cpuFull", "diskFull"] as const).some((name) => countIn(window, `${name} ${datacenter}`) === window.length),
-    );
-  }
-
-  /** Begins a new period after a fault, a change of leader that follows from one, or a change of phase. */
-  #detectDisturbance(phase: PlacedPhase, { leader }: PolledStatus): void {
-    const { timeline } = this.#options;
-    const before = this.#period;
-    const now = {
-      phase: phase.name,
-      faults: timeline.changes,
-      leader: `${leader?.epoch} ${leader?.term} ${leader?.lease?.held}`,
-    };
-    const isFault = now.faults !== before.faults || timeline.isInjecting;
-    this.#faultAtMs = isFault ? this.#nowMs : this.#faultAtMs;
-    this.#leaseMs = Math.max(this.#leaseMs, leader?.lease?.expiresInMs ?? 0);
-    const isExpiring = leader?.lease?.held === true && leader.lease.expiresInMs < LEASE_LEFT_SHARE_MIN * this.#leaseMs;
-    const isRecent = this.#nowMs - this.#faultAtMs < FAULT_EFFECT_MS_MAX + this.#leaseMs;
-    const isDisturbed = isFault || (isRecent && (isExpiring || now.leader !== before.leader));
-    // A lease that the fault keeps from being renewed must have had the time to show it.
-    const settleMs = Math.max(FAULT_SETTLE_MS, isFault ? (1 - LEASE_LEFT_SHARE_MIN) * this.#leaseMs : 0);
-    this.#disturbedUntilMs = isDisturbed ? this.#nowMs + settleMs : this.#disturbedUntilMs;
-    const isNew = isDisturbed || now.phase !== before.phase;
-    if (isNew) {
-      this.#settledAtMs = Math.max(this.#settledAtMs, isDisturbed ? this.#nowMs + settleMs : phase.fromMs + LEAD_IN_MS);
-    }
-    this.#period = { ...now, number: before.number + Number(isNew) };
-  }
-
-  /** Whether client operations pile up in a queue that the model does not have. */
-  #isQueueGrowingIn(window: Window): boolean {
-    const [first = 0, last = 0] = [window[0]?.inFlight, window.at(-1)?.inFlight];
-    const isFailing = this.demand.activities.some(({ stream }) => countIn(window, `failed ${stream}`) > 0);
-    // A window is too short to tell a link that is nearly full from one that is slightly overloaded.
-    const isLinkOverloaded = this.#offeredShareIn(window) > SATURATION.fullShare;
-    // The number in flight in a steady state is about Poisson distributed.
-    const isChanging = Math.abs(last - first) > 3 * Math.sqrt(first + last) + 1;
-    const isUnexplained = (isChanging || this.#isMachineFullIn(window)) && this.#busyAtMs === null;
-    return isUnexplained || (isLinkOverloaded && !isFailing);
-  }
-
-  #skip(window: Window, phase: SampledPhase, isQueueGrowing: boolean): void {
+  #skip(window: Window, { phase, size }: { phase: SampledPhase; size: WindowSize }, isQueueGrowing: boolean): void {
     const conditions = this.#conditionsIn(window, isQueueGrowing);
     const steady = this.#describe(window, phase, isQueueGrowing);
     this.#requireNoDiskTimeouts(steady);
     const earlier = this.windows.filter(({ toMs }) => toMs <= steady.fromMs);
-    const isMachineOverloaded = this.#busyAtMs !== null && this.#isMachineFullIn(window.slice(-1));
-    const isOverloadOverIn = (part: LoadPart): boolean =>
-      (isMachineOverloaded && !this.machines.isAnyBusyIn(part)) || this.#isLinkOverloadOverAt(part.load);
+
     const gap = this.#planner.plan([...earlier, steady], {
       phase,
-      size: this.#size,
+      size,
       leadInMs: this.#leadInMsAfter(window),
       isCommitting: this.#isCommitting,
-      isOverloadOverIn,
+      isOverloadOverIn: (part) => this.#queues.isOverloadOverIn(part, window),
     });
     // A steep ramp is simulated without gaps. Its windows are kept too, so that its repetitions can be skipped.
     const isOnRamp = this.#planner.endsForLoad && earlier.length === this.windows.length;
@@ -336,14 +243,14 @@ export class SampledLoad {
     this.gaps.push({ fromMs: gap.fromMs, toMs: gap.toMs, ...conditions, parts: gap.parts, windows: [window] });
     this.#options.clock.skip(lengthMsOf(gap));
     this.#nowMs = gap.toMs;
-    this.#settledAtMs = gap.toMs + this.#leadInMsAfter(window);
+    this.#resumedAtMs = gap.toMs + this.#leadInMsAfter(window);
     this.#window = [];
   }
 
   /** The queue would continue to grow in skipped time, so the results of this window, and of the one after the last gap, are lower bounds. */
   #markOverloaded(window: Window): void {
     const lastGap = this.gaps.at(-1);
-    const afterGap = lastGap?.period === this.#period.number ? (lastGap.windows[1] ?? []) : [];
+    const afterGap = lastGap?.period === this.#periods.current ? (lastGap.windows[1] ?? []) : [];
     this.#isOverloaded = true;
     for (const block of [...afterGap, ...window]) {
       block.isOverloaded = true;
@@ -352,8 +259,8 @@ export class SampledLoad {
 
   #conditionsIn(window: Window, isQueueGrowing: boolean): Pick<Gap, "period" | "isDegraded"> {
     return {
-      period: this.#period.number,
-      isDegraded: isQueueGrowing || this.#busyAtMs !== null || this.backlogs.isAnyBehindIn(window),
+      period: this.#periods.current,
+      isDegraded: isQueueGrowing || this.#queues.isModelled || this.backlogs.isAnyBehindIn(window),
     };
   }
 
@@ -370,7 +277,7 @@ export class SampledLoad {
       load: levels.loadIn(interval),
       successes: new Map(this.demand.writes.map(({ stream }) => [stream, this.#successOf(stream, blocks, conditions)])),
       writeCost: this.#simulated.writeCostIn(untilMs - lengthMsOf(interval), untilMs),
-      isLinkOverloaded: this.#offeredShareIn(blocks) > SATURATION.fullShare,
+      overloadedRegions: this.#queues.overloadedRegionsIn(blocks),
     };
   }
 
@@ -392,7 +299,7 @@ export class SampledLoad {
   ): Success {
     const writers = this.demand.writes.filter((writer) => writer.stream === stream);
     // What a busy leader rejects changes with the load, so it is subtracted at each step of a gap.
-    if (this.#busyAtMs !== null && writers.every((writer) => this.machines.isServedAt(writer, this.#nowMs))) {
+    if (this.#queues.isModelled && writers.every((writer) => this.requests.isServedAt(writer, this.#nowMs))) {
       return { share: 1, error: 0 };
     }
     const trialsIn = (blocks: Window): number =>

@@ -63,7 +63,10 @@ function keyOf(name: string, { region, phase, subject }: ResultScope): string {
 
 function resultsOf(report: Measured): readonly Result[] {
   const { regions, links, phases, outages, recoveries = [], workloads } = report;
-  const ofRun = [...rowsOf(RUN_METRICS, report, {}), ...rowsOf(OUTAGE_METRICS, outages, {})];
+  // A sample that may have missed an outage may have missed the longest.
+  const mayLackOutages = rangeOf(report, "outages.count", outages.length).high === Infinity;
+  const ofOutages = rowsOf(OUTAGE_METRICS, outages, {}).map((it) => (mayLackOutages ? { ...it, high: Infinity } : it));
+  const ofRun = [...rowsOf(RUN_METRICS, report, {}), ...ofOutages];
   return [
     ...ofRun.map((result) =>
       result.low < result.high ? result : { ...result, ...rangeOf(report, result.name, result.value) },

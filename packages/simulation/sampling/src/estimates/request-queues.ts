@@ -1,4 +1,4 @@
-// The queues in front of busy CPUs and disks, over the whole run, and what they do to a request.
+// The queues in front of busy CPUs, disks and links, over the whole run, and what they do to a request.
 //
 // The backlog is all the work that clients wait for, in ms. Its first part waits at the node. Beyond a CPU's bound, requests are rejected
 // and retried. Beyond a client's limit of requests in flight, they wait in the client, where their timeout does not run yet. Beyond a
@@ -8,8 +8,7 @@ import { type Prng, sumOf } from "@kvorum/base";
 import { findPosition, IN_FLIGHT_MAX, OPERATION_TIMEOUT_MS } from "@kvorum/scenario/internals";
 import { COMMITS_IN_FLIGHT_BYTES_MIN, COMMITS_QUEUED_BYTES_MAX, OPERATIONS_IN_FLIGHT_MAX } from "@kvorum/sdk/remote";
 import type { Activity } from "../load/demand.ts";
-import { MACHINE_ERROR } from "../load/limits.ts";
-import { MACHINE_RESOURCES, type MachineLoad, type MachineResource } from "../load/machine-demand.ts";
+import { REQUEST_ERROR } from "../load/limits.ts";
 import {
   errorShareOf,
   isBusy,
@@ -18,12 +17,13 @@ import {
   type QueueStep,
   repeatQueue,
 } from "../load/queue-model.ts";
+import type { Resource, ResourceLoad } from "../load/request-demand.ts";
 import { abandonedShareOf, drawRetriesMs, rejectedShareOf } from "../load/retry-model.ts";
-import { clamp } from "../load/sample.ts";
+import { clamp, intervalOf } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 
-interface BoundedLoad extends MachineLoad, QueueLoad {
-  readonly resource: MachineResource;
+interface BoundedLoad extends ResourceLoad, QueueLoad {
+  readonly resource: Resource;
   readonly bound: QueueBound;
   /** The backlog beyond which the node rejects requests, and the one beyond which clients stop sending them. */
   readonly acceptedMsMax: number;
@@ -32,12 +32,11 @@ interface BoundedLoad extends MachineLoad, QueueLoad {
   readonly refusing: readonly Activity[];
 }
 
-export type MachineStep = QueueStep<BoundedLoad>;
+export type RequestStep = QueueStep<BoundedLoad>;
 
-export interface MachineQueue {
-  readonly datacenter: string;
-  readonly resource: MachineResource;
-  readonly steps: readonly MachineStep[];
+export interface RequestQueue {
+  readonly resource: Resource;
+  readonly steps: readonly RequestStep[];
 }
 
 /** An operation on its way through the queues. */
@@ -50,59 +49,71 @@ export interface Passage {
   durationMs: number;
   timedMs: number;
   code: string | null;
-  mayFail: boolean;
 }
 
 /** A backlog within this share of its limit is at the limit: a served request makes space for only a moment. */
 const FULL_SHARE = 0.98;
 
 /** Only those that were busy at some time. */
-export function modelMachineQueues({ machines, backlogs, blocks }: SampledLoad, random: Prng): readonly MachineQueue[] {
-  const endMs = blocks.at(-1)?.toMs ?? 0;
+export function modelRequestQueues(
+  { requests, controls, backlogs, blocks }: SampledLoad,
+  random: Prng,
+): readonly RequestQueue[] {
+  const endMs = intervalOf(blocks).toMs;
   const intervals = backlogs.points.flatMap(({ atMs: toMs }, i) => {
     const fromMs = backlogs.points[i - 1]?.atMs ?? toMs;
     return fromMs < toMs && toMs <= endMs ? { fromMs, toMs } : [];
   });
-  return (machines.machine === undefined ? [] : backlogs.replicas).flatMap(({ datacenter }) =>
-    MACHINE_RESOURCES.flatMap((resource) => {
-      const demands = intervals.map((interval) => machines.loadOf(datacenter, resource, interval));
-      let isRequired = false;
-      const loads = (demands.some(isBusy) ? demands : []).map((load) => {
-        // A gap does not drain the simulated queue, so the blocks in which that happens say nothing about their time.
-        const block = blocks[findPosition(blocks, load.fromMs)];
-        isRequired = isBusy(load) || (isRequired && (block?.counters.get(`${resource}Full ${datacenter}`) ?? 0) > 0);
-        return boundedLoadOf(load, { resource, isRequired, cpuBacklogMsMax: machines.cpuBacklogMsMax });
-      });
-      const steps = repeatQueue(loads, random.stream(`${resource} ${datacenter}`));
-      return steps.length === 0 ? [] : { datacenter, resource, steps };
-    }),
-  );
+  return requests.resources.flatMap((resource) => {
+    const { kind, place } = resource;
+    const demands = intervals.map((interval) => requests.loadOf(resource, interval));
+    let isRequired = false;
+    const loads = (demands.some(isBusy) ? demands : []).map((load) => {
+      // A gap does not drain the simulated queue, so the blocks in which that happens say nothing about their time.
+      const block = blocks[findPosition(blocks, load.fromMs)];
+      isRequired = isBusy(load) || (isRequired && block?.counters.get(`${kind}Full ${place}`) === 1);
+      return boundedLoadOf(load, { resource, isRequired, cpuBacklogMsMax: controls.cpuBacklogMsMax });
+    });
+    const steps = repeatQueue(loads, random.stream(`${kind} ${place}`));
+    return steps.length === 0 ? [] : { resource, steps };
+  });
 }
 
 /** Adds what one request experiences in the queue. */
-export function passThrough({ load, backlogs, peaks }: MachineStep, passage: Passage, random: Prng): void {
+export function passThrough({ load, backlogs, peaks }: RequestStep, passage: Passage, random: Prng): void {
   const { activity, repetition, isAtPeak } = passage;
   const backlogMs = (isAtPeak ? peaks : backlogs)[repetition] ?? 0;
   const sentMs = Math.min(backlogMs, load.sentMsMax);
   const rejectedShare = rejectedShareOf(meanRetriesMsOf(load, backlogMs));
-  const retriesMs = drawRetriesMs(rejectedShare, random) * (1 + MACHINE_ERROR.retries * errorShareOf(repetition));
-  // A write waits for the flush in progress, and then for all of its own flush, which includes later writes.
-  const groupMs =
-    load.resource === "disk" ? Math.min(backlogMs, load.sentMsMax / 2) * Math.min(1, utilizationOf(load)) : 0;
+  const retriesMs = drawRetriesMs(rejectedShare, random) * (1 + REQUEST_ERROR.retries * errorShareOf(repetition));
+
   // A request that competes for a place gets it within one job's time below the bound.
   const acceptedMs = sentMs <= load.acceptedMsMax ? sentMs : load.acceptedMsMax - jobMsOf(load) / 2;
-  const waitMs = acceptedMs + retriesMs + groupMs;
+  const waitMs = acceptedMs + retriesMs + groupCommitMsOf(load, backlogMs);
   passage.timedMs += waitMs;
   passage.durationMs += waitMs + backlogMs - sentMs;
-  // A write whose attempt times out is logged again. That can overload a disk further, which the model leaves out.
-  passage.mayFail ||= load.resource === "disk" && waitMs > OPERATION_TIMEOUT_MS / 2;
+
   if (retriesMs === Infinity || random.float() < refusedShareOf(load, activity, backlogMs)) {
     passage.code ??= "resource_exhausted";
   }
 }
 
+/** Whether attempts time out at a disk or a link in any repetition. Clients then resend them, which adds work that the model leaves out. */
+export function hasResends({ load, peaks }: RequestStep): boolean {
+  const backlogMs = Math.max(...peaks);
+  return (
+    load.resource.kind !== "cpu" &&
+    Math.min(backlogMs, load.sentMsMax) + groupCommitMsOf(load, backlogMs) > OPERATION_TIMEOUT_MS / 2
+  );
+}
+
+/** A write waits for the flush in progress, and then for all of its own flush, which includes later writes. */
+function groupCommitMsOf(load: BoundedLoad, backlogMs: number): number {
+  return load.resource.kind === "disk" ? Math.min(backlogMs, load.sentMsMax / 2) * Math.min(1, utilizationOf(load)) : 0;
+}
+
 function boundedLoadOf(
-  load: MachineLoad,
+  load: ResourceLoad,
   { resource, isRequired, cpuBacklogMsMax }: Pick<BoundedLoad, "resource" | "isRequired"> & { cpuBacklogMsMax: number },
 ): BoundedLoad {
   // By Little's law, a workload's limit is a time for which it can wait. The backlog is the work of that time.
@@ -124,8 +135,8 @@ function boundedLoadOf(
     ...load,
     resource,
     isRequired,
-    error: MACHINE_ERROR[resource] * load.work,
-    acceptedMsMax: resource === "cpu" ? cpuBacklogMsMax : Infinity,
+    error: REQUEST_ERROR.work * load.work,
+    acceptedMsMax: resource.kind === "cpu" ? cpuBacklogMsMax : Infinity,
     sentMsMax: Math.min(...limits.map(({ sentMs }) => sentMs)),
     refusing: limits.flatMap(({ heldMs, activities }) => (heldMs <= 2 * backlogMax ? activities : [])),
     bound: { backlogMax, droppedShareAt: (backlogMs) => abandonedShareOf(meanRetriesMsOf(bounded, backlogMs)) },
@@ -133,11 +144,11 @@ function boundedLoadOf(
   return bounded;
 }
 
-function utilizationOf({ work, capacity }: MachineLoad): number {
+function utilizationOf({ work, capacity }: ResourceLoad): number {
   return work / capacity;
 }
 
-function jobMsOf({ work, variance }: MachineLoad): number {
+function jobMsOf({ work, variance }: ResourceLoad): number {
   return work && variance / work;
 }
 
