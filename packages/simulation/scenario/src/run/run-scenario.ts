@@ -45,6 +45,7 @@ import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { quiesce, statusOf } from "./quiesce.ts";
+import { requireScale } from "./require-scale.ts";
 import type { LoadPort, StartSampling } from "./sampling-ports.ts";
 import { ScenarioClock } from "./scenario-clock.ts";
 import { type Play, runPlay, StageNotes } from "./stage.ts";
@@ -88,14 +89,6 @@ export async function runScenario(options: RunOptions): Promise<Report> {
     options.scenario.sampling !== "none" && options.play === undefined && options.cluster.sampling !== undefined;
   const run = new Run(options, isSampled ? await mustExist(options.importSampling, "the sampling package")() : null);
   return await run.execute();
-}
-
-/** @throws KvorumError invalid_argument — the scenario is larger than the cluster can run; a live cluster has a scale of 1 */
-export function requireScale({ name, scale }: Scenario, clusterScale: number): void {
-  if (scale !== clusterScale) {
-    const message = `scenario ${name} must be sampled, because of its size or its scale of ${scale}, and only a simulated cluster can do that`;
-    throw new KvorumError("invalid_argument", message, { remedy: "run it with: kvorum run FILE --on sim" });
-  }
 }
 
 /** The state of one run. */
@@ -454,6 +447,9 @@ class Run {
 
   #currentPhase(): string {
     const sinceStartMs = this.#schedule.nowMs() - this.#recorder.originAtMs;
+    if (this.#options.play !== undefined && this.#recorder.originAtMs > 0 && sinceStartMs > this.#plan.totalMs) {
+      return "past its duration, waiting for the script to return";
+    }
     const phase = this.#plan.phases.findLast(({ fromMs }) => fromMs <= sinceStartMs);
     return phase?.name ?? "";
   }
@@ -463,6 +459,7 @@ class Run {
       cluster: this.#cluster,
       seed: this.#seed,
       signal: this.#signal,
+      endAtMs: this.#plan.totalMs,
       notes: this.#notes,
       recorder: this.#recorder,
       participants: this.#participants,

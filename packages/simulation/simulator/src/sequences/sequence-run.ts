@@ -1,5 +1,5 @@
 // One run of a sequence: the real commands and host events in their drawn order, and then a repair by the remedies of `kvorum doctor`.
-// It checks the four properties of docs/reference/consistency.md, "An operator's mistakes".
+// The run checks the four properties of docs/reference/consistency.md, "An operator's mistakes".
 import { assert, type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { admitDatacenter, checkAndFailOver, removeMember } from "@kvorum/cluster";
 import type { Finding } from "@kvorum/cluster/doctor";
@@ -177,7 +177,7 @@ export class SequenceRun {
       if (findings.length === 0 && (await this.#servesSoon())) {
         return;
       }
-      if ([...hosts.listed.values()].every(({ process }) => process?.stores.log.lastIndex === 0)) {
+      if (this.#needsRestore(findings)) {
         this.probes.hit("all_data_lost");
         return;
       }
@@ -197,6 +197,16 @@ export class SequenceRun {
       REPAIR_CHECKER,
       `after the doctor's remedies ${state}: ${findings.map(({ detail, remedy }) => `${detail} (${remedy})`).join("; ")}`,
     );
+  }
+
+  /** Whether no member has data. The doctor must then have said how to save a copy that a removed node has. */
+  #needsRestore(findings: readonly Finding[]): boolean {
+    const holders = [...this.#hosts.listed.values()].filter(({ process }) => process?.stores.log.lastIndex !== 0);
+    const isSaved = ({ name }: SimDatacenter): boolean =>
+      findings.some(
+        ({ remedy }) => remedy?.includes(`backup --datacenter ${name}`) && remedy.includes("kvorum restore"),
+      );
+    return holders.length === 0 || (holders.every(({ status }) => status?.removal) && holders.some(isSaved));
   }
 
   /** The first one that was tried least often. */
@@ -226,6 +236,12 @@ export class SequenceRun {
           ? !named.includes(host) && host.status?.role !== "learner"
           : datacenters.includes(host.name) && (kind === "stop" || !named.includes(host));
       await Promise.all(hosts.running.filter(isMeant).map((host) => host.stop()));
+    } else if (kind === "list") {
+      // A host that runs takes precedence over others of its name.
+      for (const host of [...hosts.used, ...hosts.running].filter(({ name }) => datacenters.includes(name))) {
+        hosts.listed.set(host.name, host);
+      }
+      hosts.updateSettings();
     } else if (kind === "remove-if-gone") {
       for (const host of hosts.used.filter(({ name }) => datacenters.includes(name) && !hosts.listed.has(name))) {
         hosts.listed.set(host.name, host);
