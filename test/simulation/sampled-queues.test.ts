@@ -47,6 +47,9 @@ test("sampling: lag on a link that is 95% used is that of an M/D/1 queue", { tag
   const [low, high] = uncertainty?.["replicationLagMs.p99"] ?? [];
   expect([Number(low) < 2_800, Number(high) > 2_800]).toEqual([true, true]);
   expectWithin(0.03, report.links.find(({ to }) => to === "east-a")?.utilizationPercent, 95);
+  // The queue keeps emptying.
+  expect(report.backlogs?.length).toBeGreaterThan(20);
+  expect(report.backlogs?.filter(({ fromMs, toMs }) => (toMs ?? report.durationMs) - fromMs > 1_800_000)).toEqual([]);
 });
 
 test("sampling: lag is above a threshold for as long as in a fluid queue, also over several peaks", async () => {

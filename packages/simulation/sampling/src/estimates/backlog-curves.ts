@@ -372,7 +372,7 @@ function lagMsOf(loads: readonly LinkLoad[], atMs: number, bytes: number): numbe
 
 /** The age at a time is the time since the commit of the entry that arrives then. @param steps consecutive */
 function setAges(steps: readonly LinkStep[], firstAgeMs: number): void {
-  const startMs = steps[0]?.fromMs ?? 0;
+  const startMs = mustExist(steps[0], "a step").fromMs;
   for (const repetition of REPETITIONS) {
     const arrivalMsOf = (step: LinkStep | undefined): number =>
       step === undefined ? Infinity : step.fromMs + numberAt(step.lagsMs, repetition);
@@ -390,7 +390,7 @@ function setAges(steps: readonly LinkStep[], firstAgeMs: number): void {
 
 /** The ages count from when a replica stopped. If it lacked nothing then, its lag counts only from the next write. */
 function removeIdleTime(steps: readonly LinkStep[], followedAgeMsAt: (atMs: number) => number): void {
-  let stoppedAtMs = steps[0]?.fromMs ?? 0;
+  let stoppedAtMs = mustExist(steps[0], "a step").fromMs;
   let completeAtMs = -Infinity;
   for (const step of steps) {
     const { fromMs, toMs, load, agesMs } = step;

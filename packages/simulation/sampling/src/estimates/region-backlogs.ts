@@ -133,7 +133,8 @@ export class RegionBacklogs {
     }));
     return recoveriesOf(record, simulated, rttMs).map((recovery) => {
       const region = recovery.region as Region;
-      const fault = { fromMs: faults[recovery.fault]?.atMs ?? 0, toMs: faults[recovery.fault]?.endedAtMs ?? run.endMs };
+      const { atMs, endedAtMs } = mustExist(faults[recovery.fault], "a fault");
+const fault = { fromMs: atMs, toMs: endedAtMs ?? run.endMs };
       const normalMs = rttMs(record.history.primaryRegionAt(run.clockMsOf(fault.toMs)), region) + CAUGHT_UP_MARGIN_MS;
       return this.#recoveryOf(recovery, fault, normalMs);
     });
@@ -346,11 +347,12 @@ export class RegionBacklogs {
     const { load, endMs } = this.#run;
     const size = { count: load.blocks.length, factor: endMs / sumOf(load.blocks, lengthMsOf) };
     const sorted = (field: Field): number[] => peaks.map((peak) => peak[field].value).sort((a, b) => a - b);
-    const spikeShare = SPIKE_MS / Math.max(1, sorted("ageMs").at(-1) ?? 0);
+    const largest = (field: Field): number => mustExist(sorted(field).at(-1), "a peak");
+const spikeShare = SPIKE_MS / Math.max(1, largest("ageMs"));
     return exposureOf((field) => ({
-      value: sorted(field).at(-1) ?? 0,
+      value: largest(field),
       low: 0,
-      high: extrapolateMax(sorted(field), size, spikeShare * (sorted(field).at(-1) ?? 0)),
+      high: extrapolateMax(sorted(field), size, spikeShare * largest(field)),
     }));
   }
 }

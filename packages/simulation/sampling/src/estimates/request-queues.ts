@@ -19,7 +19,7 @@ import {
 } from "../load/queue-model.ts";
 import type { Resource, ResourceLoad } from "../load/request-demand.ts";
 import { abandonedShareOf, drawRetriesMs, rejectedShareOf } from "../load/retry-model.ts";
-import { clamp, intervalOf } from "../load/sample.ts";
+import { clamp, intervalOf, numberAt } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 
 interface BoundedLoad extends ResourceLoad, QueueLoad {
@@ -82,7 +82,7 @@ export function modelRequestQueues(
 /** Adds what one request experiences in the queue. */
 export function passThrough({ load, backlogs, peaks }: RequestStep, passage: Passage, random: Prng): void {
   const { activity, repetition, isAtPeak } = passage;
-  const backlogMs = (isAtPeak ? peaks : backlogs)[repetition] ?? 0;
+  const backlogMs = numberAt(isAtPeak ? peaks : backlogs, repetition);
   const sentMs = Math.min(backlogMs, load.sentMsMax);
   const rejectedShare = rejectedShareOf(meanRetriesMsOf(load, backlogMs));
   const retriesMs = drawRetriesMs(rejectedShare, random) * (1 + REQUEST_ERROR.retries * errorShareOf(repetition));

@@ -1,0 +1,59 @@
+// Sampled runs in which a busy queue meets a fault, a setting or a limit of sampling.
+import { expect, test } from "vitest";
+import { runText } from "./sampling/run-text.ts";
+
+const REGIONS = ["west", "east", "north"].map((region) => ({ region, datacenters: [`${region}-a`] }));
+const ONE = { name: "one", primaryRegion: "west", regions: REGIONS.slice(0, 1) };
+const WRITES = { clientRegion: "west", mix: { write: 100 }, keys: { count: 100 } };
+
+function textOf(fields: object): string {
+  return JSON.stringify({ name: "limits", scale: 1_000, ...fields });
+}
+
+test("sampling: a slow disk adds to the wait for a busy CPU", async () => {
+  const machine = { writeCpuMs: 40, readCpuMs: 1, cpuBytesPerSecond: 3e7, flushMs: 1, diskBytesPerSecond: 1e8 };
+  const fields = {
+    phases: ["before", "slow"].map((name) => ({ name, duration: "1m" })),
+    workloads: [{ ...WRITES, ratePerSecond: 15 }],
+    timeline: [{ at: "1m", fault: { kind: "slow-disk", target: "west", flushMs: 500 } }],
+  };
+  const { phases } = await runText(textOf(fields), { ...ONE, machine });
+  const [before, slow] = phases.map(({ regions }) => Number(regions[0]?.writeMs.p50));
+  expect(before).toBeLessThan(80);
+  // A write waits for half of the flush in progress, and then for its own.
+  expect(Math.abs(Number(slow) - 820)).toBeLessThan(80);
+});
+
+test("sampling: an overloaded client link is dated at its peak, and bounds only what passes it from then on", async () => {
+  const ramp = Object.entries({ 0: 2, 199: 5, 200: 15, 239: 15, 240: 3 }).map(([at, ratePerSecond]) => ({ at: `${at}s`, ratePerSecond }));
+  const fields = {
+    phases: Object.entries({ calm: "190s", peak: "210s" }).map(([name, duration]) => ({ name, duration })),
+    workloads: [{ ...WRITES, clientRegion: "east", ramp, valueSizeBytes: 8_000 }, { ...WRITES, ratePerSecond: 5 }],
+    timeline: [{ at: "30s", for: "6s", fault: { kind: "kill", target: "west" } }],
+    expectations: [{ metric: "timeAboveMs", of: "writeMs.p90", region: "east", threshold: "2s", atMost: 0 }],
+  };
+  const links = [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 82_000 }];
+  const { timesAbove, phases, warnings, outages } = await runText(textOf(fields), { ...ONE, clientRegions: ["east"], links });
+  expect(timesAbove?.[0]?.longestPeriods[0]?.fromMs).toBe(200_000);
+  const bounded = phases.map(({ regions }) => regions.flatMap((it) => (it.uncertainty?.["writeMs.p50"]?.[1] === null ? it.region : [])));
+  expect(bounded).toEqual([[], ["east"]]);
+  expect(warnings).toContainEqual(expect.stringMatching(/of writeMs in east are lower bounds: .* resends/));
+  expect(outages.map((it) => it.uncertainty?.rtoMs?.[1])).toEqual([expect.any(Number)]);
+});
+
+test("sampling: the range of lost writes covers one renewal of the cluster's region lease", { tags: ["full"] }, async () => {
+  const fields = {
+    duration: "130s",
+    regionLease: "60s",
+    workloads: [{ ...WRITES, ratePerSecond: 5 }],
+    timeline: [
+      { at: "50s", for: "75s", fault: { kind: "partition", a: "west" } },
+      { at: "115s", fault: { kind: "failover", to: "east", force: true } },
+    ],
+  };
+  const links = Object.entries({ west: "east", east: "north", north: "west" }).map(([a, b]) => ({ a, b, rttMs: 100 }));
+  const { failovers } = await runText(textOf(fields), { ...ONE, regions: REGIONS, links });
+  const [low, high] = failovers[0]?.uncertainty?.["certificate.spanMs"] ?? [];
+  // The lease was renewed up to 12 s before the partition.
+  expect([Number(low) <= 48_000, Number(high) >= 59_000]).toEqual([true, true]);
+});
