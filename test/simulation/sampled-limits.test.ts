@@ -25,23 +25,37 @@ test("sampling: a slow disk adds to the wait for a busy CPU", async () => {
 });
 
 test("sampling: an overloaded client link is dated at its peak, and bounds only what passes it from then on", async () => {
-  const ramp = Object.entries({ 0: 2, 199: 5, 200: 15, 239: 15, 240: 3 }).map(([at, ratePerSecond]) => ({ at: `${at}s`, ratePerSecond }));
+  const ramp = Object.entries({ 0: 2, 199: 5, 200: 15, 239: 15, 240: 3 }).map(([at, ratePerSecond]) => ({
+    at: `${at}s`,
+    ratePerSecond,
+  }));
   const fields = {
     phases: Object.entries({ calm: "190s", peak: "210s" }).map(([name, duration]) => ({ name, duration })),
-    workloads: [{ ...WRITES, clientRegion: "east", ramp, valueSizeBytes: 8_000 }, { ...WRITES, ratePerSecond: 5 }],
+    workloads: [
+      { ...WRITES, clientRegion: "east", ramp, valueSizeBytes: 8_000 },
+      { ...WRITES, ratePerSecond: 5 },
+    ],
     timeline: [{ at: "30s", for: "6s", fault: { kind: "kill", target: "west" } }],
     expectations: [{ metric: "timeAboveMs", of: "writeMs.p90", region: "east", threshold: "2s", atMost: 0 }],
   };
   const links = [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 82_000 }];
-  const { timesAbove, phases, warnings, outages } = await runText(textOf(fields), { ...ONE, clientRegions: ["east"], links });
+  const { timesAbove, phases, warnings, outages } = await runText(textOf(fields), {
+    ...ONE,
+    clientRegions: ["east"],
+    links,
+  });
   expect(timesAbove?.[0]?.longestPeriods[0]?.fromMs).toBe(200_000);
-  const bounded = phases.map(({ regions }) => regions.flatMap((it) => (it.uncertainty?.["writeMs.p50"]?.[1] === null ? it.region : [])));
+  const bounded = phases.map(({ regions }) =>
+    regions.flatMap((it) => (it.uncertainty?.["writeMs.p50"]?.[1] === null ? it.region : [])),
+  );
   expect(bounded).toEqual([[], ["east"]]);
   expect(warnings).toContainEqual(expect.stringMatching(/of writeMs in east are lower bounds: .* resends/));
   expect(outages.map((it) => it.uncertainty?.rtoMs?.[1])).toEqual([expect.any(Number)]);
 });
 
-test("sampling: the range of lost writes covers one renewal of the cluster's region lease", { tags: ["full"] }, async () => {
+test("sampling: the range of lost writes covers one renewal of the cluster's region lease", {
+  tags: ["full"],
+}, async () => {
   const fields = {
     duration: "130s",
     regionLease: "60s",

@@ -20,7 +20,7 @@ import {
 } from "@kvorum/scenario/internals";
 import { REACTION_MS, SPIKE_MS } from "../load/limits.ts";
 import { REPETITIONS } from "../load/queue-model.ts";
-import { type Block, countIn, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
+import { type Block, countIn, type Interval, lengthMsOf, numberAt, overlapping } from "../load/sample.ts";
 import { type LinkStep, stateOf } from "./backlog-curves.ts";
 import { extrapolateMax } from "./distributions.ts";
 import { around, countMarginOf, type Estimate, largerOf, RowUncertainty, spreadOf, widened } from "./estimate.ts";
@@ -103,20 +103,24 @@ export class RegionBacklogs {
           const primary = primaryRegions[countBefore(run.load.blocks, ({ fromMs }) => fromMs <= atMs) - 1] ?? region;
           return { atMs, ageMs, excessMs: ageMs - rttMs(primary, region) - CAUGHT_UP_MARGIN_MS };
         });
-      return periodsBehind(samples, run.plan).flatMap(({ first, last, next }) => {
-        const during = samples.slice(samples.indexOf(first), samples.indexOf(last) + 1);
+      const periods = periodsBehind(samples, run.plan)
+        .filter(({ excessMsMax }) => excessMsMax > FELL_BEHIND_MS)
+        .map((it) => ({ ...it, fromMs: it.first.atMs, toMs: it.next?.atMs ?? Infinity }));
+      // Each repetition has the peak of a bucket at another time. That peak belongs to the highest period in the bucket.
+      const byPeriod = Map.groupBy(exposures, ({ atMs }) => {
+        const fromMs = atMs - (atMs % run.plan.bucketMs);
+        const near =
+          findPosition(modelled, atMs) < 0 ? [] : overlapping(periods, { fromMs, toMs: fromMs + run.plan.bucketMs });
+        return periods[findPosition(periods, atMs)] ?? near.toSorted((a, b) => b.excessMsMax - a.excessMsMax)[0];
+      });
+      return periods.map((period) => {
+        const { first, next } = period;
         const uncertainty = new RowUncertainty();
-        const period = { fromMs: first.atMs, toMs: next?.atMs ?? Infinity };
-        const peaks = [
-          ...exposures.filter(({ atMs }) => period.fromMs <= atMs && atMs < period.toMs),
-          ...this.#modelledPeakIn(replicas, period),
-        ];
+        const peaks = [...(byPeriod.get(period) ?? []), ...this.#modelledPeakIn(replicas, period)];
         const peak = peaks.map(({ ageMs }) => ageMs).reduce(largerOf, around(0));
         const peakLagMs = uncertainty.number("peakLagMs", this.#limited(peak, region, period));
         const times = { fromMs: Math.round(first.atMs), toMs: next ? Math.round(next.atMs) : null };
-        return during.some(({ excessMs }) => excessMs > FELL_BEHIND_MS)
-          ? { region, ...times, peakLagMs, uncertainty: uncertainty.ranges }
-          : [];
+        return { region, ...times, peakLagMs, uncertainty: uncertainty.ranges };
       });
     });
   }
@@ -134,7 +138,7 @@ export class RegionBacklogs {
     return recoveriesOf(record, simulated, rttMs).map((recovery) => {
       const region = recovery.region as Region;
       const { atMs, endedAtMs } = mustExist(faults[recovery.fault], "a fault");
-const fault = { fromMs: atMs, toMs: endedAtMs ?? run.endMs };
+      const fault = { fromMs: atMs, toMs: endedAtMs ?? run.endMs };
       const normalMs = rttMs(record.history.primaryRegionAt(run.clockMsOf(fault.toMs)), region) + CAUGHT_UP_MARGIN_MS;
       return this.#recoveryOf(recovery, fault, normalMs);
     });
@@ -348,7 +352,7 @@ const fault = { fromMs: atMs, toMs: endedAtMs ?? run.endMs };
     const size = { count: load.blocks.length, factor: endMs / sumOf(load.blocks, lengthMsOf) };
     const sorted = (field: Field): number[] => peaks.map((peak) => peak[field].value).sort((a, b) => a - b);
     const largest = (field: Field): number => mustExist(sorted(field).at(-1), "a peak");
-const spikeShare = SPIKE_MS / Math.max(1, largest("ageMs"));
+    const spikeShare = SPIKE_MS / Math.max(1, largest("ageMs"));
     return exposureOf((field) => ({
       value: largest(field),
       low: 0,

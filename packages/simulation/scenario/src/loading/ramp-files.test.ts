@@ -105,7 +105,8 @@ test("a ramp from a file: a repeated hour is refused only if the run replays it"
 });
 
 test("a ramp from a file: one from is the same instant in files with different time zones", async () => {
-  const csvIn = (zone: number): string => `t,v\n${[1, 2, 3, 4].map((hour) => `2026-05-04T0${hour + zone}:00+0${zone}:00,${hour}\n`).join("")}`;
+  const csvIn = (zone: number): string =>
+    `t,v\n${[1, 2, 3, 4].map((hour) => `2026-05-04T0${hour + zone}:00+0${zone}:00,${hour}\n`).join("")}`;
   const ramps = ["a", "b"].map((name) => `ramp: { file: ${name}.csv, per: 1s, from: 2026-05-04 04:00 }`);
   const loaded = await load({ "a.csv": csvIn(2), "b.csv": csvIn(0) }, ramps);
   expect(ratesOf(loaded, 0)).toEqual([2, 3, 4]);

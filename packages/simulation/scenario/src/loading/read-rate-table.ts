@@ -53,7 +53,7 @@ export function readRateTable(text: string, fileName: string, wanted: string | n
     return { atMs, value, ...(other && { conflictingRows: [row + 1, other.row + 1] }) };
   });
   return {
- heading: rows[header]?.[column] || `column ${column + 1}`,
+    heading: rows[header]?.[column] || `column ${column + 1}`,
     offsetMs: sorted[0]?.offsetMs ?? null,
     perMs,
     rows: distinct,
@@ -190,13 +190,16 @@ function readValues(
   // A file whose delimiter is the comma has a decimal point, unless a cell shows otherwise.
   const mark =
     digits.map(findDecimalMark).find(Boolean) ??
-    (marked === undefined || (delimiter === "," && (!digits.some((text) => text.includes(",")) || hasThousandsCommas(matches)))
+    (marked === undefined ||
+    (delimiter === "," && (!digits.some((text) => text.includes(",")) || hasThousandsCommas(matches)))
       ? "."
       : fail(
           marked.at,
           `"${marked.text}" may have a thousands separator or three decimals; save the numbers without separators, with two decimals`,
         ));
-  const wellFormed = new RegExp(`^(?:\\d*|[1-9]\\d{0,2}(?:[^\\d${mark}]\\d{3})+|${mark === "." ? INDIAN_GROUPS : ""})(?:[${mark}]\\d+)?$`);
+  const wellFormed = new RegExp(
+    `^(?:\\d*|[1-9]\\d{0,2}(?:[^\\d${mark}]\\d{3})+|${mark === "." ? INDIAN_GROUPS : ""})(?:[${mark}]\\d+)?$`,
+  );
   const units = matches.map((match) => (match?.[4] ?? match?.[5])?.toLowerCase());
   const unit = units.find(Boolean);
   const values = cells.map((cell, i) => {
@@ -223,7 +226,9 @@ function readValues(
  */
 function hasThousandsCommas(matches: readonly (RegExpExecArray | null)[]): boolean {
   const has = (pattern: RegExp): boolean => matches.some((match) => pattern.test(match?.[1] ?? ""));
-  return has(/,\d\d0$/) && has(/^[1-9]\d{0,2}$/) && !has(/\d{4}|\./) && matches.every((match) => match?.[3] === undefined);
+  return (
+    has(/,\d\d0$/) && has(/^[1-9]\d{0,2}$/) && !has(/\d{4}|\./) && matches.every((match) => match?.[3] === undefined)
+  );
 }
 
 /** Undefined if the number does not show it: it has no mark, or is like 1,200. */

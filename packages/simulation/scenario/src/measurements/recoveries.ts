@@ -84,17 +84,22 @@ export function backlogsOf(
 export function periodsBehind<Sample extends { readonly atMs: number; readonly excessMs: number }>(
   samples: readonly Sample[],
   { bucketMs }: RunPlan,
-): readonly { readonly first: Sample; readonly last: Sample; readonly next: Sample | undefined }[] {
-  const periods: { first: Sample; last: Sample; next: Sample | undefined; peakMs: number }[] = [];
+): readonly {
+  readonly first: Sample;
+  readonly last: Sample;
+  readonly next: Sample | undefined;
+  readonly excessMsMax: number;
+}[] {
+  const periods: { first: Sample; last: Sample; next: Sample | undefined; excessMsMax: number }[] = [];
   for (const [i, sample] of samples.entries()) {
     if (sample.excessMs > 0) {
       const pauseMs = sample.atMs - (periods.at(-1)?.next?.atMs ?? -Infinity);
-      const { first = sample, peakMs = 0 } = (pauseMs < BACKLOG_CALM_MS ? periods.pop() : undefined) ?? {};
-      periods.push({ first, last: sample, next: samples[i + 1], peakMs: Math.max(peakMs, sample.excessMs) });
+      const { first = sample, excessMsMax = 0 } = (pauseMs < BACKLOG_CALM_MS ? periods.pop() : undefined) ?? {};
+      periods.push({ first, last: sample, next: samples[i + 1], excessMsMax: Math.max(excessMsMax, sample.excessMs) });
     }
   }
   return [...Map.groupBy(periods, ({ first }) => Math.floor(first.atMs / bucketMs)).values()]
-    .flatMap((inBucket) => inBucket.sort((a, b) => b.peakMs - a.peakMs).slice(0, BACKLOGS_PER_BUCKET_MAX))
+    .flatMap((inBucket) => inBucket.sort((a, b) => b.excessMsMax - a.excessMsMax).slice(0, BACKLOGS_PER_BUCKET_MAX))
     .sort((a, b) => a.first.atMs - b.first.atMs);
 }
 

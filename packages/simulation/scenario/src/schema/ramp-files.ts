@@ -18,9 +18,12 @@ export interface RateTable {
   /** Set if the cells have a unit, such as req/s. */
   readonly perMs: number | null;
   /** In the order of time, one per time. A value is null if its cell is blank. */
-  readonly rows: readonly { readonly atMs: number; readonly value: number | null;
-/** The numbers of two rows that have this time and different values, as when clocks are set back. */
-readonly conflictingRows?: readonly number[] }[];
+  readonly rows: readonly {
+    readonly atMs: number;
+    readonly value: number | null;
+    /** The numbers of two rows that have this time and different values, as when clocks are set back. */
+    readonly conflictingRows?: readonly number[];
+  }[];
 }
 
 /** @throws KvorumError */

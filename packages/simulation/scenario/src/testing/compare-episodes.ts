@@ -35,10 +35,24 @@ export function compareEpisodes(report: Report): readonly string[] {
   const counted = report.regions.reduce((sum, { operations }) => sum + operations.failed, 0);
   return [
     ...missed,
-    ...backlogs.flatMap((backlog) => backlogDisagreements(backlog, report)),
+    ...joined(backlogs, bucketMs).flatMap((backlog) => backlogDisagreements(backlog, report)),
     ...episodes.flatMap(({ outages }) => outages).flatMap((outage) => outageDisagreements(outage, clients, bucketMs)),
     ...(report.scale === undefined && failed !== counted ? [`the episodes have ${failed} of ${counted} failures`] : []),
   ];
+}
+
+/** The series cannot tell apart the backlogs of a region that are less than a bucket from each other. */
+function joined(backlogs: readonly RegionBacklog[], bucketMs: number): readonly RegionBacklog[] {
+  const groups: RegionBacklog[] = [];
+  for (const next of backlogs.toSorted((a, b) => a.region.localeCompare(b.region) || a.fromMs - b.fromMs)) {
+    const last = groups.at(-1);
+    if (last?.region === next.region && next.fromMs - (last.toMs ?? Infinity) < bucketMs) {
+      groups[groups.length - 1] = { ...last, toMs: next.toMs, peakLagMs: Math.max(last.peakLagMs, next.peakLagMs) };
+    } else {
+      groups.push(next);
+    }
+  }
+  return groups;
 }
 
 function backlogDisagreements(
