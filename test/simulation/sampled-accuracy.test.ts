@@ -13,7 +13,7 @@ import { type GeneratedScenario, generateScenario } from "./sampling/generate-sc
 import { runText } from "./sampling/run-text.ts";
 
 const [FIRST = 1, LAST = 30] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
-/** The seeds take about five minutes of CPU time, and .ci/run gives them only what its other stages leave. */
+/** The seeds take about ten minutes of CPU time, and .ci/run gives them only what its other stages leave. */
 const TIMEOUT_MS = 7_200_000;
 
 test.for([1, 9])("sampling: the generated scenario %i is right or a bound", async (seed) => {

@@ -20,7 +20,6 @@ export type { JournalReader } from "./measurements/journal-reader.ts";
 export type { LinkLog } from "./measurements/link-traffic.ts";
 export { canSaturate, machineSaturationOf } from "./measurements/machine-usage.ts";
 export { type Missed, MissedVersions } from "./measurements/missed-versions.ts";
-export type { Prediction } from "./measurements/predict-visibility.ts";
 export { periodsBehind, recoveriesOf } from "./measurements/recoveries.ts";
 export { type EntryLag, entryLagsOf } from "./measurements/region-tallies.ts";
 export type { Position, ReplicaRecord } from "./measurements/replica-record.ts";
@@ -44,7 +43,6 @@ export type { FailoverRow, FaultRow, Outage, Recovery, RegionBacklog, WorkloadRo
 export { ENDLESS, rangeOf, type Uncertainty } from "./report/uncertainty.ts";
 export type { Findings } from "./run/findings.ts";
 export type { LoadPort, MetricContext, ResultsPort, SampledLoadOptions, StartSampling } from "./run/sampling-ports.ts";
-export type { ScenarioClock } from "./run/scenario-clock.ts";
 export { workloadNamesOf } from "./schema/checked-scenario.ts";
 export type { PlacedPhase, RunPlan } from "./schema/run-plan.ts";
 export { preloadShareOf } from "./schema/scale.ts";
