@@ -290,7 +290,7 @@ export const VIOLATION_SPACE_TIMES_MAX = 12;
 /** Episodes, or changes between phases, that fit on the first screen. The details have all episodes. */
 export const EPISODES_SHOWN_MAX = 3;
 /** The backlogs of a region that a report lists per bucket of its series: enough to show the worst episodes, wherever they are. */
-export const BACKLOGS_PER_BUCKET_MAX: number = EPISODES_SHOWN_MAX;
+export const BACKLOGS_PER_BUCKET_MAX = 3;
 /** Examples of stale reads per group of a report. */
 export const STALE_EXAMPLES_MAX = 5;
 /** Candidate writes for the diagram, from the whole run: the one with the most complete trace is drawn. */

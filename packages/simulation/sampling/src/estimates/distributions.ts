@@ -98,7 +98,7 @@ function tailsOf(
     .flatMap(({ atMs, endedAtMs }) => [atMs, endedAtMs ?? atMs])
     .filter((atMs) => population.intervals.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs + REACTION_MS))
     .flatMap((fromMs) => population.samplesIn({ fromMs, toMs: fromMs + REACTION_MS }));
-  const isReconnecting = population.intervals.some((it) => run.isReconnectingIn(it));
+  const isReconnecting = name !== "eventualReadMs" && population.intervals.some((it) => run.isReconnectingIn(it));
   // So few samples say nothing about the tail of many more.
   const isRare = !population.hasModel && factor > 1 && sumOf(samples, ({ length }) => length) < WINDOW_BLOCKS_MIN;
   // The model's entries all have the mean size, but a small one crosses a link almost at once.
@@ -110,7 +110,10 @@ function tailsOf(
       high:
         population.intervals.some((it) => run.isLossyIn(it)) || isRare || population.unsampled >= 1
           ? Infinity
-          : atFaults.reduce((most, it) => Math.max(most, it.high), steadyMsMax + (isReconnecting ? REACTION_MS : 0)),
+          : atFaults.reduce(
+              (most, it) => Math.max(most, it.high),
+              steadyMsMax + (isReconnecting ? REACTION_MS / 2 : 0),
+            ),
     },
     steadyMsMax,
   };

@@ -36,8 +36,8 @@ export class SampledRun {
   readonly limits: LimitsMet;
   readonly committed: CommittedWrites;
   readonly skipped: readonly MatchedPart[];
-  /** When a fault began or ended, or a datacenter stopped or changed its role. */
-  readonly #changesMs: readonly number[];
+  /** When a datacenter stopped or changed its role. */
+  readonly #roleChangesMs: readonly number[];
 
   constructor({ load, record, plan, faults, lossyTimes }: SampledRunOptions) {
     this.load = load;
@@ -86,13 +86,12 @@ export class SampledRun {
     });
     this.limits = new LimitsMet(this);
     const { points } = this.curves;
-    this.#changesMs = points
+    this.#roleChangesMs = points
       .filter(
         ({ replicas }, i) =>
           i > 0 && replicas.some(({ role }, replica) => role !== points[i - 1]?.replicas[replica]?.role),
       )
-      .map(({ atMs }) => atMs)
-      .concat(faults.flatMap(({ atMs, endedAtMs }) => [atMs, endedAtMs ?? atMs].map(Math.floor)));
+      .map(({ atMs }) => atMs);
   }
 
   /** The end of the load, which is early if the run was stopped. */
@@ -104,9 +103,9 @@ export class SampledRun {
     return this.lossyTimes.some((it) => it.fromMs < toMs && fromMs < it.toMs);
   }
 
-  /** Whether replicas and clients may be looking for a new leader, source or connection, which takes a different time in every run. */
+  /** Whether replicas may be looking for a new leader or source, which takes a different time in every run. */
   isReconnectingIn({ fromMs, toMs }: Interval): boolean {
-    return this.#changesMs.some((atMs) => fromMs - 2 * REACTION_MS <= atMs && atMs <= toMs);
+    return this.#roleChangesMs.some((atMs) => fromMs - 2 * REACTION_MS <= atMs && atMs <= toMs);
   }
 
   /** By how much a duration that a fault caused differs between runs. */
