@@ -68,6 +68,6 @@ test("sampling: the range of lost writes covers one renewal of the cluster's reg
   const links = Object.entries({ west: "east", east: "north", north: "west" }).map(([a, b]) => ({ a, b, rttMs: 100 }));
   const { failovers } = await runText(textOf(fields), { ...ONE, regions: REGIONS, links });
   const [low, high] = failovers[0]?.uncertainty?.["certificate.spanMs"] ?? [];
-  // The lease was renewed up to 12 s before the partition.
-  expect([Number(low) <= 48_000, Number(high) >= 59_000]).toEqual([true, true]);
+  // Allowing for clock drift, the leader uses 57.6 s of the lease. It was renewed up to 12 s before the partition.
+  expect([Number(low) <= 45_600, Number(high) >= 57_600]).toEqual([true, true]);
 });
