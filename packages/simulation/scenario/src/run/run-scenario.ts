@@ -49,6 +49,7 @@ import { requireScale } from "./require-scale.ts";
 import type { LoadPort, StartSampling } from "./sampling-ports.ts";
 import { ScenarioClock } from "./scenario-clock.ts";
 import { type Play, runPlay, StageNotes } from "./stage.ts";
+import { takeMeasurements } from "./take-measurements.ts";
 import { warmUp } from "./warm-up.ts";
 
 export interface RunOptions {
@@ -491,10 +492,4 @@ class Run {
       onProgress: this.#options.onProgress ?? (() => {}),
     });
   }
-}
-
-/** Resets the nodes' measurements. Skips a node that does not respond: its measurements are lost, or collected later. */
-async function takeMeasurements(nodes: readonly ClusterNode[]): Promise<readonly NodeMeasurements[]> {
-  const taken = await Promise.allSettled(nodes.map((node) => node.takeFigures({ reset: true })));
-  return taken.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
 }
