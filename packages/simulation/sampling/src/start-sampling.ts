@@ -23,7 +23,12 @@ export function startSampling(options: SampledLoadOptions): LoadPort {
 
 function resultsOf(load: SampledLoad, topology: Topology, context: MetricContext): ResultsPort {
   const { findings } = context;
-  const run = new SampledRun({ ...findings, load, lossyTimes: lossyTimesOf(topology, findings) });
+  const run = new SampledRun({
+    ...findings,
+    load,
+    machine: topology.machine,
+    lossyTimes: lossyTimesOf(topology, findings),
+  });
   const metrics = estimateMetrics(run, context);
   return {
     scale: Math.ceil(findings.plan.totalMs / load.simulatedMs),
@@ -44,16 +49,15 @@ function lossyTimesOf(topology: Topology, { links, faults }: Findings): readonly
       );
 }
 
-function warningsOf({ load, plan: { totalMs }, limits, lossyTimes }: SampledRun): readonly string[] {
-  const { simulatedMs, runner, backlogs, controls, demand, keys } = load;
+function warningsOf({ load, plan: { totalMs }, limits, shifts, lossyTimes }: SampledRun): readonly string[] {
+  const { simulatedMs, runner, demand, keys } = load;
   const reads = runner.hasSampledReads ? " and a sample of the reads" : " and read";
-  const isCompacted = backlogs.points.some(({ replicas }) =>
-    replicas.some(({ bytes, capacityBytes }) => capacityBytes === 0 && bytes > controls.settings.logKeptBytesMax / 4),
-  );
+
   return [
     `Sampled run: ${formatMs(simulatedMs)} of ${formatMs(totalMs)} were simulated, with every write${reads}. ` +
       "Results are at full size, with the range in which a run of every operation would have them.",
     ...limits.lines,
+    ...shifts.lines,
     ...(lossyTimes.length > 0
       ? ["Maximums and peaks are lower bounds: packets are lost, and a retransmission can take any time."]
       : []),
@@ -62,10 +66,5 @@ function warningsOf({ load, plan: { totalMs }, limits, lossyTimes }: SampledRun)
       : [
           "Stale reads are only bounded: reads of the latest keys follow the writes, which no fixed probability describes.",
         ]),
-    ...(isCompacted
-      ? [
-          "Whether a disconnected replica needs a snapshot depends on when the log was last compacted. The ranges do not cover the other case.",
-        ]
-      : []),
   ];
 }

@@ -14,7 +14,7 @@ import {
   numberAt,
   type ReplicaBacklog,
 } from "../load/sample.ts";
-import { around, type Estimate, mapEstimate, spreadOf, times, widened } from "./estimate.ts";
+import { around, type Estimate, mapEstimate, spreadOf, times } from "./estimate.ts";
 
 type Total = "bytes" | "entries" | "writes";
 
@@ -59,11 +59,7 @@ interface ReplicaQueue {
   /** The repetition with the median of the mean ages, and the range of those as shares of that median. */
   readonly typical: number;
   readonly ageShares: Estimate;
-  readonly entryMsMax: number;
 }
-
-/** When a replica stops or resumes is known to within a block. */
-const RESOLUTION_MS = BLOCK.durationMsMax / 2;
 
 /** Replicas are named by their position among the cluster's nodes. */
 export class BacklogCurves {
@@ -78,11 +74,6 @@ export class BacklogCurves {
     this.#queues = (points[0]?.replicas ?? []).map((_, replica) =>
       this.#queueOf(replica, forwardedBy(replica), random.stream("log")),
     );
-  }
-
-  /** The longest that one entry of a steady load occupies a modelled link. */
-  get entryMsMax(): number {
-    return this.#queues.reduce((max, { entryMsMax }) => Math.max(max, entryMsMax), 0);
   }
 
   totalIn(total: Total, { fromMs, toMs }: Interval): number {
@@ -130,7 +121,7 @@ export class BacklogCurves {
           this.#convert("atMs", atMs, (it) => waitingBytesOf(it, replica)),
         ),
       );
-    return this.isAbandoned(atMs, lagMs.value) ? null : widened(lagMs, RESOLUTION_MS);
+    return this.isAbandoned(atMs, lagMs.value) ? null : lagMs;
   }
 
   /** The age at this time in a typical repetition, with the range that the mean age has among the repetitions. */
@@ -203,7 +194,7 @@ export class BacklogCurves {
     const inFlightBytes = (load.state.delayMs * load.work) / lengthMsOf(load);
     const toBytes = this.#convert("atMs", toMs, ({ bytes }) => bytes);
     const bytes = mapEstimate(waiting, (size) => size + inFlightBytes);
-    return { ...this.endingAt(toBytes, bytes, toMs), ageMs: widened(ageMs, Math.min(ageMs.low / 10, RESOLUTION_MS)) };
+    return { ...this.endingAt(toBytes, bytes, toMs), ageMs };
   }
 
   /** Interpolates between the starts of two steps. Null if the model did not run then. */
@@ -233,9 +224,9 @@ export class BacklogCurves {
     }
     const sums = REPETITIONS.map((i) => sumOf(steps, (step) => numberAt(step.agesMs, i) * lengthMsOf(step)));
     const spread = spreadOf(sums);
-    const entryMsMax = steps.reduce((max, { load }) => Math.max(max, load.isSteady ? entryMsOf(load) : 0), 0);
+
     const [typical, ageShares] = [sums.indexOf(spread.value), times(spread, 1 / spread.value)];
-    return { loads, steps, modelled, typical, ageShares, entryMsMax };
+    return { loads, steps, modelled, typical, ageShares };
   }
 
   #queue(replica: number): ReplicaQueue {

@@ -94,7 +94,7 @@ export class ClientOperations {
       const countOf = (isFailed: boolean): number =>
         Math.round(sumOf([...byKind.values()], (it) => it.sum(({ code }) => Number((code !== null) === isFailed))));
       const valueAt = (kind: OperationKind, share: number): number | null =>
-        Math.round(1e3 * (byKind.get(kind)?.valueAt(share) ?? 0)) / 1e3 || null;
+        Math.round(1e3 * mustExist(byKind.get(kind), kind).valueAt(share)) / 1e3 || null;
       return {
         atMs,
         succeeded: countOf(false),

@@ -2,21 +2,35 @@
 //
 // A sample cannot contain the extremes of a longer run. Their range assumes that the tail of each window continues about exponentially, and
 // that the links can have a latency spike which no window had.
+
 import { sumOf } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
-import { CDF_POINTS, type Cdf, PERCENTILE_SHARES, type Percentile } from "@kvorum/scenario/internals";
-import { REACTION_MS, SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
-import { lengthMsOf } from "../load/sample.ts";
+import {
+  CDF_POINTS,
+  type Cdf,
+  intersectionOf,
+  lengthOf,
+  PERCENTILE_SHARES,
+  type Percentile,
+  unionOf,
+} from "@kvorum/scenario/internals";
+import { SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
+import { type Interval, numberAt } from "../load/sample.ts";
 import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";
 import type { Population, Sample } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import { type Shift, shifted } from "./shifts.ts";
 
 /** A shorter duration, in ms, involves no link between regions, and so no spike. */
 const LOCAL_MS_MAX = 5;
 
+/** The least and the most that a duration outside the sample can be. */
+type Tails = Pick<Estimate, "low" | "high">;
+
 interface DistributionOptions {
   readonly run: SampledRun;
   readonly name: string;
+  readonly shifts: readonly Shift[];
   readonly uncertainty: RowUncertainty;
   /** Default: all samples. */
   readonly count?: Estimate;
@@ -24,22 +38,16 @@ interface DistributionOptions {
 
 export function estimateDistribution(
   population: Population<Sample>,
-  { run, name, uncertainty, count = population.total() }: DistributionOptions,
+  { run, name, shifts, uncertainty, count = population.total() }: DistributionOptions,
 ): Distribution {
-  const { limits, steadyMsMax } = tailsOf(population, run, name);
-  const isEmpty = population.size === 0;
-  const faultShare = run.faults.length && run.reactionMsFor(Infinity) / sumOf(population.intervals, lengthMsOf);
-  const percentile = (which: Percentile): number => {
-    const estimate = population.quantile(PERCENTILE_SHARES[which], limits, faultShare);
-    const reactionMs = (valueMs: number): number =>
-      run.faults.length > 0 && valueMs > steadyMsMax ? run.reactionMsFor(valueMs) : 0;
-    const withFaults = widened(
-      estimate,
-      Math.min(estimate.low - Math.min(estimate.low / 2, population.valueAt(0.5)), reactionMs(estimate.low)),
-      reactionMs(estimate.high),
-    );
-    return isEmpty ? 0 : uncertainty.number(`${name}.${which}`, withFaults);
-  };
+  const limits = tailsOf(population, run, name);
+  const percentile = (which: Percentile): number =>
+    population.size === 0
+      ? 0
+      : uncertainty.number(
+          `${name}.${which}`,
+          shiftedQuantileOf(population, PERCENTILE_SHARES[which], { limits, shifts }),
+        );
   return {
     count: uncertainty.count(`${name}.count`, widened(count, 0, countMaxOf(population.unsampled))),
     min: percentile("min"),
@@ -68,53 +76,78 @@ export function extrapolateMax(
   { count, factor }: Record<"count" | "factor", number>,
   spike: number,
 ): number {
-  const [median = 0, p90 = 0, max = 0] = [0.5, 0.9, 1].map((share) => sorted[Math.floor(share * (sorted.length - 1))]);
+  const at = (share: number): number => numberAt(sorted, Math.floor(share * (sorted.length - 1)));
+  const [median, p90, max] = [at(0.5), at(0.9), at(1)];
   const spread = Math.max(max - median - spike, Math.min(max - median, 3 * (p90 - median)));
   // The maximum of n exponential values grows with ln n, and exceeds its mean by three mean values in 5% of the runs.
   // Jitter is log-normal, and its maximum grows about twice as fast.
   return median + spike + spread * (1 + (2 * (3 + Math.log(factor))) / Math.log(2 + count));
 }
 
-function tailsOf(
+/** A shift moves a quantile by no more than its own size, and by no more ranks than there are operations in flight during it. */
+function shiftedQuantileOf(
   population: Population<Sample>,
-  run: SampledRun,
-  name: string,
-): { readonly limits: Pick<Estimate, "low" | "high">; readonly steadyMsMax: number } {
+  share: number,
+  { limits, shifts }: { readonly limits: Tails; readonly shifts: readonly Shift[] },
+): Estimate {
+  const estimate = population.quantile(share, limits);
+  const dueTimeOf = ({ fromMs, toMs }: Shift): Interval => ({ fromMs: fromMs - estimate.value, toMs });
+  const timeIn = (times: readonly Interval[]): number => lengthOf(intersectionOf(population.intervals, times));
+  const met = shifts.filter((shift) => timeIn([dueTimeOf(shift)]) > 0);
+  const dueTimes = unionOf(met.map(dueTimeOf));
+  // This run may have had no traffic in so short a time, so the mean rate counts too.
+  const dueShare = Math.max(population.shareDueIn(dueTimes), timeIn(dueTimes) / lengthOf(population.intervals));
+  const inFlight = Math.round(countMaxOf(population.size * dueShare));
+  if (inFlight === 0) {
+    return estimate;
+  }
+  const [lowShare, highShare] = [share - inFlight / population.size, share + inFlight / population.size];
+  // The last operations before a fault or a healing can take as long as the first ones after it.
+  const following = met.flatMap((shift) => (timeIn([shift]) === 0 ? population.samplesIn(shift) : []));
+  const low = share > 0 ? estimate.low : following.reduce((least, it) => Math.min(least, it.low), estimate.low);
+  const high = following.reduce((most, it) => Math.max(most, it.high), estimate.high);
+  const bySize = shifted({ ...estimate, low, high }, met);
+  const byRank = {
+    low: lowShare > 0 ? population.quantile(lowShare, limits).low : leastSimulatedOf(population),
+    high: highShare < 1 ? population.quantile(highShare, limits).high : Infinity,
+  };
+  return {
+    value: estimate.value,
+    low: Math.min(estimate.low, Math.max(bySize.low, byRank.low)),
+    high: Math.max(estimate.high, Math.min(bySize.high, byRank.high)),
+  };
+}
+
+/** At any time of the run: the duration without a queue and without a fault. */
+function leastSimulatedOf(population: Population<Sample>): number {
+  return population.samplesIn({ fromMs: 0, toMs: Infinity }).reduce((least, it) => Math.min(least, it.low), Infinity);
+}
+
+function tailsOf(population: Population<Sample>, run: SampledRun, name: string): Tails {
   const { samples, factor } = population.windows;
   // A calculated value has its own range.
-  const windows = samples.map((all) => all.flatMap(({ low, high }) => (low === high ? low : [])).sort((a, b) => a - b));
+  const windows = samples
+    .map((all) => all.flatMap(({ low, high }) => (low === high ? low : [])).sort((a, b) => a - b))
+    .filter(({ length }) => length > 0);
   const count = sumOf(windows, ({ length }) => length);
-  // The time to visible is the difference of two longer times. A local operation can have to wait for one other.
+  // A local write can have to wait for the flush of another, and a local read for the CPU time of another.
+  const otherMsIn = (sorted: readonly number[]): number =>
+    /^(eventual|session|bounded)Read/.test(name) ? run.readCpuMs : numberAt(sorted, 0);
+  // The time to visible is the difference of two longer times.
   const spikeIn = (sorted: readonly number[]): number =>
-    (sorted.at(-1) ?? 0) > LOCAL_MS_MAX || name === "timeToVisibleMs" ? SPIKE_MS : 0;
+    numberAt(sorted, sorted.length - 1) > LOCAL_MS_MAX || name === "timeToVisibleMs" ? SPIKE_MS : otherMsIn(sorted);
   const steadyMsMax = Math.max(
     0,
-    ...windows.map((sorted) =>
-      Math.max(extrapolateMax(sorted, { count, factor }, spikeIn(sorted)), spikeIn(sorted) || 2 * (sorted[0] ?? 0)),
-    ),
+    ...windows.map((sorted) => extrapolateMax(sorted, { count, factor }, spikeIn(sorted))),
   );
-  // In another run, an operation may be in flight when a fault begins or ends, and then takes as long as those just after that.
-  const atFaults = run.faults
-    .flatMap(({ atMs, endedAtMs }) => [atMs, endedAtMs ?? atMs])
-    .filter((atMs) => population.intervals.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs + REACTION_MS))
-    .flatMap((fromMs) => population.samplesIn({ fromMs, toMs: fromMs + REACTION_MS }));
-  const isReconnecting = name !== "eventualReadMs" && population.intervals.some((it) => run.isReconnectingIn(it));
   // So few samples say nothing about the tail of many more.
   const isRare = !population.hasModel && factor > 1 && sumOf(samples, ({ length }) => length) < WINDOW_BLOCKS_MIN;
-  // The model's entries all have the mean size, but a small one crosses a link almost at once.
-  const leastMs = population.valueAt(0) - (name.endsWith("LagMs") && population.hasModel ? run.curves.entryMsMax : 0);
-  const low = Math.max(0, leastMs + population.valueAt(0) - population.valueAt(0.1 + population.unseenShare));
+  const isUnbounded = population.intervals.some((it) => run.isLossyIn(it)) || isRare || population.unsampled >= 1;
   return {
-    limits: {
-      low: atFaults.reduce((least, it) => Math.min(least, it.low), low),
-      high:
-        population.intervals.some((it) => run.isLossyIn(it)) || isRare || population.unsampled >= 1
-          ? Infinity
-          : atFaults.reduce(
-              (most, it) => Math.max(most, it.high),
-              steadyMsMax + (isReconnecting ? REACTION_MS / 2 : 0),
-            ),
-    },
-    steadyMsMax,
+    // No run is faster than the model's empty queue.
+    low: population.hasModel
+      ? Math.min(population.valueAt(0, "low"), leastSimulatedOf(population))
+      : Math.max(0, 2 * population.valueAt(0) - population.valueAt(0.1 + population.unseenShare)),
+    high: isUnbounded ? Infinity : steadyMsMax,
   };
 }

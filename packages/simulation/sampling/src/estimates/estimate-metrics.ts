@@ -4,7 +4,6 @@
 import { mustExist, type Region, sumOf } from "@kvorum/base";
 import {
   COUNT_OF,
-  ENDLESS,
   type Findings,
   type Measured,
   type MetricContext,
@@ -108,7 +107,7 @@ function regionRow(
     return uncertainty.count(`staleReads.${name}`, { value: audit?.[name] ?? 0, low: 0, high });
   };
   const catchUp = recoveries
-    .map((it) => (it.catchUpMs === null ? ENDLESS : rangeOf(it, "catchUpMs", it.catchUpMs)))
+    .map((it) => rangeOf(it, "catchUpMs", it.catchUpMs ?? Infinity))
     .reduce(largerOf, around(0));
   const row = {
     ...metrics,
@@ -118,7 +117,7 @@ function regionRow(
       monotonicReads: violations("monotonicReads"),
     },
     ...(recoveries.length > 0 && {
-      catchUpMs: catchUp.value === Infinity ? null : uncertainty.number("catchUpMs", catchUp),
+      catchUpMs: uncertainty.duration("catchUpMs", catchUp),
     }),
     cdf,
     visibility: visibilityOfCurve(cdf.timeToVisibleMs ?? null, timeToVisibleMs?.p999 ?? 0, predict(region as Region)),
@@ -147,7 +146,7 @@ function quorumOf(
         weight: 1,
       })),
   });
-  return estimateDistribution(population, { run, name: "quorumMs", uncertainty });
+  return estimateDistribution(population, { run, name: "quorumMs", shifts: run.shifts.ofCommits, uncertainty });
 }
 
 function workloadRow(run: SampledRun, row: WorkloadRow, position: number): WorkloadRow {

@@ -33,6 +33,7 @@ import type { Subject } from "./limits-met.ts";
 import { Population, type Sample } from "./population.ts";
 import type { OperationSample } from "./queued-operations.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import { shiftedEnd, shiftsIn } from "./shifts.ts";
 
 type IntervalQuery = TimeAboveQuery & { readonly quantity: Exclude<Quantity, { readonly kind: "lag" }> };
 
@@ -111,10 +112,11 @@ function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
       (part) => ofWindows.value > 0 && 2 * populationOf(simulated, [part]).sum(({ value }) => value) > lengthMsOf(part),
     );
   const typical = byRepetition.find((periods) => lengthOf(periods) === ofModel.value) ?? [];
-  // Each end of a period is known to within a step, and to within the reaction to a fault.
-  const faultsMs = ofModel.value + ofWindows.value && run.faults.length * run.reactionMsFor(0);
+  // Each end of a period is known to within a step.
+  const timeMs = widened(sumOfEstimates([ofModel, ofWindows]), ofModel.high && stepMsFor(modelled));
+  const shifts = timeMs.high === 0 ? [] : spans.flatMap((span) => shiftsIn(run.shifts.ofLag(query.region), span));
   return {
-    timeMs: widened(sumOfEstimates([ofModel, ofWindows]), faultsMs + (ofModel.high && stepMsFor(modelled))),
+    timeMs: unionOf(shifts).reduce((sum, event) => shiftedEnd(sum, shiftsIn(shifts, event)), timeMs),
     periods: unionOf([...typical, ...mostlyAbove]),
   };
 }

@@ -1,6 +1,8 @@
 // A value with its uncertainty, and how a row of the report records both.
+
 import type { Uncertainty } from "@kvorum/scenario/internals";
 import { STANDARD_ERRORS } from "../load/limits.ts";
+import { numberAt } from "../load/sample.ts";
 
 /** Invariant: 0 ≤ low ≤ value ≤ high. `high` may be infinite. */
 export interface Estimate {
@@ -29,7 +31,11 @@ export function mapEstimate({ value, low, high }: Estimate, of: (end: number) =>
 /** The median and the range of a result, from its value in each repetition of the queue model. */
 export function spreadOf(results: ArrayLike<number>): Estimate {
   const sorted = Float64Array.from(results).sort();
-  return { value: sorted[sorted.length >> 1] ?? 0, low: sorted[0] ?? 0, high: sorted.at(-1) ?? 0 };
+  return {
+    value: numberAt(sorted, sorted.length >> 1),
+    low: numberAt(sorted, 0),
+    high: numberAt(sorted, sorted.length - 1),
+  };
 }
 
 export function atMost({ value, low, high }: Estimate, limit: number): Estimate {
@@ -67,6 +73,12 @@ export class RowUncertainty {
 
   number(name: string, estimate: Estimate): number {
     return this.#take(name, estimate, (value) => Number(value.toPrecision(6)));
+  }
+
+  /** Null if it did not end. The range then says from when on it may end in another run. */
+  duration(name: string, estimate: Estimate): number | null {
+    const value = this.number(name, estimate);
+    return value === Infinity ? null : value;
   }
 
   /** To two decimals, as in a run that is not sampled. */

@@ -25,6 +25,7 @@ import {
   widened,
 } from "./estimate.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import { shifted, shiftsIn } from "./shifts.ts";
 
 /** 95% of the pauses between random writes are shorter than this many mean ones. */
 const PAUSES_MAX = 3;
@@ -65,10 +66,16 @@ export function estimateOutages(
       return outage.atMs < Math.max(toMs, observed.toMs) && observed.fromMs < outage.atMs + (outage.rtoMs ?? Infinity);
     });
     const uncertainty = new RowUncertainty();
-    const marginMs = run.reactionMsFor(outage.rtoMs ?? 0);
+    const time = { fromMs: outage.atMs, toMs: outage.atMs + (outage.rtoMs ?? Infinity) };
+    const shifts = shiftsIn(run.shifts.reactions, time);
     for (const name of ["rtoMs", "detectMs", "electMs", "firstCommitMs"] as const) {
       if (outage[name] !== null) {
-        uncertainty.number(name, around(outage[name], isIntermittent ? Infinity : marginMs));
+        uncertainty.number(
+          name,
+          isIntermittent || shifts.length === 0
+            ? around(outage[name], Infinity)
+            : shifted(around(outage[name]), shifts),
+        );
       }
     }
     return { ...outage, uncertainty: uncertainty.ranges };
@@ -122,8 +129,11 @@ export function estimateDurability(
   const limited = sumOf(demand.writes, ({ stream, countIn }) => sumOf(run.limits.timesOf(stream, "failed"), countIn));
   const failedMargin = limited + committed.high - committed.low + (unacknowledged.high - unacknowledged.low) / 2;
   const lost = failovers.reduce((sum, failover) => {
-    const commits = failover.certificate?.commits ?? failover.certificate?.entries ?? 0;
-    const { value, low, high } = failover.certificate === null ? around(0) : lostIn(run, failover).writes(commits);
+    if (failover.certificate === null) {
+      return sum;
+    }
+    const commits = failover.certificate.commits ?? failover.certificate.entries;
+    const { value, low, high } = lostIn(run, failover).writes(commits);
     return { value: sum.value + value - commits, low: sum.low + low - commits, high: sum.high + high - commits };
   }, around(durability.lost));
   return {
@@ -144,12 +154,13 @@ function lostIn(
   const abandoned = load.backlogs.abandoned.find((it) => it.epoch === epoch);
   const { fromBytes = 0, toBytes = 0, skippedBytes = 0, keptReplica = -1 } = abandoned ?? {};
   // What the kept replica lacked differs between repetitions. The entries in flight to it are lost in all of them.
-  const step = skippedBytes === 0 || keptReplica < 0 ? undefined : curves.findStep(keptReplica, abandoned?.atMs ?? 0);
-  const spread = spreadOf(step?.backlogs ?? []);
+  const step =
+    abandoned && skippedBytes !== 0 && keptReplica >= 0 ? curves.findStep(keptReplica, abandoned.atMs) : undefined;
+  const spread = step === undefined ? around(0) : spreadOf(step.backlogs);
   const lostBytes = mapEstimate(spread, (bytes) => Math.max(0, toBytes - fromBytes + bytes - spread.value));
   const calculated = curves.endingAt(toBytes, lostBytes, atMs);
   const idleMs = curves.endingAt(toBytes, around(1), atMs).ageMs.value;
-  const spanMs = skippedBytes === 0 ? (certificate?.spanMs ?? 0) : Math.max(0, calculated.ageMs.value - idleMs);
+  const spanMs = (skippedBytes === 0 ? certificate?.spanMs : null) ?? Math.max(0, calculated.ageMs.value - idleMs);
   const count = Math.max(1, calculated.writes.value);
   // The first and the last lost write vary by a few pauses between writes. If the primary region was cut off for long, it acknowledged
   // writes until its lease ended, which depends on when the lease was last renewed.

@@ -11,8 +11,11 @@ import type { MatchedPart } from "./match-windows.ts";
 import type { QueuedOperations } from "./queued-operations.ts";
 import { hasResends } from "./request-queues.ts";
 
-/** The operations of one kind from a region, or a region's lag and data at risk. */
-export type Subject = Stream | `${string} lag`;
+/** Of a region: its lag with all that follows from it, only the size of its data at risk, or the traffic of each link and machine. */
+const REGION_RESULTS = ["lag", "rpoExposure", "traffic"] as const;
+
+/** The operations of one kind from a region, or another of its results. */
+export type Subject = Stream | `${string} ${(typeof REGION_RESULTS)[number]}`;
 
 /** `mayFail`: the affected operations may also fail. docs/reference/sampled-runs.md lists the same limits. */
 const LIMITS = {
@@ -26,6 +29,7 @@ const LIMITS = {
   hiddenDelay: { mayFail: false, reason: "the wait at a busy disk or link cannot be told from the delay of a fault" },
   conflicts: { mayFail: false, reason: "transactions that conflict behind a busy queue are retried" },
   deliveries: { mayFail: false, reason: "messages may wait through skipped time" },
+  rerouting: { mayFail: false, reason: "after a fault, chance decides which links and machines carry it" },
 } as const;
 
 type Limit = keyof typeof LIMITS;
@@ -58,8 +62,19 @@ export class LimitsMet {
         ...(activity.kind !== "eventualRead" && limitsOfLog(run, activity.workload.clientRegion)),
       });
     }
+    const resent = this.#met.flatMap(({ limit, subject, intervals }) =>
+      limit === "resends" && demand.writes.some(({ stream }) => stream === subject) ? intervals : [],
+    );
     for (const region of regions) {
-      this.#add(`${region} lag`, limitsOfLog(run, region));
+      this.#add(`${region} lag`, {
+        ...limitsOfLog(run, region),
+        hiddenDelay: intersectionOf(backlogTimesOf(run, region), run.lossyTimes),
+      });
+      // Resent writes reach the log in bursts.
+      this.#add(`${region} rpoExposure`, {
+        resends: backlogs.replicas.some((it) => it.record.region === region && it.hasLed) ? [] : resent,
+      });
+      this.#add(`${region} traffic`, { rerouting: reroutedTimesOf(run, region) });
     }
     for (const { stream, mayPileUp } of demand.deliveries) {
       const local = [...regions].filter((region) => stream.startsWith(`${region} `));
@@ -76,7 +91,10 @@ export class LimitsMet {
     return [...Map.groupBy(this.#met, ({ limit }) => limit)].map(([limit, met]) => {
       const names = new Set(
         met.map(({ subject }) =>
-          subject.replace(/(.*) (.*)/, (_, region, kind) => `${kind === "lag" ? kind : `${kind}Ms`} in ${region}`),
+          subject.replace(
+            /(.*) (.*)/,
+            (_, region, kind) => `${REGION_RESULTS.includes(kind) ? kind : `${kind}Ms`} in ${region}`,
+          ),
         ),
       );
       return `Some results of ${[...names].join(", ")} are lower bounds: ${LIMITS[limit].reason}.`;
@@ -161,6 +179,13 @@ function limitsOfLog(run: LimitedRun, region: string): Times {
     ),
     newSource: afterFailovers,
   };
+}
+
+/** From when the region had an election, or one of its replicas lost its source. Of two datacenters, neither has a choice. */
+function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: string): readonly Interval[] {
+  const { replicas } = load.backlogs;
+  const fromMs = Math.min(...replicas.map((it) => (it.record.region === region ? it.reroutedAtMs : Infinity)));
+  return faults.length > 0 && replicas.length > 2 && fromMs < endMs ? [{ fromMs, toMs: endMs }] : [];
 }
 
 function untilEnd({ endMs }: LimitedRun, intervals: readonly Interval[]): readonly Interval[] {

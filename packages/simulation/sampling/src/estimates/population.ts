@@ -9,7 +9,6 @@
 // Where a queue model replaces the windows, its repetitions give the samples, and their differences give the range.
 
 import { countBefore, mustExist, sumOf } from "@kvorum/base";
-import { medianOf } from "@kvorum/measurements";
 import { intersectionOf } from "@kvorum/scenario/internals";
 import { SPIKE_MS, STANDARD_ERRORS } from "../load/limits.ts";
 import { type Block, clamp, type Interval, intervalOf, lengthMsOf, overlapping, type Window } from "../load/sample.ts";
@@ -30,6 +29,7 @@ export interface PopulationSource<S extends Sample> {
   readonly modelled?: Modelled<S>;
   /** The time in which a limit of sampling has this effect on the samples. */
   readonly limitedTimes?: (effect: "slower" | "failed") => readonly Interval[];
+
   /** Whether the samples for this skipped time are calculated from `nextMs`. Two windows then differ by their times, not by an error. */
   readonly isCalculatedIn?: (skipped: Interval) => boolean;
 }
@@ -94,6 +94,7 @@ export class Population<S extends Sample> {
   readonly intervals: readonly Interval[];
   /** What was simulated in any interval of the run. */
   readonly samplesIn: (interval: Interval) => readonly S[];
+  readonly #source: PopulationSource<S>;
   readonly #own: readonly Cell<S>[];
   readonly #strata: ReadonlyMap<Window, Stratum<S>>;
   readonly #errorTraffic: Assignment["errorTraffic"];
@@ -106,6 +107,7 @@ export class Population<S extends Sample> {
     const { blocks } = scope;
     const intervals = scope.intervals.flatMap((it) => partsOutside(it, source.modelled?.intervals ?? []));
     this.intervals = scope.intervals;
+    this.#source = source;
     const repetitions = source.modelled?.repetitionsIn(scope.intervals) ?? [];
     this.#repetitions = repetitions.some(({ length }) => length > 0) ? repetitions : [];
     const cellOf = (block: Block, nextMs: (() => number) | null): Cell<S> => ({
@@ -127,10 +129,7 @@ export class Population<S extends Sample> {
     this.#errorTraffic = errorTraffic;
     this.unsampled = unsampled;
     this.unsampledAtRisk = unsampledAtRisk;
-    const shareWith = (effect: "slower" | "failed"): number => {
-      const traffic = sumOf(intersectionOf(scope.intervals, source.limitedTimes?.(effect) ?? []), source.trafficIn);
-      return traffic > 0 ? traffic / sumOf(scope.intervals, source.trafficIn) : 0;
-    };
+    const shareWith = (effect: "slower" | "failed"): number => this.shareDueIn(source.limitedTimes?.(effect) ?? []);
     this.limitedShare = { slower: shareWith("slower"), failed: shareWith("failed") };
     this.#sampledSize = this.#sampledSum(() => 1);
     this.size = this.sum(() => 1);
@@ -142,7 +141,9 @@ export class Population<S extends Sample> {
   }
 
   largest(of: (sample: S) => number): number {
-    let largest = medianOf(this.#repetitions.map((all) => all.reduce((max, it) => Math.max(max, of(it)), 0))) ?? 0;
+    let largest = this.hasModel
+      ? spreadOf(this.#repetitions.map((all) => all.reduce((max, it) => Math.max(max, of(it)), 0))).value
+      : 0;
     this.#forEachSampled((sample) => {
       largest = Math.max(largest, of(sample));
     });
@@ -165,6 +166,12 @@ export class Population<S extends Sample> {
     return { value, low: Math.max(0, value - margin), high: Math.min(1, value + margin) };
   }
 
+  /** @param times ascending and disjoint */
+  shareDueIn(times: readonly Interval[]): number {
+    const traffic = sumOf(intersectionOf(this.intervals, times), this.#source.trafficIn);
+    return traffic > 0 ? traffic / sumOf(this.intervals, this.#source.trafficIn) : 0;
+  }
+
   get hasModel(): boolean {
     return this.#repetitions.length > 0;
   }
@@ -183,11 +190,8 @@ export class Population<S extends Sample> {
     return this.#valueIn(null, share, end);
   }
 
-  /**
-   * @param limits the least and the most that a sample outside the simulated ones can be
-   * @param faultShare the share of the population that faults affect in some runs only. The repetitions all have the same faults.
-   */
-  quantile(wanted: number, limits: Pick<Estimate, "low" | "high">, faultShare = 0): Estimate {
+  /** @param limits the least and the most that a sample outside the simulated ones can be */
+  quantile(wanted: number, limits: Pick<Estimate, "low" | "high">): Estimate {
     // Samples may be improbable, and so weigh less than one operation. The extremes are those of whole operations.
     const count = Math.max(1, this.size);
     const share = clamp(wanted, 0.5 / count, 1 - 0.5 / count);
@@ -196,9 +200,8 @@ export class Population<S extends Sample> {
     const value = spreadOf(valuesAt(share, "value")).value;
     // The error of the sample does not affect a modelled value that is above all that the sample can have missed.
     const isModelled = this.hasModel && (this.#sampledSize === 0 || value > limits.high);
-    // A fault may affect one operation more or less. With that margin, the minimum also reaches its limit.
-    const leastMargin = wanted === 0 || faultShare > 0 ? 1 / count : 0;
-    const ofModel = this.#unsampledShare + Math.max(leastMargin, Math.min(faultShare, (1 - share) / 2));
+    // With a margin of one operation, the minimum reaches its limit.
+    const ofModel = this.#unsampledShare + (wanted === 0 ? 1 / count : 0);
     const { margin, unseen } = isModelled ? { margin: ofModel, unseen: 0 } : this.#errorAt(share, value);
     // If the limited samples are all slower than the others, the wanted one has a rank that is higher by their share.
     const highShare = share + this.limitedShare.slower;

@@ -7,7 +7,6 @@ import {
   FELL_BEHIND_MS,
   findPosition,
   intersectionOf,
-  OPERATION_TIMEOUT_MS,
   peakExposureOf,
   periodsBehind,
   type Recovery,
@@ -18,14 +17,24 @@ import {
   WorstPoints,
   worstReplica,
 } from "@kvorum/scenario/internals";
-import { REACTION_MS, SPIKE_MS } from "../load/limits.ts";
+import { BLOCK, OVERHEAD_BYTES, REACTION_MS, SPIKE_MS } from "../load/limits.ts";
 import { REPETITIONS } from "../load/queue-model.ts";
-import { type Block, countIn, type Interval, lengthMsOf, numberAt, overlapping } from "../load/sample.ts";
+import { type Block, clamp, countIn, type Interval, lengthMsOf, numberAt, overlapping } from "../load/sample.ts";
 import { type LinkStep, stateOf } from "./backlog-curves.ts";
 import { extrapolateMax } from "./distributions.ts";
-import { around, countMarginOf, type Estimate, largerOf, RowUncertainty, spreadOf, widened } from "./estimate.ts";
+import {
+  around,
+  countMarginOf,
+  type Estimate,
+  largerOf,
+  mapEstimate,
+  RowUncertainty,
+  spreadOf,
+  widened,
+} from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import { shifted, shiftedEnd, shiftsIn } from "./shifts.ts";
 
 type Field = "entries" | "bytes" | "ageMs";
 type Exposure = Readonly<Record<Field, Estimate>>;
@@ -35,6 +44,9 @@ type SteadyExposure = Exposure & {
 };
 /** The worst exposure in a block, or in a step of a gap. */
 type TimedExposure = SteadyExposure & { readonly atMs: number; readonly toMs: number };
+
+/** What a peak is the largest value of. */
+type PeakScope = Interval & { readonly region: string; readonly field: Field };
 
 export class RegionBacklogs {
   readonly #run: SampledRun;
@@ -55,7 +67,7 @@ export class RegionBacklogs {
       const points = series.points.map((point) => {
         const uncertainty = new RowUncertainty();
         const bucket = { fromMs: point.atMs, toMs: point.atMs + this.#run.plan.bucketMs };
-        const exposure = exposureOf((field) => this.#limited(point[field], region, bucket));
+        const exposure = exposureOf((field) => this.#inAnyRun(point[field], { region, field, ...bucket }));
         return { atMs: point.atMs, ...rowOf(exposure, uncertainty, ""), uncertainty: uncertainty.ranges };
       });
       return points.length === 0 ? [] : { region, points };
@@ -118,7 +130,7 @@ export class RegionBacklogs {
         const uncertainty = new RowUncertainty();
         const peaks = [...(byPeriod.get(period) ?? []), ...this.#modelledPeakIn(replicas, period)];
         const peak = peaks.map(({ ageMs }) => ageMs).reduce(largerOf, around(0));
-        const peakLagMs = uncertainty.number("peakLagMs", this.#limited(peak, region, period));
+        const peakLagMs = uncertainty.number("peakLagMs", this.#inAnyRun(peak, { region, field: "ageMs", ...period }));
         const times = { fromMs: Math.round(first.atMs), toMs: next ? Math.round(next.atMs) : null };
         return { region, ...times, peakLagMs, uncertainty: uncertainty.ranges };
       });
@@ -158,60 +170,52 @@ export class RegionBacklogs {
         largerOf,
         around(Math.min(simulated.catchUpMs ?? Infinity, calculated.length === 0 ? Infinity : REACTION_MS)),
       );
-    const isDuring = ({ atMs }: { readonly atMs: number }): boolean => atMs <= fault.toMs + caughtUp.value;
-    const points = curves.points.filter((point) => point.atMs >= fault.fromMs && isDuring(point));
-    const exposures =
-      this.#exposures.get(simulated.region as Region)?.filter((it) => it.toMs > fault.fromMs && isDuring(it)) ?? [];
-    const peakLag = calculated
-      .map(
-        (replica) => curves.findPeakIn(replica, [{ ...fault, toMs: fault.toMs + caughtUp.value }])?.ageMs ?? around(0),
-      )
-      .reduce(largerOf, around(calculated.length === 0 ? simulated.peakLagMs : 0));
-    const fellBehind = peakLag.value > normalMs + FELL_BEHIND_MS;
-    const isUnderLoad = caughtUp.value === 0 || fault.toMs + caughtUp.value <= run.endMs;
+    const { region } = simulated;
+    const timeUntil = (catchUpMs: number): Interval => ({ ...fault, toMs: fault.toMs + catchUpMs });
+    const time = timeUntil(caughtUp.value);
+    const shifts = shiftsIn(run.shifts.ofLag(region), { ...time, fromMs: Math.round(fault.toMs) });
+    // A catch-up that has not ended took at least the rest of the run.
+    const leftMs = Math.max(0, run.endMs - fault.toMs);
+    const lastMs = mustExist(curves.points.at(-1), "a point").atMs - fault.toMs;
+    const ended = { ...caughtUp, low: clamp(lastMs, 0, caughtUp.low) };
+    const catchUp = shiftedEnd(this.#limited(ended, { region, field: "ageMs", ...time }), shifts);
+    // The peaks are those until the region has caught up, so they depend on when that is.
+    const peakOf = (field: Field, peakIn: (interval: Interval) => Estimate): Estimate => {
+      const at = (end: keyof Estimate): number =>
+        peakIn(timeUntil(end === "high" ? shiftedEnd(ended, shifts).high : catchUp[end]))[end];
+      const low = lengthMsOf(timeUntil(catchUp.low)) < BLOCK.durationMsMax ? 0 : at("low");
+      return this.#inAnyRun({ value: at("value"), low, high: at("high") }, { region, field, ...time });
+    };
+    const exposuresIn = ({ fromMs, toMs }: Interval): readonly Exposure[] =>
+      mustExist(this.#exposures.get(region as Region), "a region").filter((it) => it.toMs > fromMs && it.atMs <= toMs);
+    const peakExposure = exposureOf((field) =>
+      peakOf(field, (interval) => exposuresIn(interval).reduce((peak, it) => largerOf(peak, it[field]), around(0))),
+    );
+    const peakLag = peakOf("ageMs", (interval) =>
+      calculated
+        .flatMap((replica) => curves.findPeakIn(replica, [interval])?.ageMs ?? [])
+        .reduce(largerOf, calculated.length === 0 ? around(simulated.peakLagMs, 2 * SPIKE_MS) : around(0)),
+    );
+    const points = curves.points.filter(({ atMs }) => time.fromMs <= atMs && atMs <= time.toMs);
     const uncertainty = new RowUncertainty();
-    const margin =
-      caughtUp.value &&
-      run.reactionMsFor(caughtUp.value) +
-        (calculated.length === 0 ? this.#catchUpMarginMs(simulated, caughtUp.value) : 0);
-    const limited = (estimate: Estimate): Estimate =>
-      this.#limited(estimate, simulated.region, { ...fault, toMs: fault.toMs + caughtUp.value });
+    if (shifts.some(({ cause }) => cause === "compaction")) {
+      uncertainty.ranges.neededSnapshot = [0, 1];
+    }
     return {
       ...simulated,
-      catchUpMs: isUnderLoad ? uncertainty.number("catchUpMs", widened(limited(caughtUp), margin)) : null,
-      peakLagMs: uncertainty.number(
-        "peakLagMs",
-        widened(
-          limited(peakLag),
-          fellBehind || run.isReconnectingIn({ ...fault, toMs: fault.toMs + REACTION_MS })
-            ? run.reactionMsFor(peakLag.value)
-            : 2 * SPIKE_MS,
-        ),
+      catchUpMs: uncertainty.duration(
+        "catchUpMs",
+        mapEstimate(catchUp, (ms) => (ms > leftMs ? Infinity : ms)),
       ),
-      fellBehind,
-      peakExposure:
-        exposures.length === 0
-          ? null
-          : rowOf(
-              exposures.reduce<Exposure>(
-                worseOf,
-                exposureOf(() => limited(around(0))),
-              ),
-              uncertainty,
-              "peakExposure.",
-            ),
+      peakLagMs: uncertainty.number("peakLagMs", peakLag),
+      fellBehind: peakLag.value > normalMs + FELL_BEHIND_MS,
+      peakExposure: exposuresIn(time).length === 0 ? null : rowOf(peakExposure, uncertainty, "peakExposure."),
       neededSnapshot:
         calculated.length === 0
           ? simulated.neededSnapshot
           : calculated.some((replica) => points.some((point) => stateOf(point, replica).needsSnapshot)),
       uncertainty: uncertainty.ranges,
     };
-  }
-
-  /** A backlog of random size drains in a time that varies as much. */
-  #catchUpMarginMs({ peakExposure }: Recovery, catchUpMs: number): number {
-    const entries = Math.max(1, peakExposure?.entries ?? 0);
-    return catchUpMs * Math.min(1, countMarginOf(entries) / entries);
   }
 
   /** The time from the end of a fault until the replica's lag is normal. */
@@ -261,10 +265,25 @@ export class RegionBacklogs {
     return peak === undefined ? [] : [{ ...peak, toMs: peak.atMs }];
   }
 
+  /** Applies the limits and the shifts of an interval to the region's largest backlog in it. */
+  #inAnyRun(peak: Estimate, { region, field, ...interval }: PeakScope): Estimate {
+    const { demand } = this.#run.load;
+    const shifts = shiftsIn(this.#run.shifts.ofLag(region), interval);
+    const growthIn = (time: Interval): number =>
+      ({
+        ageMs: lengthMsOf(time),
+        entries: demand.writesIn(time),
+        bytes: demand.valueBytesIn(time) + OVERHEAD_BYTES.write * demand.writesIn(time),
+      })[field];
+    const perMs = Math.max(0, ...shifts.map((shift) => growthIn(shift) / Math.max(1, lengthMsOf(shift))));
+    return shifted(this.#limited(peak, { region, field, ...interval }), shifts, perMs);
+  }
+
   /** A lower bound, if a limit of sampling affects the region's lag in the interval. */
-  #limited(estimate: Estimate, region: string, interval: Interval): Estimate {
-    return intersectionOf([interval], this.#run.limits.timesOf(`${region} lag`, "slower")).length > 0 ||
-      this.#run.isLossyIn(interval)
+  #limited(estimate: Estimate, { region, field, ...interval }: PeakScope): Estimate {
+    const isMet = (result: "lag" | "rpoExposure"): boolean =>
+      overlapping(this.#run.limits.timesOf(`${region} ${result}`, "slower"), interval).length > 0;
+    return isMet("lag") || (field !== "ageMs" && isMet("rpoExposure")) || this.#run.isLossyIn(interval)
       ? { ...estimate, high: Infinity }
       : estimate;
   }
@@ -291,29 +310,19 @@ export class RegionBacklogs {
       const known =
         isCalculatedIn(block) || peak?.bytes == null
           ? calculatedAt(atMs)
-          : withChance(this.#run, (field) => mustExist(peak[field] ?? undefined, "an exposure"));
+          : withChance((field) => mustExist(peak[field] ?? undefined, "an exposure"));
       // An emptied disk also lacks what was committed before the run, whose age is unknown.
-      const exposure = peak?.ageMs === null ? { ...known, ageMs: widened(known.ageMs, 0, Infinity) } : known;
-      // The writes that waited for a new leader are committed at once, in few entries or in many.
-      const waited = { fromMs: block.toMs - OPERATION_TIMEOUT_MS, toMs: block.toMs };
-      const margins = {
-        entries: curves.totalIn("writes", waited),
-        bytes: curves.totalIn("bytes", waited),
-        ageMs: this.#run.reactionMsFor(exposure.ageMs.value),
-      };
-      return this.#run.isReconnectingIn(block)
-        ? exposureOf((field) => widened(exposure[field], margins[field]))
-        : exposure;
+      return peak?.ageMs === null ? { ...known, ageMs: widened(known.ageMs, 0, Infinity) } : known;
     };
     const steadyIn = ({ near, far, farShare, fallback, isAlike }: MatchedPart): SteadyExposure => {
       const matched = farShare > 0 ? [...near, ...far] : near;
       const blocks = [matched, fallback].find((window) => countIn(window, "entries") > 0) ?? [];
       const simulated = blocks.filter((block) => !isCalculatedIn(block));
       const peaks = (simulated.length === 0 && isAlike ? blocks : simulated).map(inBlock);
-      return {
-        ...(peaks.length === 0 ? exposureOf(() => around(0, Infinity)) : this.#steadyExposure(peaks)),
-        typicalAgeMs: medianOf(peaks.map(({ ageMs }) => ageMs.value)) ?? 0,
-      };
+      const typicalAgeMs = medianOf(peaks.map(({ ageMs }) => ageMs.value));
+      return typicalAgeMs === null
+        ? exposureOf(() => around(0, Infinity))
+        : { ...this.#steadyExposure(peaks), typicalAgeMs };
     };
     // Many parts have the same windows.
     const steady = new Map<string, SteadyExposure>();
@@ -370,12 +379,11 @@ function exposureOf(of: (field: Field) => Estimate): Exposure {
 }
 
 /** An observed exposure, with the range that it has in another run. */
-function withChance(run: SampledRun, observed: (field: Field) => number): Exposure {
+function withChance(observed: (field: Field) => number): Exposure {
   const [entries, ageMs] = [Math.max(1, observed("entries")), observed("ageMs")];
-  const marginMs = ageMs > REACTION_MS / 2 ? run.reactionMsFor(ageMs) : SPIKE_MS;
-  const share = Math.min(1, countMarginOf(entries) / entries + (ageMs > REACTION_MS / 2 ? marginMs / ageMs : 0));
+  const share = countMarginOf(entries) / entries;
   return exposureOf((field) =>
-    around(observed(field), field === "ageMs" ? ageMs && marginMs : share * observed(field)),
+    around(observed(field), field === "ageMs" ? ageMs && SPIKE_MS : share * observed(field)),
   );
 }
 

@@ -1,4 +1,5 @@
 // The rows of a client region at full size: for the whole run, and for each phase.
+
 import { mustExist } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import {
@@ -16,6 +17,7 @@ import { entryLagsIn, timesToVisibleIn } from "./lags.ts";
 import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
 import { QUEUE_ERROR_CODES } from "./queued-operations.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import type { Shift } from "./shifts.ts";
 import type { StaleReads } from "./stale-reads.ts";
 
 type LagName = "replicationLagMs" | "shipLagMs" | "durableLagMs" | "timeToVisibleMs";
@@ -49,17 +51,22 @@ export class RegionEstimates {
     const uncertainty = new RowUncertainty();
     const cdf: Record<string, Cdf> = {};
     const failedPercentiles: Record<string, readonly [number, null]> = {};
-    const distribution = (name: string, population: Population<Sample>, count: Estimate): Distribution => {
+    const distribution = (
+      name: string,
+      population: Population<Sample>,
+      count: Estimate,
+      shifts: readonly Shift[],
+    ): Distribution => {
       if (population.size > 0) {
         cdf[name] = cdfOf(population);
       }
-      return estimateDistribution(population, { run: this.#run, name, uncertainty, count });
+      return estimateDistribution(population, { run: this.#run, name, shifts, uncertainty, count });
     };
     const byKind = this.operations.in(scope);
     const latency = (kind: OperationKind): Distribution => {
       const population = mustExist(byKind.get(kind), kind);
       const succeeded = succeededOf(population);
-      const found = distribution(`${kind}Ms`, population, succeeded);
+      const found = distribution(`${kind}Ms`, population, succeeded, this.#run.shifts.ofOperations(this.#region, kind));
       const share = succeeded.value / population.size;
       for (const percentile of PERCENTILES.filter((it) => share === 0 || PERCENTILE_SHARES[it] > share + 1e-9)) {
         failedPercentiles[`${kind}Ms.${percentile}`] = [found[percentile], null];
@@ -68,7 +75,9 @@ export class RegionEstimates {
     };
     const lag = (name: LagName): Distribution | null => {
       const population = new Population(scope, this.#lags[name]);
-      return population.size === 0 ? null : distribution(name, population, population.total());
+      return population.size === 0
+        ? null
+        : distribution(name, population, population.total(), this.#run.shifts.ofLag(this.#region));
     };
     const probes = new Population(scope, this.#lags.timeToVisibleMs);
     const unseenAt = (end: keyof Estimate): number =>

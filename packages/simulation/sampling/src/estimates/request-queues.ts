@@ -4,7 +4,7 @@
 // and retried. Beyond a client's limit of requests in flight, they wait in the client, where their timeout does not run yet. Beyond a
 // workload's limit, operations are refused at once.
 
-import { type Prng, sumOf } from "@kvorum/base";
+import { mustExist, type Prng, sumOf } from "@kvorum/base";
 import { findPosition, IN_FLIGHT_MAX, OPERATION_TIMEOUT_MS } from "@kvorum/scenario/internals";
 import { COMMITS_IN_FLIGHT_BYTES_MIN, COMMITS_QUEUED_BYTES_MAX, OPERATIONS_IN_FLIGHT_MAX } from "@kvorum/sdk/remote";
 import type { Activity } from "../load/demand.ts";
@@ -165,5 +165,9 @@ function refusedShareOf(load: BoundedLoad, activity: Activity, backlogMs: number
     return 0;
   }
   const excessWork = load.work - load.capacity / (1 - load.bound.droppedShareAt(backlogMs));
-  return clamp(excessWork / sumOf(load.refusing, (it) => load.byActivity.get(it) ?? 0), 0, 1);
+  return clamp(
+    excessWork / sumOf(load.refusing, (it) => mustExist(load.byActivity.get(it), "an activity's work")),
+    0,
+    1,
+  );
 }

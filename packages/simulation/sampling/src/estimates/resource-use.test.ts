@@ -19,6 +19,7 @@ function riseAt(writtenBytesPerMs: number, forwarded: ForwardedReads[] = []): nu
       errorBytes: 0,
       delayMs: 0,
       isLate: true,
+      isConnected: true,
       isCalculated: true,
       needsSnapshot: false,
       limitedBy: LINK,

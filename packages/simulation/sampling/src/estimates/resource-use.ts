@@ -1,9 +1,10 @@
 // The use of links, CPUs and disks at full size, and the periods in which one of them was saturated.
 
-import { sumOf } from "@kvorum/base";
+import { mustExist, sumOf } from "@kvorum/base";
 import {
   findPosition,
   findSaturation,
+  intersectionOf,
   type LinkLog,
   type LinkTraffic,
   MACHINE_SATURATION,
@@ -18,7 +19,7 @@ import {
 } from "@kvorum/scenario/internals";
 import { type QueueLoad, type QueueStep, REPETITIONS } from "../load/queue-model.ts";
 import { MACHINE_RESOURCES } from "../load/request-demand.ts";
-import { type CounterName, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
+import { type CounterName, type Interval, lengthMsOf, numberAt, type ReplicaBacklog } from "../load/sample.ts";
 import type { LinkStep } from "./backlog-curves.ts";
 import { around, atMost, type Estimate, largerOf, RowUncertainty, spreadOf, times, widened } from "./estimate.ts";
 import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
@@ -81,11 +82,37 @@ function modelledUseOf<Step extends QueueStep<QueueLoad>>(
   return { intervals: unionOf(steps), repetitionsIn };
 }
 
+/** Precondition: a link limits the step. */
+function linkOf({ load }: LinkStep): NonNullable<ReplicaBacklog["limitedBy"]> {
+  return mustExist(load.state.limitedBy ?? undefined, "a limiting link");
+}
+
 function durationMsOf({ intervals }: Scope): number {
   return Math.max(1, sumOf(intervals, lengthMsOf));
 }
 
-export function estimateLink(run: SampledRun, scope: Scope, { from, to }: Record<"from" | "to", string>): LinkTraffic {
+/** The time from which chance decides the traffic of any of these datacenters; Infinity if it never does. */
+function reroutedAtMsOf({ record, limits }: SampledRun, datacenters: readonly string[]): number {
+  const own = record.replicas.filter(({ datacenter }) => datacenters.includes(datacenter));
+  return Math.min(...own.flatMap(({ region }) => limits.timesOf(`${region} traffic`, "slower")).map((it) => it.fromMs));
+}
+
+/** Only the part of a total before the rerouting is the same in every run. */
+function boundedFrom(reroutedAtMs: number, scope: Scope, totalIn: (scope: Scope) => Estimate): Estimate {
+  if (scope.intervals.every(({ toMs }) => toMs <= reroutedAtMs)) {
+    return totalIn(scope);
+  }
+  const intervals = intersectionOf(scope.intervals, [{ fromMs: 0, toMs: reroutedAtMs }]);
+  return { value: totalIn(scope).value, low: totalIn({ ...scope, intervals }).low, high: Infinity };
+}
+
+/** @param reroutedAtMs Infinity gives the traffic with the routes of this run */
+export function estimateLink(
+  run: SampledRun,
+  scope: Scope,
+  { from, to }: Record<"from" | "to", string>,
+  reroutedAtMs: number = reroutedAtMsOf(run, [from, to]),
+): LinkTraffic {
   const uncertainty = new RowUncertainty();
   const areVoters = run.load.backlogs.replicas.every(
     (it) => ![from, to].includes(it.datacenter) || it.status?.role !== "learner",
@@ -103,12 +130,15 @@ export function estimateLink(run: SampledRun, scope: Scope, { from, to }: Record
     .filter(({ load }) => load.isSteady && load.state.limitedBy?.source === from && load.state.limitedBy.target === to);
   // The log's capacity is what headers and other traffic leave of the link. Other traffic continues while no entries wait.
   const busyMsIn = (step: LinkStep, busyShare: number): number =>
-    lengthMsOf(step) * (busyShare + (1 - busyShare) * (step.load.state.limitedBy?.otherShare ?? 0));
-  const bytesIn = (step: LinkStep, busyShare: number): number =>
-    busyMsIn(step, busyShare) * (step.load.state.limitedBy?.bytesPerMs ?? 0);
-  const sampled = totalOf(run, scope, `bytes ${from} ${to}`, modelledUseOf(steps, bytesIn));
+    lengthMsOf(step) * (busyShare + (1 - busyShare) * linkOf(step).otherShare);
+  const bytesIn = (step: LinkStep, busyShare: number): number => busyMsIn(step, busyShare) * linkOf(step).bytesPerMs;
+  const sampled = boundedFrom(reroutedAtMs, scope, (it) =>
+    totalOf(run, it, `bytes ${from} ${to}`, modelledUseOf(steps, bytesIn)),
+  );
   const bytes = widened(sampled, 0, READ_INDEX_BYTES * unconfirmed);
-  const busyMs = totalOf(run, scope, `busyMs ${from} ${to}`, modelledUseOf(steps, busyMsIn));
+  const busyMs = boundedFrom(reroutedAtMs, scope, (it) =>
+    totalOf(run, it, `busyMs ${from} ${to}`, modelledUseOf(steps, busyMsIn)),
+  );
   const utilization = times(
     { ...busyMs, high: busyMs.high * (bytes.high / sampled.high || 1) },
     100 / durationMsOf(scope),
@@ -128,7 +158,10 @@ export function estimateMachine(run: SampledRun, scope: Scope, { datacenter, res
   const { steps = [] } =
     run.requestQueues.find((it) => it.resource.place === datacenter && it.resource.kind === resource) ?? {};
   const modelled = modelledUseOf(steps, (step, busyShare) => busyShare * lengthMsOf(step));
-  const percent = times(totalOf(run, scope, `${resource} ${datacenter}`, modelled), 100 / durationMsOf(scope));
+  const busyMs = boundedFrom(reroutedAtMsOf(run, [datacenter]), scope, (it) =>
+    totalOf(run, it, `${resource} ${datacenter}`, modelled),
+  );
+  const percent = times(busyMs, 100 / durationMsOf(scope));
   return {
     datacenter,
     resource,
@@ -190,7 +223,12 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
   }
   const { fromMs, toMs, source } = median;
   const ends = { from: source, to };
-  const { bytes: _bytes, ...link } = estimateLink(run, { ...run.scopeOf([]), intervals: [{ fromMs, toMs }] }, ends);
+  const { bytes: _bytes, ...link } = estimateLink(
+    run,
+    { ...run.scopeOf([]), intervals: [{ fromMs, toMs }] },
+    ends,
+    Infinity,
+  );
   const growth = spreadOf(found.map((it) => (1e3 * it.bytes) / (it.bytes + it.capacityBytes)));
 
   const uncertainty = new RowUncertainty();
@@ -213,8 +251,8 @@ export function largestRiseOf(steps: readonly LinkStep[], repetition: number): R
   // Of all steps, since a single one may have no entry.
   const entryBytes = sumOf(steps, ({ load }) => load.work) / sumOf(steps, ({ load }) => load.entries) || 0;
   for (const step of steps) {
-    const { load, fromMs, toMs } = step;
-    const source = load.state.limitedBy?.source ?? "";
+    const { fromMs, toMs } = step;
+    const { source } = linkOf(step);
     const troughBytes = numberAt(step.troughs, repetition);
     if (lowest === null || troughBytes <= lowest.bytes || fromMs - limitedAtMs > SATURATION.pauseMsMax) {
       lowest = { step, bytes: troughBytes };
@@ -223,7 +261,7 @@ export function largestRiseOf(steps: readonly LinkStep[], repetition: number): R
     // Within one step, the peak may come before the trough, as while a backlog drains.
     const fromBytes = lowest.step === step ? numberAt(step.backlogs, repetition) : lowest.bytes;
     const bytes = numberAt(step.peaks, repetition) - fromBytes;
-    const [durationMs, bytesPerMs] = [toMs - lowest.step.fromMs, load.state.limitedBy?.bytesPerMs ?? 0];
+    const [durationMs, bytesPerMs] = [toMs - lowest.step.fromMs, linkOf(step).bytesPerMs];
     const entriesMin = durationMs >= SATURATION.longMs ? SATURATION.longRiseEntriesMin : SATURATION.riseEntriesMin;
     if (bytes > Math.max(SATURATION.riseMsMin * bytesPerMs, entriesMin * entryBytes, largest?.bytes ?? 0)) {
       largest = { fromMs: lowest.step.fromMs, toMs, source, bytes, capacityBytes: durationMs * bytesPerMs };

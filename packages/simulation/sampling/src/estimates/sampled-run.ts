@@ -2,9 +2,10 @@
 
 import { countBefore, mustExist } from "@kvorum/base";
 import { type FaultRow, type RunPlan, type RunRecord, unionOf } from "@kvorum/scenario/internals";
+import type { Machine } from "@kvorum/wan";
 import { isBounded } from "../load/demand.ts";
-import { BEHIND_MS, FAILOVER_REACTION_MS, REACTION_MS } from "../load/limits.ts";
-import { type Block, clamp, type Interval, intervalOf } from "../load/sample.ts";
+import { BEHIND_MS } from "../load/limits.ts";
+import { type Block, type Interval, intervalOf } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import { BacklogCurves, type ForwardedReads } from "./backlog-curves.ts";
 import { CommittedWrites } from "./committed-writes.ts";
@@ -13,6 +14,7 @@ import { type MatchedPart, matchWindows } from "./match-windows.ts";
 import type { Scope } from "./population.ts";
 import { QueuedOperations } from "./queued-operations.ts";
 import { modelRequestQueues, type RequestQueue } from "./request-queues.ts";
+import { Shifts } from "./shifts.ts";
 
 interface SampledRunOptions {
   readonly load: SampledLoad;
@@ -22,6 +24,7 @@ interface SampledRunOptions {
   readonly faults: readonly FaultRow[];
   /** When packets are lost, so that a retransmission can take any time. */
   readonly lossyTimes: readonly Interval[];
+  readonly machine: Machine | undefined;
 }
 
 export class SampledRun {
@@ -30,21 +33,23 @@ export class SampledRun {
   readonly plan: RunPlan;
   readonly faults: readonly FaultRow[];
   readonly lossyTimes: readonly Interval[];
+  /** The time for which another read can hold up a local operation. */
+  readonly readCpuMs: number;
   readonly curves: BacklogCurves;
   readonly requestQueues: readonly RequestQueue[];
   readonly queued: QueuedOperations;
   readonly limits: LimitsMet;
   readonly committed: CommittedWrites;
   readonly skipped: readonly MatchedPart[];
-  /** When a datacenter stopped or changed its role. */
-  readonly #roleChangesMs: readonly number[];
+  readonly shifts: Shifts;
 
-  constructor({ load, record, plan, faults, lossyTimes }: SampledRunOptions) {
+  constructor({ load, record, plan, faults, lossyTimes, machine }: SampledRunOptions) {
     this.load = load;
     this.record = record;
     this.plan = plan;
     this.faults = faults;
     this.lossyTimes = lossyTimes;
+    this.readCpuMs = machine === undefined ? 0 : machine.readCpuMs;
     this.curves = new BacklogCurves(load.backlogs.points, {
       abandoned: load.backlogs.abandoned,
       forwardedBy: (replica) => forwardedReadsOf(load, record.replicas[replica]?.region),
@@ -85,13 +90,7 @@ export class SampledRun {
         faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity)),
     });
     this.limits = new LimitsMet(this);
-    const { points } = this.curves;
-    this.#roleChangesMs = points
-      .filter(
-        ({ replicas }, i) =>
-          i > 0 && replicas.some(({ role }, replica) => role !== points[i - 1]?.replicas[replica]?.role),
-      )
-      .map(({ atMs }) => atMs);
+    this.shifts = new Shifts(this);
   }
 
   /** The end of the load, which is early if the run was stopped. */
@@ -101,18 +100,6 @@ export class SampledRun {
 
   isLossyIn({ fromMs, toMs }: Interval): boolean {
     return this.lossyTimes.some((it) => it.fromMs < toMs && fromMs < it.toMs);
-  }
-
-  /** Whether replicas may be looking for a new leader or source, which takes a different time in every run. */
-  isReconnectingIn({ fromMs, toMs }: Interval): boolean {
-    return this.#roleChangesMs.some((atMs) => fromMs - 2 * REACTION_MS <= atMs && atMs <= toMs);
-  }
-
-  /** By how much a duration that a fault caused differs between runs. */
-  reactionMsFor(durationMs: number): number {
-    return this.load.backlogs.abandoned.length === 0
-      ? REACTION_MS
-      : clamp(durationMs / 2, REACTION_MS, FAILOVER_REACTION_MS);
   }
 
   scopeOf(parts: readonly { readonly fromMs: number; readonly durationMs: number }[]): Scope {

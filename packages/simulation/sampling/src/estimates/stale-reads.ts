@@ -12,7 +12,7 @@ import {
 } from "@kvorum/scenario/internals";
 import { type KeyWriter, type WorkloadKey, workloadKeyOf } from "../load/key-model.ts";
 import { MISSED_EVENTS_MAX, RARELY_STALE } from "../load/limits.ts";
-import { type Block, type Interval, lengthMsOf } from "../load/sample.ts";
+import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
 import { weightOf } from "./client-operations.ts";
 import { estimateDistribution } from "./distributions.ts";
 import {
@@ -142,6 +142,7 @@ export class StaleReads {
       stalenessMs: estimateDistribution(staleOnes, {
         run: this.#run,
         name: "staleReads.stalenessMs",
+        shifts: this.#run.shifts.ofLag(region),
         uncertainty,
         count: stale,
       }),
@@ -168,7 +169,9 @@ export class StaleReads {
     const replicas = this.#run.replicasIn(region);
     const delaysMs = this.#run.load.backlogs.replicas.map(({ delayMs }) => delayMs);
     const unseenOf = ({ writers, replica }: ObservedRead): number =>
-      2 * (delaysMs[replica] ?? 0) * sumOf(writers, ({ writer, share }) => share * (unseenPerMs.get(writer) ?? 0));
+      2 *
+      numberAt(delaysMs, replica) *
+      sumOf(writers, ({ writer, share }) => share * mustExist(unseenPerMs.get(writer), "a writer"));
     return {
       trafficOf: ({ counters }) => sumOf(streams, (stream) => counters.get(`due ${stream}`)),
       trafficIn: (skipped) => sumOf(streams, (stream) => this.#run.load.demand.countOf(stream, skipped)),

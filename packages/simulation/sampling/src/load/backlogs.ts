@@ -227,8 +227,16 @@ export class Backlogs {
   #readStatus({ statuses, leader }: PolledStatus): void {
     for (const replica of this.replicas) {
       replica.status = statuses.get(replica.datacenter);
-      const source = replica.status?.shipSource ?? leader?.datacenter;
-      replica.source = this.replicas.find((other) => other !== replica && other.datacenter === source);
+      const name = replica.status?.shipSource ?? leader?.datacenter;
+      const source = this.replicas.find((other) => other !== replica && other.datacenter === name);
+      if (source !== replica.source) {
+        replica.reroutedAtMs = Math.min(replica.reroutedAtMs, this.points.at(-1)?.atMs ?? Infinity);
+      }
+      if (source !== undefined) {
+        replica.sources.add(source);
+      }
+      replica.source = source;
+      replica.hasLed ||= replica.status?.role === "leader";
     }
   }
 
@@ -379,6 +387,7 @@ export class Backlogs {
       bytes: backlogBytesOf(this.#log, replica.fluid),
       delayMs: replica.delayMs,
       isLate: replica.isLate || step.inflows[i]?.bytesPerMs === 0,
+      isConnected: step.inflows[i]?.bytesPerMs !== 0,
       isCalculated: replica.isCalculated || behind.includes(replica),
       needsSnapshot: replica.fluid.snapshot !== null,
       role: replica.status?.role ?? null,

@@ -1,7 +1,7 @@
 // The mean backlogs across the time that a sampled run skips, from which the simulated cluster continues. A backlog grows by what is
 // written, and shrinks by what its link carries. The log is compacted by the replica's own rule, and a replica that needs compacted entries
 // fetches a snapshot instead. Random arrivals are added after the run, by queue-model.ts.
-import { createInstantMs, createLogIndex } from "@kvorum/base";
+import { createInstantMs, createLogIndex, mustExist } from "@kvorum/base";
 import { nextCompaction } from "@kvorum/replica";
 import { clamp, type Growth } from "./sample.ts";
 
@@ -74,7 +74,7 @@ export function advance(log: FluidLog, inflows: readonly Inflow[], growth: Growt
 export function applyRetention(log: FluidLog, inflows: readonly Inflow[], stateBytes: number): void {
   const neededBytesOf = (replica: FluidReplica): number =>
     replica.snapshot?.baseBytes ?? log.bytes - replica.remainingBytes;
-  const connected = log.replicas.filter((_, i) => (inflows[i]?.bytesPerMs ?? 0) > 0);
+  const connected = log.replicas.filter((_, i) => mustExist(inflows[i], "an inflow").bytesPerMs > 0);
   log.startBytes = compactedStartOf(log, stateBytes, connected.map(neededBytesOf));
   for (const [i, replica] of log.replicas.entries()) {
     const ofSource = log.replicas[inflows[i]?.source ?? -1]?.snapshot ?? null;
@@ -89,8 +89,19 @@ export function applyRetention(log: FluidLog, inflows: readonly Inflow[], stateB
   }
 }
 
+/** Whether a log keeps this backlog just before a compaction, but not just after one. */
+export function dependsOnCompaction(
+  log: Pick<FluidLog, "bytes" | "logKeptBytesMax">,
+  { backlogBytes, stateBytes }: Record<"backlogBytes" | "stateBytes", number>,
+): boolean {
+  const neededBytes = log.bytes - backlogBytes;
+  const isCutFrom = (startBytes: number): boolean =>
+    compactedStartOf({ ...log, startBytes }, stateBytes, []) > neededBytes;
+  return isCutFrom(0) && !isCutFrom(neededBytes);
+}
+
 function compactedStartOf(
-  { bytes, startBytes, logKeptBytesMax }: FluidLog,
+  { bytes, startBytes, logKeptBytesMax }: Pick<FluidLog, "bytes" | "startBytes" | "logKeptBytesMax">,
   stateBytes: number,
   neededBytes: readonly number[],
 ): number {

@@ -2,7 +2,7 @@
 //
 // The skipped bytes cross the simulated network as extra size of the entries that are shipped to it. So its link stays full and it stays
 // behind for as long as it would at full size, and clients see the effects of both.
-import { type DatacenterId, sumOf } from "@kvorum/base";
+import { type DatacenterId, mustExist, sumOf } from "@kvorum/base";
 import type { ClusterNodeStatus, SamplingControls, Shipment } from "@kvorum/cluster";
 import { SNAPSHOT_BYTES_PER_MS_MAX } from "@kvorum/replica";
 import { type ReplicaRecord, SATURATION } from "@kvorum/scenario/internals";
@@ -30,6 +30,11 @@ export class FollowedReplica {
   /** Undefined while it is down. */
   status: ClusterNodeStatus | undefined;
   source: FollowedReplica | undefined;
+  /** All that it has had. */
+  readonly sources = new Set<FollowedReplica>();
+  hasLed = false;
+  /** When it first lost its source or its leadership; Infinity until then. */
+  reroutedAtMs = Infinity;
   /** How long it has flushed nothing, in simulated ms. */
   idleMs = 0;
   /** The skipped time since it was last connected, in ms. */
@@ -168,7 +173,7 @@ export class FollowedReplica {
   /** The replica has the entries up to this index, and so the skipped bytes that were sent with them. */
   receiveThrough(index: number): void {
     while ((this.#inFlight[0]?.lastIndex ?? Infinity) <= index) {
-      this.skippedBytes -= this.#inFlight.shift()?.bytes ?? 0;
+      this.skippedBytes -= mustExist(this.#inFlight.shift(), "a message").bytes;
     }
   }
 

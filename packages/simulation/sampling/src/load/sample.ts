@@ -190,6 +190,7 @@ export interface ReplicaBacklog {
   readonly delayMs: number;
   /** The simulated replica is behind or disconnected. */
   readonly isLate: boolean;
+  readonly isConnected: boolean;
   /** Whether skipped time has changed the backlog, so that the simulated replica's own lag is not the real one. */
   readonly isCalculated: boolean;
   readonly needsSnapshot: boolean;

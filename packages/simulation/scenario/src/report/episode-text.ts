@@ -413,7 +413,7 @@ function recoveryClause(episode: CitedEpisode, report: Report): string {
         : "the cluster had recovered before the load ended";
   }
   if (catchUp.value === Infinity) {
-    return `a replica in ${placeOf(slowest.region)} was still behind when the load ended`;
+    return `a replica in ${placeOf(slowest.region)} ${catchUp.low === Infinity ? "was still" : "may still have been"} behind when the load ended`;
   }
   const fault = `the ${faults.length > 1 ? "last " : ""}fault ended`;
   const snapshot = recoveries.some(({ neededSnapshot }) => neededSnapshot) ? ", with a snapshot" : "";

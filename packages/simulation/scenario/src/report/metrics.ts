@@ -194,12 +194,13 @@ export const EXPOSURE_METRICS = {
 
 /** What faults cost a region: the worst of these recoveries. */
 export const RECOVERY_METRICS = {
-  catchUpMs: (all) => largest(all.map((it) => read(it, "catchUpMs", it.catchUpMs) ?? ENDLESS)),
+  catchUpMs: (all) => largest(all.map((it) => rangeOf(it, "catchUpMs", it.catchUpMs ?? Infinity))),
   "recovery.peakLagMs": (all) => largest(all.map((it) => read(it, "peakLagMs", it.peakLagMs))),
   "recovery.peakExposure.entries": (all) => peakExposure(all, "entries"),
   "recovery.peakExposure.bytes": (all) => peakExposure(all, "bytes"),
   "recovery.peakExposure.ageMs": (all) => peakExposure(all, "ageMs"),
-  "recovery.snapshots": (all) => (all.length === 0 ? null : exactly(all.filter((it) => it.neededSnapshot).length)),
+  "recovery.snapshots": (all) =>
+    all.length === 0 ? null : total(all.map((it) => rangeOf(it, "neededSnapshot", Number(it.neededSnapshot)))),
 } satisfies MetricTable<readonly Recovery[]>;
 
 function peakExposure(all: readonly Recovery[], field: "entries" | "bytes" | "ageMs"): Bounds | null {

@@ -1,0 +1,204 @@
+// Events whose timing differs between runs: the reaction to a fault, and some catch-ups. A sampled run has one outcome of each. There is
+// one rule for all of them: whatever is in flight during the event may end earlier or later, by the event's shift.
+import { mustExist, sumOf } from "@kvorum/base";
+import { type FaultRow, MACHINE_SATURATION, OPERATION_TIMEOUT_MS, unionOf } from "@kvorum/scenario/internals";
+import type { Activity } from "../load/demand.ts";
+import { dependsOnCompaction } from "../load/fluid-model.ts";
+import { FAILOVER_REACTION_MS, REACTION_MS } from "../load/limits.ts";
+import { type Interval, lengthMsOf, overlapping } from "../load/sample.ts";
+import type { SampledLoad } from "../load/sampled-load.ts";
+import { type BacklogCurves, stateOf } from "./backlog-curves.ts";
+import { type Estimate, widened } from "./estimate.ts";
+
+export interface Shift extends Interval {
+  readonly cause: "reaction" | keyof typeof CATCH_UP_REASONS;
+  readonly earlierMs: number;
+  /** Infinity if nothing bounds it. */
+  readonly laterMs: number;
+  /** Set if the end of the event shifts by less than what is in flight during it. */
+  readonly ofEnd?: Pick<Shift, "earlierMs" | "laterMs">;
+}
+
+/** What this needs of a sampled run. */
+interface ShiftedRun {
+  readonly load: SampledLoad;
+  readonly curves: BacklogCurves;
+  readonly faults: readonly FaultRow[];
+  replicasIn(region: string): readonly number[];
+}
+
+/** It affects the traffic that passes all of its regions. */
+interface Reaction extends Shift {
+  readonly regions: readonly string[];
+}
+
+const CATCH_UP_REASONS = {
+  compaction: "cover both a snapshot and the log: which a replica needs depends on when the log was last compacted",
+  slowReplica: "are only bounded: a replica that is behind waits for its own disk or CPU",
+} as const;
+
+export class Shifts {
+  readonly reactions: readonly Reaction[];
+  readonly #run: ShiftedRun;
+  /** By the positions of the replicas. */
+  readonly #regions: readonly string[];
+  readonly #ofLags: ReadonlyMap<string, readonly Shift[]>;
+
+  constructor(run: ShiftedRun) {
+    this.#run = run;
+    this.#regions = run.load.backlogs.replicas.map(({ record }) => record.region);
+    this.reactions = reactionsOf(run);
+    this.#ofLags = new Map(
+      [...new Set(this.#regions)].map((region) => [
+        region,
+        [
+          ...this.#reactionsOn(this.#logPathTo(region)),
+          ...run
+            .replicasIn(region)
+            .flatMap((replica) => [...compactionsOf(run, replica), ...slowCatchUpsOf(run, replica)]),
+        ],
+      ]),
+    );
+  }
+
+  /** One line for each cause of an uncertain catch-up. */
+  get lines(): readonly string[] {
+    return Object.entries(CATCH_UP_REASONS).flatMap(([cause, reason]) => {
+      const regions = [...this.#ofLags].flatMap(([region, all]) =>
+        all.some((it) => it.cause === cause) ? region : [],
+      );
+      return regions.length === 0 ? [] : `The lag and the time to catch up in ${regions.join(", ")} ${reason}.`;
+    });
+  }
+
+  get ofCommits(): readonly Shift[] {
+    return this.#reactionsOn(this.#logPathTo(null));
+  }
+
+  /** The clients of a region without replicas may read from any other. */
+  ofLag(region: string): readonly Shift[] {
+    return this.#ofLags.get(region) ?? [...new Set([...this.#ofLags.values()].flat())];
+  }
+
+  /** An attempt that a fault interrupts may be resent only after half of the operation's timeout. */
+  ofOperations(region: string, kind: Activity["kind"] | null): readonly Shift[] {
+    const path = kind === "eventualRead" ? [] : this.#logPathTo(region);
+    return this.#reactionsOn([region, ...(this.#regions.includes(region) ? path : this.#regions)]).map((it) => ({
+      ...it,
+      laterMs: Math.max(it.laterMs, OPERATION_TIMEOUT_MS / 2),
+    }));
+  }
+
+  #reactionsOn(path: readonly string[]): readonly Shift[] {
+    return this.reactions.filter(({ regions }) => regions.every((region) => path.includes(region)));
+  }
+
+  /** The region, and those that had the leader or one of its sources at any time. */
+  #logPathTo(region: string | null): readonly string[] {
+    const { replicas } = this.#run.load.backlogs;
+    return replicas
+      .flatMap((it) => (it.record.region === region ? [it, ...it.sources] : it.hasLed ? it : []))
+      .map(({ record }) => record.region);
+  }
+}
+
+/** Those that overlap or touch the interval. */
+export function shiftsIn(shifts: readonly Shift[], { fromMs, toMs }: Interval): readonly Shift[] {
+  return shifts.filter((it) => it.fromMs <= toMs && fromMs <= it.toMs);
+}
+
+/** @param perMs by how much the result changes with each ms; 1 for a duration */
+export function shifted(estimate: Estimate, shifts: readonly Shift[], perMs = 1): Estimate {
+  const largest = (field: "earlierMs" | "laterMs"): number =>
+    perMs && perMs * Math.max(0, ...shifts.map((it) => it[field]));
+  return widened(estimate, largest("earlierMs"), largest("laterMs"));
+}
+
+/** For a duration that lasts until the end of the events. */
+export function shiftedEnd(durationMs: Estimate, shifts: readonly Shift[]): Estimate {
+  return shifted(
+    durationMs,
+    shifts.map((it) => ({ ...it, ...it.ofEnd })),
+  );
+}
+
+/** One for each injection, healing and change of a replica's role. */
+function reactionsOf({ load, curves: { points }, faults }: ShiftedRun): readonly Reaction[] {
+  const { replicas, abandoned } = load.backlogs;
+  const regionOf = new Map<string, string>([
+    ...load.demand.workloads.map(({ clientRegion }) => [clientRegion, clientRegion] as const),
+    ...replicas.flatMap(({ record: { region, datacenter } }) => [
+      [region, region] as const,
+      [datacenter, region] as const,
+    ]),
+  ]);
+  const ofFaults = faults.flatMap(({ target, atMs, endedAtMs }) => {
+    const regions = target.split(" ").flatMap((place) => regionOf.get(place) ?? []);
+    return [...new Set([atMs, endedAtMs ?? atMs])].map((edgeMs) => ({ atMs: Math.round(edgeMs), regions }));
+  });
+  const ofRoles = replicas.flatMap(({ record }, replica) =>
+    points
+      .filter((point, i) => stateOf(point, replica).role !== stateOf(points[i - 1] ?? point, replica).role)
+      .map(({ atMs }) => ({ atMs, regions: [record.region] })),
+  );
+  return [...ofFaults, ...ofRoles].map(({ atMs, regions }) => {
+    const shiftMs = abandoned.some((it) => it.atMs - FAILOVER_REACTION_MS < atMs) ? FAILOVER_REACTION_MS : REACTION_MS;
+    const toMs = atMs + REACTION_MS + shiftMs;
+    return { cause: "reaction", fromMs: atMs, toMs, earlierMs: shiftMs, laterMs: shiftMs, regions };
+  });
+}
+
+/** A replica that reconnects fetches either a snapshot or its backlog, in a time that is proportional to the size. */
+function compactionsOf({ load, curves }: ShiftedRun, replica: number): readonly Shift[] {
+  return curves.points.flatMap((point, i) => {
+    const { isConnected, bytes: backlogBytes, needsSnapshot } = stateOf(point, replica);
+    if (!isConnected || stateOf(curves.points[i - 1] ?? point, replica).isConnected) {
+      return [];
+    }
+    const stateBytes = load.keys.stateBytesAt(point.atMs);
+    const { logKeptBytesMax } = load.controls.settings;
+    if (!dependsOnCompaction({ bytes: point.bytes, logKeptBytesMax }, { backlogBytes, stateBytes })) {
+      return [];
+    }
+    const catchUp = catchUpFrom(curves, replica, point.atMs);
+    const otherMs = lengthMsOf(catchUp) * (needsSnapshot ? backlogBytes / stateBytes : stateBytes / backlogBytes);
+    const extraMs = otherMs - lengthMsOf(catchUp);
+    // Lag falls as soon as the log arrives, but grows until a snapshot is complete.
+    const ofLag = needsSnapshot
+      ? { earlierMs: lengthMsOf(catchUp), laterMs: Math.max(0, extraMs) }
+      : { earlierMs: Math.max(0, -extraMs), laterMs: otherMs };
+    const ofEnd = { earlierMs: Math.max(0, -extraMs), laterMs: Math.max(0, extraMs) };
+    return { ...catchUp, cause: "compaction", ...ofLag, ofEnd } as const;
+  });
+}
+
+/** A machine takes a backlog in large batches. While one lasts longer than a block, the windows cannot measure the replica's rate. */
+function slowCatchUpsOf({ load, curves }: ShiftedRun, replica: number): readonly Shift[] {
+  const { datacenter, ageMsAfter } = mustExist(load.backlogs.replicas[replica], "a replica");
+  const stalled = curves
+    .modelledFor([replica])
+    .flatMap((interval) => overlapping(load.blocks, interval))
+    .filter((block) => {
+      const busyMs = sumOf(["cpu", "disk"] as const, (resource) => block.counters.get(`${resource} ${datacenter}`));
+      return (
+        busyMs > MACHINE_SATURATION.busyShare * lengthMsOf(block) &&
+        block.counters.get(`flushedBytes ${datacenter}`) === 0 &&
+        mustExist(ageMsAfter.get(block), "an age") > 2 * REACTION_MS
+      );
+    });
+  return unionOf(stalled.map(({ fromMs }) => catchUpFrom(curves, replica, fromMs))).map((catchUp) => ({
+    ...catchUp,
+    cause: "slowReplica",
+    earlierMs: lengthMsOf(catchUp),
+    laterMs: Infinity,
+  }));
+}
+
+/** Until the replica is no longer behind, or the run ends. */
+function catchUpFrom({ points }: BacklogCurves, replica: number, fromMs: number): Interval {
+  const end = points.find((point) => {
+    const { isLate, isCalculated } = stateOf(point, replica);
+    return point.atMs > fromMs && !isLate && !isCalculated;
+  });
+  return { fromMs, toMs: mustExist(end ?? points.at(-1), "a point").atMs };
+}
