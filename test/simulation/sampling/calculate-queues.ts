@@ -10,10 +10,13 @@ export interface Calculated {
   readonly values: readonly { readonly subject: Readonly<Record<string, string>>; readonly value: number }[];
   /** By the `of` of the objective. */
   readonly periodsAbove: Readonly<Record<string, readonly Period[]>>;
+  /** When the first write times out. Its resends are not calculated, so nothing after that is known. Null if none does. */
+  readonly timeoutAtMs: number | null;
 }
 
 type Write = Readonly<Record<"dueMs" | "committedMs" | "writeMs" | "replicationLagMs", number>>;
 
+const TIMEOUT_MS = 5_000;
 const PERCENTILES = { p50: 0.5, p90: 0.9, p99: 0.99, p999: 0.999 };
 
 export function calculateQueues(scenario: GeneratedScenario): Calculated {
@@ -24,7 +27,9 @@ export function calculateQueues(scenario: GeneratedScenario): Calculated {
   );
   const [metric, region] =
     resource === "log" ? (["replicationLagMs", "east"] as const) : (["writeMs", writerRegion] as const);
-  const values = [...phases].flatMap(([phase, own]) => {
+  const timedOut = writes.find((it) => it.writeMs > TIMEOUT_MS);
+  const known = [...phases].filter(([, own]) => own.every(({ dueMs }) => dueMs < (timedOut?.dueMs ?? Infinity)));
+  const values = known.flatMap(([phase, own]) => {
     const sorted = Float64Array.from(own, (write) => write[metric]).sort();
     return [
       { subject: { metric: "operations.succeeded", region: writerRegion, phase }, value: own.length },
@@ -42,7 +47,11 @@ export function calculateQueues(scenario: GeneratedScenario): Calculated {
     fromMs: it.committedMs + lagMs,
     toMs: Math.min(scenario.durationMs, it.committedMs + it.replicationLagMs),
   }));
-  return { values, periodsAbove: { "writeMs.p90": joined(slow), replicationLagMs: joined(late) } };
+  return {
+    values,
+    timeoutAtMs: timedOut?.dueMs ?? null,
+    periodsAbove: { "writeMs.p90": joined(slow), replicationLagMs: joined(late) },
+  };
 }
 
 function followWrites(scenario: GeneratedScenario): readonly Write[] {

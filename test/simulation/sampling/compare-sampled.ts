@@ -33,8 +33,8 @@ const FACTOR_MAX = 1.5;
 const COUNT_MIN = 20;
 const COUNT =
   /count$|^workload|entries$|snapshots$|^durability|commits$|Unseen$|^(operations|staleReads)\.(?!.*(ercent|Ms))/;
-/** Chance decides when a shorter episode happens: this share of the run. */
-const EPISODE_SHARE_MIN = 0.1;
+/** Chance decides when a shorter episode happens: this share of the run, or this time if it is less. */
+const EPISODE_MIN = { share: 0.1, durationMs: 300_000 };
 
 /** Leaves out the numbers that are zero in both runs, which would agree trivially. */
 export function compareWithWhole(sampled: Report, whole: Report): readonly ComparedValue[] {
@@ -53,20 +53,25 @@ export function compareWithWhole(sampled: Report, whole: Report): readonly Compa
   ];
 }
 
-export function compareWithCalculated(sampled: Report, { values, periodsAbove }: Calculated): readonly ComparedValue[] {
+export function compareWithCalculated(
+  sampled: Report,
+  { values, periodsAbove, timeoutAtMs }: Calculated,
+): readonly ComparedValue[] {
   const [estimates, periods] = [otherNumbersOf(sampled), periodsOf(sampled)];
   return [
     ...values.flatMap(({ subject, value }) =>
       compared(nameOf(subject), exactly(value), find(subject, sampled) ?? exactly(0)),
     ),
-    ...Object.entries(periodsAbove).flatMap(([of, truth]) => [
-      ...compared(
-        `timeAboveMs.${of}`,
-        total(truth.map((it) => exactly(it.toMs - it.fromMs))),
-        estimates.get(`timeAboveMs.${of}`) ?? exactly(0),
-      ),
-      ...comparedTimes(of, { truth, found: periods[of] ?? [] }, sampled.durationMs),
-    ]),
+    ...Object.entries(periodsAbove).flatMap(([of, all]) => {
+      const knownMs = timeoutAtMs ?? sampled.durationMs;
+      const known = total(all.map((it) => exactly(Math.max(0, Math.min(it.toMs, knownMs) - it.fromMs))));
+      const timeMs = { ...known, high: known.high + sampled.durationMs - knownMs };
+      const found = (periods[of] ?? []).filter(({ fromMs }) => fromMs < knownMs);
+      return [
+        ...compared(`timeAboveMs.${of}`, timeMs, estimates.get(`timeAboveMs.${of}`) ?? exactly(0)),
+        ...comparedTimes(of, { truth: all, found }, sampled.durationMs),
+      ];
+    }),
   ];
 }
 
@@ -98,7 +103,7 @@ function comparedTimes(
   durationMs: number,
 ): readonly ComparedValue[] {
   return found
-    .filter(({ fromMs, toMs }) => toMs - fromMs >= EPISODE_SHARE_MIN * durationMs)
+    .filter(({ fromMs, toMs }) => toMs - fromMs >= Math.min(EPISODE_MIN.share * durationMs, EPISODE_MIN.durationMs))
     .map(({ fromMs, toMs }) => {
       const during = truth.filter((it) => it.fromMs < toMs && fromMs < it.toMs);
       const [firstMs, lastMs] = [Math.min(...during.map((it) => it.fromMs)), Math.max(...during.map((it) => it.toMs))];

@@ -41,13 +41,18 @@ type Traffic = Omit<GeneratedScenario, "fields" | "topology">;
 export const WRITE_OVERHEAD_BYTES = 170;
 export const OBJECTIVE = { lagMs: 2_000, writeMs: 1_500, intervalMs: 10_000 } as const;
 
+/** Levels of load that rise slowly to 40%, and have a short peak at 95% of the run. */
+const LATE_PEAK = Array.from({ length: 201 }, (_, i) => (i < 190 ? 0.08 + 0.32 * (i / 190) ** 4 : i < 193 ? 1 : 0.26));
+
 export function generateScenario(seed: number): GeneratedScenario {
   const random = createPrng(seed, "sampled-scenario");
   const isFullSize = seed % 3 === 0;
   const resource = cycle(isFullSize ? RESOURCES.slice(0, 3) : RESOURCES, isFullSize ? seed / 3 : seed);
   const peak = random.integer(8, 14);
-  // The calculation has no timeouts, so a queue of requests must stay short in it.
-  const utilization = pick(random, isFullSize && resource !== "log" ? [0.6, 0.7, 0.8] : [0.6, 0.85, 0.95, 1.05, 1.25]);
+  // The calculation ends at the first timeout, so a queue of requests must stay short in it until late in the run.
+  const hasLatePeak = isFullSize && resource === "uplink" && seed % 2 === 0;
+  const utilizations = isFullSize && resource !== "log" ? [0.6, 0.7, 0.8] : [0.6, 0.85, 0.95, 1.05, 1.25];
+  const utilization = hasLatePeak ? 1.25 : pick(random, utilizations);
   const serviceMs = (1e3 * utilization) / peak;
   const valueBytes = isFullSize ? 60_000 : pick(random, [4_000, 8_000, 16_000]);
   const durationMs = isFullSize ? 3_600_000 * random.integer(16, 24) : 20_000 * random.integer(11, 14);
@@ -59,7 +64,7 @@ export function generateScenario(seed: number): GeneratedScenario {
     isFullSize,
     resource,
     durationMs,
-    rates: levelsOf(random).map((level) => level * peak),
+    rates: (hasLatePeak ? LATE_PEAK : levelsOf(random)).map((level) => level * peak),
     valueBytes,
     serviceMs,
     writerRegion: resource === "uplink" ? "south" : pick(random, ["west", "south"] as const),
