@@ -8,6 +8,7 @@ import { type AddressInfo, createServer, type Server } from "node:net";
 import { delimiter, join } from "node:path";
 import type { RaceReport } from "kvorum/testing";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { loadRoute, twinsOf, verdictOf } from "../races/generated-routes.ts";
 import { DevSession } from "../support/dev-session.ts";
 import { isAlive, KVORUM, Workplace } from "../support/kvorum.ts";
 import { waitUntil } from "../support/wait-until.ts";
@@ -103,6 +104,39 @@ for (const runtime of ["deno", "node"] as const) {
   });
 }
 
+test.each([
+  ["deno", [5, 6, 7]],
+  ["node", [8, 9, 10]],
+] as const)(
+  "recorded races: under %s, the generated routes of the seeds %j get the right verdicts",
+  async (runtime, seeds) => {
+    const generated = seeds.flatMap(twinsOf);
+    const project = createProject(`${application("{}", runtime)}
+    const require = (await import("node:module")).createRequire(import.meta.url);
+    const names = ${JSON.stringify(generated.map(({ name }) => name))};
+    const modules = new Map(names.map((name) => [name, require("./" + name + ".cjs")(kv)]));
+    for (const [path, handle] of [...modules.values()].flatMap((it) => Object.entries(it.routes))) {
+      routes[path] = async (body) => JSON.stringify(await handle(body));
+    }
+    kv.listenQueue((job) => modules.get(job.name).onMessage(job));
+    console.log("routes are loaded");`);
+    for (const route of generated) {
+      loadRoute(route, project.directory);
+    }
+    const dev = new DevSession(project.start(...DEV, "--json", "--", ...COMMANDS[runtime]));
+    const [url] = (await dev.ready()).urls;
+    await dev.logged(/routes are loaded/);
+    const requests = generated.flatMap(({ recorded }) => recorded);
+    for (const [path, body] of requests) {
+      expect((await fetch(`${url}/${path}`, { method: "POST", body })).status).toBe(200);
+    }
+    await dev.logged(new RegExp(`POST /${requests.at(-1)?.[0]} `));
+    expect(await dev.stop()).toBe(0);
+    const report = await search(project, "--runs", "24", "--time", "4m");
+    expect(generated.filter((route) => verdictOf(route, report) !== "right").map(({ label }) => label)).toEqual([]);
+  },
+);
+
 test("recorded races: a sign-up's race is reported without its secrets, and ids and timestamps are no race", async () => {
   const project = createProject(
     application(`{
@@ -145,6 +179,16 @@ test("recorded races: a run fails if no request replays to its recorded status",
   });
 });
 
+test("recorded races: a search that checked nothing writes no baseline", async () => {
+  const project = createProject(application('{ look: async () => void (await kv.get(["hits"])) }'));
+  await record(project, ["--", ...COMMANDS.deno], { look: {} });
+  expect(await project.run("races", "--baseline", "b.json", "--update-baseline")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("b.json was not written"),
+  });
+  expect(existsSync(join(project.directory, "b.json"))).toBe(false);
+});
+
 test("recorded races: --no-record writes no recording", async () => {
   const project = createProject(application('{ hit: () => count("hits") }'));
   await record(project, ["--no-record", "--", ...COMMANDS.deno], { hit: {} });
@@ -154,6 +198,7 @@ test("recorded races: --no-record writes no recording", async () => {
 
 test("recorded races: dev --races fails on a race in what the command requested, and passes once it is fixed", async () => {
   const source = `${application('{ hit: () => count("hits") }')}
+    if (process.env.PORT !== undefined) throw new Error("one region must not set PORT");
     server.on("listening", async () => {
       await (await fetch("http://127.0.0.1:" + server.address().port + "/hit", { method: "POST" })).text();
       process.exit(0);
@@ -210,12 +255,12 @@ for (const runtime of ["deno", "node"] as const) {
     const project = createProject(
       `${application('{ hit: () => count("hits") }', runtime)}
       process.once("SIGTERM", () => process.exit(0));
-      server.on("listening", async () => (await import("node:fs")).writeFileSync("listening", ""));`,
+      server.on("listening", async () => (await import("node:fs")).writeFileSync("listening", String(server.address().port)));`,
     );
     const write = (name: string, text: string): void => writeFileSync(join(project.directory, name), text);
-    write("e2e.mjs", 'await fetch("http://127.0.0.1:" + process.env.PORT + "/hit", { method: "POST" });');
-    const start = `rm -f listening; ${COMMANDS[runtime].join(" ")} & until [ -e listening ]; do sleep 0.05; done`;
-    write("e2e.sh", `${start}; node e2e.mjs; kill $!`);
+    write("e2e.mjs", 'await fetch("http://127.0.0.1:" + process.argv[2] + "/hit", { method: "POST" });');
+    const start = `rm -f listening; ${COMMANDS[runtime].join(" ")} & until [ -s listening ]; do sleep 0.05; done`;
+    write("e2e.sh", `${start}; node e2e.mjs $(cat listening); kill $!`);
     expect(await project.run(...DEV, "--", "sh", "e2e.sh")).toMatchObject({ exitCode: 0 });
     // As when the tests give up at once.
     write("e2e.sh", `${start}; kill $!`);

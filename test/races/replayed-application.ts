@@ -30,7 +30,14 @@ const directory = process.cwd();
 /** @param steps each a route's name, and optionally a space and a body */
 export async function record(application: Application, steps: readonly string[]): Promise<Recording> {
   const startedAtMs = Date.now();
-  const session = { command: [PROGRAM], region: "", memoryPrefix: "", startedAtMs, roundTripTimes: [] };
+  const session = {
+    command: [PROGRAM],
+    region: "",
+    setsPort: false,
+    memoryPrefix: "",
+    startedAtMs,
+    roundTripTimes: [],
+  };
   const recorder = new SessionRecorder(session, directory);
   const capture = new RequestCapture((it) => it.kind === "saved_changes" && recorder.addChanges(it.changes));
   const calls: CallEvent[] = [];
@@ -41,8 +48,11 @@ export async function record(application: Application, steps: readonly string[])
   const store = new Store(new Log(), startedAtMs);
   const submitter: KvParts["submitter"] = {
     ...{ clientId: parseClientId("0".repeat(32)), connectedDatacenter: LEADER, wallNowMs: Date.now },
-    ...{ pause: async () => {}, close: () => {} },
+    ...{ pause: () => new Promise<void>(() => {}), close: () => {} },
     submit: async (operation) => {
+      if (operation.kind === "queue") {
+        return await new Promise(() => {}); // messages are delivered only in the replay
+      }
       const outcome = store.execute(operation, () => undefined);
       capture.called(operation, outcome);
       return outcome;
@@ -69,7 +79,7 @@ export async function record(application: Application, steps: readonly string[])
 export async function replay(
   application: Application,
   recording: Recording,
-  options: Partial<SearchRequest> = {},
+  { isPairsOnly, ...options }: Partial<SearchRequest> & { readonly isPairsOnly?: boolean } = {},
 ): Promise<RaceReport & { readonly starts: number }> {
   const request = { accept: [], runs: 30, ...options };
   using _ = withoutRejectionListeners();
@@ -79,7 +89,8 @@ export async function replay(
   for (let last = messages.at(-1); last?.kind !== "checks" || !last.isLast; last = messages.at(-1)) {
     starts++;
     const resumable = new ResumableSearch(last?.kind === "restart" ? last.checkpoint : undefined);
-    const routes = application(kvOf(followingParts()), (target) => currentContext()?.run.sent.push(sentOf(target)));
+    using kv = kvOf(followingParts());
+    const routes = application(kv, (target) => currentContext()?.run.sent.push(sentOf(target)));
     const servers = [{ send: (http: SavedHttp) => respond(routes, http) }];
     await withRunner((execute) => {
       const replayer = new RequestReplayer({
@@ -89,7 +100,12 @@ export async function replay(
       });
       return searchRecording({
         ...{ ...request, recording, replayer, resumable, program: PROGRAM, cronJobs: () => [], onPairs: () => {} },
-        tell: (message) => messages.push(JSON.parse(JSON.stringify(message))),
+        tell: (message) => {
+          messages.push(JSON.parse(JSON.stringify(message)));
+          if (isPairsOnly && message.kind === "result") {
+            resumable.beginPhase("checks", 0); // a phase keeps its first deadline
+          }
+        },
       });
     });
   }
