@@ -2,8 +2,9 @@
 #
 # Singapore is cut off for an hour from a database of 5 GB, and catches up over a link of 10 MB/s.
 #
-# Writes of 4 kB at 250 a second leave a backlog of 3.7 GB. That is more than the log keeps, so Singapore needs a snapshot, and then
-# the writes that were made meanwhile: about 5.1 GB / (10 - 1) MB/s. The run is sampled: its results have ranges.
+# Writes of 4 kB at 250 a second leave a backlog of 3.7 GB. If the log was compacted meanwhile, Singapore needs a snapshot, and then
+# the writes that were made since: about 5.1 GB / (10 - 1) MB/s. If not, it needs 3.7 GB / (10 - 1) MB/s. The run is sampled, and its ranges
+# cover both cases.
 #       kvorum run hour-partition --on sim
 name: hour-partition
 title: A one-hour partition with 5 GB of data
@@ -37,8 +38,8 @@ workloads:
 timeline:
   - { at: 1m, for: 1h, name: cable-cut, fault: { kind: partition, a: asia-southeast1 } }
 expectations:
-  - { metric: catchUpMs, region: asia-southeast1, near: { value: 570000, within: 57000 } }
-  - { metric: recovery.peakExposure.bytes, region: asia-southeast1, near: { value: 4200000000, within: 420000000 } }
-  - { metric: recovery.snapshots, region: asia-southeast1, equals: 1 }
+  - { metric: catchUpMs, region: asia-southeast1, near: { value: 490000, within: 90000 } }
+  - { metric: recovery.peakExposure.bytes, region: asia-southeast1, near: { value: 3900000000, within: 420000000 } }
+  - { metric: recovery.snapshots, region: asia-southeast1, atMost: 1 }
   - { metric: saturation.count, equals: 0 }
   - { metric: durability.lost, equals: 0 }

@@ -91,7 +91,7 @@ function compared(name: string, truth: Bounds, { value, low, high }: Bounds): re
     agrees: isWithin(1) || (0.9 * truth.low <= value && value <= 1.1 * truth.high),
     isWrong: !isWithin(FACTOR_MAX) && !isSmallCount,
     isBound: high === Infinity && truth.high < Infinity,
-    uncertainty: low === high ? 0 : (high - low) / 2 / value,
+    uncertainty: low === high ? 0 : high === Infinity ? Infinity : (high - low) / 2 / value,
   };
   return value === 0 && truth.high === 0 ? [] : [result];
 }

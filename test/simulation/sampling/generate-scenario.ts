@@ -48,13 +48,14 @@ export function generateScenario(seed: number): GeneratedScenario {
   const random = createPrng(seed, "sampled-scenario");
   const isFullSize = seed % 3 === 0;
   const resource = cycle(isFullSize ? RESOURCES.slice(0, 3) : RESOURCES, isFullSize ? seed / 3 : seed);
-  const peak = random.integer(8, 14);
   // The calculation ends at the first timeout, so a queue of requests must stay short in it until late in the run.
   const hasLatePeak = isFullSize && resource === "uplink" && seed % 2 === 0;
+  // With many small writes, resends keep the link full after the peak.
+  const peak = random.integer(8, 14) * (hasLatePeak ? 5 : 1);
   const utilizations = isFullSize && resource !== "log" ? [0.6, 0.7, 0.8] : [0.6, 0.85, 0.95, 1.05, 1.25];
   const utilization = hasLatePeak ? 1.25 : pick(random, utilizations);
   const serviceMs = (1e3 * utilization) / peak;
-  const valueBytes = isFullSize ? 60_000 : pick(random, [4_000, 8_000, 16_000]);
+  const valueBytes = hasLatePeak ? 8_000 : isFullSize ? 60_000 : pick(random, [4_000, 8_000, 16_000]);
   const durationMs = isFullSize ? 3_600_000 * random.integer(16, 24) : 20_000 * random.integer(11, 14);
   const fromMs = 1_000 * Math.round((durationMs * (0.2 + 0.3 * random.float())) / 1_000);
   const isShort = isFullSize && resource === "log";

@@ -108,7 +108,7 @@ function shiftedQuantileOf(
   const high = following.reduce((most, it) => Math.max(most, it.high), estimate.high);
   const bySize = shifted({ ...estimate, low, high }, met);
   const byRank = {
-    low: lowShare > 0 ? population.quantile(lowShare, limits).low : leastSimulatedOf(population),
+    low: lowShare > 0 ? population.quantile(lowShare, limits).low : population.leastSimulated,
     high: highShare < 1 ? population.quantile(highShare, limits).high : Infinity,
   };
   return {
@@ -116,11 +116,6 @@ function shiftedQuantileOf(
     low: Math.min(estimate.low, Math.max(bySize.low, byRank.low)),
     high: Math.max(estimate.high, Math.min(bySize.high, byRank.high)),
   };
-}
-
-/** At any time of the run: the duration without a queue and without a fault. */
-function leastSimulatedOf(population: Population<Sample>): number {
-  return population.samplesIn({ fromMs: 0, toMs: Infinity }).reduce((least, it) => Math.min(least, it.low), Infinity);
 }
 
 function tailsOf(population: Population<Sample>, run: SampledRun, name: string): Tails {
@@ -146,7 +141,7 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
   return {
     // No run is faster than the model's empty queue.
     low: population.hasModel
-      ? Math.min(population.valueAt(0, "low"), leastSimulatedOf(population))
+      ? Math.min(population.valueAt(0, "low"), population.leastSimulated)
       : Math.max(0, 2 * population.valueAt(0) - population.valueAt(0.1 + population.unseenShare)),
     high: isUnbounded ? Infinity : steadyMsMax,
   };

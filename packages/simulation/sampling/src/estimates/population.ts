@@ -102,6 +102,7 @@ export class Population<S extends Sample> {
   /** The part of `size` that is estimated from simulated samples. */
   readonly #sampledSize: number;
   readonly #curves = new Map<string, Curve>();
+  #leastSimulated: number | undefined;
 
   constructor(scope: Scope, source: PopulationSource<S>) {
     const { blocks } = scope;
@@ -170,6 +171,15 @@ export class Population<S extends Sample> {
   shareDueIn(times: readonly Interval[]): number {
     const traffic = sumOf(intersectionOf(this.intervals, times), this.#source.trafficIn);
     return traffic > 0 ? traffic / sumOf(this.intervals, this.#source.trafficIn) : 0;
+  }
+
+  /** At any time of the run: the duration without a queue and without a fault. */
+  get leastSimulated(): number {
+    this.#leastSimulated ??= this.samplesIn({ fromMs: 0, toMs: Infinity }).reduce(
+      (least, it) => Math.min(least, it.low),
+      Infinity,
+    );
+    return this.#leastSimulated;
   }
 
   get hasModel(): boolean {

@@ -1,14 +1,17 @@
 // Events whose timing differs between runs: the reaction to a fault, and some catch-ups. A sampled run has one outcome of each. There is
 // one rule for all of them: whatever is in flight during the event may end earlier or later, by the event's shift.
-import { mustExist, sumOf } from "@kvorum/base";
-import { type FaultRow, MACHINE_SATURATION, OPERATION_TIMEOUT_MS, unionOf } from "@kvorum/scenario/internals";
+
+import { mustExist } from "@kvorum/base";
+import { type FaultRow, MACHINE_SATURATION, OPERATION_TIMEOUT_MS } from "@kvorum/scenario/internals";
 import type { Activity } from "../load/demand.ts";
 import { dependsOnCompaction } from "../load/fluid-model.ts";
-import { FAILOVER_REACTION_MS, REACTION_MS } from "../load/limits.ts";
-import { type Interval, lengthMsOf, overlapping } from "../load/sample.ts";
+import { DISCONNECTED_MS, FAILOVER_REACTION_MS, REACTION_MS } from "../load/limits.ts";
+import { MACHINE_RESOURCES } from "../load/request-demand.ts";
+import { type Block, type Interval, lengthMsOf } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import { type BacklogCurves, stateOf } from "./backlog-curves.ts";
 import { type Estimate, widened } from "./estimate.ts";
+import type { RequestQueue } from "./request-queues.ts";
 
 export interface Shift extends Interval {
   readonly cause: "reaction" | keyof typeof CATCH_UP_REASONS;
@@ -23,6 +26,7 @@ export interface Shift extends Interval {
 interface ShiftedRun {
   readonly load: SampledLoad;
   readonly curves: BacklogCurves;
+  readonly requestQueues: readonly RequestQueue[];
   readonly faults: readonly FaultRow[];
   replicasIn(region: string): readonly number[];
 }
@@ -172,26 +176,28 @@ function compactionsOf({ load, curves }: ShiftedRun, replica: number): readonly 
   });
 }
 
-/** A machine takes a backlog in large batches. While one lasts longer than a block, the windows cannot measure the replica's rate. */
-function slowCatchUpsOf({ load, curves }: ShiftedRun, replica: number): readonly Shift[] {
+/**
+ * A replica's machine takes a backlog in large batches. The windows cannot measure its rate if one lasts longer than a block, or if the new
+ * writes alone keep a disk busy. It is then unknown from the start of that backlog on.
+ */
+function slowCatchUpsOf({ load, curves, requestQueues }: ShiftedRun, replica: number): readonly Shift[] {
   const { datacenter, ageMsAfter } = mustExist(load.backlogs.replicas[replica], "a replica");
-  const stalled = curves
-    .modelledFor([replica])
-    .flatMap((interval) => overlapping(load.blocks, interval))
-    .filter((block) => {
-      const busyMs = sumOf(["cpu", "disk"] as const, (resource) => block.counters.get(`${resource} ${datacenter}`));
-      return (
-        busyMs > MACHINE_SATURATION.busyShare * lengthMsOf(block) &&
-        block.counters.get(`flushedBytes ${datacenter}`) === 0 &&
-        mustExist(ageMsAfter.get(block), "an age") > 2 * REACTION_MS
-      );
-    });
-  return unionOf(stalled.map(({ fromMs }) => catchUpFrom(curves, replica, fromMs))).map((catchUp) => ({
-    ...catchUp,
-    cause: "slowReplica",
-    earlierMs: lengthMsOf(catchUp),
-    laterMs: Infinity,
-  }));
+  const isDiskBusy = requestQueues.some(({ resource }) => resource.kind === "disk");
+  const ageMsOf = (block: Block): number => mustExist(ageMsAfter.get(block), "an age");
+  const first = load.blocks.find(
+    (block) =>
+      ageMsOf(block) > DISCONNECTED_MS &&
+      MACHINE_RESOURCES.some(
+        (it) => block.counters.get(`${it} ${datacenter}`) > MACHINE_SATURATION.busyShare * lengthMsOf(block),
+      ) &&
+      (isDiskBusy || block.counters.get(`flushedBytes ${datacenter}`) === 0),
+  );
+  if (first === undefined) {
+    return [];
+  }
+  const toMs = mustExist(curves.points.at(-1), "a point").atMs;
+  const fromMs = Math.max(0, first.toMs - ageMsOf(first));
+  return [{ cause: "slowReplica", fromMs, toMs, earlierMs: toMs - first.fromMs, laterMs: Infinity }];
 }
 
 /** Until the replica is no longer behind, or the run ends. */

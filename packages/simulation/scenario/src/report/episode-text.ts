@@ -414,7 +414,8 @@ function recoveryClause(episode: CitedEpisode, report: Report): string {
     return `a replica in ${placeOf(slowest.region)} ${catchUp.low === Infinity ? "was still" : "may still have been"} behind when the load ended`;
   }
   const fault = `the ${faults.length > 1 ? "last " : ""}fault ended`;
-  const snapshot = recoveries.some(({ neededSnapshot }) => neededSnapshot) ? ", with a snapshot" : "";
+  const snapshots = RECOVERY_METRICS["recovery.snapshots"](recoveries);
+  const snapshot = snapshots?.high ? `, ${snapshots.low > 0 ? "with" : "with or without"} a snapshot` : "";
   if (catchUp.high === 0) {
     return toMs <= endOf(last)
       ? `all replicas had caught up before ${fault}${snapshot}`
