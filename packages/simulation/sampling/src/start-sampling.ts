@@ -61,6 +61,9 @@ function warningsOf({ load, plan: { totalMs }, limits, shifts, lossyTimes }: Sam
     ...(lossyTimes.length > 0
       ? ["Maximums and peaks are lower bounds: packets are lost, and a retransmission can take any time."]
       : []),
+    ...(demand.writes.some(({ kind }) => kind === "transaction")
+      ? ["The highest percentiles of transactionMs are lower bounds: the sample may have missed a conflict."]
+      : []),
     ...(demand.workloads.every((it) => keys.isRandom(it.keys.prefix))
       ? []
       : [

@@ -137,7 +137,12 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
   );
   // So few samples say nothing about the tail of many more.
   const isRare = !population.hasModel && factor > 1 && sumOf(samples, ({ length }) => length) < WINDOW_BLOCKS_MIN;
-  const isUnbounded = population.intervals.some((it) => run.isLossyIn(it)) || isRare || population.unsampled >= 1;
+  // A transaction that conflicts is retried any number of times, which the sample may have missed.
+  const isUnbounded =
+    name === "transactionMs" ||
+    population.intervals.some((it) => run.isLossyIn(it)) ||
+    isRare ||
+    population.unsampled >= 1;
   return {
     // No run is faster than the model's empty queue.
     low: population.hasModel

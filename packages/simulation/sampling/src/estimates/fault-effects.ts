@@ -142,7 +142,10 @@ export function estimateDurability(
       "durability.acknowledged",
       around(acknowledged, countMarginOf(acknowledged) + failedMargin),
     ),
-    lost: uncertainty.count("durability.lost", widened({ ...lost, value: Math.max(0, lost.value) }, 0)),
+    lost: uncertainty.count(
+      "durability.lost",
+      mapEstimate(lost, (count) => Math.max(0, count)),
+    ),
   };
 }
 

@@ -5,6 +5,7 @@ import { mustExist } from "@kvorum/base";
 import { type EntryLag, entryLagsOf, intersectionOf, unionOf } from "@kvorum/scenario/internals";
 import { REPETITIONS } from "../load/queue-model.ts";
 import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
+import { entryOf } from "./assign-traffic.ts";
 import { type LinkStep, riseMsOf } from "./backlog-curves.ts";
 import { around, widened } from "./estimate.ts";
 import type { Modelled, PopulationSource, Sample } from "./population.ts";
@@ -21,7 +22,29 @@ interface Observed {
   readonly sample: Sample;
 }
 
+/** The model has one lag per entry, so the three kinds share its repetitions. */
 export function entryLagsIn(
+  run: SampledRun,
+  region: string,
+): Record<"replicationLagMs" | "shipLagMs" | "durableLagMs", PopulationSource<Sample>> {
+  const { intervals, repetitionsIn } = modelledLagsOf(run, region, {
+    intervals: run.curves.modelledFor(run.replicasIn(region)),
+    countIn: (step) => (step.load.entries * lengthMsOf(step)) / lengthMsOf(step.load),
+    countsAbandoned: false,
+  });
+  const byScope = new Map<readonly Interval[], ReturnType<typeof repetitionsIn>>();
+  const modelled: Modelled<Sample> = {
+    intervals,
+    repetitionsIn: (scope) => entryOf(byScope, scope, () => repetitionsIn(scope)),
+  };
+  return {
+    replicationLagMs: { ...simulatedLagsIn(run, region, "applied"), modelled },
+    shipLagMs: { ...simulatedLagsIn(run, region, "received"), modelled },
+    durableLagMs: { ...simulatedLagsIn(run, region, "flushed"), modelled },
+  };
+}
+
+function simulatedLagsIn(
   run: SampledRun,
   region: string,
   kind: "received" | "flushed" | "applied",
@@ -38,15 +61,9 @@ export function entryLagsIn(
       })),
     );
   });
-  const modelled = modelledLagsOf(run, region, {
-    intervals: run.curves.modelledFor(run.replicasIn(region)),
-    countIn: (step) => (step.load.entries * lengthMsOf(step)) / lengthMsOf(step.load),
-    countsAbandoned: false,
-  });
   return {
     ...perEntry(run),
     samplesOf: samplerOf(run, observed),
-    modelled,
     limitedTimes: (effect) => run.limits.timesOf(`${region} lag`, effect),
   };
 }

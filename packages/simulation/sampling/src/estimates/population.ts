@@ -11,7 +11,8 @@
 import { countBefore, mustExist, sumOf } from "@kvorum/base";
 import { intersectionOf } from "@kvorum/scenario/internals";
 import { SPIKE_MS, STANDARD_ERRORS } from "../load/limits.ts";
-import { type Block, clamp, type Interval, intervalOf, lengthMsOf, overlapping, type Window } from "../load/sample.ts";
+import { type Block, clamp, type Interval, lengthMsOf, overlapping, type Window } from "../load/sample.ts";
+import { type Assignment, assignTraffic, entryOf, type TrafficSource } from "./assign-traffic.ts";
 import { type Estimate, spreadOf } from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 
@@ -20,18 +21,15 @@ export interface Sample extends Estimate {
   readonly weight: number;
 }
 
-export interface PopulationSource<S extends Sample> {
-  /** The traffic of a block, and that of skipped time in the same unit. */
-  readonly trafficOf: (block: Block) => number;
-  readonly trafficIn: (skipped: Interval) => number;
+export interface PopulationSource<S extends Sample> extends TrafficSource {
   /** @param nextMs set if the samples stand for skipped time; each call gives another time in it, distributed as its traffic is */
   readonly samplesOf: (block: Block, nextMs: (() => number) | null) => readonly S[];
   readonly modelled?: Modelled<S>;
   /** The time in which a limit of sampling has this effect on the samples. */
   readonly limitedTimes?: (effect: "slower" | "failed") => readonly Interval[];
 
-  /** Whether the samples for this skipped time are calculated from `nextMs`. Two windows then differ by their times, not by an error. */
-  readonly isCalculatedIn?: (skipped: Interval) => boolean;
+  /** Set if several populations have the same traffic and ignore `nextMs`. They then share its assignment, by their intervals. */
+  readonly assignments?: Map<string, Assignment>;
 }
 
 /** The time for which a model gives the samples instead of the windows. */
@@ -61,22 +59,11 @@ interface Stratum<S> {
   readonly cells: readonly Cell<S>[];
 }
 
-/** How the skipped traffic of a scope is divided among the windows. */
-interface Assignment {
-  readonly portions: Map<Window, Portions>;
-  /** By pairs of windows: the traffic to which their difference applies as an error. */
-  readonly errorTraffic: Map<Window, Map<Window, number>>;
-  unsampled: number;
-  unsampledAtRisk: number;
-}
-
 /** Values, ascending, with the weight at or below each. */
 type Curve = readonly (readonly [value: number, weight: number])[];
 
 type Visitor<S> = (sample: S, weight: number) => void;
 
-/** Multiples of this, modulo 1, cover the unit interval evenly for any number of them. */
-const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 /** Values within 0.05% share a bucket. */
 const BUCKETS_PER_LOG = 2_000;
 /** An event that did not occur in n trials has a probability below this over n, with 95% confidence. */
@@ -120,7 +107,10 @@ export class Population<S extends Sample> {
       [fromMs, toMs].map((atMs) => countBefore(blocks, (block) => block.fromMs < atMs));
     this.samplesIn = (it) => blocks.slice(...positionsOf(it)).flatMap((block) => source.samplesOf(block, null));
     this.#own = intervals.flatMap((it) => blocks.slice(...positionsOf(it))).map((block) => cellOf(block, null));
-    const { portions, errorTraffic, unsampled, unsampledAtRisk } = assignTraffic({ ...scope, intervals }, source);
+    const assign = (): Assignment => assignTraffic({ ...scope, intervals }, source);
+    const { portions, errorTraffic, unsampled, unsampledAtRisk } = source.assignments
+      ? entryOf(source.assignments, JSON.stringify([intervals, source.modelled?.intervals]), assign)
+      : assign();
     this.#strata = new Map(
       [...portions].map(([window, own]) => [
         window,
@@ -389,86 +379,4 @@ function partsOutside({ fromMs, toMs }: Interval, others: readonly Interval[]): 
   return [fromMs, ...inside.map((it) => it.toMs)]
     .map((startMs, i) => ({ fromMs: startMs, toMs: inside[i]?.fromMs ?? toMs }))
     .filter((part) => lengthMsOf(part) > 0);
-}
-
-function assignTraffic({ skipped, intervals }: Scope, source: Omit<PopulationSource<Sample>, "samplesOf">): Assignment {
-  const assignment: Assignment = { portions: new Map(), errorTraffic: new Map(), unsampled: 0, unsampledAtRisk: 0 };
-  const { portions, errorTraffic } = assignment;
-  const ownTraffic = new Map<Window, number>();
-  const hasTraffic = (window: Window): boolean =>
-    entryOf(ownTraffic, window, () => sumOf(window, source.trafficOf)) > 0;
-  // A window in modelled time has a busy queue, which the remaining time does not have. It is matched only if its period has no other.
-  const usable = new Map<Window, boolean>();
-  const isModelled = (block: Block): boolean => overlapping(source.modelled?.intervals ?? [], block).length > 0;
-  const isUsable = (window: Window): boolean =>
-    entryOf(usable, window, () => hasTraffic(window) && !window.some(isModelled));
-  for (const interval of intervals) {
-    for (const part of overlapping(skipped, interval)) {
-      const { near, far, farShare, errorShare } = part;
-      const [fromMs, toMs] = [Math.max(interval.fromMs, part.fromMs), Math.min(interval.toMs, part.toMs)];
-      const traffic = source.trafficIn({ fromMs, toMs });
-      if (traffic <= 0) {
-        continue;
-      }
-      const assign = (window: Window, share: number): void => {
-        entryOf(portions, window, () => new Portions()).add(fromMs, toMs, share * traffic);
-      };
-      if (near !== far && isUsable(near) && isUsable(far)) {
-        assign(near, 1 - farShare);
-        assign(far, farShare);
-        const [a, b] = intervalOf(near).fromMs < intervalOf(far).fromMs ? [near, far] : [far, near];
-        const ofPairs = entryOf(errorTraffic, a, () => new Map<Window, number>());
-        ofPairs.set(b, (ofPairs.get(b) ?? 0) + (source.isCalculatedIn?.(part) ? 0 : errorShare * traffic));
-        continue;
-      }
-      const candidates = [near, farShare > 0 ? far : near, part.fallback];
-      const window = candidates.find(isUsable) ?? (part.isAlike ? candidates.find(hasTraffic) : undefined);
-      if (window === undefined) {
-        assignment.unsampled += traffic;
-        assignment.unsampledAtRisk += part.isAtRisk ? traffic : 0;
-      } else {
-        assign(window, 1);
-      }
-    }
-  }
-  return assignment;
-}
-
-/** The value of a key, which is created if the map lacks it. */
-function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value): Value {
-  const value = map.get(key) ?? create();
-  map.set(key, value);
-  return value;
-}
-
-/**
- * The skipped time that one window stands for, with its traffic. A week has hundreds of populations with thousands of portions each.
- * As objects, V8 would allocate those in its old generation, where 250 MB of them piled up.
- */
-class Portions {
-  traffic = 0;
-  readonly #startsMs: number[] = [];
-  readonly #endsMs: number[] = [];
-  /** The traffic up to the end of each. */
-  readonly #totals: number[] = [];
-  #share = 0;
-
-  add(fromMs: number, toMs: number, traffic: number): void {
-    this.traffic += traffic;
-    this.#startsMs.push(fromMs);
-    this.#endsMs.push(toMs);
-    this.#totals.push(this.traffic);
-  }
-
-  /** Each call gives another time in the portions, distributed as their traffic is. Precondition: there is one. */
-  nextMs(): number {
-    this.#share = (this.#share + GOLDEN_RATIO) % 1;
-    const wanted = this.#share * this.traffic;
-    const position = countBefore(this.#totals, (it) => it < wanted);
-    const fromMs = mustExist(this.#startsMs[position], "a portion of skipped time");
-    const [before = 0, after = 0] = [this.#totals[position - 1], this.#totals[position]];
-    return (
-      fromMs + ((this.#endsMs[position] ?? fromMs) - fromMs) * clamp((wanted - before) / (after - before) || 0, 0, 1)
-    );
-  }
 }

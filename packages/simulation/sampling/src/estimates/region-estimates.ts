@@ -40,9 +40,7 @@ export class RegionEstimates {
     this.#region = region;
     this.#staleReads = staleReads;
     this.#lags = {
-      replicationLagMs: entryLagsIn(run, region, "applied"),
-      shipLagMs: entryLagsIn(run, region, "received"),
-      durableLagMs: entryLagsIn(run, region, "flushed"),
+      ...entryLagsIn(run, region),
       timeToVisibleMs: timesToVisibleIn(run, region),
     };
   }

@@ -19,7 +19,15 @@ import {
 } from "@kvorum/scenario/internals";
 import { type QueueLoad, type QueueStep, REPETITIONS } from "../load/queue-model.ts";
 import { MACHINE_RESOURCES } from "../load/request-demand.ts";
-import { type CounterName, type Interval, lengthMsOf, numberAt, type ReplicaBacklog } from "../load/sample.ts";
+import {
+  type CounterName,
+  type Interval,
+  lengthMsOf,
+  numberAt,
+  overlapping,
+  type ReplicaBacklog,
+} from "../load/sample.ts";
+import { entryOf } from "./assign-traffic.ts";
 import type { LinkStep } from "./backlog-curves.ts";
 import { around, atMost, type Estimate, largerOf, RowUncertainty, spreadOf, times, widened } from "./estimate.ts";
 import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
@@ -61,6 +69,7 @@ function totalOf(run: SampledRun, scope: Scope, name: CounterName, modelled?: Mo
       trafficIn: (skipped) => lengthMsOf(skipped) / entryMs + run.curves.totalIn("entries", skipped),
       samplesOf: ({ counters }) => [{ ...around(Math.max(0, counters.get(name))), weight: 1 }],
       ...(modelled && { modelled }),
+      assignments: entryOf(run.counterAssignments, entryMs, () => new Map()),
     });
     const total = population.total(({ value }) => value);
     return widened(total, 0, population.unsampled > 0 ? Infinity : 0);
@@ -209,7 +218,7 @@ export function estimateSaturation(run: SampledRun, links: readonly LinkLog[]): 
 
 /** The largest growth of a replica's backlog while its link from one of the sources was full. */
 function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources: readonly string[]): Found | null {
-  const to = run.record.replicas[replica]?.datacenter ?? "";
+  const { datacenter: to, region } = mustExist(run.record.replicas[replica], "a replica");
   const steps = run
     .scopeOf([phase])
     .intervals.flatMap((interval) => run.curves.stepsIn(replica, interval))
@@ -232,8 +241,11 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
   const growth = spreadOf(found.map((it) => (1e3 * it.bytes) / (it.bytes + it.capacityBytes)));
 
   const uncertainty = new RowUncertainty();
+  const isLimited = (["lag", "rpoExposure"] as const).some(
+    (it) => overlapping(run.limits.timesOf(`${region} ${it}`, "slower"), median).length > 0,
+  );
   // A run in which the link does not saturate reports no growth.
-  const range = widened(growth, isSaturated.low === 0 ? growth.low : 0, 0);
+  const range = widened(growth, isLimited || isSaturated.low === 0 ? growth.low : 0, isLimited ? Infinity : 0);
   const lagGrowthMsPerSecond = uncertainty.number("lagGrowthMsPerSecond", atMost(range, 1e3));
   const { bytes: _range, ...ofLink } = link.uncertainty ?? {};
   const period = { phase: phase.name, fromMs: Math.round(fromMs), toMs: Math.round(toMs) };

@@ -7,6 +7,7 @@ import { isBounded } from "../load/demand.ts";
 import { BEHIND_MS } from "../load/limits.ts";
 import { type Block, type Interval, intervalOf } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
+import type { Assignment } from "./assign-traffic.ts";
 import { BacklogCurves, type ForwardedReads } from "./backlog-curves.ts";
 import { CommittedWrites } from "./committed-writes.ts";
 import { LimitsMet } from "./limits-met.ts";
@@ -42,6 +43,8 @@ export class SampledRun {
   readonly committed: CommittedWrites;
   readonly skipped: readonly MatchedPart[];
   readonly shifts: Shifts;
+  /** Shared by the counters of all links and machines, by the time that counts as one entry. */
+  readonly counterAssignments = new Map<number, Map<string, Assignment>>();
 
   constructor({ load, record, plan, faults, lossyTimes, machine }: SampledRunOptions) {
     this.load = load;
