@@ -43,7 +43,20 @@ function shareOf(values: readonly ComparedValue[], field: "agrees" | "isBound"):
 
 async function compareSeed(seed: number): Promise<readonly ComparedValue[]> {
   const scenario = generateScenario(seed);
-  const sampled = await runText(JSON.stringify({ ...scenario.fields, scale: 10_000 }), scenario.topology);
+  const sampled = await runText(JSON.stringify({ ...scenario.fields, scale: 10_000 }), scenario.topology).catch(
+    (error: unknown) => {
+      // The manual lists this refusal.
+      expect([scenario.resource, String(error)]).toEqual([
+        "disk",
+        expect.stringContaining("a peak writes more than the disk"),
+      ]);
+      return null;
+    },
+  );
+  if (sampled === null) {
+    console.info(`Seed ${seed} has no results: its peak overloads the disk, so sampling refuses it`);
+    return [];
+  }
   expect.soft(sampled.scale).toBeGreaterThan(scenario.isFullSize ? 100 : 1);
   const values = scenario.isFullSize
     ? compareWithCalculated(sampled, calculateQueues(scenario))

@@ -71,3 +71,39 @@ test("sampling: the range of lost writes covers one renewal of the cluster's reg
   // Allowing for clock drift, the leader uses 57.6 s of the lease. It was renewed up to 12 s before the partition.
   expect([Number(low) <= 45_600, Number(high) >= 57_600]).toEqual([true, true]);
 });
+
+test("sampling: an election bounds the traffic of single links from then on, and widens only the extremes near it", async () => {
+  const fields = {
+    phases: ["before", "during", "after"].map((name) => ({ name, duration: "40s" })),
+    workloads: [{ ...WRITES, ratePerSecond: 20 }],
+    timeline: [{ at: "60s", fault: { kind: "transfer-leadership" } }],
+  };
+  const regions = [{ region: "west", datacenters: ["a", "b", "c"] }];
+  const { phases, warnings } = await runText(textOf(fields), { ...ONE, regions });
+  expect(phases.map(({ links = [] }) => links.filter((it) => it.uncertainty?.bytes?.[1] === null).length)).toEqual([
+    0, 6, 6,
+  ]);
+  expect(warnings).toContainEqual(expect.stringMatching(/of traffic in west are lower bounds/));
+  const mayBeSlow = (name: string): boolean[] =>
+    phases.map((it) => Number(it.regions[0]?.uncertainty?.[name]?.[1]) > 1_000);
+  expect(mayBeSlow("writeMs.max")).toEqual([false, true, false]);
+  expect(mayBeSlow("writeMs.p50")).toEqual([false, false, false]);
+});
+
+test("sampling: a catch-up that depends on the last compaction covers a snapshot and the log", {
+  tags: ["full"],
+}, async () => {
+  const fields = {
+    duration: "30m",
+    workloads: [{ ...WRITES, ratePerSecond: 5, valueSizeBytes: 50_000, keys: { count: 8_000 }, preload: true }],
+    timeline: [{ at: "1m", for: "1000s", fault: { kind: "partition", a: "east" } }],
+  };
+  const links = [{ a: "west", b: "east", rttMs: 50, bandwidthBytesPerSecond: 2_250_000 }];
+  const { recoveries, warnings } = await runText(textOf(fields), { ...ONE, regions: REGIONS.slice(0, 2), links });
+  const { catchUpMs, neededSnapshot } = recoveries?.find(({ region }) => region === "east")?.uncertainty ?? {};
+  // 250 MB of log or 400 MB of data, at 2 MB/s beside the new writes.
+  expect(Number(catchUpMs?.[0]) / 125_000).toBeCloseTo(0.97, 1);
+  expect(Number(catchUpMs?.[1]) / 200_000).toBeCloseTo(1.03, 1);
+  expect(neededSnapshot).toEqual([0, 1]);
+  expect(warnings).toContainEqual(expect.stringMatching(/in east cover both a snapshot and the log/));
+});

@@ -122,7 +122,9 @@ function faultsOf(random: Prng, bytesPerSecond: number): Record<"ofLatency" | "o
 
 function fieldsOf(traffic: Traffic, random: Prng): object {
   const { isFullSize, durationMs, rates, valueBytes, writerRegion, faultTime } = traffic;
-  const keys = pick(random, [{ count: 500 }, { count: 20_000 }, { count: 100_000, distribution: "zipf" }]);
+  const drawnKeys = pick(random, [{ count: 500 }, { count: 20_000 }, { count: 100_000, distribution: "zipf" }]);
+  // The calculation has no snapshots. The log keeps the backlog of a connected replica only up to the size of the data.
+  const keys = isFullSize && traffic.resource === "log" ? { count: 10_000_000 } : drawnKeys;
   const writers = {
     clientRegion: writerRegion,
     clients: pick(random, [1, 4]),
