@@ -31,7 +31,7 @@ function resultsOf(load: SampledLoad, topology: Topology, context: MetricContext
   });
   const metrics = estimateMetrics(run, context);
   return {
-    scale: Math.ceil(findings.plan.totalMs / load.simulatedMs),
+    scale: Math.ceil(run.endMs / load.simulatedMs),
     metrics,
     warnings: warningsOf(run),
     timeAbove: (query) => estimateTimeAbove(run, query),
@@ -49,12 +49,12 @@ function lossyTimesOf(topology: Topology, { links, faults }: Findings): readonly
       );
 }
 
-function warningsOf({ load, plan: { totalMs }, limits, shifts, lossyTimes }: SampledRun): readonly string[] {
+function warningsOf({ load, plan, endMs, limits, shifts, lossyTimes }: SampledRun): readonly string[] {
   const { simulatedMs, runner, demand, keys } = load;
   const reads = runner.hasSampledReads ? " and a sample of the reads" : " and read";
 
   return [
-    `Sampled run: ${formatMs(simulatedMs)} of ${formatMs(totalMs)} were simulated, with every write${reads}. ` +
+    `Sampled run: ${formatMs(simulatedMs)} of ${endMs < plan.totalMs ? "the first " : ""}${formatMs(endMs)} were simulated, with every write${reads}. ` +
       "Results are at full size, with the range in which a run of every operation would have them.",
     ...limits.lines,
     ...shifts.lines,

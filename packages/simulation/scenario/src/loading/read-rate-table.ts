@@ -25,6 +25,8 @@ const INDIAN_GROUPS = String.raw`[1-9]\d?(?:,\d\d)+,\d{3}`;
 const PREFIXES: Readonly<Record<string, number>> = { k: 1e3, K: 1e3, M: 1e6, Mil: 1e6 };
 /** Heads the column of times in a header whose other cells may be numbers, such as status codes. */
 const TIME_HEADING = /time|date|label|^id$|^ts$/i;
+/** A time since the epoch as a spreadsheet saves it, such as 1.77789E+12. */
+const ROUNDED_TIME = /^1[.,]\d+E\+(09|12)$/i;
 const TIME_EXAMPLES = "2026-05-04T18:30:00Z, 2026-05-04 18:30, or seconds or ms since the epoch";
 
 /**
@@ -33,9 +35,7 @@ const TIME_EXAMPLES = "2026-05-04T18:30:00Z, 2026-05-04 18:30, or seconds or ms 
  */
 export function readRateTable(text: string, fileName: string, wanted: string | number | undefined): RateTable {
   const fail: Fail = (cell, message) => failAtCell(fileName, cell, message);
-  const { delimiter, timeColumn } =
-    findLayout(text, fileName) ??
-    fail([0, 0], `expected rows of a time and a number, with times such as ${TIME_EXAMPLES}`);
+  const { delimiter, timeColumn } = findLayout(text, fileName) ?? failWithoutTimes(text, fileName, fail);
   const rows = parseCsv(text, fileName, delimiter);
   const header = findHeader(rows, timeColumn);
   const body = [...rows.keys()].slice(header + 1).filter((row) => isData(rows[row] ?? [], rows[header], timeColumn));
@@ -79,6 +79,21 @@ function findLayout(text: string, fileName: string): { delimiter: string; timeCo
     );
   });
   return layouts.sort((a, b) => b.count - a.count)[0];
+}
+
+function failWithoutTimes(text: string, fileName: string, fail: Fail): never {
+  for (const delimiter of CSV_DELIMITERS) {
+    for (const [row, cells] of parseCsv(text.slice(0, SAMPLE.characters), fileName, delimiter).entries()) {
+      const column = cells.findIndex((cell) => ROUNDED_TIME.test(cell));
+      if (column >= 0) {
+        fail(
+          [row, column],
+          `"${cells[column]}" looks like a time that a spreadsheet has rounded; use the original export, or save the column with all digits`,
+        );
+      }
+    }
+  }
+  return fail([0, 0], `expected rows of a time and a number, with times such as ${TIME_EXAMPLES}`);
 }
 
 /** The last row before the data that cannot be a row of data, readable or not; -1 if there is none. */
