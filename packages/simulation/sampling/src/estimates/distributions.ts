@@ -1,0 +1,153 @@
+// The percentiles of a population of durations.
+//
+// A sample cannot contain the extremes of a longer run. Their range assumes that the tail of each window continues about exponentially, and
+// that the links can have a latency spike which no window had.
+
+import { sumOf } from "@kvorum/base";
+import type { Distribution } from "@kvorum/measurements";
+import {
+  CDF_POINTS,
+  type Cdf,
+  intersectionOf,
+  lengthOf,
+  PERCENTILE_SHARES,
+  type Percentile,
+  unionOf,
+} from "@kvorum/scenario/internals";
+import { SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
+import { type Interval, numberAt } from "../load/sample.ts";
+import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";
+import type { Population, Sample } from "./population.ts";
+import type { SampledRun } from "./sampled-run.ts";
+import { type Shift, shifted } from "./shifts.ts";
+
+/** A shorter duration, in ms, involves no link between regions, and so no spike. */
+const LOCAL_MS_MAX = 5;
+
+/** The least and the most that a duration outside the sample can be. */
+type Tails = Pick<Estimate, "low" | "high">;
+
+interface DistributionOptions {
+  readonly run: SampledRun;
+  readonly name: string;
+  readonly shifts: readonly Shift[];
+  readonly uncertainty: RowUncertainty;
+  /** Default: all samples. */
+  readonly count?: Estimate;
+}
+
+export function estimateDistribution(
+  population: Population<Sample>,
+  { run, name, shifts, uncertainty, count = population.total() }: DistributionOptions,
+): Distribution {
+  const limits = tailsOf(population, run, name);
+  const percentile = (which: Percentile): number =>
+    population.size === 0
+      ? 0
+      : uncertainty.number(
+          `${name}.${which}`,
+          shiftedQuantileOf(population, PERCENTILE_SHARES[which], { limits, shifts }),
+        );
+  return {
+    count: uncertainty.count(`${name}.count`, widened(count, 0, countMaxOf(population.unsampled))),
+    min: percentile("min"),
+    p50: percentile("p50"),
+    p90: percentile("p90"),
+    p99: percentile("p99"),
+    p999: percentile("p999"),
+    max: percentile("max"),
+  };
+}
+
+export function cdfOf(population: Population<Sample>): Cdf {
+  return Array.from({ length: CDF_POINTS }, (_, i) => (i + 1) / CDF_POINTS).map((share) => [
+    Math.round(1e3 * population.valueAt(share)) / 1e3,
+    share,
+  ]);
+}
+
+/**
+ * The most that the largest value can be among `factor` times as many as the `count` that were simulated.
+ * @param sorted one window's values, ascending
+ * @param spike what a latency spike adds. Spikes are bounded, so one among the values says nothing about the tail.
+ */
+export function extrapolateMax(
+  sorted: readonly number[],
+  { count, factor }: Record<"count" | "factor", number>,
+  spike: number,
+): number {
+  const at = (share: number): number => numberAt(sorted, Math.floor(share * (sorted.length - 1)));
+  const [median, p90, max] = [at(0.5), at(0.9), at(1)];
+  const spread = Math.max(max - median - spike, Math.min(max - median, 3 * (p90 - median)));
+  // The maximum of n exponential values grows with ln n, and exceeds its mean by three mean values in 5% of the runs.
+  // Jitter is log-normal, and its maximum grows about twice as fast.
+  return median + spike + spread * (1 + (2 * (3 + Math.log(factor))) / Math.log(2 + count));
+}
+
+/** A shift moves a quantile by no more than its own size, and by no more ranks than there are operations in flight during it. */
+function shiftedQuantileOf(
+  population: Population<Sample>,
+  share: number,
+  { limits, shifts }: { readonly limits: Tails; readonly shifts: readonly Shift[] },
+): Estimate {
+  const estimate = population.quantile(share, limits);
+  const dueTimeOf = ({ fromMs, toMs }: Shift): Interval => ({ fromMs: fromMs - estimate.value, toMs });
+  const timeIn = (times: readonly Interval[]): number => lengthOf(intersectionOf(population.intervals, times));
+  const met = shifts.filter((shift) => timeIn([dueTimeOf(shift)]) > 0);
+  const dueTimes = unionOf(met.map(dueTimeOf));
+  // This run may have had no traffic in so short a time, so the mean rate counts too.
+  const dueShare = Math.max(population.shareDueIn(dueTimes), timeIn(dueTimes) / lengthOf(population.intervals));
+  const inFlight = Math.round(countMaxOf(population.size * dueShare));
+  if (inFlight === 0) {
+    return estimate;
+  }
+  const [lowShare, highShare] = [share - inFlight / population.size, share + inFlight / population.size];
+  // The last operations before a fault or a healing can take as long as the first ones after it.
+  const following = met.flatMap((shift) => (timeIn([shift]) === 0 ? population.samplesIn(shift) : []));
+  const low = share > 0 ? estimate.low : following.reduce((least, it) => Math.min(least, it.low), estimate.low);
+  const high = following.reduce((most, it) => Math.max(most, it.high), estimate.high);
+  const bySize = shifted({ ...estimate, low, high }, met);
+  const byRank = {
+    low: lowShare > 0 ? population.quantile(lowShare, limits).low : population.leastSimulated,
+    high: highShare < 1 ? population.quantile(highShare, limits).high : Infinity,
+  };
+  return {
+    value: estimate.value,
+    low: Math.min(estimate.low, Math.max(bySize.low, byRank.low)),
+    high: Math.max(estimate.high, Math.min(bySize.high, byRank.high)),
+  };
+}
+
+function tailsOf(population: Population<Sample>, run: SampledRun, name: string): Tails {
+  const { samples, factor } = population.windows;
+  // A calculated value has its own range.
+  const windows = samples
+    .map((all) => all.flatMap(({ low, high }) => (low === high ? low : [])).sort((a, b) => a - b))
+    .filter(({ length }) => length > 0);
+  const count = sumOf(windows, ({ length }) => length);
+  // A local write can have to wait for the flush of another, and a local read for the CPU time of another.
+  const otherMsIn = (sorted: readonly number[]): number =>
+    /^(eventual|session|bounded)Read/.test(name) ? run.readCpuMs : numberAt(sorted, 0);
+  // The time to visible is the difference of two longer times.
+  const spikeIn = (sorted: readonly number[]): number =>
+    numberAt(sorted, sorted.length - 1) > LOCAL_MS_MAX || name === "timeToVisibleMs" ? SPIKE_MS : otherMsIn(sorted);
+  const steadyMsMax = Math.max(
+    0,
+    ...windows.map((sorted) => extrapolateMax(sorted, { count, factor }, spikeIn(sorted))),
+  );
+  // So few samples say nothing about the tail of many more.
+  const isRare = !population.hasModel && factor > 1 && sumOf(samples, ({ length }) => length) < WINDOW_BLOCKS_MIN;
+  // A transaction that conflicts is retried any number of times, which the sample may have missed.
+  const isUnbounded =
+    name === "transactionMs" ||
+    population.intervals.some((it) => run.isLossyIn(it)) ||
+    isRare ||
+    population.unsampled >= 1;
+  return {
+    // No run is faster than the model's empty queue.
+    low: population.hasModel
+      ? Math.min(population.valueAt(0, "low"), population.leastSimulated)
+      : Math.max(0, 2 * population.valueAt(0) - population.valueAt(0.1 + population.unseenShare)),
+    high: isUnbounded ? Infinity : steadyMsMax,
+  };
+}

@@ -1,0 +1,190 @@
+// Outages and lost writes at full size. Faults are simulated at the full write rate, so these are as observed, unless time was skipped during
+// an outage, or a forced failover abandoned a backlog from skipped time.
+
+import { sumOf } from "@kvorum/base";
+import { REGION_LEASE_RENEWAL_SHARE } from "@kvorum/replica";
+import {
+  type AvailabilitySample,
+  type FailoverRow,
+  intersectionOf,
+  type Outage,
+  type OutageContext,
+  outagesFrom,
+  type Report,
+} from "@kvorum/scenario/internals";
+import { REACTION_MS } from "../load/limits.ts";
+import { type Gap, intervalOf } from "../load/sample.ts";
+import {
+  around,
+  countMarginOf,
+  type Estimate,
+  mapEstimate,
+  RowUncertainty,
+  spreadOf,
+  sumOfEstimates,
+  widened,
+} from "./estimate.ts";
+import type { SampledRun } from "./sampled-run.ts";
+import { shifted, shiftsIn } from "./shifts.ts";
+
+/** 95% of the pauses between random writes are shorter than this many mean ones. */
+const PAUSES_MAX = 3;
+
+/** @param samples and the context's events: their times do not count the gaps */
+export function estimateOutages(
+  run: SampledRun,
+  samples: readonly AvailabilitySample[],
+  context: OutageContext,
+  ofRun: RowUncertainty,
+): readonly Outage[] {
+  const { originAtMs } = run.record;
+  const convert = (atMs: number): number => run.scenarioMsOf(originAtMs + atMs);
+  const outages = outagesFrom(
+    samples.map((it) => ({
+      ...it,
+      issuedAtMs: convert(it.issuedAtMs),
+      endedAtMs: convert(it.issuedAtMs) + it.endedAtMs - it.issuedAtMs,
+    })),
+    { ...context, events: context.events.map((event) => ({ ...event, atMs: convert(event.atMs) })) },
+  );
+  const inBlock = run.byBlock(samples, ({ issuedAtMs }) => originAtMs + issuedAtMs);
+  // If only some probes next to a gap failed, the gap may hold any number of outages.
+  const outcomesOf = ({ windows }: Gap): ReadonlySet<boolean> =>
+    new Set(windows.flat().flatMap((block) => inBlock(block).map(({ code }) => code === null)));
+  const intermittent = run.load.gaps.filter((gap) => outcomesOf(gap).size > 1);
+  const limited = run.limits.timesOf(`${context.region} write`, "failed");
+  const mayHaveMore =
+    intermittent.length > 0 ||
+    run.load.gaps.some(
+      (gap) => outcomesOf(gap).has(true) && (run.isLossyIn(gap) || intersectionOf([gap], limited).length > 0),
+    );
+  ofRun.count("outages.count", widened(around(outages.length), 0, mayHaveMore ? Infinity : 0));
+  return outages.map((outage) => {
+    // An outage whose start and end were both simulated is known, whatever happened at other times.
+    const isIntermittent = intermittent.some(({ windows, toMs }) => {
+      const observed = intervalOf(windows.flat());
+      return outage.atMs < Math.max(toMs, observed.toMs) && observed.fromMs < outage.atMs + (outage.rtoMs ?? Infinity);
+    });
+    const uncertainty = new RowUncertainty();
+    const time = { fromMs: outage.atMs, toMs: outage.atMs + (outage.rtoMs ?? Infinity) };
+    const shifts = shiftsIn(run.shifts.reactions, time);
+    for (const name of ["rtoMs", "detectMs", "electMs", "firstCommitMs"] as const) {
+      if (outage[name] !== null) {
+        uncertainty.number(
+          name,
+          isIntermittent || shifts.length === 0
+            ? around(outage[name], Infinity)
+            : shifted(around(outage[name]), shifts),
+        );
+      }
+    }
+    return { ...outage, uncertainty: uncertainty.ranges };
+  });
+}
+
+export function estimateFailovers(run: SampledRun, simulated: readonly FailoverRow[]): readonly FailoverRow[] {
+  return simulated.map((failover) => {
+    const { certificate } = failover;
+    if (certificate === null) {
+      return failover;
+    }
+    const uncertainty = new RowUncertainty();
+    const lost = lostIn(run, failover);
+    const take = (name: string, value: number, field: keyof typeof lost): number =>
+      uncertainty.count(`certificate.${name}`, lost[field](value));
+    const { entries, commits, bytes, oldestAgeMs, spanMs = null } = certificate;
+    return {
+      ...failover,
+      certificate: {
+        ...certificate,
+        entries: take("entries", entries, "entries"),
+        commits: commits === null ? null : take("commits", commits, "writes"),
+        bytes: bytes === null ? null : take("bytes", bytes, "bytes"),
+        oldestAgeMs: oldestAgeMs === null ? null : take("oldestAgeMs", oldestAgeMs, "ageMs"),
+        spanMs: spanMs === null ? null : take("spanMs", spanMs, "spanMs"),
+      },
+      uncertainty: uncertainty.ranges,
+    };
+  });
+}
+
+export function estimateDurability(
+  run: SampledRun,
+  { durability, failovers }: Pick<Report, "durability" | "failovers">,
+  uncertainty: RowUncertainty,
+): Report["durability"] {
+  const { demand, gaps } = run.load;
+  // A write that times out behind a full CPU is committed all the same.
+  const unacknowledged = spreadOf(
+    run.queued
+      .of(demand.writes)
+      .repetitionsIn(gaps)
+      .map((samples) => sumOf(samples, ({ code, weight }) => (code === "outcome_unknown" ? weight : 0))),
+  );
+  const acknowledged =
+    durability.acknowledged + sumOf(gaps, (gap) => run.curves.totalIn("writes", gap)) - unacknowledged.value;
+  const committed = sumOfEstimates(
+    demand.writes.map((it) => run.committed.countIn(it, { fromMs: 0, toMs: run.endMs })),
+  );
+  const limited = sumOf(demand.writes, ({ stream, countIn }) => sumOf(run.limits.timesOf(stream, "failed"), countIn));
+  const failedMargin = limited + committed.high - committed.low + (unacknowledged.high - unacknowledged.low) / 2;
+  const lost = failovers.reduce((sum, failover) => {
+    if (failover.certificate === null) {
+      return sum;
+    }
+    const commits = failover.certificate.commits ?? failover.certificate.entries;
+    const { value, low, high } = lostIn(run, failover).writes(commits);
+    return { value: sum.value + value - commits, low: sum.low + low - commits, high: sum.high + high - commits };
+  }, around(durability.lost));
+  return {
+    ...durability,
+    acknowledged: uncertainty.count(
+      "durability.acknowledged",
+      around(acknowledged, countMarginOf(acknowledged) + failedMargin),
+    ),
+    lost: uncertainty.count(
+      "durability.lost",
+      mapEstimate(lost, (count) => Math.max(0, count)),
+    ),
+  };
+}
+
+/** Turns the numbers of a simulated certificate into those at full size. */
+function lostIn(
+  { load, curves }: SampledRun,
+  { epoch, atMs, certificate }: FailoverRow,
+): Record<"entries" | "writes" | "bytes" | "ageMs" | "spanMs", (simulated: number) => Estimate> {
+  const abandoned = load.backlogs.abandoned.find((it) => it.epoch === epoch);
+  const { fromBytes = 0, toBytes = 0, skippedBytes = 0, keptReplica = -1 } = abandoned ?? {};
+  // What the kept replica lacked differs between repetitions. The entries in flight to it are lost in all of them.
+  const step =
+    abandoned && skippedBytes !== 0 && keptReplica >= 0 ? curves.findStep(keptReplica, abandoned.atMs) : undefined;
+  const spread = step === undefined ? around(0) : spreadOf(step.backlogs);
+  const lostBytes = mapEstimate(spread, (bytes) => Math.max(0, toBytes - fromBytes + bytes - spread.value));
+  const calculated = curves.endingAt(toBytes, lostBytes, atMs);
+  const idleMs = curves.endingAt(toBytes, around(1), atMs).ageMs.value;
+  const spanMs = (skippedBytes === 0 ? certificate?.spanMs : null) ?? Math.max(0, calculated.ageMs.value - idleMs);
+  const count = Math.max(1, calculated.writes.value);
+  // The first and the last lost write vary by a few pauses between writes. If the primary region was cut off for long, it acknowledged
+  // writes until its lease ended, which depends on when the lease was last renewed.
+  const { regionLeaseMs } = load.controls.settings;
+  const renewalMs = REGION_LEASE_RENEWAL_SHARE * regionLeaseMs;
+  const hasLeaseEnded = spanMs > regionLeaseMs - 2 * renewalMs;
+  const marginMs = (PAUSES_MAX * spanMs) / count + (hasLeaseEnded ? renewalMs : 0);
+  const share = countMarginOf(count) / count + (spanMs && marginMs / spanMs);
+  const size =
+    (field: "entries" | "writes" | "bytes") =>
+    (simulated: number): Estimate =>
+      skippedBytes === 0
+        ? around(simulated, share * simulated)
+        : widened(calculated[field], share * calculated[field].value);
+  const timeErrorMs = marginMs + (skippedBytes === 0 ? 0 : calculated.ageMs.high - calculated.ageMs.value);
+  const hasGap = load.gaps.some((gap) => gap.toMs > atMs - calculated.ageMs.value && gap.fromMs < atMs);
+  return {
+    entries: size("entries"),
+    writes: size("writes"),
+    bytes: size("bytes"),
+    ageMs: (simulated) => around(hasGap ? calculated.ageMs.value : simulated, timeErrorMs + (hasGap ? REACTION_MS : 0)),
+    spanMs: () => around(spanMs, timeErrorMs),
+  };
+}

@@ -1,0 +1,161 @@
+// A finished sampled run, as the estimates read it.
+
+import { countBefore, mustExist } from "@kvorum/base";
+import { type FaultRow, type RunPlan, type RunRecord, unionOf } from "@kvorum/scenario/internals";
+import type { Machine } from "@kvorum/wan";
+import { isBounded } from "../load/demand.ts";
+import { BEHIND_MS } from "../load/limits.ts";
+import { type Block, type Interval, intervalOf } from "../load/sample.ts";
+import type { SampledLoad } from "../load/sampled-load.ts";
+import type { Assignment } from "./assign-traffic.ts";
+import { BacklogCurves, type ForwardedReads } from "./backlog-curves.ts";
+import { CommittedWrites } from "./committed-writes.ts";
+import { LimitsMet } from "./limits-met.ts";
+import { type MatchedPart, matchWindows } from "./match-windows.ts";
+import type { Scope } from "./population.ts";
+import { QueuedOperations } from "./queued-operations.ts";
+import { modelRequestQueues, type RequestQueue } from "./request-queues.ts";
+import { Shifts } from "./shifts.ts";
+
+interface SampledRunOptions {
+  readonly load: SampledLoad;
+  /** Its times are by the cluster's clock. */
+  readonly record: RunRecord;
+  readonly plan: RunPlan;
+  readonly faults: readonly FaultRow[];
+  /** When packets are lost, so that a retransmission can take any time. */
+  readonly lossyTimes: readonly Interval[];
+  readonly machine: Machine | undefined;
+}
+
+export class SampledRun {
+  readonly load: SampledLoad;
+  readonly record: RunRecord;
+  readonly plan: RunPlan;
+  readonly faults: readonly FaultRow[];
+  readonly lossyTimes: readonly Interval[];
+  /** The time for which another read can hold up a local operation. */
+  readonly readCpuMs: number;
+  readonly curves: BacklogCurves;
+  readonly requestQueues: readonly RequestQueue[];
+  readonly queued: QueuedOperations;
+  readonly limits: LimitsMet;
+  readonly committed: CommittedWrites;
+  readonly skipped: readonly MatchedPart[];
+  readonly shifts: Shifts;
+  /** Shared by the counters of all links and machines, by the time that counts as one entry. */
+  readonly counterAssignments = new Map<number, Map<string, Assignment>>();
+
+  constructor({ load, record, plan, faults, lossyTimes, machine }: SampledRunOptions) {
+    this.load = load;
+    this.record = record;
+    this.plan = plan;
+    this.faults = faults;
+    this.lossyTimes = lossyTimes;
+    this.readCpuMs = machine === undefined ? 0 : machine.readCpuMs;
+    this.curves = new BacklogCurves(load.backlogs.points, {
+      abandoned: load.backlogs.abandoned,
+      forwardedBy: (replica) => forwardedReadsOf(load, record.replicas[replica]?.region),
+      random: load.randomFor("links"),
+    });
+    this.requestQueues = modelRequestQueues(load, load.randomFor("machines"));
+    this.queued = new QueuedOperations(this, load.randomFor("operations"));
+    this.committed = new CommittedWrites(
+      load,
+      this.byBlock(load.runner.operations, (it) => it.dueAtClockMs),
+    );
+    this.skipped = matchWindows(load, {
+      // Outside the model, a gap keeps the bytes that were in flight before it. At a lower load, these only look like a backlog.
+      behindAt: (atMs) =>
+        load.backlogs.replicas.map(
+          ({ delayMs }, i) =>
+            this.curves.findStep(i, atMs) !== undefined &&
+            this.curves.backlogAt(i, atMs).ageMs.value > delayMs + BEHIND_MS,
+        ),
+      drainingIn: (window) =>
+        load.backlogs.replicas.map(({ ageMsAfter, delayMs }, i) => {
+          const { fromMs, toMs } = intervalOf(window);
+          const realMsAfter = (block: Block): number =>
+            this.curves.isCalculatedIn(i, block) ? this.curves.backlogAt(i, block.toMs).ageMs.high : delayMs;
+          // The simulated backlog can outlast the model's by a few blocks.
+          return (
+            this.curves.isCalculatedIn(i, { fromMs: 2 * fromMs - toMs, toMs }) &&
+            window.some((block) => mustExist(ageMsAfter.get(block), "an age") > realMsAfter(block) + BEHIND_MS)
+          );
+        }),
+      busyTimes: [
+        ...load.backlogs.replicas.map((_, i) => this.curves.modelledFor([i])),
+        ...this.requestQueues.map(({ steps }) => unionOf(steps)),
+      ],
+      isAtRisk: ({ isDegraded, fromMs, toMs }) =>
+        isDegraded ||
+        this.isLossyIn({ fromMs, toMs }) ||
+        faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity)),
+    });
+    this.limits = new LimitsMet(this);
+    this.shifts = new Shifts(this);
+  }
+
+  /** The end of the load, which is early if the run was stopped. */
+  get endMs(): number {
+    return intervalOf(this.load.blocks).toMs;
+  }
+
+  isLossyIn({ fromMs, toMs }: Interval): boolean {
+    return this.lossyTimes.some((it) => it.fromMs < toMs && fromMs < it.toMs);
+  }
+
+  scopeOf(parts: readonly { readonly fromMs: number; readonly durationMs: number }[]): Scope {
+    const intervals = parts.map(
+      ({ fromMs, durationMs }): Interval => ({
+        fromMs,
+        toMs: Math.max(fromMs, Math.min(fromMs + durationMs, this.endMs)),
+      }),
+    );
+    return { blocks: this.load.blocks, skipped: this.skipped, intervals };
+  }
+
+  /** Converts a time of the cluster's clock. */
+  scenarioMsOf(clockMs: number): number {
+    const block = this.#blockAt("clockFromMs", clockMs);
+    return block.fromMs + clockMs - block.clockFromMs;
+  }
+
+  /** Precondition: the time was not skipped. */
+  clockMsOf(scenarioMs: number): number {
+    const block = this.#blockAt("fromMs", scenarioMs);
+    return block.clockFromMs + scenarioMs - block.fromMs;
+  }
+
+  /** Groups what happened during the load by its block. */
+  byBlock<T>(items: readonly T[], clockMsOf: (item: T) => number): (block: Block) => readonly T[] {
+    const { originAtMs, loadEndMs } = this.record;
+    const during = items.filter((item) => originAtMs <= clockMsOf(item) && clockMsOf(item) <= loadEndMs);
+    const groups = Map.groupBy(during, (item) => this.#blockAt("clockFromMs", clockMsOf(item)));
+    return (block) => groups.get(block) ?? [];
+  }
+
+  /** The positions of a region's datacenters among the cluster's nodes. */
+  replicasIn(region: string): readonly number[] {
+    return this.record.replicas.flatMap((replica, position) => (replica.region === region ? position : []));
+  }
+
+  #blockAt(field: "fromMs" | "clockFromMs", atMs: number): Block {
+    const { blocks } = this.load;
+    return mustExist(blocks[Math.max(0, countBefore(blocks, (block) => block[field] <= atMs) - 1)], "a block");
+  }
+}
+
+/** The responses have the size that they have in the middle of the run. */
+function forwardedReadsOf(
+  { demand, keys, blocks }: SampledLoad,
+  region: string | undefined,
+): readonly ForwardedReads[] {
+  return demand.activities
+    .filter((activity) => activity.workload.clientRegion === region && isBounded(activity))
+    .map(({ workload, kind, countIn }) => {
+      const bytes =
+        keys.readBytesAt(workload, intervalOf(blocks).toMs / 2) * (kind === "list" ? workload.listLimit : 1);
+      return { maxStalenessMs: workload.maxStalenessMs, bytesIn: (interval) => bytes * countIn(interval) };
+    });
+}

@@ -1,0 +1,109 @@
+// Sampled runs in which a busy queue meets a fault, a setting or a limit of sampling.
+import { expect, test } from "vitest";
+import { runText } from "./sampling/run-text.ts";
+
+const REGIONS = ["west", "east", "north"].map((region) => ({ region, datacenters: [`${region}-a`] }));
+const ONE = { name: "one", primaryRegion: "west", regions: REGIONS.slice(0, 1) };
+const WRITES = { clientRegion: "west", mix: { write: 100 }, keys: { count: 100 } };
+
+function textOf(fields: object): string {
+  return JSON.stringify({ name: "limits", scale: 1_000, ...fields });
+}
+
+test("sampling: a slow disk adds to the wait for a busy CPU", async () => {
+  const machine = { writeCpuMs: 40, readCpuMs: 1, cpuBytesPerSecond: 3e7, flushMs: 1, diskBytesPerSecond: 1e8 };
+  const fields = {
+    phases: ["before", "slow"].map((name) => ({ name, duration: "1m" })),
+    workloads: [{ ...WRITES, ratePerSecond: 15 }],
+    timeline: [{ at: "1m", fault: { kind: "slow-disk", target: "west", flushMs: 500 } }],
+  };
+  const { phases } = await runText(textOf(fields), { ...ONE, machine });
+  const [before, slow] = phases.map(({ regions }) => Number(regions[0]?.writeMs.p50));
+  expect(before).toBeLessThan(80);
+  // A write waits for half of the flush in progress, and then for its own.
+  expect(Math.abs(Number(slow) - 820)).toBeLessThan(80);
+});
+
+test("sampling: an overloaded client link is dated at its peak, and bounds only what passes it from then on", async () => {
+  const ramp = Object.entries({ 0: 2, 199: 5, 200: 15, 239: 15, 240: 3 }).map(([at, ratePerSecond]) => ({
+    at: `${at}s`,
+    ratePerSecond,
+  }));
+  const fields = {
+    phases: Object.entries({ calm: "190s", peak: "210s" }).map(([name, duration]) => ({ name, duration })),
+    workloads: [
+      { ...WRITES, clientRegion: "east", ramp, valueSizeBytes: 8_000 },
+      { ...WRITES, ratePerSecond: 5 },
+    ],
+    timeline: [{ at: "30s", for: "6s", fault: { kind: "kill", target: "west" } }],
+    expectations: [{ metric: "timeAboveMs", of: "writeMs.p90", region: "east", threshold: "2s", atMost: 0 }],
+  };
+  const links = [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 82_000 }];
+  const { timesAbove, phases, warnings, outages } = await runText(textOf(fields), {
+    ...ONE,
+    clientRegions: ["east"],
+    links,
+  });
+  expect(timesAbove?.[0]?.longestPeriods[0]?.fromMs).toBe(200_000);
+  const bounded = phases.map(({ regions }) =>
+    regions.flatMap((it) => (it.uncertainty?.["writeMs.p50"]?.[1] === null ? it.region : [])),
+  );
+  expect(bounded).toEqual([[], ["east"]]);
+  expect(warnings).toContainEqual(expect.stringMatching(/of writeMs in east are lower bounds: .* resends/));
+  expect(outages.map((it) => it.uncertainty?.rtoMs?.[1])).toEqual([expect.any(Number)]);
+});
+
+test("sampling: the range of lost writes covers one renewal of the cluster's region lease", {
+  tags: ["full"],
+}, async () => {
+  const fields = {
+    duration: "130s",
+    regionLease: "60s",
+    workloads: [{ ...WRITES, ratePerSecond: 5 }],
+    timeline: [
+      { at: "50s", for: "75s", fault: { kind: "partition", a: "west" } },
+      { at: "115s", fault: { kind: "failover", to: "east", force: true } },
+    ],
+  };
+  const links = Object.entries({ west: "east", east: "north", north: "west" }).map(([a, b]) => ({ a, b, rttMs: 100 }));
+  const { failovers } = await runText(textOf(fields), { ...ONE, regions: REGIONS, links });
+  const [low, high] = failovers[0]?.uncertainty?.["certificate.spanMs"] ?? [];
+  // Allowing for clock drift, the leader uses 57.6 s of the lease. It was renewed up to 12 s before the partition.
+  expect([Number(low) <= 45_600, Number(high) >= 57_600]).toEqual([true, true]);
+});
+
+test("sampling: an election bounds the traffic of single links from then on, and widens only the extremes near it", async () => {
+  const fields = {
+    phases: ["before", "during", "after"].map((name) => ({ name, duration: "40s" })),
+    workloads: [{ ...WRITES, ratePerSecond: 20 }],
+    timeline: [{ at: "60s", fault: { kind: "transfer-leadership" } }],
+  };
+  const regions = [{ region: "west", datacenters: ["a", "b", "c"] }];
+  const { phases, warnings } = await runText(textOf(fields), { ...ONE, regions });
+  expect(phases.map(({ links = [] }) => links.filter((it) => it.uncertainty?.bytes?.[1] === null).length)).toEqual([
+    0, 6, 6,
+  ]);
+  expect(warnings).toContainEqual(expect.stringMatching(/of traffic in west are lower bounds/));
+  const mayBeSlow = (name: string): boolean[] =>
+    phases.map((it) => Number(it.regions[0]?.uncertainty?.[name]?.[1]) > 1_000);
+  expect(mayBeSlow("writeMs.max")).toEqual([false, true, false]);
+  expect(mayBeSlow("writeMs.p50")).toEqual([false, false, false]);
+});
+
+test("sampling: a catch-up that depends on the last compaction covers a snapshot and the log", {
+  tags: ["full"],
+}, async () => {
+  const fields = {
+    duration: "30m",
+    workloads: [{ ...WRITES, ratePerSecond: 5, valueSizeBytes: 50_000, keys: { count: 8_000 }, preload: true }],
+    timeline: [{ at: "1m", for: "1000s", fault: { kind: "partition", a: "east" } }],
+  };
+  const links = [{ a: "west", b: "east", rttMs: 50, bandwidthBytesPerSecond: 2_250_000 }];
+  const { recoveries, warnings } = await runText(textOf(fields), { ...ONE, regions: REGIONS.slice(0, 2), links });
+  const { catchUpMs, neededSnapshot } = recoveries?.find(({ region }) => region === "east")?.uncertainty ?? {};
+  // 250 MB of log or 400 MB of data, at 2 MB/s beside the new writes.
+  expect(Number(catchUpMs?.[0]) / 125_000).toBeCloseTo(0.97, 1);
+  expect(Number(catchUpMs?.[1]) / 200_000).toBeCloseTo(1.03, 1);
+  expect(neededSnapshot).toEqual([0, 1]);
+  expect(warnings).toContainEqual(expect.stringMatching(/in east cover both a snapshot and the log/));
+});
