@@ -39,39 +39,10 @@ const nativeModules = {
 
 const QUICK_OUTSIDE_PACKAGES = ["test/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts"];
 
-/** Most files that take two seconds or more stay out of `npm test`: those that compute, and those that wait for processes or disks. */
-const SLOW_SIMULATED = [
-  "packages/simulation/simulator/src/run/run.test.ts",
-  "packages/simulation/scenario/src/run/{run-scenario,consistency-check,finite-machines}.test.ts",
-  "packages/simulation/scenario/src/run/{episodes,missing-journals,complete-reports,times-above,saturation}.test.ts",
-  "packages/simulation/scenario/src/{sweep/rank-placements,workload/key-chooser.property}.test.ts",
-  "packages/simulation/scenario/src/{probe/probes,timeline/timeline}.test.ts",
-  "packages/simulation/sampling/src/estimates/{population,resource-use}.test.ts",
-  "packages/simulation/scenario/src/workload/kinds/{kv,queue,counter,traveller,watch,bank}.test.ts",
-  "packages/simulation/cluster/src/simulated/{faults,adversary,adversary-reads,shared-apply,measurements}.test.ts",
-  "packages/simulation/explore/src/model/store.property.test.ts",
-  "packages/client/sdk/src/{list,values/v8-serializer,value-text/format-value}.property.test.ts",
-  "packages/simulation/checker/src/checkers.property.test.ts",
-  "packages/core/replica/src/failover/region-failover.property.test.ts",
-  "packages/operations/backup/src/archive/cleanup.test.ts",
-  "packages/tools/console/src/{playground/playback,page/lessons/lesson-runner,controller/cluster-controller}.test.ts",
-  "test/replica/{true-reports,link-use,slow-link,replica-faults,graceful-shutdown,stalled-disk,disk-full,source-changes}.test.ts",
-  "test/replica/state-repair.test.ts",
-  "test/faults/{wiped-after-a-failover,last-voter-never-rejoins,fenced-leader-yields}.test.ts",
-  "test/faults/{advice,replay,failed-calls,race-gate,race-causes}.test.ts",
-  "test/faults/{log-decides-members,region-stays-dead,stale-membership,two-voters-lose-their-disks}.test.ts",
-  "test/archive/{safety,seeds}.test.ts",
-];
-const SLOW_PROCESSES = [
-  "packages/tools/bench/src/process/run-task.test.ts",
-  "packages/client/embedded/src/{drop-in,open-kv,corruption}.test.ts",
-  "packages/client/sdk/src/remote/remote-client.test.ts",
-  "packages/tools/console/src/server/console-server.test.ts",
-  "packages/simulation/cluster/src/simulated/emulated-cluster.test.ts",
-  "packages/server/storage/src/{crash,corruption,disk-full,directory/data-directory,lmdb/state-space}.test.ts",
-  "packages/server/storage/src/{log-file/power-cut,log-file/recover-log,lmdb/copy-data-file}.test.ts",
-  "packages/server/transport/src/grpc/{grpc-server,foreign-client}.test.ts",
-];
+// A file that takes two seconds or more stays out of `npm test` by naming its project: `simulation` if it computes, and `slow` if it
+// waits for processes or disks.
+const SLOW_SIMULATED = "{packages,test}/**/*.simulation.test.ts";
+const SLOW_PROCESSES = "packages/**/*.slow.test.ts";
 
 /** Loading the same modules again for each of 300 files took two fifths of the time. */
 const sharedModules = { isolate: false, setupFiles: ["test/support/restore-globals.ts", "test/support/fixed-seed.ts"] };
@@ -120,19 +91,19 @@ export default defineConfig({
           name: "quick",
           ...nativeModules,
           include: ["packages/**/src/**/*.test.ts", ...QUICK_OUTSIDE_PACKAGES],
-          exclude: ["**/node_modules", ...SLOW_SIMULATED, ...SLOW_PROCESSES],
+          exclude: ["**/node_modules", SLOW_SIMULATED, SLOW_PROCESSES],
           ...sharedModules,
           testTimeout: quickTestTimeoutMs,
           hookTimeout: quickTestTimeoutMs,
         },
       },
       onBuiltPackage("simulation", {
-        include: ["test/simulation/**/*.test.ts", ...SLOW_SIMULATED],
+        include: ["test/simulation/**/*.test.ts", SLOW_SIMULATED],
         ...sharedModules,
         testTimeout: simulationTestTimeoutMs,
       }),
       onBuiltPackage("slow", {
-        include: ["test/**/*.test.ts", ...SLOW_PROCESSES],
+        include: ["test/**/*.test.ts", SLOW_PROCESSES],
         exclude: [
           ...QUICK_OUTSIDE_PACKAGES,
           "test/{docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows,frameworks}/**",

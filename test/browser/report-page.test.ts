@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SAMPLE_REPORT } from "@kvorum/report/testing/sample-report";
 import { writeReport } from "@kvorum/scenario";
-import { SAMPLE_REPORT } from "@kvorum/scenario/testing/sample-report";
 import { type Browser, chromium } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { KVORUM } from "../support/kvorum.ts";

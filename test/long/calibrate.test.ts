@@ -2,9 +2,9 @@
 // A profile of this machine, from its measurement to the breaking point that it predicts.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Sweep } from "@kvorum/sweep";
 import { expect, test } from "vitest";
 import type { Machine } from "../../packages/core/wan/src/index.ts";
-import type { Sweep } from "../../packages/simulation/scenario/src/sweep/index.ts";
 import { Workplace } from "../support/kvorum.ts";
 
 // A busy machine has a high latency. One client would then reach its limit of operations in flight before the CPU is full.

@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Sweep } from "@kvorum/sweep";
 import { expect, test } from "vitest";
-import type { Sweep } from "../../packages/simulation/scenario/src/sweep/index.ts";
 import { Workplace } from "../support/kvorum.ts";
 
 const RATE = "workloads.0.ratePerSecond";

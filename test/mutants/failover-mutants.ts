@@ -126,7 +126,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "return this.#lease !== null && this.isLeaseNeeded && -now >=",
       },
     ],
-    killedBy: { test: "test/faults/fenced-leader-yields.test.ts" },
+    killedBy: { test: "test/faults/fenced-leader-yields.simulation.test.ts" },
   },
   {
     name: "rejoin-crashes-on-full-disk",

@@ -86,7 +86,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
         replace: ".every(() => true)",
       },
     ],
-    killedBy: { test: "test/faults/two-voters-lose-their-disks.test.ts" },
+    killedBy: { test: "test/faults/two-voters-lose-their-disks.simulation.test.ts" },
   },
   {
     name: "removed-member-counts",
@@ -98,6 +98,6 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
         replace: "const members = this.#peers;",
       },
     ],
-    killedBy: { test: "test/faults/log-decides-members.test.ts" },
+    killedBy: { test: "test/faults/log-decides-members.simulation.test.ts" },
   },
 ];

@@ -97,7 +97,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "configuration: cluster.configuration,",
       },
     ],
-    killedBy: { test: "test/faults/stale-membership.test.ts" },
+    killedBy: { test: "test/faults/stale-membership.simulation.test.ts" },
   },
   {
     name: "compacted-past-checkpoint",

@@ -62,7 +62,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: "return true;",
       },
     ],
-    killedBy: { test: "test/faults/stale-membership.test.ts" },
+    killedBy: { test: "test/faults/stale-membership.simulation.test.ts" },
   },
   {
     name: "wiped-region-bootstraps",
@@ -74,7 +74,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: "false",
       },
     ],
-    killedBy: { test: "test/faults/stale-membership.test.ts" },
+    killedBy: { test: "test/faults/stale-membership.simulation.test.ts" },
   },
   {
     name: "removal-compacted-away",
@@ -86,7 +86,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: 'purpose !== "announcement"',
       },
     ],
-    killedBy: { test: "test/faults/stale-membership.test.ts" },
+    killedBy: { test: "test/faults/stale-membership.simulation.test.ts" },
   },
   {
     name: "compacted-branch-fails",
@@ -98,7 +98,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
         replace: "firstIndex: createLogIndex(forkIndex + 1),",
       },
     ],
-    killedBy: { test: "test/faults/stale-membership.test.ts" },
+    killedBy: { test: "test/faults/stale-membership.simulation.test.ts" },
   },
   {
     name: "claim-ends-later-epoch",

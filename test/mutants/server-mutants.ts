@@ -12,7 +12,7 @@ export const SERVER_MUTANTS: readonly Mutant[] = [
         replace: "const placed",
       },
     ],
-    killedBy: { test: "packages/server/storage/src/log-file/power-cut.test.ts" },
+    killedBy: { test: "packages/server/storage/src/log-file/power-cut.slow.test.ts" },
   },
   {
     name: "log-directory-not-flushed",
@@ -24,7 +24,7 @@ export const SERVER_MUTANTS: readonly Mutant[] = [
         replace: "",
       },
     ],
-    killedBy: { test: "packages/server/storage/src/log-file/power-cut.test.ts" },
+    killedBy: { test: "packages/server/storage/src/log-file/power-cut.slow.test.ts" },
   },
   {
     name: "log-without-tail-copies",

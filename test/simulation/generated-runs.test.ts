@@ -1,4 +1,4 @@
-// Reports are true on 300 generated scenarios. The first two run in test/replica/true-reports.test.ts.
+// Reports are true on 300 generated scenarios. The first two run in test/replica/true-reports.simulation.test.ts.
 // @module-tag full
 import { test } from "vitest";
 import { expectFluidQueue, expectReportToBeTrue } from "../support/generated-runs.ts";

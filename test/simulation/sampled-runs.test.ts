@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { renderReportPage } from "../../packages/simulation/scenario/src/report/html/report-page.ts";
+import { renderReportPage } from "../../packages/simulation/report/src/html/report-page.ts";
 import { loadScenario } from "../../packages/simulation/scenario/src/run/load-scenario.ts";
 import { compareEpisodes } from "../../packages/simulation/scenario/src/testing/compare-episodes.ts";
 import { expectedArrivals } from "../../packages/simulation/scenario/src/workload/arrivals.ts";

@@ -30,7 +30,9 @@ test("files: each says in its first line what it is", () => {
 test("files: names are kebab-case", () => {
   const odd = sources.filter(
     ({ path }) =>
-      !/^[a-z0-9-]+(?:\.(?:property|bench|worker))?(?:\.test)?\.(?:tsx?|mjs)$/.test(path.split("/").at(-1) ?? ""),
+      !/^[a-z0-9-]+(?:\.(?:property|bench|worker))?(?:(?:\.slow|\.simulation)?\.test)?\.(?:tsx?|mjs)$/.test(
+        path.split("/").at(-1) ?? "",
+      ),
   );
   expect(odd.map(({ path }) => path)).toEqual([]);
 });

@@ -2,7 +2,7 @@
 
 import { counted, formatLatency } from "@kvorum/base";
 import type { AuditedReads, AuditFindings, FoundExample } from "@kvorum/measurements";
-import type { Column } from "@kvorum/scenario/table";
+import type { Column } from "@kvorum/report/table";
 import { AUDIT_EXAMPLES_SHOWN_MAX } from "../limits.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";

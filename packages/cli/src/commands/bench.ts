@@ -2,8 +2,8 @@
 import { counted, KvorumError, mustExist } from "@kvorum/base";
 import type { BenchReport, GrowthBenchOptions } from "@kvorum/bench";
 import type { ClusterRecord } from "@kvorum/cluster";
+import type { Column } from "@kvorum/report/table";
 import { type OutputFile, openOutputFile, resolveOutputPath } from "@kvorum/runtime/files";
-import type { Column } from "@kvorum/scenario/table";
 import { Argument, type Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";

@@ -12,7 +12,7 @@ import {
   readSituation,
   speaksTls,
 } from "@kvorum/cluster";
-import type { Column } from "@kvorum/scenario/table";
+import type { Column } from "@kvorum/report/table";
 import { type Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand, runInterruptible } from "../frame/run-command.ts";

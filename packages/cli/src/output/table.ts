@@ -1,5 +1,5 @@
 // A command's table, with faint titles.
-import { type Column, layOutTable } from "@kvorum/scenario/table";
+import { type Column, layOutTable } from "@kvorum/report/table";
 import type { Paint } from "./paint.ts";
 
 /** With a newline at the end. */

@@ -1,9 +1,9 @@
 // Compares two runs on a terminal: the verdict first, then caveats, every metric and other changes.
 
 import { formatMs } from "@kvorum/base";
+import { checkTitle } from "@kvorum/report/check-title";
+import type { Column } from "@kvorum/report/table";
 import type { Comparison } from "@kvorum/scenario";
-import { checkTitle } from "@kvorum/scenario/check-title";
-import type { Column } from "@kvorum/scenario/table";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 

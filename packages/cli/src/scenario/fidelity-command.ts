@@ -3,10 +3,10 @@
 
 import { join, relative, resolve } from "node:path";
 import { topologyFilesIn } from "@kvorum/cluster";
+import type { Column } from "@kvorum/report/table";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
-import type { Column } from "@kvorum/scenario/table";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";

@@ -4,7 +4,7 @@ import { shellWord } from "@kvorum/base";
 import { importSampling } from "@kvorum/sampling";
 import { type Report, runScenario } from "@kvorum/scenario";
 import { type LoadedScenario, loadScenarioFile, withSettings } from "@kvorum/scenario/loading";
-import type { Settings } from "@kvorum/scenario/sweep";
+import type { Settings } from "@kvorum/scenario/settings";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { serveTasks } from "../frame/worker-pool.ts";
 import { VERSION } from "../version.ts";

@@ -4,6 +4,8 @@ import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { counted, formatSeconds, KvorumError } from "@kvorum/base";
+import { checkTitle } from "@kvorum/report/check-title";
+import type { Column } from "@kvorum/report/table";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import {
   answerOf,
@@ -14,8 +16,6 @@ import {
   summarizeSeeds,
   writeReport,
 } from "@kvorum/scenario";
-import { checkTitle } from "@kvorum/scenario/check-title";
-import type { Column } from "@kvorum/scenario/table";
 import type { SeedRange } from "@kvorum/simulator/corpus";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";

@@ -1,6 +1,6 @@
 // Formats current replication lag, one line per learner.
 import type { Distribution } from "@kvorum/measurements";
-import type { Column } from "@kvorum/scenario/table";
+import type { Column } from "@kvorum/report/table";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 import type { IntervalLags } from "./lag-interval.ts";

@@ -1,8 +1,8 @@
 // Implements `kvorum links`: measures every link through the real data path, and checks it.
 
 import { ClusterConnections, type ClusterRecord, mustFindCluster, runningNodes } from "@kvorum/cluster";
+import type { Column } from "@kvorum/report/table";
 import { isLinkAsConfigured, type LinkRow, measureLinks } from "@kvorum/scenario";
-import type { Column } from "@kvorum/scenario/table";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";

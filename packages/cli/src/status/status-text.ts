@@ -10,7 +10,7 @@ import {
   type Situation,
 } from "@kvorum/cluster";
 import type { RpoExposure } from "@kvorum/protocol";
-import type { Column } from "@kvorum/scenario/table";
+import type { Column } from "@kvorum/report/table";
 import type { Paint } from "../output/paint.ts";
 import { formatTable } from "../output/table.ts";
 

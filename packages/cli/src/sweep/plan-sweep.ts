@@ -2,20 +2,17 @@
 import { KvorumError } from "@kvorum/base";
 import { type LoadedScenario, withSettings } from "@kvorum/scenario/loading";
 import {
-  defaultCandidates,
   mustFindSetting,
   PLACEMENT_PATH,
-  PLACEMENTS_SIMULATED,
   PRIMARY_REGION_PATH,
   parseRange,
   parseValues,
-  rankPlacements,
   type SettingRange,
   type Settings,
   SWEEP_POINTS_MAX,
-  type Sweep,
   spreadOver,
-} from "@kvorum/scenario/sweep";
+} from "@kvorum/scenario/settings";
+import { defaultCandidates, PLACEMENTS_SIMULATED, rankPlacements, type Sweep } from "@kvorum/sweep";
 import { CLOUD_REGIONS, clientRegionsOf, nearestName, placeSuggestion, withClientRegions } from "@kvorum/wan";
 
 export interface SweepQuestion {

@@ -2,7 +2,8 @@
 import { availableParallelism } from "node:os";
 import type { Report } from "@kvorum/scenario";
 import { type LoadedScenario, withSettings } from "@kvorum/scenario/loading";
-import { type Settings, type SweepPoint, settingsText, summarizePoint } from "@kvorum/scenario/sweep";
+import { type Settings, settingsText } from "@kvorum/scenario/settings";
+import { type SweepPoint, summarizePoint } from "@kvorum/sweep";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { Interruption } from "../frame/interruption.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";

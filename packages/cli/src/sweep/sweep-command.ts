@@ -6,21 +6,20 @@ import { counted, formatSeconds, shellWord } from "@kvorum/base";
 import { requireOutputDirectory, writeFailure, writeOutputFile } from "@kvorum/runtime/files";
 import { findScenario } from "@kvorum/scenario/find";
 import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { magnitudeOf, type SettingValue } from "@kvorum/scenario/settings";
+import type { SeedRange } from "@kvorum/simulator/corpus";
 import {
   type Boundary,
   findBoundary,
   findingsOf,
   isPassing,
-  magnitudeOf,
   orderPoints,
   predictCapacity,
   renderSweepCsv,
   renderSweepPage,
-  type SettingValue,
   type Sweep,
   sweepColumns,
-} from "@kvorum/scenario/sweep";
-import type { SeedRange } from "@kvorum/simulator/corpus";
+} from "@kvorum/sweep";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";

@@ -1,8 +1,14 @@
 // Implements the runner's two ports. docs/internals/sampling.md has the design.
 
 import { formatMs } from "@kvorum/base";
-import type { Findings, LoadPort, MetricContext, ResultsPort, SampledLoadOptions } from "@kvorum/scenario/internals";
-import { unionOf } from "@kvorum/scenario/internals";
+import {
+  type Findings,
+  type LoadPort,
+  type MetricContext,
+  type ResultsPort,
+  type SampledLoadOptions,
+  unionOf,
+} from "@kvorum/scenario/internals";
 import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import { estimateMetrics } from "./estimates/estimate-metrics.ts";
 import { estimateTimeAbove } from "./estimates/estimate-time-above.ts";

@@ -5,18 +5,32 @@ export type {
   FaultAction,
   FaultEffect,
 } from "@kvorum/cluster";
+export {
+  answerOf,
+  type Check,
+  type Comparison,
+  compareReports,
+  formatReportTable,
+  formatVerdict,
+  isLinkAsConfigured,
+  isReportOk,
+  type LinkRow,
+  outcomeOf,
+  paragraphText,
+  type RegionRow,
+  type Report,
+  type ReportPaths,
+  type ReportTableOptions,
+  reportSchema,
+  type TwoSampleDistance,
+  twoSampleDistance,
+  writeReport,
+} from "@kvorum/report";
 export { formatExpectation } from "./expectation/verify-expectation.ts";
 export { type Fidelity, type FidelityRow, verifyFidelity } from "./fidelity/verify-fidelity.ts";
 export { type Acknowledgement, indexOf } from "./recording/acknowledged-writes.ts";
-export { answerOf, paragraphText } from "./report/answer.ts";
-export { type Comparison, compareReports } from "./report/compare.ts";
-export { isLinkAsConfigured, measureLinks } from "./report/links.ts";
-export type { RegionRow } from "./report/region-schema.ts";
-export { type Check, isReportOk, type LinkRow, outcomeOf, type Report, reportSchema } from "./report/report.ts";
-export { formatReportTable, formatVerdict, type ReportTableOptions } from "./report/report-table.ts";
-export { type TwoSampleDistance, twoSampleDistance } from "./report/two-sample-distance.ts";
-export { type ReportPaths, writeReport } from "./report/write-report.ts";
 export { defineScenario, loadScenario, type PlayedScenario } from "./run/load-scenario.ts";
+export { measureLinks } from "./run/measure-links.ts";
 export type { LiveRegion, Progress, RunStep } from "./run/progress.ts";
 export { requireScale } from "./run/require-scale.ts";
 export { type RunOptions, runScenario } from "./run/run-scenario.ts";

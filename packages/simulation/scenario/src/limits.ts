@@ -105,24 +105,7 @@ export const LINK_RETRY_PAUSE_MS = 500;
  * compete for CPU.
  */
 export const LINK_STAGGER_MS = 100;
-/** A link is as configured when the median is within max(1 ms, 2 %) of it. */
-export const LINK_TOLERANCE_MS = 1;
-export const LINK_TOLERANCE_FRACTION = 0.02;
 
-/** The conditions under which a link is saturated. Each minimum exceeds the fluctuation of a stable queue. */
-export const SATURATION = {
-  /** The link sends for this share of the time. Below 1, because stalled senders leave gaps even on an overloaded link. */
-  fullShare: 0.9,
-  pauseMsMax: 500,
-  /** Its backlog grows by this much sending time, in ms, and by this many entries. */
-  riseMsMin: 500,
-  riseEntriesMin: 20,
-  /** Fewer entries suffice over a period this long, in ms: on a thin link, each takes seconds. Most of a ten-second phase. */
-  longMs: 8_000,
-  longRiseEntriesMin: 3,
-  /** A datacenter's backlog counts if it gets this share of a shared link: far more than heartbeats. */
-  ownShareMin: 0.1,
-} as const;
 /** A link's samples are kept from this utilization on: well below a saturated one's. */
 export const BUSY_LINK_SHARE_MIN = 0.5;
 
@@ -140,15 +123,6 @@ export const CAUGHT_UP_MARGIN_MS = 50;
 export const FELL_BEHIND_MS = 100;
 /** A region's backlog ends once its lag is normal for this long, in ms: near a link's capacity, lag crosses the line many times. */
 export const BACKLOG_CALM_MS = 500;
-/** Lag counts in an episode from this peak on, in ms. A restart, a lost packet or a busy machine causes less. */
-export const EPISODE_LAG_MS_MIN = 500;
-/**
- * Operations are slow if the median of a bucket is this many times the usual one and exceeds it by this many ms, in buckets that add up
- * to this duration. Jitter, a lost packet or a garbage collection causes less.
- */
-export const SLOWDOWN = { factorMin: 2, addedMsMin: 20, durationMsMin: 600 } as const;
-/** An effect that begins within this many ms of a fault's end belongs to its episode: a restart ends before its effects begin. */
-export const EPISODE_DELAY_MS_MAX = 1_000;
 
 /** The operations that every live node serves before the links are checked. */
 export const WARM_UP = {
@@ -172,10 +146,6 @@ export const WAKE_UPS = { local: { runner: 2, nodes: 5 }, replicated: { runner: 
 export const SCHEDULING_DRAWS = 10_000;
 /** Scheduling delay explains a miss of up to this many times its estimate, which is off by about a third on an overloaded machine. */
 export const SCHEDULING_ESTIMATE_MARGIN = 1.5;
-/** Scheduling delay dominates a percentile if its estimate is this share of the value. */
-export const SCHEDULING_DOMINANT_SHARE = 0.5;
-/** With fewer samples, a high percentile is simply the maximum, and a median has no 95% confidence interval. */
-export const PERCENTILE_SAMPLES_MIN = { min: 1, p50: 6, p90: 10, p99: 100, p999: 1_000, max: 1 } as const;
 /**
  * A machine is busy when a tenth of its wake-ups are this late, in ms. A write takes about ten wake-ups of clients
  * and datacenters, so it is then delayed by this much. A tenth of the demo's wake-ups are 1.8 ms late at top priority,
@@ -267,12 +237,6 @@ export const OUTAGE_CAUSE_MS_MAX = 20_000;
  */
 export const PROBE_POLL_MS = { dense: 1, sparse: 50 } as const;
 
-/**
- * Sampling interval, in ms. Samples over sockets have a cost; on virtual time the longest link delay spans two samples.
- */
-export const SAMPLE_MS_LIVE = 250;
-export const SAMPLE_MS_SIM = 100;
-
 /** Writes sampled for a visibility prediction: a fraction of one in a thousand is then accurate to 0.1 %. */
 export const PREDICTED_DRAWS = 4_000;
 /** Interval between two samples, in ms: longer than jitter is correlated, so that they are independent. */
@@ -287,8 +251,6 @@ export const VISIBILITY_MEASURED_STEPS = 1_000;
 export const STALE_SPACE_TIMES_MAX = 2;
 /** Violations that get a diagram: nodes keep one of each kind per key group and region, and more would not be read. */
 export const VIOLATION_SPACE_TIMES_MAX = 12;
-/** Episodes, or changes between phases, that fit on the first screen. The details have all episodes. */
-export const EPISODES_SHOWN_MAX = 3;
 /** The backlogs of a region that a report lists per bucket of its series: enough to show the worst episodes, wherever they are. */
 export const BACKLOGS_PER_BUCKET_MAX = 3;
 /** Examples of stale reads per group of a report. */
@@ -313,16 +275,6 @@ export const AUDIT_EXAMPLES_MAX = 20;
 
 assert(LINK_SAMPLES % 2 === 1, "an odd number of samples has a median that was measured");
 assert(OPERATION_TIMEOUT_MS <= QUIESCE_TIMEOUT_MS, "a quiesce outlasts the slowest operation");
-/**
- * When runs with faults are compared, samples closer than this count as one, in ms. With this value, one in twenty
- * pairs of seeds of the library's scenarios is reported as different.
- */
-export const DISTURBANCE_MS = 200;
-/**
- * A metric that only one of two runs has is a difference from this many samples on: all six fall in one run by chance
- * once in 32 times.
- */
-export const COMPARED_SAMPLES_MIN = 6;
 
 /** Points of a sweep: a grid of 20 by 20, which takes about an hour on two cores. */
 export const SWEEP_POINTS_MAX = 400;
@@ -330,17 +282,3 @@ export const SWEEP_POINTS_MAX = 400;
 export const SWEEP_RANGE_POINTS = 8;
 /** A range whose ends differ by this factor is spaced and drawn logarithmically. */
 export const SWEEP_LOGARITHMIC_RATIO = 20;
-/** Values that a search tries across its range before it bisects. */
-export const FIND_SCAN_POINTS = 6;
-/** A search ends when its interval is this share of its upper end: seeds differ by about as much. */
-export const FIND_PRECISION = 0.03;
-/** Values around a predicted capacity that a search tries before it bisects: the two next to it, and one more if they agree. */
-export const FIND_PREDICTED_POINTS_MAX = 3;
-/** A utilization counts as proportional to a setting if the setting accounts for this share of it. Other load is the rest. */
-export const FIND_PROPORTIONAL_SHARE_MIN = 0.75;
-/** Ends a search whose boundary is at zero, where no relative precision is reached. */
-export const FIND_BISECTIONS_MAX = 10;
-/** Sets of regions of one size from which the next size is grown: all of them, for up to four replicas among 13 regions. */
-export const PLACEMENTS_KEPT_MAX = 3_000;
-/** The best by arithmetic that are simulated. */
-export const PLACEMENTS_SIMULATED = 5;

@@ -20,7 +20,7 @@ export interface UnfinishedFailover {
 export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): UnfinishedFailover | null {
   const epochOf = ({ runtime }: ClusterNodeStatus): number => runtime?.promisedEpoch ?? 0;
   const begun = Math.max(...nodes.map(({ epoch }) => epoch));
-    // A wiped node adopts the highest epoch that it hears of as a promise. That epoch may have begun at a node that does not respond.
+  // A wiped node adopts the highest epoch that it hears of as a promise. That epoch may have begun at a node that does not respond.
   const isKnownNotBegun = ({ runtime }: ClusterNodeStatus): boolean =>
     findLeader(nodes) !== undefined && nodes.some(({ datacenter }) => datacenter === runtime?.promisedTo);
   const frozen = nodes.filter((node) => epochOf(node) > begun && (node.lastIndex > 0 || isKnownNotBegun(node)));
@@ -35,7 +35,7 @@ export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): Unf
   const others = nodes.filter((node) => !frozen.includes(node));
   const leader = findLeader(others);
   const regionsOf = (some: readonly ClusterNodeStatus[]): number => new Set(some.map((node) => node.region)).size;
-    // Without a lease, the leader may be the one that the operator has declared down. But empty nodes cannot replace it.
+  // Without a lease, the leader may be the one that the operator has declared down. But empty nodes cannot replace it.
   const isOnlyLeftover =
     (leader?.lease?.held === true && 2 * regionsOf(others) > regionsOf(nodes)) ||
     frozen.every(({ lastIndex }) => lastIndex === 0);

@@ -1,4 +1,4 @@
-// The process that crash.test.ts kills. It runs the crash script on real stores and prints each acknowledged step. It
+// The process that crash.slow.test.ts kills. It runs the crash script on real stores and prints each acknowledged step. It
 // also takes checkpoints, compacts the log and periodically installs a copy of its state. Arguments: directory, seed,
 // completed steps, maximum steps, and optionally `appends-only`.
 import { writeSync } from "node:fs";

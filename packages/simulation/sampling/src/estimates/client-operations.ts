@@ -1,12 +1,7 @@
 // The operations of a region's clients at full size: their latencies, and how many failed.
 import { mustExist, sumOf } from "@kvorum/base";
-import {
-  type ClientPoint,
-  OPERATION_KINDS,
-  OPERATION_TIMEOUT_MS,
-  type OperationKind,
-  type RegionMetrics,
-} from "@kvorum/scenario/internals";
+import type { ClientPoint, RegionMetrics } from "@kvorum/report";
+import { OPERATION_KINDS, OPERATION_TIMEOUT_MS, type OperationKind } from "@kvorum/scenario/internals";
 import type { Delivery } from "../load/demand.ts";
 import { type Block, lengthMsOf, type SampledOperation, type Stream } from "../load/sample.ts";
 import { atMost, countMaxOf, type Estimate, type RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";

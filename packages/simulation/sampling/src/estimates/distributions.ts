@@ -5,15 +5,8 @@
 
 import { sumOf } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
-import {
-  CDF_POINTS,
-  type Cdf,
-  intersectionOf,
-  lengthOf,
-  PERCENTILE_SHARES,
-  type Percentile,
-  unionOf,
-} from "@kvorum/scenario/internals";
+import { type Cdf, PERCENTILE_SHARES, type Percentile } from "@kvorum/report";
+import { CDF_POINTS, intersectionOf, lengthOf, unionOf } from "@kvorum/scenario/internals";
 import { SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
 import { type Interval, numberAt } from "../load/sample.ts";
 import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";

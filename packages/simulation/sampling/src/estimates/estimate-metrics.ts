@@ -3,19 +3,15 @@
 
 import { mustExist, type Region, sumOf } from "@kvorum/base";
 import {
-  COUNT_OF,
-  type Findings,
   type Measured,
-  type MetricContext,
   type Recovery,
   type RegionRow,
   type Report,
   rangeOf,
-  unionOf,
-  visibilityOfCurve,
   type WorkloadRow,
   withCaveats,
-} from "@kvorum/scenario/internals";
+} from "@kvorum/report";
+import { COUNT_OF, type Findings, type MetricContext, unionOf, visibilityOfCurve } from "@kvorum/scenario/internals";
 import type { Activity } from "../load/demand.ts";
 import { countIn } from "../load/sample.ts";
 import { estimateDistribution } from "./distributions.ts";

@@ -1,6 +1,6 @@
 // A value with its uncertainty, and how a row of the report records both.
 
-import type { Uncertainty } from "@kvorum/scenario/internals";
+import type { Uncertainty } from "@kvorum/report";
 import { STANDARD_ERRORS } from "../load/limits.ts";
 import { numberAt } from "../load/sample.ts";
 

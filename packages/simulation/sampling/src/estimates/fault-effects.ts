@@ -3,15 +3,8 @@
 
 import { sumOf } from "@kvorum/base";
 import { REGION_LEASE_RENEWAL_SHARE } from "@kvorum/replica";
-import {
-  type AvailabilitySample,
-  type FailoverRow,
-  intersectionOf,
-  type Outage,
-  type OutageContext,
-  outagesFrom,
-  type Report,
-} from "@kvorum/scenario/internals";
+import type { FailoverRow, Outage, Report } from "@kvorum/report";
+import { type AvailabilitySample, intersectionOf, type OutageContext, outagesFrom } from "@kvorum/scenario/internals";
 import { REACTION_MS } from "../load/limits.ts";
 import { type Gap, intervalOf } from "../load/sample.ts";
 import {

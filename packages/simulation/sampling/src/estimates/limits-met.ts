@@ -1,7 +1,8 @@
 // Where a run meets a limit of sampling: which results it affects, and when. There is one rule for all limits. The operations or entries
 // of that time may take any longer than estimated, so a result that depends on them has no upper bound.
 import { sumOf } from "@kvorum/base";
-import { type FaultRow, intersectionOf, unionOf } from "@kvorum/scenario/internals";
+import type { FaultRow } from "@kvorum/report";
+import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
 import type { Activity } from "../load/demand.ts";
 import { FAULT_SETTLE_MS, SPIKE_MS } from "../load/limits.ts";
 import { countIn, type Interval, lengthMsOf, overlapping, type SampledOperation, type Stream } from "../load/sample.ts";

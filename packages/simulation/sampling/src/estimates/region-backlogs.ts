@@ -2,6 +2,7 @@
 
 import { countBefore, mustExist, type Region, sumOf } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
+import type { Recovery, RegionBacklog, ReplicaPoint, Series } from "@kvorum/report";
 import {
   CAUGHT_UP_MARGIN_MS,
   FELL_BEHIND_MS,
@@ -9,11 +10,7 @@ import {
   intersectionOf,
   peakExposureOf,
   periodsBehind,
-  type Recovery,
-  type RegionBacklog,
-  type ReplicaPoint,
   recoveriesOf,
-  type Series,
   WorstPoints,
   worstReplica,
 } from "@kvorum/scenario/internals";

@@ -2,14 +2,8 @@
 
 import { mustExist } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
-import {
-  type Cdf,
-  type OperationKind,
-  PERCENTILE_SHARES,
-  PERCENTILES,
-  PROBE_TIMEOUT_MS,
-  type RegionMetrics,
-} from "@kvorum/scenario/internals";
+import { type Cdf, PERCENTILE_SHARES, PERCENTILES, type RegionMetrics } from "@kvorum/report";
+import { type OperationKind, PROBE_TIMEOUT_MS } from "@kvorum/scenario/internals";
 import { ClientOperations, estimateOperations, succeededOf } from "./client-operations.ts";
 import { cdfOf, estimateDistribution } from "./distributions.ts";
 import { type Estimate, RowUncertainty } from "./estimate.ts";

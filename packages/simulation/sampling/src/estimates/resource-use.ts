@@ -1,19 +1,15 @@
 // The use of links, CPUs and disks at full size, and the periods in which one of them was saturated.
 
 import { mustExist, sumOf } from "@kvorum/base";
+import { type LinkTraffic, type MachineRow, rangeOf, SATURATION, type Saturation } from "@kvorum/report";
 import {
   findPosition,
   findSaturation,
   intersectionOf,
   type LinkLog,
-  type LinkTraffic,
   MACHINE_SATURATION,
-  type MachineRow,
   machineSaturationOf,
   type PlacedPhase,
-  rangeOf,
-  SATURATION,
-  type Saturation,
   startingIn,
   unionOf,
 } from "@kvorum/scenario/internals";

@@ -1,7 +1,8 @@
 // A finished sampled run, as the estimates read it.
 
 import { countBefore, mustExist } from "@kvorum/base";
-import { type FaultRow, type RunPlan, type RunRecord, unionOf } from "@kvorum/scenario/internals";
+import type { FaultRow } from "@kvorum/report";
+import { type RunPlan, type RunRecord, unionOf } from "@kvorum/scenario/internals";
 import type { Machine } from "@kvorum/wan";
 import { isBounded } from "../load/demand.ts";
 import { BEHIND_MS } from "../load/limits.ts";

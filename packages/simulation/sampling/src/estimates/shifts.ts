@@ -2,7 +2,8 @@
 // one rule for all of them: whatever is in flight during the event may end earlier or later, by the event's shift.
 
 import { mustExist } from "@kvorum/base";
-import { type FaultRow, MACHINE_SATURATION, OPERATION_TIMEOUT_MS } from "@kvorum/scenario/internals";
+import type { FaultRow } from "@kvorum/report";
+import { MACHINE_SATURATION, OPERATION_TIMEOUT_MS } from "@kvorum/scenario/internals";
 import type { Activity } from "../load/demand.ts";
 import { dependsOnCompaction } from "../load/fluid-model.ts";
 import { DISCONNECTED_MS, FAILOVER_REACTION_MS, REACTION_MS } from "../load/limits.ts";

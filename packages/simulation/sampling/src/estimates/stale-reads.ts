@@ -3,13 +3,8 @@
 // n missed writes under its key's prefix, of which a share p goes to its key.
 
 import { countBefore, createPrng, mustExist, type Prng, sumOf } from "@kvorum/base";
-import {
-  type EventualRead,
-  MISSED_VERSIONS_MAX,
-  type Missed,
-  MissedVersions,
-  type RegionMetrics,
-} from "@kvorum/scenario/internals";
+import type { RegionMetrics } from "@kvorum/report";
+import { type EventualRead, MISSED_VERSIONS_MAX, type Missed, MissedVersions } from "@kvorum/scenario/internals";
 import { type KeyWriter, type WorkloadKey, workloadKeyOf } from "../load/key-model.ts";
 import { MISSED_EVENTS_MAX, RARELY_STALE } from "../load/limits.ts";
 import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";

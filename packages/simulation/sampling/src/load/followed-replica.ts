@@ -5,7 +5,8 @@
 import { type DatacenterId, mustExist, sumOf } from "@kvorum/base";
 import type { ClusterNodeStatus, SamplingControls, Shipment } from "@kvorum/cluster";
 import { SNAPSHOT_BYTES_PER_MS_MAX } from "@kvorum/replica";
-import { type ReplicaRecord, SATURATION } from "@kvorum/scenario/internals";
+import { SATURATION } from "@kvorum/report";
+import type { ReplicaRecord } from "@kvorum/scenario/internals";
 import type { Topology } from "@kvorum/wan";
 import type { FluidReplica, Rate } from "./fluid-model.ts";
 import { ADDED_SENDING_MS_MAX, BEHIND_MS, DISCONNECTED_MS, DRAIN_ERROR, PACED_BYTES_PER_MS_MIN } from "./limits.ts";

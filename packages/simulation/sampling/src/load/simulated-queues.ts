@@ -1,7 +1,7 @@
 // The queues of client operations in the simulated cluster. A gap neither fills nor drains them. So a window is of no use while one
 // still drains, and gives only lower bounds while one grows that the queue model does not have.
 import { mustExist } from "@kvorum/base";
-import { SATURATION } from "@kvorum/scenario/internals";
+import { SATURATION } from "@kvorum/report";
 import type { Demand } from "./demand.ts";
 import type { FollowedReplica } from "./followed-replica.ts";
 import { DRAIN_MS_MAX, LEAD_IN_MS } from "./limits.ts";

@@ -1,9 +1,5 @@
 // An expectation: a metric, with its region, phase, percentile and bounds.
 import { DURATION_PATTERN, ERROR_CODES, formatDuration } from "@kvorum/base";
-import { z } from "zod";
-import { durationText, nameText } from "../common-schema.ts";
-import { TIME_ABOVE_INTERVAL_MS } from "../limits.ts";
-import { OPERATION_KINDS } from "../recording/operation-kind.ts";
 import {
   EXPOSURE_METRICS,
   LINK_METRICS,
@@ -13,7 +9,11 @@ import {
   REGION_COUNTS,
   REGION_METRICS,
   RUN_METRICS,
-} from "../report/metrics.ts";
+} from "@kvorum/report";
+import { z } from "zod";
+import { durationText, nameText } from "../common-schema.ts";
+import { TIME_ABOVE_INTERVAL_MS } from "../limits.ts";
+import { OPERATION_KINDS } from "../recording/operation-kind.ts";
 
 function namesOf<Metric extends string>(table: Readonly<Record<Metric, unknown>>): readonly Metric[] {
   return Object.keys(table) as Metric[];

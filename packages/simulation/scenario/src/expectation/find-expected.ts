@@ -1,11 +1,16 @@
 // Finds the result that an expectation is about.
-import type { Bounds } from "../report/bounds.ts";
-import { PERCENTILE_SHARES, PERCENTILES } from "../report/metrics.ts";
-import type { RegionRow } from "../report/region-schema.ts";
-import type { Measured } from "../report/report.ts";
-import { findResult, type Result } from "../report/results.ts";
-import { timeAboveSubject } from "../report/time-above.ts";
-import { exactly, rangeOf } from "../report/uncertainty.ts";
+import {
+  type Bounds,
+  exactly,
+  findResult,
+  type Measured,
+  PERCENTILE_SHARES,
+  PERCENTILES,
+  type RegionRow,
+  type Result,
+  rangeOf,
+  timeAboveSubject,
+} from "@kvorum/report";
 import type { Expectation } from "./expectation-schema.ts";
 import { timeAboveRowOf } from "./time-above-queries.ts";
 

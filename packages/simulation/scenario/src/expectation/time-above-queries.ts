@@ -1,10 +1,10 @@
 // Turns the expectations on `timeAboveMs` into queries, with their defaults and phases resolved.
 import { findDurationMs } from "@kvorum/base";
+import { PERCENTILE_SHARES, PERCENTILES } from "@kvorum/report";
 import { TIME_ABOVE_INTERVAL_MS } from "../limits.ts";
 import { OPERATION_KINDS } from "../recording/operation-kind.ts";
 import type { RecordedPhase } from "../recording/run-recorder.ts";
 import type { Quantity, TimeAboveQuery } from "../recording/time-above-query.ts";
-import { PERCENTILE_SHARES, PERCENTILES } from "../report/metrics.ts";
 import type { Expectation, TimeAboveExpectation } from "./expectation-schema.ts";
 
 /** One per expectation on `timeAboveMs`. */

@@ -1,13 +1,19 @@
 // Checks an expectation against the results. A failure's message says by how much the bound was missed.
 
 import { formatBytes, formatCount, formatDuration, formatMs } from "@kvorum/base";
+import {
+  addedMsOf,
+  type Check,
+  formatTimeAbove,
+  leaveUnchecked,
+  type Measured,
+  PERCENTILES,
+  percentText,
+  type Result,
+  type Scheduling,
+  timeAboveSubject,
+} from "@kvorum/report";
 import { SCHEDULING_ESTIMATE_MARGIN } from "../limits.ts";
-import { addedMsOf } from "../report/caveats.ts";
-import { percentText } from "../report/cells.ts";
-import { PERCENTILES } from "../report/metrics.ts";
-import { type Check, leaveUnchecked, type Measured, type Scheduling } from "../report/report.ts";
-import type { Result } from "../report/results.ts";
-import { formatTimeAbove, timeAboveSubject } from "../report/time-above.ts";
 import { type Expectation, isDuration } from "./expectation-schema.ts";
 import { findExpected } from "./find-expected.ts";
 import { timeAboveRowOf } from "./time-above-queries.ts";

@@ -5,10 +5,8 @@
 // metric passes if that is within FIDELITY_TOLERANCE_MS, or FIDELITY_TOLERANCE_FRACTION of the live median if that is
 // more.
 
+import { type Cdf, type Report, twoSampleDistance } from "@kvorum/report";
 import { FIDELITY_TOLERANCE_FRACTION, FIDELITY_TOLERANCE_MS } from "../limits.ts";
-import type { Cdf } from "../report/distribution-schema.ts";
-import type { Report } from "../report/report.ts";
-import { twoSampleDistance } from "../report/two-sample-distance.ts";
 
 /** One metric of one client region, live and simulated. */
 export interface FidelityRow {

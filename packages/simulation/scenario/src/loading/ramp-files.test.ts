@@ -1,12 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { formatReportTable, renderMarkdown, renderReportPage, reportSchema } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { expect, onTestFinished, test } from "vitest";
-import { renderReportPage } from "../report/html/report-page.ts";
-import { renderMarkdown } from "../report/markdown.ts";
-import { reportSchema } from "../report/report.ts";
-import { formatReportTable } from "../report/report-table.ts";
 import { runScenario } from "../run/run-scenario.ts";
 import { planRun } from "../schema/run-plan.ts";
 import { MINIMAL, problemsOf } from "../testing/minimal-scenario.ts";

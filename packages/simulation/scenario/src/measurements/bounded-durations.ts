@@ -1,7 +1,7 @@
 // A distribution of which some samples are known only within bounds.
 
 import { type Distribution, DurationHistogram } from "@kvorum/measurements";
-import type { Uncertainty } from "../report/uncertainty.ts";
+import type { Uncertainty } from "@kvorum/report";
 
 /** Stands for no upper bound in a histogram: longer than any run. */
 const ENDLESS_MS = 1e10;

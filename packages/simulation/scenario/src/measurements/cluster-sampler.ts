@@ -2,8 +2,7 @@
 
 import type { DatacenterId } from "@kvorum/base";
 import { type Cluster, ClusterPoller, type PolledCluster, type PolledStatus } from "@kvorum/cluster";
-import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../limits.ts";
-import type { ReplicaPoint, Series } from "../report/series-schema.ts";
+import { type ReplicaPoint, SAMPLE_MS_LIVE, SAMPLE_MS_SIM, type Series } from "@kvorum/report";
 import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import { MachineUsage } from "./machine-usage.ts";
 import type { ReplicaRecord } from "./replica-record.ts";

@@ -1,7 +1,6 @@
 // A region's exposure: what is committed and on none of its disks. The smallest exposure of all regions is the data at risk.
 import type { Region } from "@kvorum/base";
-import { SAMPLE_MS_SIM } from "../limits.ts";
-import type { ExposurePoint, Series } from "../report/series-schema.ts";
+import { type ExposurePoint, SAMPLE_MS_SIM, type Series } from "@kvorum/report";
 import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import type { RunRecord } from "./run-record.ts";
 import { WorstPoints } from "./worst-points.ts";

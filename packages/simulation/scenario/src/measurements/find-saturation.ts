@@ -1,8 +1,7 @@
 // Finds the periods in which demand exceeded a link's capacity: the link is full, and the backlog behind it grows. Neither sign
 // suffices alone: a link is also full while a replica catches up, and a backlog also grows in a partition.
 import { mustExist } from "@kvorum/base";
-import { SATURATION } from "../limits.ts";
-import type { Saturation } from "../report/report.ts";
+import { SATURATION, type Saturation } from "@kvorum/report";
 import type { PlacedPhase } from "../schema/run-plan.ts";
 import { type LinkInterval, type LinkLog, ratesOf } from "./link-traffic.ts";
 import type { ReplicaRecord } from "./replica-record.ts";

@@ -1,9 +1,9 @@
 // Bytes and utilization of the links between datacenters, from the counters that come with each page of a journal.
 import type { DatacenterId } from "@kvorum/base";
 import type { JournalPage } from "@kvorum/protocol";
+import type { LinkTraffic } from "@kvorum/report";
 import type { LinkCounters } from "@kvorum/wan";
 import { BUSY_LINK_SHARE_MIN } from "../limits.ts";
-import type { LinkTraffic } from "../report/report.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 
 /** The time between two samples of a link. Times are by the cluster's clock. */

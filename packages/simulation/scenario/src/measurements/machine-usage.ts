@@ -1,8 +1,8 @@
 // The utilization of simulated CPUs and disks, and the periods in which one of them was full.
 import type { DatacenterId } from "@kvorum/base";
 import type { ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
+import type { MachineRow, Saturation } from "@kvorum/report";
 import { MACHINE_SATURATION } from "../limits.ts";
-import type { MachineRow, Saturation } from "../report/report.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 
 interface Meter {

@@ -1,7 +1,7 @@
 // When each region was behind, and what each fault cost it: how long it took to catch up, and how far it was behind until then.
 import type { Region } from "@kvorum/base";
+import type { FaultRow, Recovery, RegionBacklog } from "@kvorum/report";
 import { BACKLOG_CALM_MS, BACKLOGS_PER_BUCKET_MAX, CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
-import type { FaultRow, Recovery, RegionBacklog } from "../report/trace-schema.ts";
 import { intervalIn, type RunPlan } from "../schema/run-plan.ts";
 import { peakExposureOf, roundMs } from "./exposure.ts";
 import type { ReplicaRecord } from "./replica-record.ts";

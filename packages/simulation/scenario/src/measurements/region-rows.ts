@@ -1,13 +1,10 @@
 // Builds a report's client region rows from what its clients recorded and what the journals tell.
 
 import type { Distribution, DurationHistogram } from "@kvorum/measurements";
+import type { Cdf, Recovery, RegionMetrics, RegionRow, Uncertainty, Visibility } from "@kvorum/report";
 import { CDF_POINTS } from "../limits.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
-import type { Cdf } from "../report/distribution-schema.ts";
-import type { RegionMetrics, RegionRow, Visibility } from "../report/region-schema.ts";
-import type { Recovery } from "../report/trace-schema.ts";
-import type { Uncertainty } from "../report/uncertainty.ts";
 import { BoundedDurations } from "./bounded-durations.ts";
 import type { RegionTally } from "./region-tallies.ts";
 

@@ -5,9 +5,9 @@
 import { createPrng, formatMs } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { type Distribution, DurationHistogram, SCHEDULING_SAMPLE_INTERVAL_MS } from "@kvorum/measurements";
+import type { Scheduling } from "@kvorum/report";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import { BUSY_WAKE_DELAY_MS, SCHEDULING_DRAWS, WAKE_UPS } from "../limits.ts";
-import type { Scheduling } from "../report/report.ts";
 
 export class SchedulingDelays {
   readonly #isRecording: () => boolean;

@@ -1,10 +1,9 @@
 // P(visible after t) of a client region, as measured by probes and as predicted from the links, at the same times.
 
 import { quantileOf } from "@kvorum/measurements";
+import type { Cdf, Visibility } from "@kvorum/report";
 import { VISIBILITY_MEASURED_STEPS, VISIBILITY_POINTS } from "../limits.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
-import type { Cdf } from "../report/distribution-schema.ts";
-import type { Visibility } from "../report/region-schema.ts";
 import { type Prediction, visibleShareAfter } from "./predict-visibility.ts";
 
 /** From the acknowledgement until 99.9 % of the writes are visible. Probes that were never seen count. */

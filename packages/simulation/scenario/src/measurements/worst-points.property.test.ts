@@ -1,6 +1,7 @@
+import { SAMPLE_MS_SIM } from "@kvorum/report";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { SAMPLE_MS_SIM, SERIES_POINTS_MAX } from "../limits.ts";
+import { SERIES_POINTS_MAX } from "../limits.ts";
 import { planRun, type RunPlan } from "../schema/run-plan.ts";
 import { WorstPoints } from "./worst-points.ts";
 

@@ -1,6 +1,6 @@
 // What the clients of a region saw over time, bucket by bucket.
 import { quantileOf } from "@kvorum/measurements";
-import type { ClientPoint } from "../report/series-schema.ts";
+import type { ClientPoint } from "@kvorum/report";
 import type { OperationKind } from "./operation-kind.ts";
 
 /** The kinds that have lines of their own in the report. */

@@ -1,6 +1,5 @@
 // What an expectation on `timeAboveMs` asks of a run. A whole run measures the answer, and a sampled run estimates it.
-import type { Bounds } from "../report/bounds.ts";
-import type { TimeAboveRow } from "../report/time-above.ts";
+import type { Bounds, TimeAboveRow } from "@kvorum/report";
 import type { OperationKind } from "./operation-kind.ts";
 
 /** In ms since the start of the load. */

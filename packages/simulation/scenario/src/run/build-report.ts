@@ -4,6 +4,20 @@ import { versions } from "node:process";
 import { formatCount } from "@kvorum/base";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { NodeMeasurements } from "@kvorum/protocol";
+import {
+  answerOf,
+  type Check,
+  leaveUnchecked,
+  type Measured,
+  type PhaseRow,
+  paragraphText,
+  type RampFileRow,
+  type Report,
+  type ReportTopology,
+  type Uncertainty,
+  type WorkloadRow,
+  withCaveats,
+} from "@kvorum/report";
 import { createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
@@ -15,20 +29,6 @@ import { type RunFindings, regionMetrics, regionRow } from "../measurements/regi
 import { RegionTallies } from "../measurements/region-tallies.ts";
 import { visibilityOf } from "../measurements/visibility.ts";
 import { availabilityTimeoutMs } from "../probe/availability-probe.ts";
-import { answerOf, paragraphText } from "../report/answer.ts";
-import { withCaveats } from "../report/caveats.ts";
-import { linksCheck } from "../report/links.ts";
-import {
-  type Check,
-  leaveUnchecked,
-  type Measured,
-  type PhaseRow,
-  type RampFileRow,
-  type Report,
-  type ReportTopology,
-} from "../report/report.ts";
-import type { WorkloadRow } from "../report/trace-schema.ts";
-import type { Uncertainty } from "../report/uncertainty.ts";
 import { workloadNamesOf } from "../schema/checked-scenario.ts";
 import { PLAY } from "../schema/expectation-checks.ts";
 import { isRecordedAt } from "../schema/run-plan.ts";
@@ -36,6 +36,7 @@ import type { Scenario } from "../schema/scenario-schema.ts";
 import { eventsOf, outagesFrom, samplesFromWrites } from "../traces/outages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
 import type { Findings } from "./findings.ts";
+import { linksCheck } from "./measure-links.ts";
 import type { LoadPort, MetricContext, ResultsPort } from "./sampling-ports.ts";
 import { timesAboveOf } from "./times-above.ts";
 import { warningsOf } from "./warnings.ts";

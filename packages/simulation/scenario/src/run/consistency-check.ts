@@ -2,13 +2,13 @@
 // to the measured latencies.
 import { type CompletedOperation, checkStream, commitIdToText, type HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNodeStatus } from "@kvorum/cluster";
+import { type Check, type ConsistencyRow, requireExamined } from "@kvorum/report";
 import { HISTORY_OBJECTS_MAX, REPORTED_VIOLATIONS_MAX } from "../limits.ts";
 import { abandonedBranches, lastVersionstampOf } from "../recording/abandoned-branches.ts";
 import type { FinalLog } from "../recording/acknowledged-writes.ts";
 import { ClientHistory } from "../recording/client-history.ts";
 import type { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { Spool } from "../recording/spool.ts";
-import { type Check, type ConsistencyRow, requireExamined } from "../report/report.ts";
 
 export interface CheckedRun {
   /** The most advanced node before the first operation and after the last. */

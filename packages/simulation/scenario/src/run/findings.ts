@@ -2,6 +2,7 @@
 
 import type { ClusterNodeStatus } from "@kvorum/cluster";
 import type { JournalQuorum, NodeMeasurements } from "@kvorum/protocol";
+import type { ConsistencyRow, FailoverRow, FaultRow, LinkRow, Scheduling } from "@kvorum/report";
 import type { ClusterSampler } from "../measurements/cluster-sampler.ts";
 import type { LinkTrafficLog } from "../measurements/link-traffic.ts";
 import type { RunRecord } from "../measurements/run-record.ts";
@@ -10,8 +11,6 @@ import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledge
 import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { ConsistencyRow, LinkRow, Scheduling } from "../report/report.ts";
-import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Traces } from "../traces/collect-traces.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";

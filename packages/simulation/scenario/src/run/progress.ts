@@ -1,6 +1,7 @@
 // The progress of a run, for a live view or plain log lines.
+
+import type { ClientPoint } from "@kvorum/report";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
-import type { ClientPoint } from "../report/series-schema.ts";
 
 /** The steps of a run, in order. */
 export type RunStep = "links" | "clients" | "load" | "rest" | "collect" | "done";

@@ -6,6 +6,7 @@ import { createPrng, KvorumError, mustExist } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import type { NodeMeasurements } from "@kvorum/protocol";
+import type { Report } from "@kvorum/report";
 import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
 import {
   AUDIT_EXAMPLES_MAX,
@@ -28,8 +29,6 @@ import { findBusyReason, SchedulingDelays } from "../measurements/scheduling-del
 import { isAbandoned } from "../recording/abandoned-branches.ts";
 import { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
-import { measureLinks, remeasureLinks } from "../report/links.ts";
-import type { Report } from "../report/report.ts";
 import { intervalIn, isRecordedAt, planRun, type RunPlan } from "../schema/run-plan.ts";
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -40,6 +39,7 @@ import { buildReport } from "./build-report.ts";
 import { ConsistencyCheck } from "./consistency-check.ts";
 import { findLog } from "./find-log.ts";
 import type { Findings } from "./findings.ts";
+import { measureLinks, remeasureLinks } from "./measure-links.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";

@@ -3,12 +3,12 @@
 import { createPrng, KvorumError, type Prng, parseRegion, type Region } from "@kvorum/base";
 import type { Cluster, ClusterKv, ClusterNodeStatus, FaultAction, FaultEffect } from "@kvorum/cluster";
 import { parseVersionstampHex } from "@kvorum/keyspace";
+import type { Check } from "@kvorum/report";
 import type { KvKey } from "@kvorum/sdk";
 import { resolveClientRegion, type Topology } from "@kvorum/wan";
 import { PROBE_KEY_PART, PROBE_POLL_MS, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { Check } from "../report/report.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import type { Participants } from "./participants.ts";
 

@@ -1,12 +1,12 @@
 // The report's rows for the expectations on `timeAboveMs`.
 
 import { mustExist } from "@kvorum/base";
+import type { TimeAboveRow } from "@kvorum/report";
 import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
 import { TIME_ABOVE_PERIODS_MAX } from "../limits.ts";
 import { roundMs } from "../measurements/exposure.ts";
 import { timeOfIntervalsAbove, timeOfLagAbove } from "../measurements/time-above.ts";
 import { lengthOf, type TimeAbove, type TimeAboveQuery } from "../recording/time-above-query.ts";
-import type { TimeAboveRow } from "../report/time-above.ts";
 import { regionsOfWorkload } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { RateCurve } from "../workload/arrivals.ts";

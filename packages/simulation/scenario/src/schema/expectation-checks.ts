@@ -1,8 +1,8 @@
 // Validates an expectation's references: its phase, clients in its region, its workload and count, its fault, its
 // probe.
 
+import { REGION_COUNTS, REGION_METRICS, type RegionMetric } from "@kvorum/report";
 import type { Expectation, TimeAboveExpectation } from "../expectation/expectation-schema.ts";
-import { REGION_COUNTS, REGION_METRICS, type RegionMetric } from "../report/metrics.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 import {
   type CheckedScenario,

@@ -1,6 +1,7 @@
 // Validates a scenario's regions and places against its topology, which the file alone does not allow.
 import { KvorumError } from "@kvorum/base";
 import type { PlannedFault } from "@kvorum/cluster";
+import { RECOVERY_METRICS } from "@kvorum/report";
 import {
   type ConfigProblem,
   clientRegionHint,
@@ -12,7 +13,6 @@ import {
   withClientRegions,
 } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
-import { RECOVERY_METRICS } from "../report/metrics.ts";
 import { WORKLOAD_KINDS, type Workload } from "../workload/workload-schema.ts";
 import { placeNamesOf } from "./find-place.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";

@@ -1,7 +1,7 @@
 import { mustExist } from "@kvorum/base";
+import type { Report } from "@kvorum/report";
+import { SAMPLE_REPORT, SINGAPORE } from "@kvorum/report/testing/sample-report";
 import { expect, test } from "vitest";
-import type { Report } from "../report/report.ts";
-import { SAMPLE_REPORT, SINGAPORE } from "../testing/sample-report.ts";
 import { formatSeedRange, type SeedSummary, summarizeSeeds } from "./summarize-seeds.ts";
 
 const OUTAGE = mustExist(SAMPLE_REPORT.outages[0], "the outage of the sample");

@@ -1,10 +1,17 @@
 // Summarizes one scenario over many seeds: each metric's range, the failed seeds, and the worst one. Virtual time only:
 // there a seed determines the run, so the worst one can be replayed.
 import { medianOf } from "@kvorum/measurements";
-import { formatOf } from "../report/cells.ts";
-import { isReportOk, type Report } from "../report/report.ts";
-import { findResult, type Result, regionSummaryOf } from "../report/results.ts";
-import { combine, type Uncertainty, withMargin } from "../report/uncertainty.ts";
+import {
+  combine,
+  findResult,
+  formatOf,
+  isReportOk,
+  type Report,
+  type Result,
+  regionSummaryOf,
+  type Uncertainty,
+  withMargin,
+} from "@kvorum/report";
 
 /** A metric's minimum, median and maximum over all seeds. */
 export interface SeedRange {

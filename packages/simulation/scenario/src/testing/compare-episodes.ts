@@ -1,11 +1,8 @@
 // Compares the times and peaks of a report's episodes with its series. In a run of every operation they are independent: a backlog comes from
 // the replicas' applied positions and the series from their flushes; an outage comes from acknowledgements and the series from latencies.
 import { medianOf } from "@kvorum/measurements";
-import { CAUGHT_UP_MARGIN_MS, EPISODE_LAG_MS_MIN, FELL_BEHIND_MS } from "../limits.ts";
-import { episodesOf } from "../report/episodes.ts";
-import type { Report } from "../report/report.ts";
-import type { Outage, RegionBacklog } from "../report/trace-schema.ts";
-import { rangeOf } from "../report/uncertainty.ts";
+import { EPISODE_LAG_MS_MIN, episodesOf, type Outage, type RegionBacklog, type Report, rangeOf } from "@kvorum/report";
+import { CAUGHT_UP_MARGIN_MS, FELL_BEHIND_MS } from "../limits.ts";
 
 /** No normal lag in the tested topologies is higher, in ms. */
 const NORMAL_LAG_MS_MAX = 350;

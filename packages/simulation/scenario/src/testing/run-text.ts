@@ -1,7 +1,8 @@
 // Runs a scenario's text on virtual time.
+
+import { type Report, reportSchema } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology, type TopologyInput } from "@kvorum/wan";
-import { type Report, reportSchema } from "../report/report.ts";
 import { loadScenario } from "../run/load-scenario.ts";
 import { runScenario } from "../run/run-scenario.ts";
 

@@ -18,8 +18,8 @@ import {
   requireControls,
   resolveFault,
 } from "@kvorum/cluster";
+import type { FailoverRow, FaultRow } from "@kvorum/report";
 import { CONDITION_POLL_MS } from "../limits.ts";
-import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
 import { placesIn } from "../schema/find-place.ts";
 import type { Condition, TimelineStep } from "../schema/timeline-schema.ts";
 import { createCondition, describeCondition } from "./condition.ts";

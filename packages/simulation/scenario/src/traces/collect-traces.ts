@@ -5,9 +5,9 @@
 import { type Cluster, ClusterPoller } from "@kvorum/cluster";
 import type { SpaceTime, SpaceTimeStep } from "@kvorum/drawing";
 import type { NodeTraces } from "@kvorum/protocol";
+import type { StaleExample, StaleGroup } from "@kvorum/report";
 import { STALE_SPACE_TIMES_MAX, VIOLATION_SPACE_TIMES_MAX } from "../limits.ts";
 import { type AcknowledgedWrites, type Acknowledgement, indexOf } from "../recording/acknowledged-writes.ts";
-import type { StaleExample, StaleGroup } from "../report/trace-schema.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
 import {
   type DrawnWrite,

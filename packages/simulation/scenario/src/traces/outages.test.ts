@@ -1,6 +1,6 @@
+import type { FaultRow } from "@kvorum/report";
 import { expect, test } from "vitest";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
-import type { FaultRow } from "../report/trace-schema.ts";
 import { outagesFrom, samplesFromWrites, type TimedEvent } from "./outages.ts";
 
 const EVERY_MS = 50;

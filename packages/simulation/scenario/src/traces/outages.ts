@@ -6,9 +6,9 @@
 // is rtoMs, and the three parts add up to it.
 import { countBefore } from "@kvorum/base";
 import type { NodeMeasurements } from "@kvorum/protocol";
+import type { FaultRow, Outage } from "@kvorum/report";
 import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX, OUTAGE_UNEXPLAINED_MS_MIN } from "../limits.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
-import type { FaultRow, Outage } from "../report/trace-schema.ts";
 
 /** The events of the run. Times are ms since the start of the load. */
 export interface OutageContext {

@@ -3,8 +3,8 @@ import type { ClientId } from "@kvorum/base";
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { AuditExample, AuditGroupTotals, NodeAudit } from "@kvorum/protocol";
+import type { StaleExample, StaleGroup } from "@kvorum/report";
 import { PROBE_KEY_PART, STALE_EXAMPLES_MAX } from "../limits.ts";
-import type { StaleExample, StaleGroup } from "../report/trace-schema.ts";
 
 /** The violations of session guarantees that the clients of one region saw. */
 export interface RegionViolations {

@@ -7,11 +7,11 @@
 
 import { type Prng, parseRegion, type Region } from "@kvorum/base";
 import type { ClientOptions, ClusterClock, ClusterKv } from "@kvorum/cluster";
+import type { Check } from "@kvorum/report";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { RecordedClient } from "../recording/client-history.ts";
 import type { OperationKind } from "../recording/operation-kind.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { Check } from "../report/report.ts";
 import type { LoadPhase } from "./arrivals.ts";
 
 /** An operation with a due time. Drivers add their own fields. */

@@ -2,12 +2,12 @@
 // in every state of every replica. Every snapshot, however stale, must have that total.
 
 import type { ClusterKv } from "@kvorum/cluster";
+import { type Check, requireExamined } from "@kvorum/report";
 import type { KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import { percentNumber } from "../../common-schema.ts";
 import { BANK_ACCOUNTS_MAX } from "../../limits.ts";
 import type { OperationKind } from "../../recording/operation-kind.ts";
-import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { consistencyOf, levelSchema, maxStalenessSchema, READ_KIND } from "../consistency-schema.ts";

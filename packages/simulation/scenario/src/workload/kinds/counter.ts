@@ -2,10 +2,10 @@
 
 import { formatCount, KvorumError, mustExist } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
+import { type Check, requireExamined } from "@kvorum/report";
 import { type KvKey, KvU64 } from "@kvorum/sdk";
 import { z } from "zod";
 import type { OperationKind } from "../../recording/operation-kind.ts";
-import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";

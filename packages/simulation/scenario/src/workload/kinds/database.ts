@@ -1,9 +1,9 @@
 // Each client writes to and drops a database of its own, so it knows what a strong read and the list of databases must show. When it
 // no longer knows, after an error or a forced failover, it continues in a new database.
 import type { ClusterKv } from "@kvorum/cluster";
+import { type Check, requireExamined } from "@kvorum/report";
 import { z } from "zod";
 import { epochOf } from "../../recording/acknowledged-writes.ts";
-import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";

@@ -1,9 +1,9 @@
 // Writes keys that expire, and overwrites some of them without an expiry. In the end the former must be gone and the latter present.
 
 import { KvorumError } from "@kvorum/base";
+import { type Check, requireExamined } from "@kvorum/report";
 import { z } from "zod";
 import type { OperationKind } from "../../recording/operation-kind.ts";
-import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";

@@ -1,7 +1,7 @@
 // The workloads whose checks the simulator's mutants rely on pass on a correct cluster, and fail on one that skips their feature.
 import type { ClusterKv } from "@kvorum/cluster";
+import { outcomeOf } from "@kvorum/report";
 import { expect, test } from "vitest";
-import { outcomeOf } from "../../report/report.ts";
 import { startSim, withMethods } from "../../testing/sim-context.ts";
 
 const CASES: readonly (readonly [string, (client: ClusterKv) => Partial<ClusterKv>])[] = [

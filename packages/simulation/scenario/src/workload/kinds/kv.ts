@@ -3,6 +3,7 @@
 
 import { formatCount } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
+import type { Check } from "@kvorum/report";
 import type { KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import {
@@ -13,7 +14,6 @@ import {
   PRELOADED_KEYS_MAX,
 } from "../../limits.ts";
 import type { OperationKind } from "../../recording/operation-kind.ts";
-import type { Check } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { consistencyOf, type Level, levelSchema, maxStalenessSchema } from "../consistency-schema.ts";

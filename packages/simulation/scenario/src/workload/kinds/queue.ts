@@ -5,12 +5,12 @@
 import { formatCount, KvorumError, parseRegion } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { DATABASE_NAME_LENGTH_MAX, QUEUE_LEASE_MS } from "@kvorum/kv";
+import { type Check, requireExamined } from "@kvorum/report";
 import type { KvEnqueueOptions } from "@kvorum/sdk";
 import { z } from "zod";
 import { durationText, regionText } from "../../common-schema.ts";
 import { CLIENTS_PER_WORKLOAD_MAX } from "../../limits.ts";
 import { InjectedFailure } from "../../recording/client-history.ts";
-import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";

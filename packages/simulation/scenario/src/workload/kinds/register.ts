@@ -3,10 +3,10 @@
 // operation at a time.
 import { mustExist, type Prng, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
+import type { Check } from "@kvorum/report";
 import type { AtomicOperation, KvKey, KvReadOptions } from "@kvorum/sdk";
 import { z } from "zod";
 import { percentNumber, regionText } from "../../common-schema.ts";
-import type { Check } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { consistencyOf, type Level, levelSchema, READ_KIND } from "../consistency-schema.ts";

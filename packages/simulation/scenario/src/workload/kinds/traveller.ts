@@ -3,10 +3,10 @@
 // traveller runs one operation at a time.
 import { KvorumError, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
+import { type Check, requireExamined } from "@kvorum/report";
 import type { KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import { positiveDurationText, regionText } from "../../common-schema.ts";
-import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { consistencyOf, levelSchema, maxStalenessSchema, READ_KIND } from "../consistency-schema.ts";

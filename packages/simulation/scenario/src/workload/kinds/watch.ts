@@ -2,12 +2,12 @@
 // the last version. Watches may skip versions, but must not go backwards.
 import { formatCount, KvorumError, LOG_INDEX_MAX, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
+import { type Check, requireExamined } from "@kvorum/report";
 import type { KvEntryMaybe, KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import { positiveDurationText, regionText } from "../../common-schema.ts";
 import { lastVersionstampOf } from "../../recording/abandoned-branches.ts";
 import { epochOf } from "../../recording/acknowledged-writes.ts";
-import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { levelSchema } from "../consistency-schema.ts";

@@ -1,8 +1,8 @@
 // A scenario run: start and stop, progress, and the result of each expectation.
 
 import { formatCount } from "@kvorum/base";
+import { checkTitle } from "@kvorum/report/check-title";
 import type { Check, RunStep } from "@kvorum/scenario";
-import { checkTitle } from "@kvorum/scenario/check-title";
 import type { SceneRun } from "../../protocol/scene.ts";
 import { healCluster, healingActions } from "../lessons/heal-cluster.ts";
 import type { Model } from "../model.ts";

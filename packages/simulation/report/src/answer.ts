@@ -1,0 +1,299 @@
+// What every format says first: the times above a threshold that the scenario asks for, and a run's episodes, or else what its clients typically saw.
+import { formatCount, formatExactMs, formatList, formatNumber } from "@kvorum/base";
+import { placeOf } from "@kvorum/wan";
+import { wilsonBounds } from "./bounds.ts";
+import { isAmongFailures } from "./caveats.ts";
+import { resultText } from "./cells.ts";
+import { Citations } from "./citations.ts";
+import { type EpisodeText, episodeText, periodText } from "./episode-text.ts";
+import { type Episode, episodesOf } from "./episodes.ts";
+import { EPISODES_SHOWN_MAX } from "./limits.ts";
+import { comparedPhasesOf, mediansOf } from "./medians.ts";
+import { REGION_METRICS, regionOf } from "./metrics.ts";
+import type { PhaseRow, RampFileRow, Report } from "./report.ts";
+import { findResult, type Result } from "./results.ts";
+import { bottleneckLine } from "./summary.ts";
+import { formatTimeAbove, type TimeAboveRow, thresholdText, timeAboveSubject } from "./time-above.ts";
+import type { FaultRow } from "./trace-schema.ts";
+import { formatRange, rangeOf } from "./uncertainty.ts";
+
+export interface Paragraph extends EpisodeText {
+  /** Absent if it describes no episode. */
+  readonly episode?: Episode;
+}
+
+/** A median has changed between phases if it differs by this factor, and by this much in its unit: ms or percent. */
+const CHANGE = { factorMin: 1.5, differenceMin: 5 };
+/** Changes that one sentence names. */
+const CHANGES_NAMED_MAX = 2;
+
+/** The worst first. Unless `isComplete`, only the first few episodes are included. */
+export function answerOf(report: Report, { isComplete }: { readonly isComplete: boolean }): readonly Paragraph[] {
+  const episodes = episodesOf(report);
+  const shown = isComplete ? episodes : episodes.slice(0, EPISODES_SHOWN_MAX);
+  const omitted = episodes.length - shown.length;
+  const leading = [
+    ...unexplainedLoss(report, episodes),
+    ...(report.timesAbove ?? [])
+      .toSorted((a, b) => b.timeMs - a.timeMs)
+      .slice(0, isComplete ? undefined : EPISODES_SHOWN_MAX)
+      .map((row) => timeAboveParagraph(row, report)),
+    ...shown.map((episode) => ({ ...episodeText(episode, report), episode })),
+  ];
+  const cite = new Citations();
+  const sentences = [
+    ...(omitted > 0 ? [`The details have ${formatCount(omitted, "smaller episode")}.`] : []),
+    bottleneckLine(report, cite),
+    ...sessionSentences(report, cite),
+    ...latencySentences(report, episodes, cite),
+    unaffectedSentence(report, episodes, cite),
+  ].filter((sentence) => sentence !== "");
+  const [headline = ""] = leading.length === 0 ? sentences.splice(0, 1) : [];
+  sentences.push(...(report.rampFiles ?? []).map((ramp) => rampFileSentence(ramp, cite)));
+  return headline === "" && sentences.length === 0
+    ? leading
+    : [...leading, { headline, detail: sentences.join(" "), results: cite.results }];
+}
+
+export function paragraphText({ headline, detail }: EpisodeText): string {
+  return `${headline} ${detail}`.trim();
+}
+
+/** Typical latencies would misrepresent a run in which an episode has affected clients. */
+function latencySentences(report: Report, episodes: readonly Episode[], cite: Citations): readonly string[] {
+  if (report.failovers.length > 0) {
+    return failoverSentences(report, cite);
+  }
+  return episodes.some(affectsClients) ? [] : typicalSentences(report, cite);
+}
+
+/** False if only a part of a region was behind. */
+function affectsClients({ outages, failures, slowdowns, backlogs, overloads }: Episode): boolean {
+  return outages.length + failures.length + slowdowns.length + backlogs.length + overloads.length > 0;
+}
+
+/** A loss without a forced failover has no time, since the run finds it only at its end. */
+function unexplainedLoss(report: Report, episodes: readonly Episode[]): readonly Paragraph[] {
+  const { lostUncertified } = report.durability;
+  return lostUncertified === 0 || episodes.filter(({ losses }) => losses.length > 0).length === 1
+    ? []
+    : [
+        {
+          headline: `The log lacks ${formatCount(lostUncertified, "acknowledged write")} that no certificate lists.`,
+          detail: "",
+          results: [{ name: "durability.lostUncertified", value: lostUncertified }],
+        },
+      ];
+}
+
+function timeAboveParagraph(row: TimeAboveRow, report: Report): Paragraph {
+  const { of, region, phase, intervalMs, totalMs, periodCount, longestPeriods, unmeasured } = row;
+  const cite = new Citations();
+  const scope = { region, phase: phase ?? "", subject: timeAboveSubject(row) };
+  const cited = (field: string, value: number): number => cite.number(`timeAbove.${field}`, value, scope);
+  const time = cite.range("timeAboveMs", rangeOf(row, "timeMs", row.timeMs), scope);
+  cited(of.endsWith("Percent") ? "thresholdPercent" : "thresholdMs", row.threshold);
+  const subject = `${quantityOf(row)} in ${placeOf(region)}${phase === null ? "" : `, in phase ${phase},`}`;
+  const howLong =
+    time.low === 0 && time.high >= totalMs
+      ? "an unknown time"
+      : `${formatRange(time, formatTimeAbove)} in ${formatExactMs(cited("totalMs", totalMs))}`;
+  const [longest] = longestPeriods;
+  const count = `${report.scale === undefined ? "" : "about "}${formatCount(cited("periodCount", periodCount), "period")}, the longest`;
+  const sentences = [
+    longest &&
+      `That was ${periodCount === 1 ? "" : `in ${count} `}${periodText(cite.period("timeAbove.longest", longest, scope), report)}.`,
+    intervalMs !== null && `It is taken over intervals of ${formatExactMs(cited("intervalMs", intervalMs))}.`,
+    !!unmeasured?.emptyIntervals &&
+      `No operation was due in ${formatCount(cited("emptyIntervals", unmeasured.emptyIntervals), "interval")}, so they are unknown: set a longer interval, or a phase.`,
+  ];
+  return {
+    headline: `${subject} was ${time.high === 0 ? "never " : ""}above ${thresholdText(row)}${time.high === 0 ? "" : ` for ${howLong}`}.`,
+    detail: sentences.filter(Boolean).join(" "),
+    results: cite.results,
+  };
+}
+
+function quantityOf({ of, intervalMs }: TimeAboveRow): string {
+  const [name, percentile] = of.split(".");
+  const metric = REGION_METRICS.find((it) => it.name === name);
+  if (metric === undefined) {
+    return "The share of failures";
+  }
+  return intervalMs === null ? "Replication lag" : `The ${metric.heading} ${percentile}`;
+}
+
+function rampFileSentence(ramp: RampFileRow, cite: Citations): string {
+  const { file, column, multiplier, startsAt, points, missingPoints, missing, ratePerSecondMax } = ramp;
+  for (const [field, value] of Object.entries({ multiplier, points, missingPoints, ratePerSecondMax })) {
+    cite.number(`rampFile.${field}`, value, { subject: file });
+  }
+  const start = startsAt.replace(
+    /T(.{8})(.*)/,
+    (_, clock, zone) => ` ${clock}${zone && ` UTC${zone.replace("Z", "")}`}`,
+  );
+  const filled = `; ${missingPoints} of its ${formatCount(points, "point")} ${missingPoints === 1 ? "was" : "were"} missing and ${missing === "zero" ? "set to zero" : "interpolated"}`;
+  return `The traffic is ${multiplier === 1 ? "" : `${multiplier} times `}"${column}" of ${file} from ${start}, up to ${formatNumber(ratePerSecondMax)} a second${missingPoints === 0 ? "" : filled}.`;
+}
+
+/** From the workloads that check whether a client reads its own writes. */
+function sessionSentences({ workloads }: Report, cite: Citations): readonly string[] {
+  const checked = workloads.filter(({ counts }) => counts.readYourWrites !== undefined);
+  const [missing, others] = [true, false].map((wanted) =>
+    checked.filter(({ counts }) => (counts.readYourWrites !== 0) === wanted),
+  );
+  const times = (missing ?? []).map(
+    ({ name, counts }) =>
+      `${formatCount(cite.number("workload", counts.readYourWrites ?? 0, { subject: `${name} readYourWrites` }), "time")} in ${name}`,
+  );
+  const never = others?.length ? `, and never in ${formatList(others.map(({ name }) => name))}` : "";
+  return times.length === 0 ? [] : [`A read missed its client's own write ${formatList(times)}${never}.`];
+}
+
+/** Compares the last phase before the first failover with the last one after all of them, so that no median pools both sides. */
+function failoverSentences(report: Report, cite: Citations): readonly string[] {
+  const { failovers, faults } = report;
+  const phases = report.phases.filter(({ recorded }) => recorded);
+  const failoverFaults = faults.filter(({ kind }) => kind === "failover");
+  const endMs = Math.max(...failoverFaults.flatMap(({ endedAtMs }) => endedAtMs ?? []));
+  const before = phases.find(({ toMs }) => toMs <= (failovers[0]?.atMs ?? 0));
+  const after = phases.findLast(({ fromMs }) => fromMs >= Math.max(endMs, failovers.at(-1)?.atMs ?? 0));
+  const changes =
+    before && after ? changesBetween(report, before, after).filter(({ to }) => to.name === "writeMs.p50") : [];
+  const primary = `${placeOf(failovers.at(-1)?.toRegion ?? "")} is now the primary region`;
+  return [
+    changes.length === 0 ? `${primary}.` : `${primary}: ${changesText(changes, cite)}.`,
+    ...branchSentences(report),
+  ];
+}
+
+/** What became of the entries that a forced failover abandoned. */
+function branchSentences({ quarantinedIn = [], topology }: Report): readonly string[] {
+  const places = [...new Set(quarantinedIn.map((datacenter) => placeOf(regionOf(topology, datacenter) ?? datacenter)))];
+  return places.length === 0
+    ? []
+    : [`${formatList(places)} rejoined and quarantined the old branch, whose writes an operator can reapply.`];
+}
+
+/** What changed from the first phase to later ones, or else the reads and lag of the farthest region. */
+function typicalSentences(report: Report, cite: Citations): readonly string[] {
+  const [first, ...later] = comparedPhasesOf(report);
+  const changed = later
+    .map((phase) => ({ phase, changes: first === undefined ? [] : changesBetween(report, first, phase) }))
+    .filter(({ changes }) => changes.length > 0);
+  return changed.length === 0
+    ? steadySentences(report, cite)
+    : changed
+        .slice(0, EPISODES_SHOWN_MAX)
+        .map(
+          ({ phase, changes }) => `In phase ${phase.name}, ${changesText(changes.slice(0, CHANGES_NAMED_MAX), cite)}.`,
+        );
+}
+
+interface Change {
+  readonly heading: string;
+  readonly from: Result;
+  readonly to: Result;
+}
+
+/** The largest first. The factor must hold at the near ends of their ranges. */
+function changesBetween(report: Report, first: PhaseRow, second: PhaseRow): readonly Change[] {
+  const isComparable = ({ samples }: Result): boolean => (samples?.caveats ?? []).every((it) => it === "scheduling");
+  const factorOf = ({ from, to }: Change): number => Math.max(to.low / from.high, from.low / to.high);
+  return report.regions
+    .flatMap(({ region }) =>
+      mediansOf(report).flatMap(({ name, heading }) => {
+        const [from, to] = [first, second].map((phase) => findResult(report, name, { region, phase: phase.name }));
+        return from && to && isComparable(from) && isComparable(to) ? { heading, from, to } : [];
+      }),
+    )
+    .filter(({ from, to }) => from.samples !== undefined || isSignificant(report, from, to))
+    .filter((it) => factorOf(it) >= CHANGE.factorMin && Math.abs(it.to.value - it.from.value) >= CHANGE.differenceMin)
+    .toSorted((a, b) => factorOf(b) - factorOf(a));
+}
+
+/** A share of a few dozen reads varies by chance. */
+function isSignificant(report: Report, ...shares: readonly Result[]): boolean {
+  const [a, b] = shares.map((share) =>
+    wilsonBounds(share.value / 100, findResult(report, "staleReads.reads", share)?.value ?? 0),
+  );
+  return a !== undefined && b !== undefined && (a.high < b.low || b.high < a.low);
+}
+
+function changesText(changes: readonly Change[], cite: Citations): string {
+  const texts = changes.map(({ heading, from, to }) => {
+    const subject = from.samples === undefined ? heading : `the median ${heading}`;
+    return `${subject} in ${placeOf(to.region)} ${to.value > from.value ? "rose" : "fell"} from ${resultText(cite.result(from))} to ${resultText(cite.result(to))}`;
+  });
+  return texts.join(", and ");
+}
+
+/** Operations that the leader serves. One is chosen for all regions, so that they are comparable. */
+const LEADER_METRICS = [
+  { name: "strongReadMs.p50", label: "a strong read" },
+  { name: "writeMs.p50", label: "a write" },
+  { name: "transactionMs.p50", label: "a transaction" },
+] as const;
+
+function steadySentences(report: Report, cite: Citations): readonly string[] {
+  const byRegion = (name: string): readonly Result[] =>
+    report.regions
+      .flatMap(({ region }) => findResult(report, name, { region }) ?? [])
+      .filter((result) => !isAmongFailures(result))
+      .sort((a, b) => b.value - a.value);
+  const leader = LEADER_METRICS.reduce((best, one) =>
+    byRegion(one.name).length > byRegion(best.name).length ? one : best,
+  );
+  const [farthest] = [...byRegion(leader.name), ...byRegion("eventualReadMs.p50")];
+  const { region = "" } = farthest ?? {};
+  const [remote, local, stale] = [leader.name, "eventualReadMs.p50", "staleReads.percent"].map((name) =>
+    byRegion(name).find((result) => result.region === region),
+  );
+  const reads = [
+    ...(remote ? [`${leader.label} takes ${resultText(cite.result(remote))}`] : []),
+    ...(local ? [`an eventual read ${remote ? "" : "takes "}${resultText(cite.result(local))}`] : []),
+  ];
+  const staleness = local && stale?.high ? `; ${resultText(cite.result(stale))} of those are stale` : "";
+  const lags = byRegion("replicationLagMs.p50").map(
+    (lag) => `${resultText(cite.result(lag))} in ${placeOf(lag.region)}`,
+  );
+  return [
+    ...(farthest ? [`From ${placeOf(region)}, ${reads.join(", ")}${staleness}.`] : []),
+    ...(lags.length > 0 ? [`Replication lag is ${formatList(lags.slice(0, EPISODES_SHOWN_MAX))}.`] : []),
+  ];
+}
+
+/** Names the kinds of harm that did not occur. A count is reported as zero only if its upper bound is zero. */
+function unaffectedSentence(report: Report, episodes: readonly Episode[], cite: Citations): string {
+  const faults = report.faults.filter(({ failure }) => failure === null);
+  const injected = faults.length;
+  const isZero = (name: string): boolean => findResult(report, name)?.high === 0;
+  const clauses = [
+    ...(isZero("operations.failedPercent") && report.regions.some((it) => it.operations.succeeded > 0)
+      ? ["no operation failed"]
+      : []),
+    ...(isZero("durability.lost") && report.durability.acknowledged > 0 ? ["no acknowledged write was lost"] : []),
+  ];
+  if (clauses.length === 0 || injected + episodes.length === 0) {
+    return "";
+  }
+  const text = clauses.join(", and ");
+  const plain = `N${text.slice(1)}`;
+  if (episodes.length > 0) {
+    return `${plain}.`;
+  }
+  if (!faults.every((fault) => hasOperationsDuring(fault, report))) {
+    return `${plain}, but the run recorded no operation during ${injected === 1 ? "the fault" : "some of the faults"}.`;
+  }
+  return `Despite ${injected === 1 ? "the fault" : `${cite.number("faults.count", injected)} faults`}, ${text}.`;
+}
+
+/** As far as the buckets of the series can tell. */
+function hasOperationsDuring({ atMs: fromMs, endedAtMs }: FaultRow, { series }: Report): boolean {
+  const toMs = endedAtMs ?? Number.POSITIVE_INFINITY;
+  return series.clients.some(({ points }) =>
+    points.some(
+      ({ atMs, succeeded, failed }) => succeeded + failed > 0 && atMs + series.bucketMs > fromMs && atMs <= toMs,
+    ),
+  );
+}

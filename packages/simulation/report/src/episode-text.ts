@@ -1,0 +1,457 @@
+// An episode in words. The first sentence has its worst effect and what coincided with it; the second has the rest, and the recovery.
+import { formatBytes, formatClock, formatList, formatMoment, formatMs } from "@kvorum/base";
+import { medianOf } from "@kvorum/measurements";
+import { placeOf } from "@kvorum/wan";
+import type { Bounds } from "./bounds.ts";
+import { countText } from "./cells.ts";
+import { Citations, type CitedResult } from "./citations.ts";
+import {
+  type Episode,
+  failedMsOf,
+  loadEndMsOf,
+  type Period,
+  periodOfBacklog,
+  periodOfOutage,
+  periodOfOverload,
+} from "./episodes.ts";
+import { faultsText } from "./faults-text.ts";
+import { EPISODE_DELAY_MS_MAX, SATURATION } from "./limits.ts";
+import { atRiskAmong, EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
+import { momentText } from "./moments.ts";
+import type { Report, Saturation } from "./report.ts";
+import { findResult } from "./results.ts";
+import type { ExposurePoint } from "./series-schema.ts";
+import { resourceOf } from "./summary.ts";
+import type { FaultRow, Outage, RegionBacklog } from "./trace-schema.ts";
+import { exactly, formatPeak, formatRange, largest, rangeOf, total, UNKNOWN } from "./uncertainty.ts";
+
+export interface EpisodeText {
+  readonly headline: string;
+  readonly detail: string;
+  /** Every number of both sentences. */
+  readonly results: readonly CitedResult[];
+}
+
+type CitedEpisode = Episode & { readonly cite: Citations };
+
+/** From this time on, moments are shown as a clock; and a period this long is shown without seconds. */
+const CLOCK_FROM_MS = 600_000;
+/** A bucket this long, in ms, can be much longer than the failures in it. */
+const COARSE_BUCKET_MS = 30_000;
+
+/** One kind of effect in words, with the periods that the words are about. */
+interface Effect {
+  readonly clauses: readonly string[];
+  readonly periods: readonly Period[];
+}
+
+export function episodeText(parts: Episode, report: Report): EpisodeText {
+  const cite = new Citations();
+  const episode = { ...parts, cite };
+  const effects = effectsOf(episode, report);
+  const [first = "", ...others] = effects.flatMap(({ clauses }) => clauses);
+  const overload = overloadClause(episode, report);
+  const indirectEffect = (): string => overload ?? replicaClause(episode, report);
+  const effect = first === "" ? indirectEffect() : first;
+  // A long fault joins others into one episode, even those that have nothing to do with the worst effect.
+  const coinciding = episode.faults.filter((fault) => effects[0]?.periods.some((it) => overlaps(fault, it)) ?? true);
+  const otherFaults = episode.faults.filter((fault) => !coinciding.includes(fault));
+  const causes = [
+    ...(first !== "" && overload !== null ? [`while ${overload}`] : []),
+    ...(coinciding.length === 0 ? [] : [`during ${faultsText(coinciding, cite)}`]),
+  ];
+  return {
+    headline: sentence([[effect, ...causes].join(", ")]),
+    detail: sentence([
+      ...others,
+      ...readClauses(episode, report),
+      ...riskClauses(episode, report),
+      ...(otherFaults.length === 0 ? [] : [`the episode also had ${faultsText(otherFaults, cite)}`]),
+      recoveryClause(episode, report),
+    ]),
+    results: cite.results,
+  };
+}
+
+/** The worst first: lost writes, outages, and then the others by their duration. */
+function effectsOf(episode: CitedEpisode, report: Report): readonly Effect[] {
+  const { losses, outages, failures, backlogs, slowdowns } = episode;
+  const byHarm = [
+    { clauses: failureClauses(episode, report), periods: failures, harmMs: failedMsOf(episode, report) },
+    {
+      clauses: backlogClauses(episode, report),
+      periods: backlogs.map(periodOfBacklog),
+      harmMs: peakOf(backlogs).value,
+    },
+    {
+      clauses: slowdownClauses(episode, report),
+      periods: slowdowns,
+      harmMs: Math.max(0, ...slowdowns.map(({ slowMs }) => slowMs)),
+    },
+  ].sort((a, b) => b.harmMs - a.harmMs);
+  return [
+    // Any earlier fault may have kept the lost writes from being replicated.
+    { clauses: lossClauses(episode, report), periods: losses.map(({ atMs }) => ({ fromMs: 0, toMs: atMs })) },
+    { clauses: outageClauses(episode, report), periods: outages.map(periodOfOutage) },
+    ...byHarm,
+  ].filter(({ clauses }) => clauses.length > 0);
+}
+
+/** An effect can begin shortly after its fault has ended. */
+function overlaps({ atMs, endedAtMs }: FaultRow, { fromMs, toMs }: Period): boolean {
+  return atMs <= toMs && fromMs < (endedAtMs ?? Infinity) + EPISODE_DELAY_MS_MAX;
+}
+
+function sentence(clauses: readonly string[]): string {
+  const text = clauses.join("; ");
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}
+
+export function periodText(period: Period, report: Report): string {
+  const { from, to } = formatEnds(period, report);
+  return `from ${from} ${to === null ? "until the end" : `to ${to}`}`;
+}
+
+/** The times of a sampled run are those of its blocks and steps. `to` is null if the period has not ended. */
+function formatEnds({ fromMs, toMs }: Period, report: Report): { from: string; to: string | null } {
+  const isLong = (toMs === Infinity ? fromMs : toMs) >= CLOCK_FROM_MS;
+  const clock = (atMs: number): string =>
+    toMs - fromMs >= CLOCK_FROM_MS ? formatClock(atMs + 30_000).slice(0, -3) : formatClock(atMs);
+  const date = (atMs: number): string =>
+    toMs - fromMs >= CLOCK_FROM_MS ? momentText(atMs + 30_000, report).slice(0, -3) : momentText(atMs, report);
+  const sinceStart = isLong ? clock : formatMoment;
+  const format = report.rampFiles === undefined ? sinceStart : date;
+  const from = format(fromMs);
+  // The end repeats the date only if it is on another day.
+  const to = toMs === Infinity ? null : format(toMs).replace(/^[A-Z].* /.exec(from)?.[0] ?? "", "");
+  return { from: report.scale === undefined ? from : `about ${from}`, to };
+}
+
+function lossClauses({ losses, cite }: CitedEpisode, report: Report): readonly string[] {
+  if (losses.length === 0) {
+    return [];
+  }
+  // The run looks up its acknowledged writes once, at the end. Several certificates can only be told apart by their commits.
+  const isOnly = report.failovers.filter(({ certificate }) => certificate?.entries).length === losses.length;
+  const lost = findResult(report, "durability.lost");
+  if (isOnly && lost !== undefined && lost.high > 0) {
+    const { lostUncertified } = report.durability;
+    const listed =
+      lostUncertified === 0
+        ? "all listed in"
+        : `${cite.number("durability.lostUncertified", lostUncertified)} of them missing from`;
+    return [
+      `${countText(cite.result(lost), "acknowledged write")} ${lost.high === 1 ? "was" : "were"} lost, ${listed} the failover's certificate`,
+    ];
+  }
+  const commits = total(
+    losses.map((it) =>
+      it.certificate?.commits == null ? UNKNOWN : rangeOf(it, "certificate.commits", it.certificate.commits),
+    ),
+  );
+  const count =
+    commits.high === Infinity
+      ? "an unknown number of commits"
+      : countText(cite.range("certificate.commits", commits), "commit");
+  return [`the failover discarded ${count}${isOnly ? ", none of them acknowledged" : ""}`];
+}
+
+function outageClauses({ outages, cite }: CitedEpisode, report: Report): readonly string[] {
+  const [first, last] = [outages[0], outages.at(-1)];
+  if (first === undefined || last === undefined) {
+    return [];
+  }
+  const period = periodText(cite.period("outages", periodOfAll(outages.map(periodOfOutage))), report);
+  const longest = OUTAGE_METRICS["outages.rtoMs"](outages.filter(({ rtoMs }) => rtoMs !== null));
+  const seen = ` from ${placeOf(first.region)}`;
+  if (outages.length > 1) {
+    const each =
+      last.rtoMs === null || longest === null
+        ? ""
+        : `, for ${formatPeak(cite.range("outages.rtoMs", longest), formatMs)} each`;
+    return [`writes${seen} were unavailable ${cite.number("outages.count", outages.length)} times ${period}${each}`];
+  }
+  return [
+    `writes${seen} were unavailable ${longest === null ? "" : `for ${formatRange(cite.range("outages.rtoMs", longest), formatMs)}, `}${period}`,
+  ];
+}
+
+/** Regions share a clause only if their failures began and ended together. The counts of a sampled run's series are estimates without a range. */
+function failureClauses({ failures, cite }: CitedEpisode, report: Report): readonly string[] {
+  const isNear = (a: number, b: number): boolean => a === b || Math.abs(a - b) <= EPISODE_DELAY_MS_MAX;
+  const byRegion = [...Map.groupBy(failures, ({ region }) => region).values()].map((own) => ({
+    own,
+    ...periodOfAll(own),
+  }));
+  const groups = Map.groupBy(byRegion, (one) =>
+    byRegion.find((it) => isNear(it.fromMs, one.fromMs) && isNear(it.toMs, one.toMs)),
+  );
+  const countOf = (all: Episode["failures"]): number =>
+    all.flatMap(({ points }) => points).reduce((sum, { failed }) => sum + failed, 0);
+  return [...groups.values()]
+    .map((group) => group.flatMap(({ own }) => own))
+    .sort((a, b) => countOf(b) - countOf(a))
+    .map((all) => {
+      const regions = [...new Set(all.map(({ region }) => region))];
+      const rows = report.regions.filter(({ region }) => regions.includes(region));
+      const codes = [...new Set(rows.flatMap(({ operations }) => Object.keys(operations.errors)))];
+      const scope = { region: regions.join(",") };
+      const count = cite.range("operations.failed", exactly(countOf(all)), scope);
+      const period = cite.period("failures", periodOfAll(all), scope);
+      const code = codes.length === 1 ? ` with ${codes[0]}` : "";
+      return `${report.scale === undefined ? "" : "about "}${countText(count, "operation")} in ${formatList(regions.map(placeOf))} failed${code} ${failedPeriodText(period, report)}`;
+    });
+}
+
+/** Failures are dated by the buckets of the series. Long buckets say only between which times they happened. */
+function failedPeriodText(period: Period, report: Report): string {
+  if (report.series.bucketMs < COARSE_BUCKET_MS) {
+    return periodText(period, report);
+  }
+  const { from, to } = formatEnds(period, report);
+  return `at times between ${from} and ${to ?? "the end"}`;
+}
+
+function periodOfAll(periods: readonly Period[]): Period {
+  return {
+    fromMs: Math.min(...periods.map(({ fromMs }) => fromMs)),
+    toMs: Math.max(...periods.map(({ toMs }) => toMs)),
+  };
+}
+
+/** The slowest operations have their times, and the others are named. A loss leaves no space for them. */
+function slowdownClauses({ slowdowns, losses, cite }: CitedEpisode, report: Report): readonly string[] {
+  const [worst] = slowdowns.toSorted((a, b) => b.slowMs - a.slowMs);
+  if (worst === undefined || losses.length > 0) {
+    return [];
+  }
+  const { region, operations } = worst;
+  const scope = { region, subject: operations };
+  const slowMs = cite.number("slowdown.medianMs", worst.slowMs, scope);
+  const usualMs = cite.number("slowdown.usualMs", worst.usualMs, scope);
+  const others = slowdowns.filter((it) => it.region !== region || it.operations !== operations);
+  const names = [...Map.groupBy(others, (it) => it.operations)].map(
+    ([kind, own]) => `${kind} in ${formatList([...new Set(own.map((it) => placeOf(it.region)))])}`,
+  );
+  return [
+    `${operations} in ${placeOf(region)} took about ${formatMs(slowMs)} instead of ${formatMs(usualMs)} ${periodText(cite.period("slowdown", worst, scope), report)}`,
+    ...(names.length === 0 ? [] : [`${names.join(", and ")} were also slow`]),
+  ];
+}
+
+/** The region that was furthest behind has its times, and the others their peaks, unless their backlog is what was lost. */
+function backlogClauses({ backlogs, losses, cite }: CitedEpisode, report: Report): readonly string[] {
+  const [worst, ...others] = [...Map.groupBy(backlogs, ({ region }) => region)]
+    .map(([region, own]) => ({ region, own, peak: peakOf(own) }))
+    .sort((a, b) => b.peak.value - a.peak.value);
+  if (worst === undefined) {
+    return [];
+  }
+  const { region, own } = worst;
+  const period = cite.period("backlog", periodOfAll(own.map(periodOfBacklog)), { region });
+  const times = own.length > 1 ? `${cite.number("backlog.count", own.length, { region })} times ` : "";
+  const peakText = (it: typeof worst): string =>
+    formatPeak(cite.range("backlog.peakLagMs", it.peak, { region: it.region }), formatMs);
+  const more = losses.length > 0 ? "" : formatList(others.map((it) => `${placeOf(it.region)} by ${peakText(it)}`));
+  return [
+    `${placeOf(region)} fell behind ${times}${periodText(period, report)}, by ${peakText(worst)}${more && ` (${more})`}`,
+  ];
+}
+
+function peakOf(backlogs: readonly RegionBacklog[]): Bounds {
+  return largest(backlogs.map((it) => rangeOf(it, "peakLagMs", it.peakLagMs))) ?? exactly(0);
+}
+
+/** For an episode in which no whole region was behind, or whose report does not say. */
+function replicaClause(episode: CitedEpisode, report: Report): string {
+  const { cite, recoveries } = episode;
+  const peak = cite.range("recovery.peakLagMs", RECOVERY_METRICS["recovery.peakLagMs"](recoveries) ?? UNKNOWN);
+  const places = formatList([...new Set(episode.recoveries.map(({ region }) => placeOf(region)))]);
+  return `a replica in ${places} fell behind ${periodText(cite.period("recovery", episode), report)}, by ${formatPeak(peak, formatMs)}`;
+}
+
+function overloadClause({ overloads, backlogs, outages, failures, cite }: CitedEpisode, report: Report): string | null {
+  const [first] = overloads;
+  if (first === undefined) {
+    return null;
+  }
+  const names = [...new Set(overloads.map(resourceOf))];
+  const isOwnLink =
+    names.length + outages.length + failures.length === 1 &&
+    first.resource === undefined &&
+    backlogs.length > 0 &&
+    backlogs.every(({ region }) => region === regionOf(report.topology, first.to));
+  const clause = `${isOwnLink ? "its link" : formatList(names)} ${names.length === 1 ? "was" : "were"} full`;
+  const toMs = Math.max(...overloads.map((row) => periodOfOverload(report, row).toMs));
+  const isAlone = backlogs.length + outages.length + failures.length === 0;
+  return isAlone
+    ? `${clause} ${periodText(cite.period("saturation", { ...periodOfOverload(report, first), toMs }), report)}`
+    : clause;
+}
+
+/** A shorter outage has no stages worth naming, and too few reads to tell whether they waited, in ms. */
+const EXPLAINED_OUTAGE_MS_MIN = 1_000;
+
+/** The stages of a single outage, and which reads waited with the writes. A loss leaves no space for them. */
+function readClauses({ outages, failures, losses, cite }: CitedEpisode, report: Report): readonly string[] {
+  const [outage] = outages;
+  if (outage?.rtoMs == null || outage.rtoMs < EXPLAINED_OUTAGE_MS_MIN || outages.length > 1 || losses.length > 0) {
+    return [];
+  }
+  const detect = outage.detectMs
+    ? [
+        `an election began after ${formatRange(cite.range("outages.detectMs", rangeOf(outage, "detectMs", outage.detectMs)), formatMs)}`,
+      ]
+    : [];
+  const [strong, eventual] = (["strongReadMsP99", "eventualReadMsP99"] as const).map((it) =>
+    wereDelayed(it, outage, report),
+  );
+  const kinds = (wanted: boolean): string =>
+    formatList([...(strong === wanted ? ["strong"] : []), ...(eventual === wanted ? ["eventual"] : [])]);
+  const reads = [
+    ...(kinds(true) === "" ? [] : [`${kinds(true)} reads waited too`]),
+    ...(kinds(false) === "" ? [] : [`${kinds(false)} reads did not${kinds(true) === "" ? " wait" : ""}`]),
+  ];
+  return [...detect, ...(reads.length === 0 || failures.length > 0 ? [] : [reads.join(", but ")])];
+}
+
+/** A bucket's p99 shows an outage that covers this share of it. */
+const BUCKET_SHARE_MIN = 0.1;
+/** Reads waited if their p99 rose by this share of the outage. */
+const DELAY_SHARE_MIN = 0.25;
+
+/** Null if no such read was due during the outage, or the series is too coarse to tell. */
+function wereDelayed(
+  field: "strongReadMsP99" | "eventualReadMsP99",
+  { atMs, rtoMs }: Outage,
+  { series }: Report,
+): boolean | null {
+  const durationMs = rtoMs ?? 0;
+  const risesMs = series.clients.flatMap(({ points }) => {
+    const usualMs = medianOf(points.flatMap((point) => point[field] ?? [])) ?? 0;
+    return points
+      .filter((point) => point.atMs + series.bucketMs > atMs && point.atMs < atMs + durationMs / 2)
+      .flatMap((point) => (point[field] === null ? [] : point[field] - usualMs));
+  });
+  return risesMs.length === 0 || durationMs < BUCKET_SHARE_MIN * series.bucketMs
+    ? null
+    : Math.max(...risesMs) >= DELAY_SHARE_MIN * durationMs;
+}
+
+/**
+ * Describes the worst backlog's effect on the region's readers and on the data at risk. Empty if the episode has an outage
+ * or lost writes, which matter more.
+ */
+function riskClauses({ backlogs, outages, losses, cite }: CitedEpisode, report: Report): readonly string[] {
+  const [worst] = backlogs.toSorted((a, b) => b.peakLagMs - a.peakLagMs);
+  if (worst === undefined || outages.length + losses.length > 0) {
+    return [];
+  }
+  const { region, fromMs, toMs } = worst;
+  const { exposure, bucketMs } = report.series;
+  const pointsOf = (series: typeof exposure): readonly ExposurePoint[] =>
+    series.flatMap(({ points }) => points).filter(({ atMs }) => atMs + bucketMs > fromMs && atMs <= (toMs ?? Infinity));
+  const lacked = EXPOSURE_METRICS["rpoExposure.bytes"](pointsOf(exposure.filter((it) => it.region === region)));
+  const atRisk = atRiskAmong(pointsOf(exposure), "bytes");
+  const isKnown = (bytes: Bounds | null): bytes is Bounds => bytes !== null && bytes.high > 0 && bytes.high < Infinity;
+  // The run's stalest read belongs to this episode if no other lag of the region can explain it.
+  const staleness = findResult(report, "staleReads.stalenessMs.max", { region });
+  const elsewhere = [
+    ...(report.backlogs ?? []).filter((it) => !backlogs.includes(it)),
+    ...recoveriesElsewhere(report, worst),
+  ];
+  const otherMs = Math.max(
+    worst.peakLagMs / 2,
+    ...elsewhere.filter((it) => it.region === region).map((it) => it.peakLagMs),
+  );
+  return [
+    ...(staleness !== undefined && staleness.value > otherMs
+      ? [`eventual reads in ${placeOf(region)} were stale by ${formatPeak(cite.result(staleness), formatMs)}`]
+      : []),
+    ...(isKnown(lacked) && lacked.value !== atRisk?.value
+      ? [`${placeOf(region)} lacked ${formatPeak(cite.range("rpoExposure.bytes", lacked, { region }), formatBytes)}`]
+      : []),
+    ...(isKnown(atRisk)
+      ? [
+          `the data at risk, which only the primary region had, was ${formatPeak(cite.range("atRisk.bytes", atRisk), formatBytes)}`,
+        ]
+      : []),
+  ];
+}
+
+function recoveriesElsewhere(
+  { recoveries = [], faults }: Report,
+  { fromMs, toMs }: RegionBacklog,
+): Episode["recoveries"] {
+  return recoveries.filter(({ fault, catchUpMs }) => {
+    const { atMs = 0, endedAtMs = null } = faults[fault] ?? {};
+    return atMs > (toMs ?? Infinity) || (endedAtMs ?? Infinity) + (catchUpMs ?? Infinity) < fromMs;
+  });
+}
+
+/** One time per episode: from the end of its last fault until the last replica had caught up. */
+function recoveryClause(episode: CitedEpisode, report: Report): string {
+  const { faults, backlogs, recoveries, toMs, cite } = episode;
+  const lasting = findLastingOverload(episode, report);
+  if (lasting !== undefined) {
+    const growth = rangeOf(lasting, "lagGrowthMsPerSecond", lasting.lagGrowthMsPerSecond);
+    return lasting.resource === undefined
+      ? `there is no steady state: lag grows by ${formatRange(cite.range("saturation.lagGrowthMsPerSecond", growth), formatMs)} per second, so a longer run would report more`
+      : "there is no steady state: operations queue or fail, so a longer run would report worse results";
+  }
+  if (toMs === Infinity) {
+    return unrecoveredClause(episode, report);
+  }
+  const endOf = ({ endedAtMs }: FaultRow): number => endedAtMs ?? Infinity;
+  const [last] = faults.toSorted((a, b) => endOf(b) - endOf(a));
+  const own = (report.recoveries ?? []).filter(({ fault }) => report.faults[fault] === last);
+  const catchUp = RECOVERY_METRICS.catchUpMs(own);
+  const [slowest] = own.toSorted((a, b) => (b.catchUpMs ?? Infinity) - (a.catchUpMs ?? Infinity));
+  if (last === undefined || catchUp === null || slowest === undefined || backlogs.length + recoveries.length === 0) {
+    return untimedRecoveryClause(episode);
+  }
+  if (catchUp.value === Infinity) {
+    return `a replica in ${placeOf(slowest.region)} ${catchUp.low === Infinity ? "was still" : "may still have been"} behind when the load ended`;
+  }
+  const fault = `the ${faults.length > 1 ? "last " : ""}fault ended`;
+  const snapshots = RECOVERY_METRICS["recovery.snapshots"](recoveries);
+  const snapshot = snapshots?.high ? `, ${snapshots.low > 0 ? "with" : "with or without"} a snapshot` : "";
+  if (catchUp.high === 0) {
+    return toMs <= endOf(last)
+      ? `all replicas had caught up before ${fault}${snapshot}`
+      : `the cluster had recovered before the load ended${snapshot}`;
+  }
+  // A region may have caught up by another route while one of its datacenters was still down.
+  const isRegion = backlogs.some((it) => it.region === slowest.region && (it.toMs ?? Infinity) > endOf(last));
+  const subject = isRegion ? placeOf(slowest.region) : "the last replica";
+  return `${subject} caught up ${formatRange(cite.range("catchUpMs", catchUp, { region: slowest.region }), formatMs)} after ${fault}${snapshot}`;
+}
+
+/** For an episode that has no time to catch up after a fault. */
+function untimedRecoveryClause({ backlogs, overloads }: Episode): string {
+  if (backlogs.length > 0) {
+    return "the backlog then drained";
+  }
+  return overloads.length > 0
+    ? "the overload ended before the load did"
+    : "the cluster had recovered before the load ended";
+}
+
+/** An outage is seen from one region. The clients of another may have a leader again. */
+function unrecoveredClause({ outages }: Episode, { series, failovers }: Report): string {
+  const outage = outages.find(({ rtoMs }) => rtoMs === null);
+  const sinceMs = Math.max(outage?.atMs ?? Infinity, ...failovers.map(({ atMs }) => atMs));
+  const writing = series.clients.filter(({ region, points }) => {
+    const last = points.findLast(({ writeMsP50 }) => writeMsP50 !== null);
+    return region !== outage?.region && last !== undefined && last.failed === 0 && last.atMs > sinceMs;
+  });
+  return outage === undefined || writing.length === 0
+    ? "the cluster had not recovered when the load ended"
+    : `when the load ended, writes from ${formatList(writing.map(({ region }) => placeOf(region)))} succeeded, but ${placeOf(outage.region)} had not recovered`;
+}
+
+/** A resource that was still full when the load ended, so that the results depend on the length of the run. */
+function findLastingOverload({ overloads }: Episode, report: Report): Saturation | undefined {
+  const endMs = Math.min(loadEndMsOf(report), report.phases.findLast(({ recorded }) => recorded)?.toMs ?? 0);
+  return overloads.find((row) => periodOfOverload(report, row).toMs >= endMs - SATURATION.pauseMsMax);
+}

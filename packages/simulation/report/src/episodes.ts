@@ -1,0 +1,189 @@
+// Groups what went wrong in a run into episodes. Faults and effects that overlap in time are one episode; faults without an effect are none.
+import { EPISODE_DELAY_MS_MAX, EPISODE_LAG_MS_MIN } from "./limits.ts";
+import type { Report, Saturation } from "./report.ts";
+import type { ClientPoint } from "./series-schema.ts";
+import { type Slowdown, slowdownsOf } from "./slowdowns.ts";
+import type { FailoverRow, FaultRow, Outage, Recovery, RegionBacklog } from "./trace-schema.ts";
+
+/** In ms since the start of the load. `toMs` is infinite if it had not ended when the load did. */
+export interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** Consecutive buckets of a region's series in which operations failed. */
+export interface Failures extends Period {
+  readonly region: string;
+  readonly points: readonly ClientPoint[];
+}
+
+interface Parts {
+  readonly faults: FaultRow;
+  /** Forced failovers that discarded entries. */
+  readonly losses: FailoverRow;
+  readonly outages: Outage;
+  readonly failures: Failures;
+  readonly slowdowns: Slowdown;
+  readonly backlogs: RegionBacklog;
+  readonly overloads: Saturation;
+  /** A fault set back at least one datacenter of a region. */
+  readonly recoveries: Recovery;
+}
+
+/** Faults and effects that overlap in time. The period covers all the effects, and each list is sorted by time. */
+export type Episode = Period & { readonly [Kind in keyof Parts]: readonly Parts[Kind][] };
+
+type Part = Period & { readonly kind: keyof Parts; readonly row: Parts[keyof Parts] };
+
+/** The worst first: lost writes, then what had not recovered, then by how long clients or data were affected. */
+export function episodesOf(report: Report): readonly Episode[] {
+  const groups: { toMs: number; readonly parts: Part[] }[] = [];
+  for (const part of partsOf(report).toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const last = groups.at(-1);
+    if (last !== undefined && part.fromMs < last.toMs + (part.kind === "faults" ? 0 : EPISODE_DELAY_MS_MAX)) {
+      last.parts.push(part);
+      last.toMs = Math.max(last.toMs, part.toMs);
+    } else {
+      groups.push({ toMs: part.toMs, parts: [part] });
+    }
+  }
+  return groups
+    .filter(({ parts }) => parts.some(({ kind }) => kind !== "faults"))
+    .map(({ parts }) => episodeOf(parts))
+    .toSorted(
+      (a, b) =>
+        b.losses.length - a.losses.length ||
+        Number(b.toMs === Infinity) - Number(a.toMs === Infinity) ||
+        harmMsOf(b, report) - harmMsOf(a, report) ||
+        replicaLagMsOf(b) - replicaLagMsOf(a),
+    );
+}
+
+/** The end of the last phase, or of the series if the run was stopped before it. */
+export function loadEndMsOf({ phases, series, aborted }: Report): number {
+  const plannedMs = phases.at(-1)?.toMs ?? 0;
+  const lastMs = Math.max(0, ...series.replicas.map(({ points }) => points.at(-1)?.atMs ?? 0));
+  return aborted ? Math.min(plannedMs, lastMs) : plannedMs;
+}
+
+/** Releases before 0.4 give only the phase of an overload. */
+export function periodOfOverload({ phases }: Report, { phase, fromMs, toMs }: Saturation): Period {
+  const wholePhase = phases.find(({ name }) => name === phase) ?? { fromMs: 0, toMs: 0 };
+  return { fromMs: fromMs ?? wholePhase.fromMs, toMs: toMs ?? wholePhase.toMs };
+}
+
+export function periodOfOutage({ atMs, rtoMs }: Outage): Period {
+  return { fromMs: atMs, toMs: atMs + (rtoMs ?? Infinity) };
+}
+
+export function periodOfBacklog({ fromMs, toMs }: RegionBacklog): Period {
+  return { fromMs, toMs: toMs ?? Infinity };
+}
+
+function partsOf(report: Report): readonly Part[] {
+  const { faults, failovers, outages, backlogs = [], saturation = [], recoveries = [], phases } = report;
+  const parts = <Kind extends keyof Parts>(
+    kind: Kind,
+    rows: readonly Parts[Kind][],
+    periodOf: (row: Parts[Kind]) => Period,
+  ): readonly Part[] => rows.map((row) => ({ ...periodOf(row), kind, row }));
+  const periodOfFault = (fault: FaultRow | undefined): Period => ({
+    fromMs: fault?.atMs ?? 0,
+    toMs: fault?.endedAtMs ?? Infinity,
+  });
+  const isFarBehind = ({ peakLagMs }: RegionBacklog | Recovery): boolean => peakLagMs >= EPISODE_LAG_MS_MIN;
+  const isRecorded = ({ fromMs, toMs }: Period): boolean =>
+    phases.some((it) => it.recorded && it.fromMs < toMs && fromMs < it.toMs);
+  return [
+    ...parts(
+      "faults",
+      faults.filter(({ failure }) => failure === null),
+      periodOfFault,
+    ),
+    ...parts(
+      "losses",
+      failovers.filter(
+        ({ certificate }) => certificate !== null && certificate.entries > 0 && certificate.commits !== 0,
+      ),
+      ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
+    ),
+    ...parts("outages", outages, periodOfOutage),
+    ...parts("failures", failuresOf(report), (period) => period).filter(isRecorded),
+    ...parts("slowdowns", slowdownsOf(report), (period) => period).filter(isRecorded),
+    ...parts("backlogs", backlogs.filter(isFarBehind), periodOfBacklog).filter(isRecorded),
+    ...parts("overloads", saturation, (row) => periodOfOverload(report, row)),
+    ...parts(
+      "recoveries",
+      recoveries.filter((it) => (isFarBehind(it) && it.fellBehind !== false) || it.neededSnapshot),
+      ({ fault, catchUpMs }) => {
+        const { fromMs, toMs } = periodOfFault(faults[fault]);
+        return { fromMs, toMs: toMs + (catchUpMs ?? Infinity) };
+      },
+    ),
+  ];
+}
+
+/** An operation counts in the bucket in which it was due. Failures in a region's last bucket have not ended. */
+function failuresOf(report: Report): readonly Failures[] {
+  const { clients, bucketMs } = report.series;
+  return clients.flatMap(({ region, points }) => {
+    const runs: ClientPoint[][] = [];
+    for (const [i, point] of points.entries()) {
+      const continuesRun = point.failed > 0 && Boolean(points[i - 1]?.failed);
+      if (continuesRun) {
+        runs.at(-1)?.push(point);
+      } else if (point.failed > 0) {
+        runs.push([point]);
+      }
+    }
+    return runs.map((run) => ({
+      region,
+      points: run,
+      fromMs: run[0]?.atMs ?? 0,
+      toMs: run.at(-1) === points.at(-1) ? Infinity : (run.at(-1)?.atMs ?? 0) + bucketMs,
+    }));
+  });
+}
+
+function episodeOf(parts: readonly Part[]): Episode {
+  const rowsOf = <Kind extends keyof Parts>(wanted: Kind): readonly Parts[Kind][] =>
+    parts.filter(({ kind }) => kind === wanted).map(({ row }) => row as Parts[Kind]);
+  // A recovery's period is that of its fault, so it gives the times only if nothing else does.
+  const measured = parts.filter(({ kind }) => kind !== "faults" && kind !== "recoveries");
+  const effects = measured.length > 0 ? measured : parts.filter(({ kind }) => kind === "recoveries");
+  return {
+    fromMs: Math.min(...effects.map(({ fromMs }) => fromMs)),
+    toMs: Math.max(...effects.map(({ toMs }) => toMs)),
+    faults: rowsOf("faults"),
+    losses: rowsOf("losses"),
+    outages: rowsOf("outages"),
+    failures: rowsOf("failures"),
+    slowdowns: rowsOf("slowdowns"),
+    backlogs: rowsOf("backlogs"),
+    overloads: rowsOf("overloads"),
+    recoveries: rowsOf("recoveries"),
+  };
+}
+
+function replicaLagMsOf({ recoveries }: Episode): number {
+  return Math.max(0, ...recoveries.map(({ peakLagMs }) => peakLagMs));
+}
+
+/** A lagging datacenter alone harms no client, and counts for nothing. */
+function harmMsOf(episode: Episode, report: Report): number {
+  const { outages, slowdowns, backlogs, overloads } = episode;
+  return Math.max(
+    failedMsOf(episode, report),
+    outages.reduce((sum, { rtoMs }) => sum + (rtoMs ?? 0), 0),
+    ...slowdowns.map(({ slowMs }) => slowMs),
+    ...backlogs.map(({ peakLagMs }) => peakLagMs),
+    ...overloads.filter(({ resource }) => resource !== undefined).map(({ fromMs = 0, toMs = 0 }) => toMs - fromMs),
+  );
+}
+
+/** Failures as a duration, to compare them with other effects: how long it would take if all operations of their region failed. */
+export function failedMsOf({ failures }: Episode, { series }: Report): number {
+  return failures
+    .flatMap(({ points }) => points)
+    .reduce((sum, { failed, succeeded }) => sum + (series.bucketMs * failed) / (failed + succeeded), 0);
+}

@@ -1,0 +1,57 @@
+// The top of the page: the answer in words, and the table of medians.
+
+import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
+import { answerOf, type Paragraph } from "../answer.ts";
+import { resultText } from "../cells.ts";
+import { EPISODES_SHOWN_MAX } from "../limits.ts";
+import { mediansTable, regionKey } from "../medians.ts";
+import type { Report } from "../report.ts";
+import { coloredRegions } from "./colored-regions.ts";
+import { episodeLabel } from "./series-section.ts";
+
+/** Result columns that fit beside a chart. More go in another table. */
+const COLUMNS_MAX = 6;
+
+/** Null when no client read or wrote anything, and nothing went wrong. */
+export function answerSection(report: Report): Markup | null {
+  const paragraphs = answerOf(report, { isComplete: false });
+  return paragraphs.length === 0 ? null : markup`<section id="answer">${paragraphsOf(paragraphs)}</section>`;
+}
+
+/** Null if the answer has all episodes. */
+export function episodesSection(report: Report): Markup | null {
+  const paragraphs = answerOf(report, { isComplete: true }).filter(({ episode }) => episode !== undefined);
+  return paragraphs.length > EPISODES_SHOWN_MAX ? markup`${paragraphsOf(paragraphs)}` : null;
+}
+
+function paragraphsOf(paragraphs: readonly Paragraph[]): readonly Markup[] {
+  const episodes = paragraphs.flatMap(({ episode }) => episode ?? []);
+  return paragraphs.map(({ headline, detail, episode }) => {
+    const label = episode && markup`<span class="episode">${episodeLabel(episodes.indexOf(episode))}</span> `;
+    return markup`<p>${label ?? null}${headline === "" ? null : markup`<strong>${unbroken(headline)}</strong> `}${unbroken(detail)}</p>`;
+  });
+}
+
+/** Keeps a number on the line of its unit. */
+function unbroken(text: string): string {
+  return text.replace(/(?<=\d) (?=(?:ms|s|min|h|[kMG]?B)\b)/g, "\u00a0");
+}
+
+export function mediansSection(report: Report): Markup {
+  const { head, rows, note } = mediansTable(report);
+  const labels = rows[0]?.labels.length ?? 1;
+  const parts = Math.ceil((head.length - labels) / COLUMNS_MAX);
+  const size = Math.ceil((head.length - labels) / parts);
+  const tables = Array.from({ length: parts }, (_, part) => {
+    const inPart = <T>(cells: readonly T[]): readonly T[] => cells.slice(part * size, (part + 1) * size);
+    const body = rows.map(({ labels: [region = "", metric], results }, i) => {
+      const isFirst = region !== rows[i - 1]?.labels[0];
+      return markup`<tr class="${regionClass(coloredRegions(report), region)} ${isFirst ? "first" : ""}"><th scope="row">${isFirst ? markup`<span class="dot"></span>${region}` : markup`<span class="unseen">${region}</span>`}</th>${metric === undefined ? null : markup`<th scope="row" class="metric">${metric}</th>`}${inPart(results).map((result) => markup`<td>${unbroken(resultText(result))}</td>`)}</tr>`;
+    });
+    return ScrollArea({
+      name: `Medians, table ${part + 1}`,
+      children: markup`<table class="medians"><thead><tr><th colspan=${labels}>${head[0] ?? ""}</th>${inPart(head.slice(labels)).map((heading) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${body}</tbody></table>`,
+    });
+  });
+  return markup`${tables}${[regionKey(report), note, ...(report.warnings ?? [])].flatMap((text) => (text === "" ? [] : markup`<p class="note">${text}</p>`))}`;
+}

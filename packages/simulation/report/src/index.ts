@@ -1,0 +1,64 @@
+export { answerOf, paragraphText } from "./answer.ts";
+export type { Bounds } from "./bounds.ts";
+export { addedMsOf, withCaveats } from "./caveats.ts";
+export { formatOf, percentText } from "./cells.ts";
+export { checkTitle } from "./check-title.ts";
+export { type Comparison, compareReports } from "./compare.ts";
+export type { Cdf } from "./distribution-schema.ts";
+export { episodesOf } from "./episodes.ts";
+export { regionMap } from "./html/map-section.ts";
+export { renderReportPage } from "./html/report-page.ts";
+export { REPORT_STYLE } from "./html/style.ts";
+export { EPISODE_LAG_MS_MIN, SAMPLE_MS_LIVE, SAMPLE_MS_SIM, SATURATION } from "./limits.ts";
+export { isLinkAsConfigured, isLinkReal, linkToleranceMs } from "./links.ts";
+export { renderMarkdown } from "./markdown.ts";
+export {
+  EXPOSURE_METRICS,
+  LINK_METRICS,
+  OUTAGE_METRICS,
+  PERCENTILE_SHARES,
+  PERCENTILES,
+  type Percentile,
+  RECOVERY_METRICS,
+  REGION_COUNTS,
+  REGION_METRICS,
+  type RegionMetric,
+  RUN_METRICS,
+} from "./metrics.ts";
+export type { RegionMetrics, RegionRow, Visibility } from "./region-schema.ts";
+export {
+  type Check,
+  type ConsistencyRow,
+  isReportOk,
+  type LinkRow,
+  type LinkTraffic,
+  leaveUnchecked,
+  type MachineRow,
+  type Measured,
+  outcomeOf,
+  type PhaseRow,
+  type RampFileRow,
+  type Report,
+  type ReportTopology,
+  reportSchema,
+  requireExamined,
+  type Saturation,
+  type Scheduling,
+} from "./report.ts";
+export { formatReportTable, formatVerdict, type ReportTableOptions } from "./report-table.ts";
+export { findResult, type Result, regionSummaryOf } from "./results.ts";
+export type { ClientPoint, ExposurePoint, ReplicaPoint, Series } from "./series-schema.ts";
+export { formatTimeAbove, type TimeAboveRow, timeAboveSubject } from "./time-above.ts";
+export type {
+  FailoverRow,
+  FaultRow,
+  Outage,
+  Recovery,
+  RegionBacklog,
+  StaleExample,
+  StaleGroup,
+  WorkloadRow,
+} from "./trace-schema.ts";
+export { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
+export { combine, exactly, formatRange, rangeOf, type Uncertainty, withMargin } from "./uncertainty.ts";
+export { type ReportPaths, writeReport } from "./write-report.ts";

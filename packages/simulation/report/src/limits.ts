@@ -1,0 +1,49 @@
+// The thresholds that define what a report says, with unit and reason.
+
+/** A link is as configured when the median is within max(1 ms, 2 %) of it. */
+export const LINK_TOLERANCE_MS = 1;
+export const LINK_TOLERANCE_FRACTION = 0.02;
+/** The conditions under which a link is saturated. Each minimum exceeds the fluctuation of a stable queue. */
+export const SATURATION = {
+  /** The link sends for this share of the time. Below 1, because stalled senders leave gaps even on an overloaded link. */
+  fullShare: 0.9,
+  pauseMsMax: 500,
+  /** Its backlog grows by this much sending time, in ms, and by this many entries. */
+  riseMsMin: 500,
+  riseEntriesMin: 20,
+  /** Fewer entries suffice over a period this long, in ms: on a thin link, each takes seconds. Most of a ten-second phase. */
+  longMs: 8_000,
+  longRiseEntriesMin: 3,
+  /** A datacenter's backlog counts if it gets this share of a shared link: far more than heartbeats. */
+  ownShareMin: 0.1,
+} as const;
+/** Lag counts in an episode from this peak on, in ms. A restart, a lost packet or a busy machine causes less. */
+export const EPISODE_LAG_MS_MIN = 500;
+/**
+ * Operations are slow if the median of a bucket is this many times the usual one and exceeds it by this many ms, in buckets that add up
+ * to this duration. Jitter, a lost packet or a garbage collection causes less.
+ */
+export const SLOWDOWN = { factorMin: 2, addedMsMin: 20, durationMsMin: 600 } as const;
+/** An effect that begins within this many ms of a fault's end belongs to its episode: a restart ends before its effects begin. */
+export const EPISODE_DELAY_MS_MAX = 1_000;
+/** Scheduling delay dominates a percentile if its estimate is this share of the value. */
+export const SCHEDULING_DOMINANT_SHARE = 0.5;
+/** With fewer samples, a high percentile is simply the maximum, and a median has no 95% confidence interval. */
+export const PERCENTILE_SAMPLES_MIN = { min: 1, p50: 6, p90: 10, p99: 100, p999: 1_000, max: 1 } as const;
+/**
+ * Sampling interval, in ms. Samples over sockets have a cost; on virtual time the longest link delay spans two samples.
+ */
+export const SAMPLE_MS_LIVE = 250;
+export const SAMPLE_MS_SIM = 100;
+/** Episodes, or changes between phases, that fit on the first screen. The details have all episodes. */
+export const EPISODES_SHOWN_MAX = 3;
+/**
+ * When runs with faults are compared, samples closer than this count as one, in ms. With this value, one in twenty
+ * pairs of seeds of the library's scenarios is reported as different.
+ */
+export const DISTURBANCE_MS = 200;
+/**
+ * A metric that only one of two runs has is a difference from this many samples on: all six fall in one run by chance
+ * once in 32 times.
+ */
+export const COMPARED_SAMPLES_MIN = 6;

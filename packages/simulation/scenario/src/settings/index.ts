@@ -1,0 +1,13 @@
+export { SWEEP_POINTS_MAX } from "../limits.ts";
+export { PLACEMENT_PATH, PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
+export { mustFindSetting } from "./setting-paths.ts";
+export {
+  isLogarithmic,
+  magnitudeOf,
+  parseRange,
+  parseValues,
+  type SettingRange,
+  type Settings,
+  type SettingValue,
+  spreadOver,
+} from "./setting-values.ts";

@@ -1,0 +1,16 @@
+// Every bound of a sweep, with unit and reason.
+
+/** Values that a search tries across its range before it bisects. */
+export const FIND_SCAN_POINTS = 6;
+/** A search ends when its interval is this share of its upper end: seeds differ by about as much. */
+export const FIND_PRECISION = 0.03;
+/** Values around a predicted capacity that a search tries before it bisects: the two next to it, and one more if they agree. */
+export const FIND_PREDICTED_POINTS_MAX = 3;
+/** A utilization counts as proportional to a setting if the setting accounts for this share of it. Other load is the rest. */
+export const FIND_PROPORTIONAL_SHARE_MIN = 0.75;
+/** Ends a search whose boundary is at zero, where no relative precision is reached. */
+export const FIND_BISECTIONS_MAX = 10;
+/** Sets of regions of one size from which the next size is grown: all of them, for up to four replicas among 13 regions. */
+export const PLACEMENTS_KEPT_MAX = 3_000;
+/** The best by arithmetic that are simulated. */
+export const PLACEMENTS_SIMULATED = 5;

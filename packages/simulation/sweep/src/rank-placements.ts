@@ -1,0 +1,128 @@
+// Ranks sets of a primary region and replica regions by the latency that round-trip times alone imply, so that only the best few need
+// to be simulated. Sets are grown by one region at a time, and the best of each size are kept.
+
+import type { Scenario } from "@kvorum/scenario";
+import { expectedArrivals, planRun, primaryRoundTripsOf } from "@kvorum/scenario/internals";
+import {
+  clientRegionsOf,
+  createLatencyMatrix,
+  findCloud,
+  findRegionPlace,
+  isFromLatencyTable,
+  type Topology,
+} from "@kvorum/wan";
+import { PLACEMENTS_KEPT_MAX } from "./limits.ts";
+
+export interface Placement {
+  /** The primary region first. */
+  readonly regions: readonly string[];
+  /** The mean round-trip time of an operation. */
+  readonly latencyMs: number;
+}
+
+export interface PlacementRanking {
+  /** Of the requested size, the best first. */
+  readonly ranked: readonly Placement[];
+  /** The best with 0, 1, 2 … replica regions, up to one more than requested. */
+  readonly bestBySize: readonly Placement[];
+  /** Whether every set was calculated. */
+  readonly isExhaustive: boolean;
+}
+
+interface Candidate extends Placement {
+  /** Decides between equal latencies: the nearest replica bounds the data at risk. */
+  readonly nearestReplicaMs: number;
+}
+
+/**
+ * The regions with datacenters, and the others of the user's latency table or, without a table, of the user's clouds. A region whose
+ * times are built in or estimated could otherwise win only because they are lower than the user's measurements.
+ */
+export function defaultCandidates({ workloads }: Scenario, topology: Topology): readonly string[] {
+  const placed: readonly string[] = topology.regions.map(({ region }) => region);
+  const known = clientRegionsOf(topology);
+  if (topology.latencies !== undefined) {
+    const inTable = Object.values(topology.latencies.labels);
+    const clients = workloads.map(({ clientRegion }) => clientRegion).filter((region) => inTable.includes(region));
+    const isMeasured = (region: string): boolean =>
+      inTable.includes(region) &&
+      clients.every((client) => client === region || isFromLatencyTable(topology, client, region));
+    return known.filter((region) => placed.includes(region) || isMeasured(region));
+  }
+  const clouds = placed.map(findCloud).filter((cloud) => cloud !== undefined);
+  const isOwn = (region: string): boolean => clouds.length === 0 || clouds.some((cloud) => cloud === findCloud(region));
+  const inUse = [...placed, ...workloads.map(({ clientRegion }) => clientRegion).filter(isOwn)];
+  const candidates = known.flatMap((region) => {
+    const samePlace = findRegionPlace(region)?.regions;
+    return samePlace === undefined || inUse.includes(region)
+      ? region
+      : (samePlace.find((it) => inUse.includes(it)) ?? [region, ...samePlace].find(isOwn) ?? []);
+  });
+  return [...new Set(candidates)];
+}
+
+/** Precondition: `topology` has a round-trip time between all candidates and clients, and there are more candidates than replicas. */
+export function rankPlacements(
+  scenario: Scenario,
+  topology: Topology,
+  { candidates, replicas }: { readonly candidates: readonly string[]; readonly replicas: number },
+): PlacementRanking {
+  const evaluate = createEvaluator(scenario, topology, candidates);
+  const bySize: (readonly Candidate[])[] = [];
+  let sets = candidates.map((primary) => [primary]);
+  let isExhaustive = true;
+  while (sets.length > 0 && bySize.length <= replicas + 1) {
+    const ranked = sets
+      .map(evaluate)
+      .sort((a, b) => a.latencyMs - b.latencyMs || a.nearestReplicaMs - b.nearestReplicaMs);
+    bySize.push(ranked);
+    isExhaustive &&= ranked.length <= PLACEMENTS_KEPT_MAX || bySize.length > replicas;
+    const grown = ranked
+      .slice(0, PLACEMENTS_KEPT_MAX)
+      .flatMap(({ regions: [primary = "", ...others] }) =>
+        candidates
+          .filter((it) => it !== primary && !others.includes(it))
+          .map((added) => [primary, ...[...others, added].sort()]),
+      );
+    sets = bySize.length > replicas + 1 ? [] : [...new Map(grown.map((regions) => [regions.join(), regions])).values()];
+  }
+  const plain = ({ regions, latencyMs }: Placement): Placement => ({ regions, latencyMs });
+  return {
+    ranked: (bySize[replicas] ?? []).map(plain),
+    bestBySize: bySize.flatMap((ranked) => ranked.slice(0, 1).map(plain)),
+    isExhaustive,
+  };
+}
+
+function createEvaluator(
+  scenario: Scenario,
+  topology: Topology,
+  candidates: readonly string[],
+): (regions: readonly string[]) => Candidate {
+  const matrix = createLatencyMatrix(topology);
+  const rttsFrom = (from: string): ReadonlyMap<string, number> =>
+    new Map(candidates.map((to) => [to, matrix.settings(from, to).rttMs]));
+  const between = new Map(candidates.map((from) => [from, rttsFrom(from)]));
+  const recorded = planRun(scenario).phases.filter((phase) => phase.recorded);
+  const loads = scenario.workloads.map((workload) => ({
+    ...primaryRoundTripsOf(workload),
+    count: expectedArrivals(workload, recorded).count,
+    rtts: rttsFrom(workload.clientRegion),
+  }));
+  const total = loads.reduce((sum, { count }) => sum + count, 0);
+  const nearestMs = (rtts: ReadonlyMap<string, number> | undefined, regions: readonly string[]): number =>
+    regions.reduce((least, region) => Math.min(least, rtts?.get(region) ?? least), Number.MAX_VALUE);
+  return (regions) => {
+    const [primary = "", ...others] = regions;
+    const sumMs = loads.reduce(
+      (sum, { count, toPrimary, toNearest, rtts }) =>
+        sum + count * (toPrimary * nearestMs(rtts, [primary]) + toNearest * nearestMs(rtts, regions)),
+      0,
+    );
+    return {
+      regions,
+      latencyMs: Math.round((1e3 * sumMs) / total) / 1e3,
+      nearestReplicaMs: nearestMs(between.get(primary), others),
+    };
+  };
+}

@@ -1,0 +1,174 @@
+// The pictures of a sweep: curves over one setting, heat maps over two, and bars for a ranking.
+
+import { formatNumber } from "@kvorum/base";
+import { CurveChart, type CurveSeries, HeatMap, type Markup, markup, regionClass } from "@kvorum/drawing";
+import { REGION_METRICS, regionMap } from "@kvorum/report";
+import { isLogarithmic, magnitudeOf, PLACEMENT_PATH } from "@kvorum/scenario/settings";
+import { placeOf } from "@kvorum/wan";
+import { isPlacement, regionsText, type Sweep } from "./sweep.ts";
+import type { SweepMetric } from "./sweep-metrics.ts";
+import { findMetric, type PointMetric } from "./sweep-point.ts";
+import { estimateText, shownMetrics } from "./sweep-table.ts";
+
+type Axis = Sweep["settings"][number];
+
+interface Chart {
+  readonly heading: string;
+  readonly meaning: string;
+  readonly unit: string;
+  readonly lines: readonly {
+    readonly label: string;
+    readonly className: string;
+    readonly name: string;
+    readonly region: string;
+  }[];
+}
+
+const RANKING_METRICS = ["weightedLatencyMs.p50", "replicationLagMs.p50", "atRisk.ageMs", "shipped.kilobytesPerSecond"];
+
+export function sweepCharts(sweep: Sweep): readonly Markup[] {
+  const [first, second] = sweep.settings;
+  if (first === undefined) {
+    return [];
+  }
+  if (second !== undefined) {
+    return heatMaps(sweep, first, second);
+  }
+  return isPlacement(sweep)
+    ? [...winnerMap(sweep), ranking(sweep, first), ...gains(sweep)]
+    : chartsOf(sweep).flatMap((chart) => curves(sweep, first, chart) ?? []);
+}
+
+/** Lag and utilization first, since they show saturation. */
+function chartsOf(sweep: Sweep): readonly Chart[] {
+  const names = new Set(sweep.points.flatMap((point) => point.regions.map(({ region }) => region)));
+  const regions = [...names].map((region) => ({ region, datacenters: [] }));
+  const byRegion = REGION_METRICS.map(({ name, heading, meaning }) => ({
+    heading,
+    meaning,
+    unit: "ms",
+    lines: regions.flatMap(({ region }) =>
+      ["p50", "p99"].map((percentile) => ({
+        label: `${region} ${percentile}`,
+        className: `${regionClass(regions, region)} line-${percentile}`,
+        name: `${name}.${percentile}`,
+        region,
+      })),
+    ),
+  }));
+  const stale = {
+    heading: "stale reads",
+    meaning: "share of the eventual reads that missed a committed write",
+    unit: "%",
+    lines: regions.map(({ region }) => ({
+      label: region,
+      className: regionClass(regions, region),
+      name: "staleReads.percent",
+      region,
+    })),
+  };
+  const ofCluster = shownMetrics(sweep)
+    .filter(({ name }) => !/\.p\d+$/.test(name) && name !== "atRisk.entries")
+    .map((metric) => ({
+      ...metric,
+      lines: [{ label: metric.heading, className: "series-8", name: metric.name, region: "" }],
+    }));
+  const isLag = ({ heading }: Chart): boolean => heading === "replication lag";
+  return [...byRegion.filter(isLag), ...ofCluster, ...byRegion.filter((chart) => !isLag(chart)), stale];
+}
+
+function curves({ points }: Sweep, { path }: Axis, { heading, meaning, unit, lines }: Chart): Markup | null {
+  const series = lines
+    .map(
+      ({ name, region, ...line }): CurveSeries => ({
+        ...line,
+        values: points.map((point) => findMetric(point, name, region) ?? null),
+      }),
+    )
+    .filter(({ values }) => values.some((value) => value !== null));
+  if (series.length === 0) {
+    return null;
+  }
+  const values = points.map((point) => point.values[path] ?? "");
+  const magnitudes = values.flatMap((value) => magnitudeOf(value) ?? []);
+  const isNumeric = magnitudes.length === values.length;
+  const scale = isLogarithmic({ low: Math.min(...magnitudes), high: Math.max(...magnitudes) })
+    ? "logarithmic"
+    : "linear";
+  const chart = CurveChart({
+    description: `${heading} by ${path}`,
+    unit,
+    axis: { label: path, scale: isNumeric ? scale : "categories" },
+    points: points.map(({ saturated }, i) => ({
+      label: values[i] ?? "",
+      position: isNumeric ? (magnitudes[i] ?? 0) : i,
+      saturated,
+    })),
+    series,
+  });
+  const legend = series.map(
+    ({ label, className }) =>
+      markup`<li><svg class="key" viewBox="0 0 28 8"><path class="curve ${className}" d="M1 4H27"/></svg>${label}</li>`,
+  );
+  return markup`<figure><figcaption><strong>${heading}</strong>${`: ${meaning}`}</figcaption>${chart}${series.length > 1 || lines.length > 1 ? markup`<ul class="legend">${legend}</ul>` : null}</figure>`;
+}
+
+function heatMaps(sweep: Sweep, rows: Axis, columns: Axis): readonly Markup[] {
+  const metrics = shownMetrics(sweep).filter(({ name }) => name !== "atRisk.entries");
+  const isLag = ({ name }: { readonly name: string }): number => Number(name.startsWith("replicationLagMs"));
+  return metrics
+    .toSorted((a, b) => isLag(b) - isLag(a))
+    .map(({ name, heading, unit, meaning }) => {
+      const cells = rows.values.map((row) =>
+        columns.values.map((column) => {
+          const point = sweep.points.find(({ values }) => values[rows.path] === row && values[columns.path] === column);
+          const metric = point && findMetric(point, name);
+          return metric ? { value: metric.mean, text: textWithUnit(metric, unit), saturated: point.saturated } : null;
+        }),
+      );
+      return markup`<figure><figcaption><strong>${heading}</strong>${`: ${meaning}`}</figcaption>${HeatMap({ name: heading, rows, columns, cells })}</figure>`;
+    });
+}
+
+function ranking(sweep: Sweep, { path }: Axis): Markup {
+  const metrics = shownMetrics(sweep).filter(({ name }) => RANKING_METRICS.includes(name));
+  const rows = sweep.points.map((point) => {
+    const bars = metrics.map(({ name, unit }, i) => {
+      const metric = findMetric(point, name);
+      const longest = Math.max(...sweep.points.map((other) => findMetric(other, name)?.mean ?? 0));
+      return metric === undefined
+        ? markup`<td>–</td>`
+        : markup`<td><span class="meter series-${i === 0 ? 1 : 8}" style="--share:${metric.mean / longest}"></span>${textWithUnit(metric, unit)}</td>`;
+    });
+    return markup`<tr><th scope="row">${sweep.placement ? String(point.values[path]).split("+").map(placeOf).join(" + ") : String(point.values[path])}</th>${bars}</tr>`;
+  });
+  return markup`<figure class="ranking scroll"><table><thead><tr><th>${sweep.placement ? "primary + replicas" : "primary region"}</th>${metrics.map(({ heading }) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${rows}</tbody></table></figure>`;
+}
+
+function textWithUnit(metric: PointMetric, unit: SweepMetric["unit"]): string {
+  return `${estimateText(metric, unit)}${unit === "ms" ? "" : ` ${unit}`}`;
+}
+
+function winnerMap({ placement, points: [best] }: Sweep): readonly Markup[] {
+  if (placement === undefined || best === undefined) {
+    return [];
+  }
+  const placed = String(best.values[PLACEMENT_PATH]).split("+");
+  const regions = best.regions.map(({ region }) => ({ region, datacenters: placed.includes(region) ? [region] : [] }));
+  const map = regionMap(regions, placed[0] ?? "", placeOf);
+  return [
+    markup`<figure class="ranking"><figcaption><strong>the best placement</strong>: ringed, the primary region; filled, replicas; hollow, clients only</figcaption>${map}</figure>`,
+  ];
+}
+
+function gains({ placement }: Sweep): readonly Markup[] {
+  const rows = (placement?.bestBySize ?? []).map(({ regions, latencyMs }, replicas, all) => {
+    const gainMs = (all[replicas - 1]?.latencyMs ?? Number.NaN) - latencyMs;
+    return markup`<tr><th scope="row">${replicas}</th><td><span class="meter series-1" style="--share:${latencyMs / (all[0]?.latencyMs ?? 1)}"></span>${formatNumber(latencyMs)} ms</td><td class="narrow">${replicas === 0 ? "" : `${formatNumber(gainMs)} ms`}</td><td class="wide">${regionsText(regions, placeOf)}</td></tr>`;
+  });
+  return rows.length === 0
+    ? []
+    : [
+        markup`<figure class="ranking scroll"><table><thead><tr><th>replica regions</th><th>calculated latency</th><th>gain</th><th>best set</th></tr></thead><tbody>${rows}</tbody></table></figure>`,
+      ];
+}

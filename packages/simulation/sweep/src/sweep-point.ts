@@ -1,0 +1,135 @@
+// The runs of one combination of settings under several seeds, reduced to means with confidence intervals.
+import { mustExist } from "@kvorum/base";
+import {
+  answerOf,
+  findResult,
+  isReportOk,
+  type LinkRow,
+  paragraphText,
+  type RegionRow,
+  type Report,
+  type Result,
+  regionSummaryOf,
+  type Saturation,
+} from "@kvorum/report";
+import type { Settings } from "@kvorum/scenario/settings";
+import { SWEEP_METRICS } from "./sweep-metrics.ts";
+
+/** The mean over the seeds, and its 95% confidence interval; null for an exact result of one seed. It includes the ranges of the runs. */
+export interface PointMetric extends Pick<Result, "region" | "name"> {
+  readonly mean: number;
+  readonly low: number | null;
+  readonly high: number | null;
+}
+
+export interface SweepPoint {
+  readonly values: Settings;
+  /** At least half of the seeds overloaded a link, a CPU or a disk. */
+  readonly saturated: boolean;
+  /** More than half of the seeds passed every check. */
+  readonly ok: boolean;
+  readonly seeds: readonly number[];
+  /** Every check that failed under any seed; the detail is that of the first. */
+  readonly failures: readonly { readonly name: string; readonly detail: string; readonly seeds: readonly number[] }[];
+  /** Why the latencies of a run on processes are unreliable; null if all are reliable. */
+  readonly busy: string | null;
+  readonly metrics: readonly PointMetric[];
+  /** Metrics without a mean: under some seed they never ended, or are known only from below. */
+  readonly unbounded: readonly Pick<Result, "region" | "name">[];
+  /** The seed with the median lag. The remaining fields are from its report. */
+  readonly seed: number;
+  /** The worst ones, in the words of that report. */
+  readonly episodes: readonly string[];
+  readonly saturation: readonly Saturation[];
+  readonly regions: readonly RegionRow[];
+  readonly links: readonly LinkRow[];
+  readonly warnings: readonly string[];
+}
+
+/** Student's t for a two-sided 95%, from one degree of freedom on. */
+const T_95 = [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262];
+
+/** Precondition: at least one report. */
+export function summarizePoint(values: Settings, unordered: readonly Report[]): SweepPoint {
+  const reports = unordered.toSorted((a, b) => a.seed - b.seed);
+  const isSaturated = ({ saturation = [] }: Report): boolean => saturation.length > 0;
+  const saturated = reports.filter(isSaturated).length * 2 >= reports.length;
+  const typical = reports
+    .filter((report) => isSaturated(report) === saturated)
+    .toSorted((a, b) => lagMsOf(a) - lagMsOf(b));
+  const median = mustExist(typical[Math.floor((typical.length - 1) / 2)], "a run");
+  const { seed, saturation = [], regions, links, warnings = [] } = median;
+  const failed = reports.flatMap((report) =>
+    report.checks.filter(({ ok }) => !ok).map((check) => ({ ...check, seed: report.seed })),
+  );
+  const byMetric = [
+    ...Map.groupBy(reports.flatMap(sweptResultsOf), ({ region, name }) => `${region} ${name}`).values(),
+  ];
+  const isUnbounded = ({ high }: Result): boolean => high === Infinity;
+  return {
+    values,
+    saturated,
+    ok: reports.filter(isReportOk).length * 2 > reports.length,
+    seeds: reports.map((report) => report.seed),
+    failures: [...Map.groupBy(failed, ({ name }) => name)].map(([name, checks]) => ({
+      name,
+      detail: checks[0]?.detail ?? "",
+      seeds: checks.map((check) => check.seed),
+    })),
+    busy: reports.find(({ busy }) => busy !== undefined)?.busy ?? null,
+    metrics: byMetric.filter((samples) => !samples.some(isUnbounded)).map(estimate),
+    unbounded: byMetric
+      .flatMap((samples) => samples.find(isUnbounded) ?? [])
+      .map(({ region, name }) => ({ region, name })),
+    seed,
+    episodes: answerOf(median, { isComplete: false }).flatMap((it) => (it.episode ? paragraphText(it) : [])),
+    saturation,
+    regions,
+    links,
+    warnings,
+  };
+}
+
+export function findMetric({ metrics }: SweepPoint, name: string, region = ""): PointMetric | undefined {
+  return metrics.find((metric) => metric.name === name && metric.region === region);
+}
+
+/** A saturated point meets a bound on lag only because the run is short, unless the scenario says for how long it accepts that. */
+export function isPassing(point: SweepPoint): boolean {
+  return point.ok && (!point.saturated || findMetric(point, "timeAboveMs") !== undefined);
+}
+
+export function isUnboundedAt({ unbounded }: SweepPoint, name: string): boolean {
+  return unbounded.some((metric) => metric.name === name && metric.region === "");
+}
+
+function sweptResultsOf(report: Report): readonly Result[] {
+  return [...SWEEP_METRICS.flatMap(({ name }) => findResult(report, name) ?? []), ...regionSummaryOf(report)];
+}
+
+function lagMsOf({ regions }: Report): number {
+  return Math.max(0, ...regions.map(({ replicationLagMs }) => replicationLagMs?.p50 ?? 0));
+}
+
+/** The interval is clipped to the values that the metric can have. */
+function estimate(samples: readonly Result[]): PointMetric {
+  const { region, name } = mustExist(samples[0], "a sample");
+  const round = (value: number): number => Math.round(value * 1_000) / 1_000;
+  const mean = samples.reduce((sum, { value }) => sum + value, 0) / samples.length;
+  const freedom = samples.length - 1;
+  const endOf = (end: "low" | "high"): number => samples.reduce((sum, it) => sum + it[end], 0) / samples.length;
+  if (freedom === 0 && endOf("low") === endOf("high")) {
+    return { region, name, mean: round(mean), low: null, high: null };
+  }
+  const variance = samples.reduce((sum, { value }) => sum + (value - mean) ** 2, 0) / freedom;
+  // Past the table, the approximation is within 1%.
+  const margin = freedom && (T_95[freedom - 1] ?? 1.96 + 2.6 / freedom) * Math.sqrt(variance / samples.length);
+  const highest = /percent$/i.test(name) ? 100 : Number.POSITIVE_INFINITY;
+  return {
+    region,
+    name,
+    mean: round(mean),
+    low: round(Math.max(0, Math.min(mean - margin, endOf("low")))),
+    high: round(Math.min(highest, Math.max(mean + margin, endOf("high")))),
+  };
+}
