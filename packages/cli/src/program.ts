@@ -43,22 +43,22 @@ const DESCRIPTION =
   "A geo-replicated key-value store with the consistency model of Deno KV, and a simulator of one: " +
   "run a multi-region cluster on this machine, with real-world latency between its datacenters.";
 
-/** Each with an excerpt of its output. */
+/** Each with an excerpt of its output, which is indented so that it cannot be read as a command. */
 const USES = `Compose up a multi-region cluster, with the primary region first:
   $ kvorum compose --topology us-east-1,eu-west-1,ap-south-1,sa-east-1 > compose.yaml
   $ docker compose up -d --build --wait
   $ kvorum status --cluster compose
-  leader us-east-1-a · term 3 · epoch 0 · primary region us-east-1 · 9 of 9 datacenters up
+    leader us-east-1-a · term 3 · epoch 0 · primary region us-east-1 · 9 of 9 datacenters up
 
 Measure replication lag with a script:
   $ kvorum scenario new lag.ts --topology us-east-1,eu-west-1,ap-south-1,sa-east-1
   $ kvorum run lag.ts --on sim
-  Replication lag is 101 ms in Mumbai, 59.1 ms in São Paulo and 43.9 ms in Ireland.
+    Replication lag is 101 ms in Mumbai, 59.1 ms in São Paulo and 43.9 ms in Ireland.
 
 Choose the consistency of each read, with openKv from "kvorum":
   > const kv = await openKv("127.0.0.1:7430", { region: "ap-south-1" })
   > (await kv.get(["user", 1], { consistency: "eventual" })).provenance.datacenter
-  'ap-south-1-a'
+    'ap-south-1-a'
 
 Then run your own application in every region with kvorum dev, and find its races with kvorum races.
 `;
