@@ -68,7 +68,13 @@ class LinkSaturation {
         phases.includes(this.#phaseOf(it)) &&
         !this.#snapshots.some(({ fromMs, toMs }) => fromMs < it.toMs && it.fromMs < toMs),
     );
-    return fullPeriodsOf(intervals).flatMap((period) => {
+    // A wipe raises the backlog at once, which says nothing about the demand. So no period spans one.
+    const wipes = this.#receiver.steps.applied.filter(({ index }) => index === 0);
+    const betweenWipes = Map.groupBy(
+      intervals.filter((it) => !wipes.some(({ atMs }) => it.fromMs <= atMs && atMs < it.toMs)),
+      (it) => wipes.findLast(({ atMs }) => atMs < it.fromMs),
+    );
+    return [...betweenWipes.values()].flatMap(fullPeriodsOf).flatMap((period) => {
       const { history } = this.#record;
       const { bytes, capacityBytes } = totalsOf(period);
       const backlogAt = (replica: ReplicaRecord, { fromMs, toMs }: LinkInterval, end: 0 | 1): Queued => {

@@ -101,13 +101,16 @@ export function ratesOf({
 
 /** The counters of a restarted process begin at zero. */
 function intervalBetween(last: LinkLog["last"], now: LinkLog["last"]): LinkInterval {
-  const before = now.bytes < last.bytes ? { bytes: 0, busyMs: 0, waitingBytes: 0 } : last;
+  const before = now.bytes < last.bytes ? { bytes: 0, busyMs: 0, waitingBytes: 0 } : last; // An unlimited link reports 0.
+  const limits = [last, now].map((it) => it.bandwidthBytesPerSecond).filter((rate) => rate > 0);
+
   return {
     fromMs: last.atMs,
     toMs: now.atMs,
     bytes: now.bytes - before.bytes,
     busyMs: Math.max(0, now.busyMs - before.busyMs),
     waitingBytes: [before.waitingBytes, now.waitingBytes],
-    bandwidthBytesPerSecond: now.bandwidthBytesPerSecond,
+    // If the rate has changed, nearly all of the busy time was at the lower one.
+    bandwidthBytesPerSecond: limits.length === 0 ? 0 : Math.min(...limits),
   };
 }
