@@ -17,6 +17,8 @@ test.for([
   ["a leader that a former host has told of a later epoch", 310_718, "remedy_stop_other_hosts"],
   ["an empty node whose admission was interrupted", 330_073, "remedy_add"],
   ["an empty node whose forced failover was interrupted", 344_272, "remedy_wipe"],
+  ["an empty node whose settings name no peer", 351_668, "remedy_restart"],
+  ["a member whose removal a forced failover has undone", 354_310, "remedy_remove_if_gone"],
 ] as const)("operator sequences: doctor has the remedy for %s", async ([, seed, remedy]) => {
   const { violations, probes } = await run(draw(seed));
   expect(violations).toEqual([]);
@@ -39,6 +41,7 @@ test.for([
   ["a1 b1", "copy-disk a1; kill b1; roll-back a1; start b1", /remedy wipe/],
   ["a1 b1", "kill a1; force-primary-down b1; rebuild a1; boot-old-host a1", /a1 status .*duplicate: b1/],
   ["a1 b1 c1", "partition a1; force c1; kill c1; remove c1", /remove c1 .*a1 leads epoch 0, which b1 has left/],
+  ["a1 b1", "partition a1; force-primary-down b1; remove a1; wipe b1; promote a1", /remedy restart b1/],
   ["a1 b1", "clone a1", /a1-host1 status .*duplicate: b1/],
   ["a1 b1 c1", "lease-off a1; partition a1; force b1", /force b1 done/],
   ["a1 b1 c1", "isolate c1; partition b1; force-primary-down b1", /remedy force b1.*force b1 done/s],

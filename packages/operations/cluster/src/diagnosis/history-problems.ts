@@ -1,6 +1,7 @@
 // What `status` and `doctor` say about histories: several of them, a provisional cluster, and nodes that have lost their data.
 import { formatBytes } from "@kvorum/base";
 import { isSameHistory } from "@kvorum/kv";
+import { membersOf } from "@kvorum/raft";
 import type { HistorySummary } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { groupByHistory, isStoppedByHistory } from "../operator/histories.ts";
@@ -117,12 +118,17 @@ function provisional(nodes: readonly ClusterNodeStatus[]): ClusterProblem | null
 
 function emptyNodes(nodes: readonly ClusterNodeStatus[], { clusterFlag }: CommandContext): ClusterProblem | null {
   const empty = nodes.filter(({ history, lastIndex }) => history === null && lastIndex === 0);
+  const holders = namesOf(nodes.filter(({ lastIndex }) => lastIndex > 0));
+  // An empty node asks only the peers in its settings.
+  const unaware = empty.filter(({ configuration }) => !membersOf(configuration).some((it) => holders.includes(it)));
+  const restart =
+    holders.length > 0 && unaware.length > 0 ? `restart ${namesOf(unaware).join(", ")} with the whole topology; ` : "";
   return empty.length === 0
     ? null
     : {
         verdict: "bad",
         detail: `${namesOf(empty).join(", ")}: empty, and waiting for a peer that has data`,
-        remedy: `check the links to the other datacenters, and announce a new address with kvorum datacenter add NAME${clusterFlag}; only the first start of a new cluster needs KVORUM_BOOTSTRAP=true, the default`,
+        remedy: `${restart}check the links to the other datacenters, and announce a new address with kvorum datacenter add NAME${clusterFlag}; only the first start of a new cluster needs KVORUM_BOOTSTRAP=true, the default`,
       };
 }
 

@@ -106,6 +106,10 @@ function members({ id, datacenters, statuses, clusterFlag, problemsOf }: Answers
   return findingsOf("members", problems, taking === undefined ? null : "the members match the cluster file");
 }
 
+function removeGoneAdvice(names: readonly string[], clusterFlag: string): string {
+  return `if they are gone, list them in the cluster file and run: kvorum datacenter remove NAME --force${clusterFlag} for each of ${names.join(", ")}`;
+}
+
 /** Leases and forced failovers count on each node knowing every member. */
 function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string): readonly Problem[] {
   return [
@@ -124,7 +128,7 @@ function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string
           verdict: "bad",
           where,
           what: `its settings lack the members ${unknownMembers.join(", ")}`,
-          remedy: `restart it with the whole topology; if they are gone, list them in the cluster file and run: kvorum datacenter remove NAME --force${clusterFlag} for each of ${unknownMembers.join(", ")}`,
+          remedy: `restart it with the whole topology; ${removeGoneAdvice(unknownMembers, clusterFlag)}`,
         }),
       ),
   ];
@@ -321,9 +325,12 @@ function peerLinks({ datacenters, situation }: Answers): readonly Finding[] {
         verdict: "bad",
         where: from,
         what: `no response from ${to}`,
-        remedy:
-          "unless a fault cuts the link, peer_unreached in the logs of both ends says why: address, firewall or certificate" +
-          (situation.isOnHosts ? `; if it has a new address: kvorum datacenter add ${to}${situation.clusterFlag}` : ""),
+        remedy: datacenters.some(({ datacenter }) => datacenter === to)
+          ? "unless a fault cuts the link, peer_unreached in the logs of both ends says why: address, firewall or certificate" +
+            (situation.isOnHosts
+              ? `; if it has a new address: kvorum datacenter add ${to}${situation.clusterFlag}`
+              : "")
+          : `the cluster file lacks members; ${removeGoneAdvice([to], situation.clusterFlag)}`,
       }),
     );
   const longestMs = Math.max(...links.map(({ measuredRttMs }) => measuredRttMs ?? 0));

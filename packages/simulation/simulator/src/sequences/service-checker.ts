@@ -149,6 +149,7 @@ export class ServiceChecker {
       this.#hasReached(one, member, sinceMs) &&
       this.#hasReached(member, other, sinceMs) &&
       member.status?.diverged === null &&
+      member.status.removal === null &&
       member.status.appliedIndex > 0;
     if (this.#hasReached(one, other, sinceMs) || (one.name === other.name && this.#hosts.running.some(isBetween))) {
       this.#report({ judge: "one-leader", message: `${one.id} and ${other.id} both keep serving` });
