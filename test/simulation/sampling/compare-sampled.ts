@@ -125,9 +125,18 @@ function periodsOf({
 }: Report): Readonly<Record<string, readonly Period[]>> {
   return {
     ...Object.fromEntries(timesAbove.map(({ of, longestPeriods }) => [of, longestPeriods])),
-    backlog: backlogs.map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs ?? durationMs })),
-    outage: outages.map(({ atMs, rtoMs }) => ({ fromMs: atMs, toMs: rtoMs === null ? durationMs : atMs + rtoMs })),
+    // An episode whose size the report calls unknown is no claim.
+    backlog: backlogs
+      .filter((it) => isKnown(rangeOf(it, "peakLagMs", it.peakLagMs)))
+      .map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs ?? durationMs })),
+    outage: outages
+      .filter((it) => isKnown(rangeOf(it, "rtoMs", it.rtoMs ?? Infinity)))
+      .map(({ atMs, rtoMs }) => ({ fromMs: atMs, toMs: rtoMs === null ? durationMs : atMs + rtoMs })),
   };
+}
+
+function isKnown({ low, high }: Bounds): boolean {
+  return low > 0 || high < Infinity;
 }
 
 /** All that an expectation can be about. */

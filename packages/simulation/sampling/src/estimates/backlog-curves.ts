@@ -36,6 +36,8 @@ export interface LinkStep extends QueueStep<LinkLoad> {
   readonly agesMs: Float32Array;
   /** For how long the replica had stopped before that entry was written. It cannot prove its freshness for that time either. */
   idleMs: number;
+  /** The last time in which it was disconnected. It has no proof of its age from then. */
+  disconnected: Interval | null;
 }
 
 /** Bounded reads, which a replica forwards over its link once its lag exceeds their bound. */
@@ -205,7 +207,7 @@ export class BacklogCurves {
     if (step === undefined) {
       return null;
     }
-    const ends = next?.fromMs === step.toMs ? next[field] : step[field];
+    const ends = next?.fromMs === step.toMs && !next.load.isRestart ? next[field] : step[field];
     const share = (atMs - step.fromMs) / lengthMsOf(step);
     return spreadOf(step[field].map((value, i) => value + share * (numberAt(ends, i) - value)));
   }
@@ -214,13 +216,17 @@ export class BacklogCurves {
     const loads = loadsOf(this.points, replica, this.#abandoned).map((load) => withForwardedReads(load, forwarded));
     const steps = repeatQueue(loads, random).map((step): LinkStep => {
       const lagsMs = step.backlogs.map((bytes) => lagMsOf(loads, step.fromMs, bytes + entryBytesOf(step.load)));
-      return { ...step, lagsMs, agesMs: new Float32Array(lagsMs.length), idleMs: 0 };
+      return { ...step, lagsMs, agesMs: new Float32Array(lagsMs.length), idleMs: 0, disconnected: null };
     });
     const modelled = unionOf(steps);
     for (const interval of modelled) {
       const followedAgeMsAt = (atMs: number): number => this.#followedAt(replica, atMs).ageMs.value;
       setAges(startingIn(steps, interval), followedAgeMsAt(interval.fromMs));
       removeIdleTime(startingIn(steps, interval), followedAgeMsAt);
+    }
+    const silences = unionOf(steps.filter(({ load }) => !load.state.isConnected));
+    for (const step of steps) {
+      step.disconnected = silences[countBefore(silences, ({ toMs }) => toMs <= step.fromMs) - 1] ?? null;
     }
     const sums = REPETITIONS.map((i) => sumOf(steps, (step) => numberAt(step.agesMs, i) * lengthMsOf(step)));
     const spread = spreadOf(sums);
@@ -297,6 +303,7 @@ function loadsOf(
     const flow = { fromMs: from.atMs, toMs: to.atMs, work: growth.bytes, variance: growth.variance, capacity };
     // A block is too short to show whether a link is busy, so a link stays busy until the next gap shows otherwise.
     isLinkBusy = to.isSteady ? state.limitedBy !== null && isBusy(flow) : isLinkBusy;
+    const isWiped = !to.isSteady && state.capacityBytes < -1;
     const load = {
       ...flow,
       error: growth.errorBytes + state.errorBytes,
@@ -306,11 +313,9 @@ function loadsOf(
         stateOf(from, replica).isCalculated ||
         (isLinkBusy && state.limitedBy !== null) ||
         (to.isSteady && capacity === 0),
-      backlog: waitingBytesOf(from, replica),
+      backlog: waitingBytesOf(isWiped ? to : from, replica),
       // A wipe raises the backlog at once, and a forced failover cuts it.
-      isRestart:
-        (!from.isSteady && stateOf(from, replica).capacityBytes < -1) ||
-        abandoned.some(({ atMs }) => atMs === points[i - 2]?.atMs),
+      isRestart: isWiped || abandoned.some(({ atMs }) => atMs === points[i - 2]?.atMs),
       state,
       entries: growth.entries,
       isSteady: to.isSteady,

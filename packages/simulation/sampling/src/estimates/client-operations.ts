@@ -3,6 +3,7 @@ import { mustExist, sumOf } from "@kvorum/base";
 import type { ClientPoint, RegionMetrics } from "@kvorum/report";
 import { OPERATION_KINDS, OPERATION_TIMEOUT_MS, type OperationKind } from "@kvorum/scenario/internals";
 import type { Delivery } from "../load/demand.ts";
+import { MISSED_EVENTS_MAX } from "../load/limits.ts";
 import { type Block, lengthMsOf, type SampledOperation, type Stream } from "../load/sample.ts";
 import { atMost, countMaxOf, type Estimate, type RowUncertainty, sumOfEstimates, widened } from "./estimate.ts";
 import { Population, type PopulationSource, type Scope } from "./population.ts";
@@ -108,7 +109,7 @@ export class ClientOperations {
 
 export function succeededOf(population: Population<OperationSample>): Estimate {
   const succeeded = population.total(({ code }) => Number(code === null));
-  return widened(succeeded, doubtfulOf(population), 0);
+  return widened(succeeded, doubtfulOf(population), avoidableOf(population));
 }
 
 export function estimateOperations(
@@ -120,7 +121,7 @@ export function estimateOperations(
   const failedOf = (population: Population<OperationSample>, wanted?: string): Estimate =>
     widened(
       population.total(({ code }) => Number(code !== null && code === (wanted ?? code))),
-      0,
+      avoidableOf(population),
       doubtfulOf(population) + countMaxOf(population.unsampledAtRisk),
     );
   const succeeded = sumOfEstimates(populations.map((it) => widened(succeededOf(it), 0, countMaxOf(it.unsampled))));
@@ -163,8 +164,14 @@ function doubtfulOf(population: Population<OperationSample>): number {
   const unseen = population.windows.samples.some((samples) => samples.some(isSlow)) ? population.unseenShare : 0;
   return Math.min(
     population.sum(({ code }) => Number(code === null)),
-    population.size * (unseen + population.limitedShare.failed),
+    countMaxOf(population.size * (unseen + population.limitedShare.failed)),
   );
+}
+
+/** The operations that count as failed but may succeed in another run. */
+function avoidableOf(population: Population<OperationSample>): number {
+  const failed = population.sum(({ code }) => Number(code !== null));
+  return Math.min(failed, population.size * population.limitedShare.better + MISSED_EVENTS_MAX);
 }
 
 function sampleOf(

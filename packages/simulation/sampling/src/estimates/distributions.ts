@@ -7,10 +7,11 @@ import { sumOf } from "@kvorum/base";
 import type { Distribution } from "@kvorum/measurements";
 import { type Cdf, PERCENTILE_SHARES, type Percentile } from "@kvorum/report";
 import { CDF_POINTS, intersectionOf, lengthOf, unionOf } from "@kvorum/scenario/internals";
-import { SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
+import { LEAD_IN_MS, SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
 import { type Interval, numberAt } from "../load/sample.ts";
 import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";
 import type { Population, Sample } from "./population.ts";
+import { jobMsOf } from "./request-queues.ts";
 import type { SampledRun } from "./sampled-run.ts";
 import { type Shift, shifted } from "./shifts.ts";
 
@@ -20,20 +21,22 @@ const LOCAL_MS_MAX = 5;
 /** The least and the most that a duration outside the sample can be. */
 type Tails = Pick<Estimate, "low" | "high">;
 
-interface DistributionOptions {
+export interface DistributionOptions {
   readonly run: SampledRun;
   readonly name: string;
   readonly shifts: readonly Shift[];
   readonly uncertainty: RowUncertainty;
-  /** Default: all samples. */
-  readonly count?: Estimate;
+  readonly count: Estimate;
+  /** Durations that are possible, although no sample may have had them. */
+  readonly possible?: Tails | undefined;
 }
 
 export function estimateDistribution(
   population: Population<Sample>,
-  { run, name, shifts, uncertainty, count = population.total() }: DistributionOptions,
+  { run, name, shifts, uncertainty, count, possible = { low: Infinity, high: 0 } }: DistributionOptions,
 ): Distribution {
-  const limits = tailsOf(population, run, name);
+  const tails = tailsOf(population, run, name);
+  const limits = { low: Math.min(tails.low, possible.low), high: Math.max(tails.high, possible.high) };
   const percentile = (which: Percentile): number =>
     population.size === 0
       ? 0
@@ -97,11 +100,19 @@ function shiftedQuantileOf(
   const [lowShare, highShare] = [share - inFlight / population.size, share + inFlight / population.size];
   // The last operations before a fault or a healing can take as long as the first ones after it.
   const following = met.flatMap((shift) => (timeIn([shift]) === 0 ? population.samplesIn(shift) : []));
-  const low = share > 0 ? estimate.low : following.reduce((least, it) => Math.min(least, it.low), estimate.low);
-  const high = following.reduce((most, it) => Math.max(most, it.high), estimate.high);
+  // Chance decides whether the operations next to an event meet it at all, whatever that changes for them.
+  const nearShare =
+    Math.min(inFlight, countMaxOf(1 + (population.size * LEAD_IN_MS) / lengthOf(population.intervals))) /
+    population.size;
+  const near = {
+    low: population.quantile(Math.max(0, share - nearShare), limits).low,
+    high: population.quantile(Math.min(1, share + nearShare), limits).high,
+  };
+  const low = share > 0 ? near.low : following.reduce((least, it) => Math.min(least, it.low), near.low);
+  const high = following.reduce((most, it) => Math.max(most, it.high), near.high);
   const bySize = shifted({ ...estimate, low, high }, met);
   const byRank = {
-    low: lowShare > 0 ? population.quantile(lowShare, limits).low : population.leastSimulated,
+    low: lowShare > 0 ? population.quantile(lowShare, limits).low : Math.min(limits.low, population.leastSimulated),
     high: highShare < 1 ? population.quantile(highShare, limits).high : Infinity,
   };
   return {
@@ -118,9 +129,9 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
     .map((all) => all.flatMap(({ low, high }) => (low === high ? low : [])).sort((a, b) => a - b))
     .filter(({ length }) => length > 0);
   const count = sumOf(windows, ({ length }) => length);
-  // A local write can have to wait for the flush of another, and a local read for the CPU time of another.
+  // A local operation can have to wait for the CPU time of another, and all but eventual reads for a flush.
   const otherMsIn = (sorted: readonly number[]): number =>
-    /^(eventual|session|bounded)Read/.test(name) ? run.readCpuMs : numberAt(sorted, 0);
+    Math.max(run.readCpuMs, name === "eventualReadMs" ? 0 : numberAt(sorted, 0));
   // The time to visible is the difference of two longer times.
   const spikeIn = (sorted: readonly number[]): number =>
     numberAt(sorted, sorted.length - 1) > LOCAL_MS_MAX || name === "timeToVisibleMs" ? SPIKE_MS : otherMsIn(sorted);
@@ -136,10 +147,13 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
     population.intervals.some((it) => run.isLossyIn(it)) ||
     isRare ||
     population.unsampled >= 1;
+  // On a busy link, every simulated read may have shared its frame with a write.
+  const links = name.endsWith("ReadMs") ? run.requestQueues.filter(({ resource }) => resource.kind === "link") : [];
+  const batchMs = sumOf(links, ({ steps }) => steps.reduce((most, { load }) => Math.max(most, jobMsOf(load)), 0));
   return {
     // No run is faster than the model's empty queue.
     low: population.hasModel
-      ? Math.min(population.valueAt(0, "low"), population.leastSimulated)
+      ? Math.max(0, Math.min(population.valueAt(0, "low"), population.leastSimulated - batchMs))
       : Math.max(0, 2 * population.valueAt(0) - population.valueAt(0.1 + population.unseenShare)),
     high: isUnbounded ? Infinity : steadyMsMax,
   };

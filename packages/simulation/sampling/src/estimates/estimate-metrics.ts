@@ -17,7 +17,7 @@ import { countIn } from "../load/sample.ts";
 import { estimateDistribution } from "./distributions.ts";
 import { around, countMaxOf, largerOf, RowUncertainty, widened } from "./estimate.ts";
 import { estimateDurability, estimateFailovers, estimateOutages } from "./fault-effects.ts";
-import { perEntry } from "./lags.ts";
+import { entryCountOf, perEntry } from "./lags.ts";
 import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
 import type { OperationSample } from "./queued-operations.ts";
 import { RegionBacklogs } from "./region-backlogs.ts";
@@ -131,18 +131,26 @@ function quorumOf(
   const population = new Population(scope, {
     ...perEntry(run),
     // The windows do not have the queue of a busy disk at full size.
-    limitedTimes: () =>
-      unionOf([
-        ...run.load.blocks.filter((it) => it.isOverloaded),
-        ...run.requestQueues.flatMap((it) => (it.resource.kind === "disk" ? it.steps : [])),
-      ]),
+    limitedTimes: (effect) =>
+      effect === "better"
+        ? []
+        : unionOf([
+            ...run.load.blocks.filter((it) => it.isOverloaded),
+            ...run.requestQueues.flatMap((it) => (it.resource.kind === "disk" ? it.steps : [])),
+          ]),
     samplesOf: (block) =>
       inBlock(block).map(({ quorumMs }) => ({
         ...around(quorumMs),
         weight: 1,
       })),
   });
-  return estimateDistribution(population, { run, name: "quorumMs", shifts: run.shifts.ofCommits, uncertainty });
+  return estimateDistribution(population, {
+    run,
+    name: "quorumMs",
+    shifts: run.shifts.ofCommits,
+    uncertainty,
+    count: entryCountOf(run, population),
+  });
 }
 
 function workloadRow(run: SampledRun, row: WorkloadRow, position: number): WorkloadRow {
@@ -166,6 +174,22 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
       modelled: modelledCountOf(run, activities),
       limitedTimes: (effect) => unionOf(activities.flatMap(({ stream }) => run.limits.timesOf(stream, effect))),
     });
+    if (
+      name === "retries" &&
+      canRetry &&
+      run.limits.timesOf(`${demand.workloads[position]?.clientRegion} transaction`, "slower").length > 0
+    ) {
+      return [
+        name,
+        uncertainty.count(
+          `counts.${name}`,
+          around(
+            population.sum(({ value }) => value),
+            Infinity,
+          ),
+        ),
+      ];
+    }
     // Conflicts and redeliveries come in bursts, which the windows may all have missed.
     const unseen =
       (name === "retries" && canRetry) || name === "duplicates" ? population.unseenShare * population.size : 0;
@@ -176,7 +200,9 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
         widened(
           population.total(({ value }) => value),
           population.limitedShare.failed * population.sum(({ value }) => value),
-          unseen + countMaxOf(population.unsampled),
+          unseen +
+            countMaxOf(population.unsampled) +
+            population.limitedShare.better * curve.countIn({ fromMs: 0, toMs: run.endMs }),
         ),
       ),
     ];

@@ -60,7 +60,18 @@ export function estimateTimeAbove(run: SampledRun, query: TimeAboveQuery): TimeA
         );
   const limited = subjects.flatMap((it) => run.limits.timesOf(it, quantity.kind === "failures" ? "failed" : "slower"));
   const unknownMs = lengthOf(intersectionOf(query.spans, unionOf([...limited, { fromMs: run.endMs, toMs: Infinity }])));
-  return found && { ...found, timeMs: atMost(widened(found.timeMs, 0, unknownMs), lengthOf(query.spans)) };
+  const byChance = unionOf(
+    quantity.kind === "lag"
+      ? run.shifts.ofLag(query.region).filter(({ cause }) => cause === "lostWrites" || cause === "fullDisk")
+      : subjects.flatMap((it) => run.limits.timesOf(it, "better")),
+  );
+  const chanceMs = lengthOf(intersectionOf(spans, byChance));
+  return (
+    found && {
+      timeMs: atMost(widened(found.timeMs, chanceMs, unknownMs + chanceMs), lengthOf(query.spans)),
+      periods: found.periods.filter((it) => 2 * lengthOf(intersectionOf([it], byChance)) < lengthMsOf(it)),
+    }
+  );
 }
 
 function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
@@ -114,7 +125,9 @@ function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
   const typical = byRepetition.find((periods) => lengthOf(periods) === ofModel.value) ?? [];
   // Each end of a period is known to within a step.
   const timeMs = widened(sumOfEstimates([ofModel, ofWindows]), ofModel.high && stepMsFor(modelled));
-  const shifts = timeMs.high === 0 ? [] : spans.flatMap((span) => shiftsIn(run.shifts.ofLag(query.region), span));
+  const shifts = spans
+    .flatMap((span) => shiftsIn(run.shifts.ofLag(query.region), span))
+    .filter(({ laterMs }) => timeMs.high > 0 || laterMs > NEAR_SHARE * threshold);
   return {
     timeMs: unionOf(shifts).reduce((sum, event) => shiftedEnd(sum, shiftsIn(shifts, event)), timeMs),
     periods: unionOf([...typical, ...mostlyAbove]),
@@ -170,9 +183,14 @@ function intervalsAbove(run: SampledRun, query: IntervalQuery): TimeAbove | null
   // The effect of a fault may reach into one interval more or less.
   const faultsMs = value + atStarts.value && run.faults.length * quantity.intervalMs;
   const ofModel = { ...atStarts, high: timeWith("atPeaks").high };
+  const likely = unionOf(groups.filter(({ above, drawn }) => (medianOf(drawn?.atStarts ?? []) ?? above.value) > 0.5));
+  const isInEveryRun = (period: Interval): boolean =>
+    REPETITIONS.every((i) =>
+      overlapping(groups, period).some(({ above, drawn }) => (drawn?.atPeaks[i] ?? above.low) > 0.5),
+    );
   return {
     timeMs: widened(sumOfEstimates([ofWindows, ofModel]), faultsMs),
-    periods: unionOf(groups.filter(({ above, drawn }) => (medianOf(drawn?.atStarts ?? []) ?? above.value) > 0.5)),
+    periods: likely.filter(isInEveryRun),
   };
 }
 

@@ -16,7 +16,7 @@ export function around(value: number, margin = 0): Estimate {
 }
 
 export function widened({ value, low, high }: Estimate, margin: number, upperMargin = margin): Estimate {
-  return { value, low: Math.max(0, low - margin), high: high + upperMargin };
+  return { value, low: low > margin ? low - margin : 0, high: high + upperMargin };
 }
 
 export function times({ value, low, high }: Estimate, factor: number): Estimate {
@@ -93,3 +93,6 @@ export class RowUncertainty {
     return round(value);
   }
 }
+
+/** How the results of another run may differ. `better`: its operations may also be faster, and succeed. */
+export type Effect = "slower" | "failed" | "better";

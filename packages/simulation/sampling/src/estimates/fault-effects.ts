@@ -4,12 +4,19 @@
 import { sumOf } from "@kvorum/base";
 import { REGION_LEASE_RENEWAL_SHARE } from "@kvorum/replica";
 import type { FailoverRow, Outage, Report } from "@kvorum/report";
-import { type AvailabilitySample, intersectionOf, type OutageContext, outagesFrom } from "@kvorum/scenario/internals";
-import { REACTION_MS } from "../load/limits.ts";
+import {
+  type AvailabilitySample,
+  findPosition,
+  intersectionOf,
+  type OutageContext,
+  outagesFrom,
+} from "@kvorum/scenario/internals";
+import { MISSED_EVENTS_MAX, OVERHEAD_BYTES, REACTION_MS } from "../load/limits.ts";
 import { type Gap, intervalOf } from "../load/sample.ts";
 import {
   around,
   countMarginOf,
+  countMaxOf,
   type Estimate,
   mapEstimate,
   RowUncertainty,
@@ -51,7 +58,10 @@ export function estimateOutages(
     run.load.gaps.some(
       (gap) => outcomesOf(gap).has(true) && (run.isLossyIn(gap) || intersectionOf([gap], limited).length > 0),
     );
-  ofRun.count("outages.count", widened(around(outages.length), 0, mayHaveMore ? Infinity : 0));
+  const byChance = outages.filter(
+    ({ atMs }) => findPosition(run.limits.timesOf(`${context.region} write`, "better"), atMs) >= 0,
+  );
+  ofRun.count("outages.count", widened(around(outages.length), byChance.length, mayHaveMore ? Infinity : 0));
   return outages.map((outage) => {
     // An outage whose start and end were both simulated is known, whatever happened at other times.
     const isIntermittent = intermittent.some(({ windows, toMs }) => {
@@ -61,11 +71,14 @@ export function estimateOutages(
     const uncertainty = new RowUncertainty();
     const time = { fromMs: outage.atMs, toMs: outage.atMs + (outage.rtoMs ?? Infinity) };
     const shifts = shiftsIn(run.shifts.reactions, time);
+    if (byChance.includes(outage)) {
+      uncertainty.ranges.rtoMs = [0, null];
+    }
     for (const name of ["rtoMs", "detectMs", "electMs", "firstCommitMs"] as const) {
       if (outage[name] !== null) {
         uncertainty.number(
           name,
-          isIntermittent || shifts.length === 0
+          isIntermittent || byChance.includes(outage) || shifts.length === 0
             ? around(outage[name], Infinity)
             : shifted(around(outage[name]), shifts),
         );
@@ -144,11 +157,25 @@ export function estimateDurability(
 
 /** Turns the numbers of a simulated certificate into those at full size. */
 function lostIn(
-  { load, curves }: SampledRun,
+  { load, curves, shifts }: SampledRun,
   { epoch, atMs, certificate }: FailoverRow,
 ): Record<"entries" | "writes" | "bytes" | "ageMs" | "spanMs", (simulated: number) => Estimate> {
   const abandoned = load.backlogs.abandoned.find((it) => it.epoch === epoch);
   const { fromBytes = 0, toBytes = 0, skippedBytes = 0, keptReplica = -1 } = abandoned ?? {};
+  const [uncertain] = abandoned
+    ? shiftsIn(shifts.uncertainLosses, { fromMs: abandoned.atMs, toMs: abandoned.atMs })
+    : [];
+  if (uncertain !== undefined) {
+    const writesMax = countMaxOf(
+      MISSED_EVENTS_MAX + curves.endingAt(toBytes, around(toBytes - fromBytes), atMs).writes.value,
+    );
+    const sizeBytes = OVERHEAD_BYTES.write + Math.max(0, ...load.demand.writes.map((it) => it.valueBytes));
+    const upTo =
+      (high: number) =>
+      (value: number): Estimate => ({ value, low: 0, high: Math.max(value, high) });
+    const [count, timeMs] = [upTo(writesMax), upTo(uncertain.laterMs)];
+    return { entries: count, writes: count, bytes: upTo(writesMax * sizeBytes), ageMs: timeMs, spanMs: timeMs };
+  }
   // What the kept replica lacked differs between repetitions. The entries in flight to it are lost in all of them.
   const step =
     abandoned && skippedBytes !== 0 && keptReplica >= 0 ? curves.findStep(keptReplica, abandoned.atMs) : undefined;

@@ -7,8 +7,8 @@ import { REPETITIONS } from "../load/queue-model.ts";
 import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
 import { entryOf } from "./assign-traffic.ts";
 import { type LinkStep, riseMsOf } from "./backlog-curves.ts";
-import { around, widened } from "./estimate.ts";
-import type { Modelled, PopulationSource, Sample } from "./population.ts";
+import { around, type Estimate, widened } from "./estimate.ts";
+import type { Modelled, Population, PopulationSource, Sample } from "./population.ts";
 import { RepetitionSamples } from "./repetition-samples.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
@@ -88,6 +88,11 @@ export function perEntry(run: SampledRun): Omit<PopulationSource<Sample>, "sampl
     trafficOf: ({ counters }) => counters.get("entries"),
     trafficIn: (skipped) => run.curves.totalIn("entries", skipped),
   };
+}
+
+export function entryCountOf({ limits }: SampledRun, entries: Population<Sample>): Estimate {
+  const resentShare = entries.shareDueIn(limits.resentTimes);
+  return widened(entries.total(), resentShare * entries.size, resentShare && Infinity);
 }
 
 export function timesToVisibleIn(run: SampledRun, region: string): PopulationSource<Sample> {

@@ -4,10 +4,19 @@ import { sumOf } from "@kvorum/base";
 import type { FaultRow } from "@kvorum/report";
 import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
 import type { Activity } from "../load/demand.ts";
-import { FAULT_SETTLE_MS, SPIKE_MS } from "../load/limits.ts";
-import { countIn, type Interval, lengthMsOf, overlapping, type SampledOperation, type Stream } from "../load/sample.ts";
+import { FAULT_SETTLE_MS, LEAD_IN_MS, SPIKE_MS } from "../load/limits.ts";
+import {
+  countIn,
+  type Interval,
+  lengthMsOf,
+  overlapping,
+  partsOutside,
+  type SampledOperation,
+  type Stream,
+} from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import type { BacklogCurves } from "./backlog-curves.ts";
+import type { Effect } from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 import type { QueuedOperations } from "./queued-operations.ts";
 import { hasResends } from "./request-queues.ts";
@@ -18,19 +27,36 @@ const REGION_RESULTS = ["lag", "rpoExposure", "traffic"] as const;
 /** The operations of one kind from a region, or another of its results. */
 export type Subject = Stream | `${string} ${(typeof REGION_RESULTS)[number]}`;
 
-/** `mayFail`: the affected operations may also fail. docs/reference/sampled-runs.md lists the same limits. */
+/** docs/reference/sampled-runs.md lists the same limits. */
 const LIMITS = {
-  pileUp: { mayFail: true, reason: "operations were piling up when time was skipped" },
-  sharedLink: { mayFail: true, reason: "client traffic overloaded a link that ships the log, and may keep it full" },
-  resends: { mayFail: true, reason: "requests may time out at a full disk or link, and resends may keep it full" },
-  rejections: { mayFail: true, reason: "a busy replica also reached its limit of open operations" },
-  reaction: { mayFail: true, reason: "the end of an outage differs between runs" },
-  forwarding: { mayFail: true, reason: "no simulated bounded read was forwarded to the leader" },
-  newSource: { mayFail: true, reason: "a replica that is behind may change its source after a forced failover" },
-  hiddenDelay: { mayFail: false, reason: "the wait at a busy disk or link cannot be told from the delay of a fault" },
-  conflicts: { mayFail: false, reason: "transactions that conflict behind a busy queue are retried" },
-  deliveries: { mayFail: false, reason: "messages may wait through skipped time" },
-  rerouting: { mayFail: false, reason: "after a fault, chance decides which links and machines carry it" },
+  pileUp: { effects: ["slower", "failed"], reason: "operations were piling up when time was skipped" },
+  sharedLink: {
+    effects: ["slower", "failed"],
+    reason: "client traffic overloaded a link that ships the log, and may keep it full",
+  },
+  resends: {
+    effects: ["slower", "failed"],
+    reason: "requests may time out at a full disk or link, and resends may keep it full",
+  },
+  chanceResends: { effects: ["better"], reason: "chance decides whether resends keep a disk or link full" },
+  rejections: { effects: ["slower", "failed"], reason: "a busy replica also reached its limit of open operations" },
+  reaction: { effects: ["slower", "failed"], reason: "the end of an outage differs between runs" },
+  forwarding: { effects: ["slower", "failed"], reason: "no simulated bounded read was forwarded to the leader" },
+  newSource: {
+    effects: ["slower", "failed"],
+    reason: "a replica that is behind may change its source after a forced failover",
+  },
+  distantReads: {
+    effects: ["slower", "better"],
+    reason: "clients read from another region until their own has caught up",
+  },
+  hiddenDelay: {
+    effects: ["slower"],
+    reason: "the wait at a busy disk or link cannot be told from the delay of a fault",
+  },
+  conflicts: { effects: ["slower"], reason: "transactions that conflict behind a busy queue are retried" },
+  deliveries: { effects: ["slower"], reason: "messages may wait through skipped time" },
+  rerouting: { effects: ["slower"], reason: "after a fault, chance decides which links and machines carry it" },
 } as const;
 
 type Limit = keyof typeof LIMITS;
@@ -50,6 +76,8 @@ interface LimitedRun {
 }
 
 export class LimitsMet {
+  /** The time in which writes may be resent, and so be logged several times. */
+  readonly resentTimes: readonly Interval[];
   readonly #met: { readonly limit: Limit; readonly subject: Subject; readonly intervals: readonly Interval[] }[] = [];
 
   constructor(run: LimitedRun) {
@@ -60,22 +88,22 @@ export class LimitsMet {
       this.#add(activity.stream, {
         ...limitsOfWindows(run, byStream.get(activity.stream) ?? []),
         ...limitsOfQueues(run, activity),
+        distantReads: activity.isWrite ? [] : distantReadTimesOf(run, activity.workload.clientRegion),
         ...(activity.kind !== "eventualRead" && limitsOfLog(run, activity.workload.clientRegion)),
       });
     }
     const resent = this.#met.flatMap(({ limit, subject, intervals }) =>
       limit === "resends" && demand.writes.some(({ stream }) => stream === subject) ? intervals : [],
     );
+    this.resentTimes = unionOf(resent);
     for (const region of regions) {
-      this.#add(`${region} lag`, {
-        ...limitsOfLog(run, region),
-        hiddenDelay: intersectionOf(backlogTimesOf(run, region), run.lossyTimes),
-      });
+      this.#add(`${region} lag`, limitsOfLog(run, region));
       // Resent writes reach the log in bursts.
       this.#add(`${region} rpoExposure`, {
         resends: backlogs.replicas.some((it) => it.record.region === region && it.hasLed) ? [] : resent,
       });
-      this.#add(`${region} traffic`, { rerouting: reroutedTimesOf(run, region) });
+      // A client may resend through another region.
+      this.#add(`${region} traffic`, { rerouting: reroutedTimesOf(run, region), resends: resent });
     }
     for (const { stream, mayPileUp } of demand.deliveries) {
       const local = [...regions].filter((region) => stream.startsWith(`${region} `));
@@ -98,16 +126,14 @@ export class LimitsMet {
           ),
         ),
       );
-      return `Some results of ${[...names].join(", ")} are lower bounds: ${LIMITS[limit].reason}.`;
+      return `Some results of ${[...names].join(", ")} are ${hasEffect(limit, "better") ? "unknown" : "lower bounds"}: ${LIMITS[limit].reason}.`;
     });
   }
 
-  /** The time in which the subject may be slower than estimated, or in which it may fail; ascending and disjoint. */
-  timesOf(subject: Subject, effect: "slower" | "failed"): readonly Interval[] {
+  /** The time in which a limit has this effect on the subject; ascending and disjoint. */
+  timesOf(subject: Subject, effect: Effect): readonly Interval[] {
     return unionOf(
-      this.#met.flatMap((it) =>
-        it.subject === subject && (effect === "slower" || LIMITS[it.limit].mayFail) ? it.intervals : [],
-      ),
+      this.#met.flatMap((it) => (it.subject === subject && hasEffect(it.limit, effect) ? it.intervals : [])),
     );
   }
 
@@ -118,6 +144,10 @@ export class LimitsMet {
       }
     }
   }
+}
+
+function hasEffect(limit: Limit, effect: Effect): boolean {
+  return LIMITS[limit].effects.some((it) => it === effect);
 }
 
 function limitsOfWindows(run: LimitedRun, operations: readonly SampledOperation[]): Times {
@@ -138,7 +168,11 @@ function limitsOfWindows(run: LimitedRun, operations: readonly SampledOperation[
   );
   return {
     pileUp: isAffected ? [...overloaded, ...skipped] : [],
-    reaction: failuresMs.map((fromMs) => ({ fromMs, toMs: fromMs + FAULT_SETTLE_MS })),
+    reaction: failuresMs.map((dueMs) => {
+      // The operations that were in flight when the fault began may fail as well.
+      const fault = run.faults.find(({ atMs }) => atMs <= dueMs && dueMs < atMs + FAULT_SETTLE_MS);
+      return { fromMs: fault === undefined ? dueMs : fault.atMs - LEAD_IN_MS, toMs: dueMs + FAULT_SETTLE_MS };
+    }),
   };
 }
 
@@ -148,8 +182,15 @@ function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
   const timesAt = (kind: string): readonly Interval[] =>
     unionOf(steps.filter(({ load }) => load.resource.kind === kind));
   const hasConflicts = countIn(blocks, `workload ${demand.workloads.indexOf(activity.workload)} retries`) > 0;
+  const resends = untilEnd(
+    run,
+    steps.filter((it) => hasResends(it, "any")),
+  );
+  // The model's results are lower bounds. Those of the windows are so only while every repetition has resends too.
+  const known = unionOf([...run.queued.modelledFor([activity]), ...steps.filter((it) => hasResends(it, "all"))]);
   return {
-    resends: untilEnd(run, steps.filter(hasResends)),
+    resends,
+    chanceResends: resends.flatMap((it) => partsOutside(it, known)),
     rejections: steps.filter(({ fromMs }) =>
       requests
         .routesOf(activity, fromMs)
@@ -182,6 +223,29 @@ function limitsOfLog(run: LimitedRun, region: string): Times {
   };
 }
 
+/** The rest of each backlog in which a running replica did not serve its region's eventual reads. The simulated one returns too early. */
+function distantReadTimesOf(run: LimitedRun, region: string): readonly Interval[] {
+  const { requests, demand, backlogs } = run.load;
+  const readers = demand.activities.filter(({ stream }) => stream === `${region} eventualRead`);
+  const local = backlogs.replicas.flatMap((it): string | never[] => (it.record.region === region ? it.datacenter : []));
+  const isDistantAt = (atMs: number): boolean =>
+    requests.isSettledAt(atMs) &&
+    readers.some((it) =>
+      requests
+        .routesOf(it, atMs)
+        .flat()
+        .some(({ datacenter }) => !local.includes(datacenter)),
+    );
+  return run.replicasIn(region).flatMap((replica) =>
+    run.curves.modelledFor([replica]).flatMap((time) => {
+      const first = run.curves
+        .stepsIn(replica, time)
+        .find(({ load, fromMs }) => load.state.isConnected && isDistantAt(fromMs));
+      return first === undefined ? [] : { ...time, fromMs: first.fromMs };
+    }),
+  );
+}
+
 /** From when the region had an election, or one of its replicas lost its source. Of two datacenters, neither has a choice. */
 function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: string): readonly Interval[] {
   const { replicas } = load.backlogs;
@@ -190,7 +254,7 @@ function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: string): r
 }
 
 function untilEnd({ endMs }: LimitedRun, intervals: readonly Interval[]): readonly Interval[] {
-  return intervals.map(({ fromMs }) => ({ fromMs, toMs: endMs }));
+  return unionOf(intervals.map(({ fromMs }) => ({ fromMs, toMs: endMs })));
 }
 
 function backlogTimesOf(run: LimitedRun, region: string): readonly Interval[] {

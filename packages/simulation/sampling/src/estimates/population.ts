@@ -11,9 +11,9 @@
 import { countBefore, mustExist, sumOf } from "@kvorum/base";
 import { intersectionOf } from "@kvorum/scenario/internals";
 import { SPIKE_MS, STANDARD_ERRORS } from "../load/limits.ts";
-import { type Block, clamp, type Interval, lengthMsOf, overlapping, type Window } from "../load/sample.ts";
+import { type Block, clamp, type Interval, lengthMsOf, partsOutside, type Window } from "../load/sample.ts";
 import { type Assignment, assignTraffic, entryOf, type TrafficSource } from "./assign-traffic.ts";
-import { type Estimate, spreadOf } from "./estimate.ts";
+import { type Effect, type Estimate, spreadOf } from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 
 /** `weight`: the operations of its block that it stands for. */
@@ -26,7 +26,7 @@ export interface PopulationSource<S extends Sample> extends TrafficSource {
   readonly samplesOf: (block: Block, nextMs: (() => number) | null) => readonly S[];
   readonly modelled?: Modelled<S>;
   /** The time in which a limit of sampling has this effect on the samples. */
-  readonly limitedTimes?: (effect: "slower" | "failed") => readonly Interval[];
+  readonly limitedTimes?: (effect: Effect) => readonly Interval[];
 
   /** Set if several populations have the same traffic and ignore `nextMs`. They then share its assignment, by their intervals. */
   readonly assignments?: Map<string, Assignment>;
@@ -74,8 +74,8 @@ export class Population<S extends Sample> {
   readonly unsampled: number;
   /** The part of that traffic during which operations had a cause to fail. */
   readonly unsampledAtRisk: number;
-  /** The shares of the traffic that a limit of sampling may make slower, or fail. */
-  readonly limitedShare: Readonly<Record<"slower" | "failed", number>>;
+  /** The shares of the traffic that a limit of sampling affects. */
+  readonly limitedShare: Readonly<Record<Effect, number>>;
   /** The number of operations or entries. */
   readonly size: number;
   readonly intervals: readonly Interval[];
@@ -120,8 +120,8 @@ export class Population<S extends Sample> {
     this.#errorTraffic = errorTraffic;
     this.unsampled = unsampled;
     this.unsampledAtRisk = unsampledAtRisk;
-    const shareWith = (effect: "slower" | "failed"): number => this.shareDueIn(source.limitedTimes?.(effect) ?? []);
-    this.limitedShare = { slower: shareWith("slower"), failed: shareWith("failed") };
+    const shareWith = (effect: Effect): number => this.shareDueIn(source.limitedTimes?.(effect) ?? []);
+    this.limitedShare = { slower: shareWith("slower"), failed: shareWith("failed"), better: shareWith("better") };
     this.#sampledSize = this.#sampledSum(() => 1);
     this.size = this.sum(() => 1);
   }
@@ -205,10 +205,11 @@ export class Population<S extends Sample> {
     const { margin, unseen } = isModelled ? { margin: ofModel, unseen: 0 } : this.#errorAt(share, value);
     // If the limited samples are all slower than the others, the wanted one has a rank that is higher by their share.
     const highShare = share + this.limitedShare.slower;
+    const lowShare = share - margin - this.limitedShare.better;
     const beyondSample = highShare >= 1 ? Infinity : limits.high;
     return {
       value,
-      low: Math.min(...valuesAt(share - margin, "low"), share - margin > 0 ? Infinity : limits.low),
+      low: Math.min(...valuesAt(lowShare, "low"), lowShare > 0 ? Infinity : limits.low),
       high: Math.max(
         ...valuesAt(highShare + margin, "high"),
         highShare + unseen + this.#unsampledShare < 1 ? 0 : beyondSample,
@@ -371,12 +372,4 @@ function valueAtShare(curves: readonly Curve[], share: number): number {
 
 function meanOf(values: readonly number[]): number {
   return sumOf(values, (value) => value) / Math.max(1, values.length);
-}
-
-/** What remains of an interval without the others, which are ascending and disjoint. */
-function partsOutside({ fromMs, toMs }: Interval, others: readonly Interval[]): readonly Interval[] {
-  const inside = overlapping(others, { fromMs, toMs });
-  return [fromMs, ...inside.map((it) => it.toMs)]
-    .map((startMs, i) => ({ fromMs: startMs, toMs: inside[i]?.fromMs ?? toMs }))
-    .filter((part) => lengthMsOf(part) > 0);
 }

@@ -241,10 +241,12 @@ export class QueuedOperations {
 }
 
 /** A replica proves its age with the echo of its own last message. */
-function isTooOld({ agesMs, idleMs, load }: LinkStep, { workload }: Activity, repetition: number): boolean {
-  return (
-    numberAt(agesMs, repetition) + idleMs + load.state.delayMs + SHIP_HEARTBEAT_INTERVAL_MS > workload.maxStalenessMs
-  );
+function isTooOld(step: LinkStep, { workload }: Activity, repetition: number): boolean {
+  const { fromMs, agesMs, idleMs, load, disconnected } = step;
+  const currentAtMs = fromMs - numberAt(agesMs, repetition) - idleMs;
+  const provenAtMs =
+    disconnected !== null && currentAtMs < disconnected.toMs ? Math.min(currentAtMs, disconnected.fromMs) : currentAtMs;
+  return fromMs - provenAtMs + load.state.delayMs + SHIP_HEARTBEAT_INTERVAL_MS > workload.maxStalenessMs;
 }
 
 /** A replica that is too old forwards the read to the leader. Without a simulated read of the same case, this is a lower bound. */

@@ -14,7 +14,7 @@ import {
   WorstPoints,
   worstReplica,
 } from "@kvorum/scenario/internals";
-import { BLOCK, OVERHEAD_BYTES, REACTION_MS, SPIKE_MS } from "../load/limits.ts";
+import { BEHIND_MS, BLOCK, OVERHEAD_BYTES, REACTION_MS, SPIKE_MS } from "../load/limits.ts";
 import { REPETITIONS } from "../load/queue-model.ts";
 import { type Block, clamp, countIn, type Interval, lengthMsOf, numberAt, overlapping } from "../load/sample.ts";
 import { type LinkStep, stateOf } from "./backlog-curves.ts";
@@ -170,7 +170,10 @@ export class RegionBacklogs {
     const { region } = simulated;
     const timeUntil = (catchUpMs: number): Interval => ({ ...fault, toMs: fault.toMs + catchUpMs });
     const time = timeUntil(caughtUp.value);
-    const shifts = shiftsIn(run.shifts.ofLag(region), { ...time, fromMs: Math.round(fault.toMs) });
+    const shifts = shiftsIn([...run.shifts.ofLag(region), ...run.shifts.reactions], {
+      ...time,
+      fromMs: Math.round(fault.toMs),
+    });
     // A catch-up that has not ended took at least the rest of the run.
     const leftMs = Math.max(0, run.endMs - fault.toMs);
     const lastMs = mustExist(curves.points.at(-1), "a point").atMs - fault.toMs;
@@ -225,7 +228,8 @@ export class RegionBacklogs {
     const steps = curves.stepsIn(replica, { fromMs: healedAtMs, toMs: modelled.toMs });
     const { value, low, high } = spreadOf(
       REPETITIONS.map((i) => {
-        const isNormal = ({ agesMs, load }: LinkStep): boolean => load.capacity > 0 && numberAt(agesMs, i) <= normalMs;
+        const isNormal = ({ agesMs, troughs, load }: LinkStep): boolean =>
+          load.capacity > 0 && (numberAt(agesMs, i) <= normalMs || troughs[i] === 0);
         const atMs = steps.find(isNormal)?.fromMs ?? (steps.at(-1)?.load.capacity === 0 ? Infinity : modelled.toMs);
         return atMs - healedAtMs;
       }),
@@ -273,7 +277,11 @@ export class RegionBacklogs {
         bytes: demand.valueBytesIn(time) + OVERHEAD_BYTES.write * demand.writesIn(time),
       })[field];
     const perMs = Math.max(0, ...shifts.map((shift) => growthIn(shift) / Math.max(1, lengthMsOf(shift))));
-    return shifted(this.#limited(peak, { region, field, ...interval }), shifts, perMs);
+    // A peak is the worst of many bursts, which another run need not have. The link's delay is certain.
+    const delayMs = this.#run.delayMsTo(region);
+    const burst = growthIn({ fromMs: interval.fromMs, toMs: interval.fromMs + BEHIND_MS });
+    const low = Math.min(peak.low, Math.max(field === "ageMs" ? delayMs : 0, peak.low - burst));
+    return shifted(this.#limited({ ...peak, low }, { region, field, ...interval }), shifts, perMs);
   }
 
   /** A lower bound, if a limit of sampling affects the region's lag in the interval. */
@@ -300,16 +308,22 @@ export class RegionBacklogs {
         .reduce((a, b) => (b.bytes.value < a.bytes.value ? b : a));
     const isCalculatedIn = (interval: Interval): boolean =>
       replicas.every((replica) => curves.isCalculatedIn(replica, interval));
+    const wasEmptied = (replica: number, block: Block): boolean =>
+      mustExist(record.replicas[replica], "a replica")
+        .stepsBetween("flushed", block.clockFromMs, block.clockFromMs + lengthMsOf(block))
+        .some(({ index }) => index === 0);
     const inBlock = (block: Block): Exposure => {
       const peak = observed.get(block);
-      // The point at the end of a block already shows a fault of that instant, which belongs to the next block.
-      const atMs = this.#run.faults.some((it) => Math.round(it.atMs) === block.toMs) ? block.fromMs : block.toMs;
+      // The point at the end of a block already shows an injection or a healing of that instant, which belongs to the next block.
+      const atMs = this.#run.shifts.reactions.some(({ fromMs }) => fromMs === block.toMs) ? block.fromMs : block.toMs;
       const known =
         isCalculatedIn(block) || peak?.bytes == null
           ? calculatedAt(atMs)
           : withChance((field) => mustExist(peak[field] ?? undefined, "an exposure"));
-      // An emptied disk also lacks what was committed before the run, whose age is unknown.
-      return peak?.ageMs === null ? { ...known, ageMs: widened(known.ageMs, 0, Infinity) } : known;
+      // An emptied disk lacks commits from before the model's backlog began, and perhaps from before the run.
+      const isEmptied =
+        peak?.ageMs === null || (peak != null && peak.entries > 0 && replicas.some((it) => wasEmptied(it, block)));
+      return isEmptied ? { ...known, ageMs: widened(known.ageMs, 0, Infinity) } : known;
     };
     const steadyIn = ({ near, far, farShare, fallback, isAlike }: MatchedPart): SteadyExposure => {
       const matched = farShare > 0 ? [...near, ...far] : near;

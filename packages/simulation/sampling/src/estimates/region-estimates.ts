@@ -5,13 +5,12 @@ import type { Distribution } from "@kvorum/measurements";
 import { type Cdf, PERCENTILE_SHARES, PERCENTILES, type RegionMetrics } from "@kvorum/report";
 import { type OperationKind, PROBE_TIMEOUT_MS } from "@kvorum/scenario/internals";
 import { ClientOperations, estimateOperations, succeededOf } from "./client-operations.ts";
-import { cdfOf, estimateDistribution } from "./distributions.ts";
+import { cdfOf, type DistributionOptions, estimateDistribution } from "./distributions.ts";
 import { type Estimate, RowUncertainty } from "./estimate.ts";
-import { entryLagsIn, timesToVisibleIn } from "./lags.ts";
+import { entryCountOf, entryLagsIn, timesToVisibleIn } from "./lags.ts";
 import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
 import { QUEUE_ERROR_CODES } from "./queued-operations.ts";
 import type { SampledRun } from "./sampled-run.ts";
-import type { Shift } from "./shifts.ts";
 import type { StaleReads } from "./stale-reads.ts";
 
 type LagName = "replicationLagMs" | "shipLagMs" | "durableLagMs" | "timeToVisibleMs";
@@ -46,30 +45,38 @@ export class RegionEstimates {
     const distribution = (
       name: string,
       population: Population<Sample>,
-      count: Estimate,
-      shifts: readonly Shift[],
+      options: Pick<DistributionOptions, "count" | "shifts" | "possible">,
     ): Distribution => {
       if (population.size > 0) {
         cdf[name] = cdfOf(population);
       }
-      return estimateDistribution(population, { run: this.#run, name, shifts, uncertainty, count });
+      return estimateDistribution(population, { run: this.#run, name, uncertainty, ...options });
     };
     const byKind = this.operations.in(scope);
     const latency = (kind: OperationKind): Distribution => {
       const population = mustExist(byKind.get(kind), kind);
       const succeeded = succeededOf(population);
-      const found = distribution(`${kind}Ms`, population, succeeded, this.#run.shifts.ofOperations(this.#region, kind));
+      const found = distribution(`${kind}Ms`, population, {
+        count: succeeded,
+        shifts: this.#run.shifts.ofOperations(this.#region, kind),
+      });
       const share = succeeded.value / population.size;
       for (const percentile of PERCENTILES.filter((it) => share === 0 || PERCENTILE_SHARES[it] > share + 1e-9)) {
         failedPercentiles[`${kind}Ms.${percentile}`] = [found[percentile], null];
       }
       return found;
     };
+    // The entry of an election is so small that it takes only the link's delay.
+    const possible = this.#run.faults.length > 0 ? { low: this.#run.delayMsTo(this.#region), high: 0 } : undefined;
     const lag = (name: LagName): Distribution | null => {
       const population = new Population(scope, this.#lags[name]);
       return population.size === 0
         ? null
-        : distribution(name, population, population.total(), this.#run.shifts.ofLag(this.#region));
+        : distribution(name, population, {
+            count: entryCountOf(this.#run, population),
+            shifts: this.#run.shifts.ofLag(this.#region),
+            possible,
+          });
     };
     const probes = new Population(scope, this.#lags.timeToVisibleMs);
     const unseenAt = (end: keyof Estimate): number =>

@@ -98,9 +98,9 @@ export function passThrough({ load, backlogs, peaks }: RequestStep, passage: Pas
   }
 }
 
-/** Whether attempts time out at a disk or a link in any repetition. Clients then resend them, which adds work that the model leaves out. */
-export function hasResends({ load, peaks }: RequestStep): boolean {
-  const backlogMs = Math.max(...peaks);
+/** Whether attempts time out at a disk or a link. Clients then resend them, which adds work that the model leaves out. */
+export function hasResends({ load, peaks }: RequestStep, repetitions: "any" | "all"): boolean {
+  const backlogMs = repetitions === "any" ? Math.max(...peaks) : Math.min(...peaks);
   return (
     load.resource.kind !== "cpu" &&
     Math.min(backlogMs, load.sentMsMax) + groupCommitMsOf(load, backlogMs) > OPERATION_TIMEOUT_MS / 2
@@ -148,7 +148,7 @@ function utilizationOf({ work, capacity }: ResourceLoad): number {
   return work / capacity;
 }
 
-function jobMsOf({ work, variance }: ResourceLoad): number {
+export function jobMsOf({ work, variance }: ResourceLoad): number {
   return work && variance / work;
 }
 

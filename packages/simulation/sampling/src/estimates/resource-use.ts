@@ -198,8 +198,12 @@ export function estimateSaturation(run: SampledRun, links: readonly LinkLog[]): 
   const countAt = (end: keyof Estimate): number =>
     sumOf(machines, ({ isSaturated }) => isSaturated[end]) +
     byLink.filter((group) => group.some((it) => it.isSaturated[end] > 0)).length;
-  // After a fault, a replica may pull its backlog over another link for a while.
-  const mayMove = ofLinks.length > 0 && run.faults.length > 0;
+  // After a change of its source, a replica may fill a busy link for a moment, at any rate.
+  const mayMove = run.load.backlogs.replicas.some(({ reroutedAtMs }, replica) =>
+    run.curves
+      .stepsIn(replica, { fromMs: reroutedAtMs, toMs: run.endMs })
+      .some(({ load }) => load.state.limitedBy !== null),
+  );
   return {
     rows: [...ofLinks.toSorted((a, b) => b.lagGrowthMsPerSecond - a.lagGrowthMsPerSecond), ...ofMachines],
     count: { value: countAt("value"), low: countAt("low"), high: countAt("high") + (mayMove ? 1 : 0) },
@@ -208,7 +212,7 @@ export function estimateSaturation(run: SampledRun, links: readonly LinkLog[]): 
         const growth = rangeOf(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond);
         return { ...growth, value: isSaturated.value * growth.value };
       })
-      .reduce(largerOf, around(0)),
+      .reduce(largerOf, { value: 0, low: 0, high: mayMove ? 1_000 : 0 }),
   };
 }
 
@@ -237,7 +241,7 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
   const growth = spreadOf(found.map((it) => (1e3 * it.bytes) / (it.bytes + it.capacityBytes)));
 
   const uncertainty = new RowUncertainty();
-  const isLimited = (["lag", "rpoExposure"] as const).some(
+  const isLimited = (["lag", "rpoExposure", "traffic"] as const).some(
     (it) => overlapping(run.limits.timesOf(`${region} ${it}`, "slower"), median).length > 0,
   );
   // A run in which the link does not saturate reports no growth.
@@ -262,7 +266,12 @@ export function largestRiseOf(steps: readonly LinkStep[], repetition: number): R
     const { fromMs, toMs } = step;
     const { source } = linkOf(step);
     const troughBytes = numberAt(step.troughs, repetition);
-    if (lowest === null || troughBytes <= lowest.bytes || fromMs - limitedAtMs > SATURATION.pauseMsMax) {
+    if (
+      lowest === null ||
+      step.load.isRestart ||
+      troughBytes <= lowest.bytes ||
+      fromMs - limitedAtMs > SATURATION.pauseMsMax
+    ) {
       lowest = { step, bytes: troughBytes };
     }
     limitedAtMs = toMs;

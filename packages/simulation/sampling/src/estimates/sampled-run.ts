@@ -141,6 +141,11 @@ export class SampledRun {
     return this.record.replicas.flatMap((replica, position) => (replica.region === region ? position : []));
   }
 
+  /** The least one-way delay of the log to a region; Infinity if it has no replica. */
+  delayMsTo(region: string): number {
+    return Math.min(...this.load.backlogs.replicas.flatMap((it) => (it.record.region === region ? it.delayMs : [])));
+  }
+
   #blockAt(field: "fromMs" | "clockFromMs", atMs: number): Block {
     const { blocks } = this.load;
     return mustExist(blocks[Math.max(0, countBefore(blocks, (block) => block[field] <= atMs) - 1)], "a block");

@@ -3,16 +3,16 @@
 
 import { mustExist } from "@kvorum/base";
 import type { FaultRow } from "@kvorum/report";
-import { MACHINE_SATURATION, OPERATION_TIMEOUT_MS } from "@kvorum/scenario/internals";
+import { intersectionOf, MACHINE_SATURATION, OPERATION_TIMEOUT_MS, unionOf } from "@kvorum/scenario/internals";
 import type { Activity } from "../load/demand.ts";
 import { dependsOnCompaction } from "../load/fluid-model.ts";
-import { DISCONNECTED_MS, FAILOVER_REACTION_MS, REACTION_MS } from "../load/limits.ts";
+import { DISCONNECTED_MS, FAILOVER_REACTION_MS, FAULT_SETTLE_MS, REACTION_MS } from "../load/limits.ts";
 import { MACHINE_RESOURCES } from "../load/request-demand.ts";
-import { type Block, type Interval, lengthMsOf } from "../load/sample.ts";
+import { type Block, type Interval, lengthMsOf, overlapping } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import { type BacklogCurves, stateOf } from "./backlog-curves.ts";
-import { type Estimate, widened } from "./estimate.ts";
-import type { RequestQueue } from "./request-queues.ts";
+import { around, countMarginOf, type Estimate, widened } from "./estimate.ts";
+import { hasResends, type RequestQueue } from "./request-queues.ts";
 
 export interface Shift extends Interval {
   readonly cause: "reaction" | keyof typeof CATCH_UP_REASONS;
@@ -29,6 +29,8 @@ interface ShiftedRun {
   readonly curves: BacklogCurves;
   readonly requestQueues: readonly RequestQueue[];
   readonly faults: readonly FaultRow[];
+  readonly lossyTimes: readonly Interval[];
+  readonly endMs: number;
   replicasIn(region: string): readonly number[];
 }
 
@@ -40,10 +42,18 @@ interface Reaction extends Shift {
 const CATCH_UP_REASONS = {
   compaction: "cover both a snapshot and the log: which a replica needs depends on when the log was last compacted",
   slowReplica: "are only bounded: a replica that is behind waits for its own disk or CPU",
+  busyDisk: "include the wait at a busy disk, which is taken to be at most twice the leader's",
+  fullDisk: "are only bounded: resent writes may keep the disks full",
+  loss: "are only bounded: a busy link loses packets",
+  lostWrites: "cover both outcomes of a forced failover that may lose a few writes or none",
 } as const;
 
 export class Shifts {
   readonly reactions: readonly Reaction[];
+  /** From the loss of the primary region to each forced failover that may lose no write. */
+  readonly uncertainLosses: readonly Shift[];
+  readonly #ofQueues: readonly Shift[];
+  readonly #ofDisks: readonly Shift[];
   readonly #run: ShiftedRun;
   /** By the positions of the replicas. */
   readonly #regions: readonly string[];
@@ -53,14 +63,27 @@ export class Shifts {
     this.#run = run;
     this.#regions = run.load.backlogs.replicas.map(({ record }) => record.region);
     this.reactions = reactionsOf(run);
+    this.#ofQueues = this.reactions.flatMap((it) => queueDuring(run, it));
+    this.#ofDisks = busyDisksOf(run);
+    this.uncertainLosses = uncertainLossesOf(run);
     this.#ofLags = new Map(
       [...new Set(this.#regions)].map((region) => [
         region,
         [
-          ...this.#reactionsOn(this.#logPathTo(region)),
+          // Resent writes reach the log at once, and a busy link takes about as long for them as they have waited.
+          ...this.#reactionsOn(this.#logPathTo(region)).map((it) =>
+            run.replicasIn(region).some((replica) => run.curves.isCalculatedIn(replica, it)) ? withResends(it) : it,
+          ),
+          ...this.#ofDisks,
+          ...this.uncertainLosses,
           ...run
             .replicasIn(region)
-            .flatMap((replica) => [...compactionsOf(run, replica), ...slowCatchUpsOf(run, replica)]),
+            .flatMap((replica) => [
+              ...compactionsOf(run, replica),
+              ...slowCatchUpsOf(run, replica),
+              ...lossesOf(run, replica),
+              ...this.uncertainLosses.flatMap((it) => rejoinsOf(run, replica, it)),
+            ]),
         ],
       ]),
     );
@@ -77,7 +100,7 @@ export class Shifts {
   }
 
   get ofCommits(): readonly Shift[] {
-    return this.#reactionsOn(this.#logPathTo(null));
+    return [...this.#reactionsOn(this.#logPathTo(null)), ...this.#ofDisks];
   }
 
   /** The clients of a region without replicas may read from any other. */
@@ -85,13 +108,10 @@ export class Shifts {
     return this.#ofLags.get(region) ?? [...new Set([...this.#ofLags.values()].flat())];
   }
 
-  /** An attempt that a fault interrupts may be resent only after half of the operation's timeout. */
   ofOperations(region: string, kind: Activity["kind"] | null): readonly Shift[] {
     const path = kind === "eventualRead" ? [] : this.#logPathTo(region);
-    return this.#reactionsOn([region, ...(this.#regions.includes(region) ? path : this.#regions)]).map((it) => ({
-      ...it,
-      laterMs: Math.max(it.laterMs, OPERATION_TIMEOUT_MS / 2),
-    }));
+    const interrupted = this.#reactionsOn([region, ...(this.#regions.includes(region) ? path : this.#regions)]);
+    return [...interrupted.map(withResends), ...(kind === "eventualRead" ? [] : this.#ofQueues)];
   }
 
   #reactionsOn(path: readonly string[]): readonly Shift[] {
@@ -127,6 +147,27 @@ export function shiftedEnd(durationMs: Estimate, shifts: readonly Shift[]): Esti
   );
 }
 
+/** Whether the lag of that time is so uncertain that nothing follows for stale reads. */
+export function isUnbounded({ cause, laterMs }: Shift): boolean {
+  return cause === "lostWrites" || laterMs === Infinity;
+}
+
+/** An attempt that a fault interrupts may be resent only after half of the operation's timeout. */
+function withResends(reaction: Shift): Shift {
+  return { ...reaction, laterMs: Math.max(reaction.laterMs, OPERATION_TIMEOUT_MS / 2) };
+}
+
+/** A reaction is taken as simulated, with the one backlog of requests that this run had then. */
+function queueDuring({ requestQueues }: ShiftedRun, { fromMs }: Interval): readonly Shift[] {
+  const time = { fromMs, toMs: fromMs + FAULT_SETTLE_MS };
+  const shiftMs = 2 * peakOf(requestQueues.flatMap(({ steps }) => overlapping(steps, time)));
+  return shiftMs === 0 ? [] : [{ ...time, cause: "reaction", earlierMs: shiftMs, laterMs: shiftMs }];
+}
+
+function peakOf(steps: RequestQueue["steps"]): number {
+  return steps.reduce((most, it) => Math.max(most, ...it.peaks), 0);
+}
+
 /** One for each injection, healing and change of a replica's role. */
 function reactionsOf({ load, curves: { points }, faults }: ShiftedRun): readonly Reaction[] {
   const { replicas, abandoned } = load.backlogs;
@@ -147,9 +188,18 @@ function reactionsOf({ load, curves: { points }, faults }: ShiftedRun): readonly
       .map(({ atMs }) => ({ atMs, regions: [record.region] })),
   );
   return [...ofFaults, ...ofRoles].map(({ atMs, regions }) => {
-    const shiftMs = abandoned.some((it) => it.atMs - FAILOVER_REACTION_MS < atMs) ? FAILOVER_REACTION_MS : REACTION_MS;
+    const isFailover = abandoned.some((it) => it.atMs - FAILOVER_REACTION_MS < atMs);
+    const shiftMs = isFailover ? FAILOVER_REACTION_MS : REACTION_MS;
     const toMs = atMs + REACTION_MS + shiftMs;
-    return { cause: "reaction", fromMs: atMs, toMs, earlierMs: shiftMs, laterMs: shiftMs, regions };
+    // Every region takes part in a forced failover.
+    return {
+      cause: "reaction",
+      fromMs: atMs,
+      toMs,
+      earlierMs: shiftMs,
+      laterMs: shiftMs,
+      regions: isFailover ? [] : regions,
+    };
   });
 }
 
@@ -188,10 +238,11 @@ function slowCatchUpsOf({ load, curves, requestQueues }: ShiftedRun, replica: nu
   const first = load.blocks.find(
     (block) =>
       ageMsOf(block) > DISCONNECTED_MS &&
-      MACHINE_RESOURCES.some(
-        (it) => block.counters.get(`${it} ${datacenter}`) > MACHINE_SATURATION.busyShare * lengthMsOf(block),
-      ) &&
-      (isDiskBusy || block.counters.get(`flushedBytes ${datacenter}`) === 0),
+      (isDiskBusy ||
+        (block.counters.get(`flushedBytes ${datacenter}`) === 0 &&
+          MACHINE_RESOURCES.some(
+            (it) => block.counters.get(`${it} ${datacenter}`) > MACHINE_SATURATION.busyShare * lengthMsOf(block),
+          ))),
   );
   if (first === undefined) {
     return [];
@@ -199,6 +250,60 @@ function slowCatchUpsOf({ load, curves, requestQueues }: ShiftedRun, replica: nu
   const toMs = mustExist(curves.points.at(-1), "a point").atMs;
   const fromMs = Math.max(0, first.toMs - ageMsOf(first));
   return [{ cause: "slowReplica", fromMs, toMs, earlierMs: toMs - first.fromMs, laterMs: Infinity }];
+}
+
+/** All replicas have the same kind of disk and the same writes, but the queue model has only the leader's. */
+function busyDisksOf({ requestQueues, endMs }: ShiftedRun): readonly Shift[] {
+  const steps = requestQueues
+    .flatMap((it) => (it.resource.kind === "disk" ? it.steps : []))
+    .sort((a, b) => a.fromMs - b.fromMs);
+  const full = steps.find((it) => hasResends(it, "any"));
+  const busy = unionOf(steps).map((time): Shift => {
+    const shiftMs = 2 * peakOf(overlapping(steps, time));
+    return { ...time, cause: "busyDisk", earlierMs: shiftMs, laterMs: shiftMs };
+  });
+  return full === undefined ? busy : [...busy, unknownIn({ fromMs: full.fromMs, toMs: endMs }, "fullDisk")];
+}
+
+/** The model takes the rate that packet loss allows for the link's rate, and knows nothing of retransmissions. */
+function lossesOf({ curves, lossyTimes }: ShiftedRun, replica: number): readonly Shift[] {
+  return intersectionOf(curves.modelledFor([replica]), lossyTimes).map(({ fromMs, toMs }) => ({
+    cause: "loss",
+    fromMs,
+    toMs: toMs + FAULT_SETTLE_MS,
+    earlierMs: REACTION_MS,
+    laterMs: Infinity,
+  }));
+}
+
+/** One write that is lost makes every region lag until the failover. */
+function uncertainLossesOf({ load, curves, faults }: ShiftedRun): readonly Shift[] {
+  return load.backlogs.abandoned.flatMap(({ atMs, fromBytes, toBytes }) => {
+    const writes = curves.endingAt(toBytes, around(toBytes - fromBytes), atMs).writes.value;
+    const causes = faults.filter((it) => it.atMs <= atMs && atMs <= (it.endedAtMs ?? Infinity));
+    const fromMs = Math.min(atMs, ...causes.map((it) => it.atMs));
+    const shiftMs = atMs - fromMs + FAILOVER_REACTION_MS;
+    return writes > countMarginOf(writes)
+      ? []
+      : ({ cause: "lostWrites", fromMs, toMs: fromMs + shiftMs, earlierMs: shiftMs, laterMs: shiftMs } as const);
+  });
+}
+
+/** A former voter that has applied a lost write must fetch all data again. */
+function rejoinsOf({ curves }: ShiftedRun, replica: number, loss: Interval): readonly Shift[] {
+  const before = curves.points.findLast(({ atMs }) => atMs < loss.fromMs);
+  return before === undefined || stateOf(before, replica).role === "learner"
+    ? []
+    : [
+        unknownIn(
+          { fromMs: loss.fromMs, toMs: catchUpFrom(curves, replica, loss.toMs).toMs + FAULT_SETTLE_MS },
+          "lostWrites",
+        ),
+      ];
+}
+
+function unknownIn(time: Interval, cause: Shift["cause"]): Shift {
+  return { ...time, cause, earlierMs: Infinity, laterMs: Infinity };
 }
 
 /** Until the replica is no longer behind, or the run ends. */

@@ -4,7 +4,13 @@
 
 import { countBefore, createPrng, mustExist, type Prng, sumOf } from "@kvorum/base";
 import type { RegionMetrics } from "@kvorum/report";
-import { type EventualRead, MISSED_VERSIONS_MAX, type Missed, MissedVersions } from "@kvorum/scenario/internals";
+import {
+  type EventualRead,
+  MISSED_VERSIONS_MAX,
+  type Missed,
+  MissedVersions,
+  unionOf,
+} from "@kvorum/scenario/internals";
 import { type KeyWriter, type WorkloadKey, workloadKeyOf } from "../load/key-model.ts";
 import { MISSED_EVENTS_MAX, RARELY_STALE } from "../load/limits.ts";
 import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
@@ -23,6 +29,7 @@ import {
 } from "./estimate.ts";
 import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import { isUnbounded } from "./shifts.ts";
 
 interface ObservedRead {
   readonly read: EventualRead;
@@ -105,12 +112,23 @@ export class StaleReads {
     // Observed reads that could have been stale are a finite number of trials, also if none of them was.
     const unseen = all.unseenShare * Number(all.sum(({ isObserved }) => Number(isObserved)) > 0);
     const sampled = { value: shareAt("value"), low: shareAt("low"), high: shareAt("high") };
-    const chance = sampled.value > 0 ? (1 + countMarginOf((sampled.value * reads.value) / 2)) / reads.value : 0;
+    const chance = sampled.value > 0 ? (2 + countMarginOf((sampled.value * reads.value) / 2)) / reads.value : 0;
+    const unbounded = all.shareDueIn(
+      unionOf([
+        ...this.#run.limits.timesOf(`${region} lag`, "slower"),
+        ...this.#run.shifts.ofLag(region).filter(isUnbounded),
+        ...this.#run.limits.timesOf(`${region} eventualRead`, "better"),
+      ]),
+    );
     const share = atMost(
       {
         ...sampled,
-        low: Math.max(0, Math.min(sampled.low, sampled.value - chance)),
-        high: Math.max(sampled.high, sampled.value + chance) + unseen,
+        low: Math.max(0, Math.min(sampled.low, sampled.value - chance) - unbounded),
+        high:
+          Math.max(
+            sampled.value + chance,
+            reads.value && countMaxOf((sampled.high + unseen) * reads.value) / reads.value,
+          ) + unbounded,
       },
       1,
     );
@@ -126,11 +144,13 @@ export class StaleReads {
             it.probability.value > 0 && stale.value >= 0.5 ? { ...it, weight: it.weight * it.probability.value } : [],
           ),
     });
+    const peaks = this.#run.replicasIn(region).flatMap((it) => this.#run.curves.findPeakIn(it, scope.intervals) ?? []);
     const versionsMax = staleOnes.largest(({ versions }) => versions);
     if (reads.value > 0) {
       uncertainty.number("staleReads.percent", times(share, 100));
     }
-    const versionsMargin = Math.round(stale.high) && 2 + countMarginOf(versionsMax) + versionsMax / 4;
+    const versionsMargin =
+      unbounded > 0 ? Infinity : Math.round(stale.high) && 2 + countMarginOf(versionsMax) + versionsMax / 4;
     return {
       reads: uncertainty.count("staleReads.reads", widened(reads, 0, unsampled)),
       stale: uncertainty.count("staleReads.stale", stale),
@@ -140,6 +160,7 @@ export class StaleReads {
         shifts: this.#run.shifts.ofLag(region),
         uncertainty,
         count: stale,
+        possible: { low: Infinity, high: Math.max(0, ...peaks.map(({ ageMs }) => ageMs.high)) },
       }),
       versionsMissedMax: uncertainty.count(
         "staleReads.versionsMissedMax",

@@ -114,10 +114,10 @@ export class Backlogs {
 
   /**
    * Takes the state after a block. Precondition: the journals were read.
-   * @param isSteady no fault and no change of phase has happened since the last gap
+   * @param change what has happened since the last gap
    * @throws KvorumError invalid_argument — a replica leads that would not have caught up at full size
    */
-  observe(block: Block, polled: PolledStatus, isSteady: boolean): void {
+  observe(block: Block, polled: PolledStatus, change: "nothing" | "phase" | "fault"): void {
     const { simulated, demand } = this.#options;
     const before = { ...simulated.totals };
     const fork = simulated.update();
@@ -144,11 +144,16 @@ export class Backlogs {
     }
     const variance = grownBytes ** 2 / Math.max(1, grownEntries);
     const growth = { ...NO_GROWTH, durationMs: lengthMsOf(block), bytes: grownBytes, variance, entries: grownEntries };
-    const gap = isSteady ? this.#lastGap : null;
+    // Another run has other bursts, so the model gets the expected writes wherever they are known.
+    const gap = change === "fault" ? null : this.#lastGap;
+    const expected = gap?.growthIn(block) ?? growth;
+    const isSteady = gap !== null && change === "nothing";
     this.#addPoint(
       block.toMs,
-      gap === null ? { growth, inflows, observed: block } : { growth: gap.growthIn(block), inflows: gap.inflows },
+      isSteady ? { growth: expected, inflows: gap.inflows } : { growth, inflows, observed: block },
+      expected,
     );
+    this.#readLinks();
   }
 
   /** Whether a backlog changes at a rate that its link does not explain, as while a transfer speeds up, or is just ending. */
@@ -205,6 +210,7 @@ export class Backlogs {
   /** Drains the remaining backlogs, over the links as they are once the faults are healed. */
   finish(polled: PolledStatus): void {
     this.#readStatus(polled);
+    this.#readLinks();
     const behind = this.replicas.filter(({ isCalculated }) => isCalculated);
     const inflows = this.replicas.map((it) => ({ source: this.#sourceOf(it), ...it.capacityIn([]), floorBytes: 0 }));
     const drainMs = this.replicas.map((it) => it.fluid.remainingBytes / it.capacityIn([]).bytesPerMs);
@@ -237,6 +243,12 @@ export class Backlogs {
       }
       replica.source = source;
       replica.hasLed ||= replica.status?.role === "leader";
+    }
+  }
+
+  #readLinks(): void {
+    for (const replica of this.replicas) {
+      replica.readLink();
     }
   }
 
@@ -281,6 +293,11 @@ export class Backlogs {
       remainingBytes -= drainedBytes;
       block.counters.add(`bytes ${link}`, unsentBytes);
       block.counters.add(`busyMs ${link}`, unsentBytes / replica.otherTrafficIn([]).linkPerMs);
+    }
+    // The simulated source has entries that it would still lack at full size.
+    const { source } = replica;
+    if (source?.isCalculated && source.fluid.snapshot === null && fluid.snapshot === null) {
+      remainingBytes = Math.max(remainingBytes, Math.min(dueBytes, source.skippedBytes + source.simulated.bytes));
     }
     replica.setRemaining(remainingBytes);
     block.counters.add(`flushedBytes ${datacenter}`, Math.max(0, dueBytes - remainingBytes));
@@ -379,9 +396,9 @@ export class Backlogs {
     }
   }
 
-  #addPoint(atMs: number, step: Step): void {
+  #addPoint(atMs: number, step: Step, growth: Growth = step.growth): void {
     const { bytes, entries, writes } = this.#log;
-    const { growth, observed, behind = [] } = step;
+    const { observed, behind = [] } = step;
     const replicas = this.replicas.map((replica, i) => ({
       ...this.#capacityOf(replica, step),
       bytes: backlogBytesOf(this.#log, replica.fluid),
@@ -406,10 +423,15 @@ export class Backlogs {
     }
     // A replica that keeps up with another learner shares that one's queue, unless its own link between regions is slower.
     const excessBytes = backlogBytesOf(this.#log, replica.fluid) - backlogBytesOf(this.#log, source.fluid);
+    const toleranceBytes = 2 * BEHIND_MS * this.#writtenBytesPerMs;
+    // A source that was wiped has nothing new for it.
+    if (excessBytes < -toleranceBytes && source.fluid.snapshot === null) {
+      return { capacityBytes: 0, errorBytes: 0, limitedBy: null };
+    }
     const isConnected = mustExist(step.inflows[this.replicas.indexOf(replica)], "an inflow").bytesPerMs > 0;
     const ofSource = this.#capacityOf(source, step, [...followers, replica]);
     const isSlower = source.record.region !== replica.record.region && own.capacityBytes < ofSource.capacityBytes;
-    return isConnected && !isSlower && excessBytes <= 2 * BEHIND_MS * this.#writtenBytesPerMs ? ofSource : own;
+    return (isConnected || source.isCalculated) && !isSlower && excessBytes <= toleranceBytes ? ofSource : own;
   }
 
   #ownCapacityOf(replica: FollowedReplica, { growth, inflows, observed }: Step): Capacity {

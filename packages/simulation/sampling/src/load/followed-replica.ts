@@ -18,6 +18,8 @@ interface FollowedReplicaOptions {
   readonly machine: Topology["machine"];
 }
 
+type LinkSpeed = ReturnType<SamplingControls["linkSpeed"]>;
+
 /** From this lag on, in ms, clients behave as at any higher lag: no session read is served locally. */
 const DECISIVE_LAG_MS = 2 * BEHIND_MS;
 
@@ -44,6 +46,9 @@ export class FollowedReplica {
   readonly #options: FollowedReplicaOptions;
   /** The skipped bytes that are on their way, by the last entry of their message. */
   #inFlight: { readonly lastIndex: number; readonly bytes: number }[] = [];
+
+  /** A block is evaluated after its end, when a fault may already have changed the link. */
+  #linkAtBlockStart: { readonly source: FollowedReplica | undefined; readonly speed: LinkSpeed } | null = null;
 
   constructor(options: FollowedReplicaOptions) {
     this.#options = options;
@@ -185,11 +190,21 @@ export class FollowedReplica {
     this.fluid.remainingBytes = this.simulated.bytes + this.skippedBytes;
   }
 
+  /** Call between blocks. */
+  readLink(): void {
+    this.#linkAtBlockStart = { source: this.source, speed: this.#currentLink };
+  }
+
   get #decisiveLagMs(): number {
     return this.delayMs + DECISIVE_LAG_MS;
   }
 
-  get #link(): ReturnType<SamplingControls["linkSpeed"]> {
+  get #link(): LinkSpeed {
+    const read = this.#linkAtBlockStart;
+    return read !== null && read.source === this.source ? read.speed : this.#currentLink;
+  }
+
+  get #currentLink(): LinkSpeed {
     return this.source === undefined
       ? { bytesPerMs: Number.MAX_SAFE_INTEGER, oneWayMs: 0 }
       : this.#options.controls.linkSpeed(this.source.datacenter, this.datacenter);

@@ -5,6 +5,7 @@ import type { PolledStatus } from "@kvorum/cluster";
 import { REGION_LEASE_RENEWAL_SHARE } from "@kvorum/replica";
 import type { PlacedPhase, Timeline } from "@kvorum/scenario/internals";
 import { FAULT_EFFECT_MS_MAX, FAULT_SETTLE_MS, LEAD_IN_MS } from "./limits.ts";
+import type { Gap } from "./sample.ts";
 
 export class Periods {
   /** The number of the current period. */
@@ -21,6 +22,13 @@ export class Periods {
   constructor(timeline: Timeline, regionLeaseMs: number) {
     this.#timeline = timeline;
     this.#leaseMs = regionLeaseMs;
+  }
+
+  changeSince(gap: Gap | undefined): "nothing" | "phase" | "fault" {
+    if (gap?.period === this.current) {
+      return "nothing";
+    }
+    return gap !== undefined && this.reactsUntilMs <= gap.fromMs ? "phase" : "fault";
   }
 
   /** Call after each block. */

@@ -217,3 +217,11 @@ export interface AbandonedLog {
   /** The position among the cluster's nodes of the replica whose log was kept; -1 if it is unknown. */
   readonly keptReplica: number;
 }
+
+/** What remains of an interval without the others, which are ascending and disjoint. */
+export function partsOutside({ fromMs, toMs }: Interval, others: readonly Interval[]): readonly Interval[] {
+  const inside = overlapping(others, { fromMs, toMs });
+  return [fromMs, ...inside.map((it) => it.toMs)]
+    .map((startMs, i) => ({ fromMs: startMs, toMs: inside[i]?.fromMs ?? toMs }))
+    .filter((part) => lengthMsOf(part) > 0);
+}

@@ -162,7 +162,7 @@ export class SampledLoad {
     const isSettled = block.toMs > this.#periods.reactsUntilMs;
     this.requests.observe(block, { isSettled, leader: polled.leader?.datacenter });
     this.#markFullMachines(block, polled);
-    this.backlogs.observe(block, polled, this.gaps.at(-1)?.period === this.#periods.current);
+    this.backlogs.observe(block, polled, this.#periods.changeSince(this.gaps.at(-1)));
     this.#requireSize(this.runner.operations.length);
     const isDraining = this.#queues.observeBlock(block, phase.levels.loadIn(block));
     const settledAtMs = Math.max(this.#resumedAtMs, this.#periods.steadyFromMs);
