@@ -25,6 +25,10 @@ test.for([
   expect(probes).toHaveProperty(remedy);
 });
 
+test("operator sequences: empty voters recover from a leader that their settings do not name", async () => {
+  expect((await run(draw(364_247))).violations).toEqual([]);
+});
+
 test("operator sequences: a replay file reproduces the run", async () => {
   const { plan } = decodeRegression(encodeRegression({ found: "", judge: "", plan: draw(12) }), "file");
   expect((await run(plan)).traceHash).toBe((await run(draw(12))).traceHash);

@@ -2,7 +2,7 @@
 import { broken, createLogIndex, type DatacenterId, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import { type Append, COMMIT_NOTICE_ROUND, type Heartbeat } from "./message.ts";
-import { beginRecovery, endRecoveryIfCaughtUp } from "./recovery.ts";
+import { beginRecovery, endRecoveryIfCaughtUp, hasMissedLeader } from "./recovery.ts";
 import type { FollowerRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
@@ -67,10 +67,10 @@ export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
   if (message.commitIndex <= state.log.lastIndex) {
     state.log.commitTo(message.commitIndex);
     endRecoveryIfCaughtUp(state);
-  } else if (state.recovery === undefined) {
+  } else if (state.recovery === undefined || hasMissedLeader(state, message.from)) {
     // The leader counts entries that this log lacks: a demoted voter drops its uncommitted tail.
     becomeFollower(state, { term: state.term, leader: null });
-    beginRecovery(state);
+    beginRecovery(state, message.from);
     return;
   }
   if (message.round !== COMMIT_NOTICE_ROUND) {

@@ -61,9 +61,21 @@ export function beginRecoveryIfLost(state: RaftState, hardState: HardState): voi
 }
 
 /** Precondition: this voter is a follower. */
-export function beginRecovery(state: RaftState): void {
-  state.recovery = { phase: "asking", configurationAt: state.configurationAt, answers: new Map(), askAtMs: state.now };
+export function beginRecovery(state: RaftState, leader: DatacenterId | null = null): void {
+  state.recovery = {
+    phase: "asking",
+    configurationAt: state.configurationAt,
+    leader,
+    answers: new Map(),
+    askAtMs: state.now,
+  };
   tickRecovery(state, state.recovery);
+}
+
+/** Whether this voter has asked only the voters of its settings, and not this leader, which still counts its lost acknowledgements. */
+export function hasMissedLeader({ recovery, configurationAt }: RaftState, leader: DatacenterId): boolean {
+  const isUnlisted = configurationAt.index === 0 && !isVoter(configurationAt.configuration, leader);
+  return isUnlisted && recovery?.phase === "catching_up" && !recovery.leadersOfTerm.has(leader);
 }
 
 /** Sends or resends the request to the voters that have not responded. */
@@ -224,8 +236,10 @@ export function endRecovery(state: RaftState): void {
   state.persistence.markLoss(false);
 }
 
-function othersToAsk(state: RaftState, { configurationAt }: Asking): readonly DatacenterId[] {
-  return votersOf(configurationAt.configuration).filter((voter) => voter !== state.id);
+function othersToAsk(state: RaftState, { configurationAt, leader }: Asking): readonly DatacenterId[] {
+  // The voters of the settings may all be empty, and then none of them knows the voters that were added since.
+  const unlisted = configurationAt.index === 0 && leader !== null ? [leader] : [];
+  return [...new Set([...votersOf(configurationAt.configuration), ...unlisted])].filter((voter) => voter !== state.id);
 }
 
 function ask(state: RaftState, voter: DatacenterId): void {

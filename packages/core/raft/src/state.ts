@@ -26,6 +26,8 @@ export interface Asking {
   readonly phase: "asking";
   /** The configuration whose voters must respond. */
   configurationAt: ConfigurationAt;
+  /** The leader whose heartbeat has shown the loss. */
+  readonly leader: DatacenterId | null;
   readonly answers: Map<DatacenterId, RecoveryResponse>;
   /** When to retry the voters that have not responded. */
   askAtMs: InstantMs;
