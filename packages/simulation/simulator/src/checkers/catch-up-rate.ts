@@ -72,17 +72,25 @@ export async function checkCatchUpRate({
       return [{ judge: "catch-up-rate", message }];
     }
   }
-  const before = { backlog: backlogOf(behind, leader), commitIndex: leader.status.commitIndex };
+  const before = { backlog: backlogOf(behind, leader), commitIndex: leader.status.commitIndex, atMs: timeline.nowMs };
+  const compare = (): readonly Violation[] => {
+    const durationMs = Math.round(timeline.nowMs - before.atMs);
+    const shrunk = before.backlog - backlogOf(behind, leader);
+    const carried = (CATCH_UP.capacityBytesPerSecond * durationMs) / 1e3 / CATCH_UP.valueBytes;
+    const expected = Math.min(
+      before.backlog - CATCH_UP.inFlightEntriesMax,
+      carried - (leader.status.commitIndex - before.commitIndex),
+    );
+    const message = `behind a link of ${CATCH_UP.capacityBytesPerSecond} B/s, the backlog of ${region} shrank by ${shrunk} of ${before.backlog} entries in ${durationMs} ms, instead of about ${expected}`;
+    return shrunk >= CATCH_UP.shareMin * expected ? [] : [{ judge: "catch-up-rate", message }];
+  };
   await writeFor(CATCH_UP.measuredMs, everyMs);
-  const shrunk = before.backlog - backlogOf(behind, leader);
-  const carried = (CATCH_UP.capacityBytesPerSecond * CATCH_UP.measuredMs) / 1e3 / CATCH_UP.valueBytes;
-  const expected = Math.min(
-    before.backlog - CATCH_UP.inFlightEntriesMax,
-    carried - (leader.status.commitIndex - before.commitIndex),
-  );
   probes.hit("catch_up_rate_checked");
-  const message = `behind a link of ${CATCH_UP.capacityBytesPerSecond} B/s, the backlog of ${region} shrank by ${shrunk} of ${before.backlog} entries in ${CATCH_UP.measuredMs} ms, instead of about ${expected}`;
-  return shrunk >= CATCH_UP.shareMin * expected ? [] : [{ judge: "catch-up-rate", message }];
+  // The link may have carried nearly a whole batch that has not arrived yet. One more step includes it, at the same required rate.
+  if (compare().length > 0) {
+    await writeFor(everyMs, everyMs);
+  }
+  return compare();
 }
 
 /** Of the slowest, in entries. */
