@@ -49,7 +49,9 @@ test("sampling: an overloaded client link is dated at its peak, and bounds only 
     regions.flatMap((it) => (it.uncertainty?.["writeMs.p50"]?.[1] === null ? it.region : [])),
   );
   expect(bounded).toEqual([[], ["east"]]);
-  expect(warnings).toContainEqual(expect.stringMatching(/of writeMs in east are lower bounds: .* resends/));
+  expect(warnings).toContainEqual(
+    expect.stringMatching(/of writeMs in east, traffic in west are lower bounds: .* resends/),
+  );
   expect(outages.map((it) => it.uncertainty?.rtoMs?.[1])).toEqual([expect.any(Number)]);
 });
 

@@ -14,7 +14,7 @@ import {
   numberAt,
   type ReplicaBacklog,
 } from "../load/sample.ts";
-import { around, type Estimate, mapEstimate, spreadOf, times } from "./estimate.ts";
+import { around, countMarginOf, type Estimate, mapEstimate, spreadOf, times } from "./estimate.ts";
 
 type Total = "bytes" | "entries" | "writes";
 
@@ -306,7 +306,11 @@ function loadsOf(
     const isWiped = !to.isSteady && state.capacityBytes < -1;
     const load = {
       ...flow,
-      error: growth.errorBytes + state.errorBytes,
+      // A wiped replica fetches the whole log, whose size differs between runs.
+      error:
+        growth.errorBytes +
+        state.errorBytes +
+        (isWiped ? (to.bytes * countMarginOf(to.writes)) / Math.max(1, to.writes) : 0),
       // A replica's machine cannot be overloaded by the log alone, since the leader's is no faster.
       isRequired:
         state.isCalculated ||

@@ -44,6 +44,7 @@ const CATCH_UP_REASONS = {
   slowReplica: "are only bounded: a replica that is behind waits for its own disk or CPU",
   busyDisk: "include the wait at a busy disk, which is taken to be at most twice the leader's",
   fullDisk: "are only bounded: resent writes may keep the disks full",
+  sibling: "cover both sources of a replica that returns: another in its region, or a busy link",
   loss: "are only bounded: a busy link loses packets",
   lostWrites: "cover both outcomes of a forced failover that may lose a few writes or none",
 } as const;
@@ -82,6 +83,7 @@ export class Shifts {
               ...compactionsOf(run, replica),
               ...slowCatchUpsOf(run, replica),
               ...lossesOf(run, replica),
+              ...choicesOfSource(run, replica, region),
               ...this.uncertainLosses.flatMap((it) => rejoinsOf(run, replica, it)),
             ]),
         ],
@@ -149,7 +151,7 @@ export function shiftedEnd(durationMs: Estimate, shifts: readonly Shift[]): Esti
 
 /** Whether the lag of that time is so uncertain that nothing follows for stale reads. */
 export function isUnbounded({ cause, laterMs }: Shift): boolean {
-  return cause === "lostWrites" || laterMs === Infinity;
+  return cause === "lostWrites" || cause === "sibling" || laterMs === Infinity;
 }
 
 /** An attempt that a fault interrupts may be resent only after half of the operation's timeout. */
@@ -274,6 +276,28 @@ function lossesOf({ curves, lossyTimes }: ShiftedRun, replica: number): readonly
     earlierMs: REACTION_MS,
     laterMs: Infinity,
   }));
+}
+
+/** Over a busy link, the backlog delays all later entries by up to its own age. Within the region it takes no time. */
+function choicesOfSource(
+  { curves, endMs, load: { backlogs } }: ShiftedRun,
+  replica: number,
+  region: string,
+): readonly Shift[] {
+  const siblings = backlogs.replicas.flatMap(({ record }, i) => (record.region === region && i !== replica ? i : []));
+  return curves.points.flatMap((point, i) => {
+    const before = curves.points[i - 1] ?? point;
+    const rest = { fromMs: point.atMs, toMs: endMs };
+    const isOtherSource = (sibling: number): boolean =>
+      2 * stateOf(before, sibling).bytes < stateOf(before, replica).bytes &&
+      curves.stepsIn(sibling, rest).some(({ load }) => load.state.limitedBy !== null);
+    if (!stateOf(point, replica).isConnected || stateOf(before, replica).isConnected || !siblings.some(isOtherSource)) {
+      return [];
+    }
+    const shiftMs = curves.backlogAt(replica, before.atMs).ageMs.high;
+    const ofEnd = { earlierMs: Infinity, laterMs: Infinity };
+    return { ...rest, cause: "sibling", earlierMs: shiftMs, laterMs: shiftMs, ofEnd } as const;
+  });
 }
 
 /** One write that is lost makes every region lag until the failover. */
