@@ -9,6 +9,7 @@
 // - `npm run test:package`: `package` installs kvorum into empty projects, as its users do.
 // - `npm run test:frameworks`: `frameworks` runs `kvorum dev` on real frameworks from npm.
 // - `npm run test:windows`: `windows` runs the packed package on Windows' Node under Wine.
+// - `npm run test:arm`: `arm` runs it on Arm's Node under QEMU.
 // - `npm run test:docker`: `docker` needs real containers.
 // - `npm run test:hosts`: `hosts` runs seven datacenters in network namespaces, with TLS and real delays.
 // - `npm run test:kubernetes`: `kubernetes` checks the manifests.
@@ -106,7 +107,7 @@ export default defineConfig({
         include: ["test/**/*.test.ts", SLOW_PROCESSES],
         exclude: [
           ...QUICK_OUTSIDE_PACKAGES,
-          "test/{docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows,frameworks}/**",
+          "test/{docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows,arm,frameworks}/**",
         ],
         ...sharedModules,
         ...processWorkers,
@@ -125,6 +126,7 @@ export default defineConfig({
       onBuiltPackage("package", { fileParallelism: false, testTimeout: longTestTimeoutMs }),
       onBuiltPackage("frameworks", { testTimeout: longTestTimeoutMs }),
       onBuiltPackage("windows", { testTimeout: simulationTestTimeoutMs, hookTimeout: simulationTestTimeoutMs }),
+      onBuiltPackage("arm", { testTimeout: simulationTestTimeoutMs, hookTimeout: simulationTestTimeoutMs }),
       onBuiltPackage("docker", {
         globalSetup: ["test/support/build-kvorum.ts", "test/docker/support/build-image.ts"],
         fileParallelism: false,

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        os: [ubuntu-latest, ubuntu-24.04-arm, macos-latest, windows-latest]
         # With 20, the set-up installs Node 24 for the clone.
         node: [20, 24]
     runs-on: ${{ matrix.os }}
