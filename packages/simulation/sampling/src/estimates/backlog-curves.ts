@@ -303,7 +303,7 @@ function loadsOf(
     const flow = { fromMs: from.atMs, toMs: to.atMs, work: growth.bytes, variance: growth.variance, capacity };
     // A block is too short to show whether a link is busy, so a link stays busy until the next gap shows otherwise.
     isLinkBusy = to.isSteady ? state.limitedBy !== null && isBusy(flow) : isLinkBusy;
-    const isWiped = !to.isSteady && state.capacityBytes < -1;
+    const isWiped = !from.isSteady && stateOf(from, replica).capacityBytes < -1;
     const load = {
       ...flow,
       // A wiped replica fetches the whole log, whose size differs between runs.
@@ -317,7 +317,7 @@ function loadsOf(
         stateOf(from, replica).isCalculated ||
         (isLinkBusy && state.limitedBy !== null) ||
         (to.isSteady && capacity === 0),
-      backlog: waitingBytesOf(isWiped ? to : from, replica),
+      backlog: waitingBytesOf(from, replica),
       // A wipe raises the backlog at once, and a forced failover cuts it.
       isRestart: isWiped || abandoned.some(({ atMs }) => atMs === points[i - 2]?.atMs),
       state,

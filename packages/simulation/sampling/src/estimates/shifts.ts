@@ -113,7 +113,7 @@ export class Shifts {
   ofOperations(region: string, kind: Activity["kind"] | null): readonly Shift[] {
     const path = kind === "eventualRead" ? [] : this.#logPathTo(region);
     const interrupted = this.#reactionsOn([region, ...(this.#regions.includes(region) ? path : this.#regions)]);
-    return [...interrupted.map(withResends), ...(kind === "eventualRead" ? [] : this.#ofQueues)];
+    return [...interrupted.map(withResends), ...this.#ofQueues];
   }
 
   #reactionsOn(path: readonly string[]): readonly Shift[] {

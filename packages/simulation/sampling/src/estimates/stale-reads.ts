@@ -12,7 +12,7 @@ import {
   unionOf,
 } from "@kvorum/scenario/internals";
 import { type KeyWriter, type WorkloadKey, workloadKeyOf } from "../load/key-model.ts";
-import { MISSED_EVENTS_MAX, RARELY_STALE } from "../load/limits.ts";
+import { DISCONNECTED_MS, MISSED_EVENTS_MAX, RARELY_STALE } from "../load/limits.ts";
 import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
 import { weightOf } from "./client-operations.ts";
 import { estimateDistribution } from "./distributions.ts";
@@ -145,6 +145,8 @@ export class StaleReads {
           ),
     });
     const peaks = this.#run.replicasIn(region).flatMap((it) => this.#run.curves.findPeakIn(it, scope.intervals) ?? []);
+    // One read of a hot key decides the maximum, and the windows may have had none while the replica was behind.
+    const isBehind = peaks.some(({ ageMs }) => ageMs.high > DISCONNECTED_MS);
     const versionsMax = staleOnes.largest(({ versions }) => versions);
     if (reads.value > 0) {
       uncertainty.number("staleReads.percent", times(share, 100));
@@ -164,7 +166,7 @@ export class StaleReads {
       }),
       versionsMissedMax: uncertainty.count(
         "staleReads.versionsMissedMax",
-        atMost(around(versionsMax, versionsMargin), MISSED_VERSIONS_MAX),
+        atMost(widened(around(versionsMax), versionsMargin, isBehind ? Infinity : versionsMargin), MISSED_VERSIONS_MAX),
       ),
     };
   }
