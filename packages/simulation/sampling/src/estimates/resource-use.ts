@@ -13,7 +13,7 @@ import {
   startingIn,
   unionOf,
 } from "@kvorum/scenario/internals";
-import { type QueueLoad, type QueueStep, REPETITIONS } from "../load/queue-model.ts";
+import { isBusy, type QueueLoad, type QueueStep, REPETITIONS } from "../load/queue-model.ts";
 import { MACHINE_RESOURCES } from "../load/request-demand.ts";
 import {
   type CounterName,
@@ -202,7 +202,7 @@ export function estimateSaturation(run: SampledRun, links: readonly LinkLog[]): 
   const mayMove = run.load.backlogs.replicas.some(({ reroutedAtMs }, replica) =>
     run.curves
       .stepsIn(replica, { fromMs: reroutedAtMs, toMs: run.endMs })
-      .some(({ load }) => load.state.limitedBy !== null),
+      .some(({ load }) => load.isSteady && load.state.limitedBy !== null && isBusy(load)),
   );
   return {
     rows: [...ofLinks.toSorted((a, b) => b.lagGrowthMsPerSecond - a.lagGrowthMsPerSecond), ...ofMachines],
