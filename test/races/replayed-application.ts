@@ -62,16 +62,15 @@ export async function record(application: Application, steps: readonly string[])
   for (const [i, [name = "", text = ""]] of steps.map((step) => step.split(" ")).entries()) {
     const [route, before, body] = [`POST /${name}`, recorder.position, Buffer.from(text).toString("base64")];
     const http = { program: PROGRAM, method: "POST", path: `/${name}`, headers: [], body, fetches: [] };
+    // A replay starts at this time, which must not precede the timestamps that earlier requests have stored.
+    const atMs = Date.now() + i;
     const response = await observer.record("http", route, async () => {
       const result = await respond(routes, http);
       await new Promise(setImmediate); // for calls that the handler does not await
       return result;
     });
     recorder.addCalls(route, calls);
-    recorder.addRequest(
-      { ...http, route, before, status: Object(response).status, atMs: startedAtMs + i },
-      calls.splice(0),
-    );
+    recorder.addRequest({ ...http, route, before, status: Object(response).status, atMs }, calls.splice(0));
   }
   return await recorder.snapshot();
 }
