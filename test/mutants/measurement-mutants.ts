@@ -71,9 +71,9 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/simulation/scenario/src/measurements/find-saturation.ts",
-        find: "fullPeriodsOf(intervals).flatMap(",
+        find: "flatMap(fullPeriodsOf).flatMap(",
         replace:
-          "fullPeriodsOf(intervals).filter((it) => it.at(-1).toMs > this.#record.originAtMs + phases[0].fromMs + phases[0].durationMs - 500).flatMap(",
+          "flatMap(fullPeriodsOf).filter((it) => it.at(-1).toMs > this.#record.originAtMs + phases[0].fromMs + phases[0].durationMs - 500).flatMap(",
       },
     ],
     killedBy: TRUE_REPORTS,
