@@ -25,6 +25,7 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
   const leader = findLeader(nodes);
   // The epochs of different histories cannot be compared.
   const epoch = groupByHistory(nodes).length > 1 ? 0 : Math.max(...nodes.map((node) => node.epoch));
+  const inLostEpoch = leader === undefined || epoch <= leader.epoch ? [] : findInLostEpoch(nodes, leader);
   const problems: NodeProblem[] = [];
   for (const node of nodes) {
     const { datacenter: where, removal, diverged, catchUp, runtime, adversaryBoundMs } = node;
@@ -42,6 +43,13 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
       const what = `diverged at index ${diverged.index} (state digest ${diverged.own}, the others have ${diverged.others}); it has stopped serving`;
       const replaced = nodes.filter((other) => other.diverged !== null).map(({ datacenter }) => datacenter);
       add("bad", "lag", what, replaceDiskAdvice(replaced, nodes));
+    } else if (inLostEpoch.includes(where)) {
+      add(
+        "bad",
+        "lag",
+        "waits for a later epoch, of which no member has an entry",
+        replaceDiskAdvice(inLostEpoch, nodes),
+      );
     } else if (
       node.isRecovering &&
       leader !== undefined &&
@@ -95,6 +103,15 @@ export function nodeProblems(nodes: readonly ClusterNodeStatus[], clusterFlag: s
     }
   }
   return problems;
+}
+
+/** The nodes that have joined or promised an epoch whose voters then lost their disks. Only the statuses of all members can show that. */
+function findInLostEpoch(nodes: readonly ClusterNodeStatus[], leader: ClusterNodeStatus): readonly string[] {
+  const later = nodes.filter(({ epoch, runtime }) => Math.max(epoch, runtime?.promisedEpoch ?? 0) > leader.epoch);
+  const mayHaveEntry = ({ role, lineage, lastIndex }: ClusterNodeStatus): boolean =>
+    role !== "learner" || lineage.some(({ epoch, startIndex }) => epoch > leader.epoch && startIndex <= lastIndex);
+  const allRespond = membersOf(leader.configuration).every((name) => nodes.some((it) => it.datacenter === name));
+  return allRespond && !later.some(mayHaveEntry) ? later.map(({ datacenter }) => datacenter) : [];
 }
 
 /** Merges identical problems into one, whose `where` lists their places. */
