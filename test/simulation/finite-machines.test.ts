@@ -1,6 +1,6 @@
 import { formatReportTable } from "@kvorum/report";
 import { expect, test } from "vitest";
-import { runText } from "../testing/run-text.ts";
+import { runText } from "./sampling/run-text.ts";
 
 /** 1,000 writes of no bytes a second, or 10 MB/s of CPU, or 1 MB/s of disk. */
 const MACHINE = { writeCpuMs: 1, readCpuMs: 0.5, cpuBytesPerSecond: 1e7, flushMs: 0.3, diskBytesPerSecond: 1e6 };
