@@ -36,7 +36,7 @@ export interface LinkStep extends QueueStep<LinkLoad> {
   readonly agesMs: Float32Array;
   /** For how long the replica had stopped before that entry was written. It cannot prove its freshness for that time either. */
   idleMs: number;
-  /** The last time in which it was disconnected. It has no proof of its age from then. */
+  /** The replica's last disconnection, during which it received no proof of its age. */
   disconnected: Interval | null;
 }
 

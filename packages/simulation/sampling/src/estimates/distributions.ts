@@ -100,7 +100,7 @@ function shiftedQuantileOf(
   const [lowShare, highShare] = [share - inFlight / population.size, share + inFlight / population.size];
   // The last operations before a fault or a healing can take as long as the first ones after it.
   const following = met.flatMap((shift) => (timeIn([shift]) === 0 ? population.samplesIn(shift) : []));
-  // Chance decides whether the operations next to an event meet it at all, whatever that changes for them.
+  // An operation next to an event may miss it in another run, and then differs by more than the event's shift.
   const nearShare =
     Math.min(inFlight, countMaxOf(1 + (population.size * LEAD_IN_MS) / lengthOf(population.intervals))) /
     population.size;

@@ -424,7 +424,7 @@ export class Backlogs {
     // A replica that keeps up with another learner shares that one's queue, unless its own link between regions is slower.
     const excessBytes = backlogBytesOf(this.#log, replica.fluid) - backlogBytesOf(this.#log, source.fluid);
     const toleranceBytes = 2 * BEHIND_MS * this.#writtenBytesPerMs;
-    // A source that was wiped has nothing new for it.
+    // A source that was wiped has no entry that this replica lacks.
     if (excessBytes < -toleranceBytes && source.fluid.snapshot === null) {
       return { capacityBytes: 0, errorBytes: 0, limitedBy: null };
     }
