@@ -56,8 +56,8 @@ test("a sibling that stands in for a relay without WAN access does not return to
   await cluster.untilCaughtUp(25_000);
 });
 
-// The learner alternates between the leader and the voter that is down, so one of these trials is of that voter.
-test.for([1, 2])(
+// The learner tries each voter in rotation, so one of these trials is of the voter that is down.
+test.for([1, 2, 3])(
   "a learner returns from its fallback source within seconds of the start of trial %i",
   async (trial) => {
     const { cluster, pullsOfRelay, leader, write, cutFrom, untilSource } = await startCluster(["east-a"]);
@@ -72,6 +72,11 @@ test.for([1, 2])(
     cutFrom("east-a", [leader, other], false);
     cluster.sim.network.breakConnections({ from: "east", to: "north" });
     // 3 s for the voter that is down, and the queue of the link.
-    await untilSource("east-a", leader, 6_000);
+        await cluster.clock.runUntil(() => [leader, other].includes(cluster.statusOf("east-a").shipSource ?? ""), {
+      withinMs: 6_000,
+      what: "east-a pulls from a voter",
+    });
+    // A learner keeps any voter until its backlog has arrived.
+    await untilSource("east-a", leader, 60_000);
   },
 );

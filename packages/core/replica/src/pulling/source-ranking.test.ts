@@ -49,3 +49,10 @@ test("source ranking: the source of a snapshot comes first and is not replaced, 
   ranking.answered(follower);
   expect([ranking.first(sources), ranking.better(sources, follower, now)]).toEqual([leader, leader]);
 });
+
+test("SourceRanking: a dead source whose backoff has ended does not keep a live one from its trial", () => {
+  const ranking = new SourceRanking();
+  ranking.failed(B, at(1));
+  ranking.failed(A, at(2));
+  expect(ranking.better(SOURCES, C, at(2 + SHIP_SUSPECT_MS))).toBe(B);
+});

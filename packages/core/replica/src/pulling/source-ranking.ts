@@ -43,9 +43,11 @@ export class SourceRanking {
     if (rank === -1) {
       return this.first(byPreference);
     }
-    return byPreference.slice(0, current === this.#snapshotSource ? 0 : rank).find((source) => {
+    const due = byPreference.slice(0, current === this.#snapshotSource ? 0 : rank).filter((source) => {
       const failedAtMs = this.#failedAtMs.get(source);
       return failedAtMs === undefined || now >= addMs(failedAtMs, SHIP_SUSPECT_MS);
     });
+    // A trial can last as long as the backoff, so by preference alone two dead sources would alternate forever.
+    return this.first(due);
   }
 }
