@@ -17,6 +17,7 @@ test.for([
   ["a leader that a former host has told of a later epoch", 310_718, "remedy_stop_other_hosts"],
   ["an empty node whose admission was interrupted", 330_073, "remedy_add"],
   ["an empty node whose forced failover was interrupted", 344_272, "remedy_wipe"],
+  ["empty nodes whose promises withhold the region lease", 380_607, "remedy_wipe"],
   ["a node in an epoch whose only voter was wiped", 371_563, "remedy_wipe"],
   ["an empty node whose settings name no peer", 351_668, "remedy_restart"],
   ["a member whose removal a forced failover has undone", 354_310, "remedy_remove_if_gone"],

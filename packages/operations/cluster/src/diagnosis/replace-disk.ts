@@ -9,7 +9,9 @@ export function replaceDiskAdvice(replaced: readonly string[], nodes: readonly C
   const steps = replaceDiskSteps(replaced);
   const isOneHistory = groupByHistory(nodes.filter((node) => !isStoppedByHistory(node))).length === 1;
   const leader = findHealthyLeader(nodes.filter(({ datacenter }) => !replaced.includes(datacenter)));
-  if (leader === undefined || !isOneHistory) {
+  // Empty nodes have nothing to keep, and may be the ones that withhold the region lease.
+  const hasData = nodes.some(({ datacenter, lastIndex }) => replaced.includes(datacenter) && lastIndex > 0);
+  if (leader === undefined || !isOneHistory || (hasData && leader.lease?.held === false)) {
     return `keep the data of ${names}: no other copy is known to be healthy`;
   }
   // A node also diverges from a leader that lacks committed entries, and no status shows which side is right.
@@ -28,7 +30,7 @@ export function replaceDiskSteps(replaced: readonly string[]): string {
     : `stop ${names} together, move their data aside, and start each on an empty directory`;
 }
 
-/** A leader that serves with a majority of healthy voters. */
+/** A leader with a majority of healthy voters. */
 function findHealthyLeader(nodes: readonly ClusterNodeStatus[]): ClusterNodeStatus | undefined {
   const healthy = nodes.filter(
     ({ diverged, isRecovering, appliedIndex }) => diverged === null && !isRecovering && appliedIndex > 0,
@@ -39,5 +41,5 @@ function findHealthyLeader(nodes: readonly ClusterNodeStatus[]): ClusterNodeStat
   }
   const { voters } = leader.configuration;
   const present = healthy.filter(({ datacenter, epoch }) => voters.includes(datacenter) && epoch === leader.epoch);
-  return leader.lease?.held !== false && 2 * present.length > voters.length ? leader : undefined;
+  return 2 * present.length > voters.length ? leader : undefined;
 }

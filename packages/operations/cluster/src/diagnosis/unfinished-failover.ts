@@ -10,7 +10,7 @@ export interface UnfinishedFailover {
   /** The claimant's region or, if it does not respond, that of a node that promised. */
   readonly toRegion: Region;
   readonly frozen: readonly DatacenterId[];
-  /** Set if the cluster can serve without the frozen nodes, so that another forced failover would only risk writes. */
+  /** Set if the cluster does not need the data of the frozen nodes, so that another forced failover would only risk writes. */
   readonly leftoverAdvice: string | null;
   /** Set if the claimant does not respond. It may have begun the epoch, and have the only copy of its writes. */
   readonly silentClaimant: string | null;
@@ -59,7 +59,7 @@ export function finishFailoverAdvice(
   { needsPrimaryDown, clusterFlag }: { readonly needsPrimaryDown: boolean; readonly clusterFlag: string },
 ): string {
   if (leftoverAdvice !== null) {
-    return `the cluster serves without them. Unless the failover is still running: ${leftoverAdvice}`;
+    return `the cluster does not need their data. Unless the failover is still running: ${leftoverAdvice}`;
   }
   const command = `kvorum failover --to ${toRegion} --force`;
   const condition =
