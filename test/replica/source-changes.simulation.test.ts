@@ -72,7 +72,7 @@ test.for([1, 2, 3])(
     cutFrom("east-a", [leader, other], false);
     cluster.sim.network.breakConnections({ from: "east", to: "north" });
     // 3 s for the voter that is down, and the queue of the link.
-        await cluster.clock.runUntil(() => [leader, other].includes(cluster.statusOf("east-a").shipSource ?? ""), {
+    await cluster.clock.runUntil(() => [leader, other].includes(cluster.statusOf("east-a").shipSource ?? ""), {
       withinMs: 6_000,
       what: "east-a pulls from a voter",
     });
