@@ -177,6 +177,21 @@ export class BacklogCurves {
     return { ...this.#backlogOf(step, { waiting, ageMs: spreadOf(peaks.map((it) => it.ageMs)) }), atMs: step.fromMs };
   }
 
+  /** Until the replica is no longer behind, or the run ends. */
+  catchUpFrom(replica: number, fromMs: number): Interval {
+    const end = this.points.find((point) => {
+      const { isLate, isCalculated } = stateOf(point, replica);
+      return point.atMs > fromMs && !isLate && !isCalculated;
+    });
+    return { fromMs, toMs: mustExist(end ?? this.points.at(-1), "a point").atMs };
+  }
+
+  /** Whether a forced failover abandoned so few writes that it may abandon none in another run. */
+  mayLoseNothing({ atMs, fromBytes, toBytes }: AbandonedLog): boolean {
+    const writes = this.endingAt(toBytes, around(toBytes - fromBytes), atMs).writes.value;
+    return writes <= countMarginOf(writes);
+  }
+
   /** The size of the part of the log that ends at a position, and the age of its start at a given time. */
   endingAt(toBytes: number, bytes: Estimate, atMs: number): Backlog {
     const estimate = (field: "entries" | "writes" | "atMs"): Estimate => {

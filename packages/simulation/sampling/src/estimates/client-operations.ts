@@ -109,7 +109,7 @@ export class ClientOperations {
 
 export function succeededOf(population: Population<OperationSample>): Estimate {
   const succeeded = population.total(({ code }) => Number(code === null));
-  return widened(succeeded, doubtfulOf(population), avoidableOf(population));
+  return widened(succeeded, doubtfulOf(population), avoidableOf(population) + countMaxOf(population.unsampled));
 }
 
 export function estimateOperations(
@@ -124,7 +124,7 @@ export function estimateOperations(
       avoidableOf(population),
       doubtfulOf(population) + countMaxOf(population.unsampledAtRisk),
     );
-  const succeeded = sumOfEstimates(populations.map((it) => widened(succeededOf(it), 0, countMaxOf(it.unsampled))));
+  const succeeded = sumOfEstimates(populations.map(succeededOf));
   const failed = sumOfEstimates(populations.map((it) => failedOf(it)));
   const all = succeeded.value + failed.value + sumOf(populations, ({ unsampled }) => unsampled);
   if (all > 0) {

@@ -9,7 +9,7 @@ import { type Cdf, PERCENTILE_SHARES, type Percentile } from "@kvorum/report";
 import { CDF_POINTS, intersectionOf, lengthOf, unionOf } from "@kvorum/scenario/internals";
 import { LEAD_IN_MS, SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
 import { type Interval, numberAt } from "../load/sample.ts";
-import { countMaxOf, type Estimate, type RowUncertainty, widened } from "./estimate.ts";
+import { countMaxOf, type Estimate, type RowUncertainty } from "./estimate.ts";
 import type { Population, Sample } from "./population.ts";
 import { jobMsOf } from "./request-queues.ts";
 import type { SampledRun } from "./sampled-run.ts";
@@ -45,7 +45,7 @@ export function estimateDistribution(
           shiftedQuantileOf(population, PERCENTILE_SHARES[which], { limits, shifts }),
         );
   return {
-    count: uncertainty.count(`${name}.count`, widened(count, 0, countMaxOf(population.unsampled))),
+    count: uncertainty.count(`${name}.count`, count),
     min: percentile("min"),
     p50: percentile("p50"),
     p90: percentile("p90"),
@@ -141,12 +141,7 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
   );
   // So few samples say nothing about the tail of many more.
   const isRare = !population.hasModel && factor > 1 && sumOf(samples, ({ length }) => length) < WINDOW_BLOCKS_MIN;
-  // A transaction that conflicts is retried any number of times, which the sample may have missed.
-  const isUnbounded =
-    name === "transactionMs" ||
-    population.intervals.some((it) => run.isLossyIn(it)) ||
-    isRare ||
-    population.unsampled >= 1;
+  const isUnbounded = population.limitedShare.outliers > 0 || isRare || population.unsampled >= 1;
   // On a busy link, every simulated read may have shared its frame with a write.
   const links = name.endsWith("ReadMs") ? run.requestQueues.filter(({ resource }) => resource.kind === "link") : [];
   const batchMs = sumOf(links, ({ steps }) => steps.reduce((most, { load }) => Math.max(most, jobMsOf(load)), 0));

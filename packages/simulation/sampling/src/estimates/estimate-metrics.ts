@@ -15,7 +15,7 @@ import { COUNT_OF, type Findings, type MetricContext, unionOf, visibilityOfCurve
 import type { Activity } from "../load/demand.ts";
 import { countIn } from "../load/sample.ts";
 import { estimateDistribution } from "./distributions.ts";
-import { around, countMaxOf, largerOf, RowUncertainty, widened } from "./estimate.ts";
+import { around, largerOf, RowUncertainty, widened } from "./estimate.ts";
 import { estimateDurability, estimateFailovers, estimateOutages } from "./fault-effects.ts";
 import { entryCountOf, perEntry } from "./lags.ts";
 import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
@@ -130,14 +130,7 @@ function quorumOf(
   const inBlock = run.byBlock(quorums, ({ atMs }) => atMs);
   const population = new Population(scope, {
     ...perEntry(run),
-    // The windows do not have the queue of a busy disk at full size.
-    limitedTimes: (effect) =>
-      effect === "better"
-        ? []
-        : unionOf([
-            ...run.load.blocks.filter((it) => it.isOverloaded),
-            ...run.requestQueues.flatMap((it) => (it.resource.kind === "disk" ? it.steps : [])),
-          ]),
+    limitedTimes: (effect) => run.limits.timesOf("quorumMs", effect),
     samplesOf: (block) =>
       inBlock(block).map(({ quorumMs }) => ({
         ...around(quorumMs),
@@ -174,37 +167,15 @@ function workloadRow(run: SampledRun, row: WorkloadRow, position: number): Workl
       modelled: modelledCountOf(run, activities),
       limitedTimes: (effect) => unionOf(activities.flatMap(({ stream }) => run.limits.timesOf(stream, effect))),
     });
-    if (
-      name === "retries" &&
-      canRetry &&
-      run.limits.timesOf(`${demand.workloads[position]?.clientRegion} transaction`, "slower").length > 0
-    ) {
-      return [
-        name,
-        uncertainty.count(
-          `counts.${name}`,
-          around(
-            population.sum(({ value }) => value),
-            Infinity,
-          ),
-        ),
-      ];
-    }
     // Conflicts and redeliveries come in bursts, which the windows may all have missed.
-    const unseen =
-      (name === "retries" && canRetry) || name === "duplicates" ? population.unseenShare * population.size : 0;
+    const isRetries = name === "retries" && canRetry;
+    const unseen = isRetries || name === "duplicates" ? population.unseenShare * population.size : 0;
+    const isUnknown =
+      isRetries && run.limits.timesOf(`${demand.workloads[position]?.clientRegion} transaction`, "slower").length > 0;
+    const count = population.count(({ value }) => value);
     return [
       name,
-      uncertainty.count(
-        `counts.${name}`,
-        widened(
-          population.total(({ value }) => value),
-          population.limitedShare.failed * population.sum(({ value }) => value),
-          unseen +
-            countMaxOf(population.unsampled) +
-            population.limitedShare.better * curve.countIn({ fromMs: 0, toMs: run.endMs }),
-        ),
-      ),
+      uncertainty.count(`counts.${name}`, isUnknown ? around(count.value, Infinity) : widened(count, 0, unseen)),
     ];
   });
   return { ...row, counts: Object.fromEntries(counts), uncertainty: uncertainty.ranges };

@@ -60,15 +60,11 @@ export function estimateTimeAbove(run: SampledRun, query: TimeAboveQuery): TimeA
         );
   const limited = subjects.flatMap((it) => run.limits.timesOf(it, quantity.kind === "failures" ? "failed" : "slower"));
   const unknownMs = lengthOf(intersectionOf(query.spans, unionOf([...limited, { fromMs: run.endMs, toMs: Infinity }])));
-  const byChance = unionOf(
-    quantity.kind === "lag"
-      ? run.shifts.ofLag(query.region).filter(({ cause }) => cause === "lostWrites" || cause === "fullDisk")
-      : subjects.flatMap((it) => run.limits.timesOf(it, "better")),
-  );
+  const byChance = unionOf(subjects.flatMap((it) => run.limits.timesOf(it, "better")));
   const chanceMs = lengthOf(intersectionOf(spans, byChance));
   return (
     found && {
-      timeMs: atMost(widened(found.timeMs, chanceMs, unknownMs + chanceMs), lengthOf(query.spans)),
+      timeMs: atMost(widened(found.timeMs, chanceMs, unknownMs), lengthOf(query.spans)),
       periods: found.periods.filter((it) => 2 * lengthOf(intersectionOf([it], byChance)) < lengthMsOf(it)),
     }
   );
@@ -109,7 +105,7 @@ function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
     );
   const sampled = populationOf(simulated, spans);
   const isNear =
-    spans.some((it) => run.isLossyIn(it)) ||
+    spans.some((it) => run.limits.hasOutliersIn(`${query.region} lag`, it)) ||
     populationOf(simulatedAbove(NEAR_SHARE * threshold), spans).sum(({ value }) => value) > 0;
   const unseenMs = isNear ? sampled.unseenShare * (lengthOf(spans) - lengthOf(modelled)) : 0;
   const ofWindows = widened(

@@ -94,5 +94,8 @@ export class RowUncertainty {
   }
 }
 
-/** How the results of another run may differ. `better`: its operations may also be faster, and succeed. */
-export type Effect = "slower" | "failed" | "better";
+/**
+ * How the results of another run may differ. Its operations may all be `slower`, or only a few `outliers` may be. They may have `failed`.
+ * `better`: they may be faster, and succeed.
+ */
+export type Effect = "slower" | "outliers" | "failed" | "better";

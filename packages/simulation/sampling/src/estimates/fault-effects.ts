@@ -56,7 +56,11 @@ export function estimateOutages(
   const mayHaveMore =
     intermittent.length > 0 ||
     run.load.gaps.some(
-      (gap) => outcomesOf(gap).has(true) && (run.isLossyIn(gap) || intersectionOf([gap], limited).length > 0),
+      (gap) =>
+        outcomesOf(gap).has(true) &&
+        (run.limits.hasOutliersIn(`${context.region} lag`, gap) ||
+          run.limits.hasOutliersIn(`${context.region} write`, gap) ||
+          intersectionOf([gap], limited).length > 0),
     );
   const byChance = outages.filter(
     ({ atMs }) => findPosition(run.limits.timesOf(`${context.region} write`, "better"), atMs) >= 0,
@@ -157,15 +161,12 @@ export function estimateDurability(
 
 /** Turns the numbers of a simulated certificate into those at full size. */
 function lostIn(
-  { load, curves, shifts }: SampledRun,
+  { load, curves }: SampledRun,
   { epoch, atMs, certificate }: FailoverRow,
 ): Record<"entries" | "writes" | "bytes" | "ageMs" | "spanMs", (simulated: number) => Estimate> {
   const abandoned = load.backlogs.abandoned.find((it) => it.epoch === epoch);
   const { fromBytes = 0, toBytes = 0, skippedBytes = 0, keptReplica = -1 } = abandoned ?? {};
-  const [uncertain] = abandoned
-    ? shiftsIn(shifts.uncertainLosses, { fromMs: abandoned.atMs, toMs: abandoned.atMs })
-    : [];
-  if (uncertain !== undefined) {
+  if (abandoned !== undefined && curves.mayLoseNothing(abandoned)) {
     const writesMax = countMaxOf(
       MISSED_EVENTS_MAX + curves.endingAt(toBytes, around(toBytes - fromBytes), atMs).writes.value,
     );
@@ -173,7 +174,7 @@ function lostIn(
     const upTo =
       (high: number) =>
       (value: number): Estimate => ({ value, low: 0, high: Math.max(value, high) });
-    const [count, timeMs] = [upTo(writesMax), upTo(uncertain.laterMs)];
+    const [count, timeMs] = [upTo(writesMax), upTo(Infinity)];
     return { entries: count, writes: count, bytes: upTo(writesMax * sizeBytes), ageMs: timeMs, spanMs: timeMs };
   }
   // What the kept replica lacked differs between repetitions. The entries in flight to it are lost in all of them.

@@ -7,7 +7,7 @@ import { REPETITIONS } from "../load/queue-model.ts";
 import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
 import { entryOf } from "./assign-traffic.ts";
 import { type LinkStep, riseMsOf } from "./backlog-curves.ts";
-import { around, type Estimate, widened } from "./estimate.ts";
+import { around, countMaxOf, type Estimate, widened } from "./estimate.ts";
 import type { Modelled, Population, PopulationSource, Sample } from "./population.ts";
 import { RepetitionSamples } from "./repetition-samples.ts";
 import type { SampledRun } from "./sampled-run.ts";
@@ -91,8 +91,12 @@ export function perEntry(run: SampledRun): Omit<PopulationSource<Sample>, "sampl
 }
 
 export function entryCountOf({ limits }: SampledRun, entries: Population<Sample>): Estimate {
-  const resentShare = entries.shareDueIn(limits.resentTimes);
-  return widened(entries.total(), resentShare * entries.size, resentShare && Infinity);
+  const resentShare = entries.shareDueIn(limits.timesOf("entries", "failed"));
+  return widened(
+    entries.total(),
+    resentShare * entries.size,
+    resentShare > 0 ? Infinity : countMaxOf(entries.unsampled),
+  );
 }
 
 export function timesToVisibleIn(run: SampledRun, region: string): PopulationSource<Sample> {

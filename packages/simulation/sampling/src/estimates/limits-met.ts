@@ -1,11 +1,14 @@
 // Where a run meets a limit of sampling: which results it affects, and when. There is one rule for all limits. The operations or entries
 // of that time may take any longer than estimated, so a result that depends on them has no upper bound.
-import { sumOf } from "@kvorum/base";
+import { mustExist, sumOf } from "@kvorum/base";
 import type { FaultRow } from "@kvorum/report";
+import { MACHINE_SATURATION } from "@kvorum/scenario";
 import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
 import type { Activity } from "../load/demand.ts";
-import { FAULT_SETTLE_MS, LEAD_IN_MS, SPIKE_MS } from "../load/limits.ts";
+import { DISCONNECTED_MS, FAILOVER_REACTION_MS, FAULT_SETTLE_MS, LEAD_IN_MS, SPIKE_MS } from "../load/limits.ts";
+import { MACHINE_RESOURCES } from "../load/request-demand.ts";
 import {
+  type Block,
   countIn,
   type Interval,
   lengthMsOf,
@@ -15,17 +18,18 @@ import {
   type Stream,
 } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
-import type { BacklogCurves } from "./backlog-curves.ts";
-import type { Effect } from "./estimate.ts";
+import { entryOf } from "./assign-traffic.ts";
+import { type BacklogCurves, stateOf } from "./backlog-curves.ts";
+import type { Effect, Estimate } from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 import type { QueuedOperations } from "./queued-operations.ts";
-import { hasResends } from "./request-queues.ts";
+import { hasResends, jobMsOf, type RequestQueue } from "./request-queues.ts";
 
 /** Of a region: its lag with all that follows from it, only the size of its data at risk, or the traffic of each link and machine. */
 const REGION_RESULTS = ["lag", "rpoExposure", "traffic"] as const;
 
-/** The operations of one kind from a region, or another of its results. */
-export type Subject = Stream | `${string} ${(typeof REGION_RESULTS)[number]}`;
+/** The operations of one kind from a region, another of its results, or a result of the whole log. */
+export type Subject = Stream | `${string} ${(typeof REGION_RESULTS)[number]}` | "quorumMs" | "entries";
 
 /** docs/reference/sampled-runs.md lists the same limits. */
 const LIMITS = {
@@ -46,6 +50,18 @@ const LIMITS = {
     effects: ["slower", "failed"],
     reason: "a replica that is behind may change its source after a forced failover",
   },
+  twoSources: {
+    effects: ["slower", "better"],
+    reason: "a replica that returns may fetch its backlog within its region or over a busy link",
+  },
+  slowReplica: { effects: ["slower", "better"], reason: "a replica waits for its own disk or CPU" },
+  longFlushes: {
+    effects: ["slower"],
+    reason: "each write takes so long on a disk that the windows may miss its queues",
+  },
+  fewLostWrites: { effects: ["slower", "better"], reason: "a forced failover may lose a few writes or none" },
+  packetLoss: { effects: ["outliers"], reason: "packets are lost, and a retransmission can take any time" },
+  missedConflicts: { effects: ["outliers"], reason: "the sample may have missed a conflict" },
   distantReads: {
     effects: ["slower", "better"],
     reason: "clients read from another region until their own has caught up",
@@ -69,21 +85,26 @@ interface LimitedRun {
   readonly queued: QueuedOperations;
   readonly skipped: readonly MatchedPart[];
   readonly faults: readonly FaultRow[];
-  readonly lossyTimes: readonly Interval[];
+  readonly requestQueues: readonly RequestQueue[];
+  readonly hasLossyLinks: boolean;
   readonly endMs: number;
   scenarioMsOf(clockMs: number): number;
   replicasIn(region: string): readonly number[];
+  regionsOf(fault: FaultRow): readonly string[];
+  logPathTo(region: string | null): readonly string[];
 }
 
 export class LimitsMet {
-  /** The time in which writes may be resent, and so be logged several times. */
-  readonly resentTimes: readonly Interval[];
+  readonly #times = new Map<string, readonly Interval[]>();
   readonly #met: { readonly limit: Limit; readonly subject: Subject; readonly intervals: readonly Interval[] }[] = [];
 
   constructor(run: LimitedRun) {
-    const { demand, backlogs, runner } = run.load;
+    const { demand, backlogs, runner, blocks } = run.load;
     const byStream = Map.groupBy(runner.operations, ({ region, kind }) => `${region} ${kind}`);
-    const regions = new Set(backlogs.replicas.map(({ record }) => record.region));
+    const regions = new Set<string>(backlogs.replicas.map(({ record }) => record.region));
+    const remoteReaders = demand.activities.flatMap(({ kind, workload: { clientRegion } }) =>
+      (kind === "eventualRead" || kind === "list") && !regions.has(clientRegion) ? clientRegion : [],
+    );
     for (const activity of demand.activities) {
       this.#add(activity.stream, {
         ...limitsOfWindows(run, byStream.get(activity.stream) ?? []),
@@ -95,9 +116,21 @@ export class LimitsMet {
     const resent = this.#met.flatMap(({ limit, subject, intervals }) =>
       limit === "resends" && demand.writes.some(({ stream }) => stream === subject) ? intervals : [],
     );
-    this.resentTimes = unionOf(resent);
+    const { busy, slow } = diskTimesOf(run);
+    // A resent write may be logged several times.
+    this.#add("entries", { resends: resent });
+    this.#add("quorumMs", {
+      pileUp: blocks.filter((it) => it.isOverloaded),
+      slowReplica: busy,
+      longFlushes: slow,
+      packetLoss: lossyTimesOf(run, run.logPathTo(null)),
+    });
     for (const region of regions) {
-      this.#add(`${region} lag`, limitsOfLog(run, region));
+      const ofLag = { ...limitsOfLog(run, region), ...limitsOfReplicas(run, region, busy), longFlushes: slow };
+      // The clients of a region without replicas may read from any other.
+      for (const reader of [region, ...remoteReaders]) {
+        this.#add(`${reader} lag`, ofLag);
+      }
       // Resent writes reach the log in bursts.
       this.#add(`${region} rpoExposure`, {
         resends: backlogs.replicas.some((it) => it.record.region === region && it.hasLed) ? [] : resent,
@@ -110,6 +143,7 @@ export class LimitsMet {
       const behind = (local.length > 0 ? local : [...regions]).flatMap((region) => backlogTimesOf(run, region));
       const queued = run.queued.modelledFor(demand.writes);
       this.#add(stream, {
+        packetLoss: lossyTimesOf(run, [...regions, ...demand.workloads.map((it) => it.clientRegion)]),
         deliveries: mayPileUp ? [{ fromMs: 0, toMs: run.endMs }] : [...faultTimesOf(run), ...behind, ...queued],
       });
     }
@@ -132,9 +166,24 @@ export class LimitsMet {
 
   /** The time in which a limit has this effect on the subject; ascending and disjoint. */
   timesOf(subject: Subject, effect: Effect): readonly Interval[] {
-    return unionOf(
-      this.#met.flatMap((it) => (it.subject === subject && hasEffect(it.limit, effect) ? it.intervals : [])),
+    return entryOf(this.#times, `${subject} ${effect}`, () =>
+      unionOf(this.#met.flatMap((it) => (it.subject === subject && hasEffect(it.limit, effect) ? it.intervals : []))),
     );
+  }
+
+  /** Whether single operations or entries of the interval may take any time. */
+  hasOutliersIn(subject: Subject, interval: Interval): boolean {
+    return overlapping(this.timesOf(subject, "outliers"), interval).length > 0;
+  }
+
+  /** Removes the ends of the range that a limit leaves unknown, for a peak or a duration in the interval. */
+  bound(estimate: Estimate, subject: Subject, interval: Interval): Estimate {
+    const has = (effect: Effect): boolean => overlapping(this.timesOf(subject, effect), interval).length > 0;
+    return {
+      value: estimate.value,
+      low: has("better") ? 0 : estimate.low,
+      high: has("slower") || has("outliers") ? Infinity : estimate.high,
+    };
   }
 
   #add(subject: Subject, times: Times): void {
@@ -188,7 +237,10 @@ function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
   );
   // The model's results are lower bounds. Those of the windows are so only while every repetition has resends too.
   const known = unionOf([...run.queued.modelledFor([activity]), ...steps.filter((it) => hasResends(it, "all"))]);
+  const packetLoss = lossyTimesOf(run, pathOf(run, activity));
   return {
+    packetLoss,
+    missedConflicts: activity.kind === "transaction" ? [{ fromMs: 0, toMs: run.endMs }] : [],
     resends,
     chanceResends: resends.flatMap((it) => partsOutside(it, known)),
     rejections: steps.filter(({ fromMs }) =>
@@ -199,7 +251,7 @@ function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
     ),
     hiddenDelay: [
       ...intersectionOf(timesAt("disk"), faultTimesOf(run)),
-      ...intersectionOf(timesAt("link"), run.lossyTimes),
+      ...intersectionOf(timesAt("link"), packetLoss),
     ],
     conflicts: activity.kind === "transaction" && hasConflicts ? steps : [],
     forwarding: run.queued.unseenForwardingOf(activity),
@@ -221,6 +273,120 @@ function limitsOfLog(run: LimitedRun, region: string): Times {
     ),
     newSource: afterFailovers,
   };
+}
+
+/** The limits of the lag of a region's replicas. */
+function limitsOfReplicas(run: LimitedRun, region: string, busyDiskTimes: readonly Interval[]): Times {
+  const replicas = run.replicasIn(region);
+  const packetLoss = lossyTimesOf(run, run.logPathTo(region));
+  return {
+    packetLoss,
+    // The model takes the rate that packet loss allows for the link's rate, and knows nothing of retransmissions.
+    hiddenDelay: intersectionOf(backlogTimesOf(run, region), packetLoss).map((it) => ({
+      fromMs: it.fromMs - LEAD_IN_MS,
+      toMs: it.toMs + FAULT_SETTLE_MS,
+    })),
+    slowReplica: [...busyDiskTimes, ...replicas.flatMap((it) => slowCatchUpOf(run, it))],
+    twoSources: replicas.flatMap((it) => choicesOfSource(run, it, replicas)),
+    fewLostWrites: replicas.flatMap((it) => uncertainLossesOf(run, it)),
+  };
+}
+
+/**
+ * All replicas have the same kind of disk and the same writes, but the queue model has only the leader's. `slow`: one write takes longer
+ * than the latency spike that the ranges allow for.
+ */
+function diskTimesOf(run: LimitedRun): Record<"busy" | "slow", readonly Interval[]> {
+  const { requests, blocks, gaps } = run.load;
+  const steps = run.requestQueues.flatMap((it) => (it.resource.kind === "disk" ? it.steps : []));
+  const disks = requests.resources.filter(({ kind }) => kind === "disk");
+  return {
+    busy: unionOf([
+      ...steps,
+      ...untilEnd(
+        run,
+        steps.filter((it) => hasResends(it, "any")),
+      ),
+    ]),
+    slow: [...blocks, ...gaps].filter((time) => disks.some((disk) => jobMsOf(requests.loadOf(disk, time)) > SPIKE_MS)),
+  };
+}
+
+/**
+ * A replica's machine takes a backlog in large batches. The windows cannot measure its rate if one lasts longer than a block, or if the new
+ * writes alone keep a disk busy. It is then unknown from the start of that backlog on.
+ */
+function slowCatchUpOf({ load, requestQueues }: LimitedRun, replica: number): readonly Interval[] {
+  const { datacenter, ageMsAfter } = mustExist(load.backlogs.replicas[replica], "a replica");
+  const isDiskBusy = requestQueues.some(({ resource }) => resource.kind === "disk");
+  const ageMsOf = (block: Block): number => mustExist(ageMsAfter.get(block), "an age");
+  const isInOneBatch = (block: Block): boolean =>
+    block.counters.get(`flushedBytes ${datacenter}`) === 0 &&
+    MACHINE_RESOURCES.some(
+      (it) => block.counters.get(`${it} ${datacenter}`) > MACHINE_SATURATION.busyShare * lengthMsOf(block),
+    );
+  const first = load.blocks.find((block) => ageMsOf(block) > DISCONNECTED_MS && (isDiskBusy || isInOneBatch(block)));
+  return first === undefined ? [] : [{ fromMs: Math.max(0, first.toMs - ageMsOf(first)), toMs: Infinity }];
+}
+
+/** Over a busy link, a backlog delays all later entries. From another replica of the region, it takes no time. */
+function choicesOfSource(
+  { curves, endMs }: LimitedRun,
+  replica: number,
+  ofRegion: readonly number[],
+): readonly Interval[] {
+  return curves.points.flatMap((point, i) => {
+    const before = curves.points[i - 1] ?? point;
+    const isOtherSource = (sibling: number): boolean =>
+      2 * stateOf(before, sibling).bytes < stateOf(before, replica).bytes &&
+      curves.stepsIn(sibling, { fromMs: point.atMs, toMs: endMs }).some(({ load }) => load.state.limitedBy !== null);
+    const hasReturned = stateOf(point, replica).isConnected && !stateOf(before, replica).isConnected;
+    return hasReturned && ofRegion.some(isOtherSource)
+      ? { fromMs: before.atMs - curves.backlogAt(replica, before.atMs).ageMs.high, toMs: Infinity }
+      : [];
+  });
+}
+
+/** One write that is lost makes every region lag until the failover. A former voter that has applied it must then fetch all data again. */
+function uncertainLossesOf({ load, curves, faults }: LimitedRun, replica: number): readonly Interval[] {
+  return load.backlogs.abandoned
+    .filter((it) => curves.mayLoseNothing(it))
+    .map(({ atMs }) => {
+      const causes = faults.filter((it) => it.atMs <= atMs && atMs <= (it.endedAtMs ?? Infinity));
+      const [fromMs, toMs] = [Math.min(atMs, ...causes.map((it) => it.atMs)), atMs + FAILOVER_REACTION_MS];
+      const before = curves.points.findLast((point) => point.atMs < fromMs);
+      const wasVoter = before !== undefined && stateOf(before, replica).role !== "learner";
+      return {
+        fromMs: fromMs - LEAD_IN_MS,
+        toMs: wasVoter ? curves.catchUpFrom(replica, toMs).toMs + FAULT_SETTLE_MS : toMs,
+      };
+    });
+}
+
+/** The regions that an activity's requests pass, and those of the log that they wait for. */
+function pathOf(run: LimitedRun, activity: Activity): readonly string[] {
+  const { requests, blocks, backlogs } = run.load;
+  const serving = new Set(
+    blocks.flatMap(({ fromMs }) =>
+      requests
+        .routesOf(activity, fromMs)
+        .flat()
+        .map((it) => it.datacenter),
+    ),
+  );
+  const regions = backlogs.replicas.flatMap((it) => (serving.has(it.datacenter) ? it.record.region : []));
+  return [activity.workload.clientRegion, ...regions.flatMap((it) => run.logPathTo(it))];
+}
+
+/** When packets are lost between these regions.  */
+function lossyTimesOf(run: LimitedRun, path: readonly string[]): readonly Interval[] {
+  const faults = run.faults.filter(
+    (it) =>
+      (it.kind === "loss" || it.kind === "drop-messages") && run.regionsOf(it).every((region) => path.includes(region)),
+  );
+  return run.hasLossyLinks
+    ? [{ fromMs: 0, toMs: Infinity }]
+    : unionOf(faults.map(({ atMs, endedAtMs }) => ({ fromMs: atMs, toMs: endedAtMs ?? Infinity })));
 }
 
 /** The rest of each backlog in which a running replica did not serve its region's eventual reads. The simulated one returns too early. */

@@ -13,7 +13,7 @@ import { intersectionOf } from "@kvorum/scenario/internals";
 import { SPIKE_MS, STANDARD_ERRORS } from "../load/limits.ts";
 import { type Block, clamp, type Interval, lengthMsOf, partsOutside, type Window } from "../load/sample.ts";
 import { type Assignment, assignTraffic, entryOf, type TrafficSource } from "./assign-traffic.ts";
-import { type Effect, type Estimate, spreadOf } from "./estimate.ts";
+import { countMaxOf, type Effect, type Estimate, spreadOf, widened } from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 
 /** `weight`: the operations of its block that it stands for. */
@@ -121,7 +121,12 @@ export class Population<S extends Sample> {
     this.unsampled = unsampled;
     this.unsampledAtRisk = unsampledAtRisk;
     const shareWith = (effect: Effect): number => this.shareDueIn(source.limitedTimes?.(effect) ?? []);
-    this.limitedShare = { slower: shareWith("slower"), failed: shareWith("failed"), better: shareWith("better") };
+    this.limitedShare = {
+      slower: shareWith("slower"),
+      outliers: shareWith("outliers"),
+      failed: shareWith("failed"),
+      better: shareWith("better"),
+    };
     this.#sampledSize = this.#sampledSum(() => 1);
     this.size = this.sum(() => 1);
   }
@@ -146,6 +151,13 @@ export class Population<S extends Sample> {
     const value = this.sum(of);
     const margin = STANDARD_ERRORS * Math.sqrt(this.#varianceOf(of));
     return { value, low: Math.max(0, value - margin), high: value + margin };
+  }
+
+  /** A total that counts successes. Unsampled traffic may add to it, and a limit of sampling may change the outcome of its share. */
+  count(of: (sample: S) => number = () => 1): Estimate {
+    const traffic = (effect: Effect): number =>
+      this.limitedShare[effect] && this.limitedShare[effect] * sumOf(this.intervals, this.#source.trafficIn);
+    return widened(this.total(of), countMaxOf(traffic("failed")), countMaxOf(this.unsampled + traffic("better")));
   }
 
   /** The mean of a function with values from 0 to 1. */
@@ -206,10 +218,11 @@ export class Population<S extends Sample> {
     // If the limited samples are all slower than the others, the wanted one has a rank that is higher by their share.
     const highShare = share + this.limitedShare.slower;
     const lowShare = share - margin - this.limitedShare.better;
+    const least = this.limitedShare.better > 0 ? Math.min(limits.low, this.leastSimulated) : limits.low;
     const beyondSample = highShare >= 1 ? Infinity : limits.high;
     return {
       value,
-      low: Math.min(...valuesAt(lowShare, "low"), lowShare > 0 ? Infinity : limits.low),
+      low: Math.min(...valuesAt(lowShare, "low"), lowShare > 0 ? Infinity : least),
       high: Math.max(
         ...valuesAt(highShare + margin, "high"),
         highShare + unseen + this.#unsampledShare < 1 ? 0 : beyondSample,

@@ -178,7 +178,7 @@ export class RegionBacklogs {
     const leftMs = Math.max(0, run.endMs - fault.toMs);
     const lastMs = mustExist(curves.points.at(-1), "a point").atMs - fault.toMs;
     const ended = { ...caughtUp, low: clamp(lastMs, 0, caughtUp.low) };
-    const catchUp = shiftedEnd(this.#limited(ended, { region, field: "ageMs", ...time }), shifts);
+    const catchUp = shiftedEnd(run.limits.bound(ended, `${region} lag`, time), shifts);
     // The peaks are those until the region has caught up, so they depend on when that is.
     const peakOf = (field: Field, peakIn: (interval: Interval) => Estimate): Estimate => {
       const at = (end: keyof Estimate): number =>
@@ -268,6 +268,7 @@ export class RegionBacklogs {
 
   /** Applies the limits and the shifts of an interval to the region's largest backlog in it. */
   #inAnyRun(peak: Estimate, { region, field, ...interval }: PeakScope): Estimate {
+    const { limits } = this.#run;
     const { demand } = this.#run.load;
     const shifts = shiftsIn(this.#run.shifts.ofLag(region), interval);
     const growthIn = (time: Interval): number =>
@@ -281,16 +282,8 @@ export class RegionBacklogs {
     const delayMs = this.#run.delayMsTo(region);
     const burst = growthIn({ fromMs: interval.fromMs, toMs: interval.fromMs + BEHIND_MS });
     const low = Math.min(peak.low, Math.max(field === "ageMs" ? delayMs : 0, peak.low - burst));
-    return shifted(this.#limited({ ...peak, low }, { region, field, ...interval }), shifts, perMs);
-  }
-
-  /** A lower bound, if a limit of sampling affects the region's lag in the interval. */
-  #limited(estimate: Estimate, { region, field, ...interval }: PeakScope): Estimate {
-    const isMet = (result: "lag" | "rpoExposure"): boolean =>
-      overlapping(this.#run.limits.timesOf(`${region} ${result}`, "slower"), interval).length > 0;
-    return isMet("lag") || (field !== "ageMs" && isMet("rpoExposure")) || this.#run.isLossyIn(interval)
-      ? { ...estimate, high: Infinity }
-      : estimate;
+    const ofLag = limits.bound({ ...peak, low }, `${region} lag`, interval);
+    return shifted(field === "ageMs" ? ofLag : limits.bound(ofLag, `${region} rpoExposure`, interval), shifts, perMs);
   }
 
   #exposuresOf(region: Region): readonly TimedExposure[] {

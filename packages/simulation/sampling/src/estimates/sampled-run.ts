@@ -24,8 +24,8 @@ interface SampledRunOptions {
   readonly record: RunRecord;
   readonly plan: RunPlan;
   readonly faults: readonly FaultRow[];
-  /** When packets are lost, so that a retransmission can take any time. */
-  readonly lossyTimes: readonly Interval[];
+  /** Whether the topology loses packets without a fault. */
+  readonly hasLossyLinks: boolean;
   readonly machine: Machine | undefined;
 }
 
@@ -34,7 +34,7 @@ export class SampledRun {
   readonly record: RunRecord;
   readonly plan: RunPlan;
   readonly faults: readonly FaultRow[];
-  readonly lossyTimes: readonly Interval[];
+  readonly hasLossyLinks: boolean;
   /** The time for which another read can hold up a local operation. */
   readonly readCpuMs: number;
   readonly curves: BacklogCurves;
@@ -47,12 +47,12 @@ export class SampledRun {
   /** Shared by the counters of all links and machines, by the time that counts as one entry. */
   readonly counterAssignments = new Map<number, Map<string, Assignment>>();
 
-  constructor({ load, record, plan, faults, lossyTimes, machine }: SampledRunOptions) {
+  constructor({ load, record, plan, faults, hasLossyLinks, machine }: SampledRunOptions) {
     this.load = load;
     this.record = record;
     this.plan = plan;
     this.faults = faults;
-    this.lossyTimes = lossyTimes;
+    this.hasLossyLinks = hasLossyLinks;
     this.readCpuMs = machine === undefined ? 0 : machine.readCpuMs;
     this.curves = new BacklogCurves(load.backlogs.points, {
       abandoned: load.backlogs.abandoned,
@@ -90,7 +90,7 @@ export class SampledRun {
       ],
       isAtRisk: ({ isDegraded, fromMs, toMs }) =>
         isDegraded ||
-        this.isLossyIn({ fromMs, toMs }) ||
+        hasLossyLinks ||
         faults.some(({ atMs, endedAtMs }) => atMs < toMs && fromMs < (endedAtMs ?? Infinity)),
     });
     this.limits = new LimitsMet(this);
@@ -102,8 +102,23 @@ export class SampledRun {
     return intervalOf(this.load.blocks).toMs;
   }
 
-  isLossyIn({ fromMs, toMs }: Interval): boolean {
-    return this.lossyTimes.some((it) => it.fromMs < toMs && fromMs < it.toMs);
+  /** The regions that the fault's target names. It affects the traffic that passes all of them. */
+  regionsOf({ target }: FaultRow): readonly string[] {
+    const regionOf = new Map<string, string>([
+      ...this.load.demand.workloads.map(({ clientRegion }) => [clientRegion, clientRegion] as const),
+      ...this.record.replicas.flatMap(({ region, datacenter }) => [
+        [region, region] as const,
+        [datacenter, region] as const,
+      ]),
+    ]);
+    return target.split(" ").flatMap((place) => regionOf.get(place) ?? []);
+  }
+
+  /** The region, and those that had the leader or one of its sources at any time. */
+  logPathTo(region: string | null): readonly string[] {
+    return this.load.backlogs.replicas
+      .flatMap((it) => (it.record.region === region ? [it, ...it.sources] : it.hasLed ? it : []))
+      .map(({ record }) => record.region);
   }
 
   scopeOf(parts: readonly { readonly fromMs: number; readonly durationMs: number }[]): Scope {

@@ -29,7 +29,6 @@ import {
 } from "./estimate.ts";
 import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
-import { isUnbounded } from "./shifts.ts";
 
 interface ObservedRead {
   readonly read: EventualRead;
@@ -107,7 +106,7 @@ export class StaleReads {
   estimate(region: string, scope: Scope, uncertainty: RowUncertainty): RegionMetrics["staleReads"] {
     const source = this.#sourceFor(region, scope);
     const all = new Population(scope, source);
-    const reads = all.total();
+    const reads = all.count();
     const shareAt = (end: keyof Estimate): number => all.share(({ probability }) => probability[end])[end];
     // Observed reads that could have been stale are a finite number of trials, also if none of them was.
     const unseen = all.unseenShare * Number(all.sum(({ isObserved }) => Number(isObserved)) > 0);
@@ -116,7 +115,6 @@ export class StaleReads {
     const unbounded = all.shareDueIn(
       unionOf([
         ...this.#run.limits.timesOf(`${region} lag`, "slower"),
-        ...this.#run.shifts.ofLag(region).filter(isUnbounded),
         ...this.#run.limits.timesOf(`${region} eventualRead`, "better"),
       ]),
     );
@@ -132,11 +130,10 @@ export class StaleReads {
       },
       1,
     );
-    const unsampled = countMaxOf(all.unsampled);
-    const margin = share.value * (reads.high - reads.value);
-    const stale = widened(times(share, reads.value), margin, margin + share.high * unsampled);
+    const stale = { value: share.value * reads.value, low: share.low * reads.low, high: share.high * reads.high };
     const staleOnes = new Population(scope, {
       ...source,
+      limitedTimes: (effect) => this.#run.limits.timesOf(`${region} lag`, effect),
       samplesOf: (block, nextMs) =>
         source
           .samplesOf(block, nextMs)
@@ -154,7 +151,7 @@ export class StaleReads {
     const versionsMargin =
       unbounded > 0 ? Infinity : Math.round(stale.high) && 2 + countMarginOf(versionsMax) + versionsMax / 4;
     return {
-      reads: uncertainty.count("staleReads.reads", widened(reads, 0, unsampled)),
+      reads: uncertainty.count("staleReads.reads", reads),
       stale: uncertainty.count("staleReads.stale", stale),
       stalenessMs: estimateDistribution(staleOnes, {
         run: this.#run,
