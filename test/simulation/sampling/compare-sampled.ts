@@ -96,25 +96,38 @@ function compared(name: string, truth: Bounds, { value, low, high }: Bounds): re
   return value === 0 && truth.high === 0 ? [] : [result];
 }
 
-/** A long reported episode is wrong if nothing happened then. It agrees if its ends are within 10% of the run of the true ones. */
+/**
+ * A long reported episode is wrong if nothing happened then. It agrees if its ends are within 10% of the run of the true ones. A long true
+ * episode that the report leaves out disagrees; whether the ranges cover it shows in the time above the threshold and in the peaks.
+ */
 function comparedTimes(
   name: string,
   { truth, found }: Record<"truth" | "found", readonly Period[]>,
   durationMs: number,
 ): readonly ComparedValue[] {
-  return found
-    .filter(({ fromMs, toMs }) => toMs - fromMs >= Math.min(EPISODE_MIN.share * durationMs, EPISODE_MIN.durationMs))
-    .map(({ fromMs, toMs }) => {
-      const during = truth.filter((it) => it.fromMs < toMs && fromMs < it.toMs);
-      const [firstMs, lastMs] = [Math.min(...during.map((it) => it.fromMs)), Math.max(...during.map((it) => it.toMs))];
-      return {
-        text: `episode of ${name}: ${fromMs} to ${toMs} for ${firstMs} to ${lastMs}`,
-        agrees: Math.max(Math.abs(firstMs - fromMs), Math.abs(lastMs - toMs)) <= 0.1 * durationMs,
-        isWrong: during.length === 0,
-        isBound: false,
-        uncertainty: 0,
-      };
-    });
+  const isLong = ({ fromMs, toMs }: Period): boolean =>
+    toMs - fromMs >= Math.min(EPISODE_MIN.share * durationMs, EPISODE_MIN.durationMs);
+  const omitted = truth
+    .filter((it) => isLong(it) && !found.some(({ fromMs, toMs }) => it.fromMs < toMs && fromMs < it.toMs))
+    .map(({ fromMs, toMs }) => ({
+      text: `episode of ${name}: none for ${fromMs} to ${toMs}`,
+      agrees: false,
+      isWrong: false,
+      isBound: false,
+      uncertainty: 0,
+    }));
+  const reported = found.filter(isLong).map(({ fromMs, toMs }) => {
+    const during = truth.filter((it) => it.fromMs < toMs && fromMs < it.toMs);
+    const [firstMs, lastMs] = [Math.min(...during.map((it) => it.fromMs)), Math.max(...during.map((it) => it.toMs))];
+    return {
+      text: `episode of ${name}: ${fromMs} to ${toMs} for ${firstMs} to ${lastMs}`,
+      agrees: Math.max(Math.abs(firstMs - fromMs), Math.abs(lastMs - toMs)) <= 0.1 * durationMs,
+      isWrong: during.length === 0,
+      isBound: false,
+      uncertainty: 0,
+    };
+  });
+  return [...reported, ...omitted];
 }
 
 function periodsOf({

@@ -41,8 +41,10 @@ type Traffic = Omit<GeneratedScenario, "fields" | "topology">;
 export const WRITE_OVERHEAD_BYTES = 170;
 export const OBJECTIVE = { lagMs: 2_000, writeMs: 1_500, intervalMs: 10_000 } as const;
 
-/** Levels of load that rise slowly to 40%, and have a short peak at 95% of the run. */
-const LATE_PEAK = Array.from({ length: 201 }, (_, i) => (i < 190 ? 0.08 + 0.32 * (i / 190) ** 4 : i < 193 ? 1 : 0.26));
+/** Levels of load, about one per minute, that rise slowly to 40% and have a short peak at 90% of the run. */
+const LATE_PEAK = Array.from({ length: 1_201 }, (_, i) =>
+  i < 1_080 ? 0.08 + 0.32 * (i / 1_080) ** 4 : i < 1_090 ? 1 : 0.26,
+);
 
 export function generateScenario(seed: number): GeneratedScenario {
   const random = createPrng(seed, "sampled-scenario");
