@@ -27,6 +27,7 @@ test("operator sequences: empty voters recover from a leader that their settings
 
 test.for([
   ["a1 a2 a3", "kill a1; remove a2", /remove a2 .*refused.*does not hear a1/],
+  ["a1 b1 c1 c2", "kill b1,c2; remove c1", /remove c1 .*refused.*would grant the region lease/],
   ["a1 b1", "partition b1; failover b1", /failover b1 .*refused.*does not hear b1/],
   ["a1 b1", "partition a1; add c1", /add c1 .*refused.*does not hear c1/],
   ["a1", "add b1,b2,b3", /a1 status leader.*learners b.,b.,b./],

@@ -166,13 +166,14 @@ export class ControlHandler {
       return new KvorumError("change_in_flight", "change the members: another change came first");
     }
     check.tick(now);
-    const objection = check.findObjection(role, { voters, outgoing: [], learners });
+    const hasTimedOut = now >= submittedAtMs + MEMBER_ANSWER_MS_MAX;
+    const objection = check.findObjection(role, { voters, outgoing: [], learners }, hasTimedOut);
     if (objection !== null) {
       const remedy =
         "start those datacenters or restore their links, and run the command again; if one is lost for good, remove that one first";
-      return now < submittedAtMs + MEMBER_ANSWER_MS_MAX
-        ? null
-        : new KvorumError("expectation_failed", `the change of members was refused: ${objection}`, { remedy });
+      return hasTimedOut
+        ? new KvorumError("expectation_failed", `the change of members was refused: ${objection}`, { remedy })
+        : null;
     }
     const members = latest.members && membership.place([...votersOf(latest), ...voters, ...learners], latest);
     const proposal = role.changeConfiguration({ voters, learners, members }, now);

@@ -49,8 +49,11 @@ export class MemberCheck {
     }
   }
 
-  /** Why the change must not start, by the answers so far; null if it may. */
-  findObjection(role: VoterRole, next: Configuration): string | null {
+  /**
+   * Why the change must not start, by the answers so far; null if it may.
+   * @param hasTimedOut whether the members that have not answered count as lost
+   */
+  findObjection(role: VoterRole, next: Configuration, hasTimedOut: boolean): string | null {
     const present = role.configuration;
     const added = membersOf(next).filter((id) => !membersOf(present).includes(id) && !this.#answers.has(id));
     const promoted = next.voters.filter((id) => !present.voters.includes(id) && !this.#takesPart(role, id));
@@ -67,7 +70,8 @@ export class MemberCheck {
       }
     }
     // A cluster that has lost its lease regains it by removing the lost regions, one datacenter at a time.
-    return this.#missingGrants(role, next) > this.#missingGrants(role, present)
+    const lostGrants = hasTimedOut ? this.#missingGrants(role, present) : 0;
+    return this.#missingGrants(role, next) > lostGrants
       ? `${describe(silentOf(membersOf(next)))}, so no majority of the regions would grant the region lease`
       : null;
   }
