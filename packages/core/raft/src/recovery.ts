@@ -72,9 +72,9 @@ export function beginRecovery(state: RaftState, leader: DatacenterId | null = nu
   tickRecovery(state, state.recovery);
 }
 
-/** Whether this voter has asked only the voters of its settings, and not this leader, which still counts its lost acknowledgements. */
+/** Whether this voter has asked only the voters on its own disk, and not this leader, which still counts its lost acknowledgements. */
 export function hasMissedLeader({ recovery, configurationAt }: RaftState, leader: DatacenterId): boolean {
-  const isUnlisted = configurationAt.index === 0 && !isVoter(configurationAt.configuration, leader);
+  const isUnlisted = !isVoter(configurationAt.configuration, leader);
   return isUnlisted && recovery?.phase === "catching_up" && !recovery.leadersOfTerm.has(leader);
 }
 
@@ -237,8 +237,8 @@ export function endRecovery(state: RaftState): void {
 }
 
 function othersToAsk(state: RaftState, { configurationAt, leader }: Asking): readonly DatacenterId[] {
-  // The voters of the settings may all be empty, and then none of them knows the voters that were added since.
-  const unlisted = configurationAt.index === 0 && leader !== null ? [leader] : [];
+  // The voters that it knows may all be empty or rolled back, and then none of them knows the voters that were added since.
+  const unlisted = configurationAt.index === state.configurationAt.index && leader !== null ? [leader] : [];
   return [...new Set([...votersOf(configurationAt.configuration), ...unlisted])].filter((voter) => voter !== state.id);
 }
 
