@@ -21,8 +21,11 @@ test.for([
   expect(probes).toHaveProperty(remedy);
 });
 
-test("operator sequences: empty voters recover from a leader that their settings do not name", async () => {
-  expect((await run(draw(364_247))).violations).toEqual([]);
+test.for([
+  ["empty", 364_247],
+  ["rolled-back", 400_567],
+] as const)("operator sequences: %s voters recover from a leader that they do not know", async ([, seed]) => {
+  expect((await run(draw(seed))).violations).toEqual([]);
 });
 
 test.for([
@@ -38,6 +41,7 @@ test.for([
   ["a1 b1", "kill a1; force-primary-down b1; rebuild a1; boot-old-host a1", /a1 status .*duplicate: b1/],
   ["a1 b1 c1", "partition a1; force c1; kill c1; remove c1", /remove c1 .*a1 leads epoch 0, which b1 has left/],
   ["a1 b1", "partition a1; force-primary-down b1; remove a1; wipe b1; promote a1", /remedy restart b1/],
+  ["a1 b1", "partition a1; force-primary-down b1; isolate b1; remove b1", /remove b1 .*which a1 has left/],
   ["a1 b1", "clone a1", /a1-host1 status .*duplicate: b1/],
   ["a1 b1 c1", "lease-off a1; partition a1; force b1", /force b1 done/],
   ["a1 b1 c1", "isolate c1; partition b1; force-primary-down b1", /remedy force b1.*force b1 done/s],

@@ -142,12 +142,12 @@ async function changeConfiguration(
  * serve without the later epoch's writes. A promise alone does not count against a leader that can still serve.
  */
 function describeEndedEpoch(leader: ClusterNodeStatus, statuses: readonly ClusterNodeStatus[]): string | undefined {
-  const isFenced = leader.lease?.held === false;
+  const hasPromised = ({ epoch, runtime }: ClusterNodeStatus): boolean =>
+    (runtime?.promisedEpoch ?? epoch) > leader.epoch;
+  const isFenced = leader.lease?.held === false || hasPromised(leader);
   const departed = statuses
     .filter(({ datacenter }) => membersOf(leader.configuration).includes(datacenter))
-    .find(
-      ({ epoch, runtime }) => epoch > leader.epoch || (isFenced && (runtime?.promisedEpoch ?? epoch) > leader.epoch),
-    );
+    .find((node) => node.epoch > leader.epoch || (isFenced && hasPromised(node)));
   return (
     departed &&
     `${leader.datacenter} leads epoch ${leader.epoch}, which ${departed.datacenter} has left in a forced failover`
