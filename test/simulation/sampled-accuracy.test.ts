@@ -29,6 +29,8 @@ test.for([
   ["reads that leave a restarted replica", 358],
   ["bounded reads after a partition", 424],
   ["a replica with two possible sources", 550],
+  ["lag behind a disk that is partly used", 572],
+  ["a source that stops during a transfer", 608],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

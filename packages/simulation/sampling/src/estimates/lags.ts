@@ -64,7 +64,7 @@ function simulatedLagsIn(
   return {
     ...perEntry(run),
     samplesOf: samplerOf(run, observed),
-    limitedTimes: (effect) => run.limits.timesOf(`${region} lag`, effect),
+    limitedTimes: (effect) => run.limits.timesOf(`${region} ${kind === "received" ? "shipLagMs" : "lag"}`, effect),
   };
 }
 

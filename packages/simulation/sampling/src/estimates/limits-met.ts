@@ -25,8 +25,11 @@ import type { MatchedPart } from "./match-windows.ts";
 import type { QueuedOperations } from "./queued-operations.ts";
 import { hasResends, jobMsOf, type RequestQueue } from "./request-queues.ts";
 
-/** Of a region: its lag with all that follows from it, only the size of its data at risk, or the traffic of each link and machine. */
-const REGION_RESULTS = ["lag", "rpoExposure", "traffic"] as const;
+/**
+ * Of a region: its lag with all that follows from it, the lag of entries until they arrive, only the size of its data at risk, or the
+ * traffic of each link and machine.
+ */
+const REGION_RESULTS = ["lag", "shipLagMs", "rpoExposure", "traffic"] as const;
 
 /** The operations of one kind from a region, another of its results, or a result of the whole log. */
 export type Subject = Stream | `${string} ${(typeof REGION_RESULTS)[number]}` | "quorumMs" | "entries";
@@ -55,6 +58,7 @@ const LIMITS = {
     reason: "a replica that returns may fetch its backlog within its region or over a busy link",
   },
   slowReplica: { effects: ["slower", "better"], reason: "a replica waits for its own disk or CPU" },
+  busyDisk: { effects: ["slower", "better"], reason: "entries wait at a busy disk" },
   longFlushes: {
     effects: ["slower"],
     reason: "each write takes so long on a disk that the windows may miss its queues",
@@ -116,20 +120,22 @@ export class LimitsMet {
     const resent = this.#met.flatMap(({ limit, subject, intervals }) =>
       limit === "resends" && demand.writes.some(({ stream }) => stream === subject) ? intervals : [],
     );
-    const { busy, slow } = diskTimesOf(run);
+    const { busy, full, slow } = diskTimesOf(run);
     // A resent write may be logged several times.
     this.#add("entries", { resends: resent });
     this.#add("quorumMs", {
       pileUp: blocks.filter((it) => it.isOverloaded),
-      slowReplica: busy,
+      slowReplica: full,
+      busyDisk: busy,
       longFlushes: slow,
       packetLoss: lossyTimesOf(run, run.logPathTo(null)),
     });
     for (const region of regions) {
-      const ofLag = { ...limitsOfLog(run, region), ...limitsOfReplicas(run, region, busy), longFlushes: slow };
+      const ofShipping = { ...limitsOfLog(run, region), ...limitsOfReplicas(run, region, full) };
+      this.#add(`${region} shipLagMs`, ofShipping);
       // The clients of a region without replicas may read from any other.
       for (const reader of [region, ...remoteReaders]) {
-        this.#add(`${reader} lag`, ofLag);
+        this.#add(`${reader} lag`, { ...ofShipping, busyDisk: busy, longFlushes: slow });
       }
       // Resent writes reach the log in bursts.
       this.#add(`${region} rpoExposure`, {
@@ -276,7 +282,7 @@ function limitsOfLog(run: LimitedRun, region: string): Times {
 }
 
 /** The limits of the lag of a region's replicas. */
-function limitsOfReplicas(run: LimitedRun, region: string, busyDiskTimes: readonly Interval[]): Times {
+function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes: readonly Interval[]): Times {
   const replicas = run.replicasIn(region);
   const packetLoss = lossyTimesOf(run, run.logPathTo(region));
   return {
@@ -286,7 +292,7 @@ function limitsOfReplicas(run: LimitedRun, region: string, busyDiskTimes: readon
       fromMs: it.fromMs - LEAD_IN_MS,
       toMs: it.toMs + FAULT_SETTLE_MS,
     })),
-    slowReplica: [...busyDiskTimes, ...replicas.flatMap((it) => slowCatchUpOf(run, it))],
+    slowReplica: [...fullDiskTimes, ...replicas.flatMap((it) => slowCatchUpOf(run, it))],
     twoSources: replicas.flatMap((it) => choicesOfSource(run, it, replicas)),
     fewLostWrites: replicas.flatMap((it) => uncertainLossesOf(run, it)),
   };
@@ -296,18 +302,16 @@ function limitsOfReplicas(run: LimitedRun, region: string, busyDiskTimes: readon
  * All replicas have the same kind of disk and the same writes, but the queue model has only the leader's. `slow`: one write takes longer
  * than the latency spike that the ranges allow for.
  */
-function diskTimesOf(run: LimitedRun): Record<"busy" | "slow", readonly Interval[]> {
+function diskTimesOf(run: LimitedRun): Record<"busy" | "full" | "slow", readonly Interval[]> {
   const { requests, blocks, gaps } = run.load;
   const steps = run.requestQueues.flatMap((it) => (it.resource.kind === "disk" ? it.steps : []));
   const disks = requests.resources.filter(({ kind }) => kind === "disk");
   return {
-    busy: unionOf([
-      ...steps,
-      ...untilEnd(
-        run,
-        steps.filter((it) => hasResends(it, "any")),
-      ),
-    ]),
+    busy: unionOf(steps),
+    full: untilEnd(
+      run,
+      steps.filter((it) => hasResends(it, "any")),
+    ),
     slow: [...blocks, ...gaps].filter((time) => disks.some((disk) => jobMsOf(requests.loadOf(disk, time)) > SPIKE_MS)),
   };
 }
@@ -357,7 +361,7 @@ function uncertainLossesOf({ load, curves, faults }: LimitedRun, replica: number
       const before = curves.points.findLast((point) => point.atMs < fromMs);
       const wasVoter = before !== undefined && stateOf(before, replica).role !== "learner";
       return {
-        fromMs: fromMs - LEAD_IN_MS,
+        fromMs,
         toMs: wasVoter ? curves.catchUpFrom(replica, toMs).toMs + FAULT_SETTLE_MS : toMs,
       };
     });
@@ -375,7 +379,10 @@ function pathOf(run: LimitedRun, activity: Activity): readonly string[] {
     ),
   );
   const regions = backlogs.replicas.flatMap((it) => (serving.has(it.datacenter) ? it.record.region : []));
-  return [activity.workload.clientRegion, ...regions.flatMap((it) => run.logPathTo(it))];
+  return [
+    activity.workload.clientRegion,
+    ...regions.flatMap((it) => (activity.kind === "eventualRead" ? it : run.logPathTo(it))),
+  ];
 }
 
 /** When packets are lost between these regions.  */

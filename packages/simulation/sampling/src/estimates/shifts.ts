@@ -1,6 +1,7 @@
 // Events whose timing differs between runs: the reaction to a fault, and the compaction of the log. A sampled run has one outcome of each.
 // There is one rule for both: whatever is in flight during the event may end earlier or later, by the event's shift.
 
+import { PROGRESS_TIMEOUT_MS_MIN } from "@kvorum/replica";
 import type { FaultRow } from "@kvorum/report";
 import { OPERATION_TIMEOUT_MS } from "@kvorum/scenario/internals";
 import type { Activity } from "../load/demand.ts";
@@ -53,10 +54,7 @@ export class Shifts {
       [...new Set(this.#regions)].map((region) => [
         region,
         [
-          // Resent writes reach the log at once, and a busy link takes about as long for them as they have waited.
-          ...this.#reactionsOn(this.#run.logPathTo(region)).map((it) =>
-            run.replicasIn(region).some((replica) => run.curves.isCalculatedIn(replica, it)) ? withResends(it) : it,
-          ),
+          ...this.#reactionsOn(run.logPathTo(region)).map(withResends),
           ...run.replicasIn(region).flatMap((replica) => compactionsOf(run, replica)),
         ],
       ]),
@@ -116,9 +114,9 @@ export function shiftedEnd(durationMs: Estimate, shifts: readonly Shift[]): Esti
   );
 }
 
-/** An attempt that a fault interrupts may be resent only after half of the operation's timeout. */
+/** A request or a transfer that a fault interrupts may be resent only after a timeout. */
 function withResends(reaction: Shift): Shift {
-  return { ...reaction, laterMs: Math.max(reaction.laterMs, OPERATION_TIMEOUT_MS / 2) };
+  return { ...reaction, laterMs: Math.max(reaction.laterMs, OPERATION_TIMEOUT_MS / 2, PROGRESS_TIMEOUT_MS_MIN) };
 }
 
 /** A reaction is taken as simulated, with the one backlog of requests that this run had then. */
