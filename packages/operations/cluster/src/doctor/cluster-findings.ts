@@ -17,7 +17,7 @@ import {
 import { CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
 import { findNewest } from "../operator/find-newest.ts";
 import { groupByHistory } from "../operator/histories.ts";
-import { findOtherMemberLists } from "../operator/member-lists.ts";
+import { configurationFrom, findOtherMemberLists } from "../operator/member-lists.ts";
 import { accessFindings } from "./access-findings.ts";
 import { archiveFindings } from "./archive-findings.ts";
 import type { Examination, Examined } from "./examine-cluster.ts";
@@ -118,7 +118,7 @@ function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string
         verdict: "bad",
         where,
         what: "has other members than the leader",
-        remedy: "let it catch up; if it does not, check its links to the leader",
+        remedy: `let it catch up; if it does not, ${catchUpAdvice(where, statuses)}`,
       }),
     ),
     ...statuses
@@ -132,6 +132,18 @@ function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string
         }),
       ),
   ];
+}
+
+/** An empty node waits for answers from the datacenters of its own topology, and a former member may never give one. */
+function catchUpAdvice(name: string, statuses: readonly NodeStatus[]): string {
+  const members = membersOf(configurationFrom(statuses));
+  const former = statuses
+    .filter(({ datacenter, lastIndex }) => datacenter === name && lastIndex === 0)
+    .flatMap(({ configuration }) => membersOf(configuration))
+    .filter((it) => !members.includes(it));
+  return former.length === 0
+    ? "check its links to the leader"
+    : `remove ${former.join(", ")} from the cluster file and the topology, and restart it`;
 }
 
 /** A node takes only addresses from its settings, so an edit that was meant to change the cluster has had no effect. */

@@ -9,6 +9,7 @@ export interface RepairStep {
     | "start"
     | "wipe"
     | "list"
+    | "unlist"
     | "restart"
     | "stop"
     | "stop-primary"
@@ -21,7 +22,8 @@ export interface RepairStep {
 const PHRASES: readonly (readonly [RegExp, RepairStep["kind"]])[] = [
   [/start it on its host/, "start"],
   [/add ((?:[abc]\d(?:, )?)+) to the cluster file/, "list"],
-  [/restart it with the whole topology/, "restart"],
+  [/remove ((?:[abc]\d(?:, )?)+) from the cluster file/, "unlist"],
+  [/restart it(?: with the whole topology|$)/, "restart"],
   [/restart ((?:[abc]\d(?:, )?)+)/, "restart"],
   [/keep ((?:[abc]\d(?:, )?)+) stopped/, "stop"],
   [/stop the old primary region.* --to ([\w-]+)/, "stop-primary"],

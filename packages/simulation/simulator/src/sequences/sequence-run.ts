@@ -242,6 +242,8 @@ export class SequenceRun {
         hosts.listed.set(host.name, host);
       }
       hosts.updateSettings();
+    } else if (kind === "unlist") {
+      await Promise.all(datacenters.map((name) => hosts.retire(name)));
     } else if (kind === "remove-if-gone") {
       for (const host of hosts.used.filter(({ name }) => datacenters.includes(name) && !hosts.listed.has(name))) {
         hosts.listed.set(host.name, host);
