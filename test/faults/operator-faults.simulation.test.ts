@@ -14,6 +14,7 @@ test.for([
   ["empty nodes whose promises withhold the region lease", 380_607, "remedy_wipe"],
   ["a node in an epoch whose only voter was wiped", 371_563, "remedy_wipe"],
   ["an empty node whose settings name no peer", 351_668, "remedy_restart"],
+  ["a member that takes itself for removed, and lacks an address", 420_099, "remedy_restart"],
   ["an empty node that waits for a former member", 410_346, "remedy_unlist"],
   ["a member whose removal a forced failover has undone", 354_310, "remedy_remove_if_gone"],
 ] as const)("operator sequences: doctor has the remedy for %s", async ([, seed, remedy]) => {

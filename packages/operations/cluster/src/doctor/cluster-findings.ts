@@ -102,7 +102,12 @@ function members({ id, datacenters, statuses, clusterFlag, problemsOf }: Answers
       remedy: "add it to the cluster file",
     });
   }
-  problems.push(...memberListProblems(statuses, clusterFlag));
+  // A member can take itself for removed while it lacks the addresses of the others, and they may need it to elect a leader.
+  const counted: readonly string[] = membersOf(configurationFrom(statuses));
+  const removed = datacenters.flatMap(({ datacenter, status }) =>
+    status?.removal && counted.includes(datacenter) ? status : [],
+  );
+  problems.push(...memberListProblems(statuses), ...addressProblems([...statuses, ...removed], clusterFlag));
   return findingsOf("members", problems, taking === undefined ? null : "the members match the cluster file");
 }
 
@@ -111,27 +116,28 @@ function removeGoneAdvice(names: readonly string[], clusterFlag: string): string
 }
 
 /** Leases and forced failovers count on each node knowing every member. */
-function memberListProblems(statuses: readonly NodeStatus[], clusterFlag: string): readonly Problem[] {
-  return [
-    ...(findLeader(statuses) === undefined ? [] : findOtherMemberLists(statuses)).map(
-      (where): Problem => ({
+function memberListProblems(statuses: readonly NodeStatus[]): readonly Problem[] {
+  return (findLeader(statuses) === undefined ? [] : findOtherMemberLists(statuses)).map(
+    (where): Problem => ({
+      verdict: "bad",
+      where,
+      what: "has other members than the leader",
+      remedy: `let it catch up; if it does not, ${catchUpAdvice(where, statuses)}`,
+    }),
+  );
+}
+
+function addressProblems(statuses: readonly NodeStatus[], clusterFlag: string): readonly Problem[] {
+  return statuses
+    .filter(({ unknownMembers }) => unknownMembers.length > 0)
+    .map(
+      ({ datacenter: where, unknownMembers }): Problem => ({
         verdict: "bad",
         where,
-        what: "has other members than the leader",
-        remedy: `let it catch up; if it does not, ${catchUpAdvice(where, statuses)}`,
+        what: `its settings lack the members ${unknownMembers.join(", ")}`,
+        remedy: `restart it with the whole topology; ${removeGoneAdvice(unknownMembers, clusterFlag)}`,
       }),
-    ),
-    ...statuses
-      .filter(({ unknownMembers }) => unknownMembers.length > 0)
-      .map(
-        ({ datacenter: where, unknownMembers }): Problem => ({
-          verdict: "bad",
-          where,
-          what: `its settings lack the members ${unknownMembers.join(", ")}`,
-          remedy: `restart it with the whole topology; ${removeGoneAdvice(unknownMembers, clusterFlag)}`,
-        }),
-      ),
-  ];
+    );
 }
 
 /** An empty node waits for answers from the datacenters of its own topology, and a former member may never give one. */
@@ -227,7 +233,7 @@ function regionLease({ statuses }: Answers): readonly Finding[] {
           verdict: "warning",
           where,
           what: `its setting of ${leaseMs} ms is ignored, because the cluster's lease is ${loggedMs} ms`,
-          remedy: `set KVORUM_REGION_LEASE_MS to ${loggedMs}; only a new or restored cluster takes its lease from that setting`,
+          remedy: `set KVORUM_REGION_LEASE_MS to ${loggedMs}, or give kvorum up --region-lease ${loggedMs}ms; only a new or restored cluster takes its lease from that setting`,
         }),
       );
     return findingsOf(name, ignored, null);
