@@ -19,7 +19,7 @@ const COLUMNS: readonly Column[] = [
 ];
 
 const NOTES = [
-  "A → B. ≠: the difference exceeds sampling noise.",
+  "A → B. ≠: the difference exceeds sampling noise, or a check differs.",
   "distance: Kolmogorov-Smirnov, 0 to 1; shift: the mean change.",
 ];
 
@@ -38,7 +38,10 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
       .join(""),
     events.map(({ what, a, b }) => `${what}: ${a} → ${b}\n`).join(""),
     checksChanged
-      .map(({ name, a, b }) => `${checkTitle(name)}: ${verdict(a?.ok, paint)} → ${verdict(b?.ok, paint)}\n`)
+      .map(
+        ({ name, a, b }) =>
+          `${checkTitle(name)}: ${verdict(a?.ok, paint)} → ${verdict(b?.ok, paint)}${paint.bad(" ≠")}\n`,
+      )
       .join(""),
     NOTES.map((note) => `${paint.faint(note)}\n`).join(""),
   ];

@@ -92,7 +92,7 @@ test("report compare: gives the verdict and setup differences first, then marks 
   const { stdout, exitCode } = await run("compare", "reports/before", "reports/after");
   expect(stdout).toMatch(/^The difference is significant\.\n\nsetups differ: seed: 7 in A, 8 in B\n/);
   expect(stdout).toMatch(/writeMs +101 → 5000 +6\.1 ms → 12\.2 ms +2\.00 ≠/);
-  expect(stdout).toContain("asia-southeast1 eventualReadMs p50 < 10 ms: ✓ → ✗");
+  expect(stdout).toContain("asia-southeast1 eventualReadMs p50 < 10 ms: ✓ → ✗ ≠");
   expect(stdout).toContain("lost writes: 3 → 3");
   expect(stdout.split("\n").filter((line) => line.length > 100)).toEqual([]);
   expect(exitCode).toBe(0);

@@ -79,9 +79,14 @@ async function mustReadReport(directory: string, path: string): Promise<Report> 
 
 async function reportFileAt(path: string): Promise<string> {
   try {
-    return (await stat(path)).isDirectory() ? join(path, "report.json") : path;
+    const file = (await stat(path)).isDirectory() ? join(path, "report.json") : path;
+    await stat(file);
+    return file;
   } catch (cause) {
-    throw new KvorumError("invalid_argument", `there is no report at ${path}`, { cause });
+    throw new KvorumError("invalid_argument", `there is no report at ${path}`, {
+      cause,
+      remedy: "name the directory of one run, or its report.json; the results of a sweep are in its sweep.html",
+    });
   }
 }
 

@@ -15,8 +15,8 @@ const UTILIZATION = "utilization in the datacenter where it is highest";
 export const SWEEP_METRICS: readonly SweepMetric[] = (
   [
     ["timeAboveMs", "time above", "ms", "the time above the threshold of an expectation; of several, the longest"],
-    ["weightedLatencyMs.p50", "latency p50", "ms", `the p50 ${LATENCY}`],
-    ["weightedLatencyMs.p99", "latency p99", "ms", `the p99 ${LATENCY}`],
+    ["weightedLatencyMs.p50", "weighted p50", "ms", `the p50 ${LATENCY}`],
+    ["weightedLatencyMs.p99", "weighted p99", "ms", `the p99 ${LATENCY}`],
     ["replicationLagMs.p50", "lag p50", "ms", LAG],
     ["replicationLagMs.p99", "lag p99", "ms", LAG],
     ["link.utilizationPercent", "busiest link", "%", "utilization of the busiest link between datacenters"],

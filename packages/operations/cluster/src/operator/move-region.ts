@@ -43,7 +43,8 @@ export function mustFindLeaderToMove(statuses: readonly ClusterNodeStatus[], toR
   const leader = findLeader(statuses);
   if (leader === undefined) {
     throw new KvorumError("no_leader", `there is no leader, so ${toRegion} cannot be brought up to date`, {
-      remedy: `an election takes less than 5 s; if the primary region is lost: kvorum failover --to ${toRegion} --force`,
+      remedy:
+        "an election takes less than 5 s; if the primary region is lost, kvorum doctor with --cluster prints the failover --force command for this cluster",
     });
   }
   return leader;
