@@ -109,3 +109,35 @@ test("sampling: a catch-up that depends on the last compaction covers a snapshot
   expect(neededSnapshot).toEqual([0, 1]);
   expect(warnings).toContainEqual(expect.stringMatching(/in east cover both a snapshot and the log/));
 });
+
+test("sampling: no read is stale for writes that an outage of the primary region has prevented", async () => {
+  const fields = {
+    duration: "3m",
+    workloads: [
+      { ...WRITES, ratePerSecond: 5 },
+      { ...WRITES, clientRegion: "east", mix: { eventualRead: 100 }, ratePerSecond: 5 },
+    ],
+    timeline: [{ at: "1m", for: "100s", fault: { kind: "stop", target: "west" } }],
+  };
+  const links = [{ a: "west", b: "east", rttMs: 20 }];
+  const { regions } = await runText(textOf(fields), { ...ONE, regions: REGIONS.slice(0, 2), links });
+  expect(regions.find(({ region }) => region === "east")?.staleReads.stale).toBeLessThan(20);
+});
+
+test("sampling: a backlog of large values drains at the link's rate, although later values are small", async () => {
+  const ramp = Object.entries({ 60: 0, 61: 4, 120: 4, 121: 0 }).map(([at, ratePerSecond]) => ({
+    at: `${at}s`,
+    ratePerSecond,
+  }));
+  const fields = {
+    duration: "5m",
+    workloads: [
+      { ...WRITES, ratePerSecond: 10 },
+      { ...WRITES, ramp, arrivals: "fixed", valueSizeBytes: 50_000 },
+    ],
+  };
+  const links = [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 100_000 }];
+  const { backlogs } = await runText(textOf(fields), { ...ONE, regions: REGIONS.slice(0, 2), links });
+  // The link needs 122 s for the 12.2 MB of that minute.
+  expect(Number(backlogs?.[0]?.peakLagMs) / 62_000).toBeCloseTo(1, 1);
+});

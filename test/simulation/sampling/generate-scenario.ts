@@ -30,6 +30,10 @@ export interface GeneratedScenario {
   readonly rttMs: Readonly<Record<"east" | "south", number>>;
   readonly fault: Fault | null;
   readonly faultTime: Readonly<Record<"fromMs" | "toMs", number>>;
+  /** A second workload writes small values, so that the mean size changes with the load. */
+  readonly hasSmallWrites: boolean;
+  /** A fault of the leader may meet a single voter, and so stop all commits. */
+  readonly mayStopCommits: boolean;
   /** A scenario file without `scale`. */
   readonly fields: object;
   readonly topology: TopologyInput;
@@ -75,6 +79,9 @@ export function generateScenario(seed: number): GeneratedScenario {
     fault: isFullSize
       ? pick(random, [null, ...calculable])
       : cycle([null, ...Object.values(faults).flat()], seed - Math.floor(seed / 3)),
+    // These periods are not those of the resources and the faults, so all combinations occur.
+    hasSmallWrites: !isFullSize && [2, 5, 8].includes(seed % 11),
+    mayStopCommits: seed % 60 >= 30,
     // A longer partition would end in a snapshot.
     faultTime: { fromMs, toMs: fromMs + (isShort ? 120_000 : durationMs * pick(random, [0.2, 0.3])) },
   };
@@ -159,7 +166,12 @@ function fieldsOf(traffic: Traffic, random: Prng): object {
     ...(traffic.fault?.kind === "failover" && { regionLease: pick(random, ["4s", "10s", "30s"]) }),
     ...(random.float() < 0.25 && { operationsOpenMax: 64 }),
     phases: Object.entries(phases).map(([name, ms]) => ({ name, duration: `${Math.round(ms)}ms` })),
-    workloads: (isFullSize ? [writers] : [writers, readers]).map((it) => ({ ...it, keys, valueSizeBytes: valueBytes })),
+    workloads: [
+      ...(isFullSize ? [writers] : [writers, readers]).map((it) => ({ ...it, keys, valueSizeBytes: valueBytes })),
+      ...(traffic.hasSmallWrites
+        ? [{ clientRegion: "west", ratePerSecond: 2, mix: { write: 100 }, keys: { prefix: "small", count: 100 } }]
+        : []),
+    ],
     timeline: timelineOf(traffic),
     expectations: [
       { of: "replicationLagMs", region: "east", threshold: `${OBJECTIVE.lagMs}ms` },
@@ -185,13 +197,13 @@ function timelineOf({ fault, faultTime: { fromMs, toMs } }: Traffic): readonly o
 }
 
 function topologyOf(
-  { isFullSize, resource, serviceMs, valueBytes, rttMs, fault }: Traffic,
+  { isFullSize, resource, serviceMs, valueBytes, rttMs, fault, mayStopCommits }: Traffic,
   random: Prng,
 ): TopologyInput {
   const bytesPerSecond = Math.round((1e3 * (valueBytes + WRITE_OVERHEAD_BYTES)) / serviceMs);
   const limitIf = (limited: Traffic["resource"]): object =>
     resource === limited ? { bandwidthBytesPerSecond: bytesPerSecond } : {};
-  const needsVoters = fault?.target === "leader" || fault?.kind === "transfer-leadership";
+  const needsVoters = (fault?.target === "leader" && !mayStopCommits) || fault?.kind === "transfer-leadership";
   const hasNorth = fault?.kind === "failover";
   const datacenters = {
     west: needsVoters || (!isFullSize && random.float() < 0.2) ? 3 : 1,

@@ -246,7 +246,9 @@ export class BacklogCurves {
     const sums = REPETITIONS.map((i) => sumOf(steps, (step) => numberAt(step.agesMs, i) * lengthMsOf(step)));
     const spread = spreadOf(sums);
 
-    const [typical, ageShares] = [sums.indexOf(spread.value), times(spread, 1 / spread.value)];
+    const typical = sums.indexOf(spread.value);
+    // A replica that is disconnected while nothing is committed has no age.
+    const ageShares = spread.value === 0 ? around(1) : times(spread, 1 / spread.value);
     return { loads, steps, modelled, typical, ageShares };
   }
 

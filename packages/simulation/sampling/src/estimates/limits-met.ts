@@ -277,7 +277,14 @@ function limitsOfLog(run: LimitedRun, region: string): Times {
       run,
       gaps.flatMap(({ parts }) => parts.filter(({ window }) => window.overloadedRegions.includes(region))),
     ),
-    newSource: afterFailovers,
+    // A replica that does not return during the load chooses no source.
+    newSource: afterFailovers.filter((time) =>
+      run
+        .replicasIn(region)
+        .some((replica) =>
+          run.curves.stepsIn(replica, time).some(({ load, toMs }) => load.state.isConnected && toMs <= run.endMs),
+        ),
+    ),
   };
 }
 

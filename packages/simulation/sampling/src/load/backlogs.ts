@@ -4,7 +4,14 @@ import { KvorumError, mustExist, sumOf } from "@kvorum/base";
 import type { Cluster, PolledStatus, SamplingControls, Shipment } from "@kvorum/cluster";
 import type { JournalReader } from "@kvorum/scenario/internals";
 import type { Demand } from "./demand.ts";
-import { advance, applyRetention, backlogBytesOf, type FluidLog, type Inflow } from "./fluid-model.ts";
+import {
+  adaptToEntrySizes,
+  advance,
+  applyRetention,
+  backlogBytesOf,
+  type FluidLog,
+  type Inflow,
+} from "./fluid-model.ts";
 import { FollowedReplica } from "./followed-replica.ts";
 import type { KeyModel } from "./key-model.ts";
 import { BEHIND_MS, GAP_STEPS, OVERHEAD_BYTES, REACTION_MS } from "./limits.ts";
@@ -105,6 +112,7 @@ export class Backlogs {
     const factor = this.#named(shipment.to).weigh(shipment, this.#named(shipment.from), this.#writtenBytesPerMs);
     counters.add(`frameBytes ${shipment.to}`, factor * shipment.frameBytes);
     counters.add(`wireBytes ${shipment.to}`, factor * shipment.wireBytes);
+    counters.add(`shippedEntries ${shipment.to}`, factor * (shipment.lastIndex - shipment.firstIndex + 1));
     return factor;
   }
 
@@ -148,9 +156,10 @@ export class Backlogs {
     const gap = change === "fault" ? null : this.#lastGap;
     const expected = gap?.growthIn(block) ?? growth;
     const isSteady = gap !== null && change === "nothing";
+    const ofGap = adaptToEntrySizes(this.#log, gap?.inflows ?? inflows, expected);
     this.#addPoint(
       block.toMs,
-      isSteady ? { growth: expected, inflows: gap.inflows } : { growth, inflows, observed: block },
+      isSteady ? { growth: expected, inflows: ofGap } : { growth, inflows, observed: block },
       expected,
     );
     this.#readLinks();
@@ -177,7 +186,7 @@ export class Backlogs {
     const areGrowing = [...areBehind];
     for (const { step, inflows } of this.#stepsOf(gap)) {
       const growth = gap.growthIn(step);
-      advance(log, inflows, growth);
+      advance(log, adaptToEntrySizes(log, inflows, growth), growth);
       applyRetention(log, inflows, this.#options.keys.stateBytesAt(step.toMs));
       for (const [i, { floorBytes, bytesPerMs }] of inflows.entries()) {
         const [first = 0, now = 0] = [this.#log, log].map(({ replicas }) => replicas[i]?.remainingBytes);
@@ -194,8 +203,9 @@ export class Backlogs {
 
   skip(gap: PlannedGap): void {
     const behind = this.replicas.filter((replica) => this.#isBehind(replica, gap.window));
-    for (const { step, inflows } of this.#stepsOf(gap)) {
+    for (const { step, inflows: measured } of this.#stepsOf(gap)) {
       const growth = gap.growthIn(step);
+      const inflows = adaptToEntrySizes(this.#log, measured, growth);
       this.#writtenBytesPerMs = growth.bytes / growth.durationMs;
       advance(this.#log, inflows, growth);
       this.#applyRetention(inflows, step.toMs);

@@ -3,6 +3,7 @@
 // fetches a snapshot instead. Random arrivals are added after the run, by queue-model.ts.
 import { createInstantMs, createLogIndex, mustExist } from "@kvorum/base";
 import { nextCompaction } from "@kvorum/replica";
+import { DRAIN_ERROR } from "./limits.ts";
 import { clamp, type Growth } from "./sample.ts";
 
 /** Positions count the bytes of the log at full size. */
@@ -20,6 +21,8 @@ export interface FluidLog {
 export interface FluidReplica {
   /** What it must still receive: entries, and the rest of a snapshot. */
   remainingBytes: number;
+  /** The mean size of the entries among that; 0 before the first. */
+  entryBytes: number;
   /** Until a snapshot is complete, the replica stays at its old position. */
   snapshot: { readonly oldBytes: number; readonly baseBytes: number } | null;
 }
@@ -30,6 +33,8 @@ export interface Rate {
   readonly errorBytesPerMs: number;
   /** Set if its link is the limit: the link's rate, and the share of it that other traffic takes. */
   readonly link: { readonly bytesPerMs: number; readonly otherShare: number } | null;
+  /** Set if the rate allows for message headers: their share of the traffic in which they were measured, and their size per entry. */
+  readonly headers?: { readonly share: number; readonly bytesPerEntry: number };
 }
 
 /** How a replica receives the log. */
@@ -46,6 +51,32 @@ const UNIT_BYTES = 1_024;
 /** The bytes of the log that the replica lacks. */
 export function backlogBytesOf(log: FluidLog, { snapshot, remainingBytes }: FluidReplica): number {
   return snapshot === null ? remainingBytes : log.bytes - snapshot.oldBytes;
+}
+
+/**
+ * Updates the mean entry size of each backlog with a step's entries, and returns the rates for entries of that size. Headers take a third
+ * of a link with small entries and almost nothing with large ones, and a backlog may have other entries than the window that measured them.
+ */
+export function adaptToEntrySizes(log: FluidLog, inflows: readonly Inflow[], growth: Growth): readonly Inflow[] {
+  return inflows.map((inflow, i) => {
+    const replica = mustExist(log.replicas[i], "a replica");
+    if (growth.entries > 0) {
+      const waiting = replica.remainingBytes / (replica.entryBytes || growth.bytes / growth.entries);
+      replica.entryBytes = (replica.remainingBytes + growth.bytes) / (waiting + growth.entries);
+    }
+    const { headers, bytesPerMs, errorBytesPerMs } = inflow;
+    if (headers === undefined || replica.entryBytes === 0) {
+      return inflow;
+    }
+    const share = headers.bytesPerEntry / (headers.bytesPerEntry + replica.entryBytes);
+    const savedPerMs = (bytesPerMs * (headers.share - share)) / (1 - headers.share);
+    return {
+      ...inflow,
+      bytesPerMs: bytesPerMs + savedPerMs,
+      errorBytesPerMs: errorBytesPerMs - DRAIN_ERROR.headers * savedPerMs,
+      headers: { ...headers, share },
+    };
+  });
 }
 
 export function advance(log: FluidLog, inflows: readonly Inflow[], growth: Growth): void {

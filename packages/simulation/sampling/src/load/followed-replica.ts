@@ -26,7 +26,7 @@ const DECISIVE_LAG_MS = 2 * BEHIND_MS;
 export class FollowedReplica {
   readonly datacenter: DatacenterId;
   readonly record: ReplicaRecord;
-  readonly fluid: FluidReplica = { remainingBytes: 0, snapshot: null };
+  readonly fluid: FluidReplica = { remainingBytes: 0, entryBytes: 0, snapshot: null };
   /** Negative if a gap has drained more than it added. */
   skippedBytes = 0;
   simulated = { bytes: 0, ageMs: 0 };
@@ -140,6 +140,12 @@ export class FollowedReplica {
       errorBytesPerMs:
         linkPerMs * (DRAIN_ERROR.link + DRAIN_ERROR.headers * headerShare) + DRAIN_ERROR.otherTraffic * otherPerMs,
       link: { bytesPerMs: linkPerMs, otherShare: otherPerMs / linkPerMs },
+      ...(headerShare > 0 && {
+        headers: {
+          share: headerShare,
+          bytesPerEntry: (headerShare * wireBytes) / countIn(window, `shippedEntries ${this.datacenter}`),
+        },
+      }),
     };
   }
 

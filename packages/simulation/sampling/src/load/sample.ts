@@ -84,7 +84,7 @@ export type CounterName =
   /** Busy time in ms. The counters that end in `Full` are 1 in a block in which the resource was saturated. */
   | `${"cpu" | "disk" | "cpuFull" | "diskFull" | "linkFull"} ${string}`
   /** Of the log on its way to a datacenter: sent without and with headers, and flushed there. */
-  | `${"frameBytes" | "wireBytes" | "flushedBytes"} ${string}`
+  | `${"frameBytes" | "wireBytes" | "shippedEntries" | "flushedBytes"} ${string}`
   | "entries";
 
 export class Counters {
