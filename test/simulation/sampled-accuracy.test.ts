@@ -31,6 +31,9 @@ test.for([
   ["a replica with two possible sources", 550],
   ["lag behind a disk that is partly used", 572],
   ["a source that stops during a transfer", 608],
+  ["the writes that a paused leader holds", 700],
+  ["clients that wait through a forced failover", 710],
+  ["small and large writes on a busy disk", 712],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

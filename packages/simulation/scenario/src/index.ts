@@ -28,6 +28,7 @@ export {
 } from "@kvorum/report";
 export { formatExpectation } from "./expectation/verify-expectation.ts";
 export { type Fidelity, type FidelityRow, verifyFidelity } from "./fidelity/verify-fidelity.ts";
+export { findPosition } from "./intervals.ts";
 export { MACHINE_SATURATION } from "./limits.ts";
 export { type Acknowledgement, indexOf } from "./recording/acknowledged-writes.ts";
 export { defineScenario, loadScenario, type PlayedScenario } from "./run/load-scenario.ts";

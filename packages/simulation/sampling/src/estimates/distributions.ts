@@ -129,9 +129,9 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
     .map((all) => all.flatMap(({ low, high }) => (low === high ? low : [])).sort((a, b) => a - b))
     .filter(({ length }) => length > 0);
   const count = sumOf(windows, ({ length }) => length);
-  // A local operation can have to wait for the CPU time of another, and all but eventual reads for a flush.
+  // A local operation can have to wait for its machine, and all but eventual reads for a commit.
   const otherMsIn = (sorted: readonly number[]): number =>
-    Math.max(run.readCpuMs, name === "eventualReadMs" ? 0 : numberAt(sorted, 0));
+    Math.max(run.holdUpMs, name === "eventualReadMs" ? 0 : numberAt(sorted, 0));
   // The time to visible is the difference of two longer times.
   const spikeIn = (sorted: readonly number[]): number =>
     numberAt(sorted, sorted.length - 1) > LOCAL_MS_MAX || name === "timeToVisibleMs" ? SPIKE_MS : otherMsIn(sorted);

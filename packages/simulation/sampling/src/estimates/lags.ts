@@ -87,6 +87,7 @@ export function perEntry(run: SampledRun): Omit<PopulationSource<Sample>, "sampl
   return {
     trafficOf: ({ counters }) => counters.get("entries"),
     trafficIn: (skipped) => run.curves.totalIn("entries", skipped),
+    plannedIn: (interval) => run.load.demand.writesIn(interval),
   };
 }
 

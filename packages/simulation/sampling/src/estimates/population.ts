@@ -28,6 +28,8 @@ export interface PopulationSource<S extends Sample> extends TrafficSource {
   /** The time in which a limit of sampling has this effect on the samples. */
   readonly limitedTimes?: (effect: Effect) => readonly Interval[];
 
+  /** The traffic that was planned, if a limit of sampling can make the estimated traffic itself too low. */
+  readonly plannedIn?: (interval: Interval) => number;
   /** Set if several populations have the same traffic and ignore `nextMs`. They then share its assignment, by their intervals. */
   readonly assignments?: Map<string, Assignment>;
 }
@@ -171,8 +173,12 @@ export class Population<S extends Sample> {
 
   /** @param times ascending and disjoint */
   shareDueIn(times: readonly Interval[]): number {
-    const traffic = sumOf(intersectionOf(this.intervals, times), this.#source.trafficIn);
-    return traffic > 0 ? traffic / sumOf(this.intervals, this.#source.trafficIn) : 0;
+    const shareBy = (trafficIn: (interval: Interval) => number): number => {
+      const traffic = sumOf(intersectionOf(this.intervals, times), trafficIn);
+      return traffic > 0 ? traffic / sumOf(this.intervals, trafficIn) : 0;
+    };
+    const { trafficIn, plannedIn } = this.#source;
+    return Math.max(shareBy(trafficIn), plannedIn ? shareBy(plannedIn) : 0);
   }
 
   /** At any time of the run: the duration without a queue and without a fault. */

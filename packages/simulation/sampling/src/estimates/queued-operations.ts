@@ -2,7 +2,7 @@
 // bounded reads at a replica that is behind. A request takes as long as a simulated one under the same faults, with that one's time in
 // the modelled queues replaced by the model's.
 
-import { type Prng, sumOf } from "@kvorum/base";
+import { mustExist, type Prng, sumOf } from "@kvorum/base";
 import { SHIP_HEARTBEAT_INTERVAL_MS } from "@kvorum/replica";
 import { findPosition, intersectionOf, OPERATION_TIMEOUT_MS, pick, unionOf } from "@kvorum/scenario/internals";
 import { type Activity, isBounded } from "../load/demand.ts";
@@ -170,11 +170,11 @@ export class QueuedOperations {
     const steps = queues.flatMap((queue) => queue.steps[findPosition(queue.steps, atMs)] ?? []);
     const isDiskBusy = steps.some((step) => step.load.resource.kind === "disk");
     const drawUnqueuedMs = (random: Prng): number => {
-      const { durationMs, waitMs, replicaMs } = pick(random, route.successes);
+      const { durationMs, waitMs, replicaMs, client } = pick(random, route.successes);
       return (
         durationMs -
         sumOf(stages, ({ stage }) => waitMs[stage]) -
-        (isDiskBusy ? replicaMs - load.requests.commitMsMin : 0)
+        (isDiskBusy ? replicaMs - mustExist(load.requests.commitMsMin.get(client), "a commit time") : 0)
       );
     };
     return { successes: route.outcomes.succeeded, steps, drawUnqueuedMs };

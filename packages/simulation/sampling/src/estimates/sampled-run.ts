@@ -35,8 +35,8 @@ export class SampledRun {
   readonly plan: RunPlan;
   readonly faults: readonly FaultRow[];
   readonly hasLossyLinks: boolean;
-  /** The time for which another read can hold up a local operation. */
-  readonly readCpuMs: number;
+  /** The time for which another read and a flush can hold up a local operation. */
+  readonly holdUpMs: number;
   readonly curves: BacklogCurves;
   readonly requestQueues: readonly RequestQueue[];
   readonly queued: QueuedOperations;
@@ -53,7 +53,7 @@ export class SampledRun {
     this.plan = plan;
     this.faults = faults;
     this.hasLossyLinks = hasLossyLinks;
-    this.readCpuMs = machine === undefined ? 0 : machine.readCpuMs;
+    this.holdUpMs = machine === undefined ? 0 : machine.readCpuMs + machine.flushMs;
     this.curves = new BacklogCurves(load.backlogs.points, {
       abandoned: load.backlogs.abandoned,
       forwardedBy: (replica) => forwardedReadsOf(load, record.replicas[replica]?.region),

@@ -130,6 +130,9 @@ export class FollowedReplica {
     if (otherPerMs > SATURATION.fullShare * linkPerMs) {
       return { ...this.throughputIn(window), link: { bytesPerMs: linkPerMs, otherShare: 1 } };
     }
+    // A window may hold only a few large responses, so its other traffic has the standard error of a mean of its blocks.
+    const squares = sumOf(window, (block) => (this.otherTrafficIn([block]).otherPerMs - otherPerMs) ** 2);
+    const otherErrorPerMs = Math.sqrt(squares / Math.max(1, window.length * (window.length - 1)));
     const wireBytes = countIn(window, `wireBytes ${this.datacenter}`);
     const headerShare =
       wireBytes === 0 || this.fluid.snapshot !== null
@@ -138,7 +141,8 @@ export class FollowedReplica {
     return {
       bytesPerMs: (linkPerMs - otherPerMs) * (1 - headerShare),
       errorBytesPerMs:
-        linkPerMs * (DRAIN_ERROR.link + DRAIN_ERROR.headers * headerShare) + DRAIN_ERROR.otherTraffic * otherPerMs,
+        linkPerMs * (DRAIN_ERROR.link + DRAIN_ERROR.headers * headerShare) +
+        Math.max(DRAIN_ERROR.otherTraffic * otherPerMs, otherErrorPerMs),
       link: { bytesPerMs: linkPerMs, otherShare: otherPerMs / linkPerMs },
       ...(headerShare > 0 && {
         headers: {

@@ -63,8 +63,8 @@ interface Span {
 
 export class RequestDemand {
   readonly resources: Resource[];
-  /** The shortest time that a write took in a replica: that of a disk without a queue and without a fault. */
-  commitMsMin = Infinity;
+  /** By client, the shortest time that a write took in a replica: that of a disk without a queue and without a fault. */
+  readonly commitMsMin = new Map<string, number>();
   readonly #options: RequestDemandOptions;
   #span: Span = spanFrom(0, true);
   readonly #spans = [this.#span];
@@ -218,7 +218,10 @@ export class RequestDemand {
     }
     if (outcome === "succeeded") {
       route.successes[route.outcomes.succeeded % BLOCK.operations] = request;
-      this.commitMsMin = Math.min(this.commitMsMin, kind === "write" ? request.replicaMs : Infinity);
+      this.commitMsMin.set(
+        client,
+        Math.min(this.commitMsMin.get(client) ?? Infinity, kind === "write" ? request.replicaMs : Infinity),
+      );
     }
     route.requests += 1;
     route.outcomes[outcome] += 1;

@@ -1,0 +1,132 @@
+// When the operations of clients meet a limit of sampling.
+import { sumOf } from "@kvorum/base";
+import { findPosition } from "@kvorum/scenario";
+import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
+import type { Activity } from "../load/demand.ts";
+import { FAULT_SETTLE_MS, LEAD_IN_MS, REACTION_MS, SPIKE_MS } from "../load/limits.ts";
+import { countIn, type Interval, overlapping, partsOutside, type SampledOperation } from "../load/sample.ts";
+import { hasResends } from "./request-queues.ts";
+import { faultTimesOf, type LimitedRun, lossyTimesOf, type Times, untilEnd } from "./sampling-limits.ts";
+
+export function limitsOfWindows(run: LimitedRun, operations: readonly SampledOperation[]): Times {
+  const { blocks, requests } = run.load;
+  const dueMsOf = ({ dueAtClockMs }: SampledOperation): number => run.scenarioMsOf(dueAtClockMs);
+  const overloaded = blocks.filter((block) => block.isOverloaded);
+  const during = operations.filter(
+    (it) => overlapping(overloaded, { fromMs: dueMsOf(it), toMs: dueMsOf(it) + 1 }).length > 0,
+  );
+  const leastMs = operations.reduce((least, it) => Math.min(least, it.durationMs), Infinity);
+  // Operations that stayed as fast as ever do not pass the queue.
+  const isAffected = during.length === 0 || during.some((it) => it.durationMs > leastMs + SPIKE_MS);
+  const skipped = run.skipped.filter(({ near, far, farShare }) =>
+    [near, farShare > 0 ? far : []].some((window) => window.some((it) => it.isOverloaded)),
+  );
+  const failuresMs = operations.flatMap((it) =>
+    it.code === null || requests.isSettledAt(dueMsOf(it)) ? [] : dueMsOf(it),
+  );
+  return {
+    pileUp: isAffected ? [...overloaded, ...skipped] : [],
+    reaction: failuresMs.map((dueMs) => {
+      // The operations that were in flight when the fault began may fail as well.
+      const fault = run.faults.find(({ atMs }) => atMs <= dueMs && dueMs < atMs + FAULT_SETTLE_MS);
+      return { fromMs: fault === undefined ? dueMs : fault.atMs - LEAD_IN_MS, toMs: dueMs + FAULT_SETTLE_MS };
+    }),
+  };
+}
+
+export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
+  const { requests, blocks, demand } = run.load;
+  const steps = run.queued.queuesOf(activity).flatMap((queue) => queue.steps);
+  const timesAt = (kind: string): readonly Interval[] =>
+    unionOf(steps.filter(({ load }) => load.resource.kind === kind));
+  const hasConflicts = countIn(blocks, `workload ${demand.workloads.indexOf(activity.workload)} retries`) > 0;
+  const resends = untilEnd(
+    run,
+    steps.filter((it) => hasResends(it, "any")),
+  );
+  // The model's results are lower bounds. Those of the windows are so only while every repetition has resends too.
+  const known = unionOf([...run.queued.modelledFor([activity]), ...steps.filter((it) => hasResends(it, "all"))]);
+  const packetLoss = lossyTimesOf(run, pathOf(run, activity));
+  return {
+    packetLoss,
+    missedConflicts: activity.kind === "transaction" ? [{ fromMs: 0, toMs: run.endMs }] : [],
+    resends,
+    chanceResends: resends.flatMap((it) => partsOutside(it, known)),
+    rejections: steps.filter(({ fromMs }) =>
+      requests
+        .routesOf(activity, fromMs)
+        .flat()
+        .some(({ outcomes }) => outcomes.rejected > 0),
+    ),
+    hiddenDelay: [
+      ...intersectionOf(timesAt("disk"), faultTimesOf(run)),
+      ...intersectionOf(timesAt("link"), packetLoss),
+    ],
+    conflicts: activity.kind === "transaction" && hasConflicts ? steps : [],
+    forwarding: run.queued.unseenForwardingOf(activity),
+  };
+}
+
+/** The queue model lacks the backlog that a fault leaves in the clients. No gap drains the simulated one, so the real one ends no later. */
+export function waitingTimesOf(
+  run: LimitedRun,
+  activity: Activity,
+  operations: readonly SampledOperation[],
+): readonly Interval[] {
+  const { requests, blocks } = run.load;
+  const queues = run.queued.queuesOf(activity);
+  const timed = operations
+    .map(({ dueAtClockMs, durationMs }) => ({ dueMs: run.scenarioMsOf(dueAtClockMs), durationMs }))
+    .sort((a, b) => a.dueMs - b.dueMs);
+  const peakMsAt = (atMs: number): number =>
+    sumOf(queues, ({ steps }) => Math.max(0, ...(steps[findPosition(steps, atMs)]?.peaks ?? [])));
+  const settling = blocks.filter(({ fromMs, toMs }) => !requests.isSettledAt(fromMs) && requests.isSettledAt(toMs));
+  return settling
+    .filter(({ toMs }) => findPosition(run.queued.modelledFor([activity]), toMs) >= 0 && peakMsAt(toMs) > 0)
+    .flatMap(({ toMs: fromMs }) => {
+      const later = timed.filter(({ dueMs }) => dueMs >= fromMs);
+      const explained = later.find(({ dueMs, durationMs }) => durationMs <= peakMsAt(dueMs) + REACTION_MS);
+      return explained === later[0] ? [] : { fromMs, toMs: explained?.dueMs ?? run.endMs };
+    });
+}
+
+/** The rest of each backlog in which a running replica did not serve its region's eventual reads. The simulated one returns too early. */
+export function distantReadTimesOf(run: LimitedRun, region: string): readonly Interval[] {
+  const { requests, demand, backlogs } = run.load;
+  const readers = demand.activities.filter(({ stream }) => stream === `${region} eventualRead`);
+  const local = backlogs.replicas.flatMap((it): string | never[] => (it.record.region === region ? it.datacenter : []));
+  const isDistantAt = (atMs: number): boolean =>
+    requests.isSettledAt(atMs) &&
+    readers.some((it) =>
+      requests
+        .routesOf(it, atMs)
+        .flat()
+        .some(({ datacenter }) => !local.includes(datacenter)),
+    );
+  return run.replicasIn(region).flatMap((replica) =>
+    run.curves.modelledFor([replica]).flatMap((time) => {
+      const first = run.curves
+        .stepsIn(replica, time)
+        .find(({ load, fromMs }) => load.state.isConnected && isDistantAt(fromMs));
+      return first === undefined ? [] : { ...time, fromMs: first.fromMs };
+    }),
+  );
+}
+
+/** The regions that an activity's requests pass, and those of the log that they wait for. */
+function pathOf(run: LimitedRun, activity: Activity): readonly string[] {
+  const { requests, blocks, backlogs } = run.load;
+  const serving = new Set(
+    blocks.flatMap(({ fromMs }) =>
+      requests
+        .routesOf(activity, fromMs)
+        .flat()
+        .map((it) => it.datacenter),
+    ),
+  );
+  const regions = backlogs.replicas.flatMap((it) => (serving.has(it.datacenter) ? it.record.region : []));
+  return [
+    activity.workload.clientRegion,
+    ...regions.flatMap((it) => (activity.kind === "eventualRead" ? it : run.logPathTo(it))),
+  ];
+}

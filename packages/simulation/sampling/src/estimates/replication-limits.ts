@@ -1,0 +1,143 @@
+// When the replication of the log meets a limit of sampling.
+import { mustExist } from "@kvorum/base";
+import { MACHINE_SATURATION } from "@kvorum/scenario";
+import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
+import { DISCONNECTED_MS, FAILOVER_REACTION_MS, FAULT_SETTLE_MS, LEAD_IN_MS, SPIKE_MS } from "../load/limits.ts";
+import { MACHINE_RESOURCES } from "../load/request-demand.ts";
+import { type Block, type Interval, lengthMsOf, overlapping } from "../load/sample.ts";
+import { stateOf } from "./backlog-curves.ts";
+import { hasResends, jobMsOf } from "./request-queues.ts";
+import { backlogTimesOf, type LimitedRun, lossyTimesOf, type Times, untilEnd } from "./sampling-limits.ts";
+
+/** The limits of the link that ships the log to a region. */
+export function limitsOfLog(run: LimitedRun, region: string): Times {
+  const { gaps, backlogs } = run.load;
+  const afterFailovers = backlogs.abandoned.flatMap(({ atMs }) =>
+    backlogTimesOf(run, region).flatMap(({ fromMs, toMs }) =>
+      fromMs <= atMs && atMs < toMs ? { fromMs: atMs, toMs } : [],
+    ),
+  );
+  return {
+    sharedLink: untilEnd(
+      run,
+      gaps.flatMap(({ parts }) => parts.filter(({ window }) => window.overloadedRegions.includes(region))),
+    ),
+    // A replica that does not return during the load chooses no source.
+    newSource: afterFailovers.filter((time) =>
+      run
+        .replicasIn(region)
+        .some((replica) =>
+          run.curves.stepsIn(replica, time).some(({ load, toMs }) => load.state.isConnected && toMs <= run.endMs),
+        ),
+    ),
+  };
+}
+
+/** The limits of the lag of a region's replicas. */
+export function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes: readonly Interval[]): Times {
+  const replicas = run.replicasIn(region);
+  const packetLoss = lossyTimesOf(run, run.logPathTo(region));
+  return {
+    packetLoss,
+    // The model takes the rate that packet loss allows for the link's rate, and knows nothing of retransmissions.
+    busyLossyLink: intersectionOf(backlogTimesOf(run, region), packetLoss).map((it) => ({
+      fromMs: it.fromMs - LEAD_IN_MS,
+      toMs: it.toMs + FAULT_SETTLE_MS,
+    })),
+    heldWrites: heldWriteTimesOf(run, region),
+    slowReplica: [...fullDiskTimes, ...replicas.flatMap((it) => slowCatchUpOf(run, it))],
+    twoSources: replicas.flatMap((it) => choicesOfSource(run, it, replicas)),
+    fewLostWrites: replicas.flatMap((it) => uncertainLossesOf(run, it)),
+  };
+}
+
+/**
+ * All replicas have the same kind of disk and the same writes, but the queue model has only the leader's. `slow`: one write takes longer
+ * than the latency spike that the ranges allow for.
+ */
+export function diskTimesOf(run: LimitedRun): Record<"busy" | "full" | "slow", readonly Interval[]> {
+  const { requests, blocks, gaps } = run.load;
+  const steps = run.requestQueues.flatMap((it) => (it.resource.kind === "disk" ? it.steps : []));
+  const disks = requests.resources.filter(({ kind }) => kind === "disk");
+  return {
+    busy: unionOf(steps),
+    full: untilEnd(
+      run,
+      steps.filter((it) => hasResends(it, "any")),
+    ),
+    slow: [...blocks, ...gaps].filter((time) => disks.some((disk) => jobMsOf(requests.loadOf(disk, time)) > SPIKE_MS)),
+  };
+}
+
+/** From when the region had an election, or one of its replicas lost its source. Of two datacenters, neither has a choice. */
+export function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: string): readonly Interval[] {
+  const { replicas } = load.backlogs;
+  const fromMs = Math.min(...replicas.map((it) => (it.record.region === region ? it.reroutedAtMs : Infinity)));
+  return faults.length > 0 && replicas.length > 2 && fromMs < endMs ? [{ fromMs, toMs: endMs }] : [];
+}
+
+/**
+ * A replica's machine takes a backlog in large batches. The windows cannot measure its rate if one lasts longer than a block, or if the new
+ * writes alone keep a disk busy. It is then unknown from the start of that backlog on.
+ */
+function slowCatchUpOf({ load, requestQueues }: LimitedRun, replica: number): readonly Interval[] {
+  const { datacenter, ageMsAfter } = mustExist(load.backlogs.replicas[replica], "a replica");
+  const isDiskBusy = requestQueues.some(({ resource }) => resource.kind === "disk");
+  const ageMsOf = (block: Block): number => mustExist(ageMsAfter.get(block), "an age");
+  const isInOneBatch = (block: Block): boolean =>
+    block.counters.get(`flushedBytes ${datacenter}`) === 0 &&
+    MACHINE_RESOURCES.some(
+      (it) => block.counters.get(`${it} ${datacenter}`) > MACHINE_SATURATION.busyShare * lengthMsOf(block),
+    );
+  const first = load.blocks.find((block) => ageMsOf(block) > DISCONNECTED_MS && (isDiskBusy || isInOneBatch(block)));
+  return first === undefined ? [] : [{ fromMs: Math.max(0, first.toMs - ageMsOf(first)), toMs: Infinity }];
+}
+
+/** Over a busy link, a backlog delays all later entries. From another replica of the region, it takes no time. */
+function choicesOfSource(
+  { curves, endMs }: LimitedRun,
+  replica: number,
+  ofRegion: readonly number[],
+): readonly Interval[] {
+  return curves.points.flatMap((point, i) => {
+    const before = curves.points[i - 1] ?? point;
+    const isOtherSource = (sibling: number): boolean =>
+      2 * stateOf(before, sibling).bytes < stateOf(before, replica).bytes &&
+      curves.stepsIn(sibling, { fromMs: point.atMs, toMs: endMs }).some(({ load }) => load.state.limitedBy !== null);
+    const hasReturned = stateOf(point, replica).isConnected && !stateOf(before, replica).isConnected;
+    return hasReturned && ofRegion.some(isOtherSource)
+      ? { fromMs: before.atMs - curves.backlogAt(replica, before.atMs).ageMs.high, toMs: Infinity }
+      : [];
+  });
+}
+
+/** One write that is lost makes every region lag until the failover. A former voter that has applied it must then fetch all data again. */
+function uncertainLossesOf({ load, curves, faults }: LimitedRun, replica: number): readonly Interval[] {
+  return load.backlogs.abandoned
+    .filter((it) => curves.mayLoseNothing(it))
+    .map(({ atMs }) => {
+      const causes = faults.filter((it) => it.atMs <= atMs && atMs <= (it.endedAtMs ?? Infinity));
+      const [fromMs, toMs] = [Math.min(atMs, ...causes.map((it) => it.atMs)), atMs + FAILOVER_REACTION_MS];
+      const before = curves.points.findLast((point) => point.atMs < fromMs);
+      const wasVoter = before !== undefined && stateOf(before, replica).role !== "learner";
+      return {
+        fromMs,
+        toMs: wasVoter ? curves.catchUpFrom(replica, toMs).toMs + FAULT_SETTLE_MS : toMs,
+      };
+    });
+}
+
+/** A paused leader finds the requests of its pause in its sockets. Without other voters it still leads, and a busy link then lags for long. */
+function heldWriteTimesOf(run: LimitedRun, region: string): readonly Interval[] {
+  return run.faults.flatMap(({ kind, atMs, endedAtMs }) => {
+    const gaps = kind === "pause" ? overlapping(run.load.gaps, { fromMs: atMs, toMs: endedAtMs ?? atMs }) : [];
+    if (endedAtMs === null || gaps.every((gap) => run.curves.totalIn("entries", gap) > 0)) {
+      return [];
+    }
+    const settledMs = endedAtMs + FAULT_SETTLE_MS;
+    return {
+      fromMs: endedAtMs,
+      toMs: backlogTimesOf(run, region).some(({ toMs }) => toMs > settledMs) ? run.endMs : settledMs,
+    };
+  });
+}

@@ -1,0 +1,102 @@
+// The limits of sampling, and the kinds of time in which a run meets them.
+import type { FaultRow } from "@kvorum/report";
+import { unionOf } from "@kvorum/scenario/internals";
+import type { Interval } from "../load/sample.ts";
+import type { SampledLoad } from "../load/sampled-load.ts";
+import type { BacklogCurves } from "./backlog-curves.ts";
+import type { MatchedPart } from "./match-windows.ts";
+import type { QueuedOperations } from "./queued-operations.ts";
+import type { RequestQueue } from "./request-queues.ts";
+
+/** docs/reference/sampled-runs.md lists the same limits. */
+export const LIMITS = {
+  pileUp: { effects: ["slower", "failed"], reason: "operations were piling up when time was skipped" },
+  sharedLink: {
+    effects: ["slower", "failed"],
+    reason: "client traffic overloaded a link that ships the log, and may keep it full",
+  },
+  resends: {
+    effects: ["slower", "failed"],
+    reason: "requests may time out at a full disk or link, and resends may keep it full",
+  },
+  chanceResends: { effects: ["better"], reason: "chance decides whether resends keep a disk or link full" },
+  rejections: { effects: ["slower", "failed"], reason: "a busy replica also reached its limit of open operations" },
+  reaction: { effects: ["slower", "failed"], reason: "the end of an outage differs between runs" },
+  forwarding: { effects: ["slower", "failed"], reason: "no simulated bounded read was forwarded to the leader" },
+  newSource: {
+    effects: ["slower", "failed"],
+    reason: "a replica that is behind may change its source after a forced failover",
+  },
+  twoSources: {
+    effects: ["slower", "better"],
+    reason: "a replica that returns may fetch its backlog within its region or over a busy link",
+  },
+  slowReplica: { effects: ["slower", "better"], reason: "a replica waits for its own disk or CPU" },
+  busyDisk: { effects: ["slower", "better"], reason: "entries wait at a busy disk" },
+  longFlushes: {
+    effects: ["slower"],
+    reason: "each write takes so long on a disk that the windows may miss its queues",
+  },
+  fewLostWrites: { effects: ["slower", "better"], reason: "a forced failover may lose a few writes or none" },
+  busyLossyLink: { effects: ["slower", "better"], reason: "a busy link loses packets" },
+  waitingClients: {
+    effects: ["slower", "failed", "better"],
+    reason: "operations that waited through a fault were still queued when time was skipped",
+  },
+  heldWrites: { effects: ["slower"], reason: "a paused leader commits the writes of the skipped time at once" },
+  packetLoss: { effects: ["outliers"], reason: "packets are lost, and a retransmission can take any time" },
+  missedConflicts: { effects: ["outliers"], reason: "the sample may have missed a conflict" },
+  distantReads: {
+    effects: ["slower", "better"],
+    reason: "clients read from another region until their own has caught up",
+  },
+  hiddenDelay: {
+    effects: ["slower"],
+    reason: "the wait at a busy disk or link cannot be told from the delay of a fault",
+  },
+  conflicts: { effects: ["slower"], reason: "transactions that conflict behind a busy queue are retried" },
+  deliveries: { effects: ["slower"], reason: "messages may wait through skipped time" },
+  rerouting: { effects: ["slower"], reason: "after a fault, chance decides which links and machines carry it" },
+} as const;
+
+export type Limit = keyof typeof LIMITS;
+export type Times = Partial<Record<Limit, readonly Interval[]>>;
+
+/** What this needs of a sampled run. */
+export interface LimitedRun {
+  readonly load: SampledLoad;
+  readonly curves: BacklogCurves;
+  readonly queued: QueuedOperations;
+  readonly skipped: readonly MatchedPart[];
+  readonly faults: readonly FaultRow[];
+  readonly requestQueues: readonly RequestQueue[];
+  readonly hasLossyLinks: boolean;
+  readonly endMs: number;
+  scenarioMsOf(clockMs: number): number;
+  replicasIn(region: string): readonly number[];
+  regionsOf(fault: FaultRow): readonly string[];
+  logPathTo(region: string | null): readonly string[];
+}
+
+/** When packets are lost between these regions.  */
+export function lossyTimesOf(run: LimitedRun, path: readonly string[]): readonly Interval[] {
+  const faults = run.faults.filter(
+    (it) =>
+      (it.kind === "loss" || it.kind === "drop-messages") && run.regionsOf(it).every((region) => path.includes(region)),
+  );
+  return run.hasLossyLinks
+    ? [{ fromMs: 0, toMs: Infinity }]
+    : unionOf(faults.map(({ atMs, endedAtMs }) => ({ fromMs: atMs, toMs: endedAtMs ?? Infinity })));
+}
+
+export function untilEnd({ endMs }: LimitedRun, intervals: readonly Interval[]): readonly Interval[] {
+  return unionOf(intervals.map(({ fromMs }) => ({ fromMs, toMs: endMs })));
+}
+
+export function backlogTimesOf(run: LimitedRun, region: string): readonly Interval[] {
+  return unionOf(run.replicasIn(region).flatMap((replica) => run.curves.modelledFor([replica])));
+}
+
+export function faultTimesOf({ faults, endMs }: LimitedRun): readonly Interval[] {
+  return unionOf(faults.map(({ atMs, endedAtMs }) => ({ fromMs: atMs, toMs: endedAtMs ?? endMs })));
+}
