@@ -78,6 +78,7 @@ export class SimDatacenter {
   /** The host at which the process calls each of its peers. */
   #addresses = new Map<DatacenterId, DatacenterId>();
   #starts = 0;
+  #abortedStart = 0;
   #startedAtMs = 0;
   #flushDelayMs = 0;
   #adversaryBoundMs: number | null = null;
@@ -261,7 +262,13 @@ export class SimDatacenter {
     this.#startedAtMs = this.#options.time.clock.now();
     this.#failure = null;
     this.#hasWriteFailed = false;
-    await this.#options.time.passing(this.#open().catch((error: unknown) => this.#fail(error)));
+    const opened = this.#open().catch((error: unknown) => {
+      // A process that was killed while it opened its disk reports nothing. That disk may have been replaced since.
+      if (start > this.#abortedStart) {
+        this.#fail(error);
+      }
+    });
+    await this.#options.time.passing(opened);
   }
 
   /** Shuts down gracefully, as on SIGTERM. The process is killed if that takes longer than DRAIN_MS_MAX. */
@@ -460,6 +467,7 @@ export class SimDatacenter {
     this.#opening = null;
     opening?.gate.close();
     opening?.cancel();
+    this.#abortedStart = opening === null ? this.#abortedStart : this.#starts;
     return opening === null ? Promise.resolve() : this.#disk.crash();
   }
 

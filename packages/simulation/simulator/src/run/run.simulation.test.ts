@@ -230,6 +230,7 @@ test.each([
   ["the retry of a commit from before the fork hides no lost write", 200_921],
   ["a client replaces a connection that is stuck in retransmission", 201_531],
   ["new voters with the longest log elect a leader before their recovery has ended", 212_361],
+  ["a start on a damaged disk that is replaced at the same instant is no crash", 650_673],
   ["a refused claim does not hide the false --primary-down of the claim in flight", 220_521],
 ])("run: %s (seed %i)", { tags: ["full"] }, async (_, seed) => {
   expect(describeFailure(await run(drawRunPlan({ seed, safetyMs: 60_000 })))).toBeNull();
