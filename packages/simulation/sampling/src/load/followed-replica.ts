@@ -9,7 +9,14 @@ import { SATURATION } from "@kvorum/report";
 import type { ReplicaRecord } from "@kvorum/scenario/internals";
 import type { Topology } from "@kvorum/wan";
 import type { FluidReplica, Rate } from "./fluid-model.ts";
-import { ADDED_SENDING_MS_MAX, BEHIND_MS, DISCONNECTED_MS, DRAIN_ERROR, PACED_BYTES_PER_MS_MIN } from "./limits.ts";
+import {
+  ADDED_SENDING_MS_MAX,
+  BEHIND_MS,
+  DISCONNECTED_MS,
+  DRAIN_ERROR,
+  PACED_BYTES_PER_MS_MIN,
+  STANDARD_ERRORS,
+} from "./limits.ts";
 import { type Block, clamp, countIn, lengthMsOf, type Window } from "./sample.ts";
 
 interface FollowedReplicaOptions {
@@ -130,9 +137,9 @@ export class FollowedReplica {
     if (otherPerMs > SATURATION.fullShare * linkPerMs) {
       return { ...this.throughputIn(window), link: { bytesPerMs: linkPerMs, otherShare: 1 } };
     }
-    // A window may hold only a few large responses, so its other traffic has the standard error of a mean of its blocks.
+    // A window may hold only a few large responses, so its other traffic has the error of a mean of its blocks.
     const squares = sumOf(window, (block) => (this.otherTrafficIn([block]).otherPerMs - otherPerMs) ** 2);
-    const otherErrorPerMs = Math.sqrt(squares / Math.max(1, window.length * (window.length - 1)));
+    const otherErrorPerMs = STANDARD_ERRORS * Math.sqrt(squares / Math.max(1, window.length * (window.length - 1)));
     const wireBytes = countIn(window, `wireBytes ${this.datacenter}`);
     const headerShare =
       wireBytes === 0 || this.fluid.snapshot !== null
