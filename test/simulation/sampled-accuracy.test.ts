@@ -34,6 +34,9 @@ test.for([
   ["the writes that a paused leader holds", 700],
   ["clients that wait through a forced failover", 710],
   ["small and large writes on a busy disk", 712],
+  ["a replica behind a relay whose backlog drains", 715],
+  ["a replica that lacks nothing when its only source returns", 757],
+  ["a replica that waits for a timeout after a pause", 760],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

@@ -7,6 +7,8 @@ export interface SamplingControls {
   readonly settings: Readonly<Record<"regionLeaseMs" | "logKeptBytesMax", number>>;
   /** A CPU with this much work waiting rejects requests, in ms. */
   readonly cpuBacklogMsMax: number;
+  /** A flush of up to this long blocks every operation of its node, in ms. */
+  readonly blockingFlushMsMax: number;
   /** Null ends the sampling. */
   attach(hooks: SamplingHooks | null): void;
   /** Charges links and CPUs, at that time of the cluster's clock, for another read like a recent one of the group. */

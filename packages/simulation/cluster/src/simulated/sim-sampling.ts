@@ -3,6 +3,7 @@ import { createInstantMs, type DatacenterId } from "@kvorum/base";
 import type { SamplingControls, SamplingHooks } from "@kvorum/cluster/portable";
 import { isProbe, type Operation, type Outcome } from "@kvorum/kv";
 import type { Clock, PeerMessage } from "@kvorum/replica";
+import { QUICK_FLUSH_MS_MAX } from "@kvorum/storage";
 import { messageBytes, operationBytes, outcomeBytes } from "@kvorum/transport";
 import { CLIENT_MESSAGE_BYTES, CPU_BACKLOG_MS_MAX, REPEATED_READS_KEPT } from "./limits.ts";
 import type { SimDatacenter } from "./sim-datacenter.ts";
@@ -31,6 +32,7 @@ interface ServedRead extends Exchange {
 
 export class SimSampling implements SamplingControls {
   readonly cpuBacklogMsMax: number = CPU_BACKLOG_MS_MAX;
+  readonly blockingFlushMsMax: number = QUICK_FLUSH_MS_MAX;
   readonly settings: SamplingControls["settings"];
   readonly #network: SimNetwork;
   readonly #clock: Clock;

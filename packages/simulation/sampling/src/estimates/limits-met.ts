@@ -6,7 +6,7 @@ import { type Interval, lengthMsOf, overlapping, type Stream } from "../load/sam
 import { entryOf } from "./assign-traffic.ts";
 import type { Effect, Estimate } from "./estimate.ts";
 import { distantReadTimesOf, limitsOfQueues, limitsOfWindows, waitingTimesOf } from "./operation-limits.ts";
-import { diskTimesOf, limitsOfLog, limitsOfReplicas, reroutedTimesOf } from "./replication-limits.ts";
+import { diskTimesOf, limitsOfLog, limitsOfReplicas, reroutedTimesOf, stalledTimesOf } from "./replication-limits.ts";
 import {
   backlogTimesOf,
   faultTimesOf,
@@ -71,7 +71,11 @@ export class LimitsMet {
         resends: backlogs.replicas.some((it) => it.record.region === region && it.hasLed) ? [] : resent,
       });
       // A client may resend through another region.
-      this.#add(`${region} traffic`, { rerouting: reroutedTimesOf(run, region), resends: resent });
+      this.#add(`${region} traffic`, {
+        rerouting: reroutedTimesOf(run, region),
+        stalledReplica: stalledTimesOf(run, region),
+        resends: resent,
+      });
     }
     for (const { stream, mayPileUp } of demand.deliveries) {
       const local = [...regions].filter((region) => stream.startsWith(`${region} `));

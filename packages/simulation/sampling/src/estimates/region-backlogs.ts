@@ -14,7 +14,7 @@ import {
   WorstPoints,
   worstReplica,
 } from "@kvorum/scenario/internals";
-import { BEHIND_MS, BLOCK, OVERHEAD_BYTES, REACTION_MS, SPIKE_MS } from "../load/limits.ts";
+import { BEHIND_MS, BLOCK, FAULT_SETTLE_MS, OVERHEAD_BYTES, REACTION_MS, SPIKE_MS } from "../load/limits.ts";
 import { REPETITIONS } from "../load/queue-model.ts";
 import { type Block, clamp, countIn, type Interval, lengthMsOf, numberAt, overlapping } from "../load/sample.ts";
 import { type LinkStep, stateOf } from "./backlog-curves.ts";
@@ -222,7 +222,11 @@ export class RegionBacklogs {
   #catchUpOf(replica: number, healedAtMs: number, normalMs: number): Estimate {
     const { curves, endMs } = this.#run;
     const modelled = curves.modelledFor([replica]).findLast(({ fromMs }) => fromMs <= healedAtMs + REACTION_MS);
-    if (modelled === undefined || modelled.toMs <= healedAtMs) {
+    // A replica that lacks nothing after an outage has caught up, whatever its source sends when it returns.
+    const lacksNothing =
+      curves.backlogAt(replica, healedAtMs).ageMs.high === 0 &&
+      curves.totalIn("entries", { fromMs: healedAtMs - FAULT_SETTLE_MS, toMs: healedAtMs }) === 0;
+    if (modelled === undefined || modelled.toMs <= healedAtMs || lacksNothing) {
       return around(0);
     }
     const steps = curves.stepsIn(replica, { fromMs: healedAtMs, toMs: modelled.toMs });

@@ -7,7 +7,14 @@ import { MACHINE_RESOURCES } from "../load/request-demand.ts";
 import { type Block, type Interval, lengthMsOf, overlapping } from "../load/sample.ts";
 import { stateOf } from "./backlog-curves.ts";
 import { hasResends, jobMsOf } from "./request-queues.ts";
-import { backlogTimesOf, type LimitedRun, lossyTimesOf, type Times, untilEnd } from "./sampling-limits.ts";
+import {
+  backlogTimesOf,
+  faultTimesOf,
+  type LimitedRun,
+  lossyTimesOf,
+  type Times,
+  untilEnd,
+} from "./sampling-limits.ts";
 
 /** The limits of the link that ships the log to a region. */
 export function limitsOfLog(run: LimitedRun, region: string): Times {
@@ -18,6 +25,7 @@ export function limitsOfLog(run: LimitedRun, region: string): Times {
     ),
   );
   return {
+    stalledReplica: stalledTimesOf(run, region),
     sharedLink: untilEnd(
       run,
       gaps.flatMap(({ parts }) => parts.filter(({ window }) => window.overloadedRegions.includes(region))),
@@ -31,6 +39,19 @@ export function limitsOfLog(run: LimitedRun, region: string): Times {
         ),
     ),
   };
+}
+
+/** A replica that is disconnected without a fault waits for a timeout, and timers stand still in skipped time. */
+export function stalledTimesOf(run: LimitedRun, region: string): readonly Interval[] {
+  const faultTimes = faultTimesOf(run);
+  const isStalledIn = (gap: Interval): boolean =>
+    run
+      .replicasIn(region)
+      .some((replica) => run.curves.findStep(replica, gap.fromMs)?.load.state.isConnected === false);
+  return untilEnd(
+    run,
+    run.load.gaps.filter((gap) => overlapping(faultTimes, gap).length === 0 && isStalledIn(gap)),
+  );
 }
 
 /** The limits of the lag of a region's replicas. */

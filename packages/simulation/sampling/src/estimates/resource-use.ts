@@ -297,9 +297,9 @@ function simulatedSaturation(run: SampledRun, links: readonly LinkLog[]): readon
   return findSaturation(record, links, phases).flatMap((row) => {
     const [fromMs = 0, toMs = 0] = [row.fromMs, row.toMs].map((ms = 0) => run.scenarioMsOf(record.originAtMs + ms));
     const replica = record.replicas.findIndex(({ datacenter }) => datacenter === row.to);
-    // The model did not follow this backlog, so its growth at full size is unknown: from none, to a replica that stands still.
+    // The model did not follow this backlog from its start, so its growth at full size is unknown: from none, to a replica that stands still.
     const uncertainty = { lagGrowthMsPerSecond: [0, 1_000] } as const;
-    return curves.isCalculatedIn(replica, { fromMs, toMs }) ? [] : { ...row, fromMs, toMs, uncertainty };
+    return curves.isCalculatedIn(replica, { fromMs, toMs: fromMs }) ? [] : { ...row, fromMs, toMs, uncertainty };
   });
 }
 

@@ -53,7 +53,7 @@ export class SampledRun {
     this.plan = plan;
     this.faults = faults;
     this.hasLossyLinks = hasLossyLinks;
-    this.holdUpMs = machine === undefined ? 0 : machine.readCpuMs + machine.flushMs;
+    this.holdUpMs = machine === undefined ? 0 : machine.readCpuMs + load.controls.blockingFlushMsMax;
     this.curves = new BacklogCurves(load.backlogs.points, {
       abandoned: load.backlogs.abandoned,
       forwardedBy: (replica) => forwardedReadsOf(load, record.replicas[replica]?.region),

@@ -43,6 +43,10 @@ export const LIMITS = {
     effects: ["slower", "failed", "better"],
     reason: "operations that waited through a fault were still queued when time was skipped",
   },
+  stalledReplica: {
+    effects: ["slower", "failed", "better"],
+    reason: "a replica had not reconnected after a fault when time was skipped",
+  },
   heldWrites: { effects: ["slower"], reason: "a paused leader commits the writes of the skipped time at once" },
   packetLoss: { effects: ["outliers"], reason: "packets are lost, and a retransmission can take any time" },
   missedConflicts: { effects: ["outliers"], reason: "the sample may have missed a conflict" },

@@ -441,7 +441,9 @@ export class Backlogs {
     const isConnected = mustExist(step.inflows[this.replicas.indexOf(replica)], "an inflow").bytesPerMs > 0;
     const ofSource = this.#capacityOf(source, step, [...followers, replica]);
     const isSlower = source.record.region !== replica.record.region && own.capacityBytes < ofSource.capacityBytes;
-    return (isConnected || source.isCalculated) && !isSlower && excessBytes <= toleranceBytes ? ofSource : own;
+    // While most of its backlog still waits at the source, that queue decides its lag.
+    const keepsUp = excessBytes <= Math.max(toleranceBytes, backlogBytesOf(this.#log, source.fluid));
+    return (isConnected || source.isCalculated) && !isSlower && keepsUp ? ofSource : own;
   }
 
   #ownCapacityOf(replica: FollowedReplica, { growth, inflows, observed }: Step): Capacity {
