@@ -74,7 +74,7 @@ export function estimateOutages(
     });
     const uncertainty = new RowUncertainty();
     const time = { fromMs: outage.atMs, toMs: outage.atMs + (outage.rtoMs ?? Infinity) };
-    const shifts = shiftsIn(run.shifts.reactions, time);
+    const shifts = shiftsIn([...run.shifts.reactions, ...run.shifts.ofQueues], time);
     if (byChance.includes(outage)) {
       uncertainty.ranges.rtoMs = [0, null];
     }

@@ -2,6 +2,7 @@
 // of that time may take any longer than estimated, so a result that depends on them has no upper bound.
 import { sumOf } from "@kvorum/base";
 import { unionOf } from "@kvorum/scenario/internals";
+import { isBounded } from "../load/demand.ts";
 import { type Interval, lengthMsOf, overlapping, type Stream } from "../load/sample.ts";
 import { entryOf } from "./assign-traffic.ts";
 import type { Effect, Estimate } from "./estimate.ts";
@@ -62,6 +63,10 @@ export class LimitsMet {
     for (const region of regions) {
       const ofShipping = { ...limitsOfLog(run, region), ...limitsOfReplicas(run, region, full) };
       this.#add(`${region} shipLagMs`, ofShipping);
+      // The lag decides whether a replica serves these reads itself.
+      for (const { stream } of demand.activities.filter((it) => it.workload.clientRegion === region && isBounded(it))) {
+        this.#add(stream, ofShipping);
+      }
       // The clients of a region without replicas may read from any other.
       for (const reader of [region, ...remoteReaders]) {
         this.#add(`${reader} lag`, { ...ofShipping, busyDisk: busy, longFlushes: slow });

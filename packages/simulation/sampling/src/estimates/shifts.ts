@@ -39,7 +39,7 @@ interface Reaction extends Shift {
 
 export class Shifts {
   readonly reactions: readonly Reaction[];
-  readonly #ofQueues: readonly Shift[];
+  readonly ofQueues: readonly Shift[];
   readonly #run: ShiftedRun;
   /** By the positions of the replicas. */
   readonly #regions: readonly string[];
@@ -49,7 +49,7 @@ export class Shifts {
     this.#run = run;
     this.#regions = run.load.backlogs.replicas.map(({ record }) => record.region);
     this.reactions = reactionsOf(run);
-    this.#ofQueues = this.reactions.flatMap((it) => queueDuring(run, it));
+    this.ofQueues = this.reactions.flatMap((it) => queueDuring(run, it));
     this.#ofLags = new Map(
       [...new Set(this.#regions)].map((region) => [
         region,
@@ -86,7 +86,7 @@ export class Shifts {
   ofOperations(region: string, kind: Activity["kind"] | null): readonly Shift[] {
     const path = kind === "eventualRead" ? [] : this.#run.logPathTo(region);
     const interrupted = this.#reactionsOn([region, ...(this.#regions.includes(region) ? path : this.#regions)]);
-    return [...interrupted.map(withResends), ...this.#ofQueues];
+    return [...interrupted.map(withResends), ...this.ofQueues];
   }
 
   #reactionsOn(path: readonly string[]): readonly Shift[] {
