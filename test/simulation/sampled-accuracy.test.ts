@@ -37,6 +37,9 @@ test.for([
   ["a replica behind a relay whose backlog drains", 715],
   ["a replica that lacks nothing when its only source returns", 757],
   ["a replica that waits for a timeout after a pause", 760],
+  ["bounded reads behind a full disk", 796],
+  ["an outage at a busy CPU", 808],
+  ["a bounded read that waits across a gap", 814],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

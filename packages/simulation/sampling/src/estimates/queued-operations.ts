@@ -229,7 +229,9 @@ export class QueuedOperations {
         return "other";
       }
       if (link?.load.capacity === 0 && Math.min(...link.agesMs) + link.idleMs > activity.workload.maxStalenessMs) {
-        return this.#findLinkStep(activity, atMs + OPERATION_TIMEOUT_MS)?.load.capacity === 0 ? "cutOff" : "other";
+        // A read that waits across a gap may meet a healing that it would not have met.
+        const timeoutAtMs = run.scenarioMsOf(dueAtClockMs + OPERATION_TIMEOUT_MS);
+        return this.#findLinkStep(activity, timeoutAtMs)?.load.capacity === 0 ? "cutOff" : "other";
       }
       const isForwarded = link !== undefined && durationMs > leastMs + link.load.state.delayMs;
       return code !== null ? "other" : !isForwarded ? "usual" : link.load.capacity > 0 ? "forwarded" : "other";
