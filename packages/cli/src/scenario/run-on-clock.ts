@@ -2,6 +2,7 @@
 
 import type { HistoryEvent } from "@kvorum/checker";
 import { LiveCluster, mustFindCluster, type NodeSettings, readClusterStatus, TemporaryCluster } from "@kvorum/cluster";
+import { tuneGarbageCollector } from "@kvorum/runtime";
 import { importSampling } from "@kvorum/sampling";
 import { type Progress, type Report, requireScale, runScenario, type Scenario } from "@kvorum/scenario";
 import type { LoadedScenario } from "@kvorum/scenario/loading";
@@ -10,6 +11,7 @@ import { createSimCluster } from "@kvorum/sim-cluster";
 import { isPageWanted } from "../console/console-address.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { Interruption } from "../frame/interruption.ts";
+import { SAMPLED_HEAP_GROWTH_PERCENT } from "../limits.ts";
 import { VERSION } from "../version.ts";
 
 export interface ClockedRun {
@@ -36,7 +38,15 @@ export async function runOnSim(run: ClockedRun): Promise<Report> {
     regionLeaseMs: scenario.regionLeaseMs,
     operationsOpenMax: scenario.operationsOpenMax,
   });
-  return await runScenario({ ...runOptions(run), cluster, importSampling });
+  return await runScenario({
+    ...runOptions(run),
+    cluster,
+    importSampling: async () => {
+      const startSampling = await importSampling();
+      tuneGarbageCollector(SAMPLED_HEAP_GROWTH_PERCENT);
+      return startSampling;
+    },
+  });
 }
 
 /** Runs on an existing cluster, or on a temporary one. */

@@ -6,16 +6,18 @@ const MEASURED_NODE_MAJOR = 24;
 const FLAGS = [
   // With a small heap and many short-lived buffers, V8 would run several full collections per second.
   "--external-memory-accounted-in-global-limit",
-  "--heap-growing-percent=200",
   // A minor collection is too short to gain from threads that wait for a core.
   "--no-parallel-scavenge",
 ];
 
-/** Trades memory under load for throughput. Call it after loading: a changed flag makes V8 reject its code caches. */
-export function tuneGarbageCollector(): void {
+/**
+ * Trades memory under load for throughput. Call it after loading: a changed flag makes V8 reject its code caches.
+ * @param heapGrowthPercent by how much the heap may grow between two full collections
+ */
+export function tuneGarbageCollector(heapGrowthPercent = 200): void {
   const { node, deno, bun } = process.versions;
   if (Number.parseInt(node, 10) === MEASURED_NODE_MAJOR && deno === undefined && bun === undefined) {
-    for (const flag of FLAGS) {
+    for (const flag of [...FLAGS, `--heap-growing-percent=${heapGrowthPercent}`]) {
       process.getBuiltinModule("node:v8").setFlagsFromString(flag);
     }
   }
