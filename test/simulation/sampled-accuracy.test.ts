@@ -1,5 +1,5 @@
 // Generated scenarios run sampled, and are compared with their whole runs or with a calculation.
-//   KVORUM_SAMPLING_SEEDS=201..230 npx vitest run test/simulation/sampled-accuracy -t seeds     validate on other seeds
+//   KVORUM_SAMPLING_SEEDS=901..930 npx vitest run test/simulation/sampled-accuracy -t seeds     validate on other seeds
 // KVORUM_SAMPLING_CACHE names a directory that keeps the whole runs. Empty it after a change outside the sampling package.
 import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -12,7 +12,7 @@ import { type ComparedValue, compareWithCalculated, compareWithWhole } from "./s
 import { type GeneratedScenario, generateScenario } from "./sampling/generate-scenario.ts";
 import { runText } from "./sampling/run-text.ts";
 
-const [FIRST = 1, LAST = 30] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
+const [FIRST = 820, LAST = 850] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
 /** The seeds take about ten minutes of CPU time, and .ci/run gives them only what its other stages leave. */
 const TIMEOUT_MS = 7_200_000;
 
