@@ -38,6 +38,11 @@ const nativeModules = {
   execArgv: ["--import", import.meta.resolve("./test/support/module-hooks.ts")],
 };
 
+/** Simulations allocate many short-lived objects. A larger young generation saves about an eighth of their CPU time. */
+const largeHeap = {
+  execArgv: [...nativeModules.execArgv, "--min-semi-space-size=64", "--max-semi-space-size=64", "--single-threaded-gc"],
+};
+
 const QUICK_OUTSIDE_PACKAGES = ["test/{archive,routing,replica,faults,tidy,mutants}/**/*.test.ts"];
 
 // A file that takes two seconds or more stays out of `npm test` by naming its project: `simulation` if it computes, and `slow` if it
@@ -93,6 +98,7 @@ export default defineConfig({
           ...nativeModules,
           include: ["packages/**/src/**/*.test.ts", ...QUICK_OUTSIDE_PACKAGES],
           exclude: ["**/node_modules", SLOW_SIMULATED, SLOW_PROCESSES],
+          ...largeHeap,
           ...sharedModules,
           testTimeout: quickTestTimeoutMs,
           hookTimeout: quickTestTimeoutMs,
@@ -100,6 +106,7 @@ export default defineConfig({
       },
       onBuiltPackage("simulation", {
         include: ["test/simulation/**/*.test.ts", SLOW_SIMULATED],
+        ...largeHeap,
         ...sharedModules,
         testTimeout: simulationTestTimeoutMs,
       }),
