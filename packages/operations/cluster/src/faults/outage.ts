@@ -137,7 +137,10 @@ function needsOperator(virtual: SimControls): boolean {
   const isGone = (id: DatacenterId): boolean =>
     virtual.datacenter(id).isLost || (!hasLeader && statuses.some((it) => it.datacenter === id && it.isRecovering));
   const { voters, outgoing } = newest.configuration;
-  return [voters, outgoing].some((set) => set.length > 0 && 2 * set.filter(isGone).length >= set.length);
+  // The voter that began the epoch is back in an earlier one only if its disk was replaced.
+  const haveAllLeft =
+    !hasLeader && voters.every((id) => statuses.some((it) => it.datacenter === id && it.epoch < epoch));
+  return haveAllLeft || [voters, outgoing].some((set) => set.length > 0 && 2 * set.filter(isGone).length >= set.length);
 }
 
 /** The intended region, unless half of it is gone by now. */

@@ -231,6 +231,7 @@ test.each([
   ["a client replaces a connection that is stuck in retransmission", 201_531],
   ["new voters with the longest log elect a leader before their recovery has ended", 212_361],
   ["a start on a damaged disk that is replaced at the same instant is no crash", 650_673],
+  ["a forced failover ends an epoch whose only voter has lost its disk", 660_335],
   ["a refused claim does not hide the false --primary-down of the claim in flight", 220_521],
 ])("run: %s (seed %i)", { tags: ["full"] }, async (_, seed) => {
   expect(describeFailure(await run(drawRunPlan({ seed, safetyMs: 60_000 })))).toBeNull();
