@@ -50,7 +50,7 @@ test("sampling: an overloaded client link is dated at its peak, and bounds only 
   );
   expect(bounded).toEqual([[], ["east"]]);
   expect(warnings).toContainEqual(
-    expect.stringMatching(/of writeMs in east, traffic in west are lower bounds: .* resends/),
+    expect.stringMatching(/of writeMs in east, entries, traffic in west are lower bounds: .* resends/),
   );
   expect(outages.map((it) => it.uncertainty?.rtoMs?.[1])).toEqual([expect.any(Number)]);
 });
