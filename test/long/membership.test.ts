@@ -130,7 +130,7 @@ test("fault wipe: a learner and then a voter recover all data after losing their
     const status = await statusWhen(workplace, isConverged);
     expect({ datacenter, converged: isConverged(status) }).toEqual({ datacenter, converged: true });
   }
-  const { leader } = await workplace.json<StatusDocument>("status");
+  const { leader } = await statusWhen(workplace, ({ leader: found }) => found !== null);
   expect(await workplace.json("leader", "--to", voter)).toMatchObject({ leader: voter, before: leader });
   expect(await workplace.json("get", '["before"]')).toMatchObject({ value: 1 });
 });

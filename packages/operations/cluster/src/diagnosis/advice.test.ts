@@ -223,3 +223,11 @@ test("status with two regions of three lost: advises what will be accepted, and 
   );
   expect(adviceFor({ killed })).toBe("to write again: kvorum fault restart us-east4");
 });
+
+test("advice: local processes that run but are slow to respond are not down, and need no failover", () => {
+  const silent = situationOf({ paused: votersOf(TOPOLOGY), isOnHosts: true });
+  expect(clusterAdvice({ ...silent, isOnHosts: false })).toEqual([
+    "us-east4 is not responding",
+    "the processes run, and the machine may be overloaded: try again, or run kvorum doctor",
+  ]);
+});

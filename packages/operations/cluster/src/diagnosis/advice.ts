@@ -94,13 +94,16 @@ export function recoveryCommand(process: AwayProcess, place: string, clusterFlag
   return `kvorum fault ${process === "paused" ? "resume" : "restart"} ${place}${clusterFlag}`;
 }
 
-function describeObstacle(obstacle: Obstacle, region: Region, { status }: Situation): string {
+function describeObstacle(obstacle: Obstacle, region: Region, situation: Situation): string {
+  const { status } = situation;
   switch (obstacle.kind) {
     case "unfinished_failover":
       return describeUnfinishedFailover(obstacle);
     case "voters_away": {
       const names = obstacle.away.map(({ datacenter }) => datacenter).join(", ");
-      const states = obstacle.away.map(({ process }) => (process === "paused" ? "paused" : "down"));
+      const states = obstacle.away.map((it) =>
+        isOnlySilent(it, situation) ? "not responding" : it.process === "paused" ? "paused" : "down",
+      );
       const state = [...new Set(states)].sort().join(" or ");
       return obstacle.isWholeRegion
         ? `${status.primaryRegion} is ${state}`
@@ -111,6 +114,11 @@ function describeObstacle(obstacle: Obstacle, region: Region, { status }: Situat
     case "leader_alone":
       return `${status.primaryRegion} cannot reach a majority of regions, so ${obstacle.leader} rejects writes`;
   }
+}
+
+/** Only where kvorum manages the processes does it know that one without a status still runs. */
+function isOnlySilent({ process }: DatacenterStatus, { isOnHosts }: Situation): boolean {
+  return process === "running" && !isOnHosts;
 }
 
 /** Where an eventual read can be served: in the local region if a node runs there, else in the nearest one. */
@@ -140,6 +148,11 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
       const { startCommand, status } = situation;
       if (startCommand !== null && status.datacenters.every(({ process }) => process === "gone")) {
         return [`to start the cluster: ${startCommand}`];
+      }
+      if (obstacle.away.every((it) => isOnlySilent(it, situation))) {
+        return [
+          `the processes run, and the machine may be overloaded: try again, or run ${commandFor(situation, "doctor")}`,
+        ];
       }
       const failover =
         obstacle.isWholeRegion && lostMajority === null ? failoverAdvice(situation, { isCertainlyDown: true }) : [];
