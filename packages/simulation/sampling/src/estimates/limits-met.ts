@@ -7,7 +7,14 @@ import { type Interval, lengthMsOf, overlapping, type Stream } from "../load/sam
 import { entryOf } from "./assign-traffic.ts";
 import type { Effect, Estimate } from "./estimate.ts";
 import { distantReadTimesOf, limitsOfQueues, limitsOfWindows, waitingTimesOf } from "./operation-limits.ts";
-import { diskTimesOf, limitsOfLog, limitsOfReplicas, reroutedTimesOf, stalledTimesOf } from "./replication-limits.ts";
+import {
+  busyPeriodTimesOf,
+  diskTimesOf,
+  limitsOfLog,
+  limitsOfReplicas,
+  reroutedTimesOf,
+  stalledTimesOf,
+} from "./replication-limits.ts";
 import {
   backlogTimesOf,
   faultTimesOf,
@@ -19,10 +26,10 @@ import {
 } from "./sampling-limits.ts";
 
 /**
- * Of a region: its lag with all that follows from it, the lag of entries until they arrive, only the size of its data at risk, or the
- * traffic of each link and machine.
+ * Of a region: its lag with all that follows from it, the lag of entries until they arrive, only the size of its data at risk, only
+ * its time to catch up, or the traffic of each link and machine.
  */
-const REGION_RESULTS = ["lag", "shipLagMs", "rpoExposure", "traffic"] as const;
+const REGION_RESULTS = ["lag", "shipLagMs", "rpoExposure", "catchUpMs", "traffic"] as const;
 
 /** The operations of one kind from a region, another of its results, or a result of the whole log. */
 export type Subject = Stream | `${string} ${(typeof REGION_RESULTS)[number]}` | "quorumMs" | "entries";
@@ -75,6 +82,7 @@ export class LimitsMet {
       this.#add(`${region} rpoExposure`, {
         resends: backlogs.replicas.some((it) => it.record.region === region && it.hasLed) ? [] : resent,
       });
+      this.#add(`${region} catchUpMs`, { busyPeriod: busyPeriodTimesOf(run, region) });
       // A client may resend through another region.
       this.#add(`${region} traffic`, {
         rerouting: reroutedTimesOf(run, region),

@@ -178,7 +178,9 @@ export class RegionBacklogs {
     const leftMs = Math.max(0, run.endMs - fault.toMs);
     const lastMs = mustExist(curves.points.at(-1), "a point").atMs - fault.toMs;
     const ended = { ...caughtUp, low: clamp(lastMs, 0, caughtUp.low) };
-    const catchUp = shiftedEnd(run.limits.bound(ended, `${region} lag`, time), shifts);
+    const ofLag = run.limits.bound(ended, `${region} lag`, time);
+    const end = { fromMs: fault.toMs, toMs: fault.toMs + 1 };
+    const catchUp = shiftedEnd(run.limits.bound(ofLag, `${region} catchUpMs`, end), shifts);
     // The peaks are those until the region has caught up, so they depend on when that is.
     const peakOf = (field: Field, peakIn: (interval: Interval) => Estimate): Estimate => {
       const at = (end: keyof Estimate): number =>

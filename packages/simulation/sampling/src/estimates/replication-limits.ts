@@ -90,6 +90,19 @@ export function diskTimesOf(run: LimitedRun): Record<"busy" | "full" | "slow", r
   };
 }
 
+/**
+ * The ends of faults at which only some repetitions have a backlog. The catch-up is then the rest of a random busy period, whose distribution
+ * has so long a tail that the repetitions do not show its end.
+ */
+export function busyPeriodTimesOf(run: LimitedRun, region: string): readonly Interval[] {
+  return run.faults.flatMap(({ endedAtMs }) =>
+    run
+      .replicasIn(region)
+      .flatMap((replica) => (endedAtMs === null ? [] : (run.curves.findStep(replica, endedAtMs) ?? [])))
+      .filter(({ troughs }) => Math.min(...troughs) === 0 && Math.max(...troughs) > 0),
+  );
+}
+
 /** From when the region had an election, or one of its replicas lost its source. Of two datacenters, neither has a choice. */
 export function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: string): readonly Interval[] {
   const { replicas } = load.backlogs;

@@ -47,6 +47,10 @@ export const LIMITS = {
     effects: ["slower", "failed", "better"],
     reason: "a replica had not reconnected after a fault when time was skipped",
   },
+  busyPeriod: {
+    effects: ["slower"],
+    reason: "a fault ended on a busy link, and chance decides when its queue next empties",
+  },
   heldWrites: { effects: ["slower"], reason: "a paused leader commits the writes of the skipped time at once" },
   packetLoss: { effects: ["outliers"], reason: "packets are lost, and a retransmission can take any time" },
   missedConflicts: { effects: ["outliers"], reason: "the sample may have missed a conflict" },
@@ -82,7 +86,7 @@ export interface LimitedRun {
   logPathTo(region: string | null): readonly string[];
 }
 
-/** When packets are lost between these regions.  */
+/** When packets are lost between these regions. */
 export function lossyTimesOf(run: LimitedRun, path: readonly string[]): readonly Interval[] {
   const faults = run.faults.filter(
     (it) =>
