@@ -46,6 +46,8 @@ test.for([
   ["a1 b1", "partition a1; force-primary-down b1; isolate b1; remove b1", /remove b1 .*which a1 has left/],
   ["a1 b1", "clone a1", /a1-host1 status .*duplicate: b1/],
   ["a1 b1 c1", "lease-off a1; partition a1; force b1", /force b1 done/],
+  ["a1 b1", "wipe a1 40; partition a1; force-primary-down a1", /a1 has no data, and reaches none/],
+  ["a1 b1 c1", "lease-off a1; wipe a1 40; isolate b1,c1; force-primary-down a1", /remedy restore-lease/],
   ["a1 b1 c1", "isolate c1; partition b1; force-primary-down b1", /remedy force b1.*force b1 done/s],
   ["a1 b1 c1", "kill a1; kill c1", /force-primary-down b1 done.*remove c1 done/s],
   ["a1 b1", "kill b1; kill a1; start b1; force-primary-down b1", /force-primary-down b1 done/],

@@ -247,6 +247,6 @@ test.for([
     };
   });
   expect(findingsFor(examined).filter(({ name }) => name === "region lease")).toMatchObject([
-    { verdict, detail: expect.stringContaining(" 0 ms") },
+    { verdict, detail: expect.stringMatching(/\b0 ms/) },
   ]);
 });

@@ -238,7 +238,7 @@ function regionLease({ statuses }: Answers): readonly Finding[] {
       );
     return findingsOf(name, ignored, null);
   }
-  const detail = `the settings differ, so a forced failover may leave two leaders: ${settings.map(({ where, leaseMs }) => `${leaseMs} ms at ${where}`).join(", ")}`;
+  const detail = `${settings.map(({ where, leaseMs }) => `${leaseMs} ms at ${where}`).join(", ")}: the settings differ, so a forced failover may leave two leaders`;
   const remedy = "restart the nodes with the same KVORUM_REGION_LEASE_MS; the leader then writes it to the log";
   return new Set(settings.map(({ leaseMs }) => leaseMs)).size > 1 ? [{ name, verdict: "bad", detail, remedy }] : [];
 }

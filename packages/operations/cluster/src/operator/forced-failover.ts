@@ -55,6 +55,7 @@ export async function forceFailover(
       before,
       statuses.map(({ datacenter }) => datacenter),
     );
+  await requireData(operator, claimant, statuses);
   await requireViableClaim(operator, { claimant, statuses, isPrimaryDown });
   const claimedAtMs = operator.clock.nowMs();
   if (isPrimaryDown) {
@@ -186,6 +187,28 @@ function votersFor(
   const all = [...new Set([...present, ...siblings.map(({ datacenter }) => datacenter)])].slice(0, VOTERS_MAX);
   const withData = candidates.filter(({ lastIndex }) => lastIndex > 0);
   return 2 * withData.length > all.length ? all : present.slice(0, VOTERS_MAX);
+}
+
+/**
+ * A claimant fetches the log only from nodes that it reaches. An empty one would otherwise replace all data of the cluster with nothing.
+ * @throws KvorumError expectation_failed
+ */
+async function requireData(
+  operator: FailoverOperator,
+  { datacenter, region, lastIndex }: ClusterNodeStatus,
+  statuses: readonly ClusterNodeStatus[],
+): Promise<void> {
+  const holders = statuses.flatMap((it) => (it.lastIndex > 0 && it.removal === null ? it.datacenter : []));
+  if (lastIndex > 0 || holders.length === 0) {
+    return;
+  }
+  const reached = await operator.reachedFrom(datacenter);
+  if (!holders.some((holder) => reached.includes(holder))) {
+    const found = `${datacenter} has no data, and reaches none of the nodes that have it (${holders.join(", ")})`;
+    throw new KvorumError("expectation_failed", `begin an epoch in ${region}: ${found}`, {
+      remedy: `nothing was changed; restore the links of ${region}, or fail over to the region of one of those nodes`,
+    });
+  }
 }
 
 /**

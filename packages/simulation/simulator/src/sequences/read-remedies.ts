@@ -11,6 +11,7 @@ export interface RepairStep {
     | "list"
     | "unlist"
     | "restart"
+    | "restore-lease"
     | "stop"
     | "stop-primary"
     | "remove-if-gone"
@@ -25,6 +26,7 @@ const PHRASES: readonly (readonly [RegExp, RepairStep["kind"]])[] = [
   [/remove ((?:[abc]\d(?:, )?)+) from the cluster file/, "unlist"],
   [/restart it(?: with the whole topology|$)/, "restart"],
   [/restart ((?:[abc]\d(?:, )?)+)/, "restart"],
+  [/restart the nodes with the same KVORUM_REGION_LEASE_MS/, "restore-lease"],
   [/keep ((?:[abc]\d(?:, )?)+) stopped/, "stop"],
   [/stop the old primary region.* --to ([\w-]+)/, "stop-primary"],
   [/if they are gone, .* for each of (.*)/, "remove-if-gone"],

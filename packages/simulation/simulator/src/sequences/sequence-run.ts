@@ -230,6 +230,8 @@ export class SequenceRun {
     this.probes.hit(`remedy_${kind.replaceAll("-", "_")}`);
     if (kind === "restart") {
       await hosts.restart(named);
+    } else if (kind === "restore-lease") {
+      await hosts.restart(named, (host) => host.configure({ regionLeaseMs: this.#options.settings.regionLeaseMs }));
     } else if (kind === "stop" || kind === "stop-other-hosts" || kind === "stop-primary") {
       const isMeant = (host: SimDatacenter): boolean =>
         kind === "stop-primary"
