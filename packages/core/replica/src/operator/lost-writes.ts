@@ -143,7 +143,7 @@ export function estimateLostWrites(heard: {
     databasesDropped: [],
     exact: false,
     reason:
-      `no disk of the old primary region can be read; entries up to ${knownCommitIndex} were known to be committed, ` +
+      `no log or branch of the old voters can be read; entries up to ${knownCommitIndex} were known to be committed, ` +
       `${forkIndex} is the last one here, and what was committed ${period} is not counted`,
   };
 }

@@ -231,3 +231,14 @@ test("advice: local processes that run but are slow to respond are not down, and
     "the processes run, and the machine may be overloaded: try again, or run kvorum doctor",
   ]);
 });
+
+test("advice: hosts of most voters may not return, so there is a remedy without them", () => {
+  const [, , rebuild, failover] = clusterAdvice(situationOf({ killed: ["us-east4-b", LEADER], isOnHosts: true }));
+  expect(rebuild).toContain("start them on empty ones");
+  expect(failover).toMatch(/kvorum failover --to europe-west3 --force$/);
+});
+
+test("advice: a forced failover goes to a complete region, since it needs all of its promises", () => {
+  const killed = [...votersOf(TOPOLOGY), "europe-west3-b"];
+  expect(clusterAdvice(situationOf({ killed })).at(-1)).toMatch(/--to asia-southeast1 --force$/);
+});

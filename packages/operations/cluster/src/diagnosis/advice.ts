@@ -1,6 +1,7 @@
 // Describes an obstacle and the command to run next. Shared by all commands that fail because of the cluster's state.
 import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import type { DatacenterStatus } from "../cluster.ts";
+import { VOTERS_TO_LOSE_ONE_MIN } from "../limits.ts";
 import { groupByHistory } from "../operator/histories.ts";
 import { historyProblems } from "./history-problems.ts";
 import { describeInjectedFaults } from "./injected-faults.ts";
@@ -16,6 +17,9 @@ export interface Caller {
   readonly region: Region;
   readonly wants: "read" | "write";
 }
+
+const REBUILD_ADVICE =
+  "if their disks are lost, start them on empty ones with KVORUM_BOOTSTRAP=false, and run doctor again";
 
 /** Converts the obstacle to a command error. */
 export function obstacleError(obstacle: Obstacle, caller: Caller, situation: Situation): KvorumError {
@@ -105,9 +109,11 @@ function describeObstacle(obstacle: Obstacle, region: Region, situation: Situati
         isOnlySilent(it, situation) ? "not responding" : it.process === "paused" ? "paused" : "down",
       );
       const state = [...new Set(states)].sort().join(" or ");
+      const elsewhere = new Set(obstacle.away.map((it) => it.region).filter((it) => it !== status.primaryRegion));
+      const cause = elsewhere.size === 0 ? "" : `it needs voters in ${[...elsewhere].join(" and ")}, and `;
       return obstacle.isWholeRegion
         ? `${status.primaryRegion} is ${state}`
-        : `${status.primaryRegion} has no leader: ${names} ${obstacle.away.length === 1 ? "is" : "are"} ${state}`;
+        : `${status.primaryRegion} has no leader: ${cause}${names} ${obstacle.away.length === 1 ? "is" : "are"} ${state}`;
     }
     case "cut_off":
       return `${region} cannot reach the leader (${obstacle.leader})`;
@@ -154,9 +160,13 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
           `the processes run, and the machine may be overloaded: try again, or run ${commandFor(situation, "doctor")}`,
         ];
       }
-      const failover =
-        obstacle.isWholeRegion && lostMajority === null ? failoverAdvice(situation, { isCertainlyDown: true }) : [];
-      return [restartAdvice(obstacle, situation), ...failover];
+      // A local process can always be restarted, but a host may be lost permanently.
+      const mayFailOver = (obstacle.isWholeRegion || situation.isOnHosts) && lostMajority === null;
+      return [
+        restartAdvice(obstacle, situation),
+        ...(situation.isOnHosts && !obstacle.isWholeRegion ? [REBUILD_ADVICE] : []),
+        ...(mayFailOver ? failoverAdvice(situation, { areVotersDown: true }) : []),
+      ];
     }
     case "cut_off":
       return [heal, ...(isLeaderAlone(situation, new Reachability(situation)) ? failoverAdvice(situation) : [])];
@@ -168,21 +178,38 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
   }
 }
 
-/** The advice to force a failover, worded as the alternative to a remedy that loses no writes. Empty if no other region could take over. */
+/** The advice to force a failover, worded as the alternative to a remedy that loses no writes. Empty if no region could take over. */
 function failoverAdvice(
   situation: Situation,
-  { isCertainlyDown = false }: { readonly isCertainlyDown?: boolean } = {},
+  { areVotersDown = false }: { readonly areVotersDown?: boolean } = {},
 ): readonly string[] {
-  const { primaryRegion, datacenters } = situation.status;
-  const away = new Reachability({ ...situation, changes: [] }).livingFrom(primaryRegion);
-  const target = away.find((region) => region !== primaryRegion);
-  if (target === undefined || datacenters.every(({ region }) => region === primaryRegion)) {
+  const target = findFailoverTarget(situation, areVotersDown);
+  if (target === undefined) {
     return [];
   }
-  const word = situation.needsPrimaryDown && isCertainlyDown ? " --primary-down" : "";
-  const when = situation.isOnHosts ? ", if it is down and not just unreachable from here," : "";
+  const word = situation.needsPrimaryDown && areVotersDown ? " --primary-down" : "";
+  const when = situation.isOnHosts ? ", if they are down and not just unreachable from here," : "";
   const command = commandFor(situation, `failover --to ${target} --force${word}`);
   return [`or${when} fail over, and lose the writes that were not yet replicated: ${command}`];
+}
+
+/**
+ * The primary region itself, if only voters elsewhere are down. Otherwise the nearest other region, preferably one that is complete,
+ * since a claim needs all of its promises, and then one that tolerates the loss of a voter.
+ */
+function findFailoverTarget(situation: Situation, areVotersDown: boolean): Region | undefined {
+  const { primaryRegion, datacenters } = situation.status;
+  const datacentersIn = (region: Region): readonly DatacenterStatus[] =>
+    datacenters.filter((it) => it.region === region);
+  const isComplete = (region: Region): boolean => datacentersIn(region).every(({ node }) => node !== null);
+  if (areVotersDown && isComplete(primaryRegion)) {
+    return primaryRegion;
+  }
+  const others = new Reachability({ ...situation, changes: [] })
+    .livingFrom(primaryRegion)
+    .filter((region) => region !== primaryRegion);
+  const complete = others.filter(isComplete);
+  return complete.find((region) => datacentersIn(region).length >= VOTERS_TO_LOSE_ONE_MIN) ?? complete[0] ?? others[0];
 }
 
 function restartAdvice(

@@ -49,7 +49,7 @@ export function findUnfinishedMove(nodes: readonly ClusterNodeStatus[], clusterF
     ? null
     : {
         verdict: needsOtherRegion ? "bad" : "warning",
-        detail: `the voters are in ${regions.join(" and ")}, as after an unfinished planned failover${needsOtherRegion ? ", so every write needs another region" : ""}`,
+        detail: `the voters are in ${regions.join(" and ")}, as after an unfinished planned failover or datacenter add --voter${needsOtherRegion ? ", so every write needs another region" : ""}`,
         remedy: `unless a failover is still running, choose the primary region: ${regions.map((region) => `kvorum failover --to ${region}${clusterFlag}`).join(", or ")}`,
       };
 }

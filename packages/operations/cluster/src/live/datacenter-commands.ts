@@ -33,7 +33,14 @@ async function add(
   const { datacenter, asVoter } = admission;
   const node = record.datacenters.find((known) => known.datacenter === datacenter);
   if (record.site.kind === "hosts") {
-    if (node === undefined || (region !== undefined && region !== node.region)) {
+    if (node !== undefined && region !== undefined && region !== node.region) {
+      throw new KvorumError(
+        "invalid_argument",
+        `add ${datacenter} in ${region}: the cluster file has it in ${node.region}`,
+        { remedy: "leave out --region, or correct the cluster file and the topology" },
+      );
+    }
+    if (node === undefined) {
       throw new KvorumError(
         "invalid_argument",
         `the cluster file has no ${datacenter}${region === undefined ? "" : ` in ${region}`}`,
