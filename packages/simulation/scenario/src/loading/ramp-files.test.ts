@@ -78,6 +78,10 @@ test.for([
   ['t,v\n2026-05-04,"1,234"\n2026-05-05,900\n', /"1,234" may have a thousands separator/],
   ["t,v\n2026-05-04 10:00,1\n2026-05-04T10:05Z,2\n", /do not both have a time zone/],
   ["t,get,put\n2026-05-04,1,2\n", /set the ramp's column to one of "get", "put"/],
+  [
+    `t,v\n${"1777917600,1\n".repeat(3)}${"1777917601,1\n".repeat(3)}`,
+    /row 3, column 1: 4 rows repeat .* one row per request/,
+  ],
   ["get,put\n1,2\n", /expected rows of a time and a number/],
   ["t,v\n1.77789E+12,1\n1.77789E+12,2\n", /row 2, column 1: "1.77789E\+12" .* has rounded/],
 ] as const)("readRateTable: refuses %j", ([text, message]) => {

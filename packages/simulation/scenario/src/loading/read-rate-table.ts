@@ -17,6 +17,8 @@ type Fail = (cell: CsvCell, message: string) => never;
 
 /** The beginning of a file decides its delimiter and its column of times. */
 const SAMPLE = { characters: 65_536, rows: 100 };
+/** Appended exports may share the row at which they meet. More equal rows in succession are events, which would be counted only once. */
+const REPEATS_MAX = { rows: 2, share: 0.05 };
 /** Grafana's formatted data has a prefix and a unit, as in `1.2K req/s`. */
 const NUMBER =
   /^(\d[\d.,'’\s]{0,30}?|\.\d+)(e[+-]?\d+)?\s?(k|K|M|Mil)?\s?(?:(?:req|ops|c|rd|wr|io|reads|writes|msgs?|evts?|rec|rows)\/([sm])(?:in)?|[rqc]p([sm]))?$/i;
@@ -44,6 +46,15 @@ export function readRateTable(text: string, fileName: string, wanted: string | n
   const cellsOf = (at: number): readonly Cell[] => body.map((row) => ({ at: [row, at], text: rows[row]?.[at] ?? "" }));
   const times = readTimes(cellsOf(timeColumn), fail);
   const { values, perMs } = readValues(cellsOf(column), delimiter, fail);
+  const repeats = cellsOf(timeColumn).filter(
+    (_, i) => times[i]?.atMs === times[i - 1]?.atMs && values[i] === values[i - 1],
+  );
+  if (repeats[0] !== undefined && repeats.length > Math.max(REPEATS_MAX.rows, REPEATS_MAX.share * body.length)) {
+    fail(
+      repeats[0].at,
+      `${repeats.length} rows repeat the time and the value of the row before, as in a log with one row per request; sum the requests per second or minute, and give each time one row`,
+    );
+  }
   const sorted = times
     .map((time, i) => ({ ...time, value: values[i] ?? null, row: body[i] ?? 0 }))
     .sort((a, b) => a.atMs - b.atMs);
