@@ -24,6 +24,20 @@ test("sampling: a slow disk adds to the wait for a busy CPU", async () => {
   expect(Math.abs(Number(slow) - 820)).toBeLessThan(80);
 });
 
+test.for([
+  [0.005, undefined, ["that it reconnects", "too few of them"]],
+  [0.02, null, ["that it reconnects"]],
+  [2, expect.any(Number), []],
+] as const)("sampling: at %f reads a second, a bound has its reasons", async ([ratePerSecond, high, reasons]) => {
+  const reads = { ...WRITES, clientRegion: "east", mix: { strongRead: 100 }, ratePerSecond };
+  const fields = { duration: "40m", workloads: [{ ...WRITES, ratePerSecond: 2 }, reads] };
+  const links = [{ a: "west", b: "east", rttMs: 200 }];
+  const { regions, warnings = [] } = await runText(textOf(fields), { ...ONE, clientRegions: ["east"], links });
+  expect(regions.find((it) => it.region === "east")?.uncertainty?.["strongReadMs.p99"]?.[1]).toEqual(high);
+  const lines = warnings.filter((it) => it.includes("strongReadMs in east"));
+  expect(lines).toEqual(reasons.map((reason) => expect.stringContaining(reason)));
+});
+
 test("sampling: an overloaded client link is dated at its peak, and bounds only what passes it from then on", async () => {
   const ramp = Object.entries({ 0: 2, 199: 5, 200: 15, 239: 15, 240: 3 }).map(([at, ratePerSecond]) => ({
     at: `${at}s`,

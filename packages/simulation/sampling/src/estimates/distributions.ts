@@ -10,6 +10,7 @@ import { CDF_POINTS, intersectionOf, lengthOf, unionOf } from "@kvorum/scenario/
 import { LEAD_IN_MS, SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
 import { type Interval, numberAt } from "../load/sample.ts";
 import { countMaxOf, type Estimate, type RowUncertainty } from "./estimate.ts";
+import type { Subject } from "./limits-met.ts";
 import type { Population, Sample } from "./population.ts";
 import { jobMsOf } from "./request-queues.ts";
 import type { SampledRun } from "./sampled-run.ts";
@@ -24,6 +25,7 @@ type Tails = Pick<Estimate, "low" | "high">;
 export interface DistributionOptions {
   readonly run: SampledRun;
   readonly name: string;
+  readonly subject: Subject;
   readonly shifts: readonly Shift[];
   readonly uncertainty: RowUncertainty;
   readonly count: Estimate;
@@ -33,9 +35,12 @@ export interface DistributionOptions {
 
 export function estimateDistribution(
   population: Population<Sample>,
-  { run, name, shifts, uncertainty, count, possible = { low: Infinity, high: 0 } }: DistributionOptions,
+  { run, name, subject, shifts, uncertainty, count, possible = { low: Infinity, high: 0 } }: DistributionOptions,
 ): Distribution {
   const tails = tailsOf(population, run, name);
+  if (hasFewSamples(population)) {
+    run.limits.noteFewSamples(subject);
+  }
   const limits = { low: Math.min(tails.low, possible.low), high: Math.max(tails.high, possible.high) };
   const percentile = (which: Percentile): number =>
     population.size === 0
@@ -139,9 +144,7 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
     0,
     ...windows.map((sorted) => extrapolateMax(sorted, { count, factor }, spikeIn(sorted))),
   );
-  // So few samples say nothing about the tail of many more.
-  const isRare = !population.hasModel && factor > 1 && sumOf(samples, ({ length }) => length) < WINDOW_BLOCKS_MIN;
-  const isUnbounded = population.limitedShare.outliers > 0 || isRare || population.unsampled >= 1;
+  const isUnbounded = population.limitedShare.outliers > 0 || hasFewSamples(population);
   // On a busy link, every simulated read may have shared its frame with a write.
   const links = name.endsWith("ReadMs") ? run.requestQueues.filter(({ resource }) => resource.kind === "link") : [];
   const batchMs = sumOf(links, ({ steps }) => steps.reduce((most, { load }) => Math.max(most, jobMsOf(load)), 0));
@@ -152,4 +155,9 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
       : Math.max(0, 2 * population.valueAt(0) - population.valueAt(0.1 + population.unseenShare)),
     high: isUnbounded ? Infinity : steadyMsMax,
   };
+}
+
+/** So few samples say nothing about the tail of many more. */
+function hasFewSamples({ windows: { samples, factor }, hasModel, unsampled }: Population<Sample>): boolean {
+  return unsampled >= 1 || (!hasModel && factor > 1 && sumOf(samples, ({ length }) => length) < WINDOW_BLOCKS_MIN);
 }

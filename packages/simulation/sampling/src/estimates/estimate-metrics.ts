@@ -140,6 +140,7 @@ function quorumOf(
   return estimateDistribution(population, {
     run,
     name: "quorumMs",
+    subject: "quorumMs",
     shifts: run.shifts.ofCommits,
     uncertainty,
     count: entryCountOf(run, population),

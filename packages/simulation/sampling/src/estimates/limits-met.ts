@@ -6,7 +6,13 @@ import { isBounded } from "../load/demand.ts";
 import { type Interval, lengthMsOf, overlapping, type Stream } from "../load/sample.ts";
 import { entryOf } from "./assign-traffic.ts";
 import type { Effect, Estimate } from "./estimate.ts";
-import { distantReadTimesOf, limitsOfQueues, limitsOfWindows, waitingTimesOf } from "./operation-limits.ts";
+import {
+  distantReadTimesOf,
+  idleTimesOf,
+  limitsOfQueues,
+  limitsOfWindows,
+  waitingTimesOf,
+} from "./operation-limits.ts";
 import {
   busyPeriodTimesOf,
   diskTimesOf,
@@ -27,9 +33,9 @@ import {
 
 /**
  * Of a region: its lag with all that follows from it, the lag of entries until they arrive, only the size of its data at risk, only
- * its time to catch up, or the traffic of each link and machine.
+ * its time to catch up, only its stale reads, or the traffic of each link and machine.
  */
-const REGION_RESULTS = ["lag", "shipLagMs", "rpoExposure", "catchUpMs", "traffic"] as const;
+const REGION_RESULTS = ["lag", "shipLagMs", "rpoExposure", "catchUpMs", "staleReads", "traffic"] as const;
 
 /** The operations of one kind from a region, another of its results, or a result of the whole log. */
 export type Subject = Stream | `${string} ${(typeof REGION_RESULTS)[number]}` | "quorumMs" | "entries";
@@ -50,6 +56,7 @@ export class LimitsMet {
         ...limitsOfWindows(run, byStream.get(activity.stream) ?? []),
         ...limitsOfQueues(run, activity),
         waitingClients: waitingTimesOf(run, activity, byStream.get(activity.stream) ?? []),
+        idleClients: idleTimesOf(run, activity),
         distantReads: activity.isWrite ? [] : distantReadTimesOf(run, activity.workload.clientRegion),
         ...(activity.kind !== "eventualRead" && limitsOfLog(run, activity.workload.clientRegion)),
       });
@@ -99,6 +106,11 @@ export class LimitsMet {
         deliveries: mayPileUp ? [{ fromMs: 0, toMs: run.endMs }] : [...faultTimesOf(run), ...behind, ...queued],
       });
     }
+  }
+
+  /** Only a population knows that it has too few samples. It bounds its own results, so this only adds the subject to `lines`. */
+  noteFewSamples(subject: Subject): void {
+    this.#met.push({ limit: "fewSamples", subject, intervals: [] });
   }
 
   /** One line for each limit that was met. */

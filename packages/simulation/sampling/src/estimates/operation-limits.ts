@@ -1,12 +1,23 @@
 // When the operations of clients meet a limit of sampling.
-import { sumOf } from "@kvorum/base";
+import { mustExist, sumOf } from "@kvorum/base";
 import { findPosition } from "@kvorum/scenario";
 import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
+import { CLIENT_IDLE_MS } from "@kvorum/sdk/remote";
 import type { Activity } from "../load/demand.ts";
 import { FAULT_SETTLE_MS, LEAD_IN_MS, REACTION_MS, SPIKE_MS } from "../load/limits.ts";
-import { countIn, type Interval, overlapping, partsOutside, type SampledOperation } from "../load/sample.ts";
+import {
+  countIn,
+  type Interval,
+  lengthMsOf,
+  overlapping,
+  partsOutside,
+  type SampledOperation,
+} from "../load/sample.ts";
 import { hasResends } from "./request-queues.ts";
-import { faultTimesOf, type LimitedRun, lossyTimesOf, type Times, untilEnd } from "./sampling-limits.ts";
+import { faultsOn, faultTimesOf, type LimitedRun, lossyTimesOf, type Times, untilEnd } from "./sampling-limits.ts";
+
+/** A range covers 95% of the runs, so it may leave out an event that is expected less often than this in a run. */
+const NEGLIGIBLE_EVENTS = 0.05;
 
 export function limitsOfWindows(run: LimitedRun, operations: readonly SampledOperation[]): Times {
   const { blocks, requests } = run.load;
@@ -59,7 +70,10 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
         .some(({ outcomes }) => outcomes.rejected > 0),
     ),
     hiddenDelay: [
-      ...intersectionOf(timesAt("disk"), faultTimesOf(run)),
+      ...intersectionOf(
+        timesAt("disk"),
+        faultTimesOf({ faults: faultsOn(run, run.logPathTo(null)), endMs: run.endMs }),
+      ),
       ...intersectionOf(timesAt("link"), packetLoss),
     ],
     conflicts: activity.kind === "transaction" && hasConflicts ? steps : [],
@@ -88,6 +102,27 @@ export function waitingTimesOf(
       const explained = later.find(({ dueMs, durationMs }) => durationMs <= peakMsAt(dueMs) + REACTION_MS);
       return explained === later[0] ? [] : { fromMs, toMs: explained?.dueMs ?? run.endMs };
     });
+}
+
+/**
+ * A client that was idle reconnects before its next operation, but its timer stands still in skipped time. Of each interval in or soon
+ * after a gap, this gives the share of the operations that follow such a pause.
+ */
+export function idleTimesOf({ load, skipped, endMs }: LimitedRun, { workload }: Activity): readonly Interval[] {
+  const { demand, blocks, gaps } = load;
+  const curve = mustExist(demand.curves[demand.workloads.indexOf(workload)], "a rate");
+  const operations = curve.countIn({ fromMs: 0, toMs: endMs });
+  return [...blocks, ...skipped].flatMap((interval) => {
+    const { fromMs, toMs } = interval;
+    const pausesEnding = [fromMs, toMs].map((atMs) => ({ fromMs: atMs - CLIENT_IDLE_MS, toMs: atMs }));
+    const pauses = pausesEnding.filter((it) => it.fromMs >= 0 && overlapping(gaps, it).length > 0);
+    const perClient = Math.min(...pauses.map((it) => curve.countIn(it))) / workload.clients;
+    const chance = workload.arrivals === "fixed" && perClient < 1 ? 1 : Math.exp(-perClient);
+    const reconnectionsMax = workload.clients * (1 + lengthMsOf(interval) / CLIENT_IDLE_MS);
+    const count = chance * operations < NEGLIGIBLE_EVENTS ? 0 : curve.countIn(interval);
+    const share = Math.min(chance, reconnectionsMax / count);
+    return count === 0 ? [] : { fromMs, toMs: fromMs + share * lengthMsOf(interval) };
+  });
 }
 
 /** The rest of each backlog in which a running replica did not serve its region's eventual reads. The simulated one returns too early. */

@@ -45,7 +45,7 @@ export class RegionEstimates {
     const distribution = (
       name: string,
       population: Population<Sample>,
-      options: Pick<DistributionOptions, "count" | "shifts" | "possible">,
+      options: Pick<DistributionOptions, "subject" | "count" | "shifts" | "possible">,
     ): Distribution => {
       if (population.size > 0) {
         cdf[name] = cdfOf(population);
@@ -57,6 +57,7 @@ export class RegionEstimates {
       const population = mustExist(byKind.get(kind), kind);
       const succeeded = succeededOf(population);
       const found = distribution(`${kind}Ms`, population, {
+        subject: `${this.#region} ${kind}`,
         count: succeeded,
         shifts: this.#run.shifts.ofOperations(this.#region, kind),
       });
@@ -73,6 +74,7 @@ export class RegionEstimates {
       return population.size === 0
         ? null
         : distribution(name, population, {
+            subject: `${this.#region} lag`,
             count: entryCountOf(this.#run, population),
             shifts: this.#run.shifts.ofLag(this.#region),
             possible,

@@ -51,6 +51,11 @@ export const LIMITS = {
     effects: ["slower"],
     reason: "a fault ended on a busy link, and chance decides when its queue next empties",
   },
+  idleClients: {
+    effects: ["slower", "outliers"],
+    reason: "a client may be idle for so long in skipped time that it reconnects",
+  },
+  fewSamples: { effects: ["outliers"], reason: "the windows have too few of them, and a lower scale gives more" },
   heldWrites: { effects: ["slower"], reason: "a paused leader commits the writes of the skipped time at once" },
   packetLoss: { effects: ["outliers"], reason: "packets are lost, and a retransmission can take any time" },
   missedConflicts: { effects: ["outliers"], reason: "the sample may have missed a conflict" },
@@ -88,13 +93,15 @@ export interface LimitedRun {
 
 /** When packets are lost between these regions. */
 export function lossyTimesOf(run: LimitedRun, path: readonly string[]): readonly Interval[] {
-  const faults = run.faults.filter(
-    (it) =>
-      (it.kind === "loss" || it.kind === "drop-messages") && run.regionsOf(it).every((region) => path.includes(region)),
-  );
+  const faults = faultsOn(run, path).filter(({ kind }) => kind === "loss" || kind === "drop-messages");
   return run.hasLossyLinks
     ? [{ fromMs: 0, toMs: Infinity }]
     : unionOf(faults.map(({ atMs, endedAtMs }) => ({ fromMs: atMs, toMs: endedAtMs ?? Infinity })));
+}
+
+/** Those that affect traffic between these regions. */
+export function faultsOn(run: LimitedRun, path: readonly string[]): readonly FaultRow[] {
+  return run.faults.filter((it) => run.regionsOf(it).every((region) => path.includes(region)));
 }
 
 export function untilEnd({ endMs }: LimitedRun, intervals: readonly Interval[]): readonly Interval[] {
@@ -105,6 +112,6 @@ export function backlogTimesOf(run: LimitedRun, region: string): readonly Interv
   return unionOf(run.replicasIn(region).flatMap((replica) => run.curves.modelledFor([replica])));
 }
 
-export function faultTimesOf({ faults, endMs }: LimitedRun): readonly Interval[] {
+export function faultTimesOf({ faults, endMs }: Pick<LimitedRun, "faults" | "endMs">): readonly Interval[] {
   return unionOf(faults.map(({ atMs, endedAtMs }) => ({ fromMs: atMs, toMs: endedAtMs ?? endMs })));
 }

@@ -156,6 +156,7 @@ export class StaleReads {
       stalenessMs: estimateDistribution(staleOnes, {
         run: this.#run,
         name: "staleReads.stalenessMs",
+        subject: `${region} staleReads`,
         shifts: this.#run.shifts.ofLag(region),
         uncertainty,
         count: stale,
