@@ -51,3 +51,9 @@ test("failover as planned: one pause, and nothing lost", () => {
     /as planned, epoch 1\nno write was acknowledged for 609 ms\nnothing was lost\n$/,
   );
 });
+
+test("failover --force to the primary region itself: does not say that it was away", () => {
+  const text = formatFailover({ ...FORCED, toRegion: FORCED.fromRegion }, createPaint(false));
+  expect(text).not.toContain("unresponsive");
+  expect(text).toContain("when the old voters are back");
+});

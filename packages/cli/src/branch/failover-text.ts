@@ -22,7 +22,7 @@ export function formatFailover(failed: Failover, paint: Paint, clusterFlag = "")
 }
 
 /** A lost region is down before the failover is forced: report that time and the failover's duration separately. */
-function formatPause({ fromRegion, forced, pauseMs, silenceMs }: Failover): string {
+function formatPause({ fromRegion, toRegion, forced, pauseMs, silenceMs }: Failover): string {
   if (pauseMs === null) {
     return forced
       ? "no write has been acknowledged yet, or this token has no write access: check kvorum status"
@@ -32,14 +32,17 @@ function formatPause({ fromRegion, forced, pauseMs, silenceMs }: Failover): stri
     return `no write was acknowledged for ${Math.round(pauseMs)} ms`;
   }
   const took = `${formatSeconds(pauseMs)} from the command to the next acknowledged write`;
-  return silenceMs === null ? took : `${fromRegion} had been unresponsive for ${formatSeconds(silenceMs)}; ${took}`;
+  return silenceMs === null || fromRegion === toRegion
+    ? took
+    : `${fromRegion} had been unresponsive for ${formatSeconds(silenceMs)}; ${took}`;
 }
 
 /** Next steps for when the old region is back. */
-function formatNext({ lost, ended, fromRegion }: Failover, clusterFlag: string): readonly string[] {
+function formatNext({ lost, ended, fromRegion, toRegion }: Failover, clusterFlag: string): readonly string[] {
   const lines: string[] = [];
   if (lost !== null && lost.keys.length > 0) {
-    lines.push(`when ${fromRegion} is back, kvorum branch list${clusterFlag} shows the lost writes that it retained`);
+    const when = fromRegion === toRegion ? "the old voters are" : `${fromRegion} is`;
+    lines.push(`when ${when} back, kvorum branch list${clusterFlag} shows the lost writes that it retained`);
   }
   if (lost?.exact === false && ended !== undefined) {
     lines.push(
