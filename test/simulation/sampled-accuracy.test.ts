@@ -40,6 +40,8 @@ test.for([
   ["bounded reads behind a full disk", 796],
   ["an outage at a busy CPU", 808],
   ["a bounded read that waits across a gap", 814],
+  ["a busy disk that a fault slows down", 1111],
+  ["an entry that waits at a full disk", 1123],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

@@ -16,6 +16,7 @@ import {
 import {
   busyPeriodTimesOf,
   diskTimesOf,
+  emptiedTimesOf,
   limitsOfLog,
   limitsOfReplicas,
   reroutedTimesOf,
@@ -45,7 +46,7 @@ export class LimitsMet {
   readonly #met: { readonly limit: Limit; readonly subject: Subject; readonly intervals: readonly Interval[] }[] = [];
 
   constructor(run: LimitedRun) {
-    const { demand, backlogs, runner, blocks } = run.load;
+    const { demand, backlogs, runner, blocks, gaps } = run.load;
     const byStream = Map.groupBy(runner.operations, ({ region, kind }) => `${region} ${kind}`);
     const regions = new Set<string>(backlogs.replicas.map(({ record }) => record.region));
     const remoteReaders = demand.activities.flatMap(({ kind, workload: { clientRegion } }) =>
@@ -69,6 +70,7 @@ export class LimitsMet {
     this.#add("entries", { resends: resent });
     this.#add("quorumMs", {
       pileUp: blocks.filter((it) => it.isOverloaded),
+      heldEntries: gaps.filter((gap) => demand.writesIn(gap) > 0 && run.curves.totalIn("entries", gap) === 0),
       slowReplica: full,
       busyDisk: busy,
       longFlushes: slow,
@@ -85,8 +87,9 @@ export class LimitsMet {
       for (const reader of [region, ...remoteReaders]) {
         this.#add(`${reader} lag`, { ...ofShipping, busyDisk: busy, longFlushes: slow });
       }
-      // Resent writes reach the log in bursts.
       this.#add(`${region} rpoExposure`, {
+        emptiedRegion: emptiedTimesOf(run, region),
+        // Resent writes reach the log in bursts.
         resends: backlogs.replicas.some((it) => it.record.region === region && it.hasLed) ? [] : resent,
       });
       this.#add(`${region} catchUpMs`, { busyPeriod: busyPeriodTimesOf(run, region) });

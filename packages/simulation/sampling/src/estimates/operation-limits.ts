@@ -14,7 +14,15 @@ import {
   type SampledOperation,
 } from "../load/sample.ts";
 import { hasResends } from "./request-queues.ts";
-import { faultsOn, faultTimesOf, type LimitedRun, lossyTimesOf, type Times, untilEnd } from "./sampling-limits.ts";
+import {
+  faultsOn,
+  faultTimesOf,
+  type LimitedRun,
+  lossyTimesOf,
+  mayResendIn,
+  type Times,
+  untilEnd,
+} from "./sampling-limits.ts";
 
 /** A range covers 95% of the runs, so it may leave out an event that is expected less often than this in a run. */
 const NEGLIGIBLE_EVENTS = 0.05;
@@ -51,10 +59,7 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
   const timesAt = (kind: string): readonly Interval[] =>
     unionOf(steps.filter(({ load }) => load.resource.kind === kind));
   const hasConflicts = countIn(blocks, `workload ${demand.workloads.indexOf(activity.workload)} retries`) > 0;
-  const resends = untilEnd(
-    run,
-    steps.filter((it) => hasResends(it, "any")),
-  );
+  const resends = untilEnd(run, mayResendIn(run, steps));
   // The model's results are lower bounds. Those of the windows are so only while every repetition has resends too.
   const known = unionOf([...run.queued.modelledFor([activity]), ...steps.filter((it) => hasResends(it, "all"))]);
   const packetLoss = lossyTimesOf(run, pathOf(run, activity));

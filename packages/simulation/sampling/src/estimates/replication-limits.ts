@@ -2,16 +2,25 @@
 import { mustExist } from "@kvorum/base";
 import { MACHINE_SATURATION } from "@kvorum/scenario";
 import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
-import { DISCONNECTED_MS, FAILOVER_REACTION_MS, FAULT_SETTLE_MS, LEAD_IN_MS, SPIKE_MS } from "../load/limits.ts";
+import {
+  DISCONNECTED_MS,
+  FAILOVER_REACTION_MS,
+  FAULT_SETTLE_MS,
+  LEAD_IN_MS,
+  REACTION_MS,
+  SPIKE_MS,
+} from "../load/limits.ts";
 import { MACHINE_RESOURCES } from "../load/request-demand.ts";
 import { type Block, type Interval, lengthMsOf, overlapping } from "../load/sample.ts";
 import { stateOf } from "./backlog-curves.ts";
-import { hasResends, jobMsOf } from "./request-queues.ts";
+import { jobMsOf } from "./request-queues.ts";
 import {
   backlogTimesOf,
+  faultsOn,
   faultTimesOf,
   type LimitedRun,
   lossyTimesOf,
+  mayResendIn,
   type Times,
   untilEnd,
 } from "./sampling-limits.ts";
@@ -82,10 +91,7 @@ export function diskTimesOf(run: LimitedRun): Record<"busy" | "full" | "slow", r
   const disks = requests.resources.filter(({ kind }) => kind === "disk");
   return {
     busy: unionOf(steps),
-    full: untilEnd(
-      run,
-      steps.filter((it) => hasResends(it, "any")),
-    ),
+    full: untilEnd(run, mayResendIn(run, steps)),
     slow: [...blocks, ...gaps].filter((time) => disks.some((disk) => jobMsOf(requests.loadOf(disk, time)) > SPIKE_MS)),
   };
 }
@@ -103,6 +109,18 @@ export function busyPeriodTimesOf(run: LimitedRun, region: string): readonly Int
   );
 }
 
+/** The voters of a former primary region each discard their log, and one may have fetched it again before the next does. */
+export function emptiedTimesOf(run: LimitedRun, region: string): readonly Interval[] {
+  const startMs = mustExist(run.load.blocks[0], "a block").clockFromMs;
+  const byReplica = run.load.backlogs.replicas
+    .filter(({ record }) => record.region === region)
+    .map(({ record }) => record.stepsBetween("flushed", startMs, Infinity).filter(({ index }) => index === 0));
+  const timesMs = byReplica.flat().map(({ atMs }) => run.scenarioMsOf(atMs));
+  return byReplica.length > 1 && byReplica.every(({ length }) => length > 0)
+    ? timesMs.map((atMs) => ({ fromMs: atMs - REACTION_MS, toMs: atMs + FAULT_SETTLE_MS }))
+    : [];
+}
+
 /** From when the region had an election, or one of its replicas lost its source. Of two datacenters, neither has a choice. */
 export function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: string): readonly Interval[] {
   const { replicas } = load.backlogs;
@@ -114,11 +132,16 @@ export function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: str
  * A replica's machine takes a backlog in large batches. The windows cannot measure its rate if one lasts longer than a block, or if the new
  * writes alone keep a disk busy. It is then unknown from the start of that backlog on.
  */
-function slowCatchUpOf({ load, requestQueues }: LimitedRun, replica: number): readonly Interval[] {
-  const { datacenter, ageMsAfter } = mustExist(load.backlogs.replicas[replica], "a replica");
+function slowCatchUpOf(run: LimitedRun, replica: number): readonly Interval[] {
+  const { load, requestQueues, endMs } = run;
+  const { datacenter, ageMsAfter, record } = mustExist(load.backlogs.replicas[replica], "a replica");
   const isDiskBusy = requestQueues.some(({ resource }) => resource.kind === "disk");
   const ageMsOf = (block: Block): number => mustExist(ageMsAfter.get(block), "an age");
+  // A machine that is cut off may be busy with its own clients, but receives no batch.
+  const faults = faultsOn(run, run.logPathTo(record.region)).filter(({ kind }) => kind === "partition");
+  const cutOff = faultTimesOf({ faults, endMs });
   const isInOneBatch = (block: Block): boolean =>
+    overlapping(cutOff, block).length === 0 &&
     block.counters.get(`flushedBytes ${datacenter}`) === 0 &&
     MACHINE_RESOURCES.some(
       (it) => block.counters.get(`${it} ${datacenter}`) > MACHINE_SATURATION.busyShare * lengthMsOf(block),

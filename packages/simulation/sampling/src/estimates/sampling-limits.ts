@@ -1,12 +1,12 @@
 // The limits of sampling, and the kinds of time in which a run meets them.
 import type { FaultRow } from "@kvorum/report";
 import { unionOf } from "@kvorum/scenario/internals";
-import type { Interval } from "../load/sample.ts";
+import { type Interval, overlapping } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import type { BacklogCurves } from "./backlog-curves.ts";
 import type { MatchedPart } from "./match-windows.ts";
 import type { QueuedOperations } from "./queued-operations.ts";
-import type { RequestQueue } from "./request-queues.ts";
+import { hasResends, type RequestQueue, type RequestStep } from "./request-queues.ts";
 
 /** docs/reference/sampled-runs.md lists the same limits. */
 export const LIMITS = {
@@ -56,7 +56,12 @@ export const LIMITS = {
     reason: "a client may be idle for so long in skipped time that it reconnects",
   },
   fewSamples: { effects: ["outliers"], reason: "the windows have too few of them, and a lower scale gives more" },
+  emptiedRegion: {
+    effects: ["slower", "better"],
+    reason: "chance decides whether all replicas of a region are empty at once",
+  },
   heldWrites: { effects: ["slower"], reason: "a paused leader commits the writes of the skipped time at once" },
+  heldEntries: { effects: ["outliers"], reason: "an entry may wait for its commit through skipped time" },
   packetLoss: { effects: ["outliers"], reason: "packets are lost, and a retransmission can take any time" },
   missedConflicts: { effects: ["outliers"], reason: "the sample may have missed a conflict" },
   distantReads: {
@@ -102,6 +107,18 @@ export function lossyTimesOf(run: LimitedRun, path: readonly string[]): readonly
 /** Those that affect traffic between these regions. */
 export function faultsOn(run: LimitedRun, path: readonly string[]): readonly FaultRow[] {
   return run.faults.filter((it) => run.regionsOf(it).every((region) => path.includes(region)));
+}
+
+/**
+ * The steps in which attempts may time out, so that clients resend them. The model lacks the delay of a `slow-disk` fault, and so cannot
+ * rule that out at a busy disk.
+ */
+export function mayResendIn(run: LimitedRun, steps: readonly RequestStep[]): readonly RequestStep[] {
+  const faults = faultsOn(run, run.logPathTo(null)).filter(({ kind }) => kind === "slow-disk");
+  const slowed = faultTimesOf({ faults, endMs: run.endMs });
+  return steps.filter(
+    (step) => hasResends(step, "any") || (step.load.resource.kind === "disk" && overlapping(slowed, step).length > 0),
+  );
 }
 
 export function untilEnd({ endMs }: LimitedRun, intervals: readonly Interval[]): readonly Interval[] {
