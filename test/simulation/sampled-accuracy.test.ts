@@ -42,6 +42,7 @@ test.for([
   ["a bounded read that waits across a gap", 814],
   ["a busy disk that a fault slows down", 1111],
   ["an entry that waits at a full disk", 1123],
+  ["reads beside writes that overload a disk", 1202],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

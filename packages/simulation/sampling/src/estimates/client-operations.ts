@@ -141,10 +141,11 @@ export function estimateOperations(
         it.value > 0 ? [[name, uncertainty.count(`operations.${field}.${name}`, it)]] : [],
       ),
     );
-  // Which error an operation gets in an outage depends on where its last attempt happened to go.
+  // Which error an operation gets in an outage depends on where its last attempt happened to go. At a limit, it may be any error.
+  const limited = sumOf(populations, (it) => Math.min(failedOf(it).value, it.size * it.limitedShare.failed));
   const withCode = (code: string): Estimate => {
     const own = sumOfEstimates(populations.map((it) => failedOf(it, code)));
-    return widened(own, Math.min(own.value, failed.value - own.value), failed.value - own.value);
+    return widened(own, Math.max(limited, failed.value - own.value), failed.value - own.value);
   };
   const byMetric = [...byKind].flatMap(([kind, it]) => (kind === null ? [] : [[`${kind}Ms`, failedOf(it)] as const]));
   return {

@@ -52,7 +52,12 @@ export class LimitsMet {
     const remoteReaders = demand.activities.flatMap(({ kind, workload: { clientRegion } }) =>
       (kind === "eventualRead" || kind === "list") && !regions.has(clientRegion) ? clientRegion : [],
     );
+    const { busy, full, slow } = diskTimesOf(run);
     for (const activity of demand.activities) {
+      // Writes that pile up use up the limits of their clients and of the leader, which other operations share.
+      if (activity.kind !== "eventualRead" || demand.writes.some(({ workload }) => workload === activity.workload)) {
+        this.#add(activity.stream, { resends: full });
+      }
       this.#add(activity.stream, {
         ...limitsOfWindows(run, byStream.get(activity.stream) ?? []),
         ...limitsOfQueues(run, activity),
@@ -65,7 +70,6 @@ export class LimitsMet {
     const resent = this.#met.flatMap(({ limit, subject, intervals }) =>
       limit === "resends" && demand.writes.some(({ stream }) => stream === subject) ? intervals : [],
     );
-    const { busy, full, slow } = diskTimesOf(run);
     // A resent write may be logged several times.
     this.#add("entries", { resends: resent });
     this.#add("quorumMs", {
