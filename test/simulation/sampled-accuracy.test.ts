@@ -43,6 +43,9 @@ test.for([
   ["a busy disk that a fault slows down", 1111],
   ["an entry that waits at a full disk", 1123],
   ["reads beside writes that overload a disk", 1202],
+  ["clients that avoid a full link", 1318],
+  ["a CPU that the retries of an outage keep busy", 1358],
+  ["bounded reads that another region serves for a while", 1373],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

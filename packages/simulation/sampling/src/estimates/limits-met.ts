@@ -25,6 +25,7 @@ import {
 import {
   backlogTimesOf,
   faultTimesOf,
+  gapsWithoutCommitsOf,
   LIMITS,
   type Limit,
   type LimitedRun,
@@ -46,7 +47,7 @@ export class LimitsMet {
   readonly #met: { readonly limit: Limit; readonly subject: Subject; readonly intervals: readonly Interval[] }[] = [];
 
   constructor(run: LimitedRun) {
-    const { demand, backlogs, runner, blocks, gaps } = run.load;
+    const { demand, backlogs, runner, blocks } = run.load;
     const byStream = Map.groupBy(runner.operations, ({ region, kind }) => `${region} ${kind}`);
     const regions = new Set<string>(backlogs.replicas.map(({ record }) => record.region));
     const remoteReaders = demand.activities.flatMap(({ kind, workload: { clientRegion } }) =>
@@ -74,7 +75,7 @@ export class LimitsMet {
     this.#add("entries", { resends: resent });
     this.#add("quorumMs", {
       pileUp: blocks.filter((it) => it.isOverloaded),
-      heldEntries: gaps.filter((gap) => demand.writesIn(gap) > 0 && run.curves.totalIn("entries", gap) === 0),
+      heldEntries: gapsWithoutCommitsOf(run),
       slowReplica: full,
       busyDisk: busy,
       longFlushes: slow,

@@ -17,6 +17,7 @@ import { hasResends } from "./request-queues.ts";
 import {
   faultsOn,
   faultTimesOf,
+  gapsWithoutCommitsOf,
   type LimitedRun,
   lossyTimesOf,
   mayResendIn,
@@ -54,14 +55,21 @@ export function limitsOfWindows(run: LimitedRun, operations: readonly SampledOpe
 }
 
 export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
-  const { requests, blocks, demand } = run.load;
+  const { requests, blocks, demand, backlogs } = run.load;
   const steps = run.queued.queuesOf(activity).flatMap((queue) => queue.steps);
   const timesAt = (kind: string): readonly Interval[] =>
     unionOf(steps.filter(({ load }) => load.resource.kind === kind));
   const hasConflicts = countIn(blocks, `workload ${demand.workloads.indexOf(activity.workload)} retries`) > 0;
   const resends = untilEnd(run, mayResendIn(run, steps));
   // The model's results are lower bounds. Those of the windows are so only while every repetition has resends too.
-  const known = unionOf([...run.queued.modelledFor([activity]), ...steps.filter((it) => hasResends(it, "all"))]);
+  // Neither are if the client can avoid a full link through another region.
+  const hasDetour =
+    new Set(backlogs.replicas.map(({ record }) => record.region)).size > 1 &&
+    steps.some((it) => it.load.resource.kind === "link" && hasResends(it, "any"));
+  const known = hasDetour
+    ? []
+    : unionOf([...run.queued.modelledFor([activity]), ...steps.filter((it) => hasResends(it, "all"))]);
+  const outages = faultTimesOf(run).filter((fault) => overlapping(gapsWithoutCommitsOf(run), fault).length > 0);
   const packetLoss = lossyTimesOf(run, pathOf(run, activity));
   return {
     packetLoss,
@@ -73,6 +81,11 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
         .routesOf(activity, fromMs)
         .flat()
         .some(({ outcomes }) => outcomes.rejected > 0),
+    ),
+    outageRetries: outages.filter(
+      (outage) =>
+        overlapping(run.queued.modelledFor([activity]), outage).length > 0 &&
+        overlapping(timesAt("cpu"), outage).length > 0,
     ),
     hiddenDelay: [
       ...intersectionOf(

@@ -192,17 +192,18 @@ export class QueuedOperations {
 
   /** The backlog of the replica that serves the activity's bounded reads, if the model gives it. */
   #findLinkStep(activity: Activity, atMs: number): LinkStep | undefined {
-    const { load, curves } = this.#run;
-    const { workload } = activity;
-    if (!isBounded(activity)) {
-      return undefined;
-    }
-    const [route] = (load.requests.routesOf(activity, atMs)[0] ?? []).toSorted((a, b) => b.requests - a.requests);
-    const replica = load.backlogs.replicas.findIndex(({ record: it }) =>
-      route === undefined ? it.region === workload.clientRegion : it.datacenter === route.datacenter,
-    );
-    const step = replica < 0 ? undefined : curves.findStep(replica, atMs);
+    const replica = isBounded(activity) ? this.#servingReplicaAt(activity, atMs) : -1;
+    const step = replica < 0 ? undefined : this.#run.curves.findStep(replica, atMs);
     return step?.load.state.role === null ? undefined : step;
+  }
+
+  /** The position of the replica that gets most of the activity's requests; -1 if there is none. */
+  #servingReplicaAt(activity: Activity, atMs: number): number {
+    const { requests, backlogs } = this.#run.load;
+    const [route] = (requests.routesOf(activity, atMs)[0] ?? []).toSorted((a, b) => b.requests - a.requests);
+    return backlogs.replicas.findIndex(({ record: it }) =>
+      route === undefined ? it.region === activity.workload.clientRegion : it.datacenter === route.datacenter,
+    );
   }
 
   #observedOf(activity: Activity): Observed {
@@ -222,10 +223,12 @@ export class QueuedOperations {
     const aged = this.#agedStepsOf(activity);
     const own = runner.operations.filter(({ region, kind }) => `${region} ${kind}` === activity.stream);
     const leastMs = own.reduce((least, it) => (it.code === null ? Math.min(least, it.durationMs) : least), Infinity);
+    const agedReplicas = new Set(aged.map(({ fromMs }) => this.#servingReplicaAt(activity, fromMs)));
     const groups = Object.groupBy(isBounded(activity) ? own : [], ({ dueAtClockMs, durationMs, code }) => {
       const atMs = run.scenarioMsOf(dueAtClockMs);
       const link = this.#findLinkStep(activity, atMs);
-      if (!requests.isSettledAt(atMs) || findPosition(queued, atMs) >= 0) {
+      const isElsewhere = !agedReplicas.has(this.#servingReplicaAt(activity, atMs));
+      if (isElsewhere || !requests.isSettledAt(atMs) || findPosition(queued, atMs) >= 0) {
         return "other";
       }
       if (link?.load.capacity === 0 && Math.min(...link.agesMs) + link.idleMs > activity.workload.maxStalenessMs) {

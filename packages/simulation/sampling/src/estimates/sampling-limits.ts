@@ -19,7 +19,10 @@ export const LIMITS = {
     effects: ["slower", "failed"],
     reason: "requests may time out at a full disk or link, and resends may keep it full",
   },
-  chanceResends: { effects: ["better"], reason: "chance decides whether resends keep a disk or link full" },
+  chanceResends: {
+    effects: ["better"],
+    reason: "chance decides whether resends keep a disk or link full, or avoid that link",
+  },
   rejections: { effects: ["slower", "failed"], reason: "a busy replica also reached its limit of open operations" },
   reaction: { effects: ["slower", "failed"], reason: "the end of an outage differs between runs" },
   forwarding: { effects: ["slower", "failed"], reason: "no simulated bounded read was forwarded to the leader" },
@@ -60,6 +63,7 @@ export const LIMITS = {
     effects: ["slower", "better"],
     reason: "chance decides whether all replicas of a region are empty at once",
   },
+  outageRetries: { effects: ["slower", "failed"], reason: "the retries of an outage keep a CPU busy" },
   heldWrites: { effects: ["slower"], reason: "a paused leader commits the writes of the skipped time at once" },
   heldEntries: { effects: ["outliers"], reason: "an entry may wait for its commit through skipped time" },
   packetLoss: { effects: ["outliers"], reason: "packets are lost, and a retransmission can take any time" },
@@ -119,6 +123,11 @@ export function mayResendIn(run: LimitedRun, steps: readonly RequestStep[]): rea
   return steps.filter(
     (step) => hasResends(step, "any") || (step.load.resource.kind === "disk" && overlapping(slowed, step).length > 0),
   );
+}
+
+/** Although writes were due. */
+export function gapsWithoutCommitsOf({ load: { gaps, demand }, curves }: LimitedRun): readonly Interval[] {
+  return gaps.filter((gap) => demand.writesIn(gap) > 0 && curves.totalIn("entries", gap) === 0);
 }
 
 export function untilEnd({ endMs }: LimitedRun, intervals: readonly Interval[]): readonly Interval[] {

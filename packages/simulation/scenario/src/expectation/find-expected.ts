@@ -1,4 +1,5 @@
 // Finds the result that an expectation is about.
+import { sumOf } from "@kvorum/base";
 import {
   type Bounds,
   exactly,
@@ -32,9 +33,17 @@ export function findExpected(expectation: Expectation, report: Measured): Result
   if (found !== undefined || (metric !== "operations.errors" && metric !== "outages.count")) {
     return found;
   }
-  // An error code or a fault without a row has a count of zero. What a sample missed may belong to any of them.
+  // An error code or a fault without a row has a count of zero. What a sample missed, or may have given another code, may belong to any of them.
   const all = findResult(report, metric === "outages.count" ? metric : "operations.failed", { ...scope, subject: "" });
-  return all && { name: metric, ...scope, ...exactly(0), high: all.high - all.value };
+  const codes =
+    metric === "operations.errors"
+      ? Object.keys(report.regions.find((it) => it.region === scope.region)?.operations.errors ?? {})
+      : [];
+  const doubtful = sumOf(
+    codes.flatMap((subject) => findResult(report, metric, { ...scope, subject }) ?? []),
+    (it) => it.value - it.low,
+  );
+  return all && { name: metric, ...scope, ...exactly(0), high: Math.min(all.high, all.high - all.value + doubtful) };
 }
 
 function subjectOf(expectation: Expectation): string {
