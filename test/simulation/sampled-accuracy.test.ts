@@ -46,6 +46,7 @@ test.for([
   ["clients that avoid a full link", 1318],
   ["a CPU that the retries of an outage keep busy", 1358],
   ["bounded reads that another region serves for a while", 1373],
+  ["a burst just after a region has caught up", 1420],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

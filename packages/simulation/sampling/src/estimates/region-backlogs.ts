@@ -183,8 +183,9 @@ export class RegionBacklogs {
     const catchUp = shiftedEnd(run.limits.bound(ofLag, `${region} catchUpMs`, end), shifts);
     // The peaks are those until the region has caught up, so they depend on when that is.
     const peakOf = (field: Field, peakIn: (interval: Interval) => Estimate): Estimate => {
-      const at = (end: keyof Estimate): number =>
-        peakIn(timeUntil(end === "high" ? shiftedEnd(ended, shifts).high : catchUp[end]))[end];
+      // The block in which the region catches up may have its peak after that moment.
+      const untilMs = { ...catchUp, low: catchUp.low - BLOCK.durationMsMax, high: shiftedEnd(ended, shifts).high };
+      const at = (end: keyof Estimate): number => peakIn(timeUntil(untilMs[end]))[end];
       const low = lengthMsOf(timeUntil(catchUp.low)) < BLOCK.durationMsMax ? 0 : at("low");
       return this.#inAnyRun({ value: at("value"), low, high: at("high") }, { region, field, ...time });
     };

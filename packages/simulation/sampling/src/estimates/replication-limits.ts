@@ -83,16 +83,24 @@ export function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes:
 
 /**
  * All replicas have the same kind of disk and the same writes, but the queue model has only the leader's. `slow`: one write takes longer
- * than the latency spike that the ranges allow for.
+ * than the latency spike that the ranges allow for. Only the writes that find the disk in use wait, so this is that share of the time.
  */
 export function diskTimesOf(run: LimitedRun): Record<"busy" | "full" | "slow", readonly Interval[]> {
-  const { requests, blocks, gaps } = run.load;
+  const { requests, blocks } = run.load;
   const steps = run.requestQueues.flatMap((it) => (it.resource.kind === "disk" ? it.steps : []));
   const disks = requests.resources.filter(({ kind }) => kind === "disk");
   return {
     busy: unionOf(steps),
     full: untilEnd(run, mayResendIn(run, steps)),
-    slow: [...blocks, ...gaps].filter((time) => disks.some((disk) => jobMsOf(requests.loadOf(disk, time)) > SPIKE_MS)),
+    slow: [...blocks, ...run.skipped].flatMap((time) =>
+      disks
+        .map((disk) => requests.loadOf(disk, time))
+        .filter((load) => jobMsOf(load) > SPIKE_MS)
+        .map(({ fromMs, toMs, work, capacity }) => ({
+          fromMs,
+          toMs: fromMs + (toMs - fromMs) * Math.min(1, work / capacity),
+        })),
+    ),
   };
 }
 
