@@ -47,6 +47,7 @@ test.for([
   ["a CPU that the retries of an outage keep busy", 1358],
   ["bounded reads that another region serves for a while", 1373],
   ["a burst just after a region has caught up", 1420],
+  ["the saturation of a link whose lag is unknown", 1517],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

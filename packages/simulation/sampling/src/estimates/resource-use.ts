@@ -204,15 +204,18 @@ export function estimateSaturation(run: SampledRun, links: readonly LinkLog[]): 
       .stepsIn(replica, { fromMs: reroutedAtMs, toMs: run.endMs })
       .some(({ load }) => load.isSteady && load.state.limitedBy !== null && isBusy(load)),
   );
+  // Where the lag of shipping is only a bound, its link may have been full too.
+  const mayHaveMore =
+    mayMove || run.record.replicas.some(({ region }) => run.limits.timesOf(`${region} shipLagMs`, "slower").length > 0);
   return {
     rows: [...ofLinks.toSorted((a, b) => b.lagGrowthMsPerSecond - a.lagGrowthMsPerSecond), ...ofMachines],
-    count: { value: countAt("value"), low: countAt("low"), high: countAt("high") + (mayMove ? 1 : 0) },
+    count: { value: countAt("value"), low: countAt("low"), high: countAt("high") + (mayHaveMore ? 1 : 0) },
     lagGrowthMsPerSecond: found
       .map(({ row, isSaturated }) => {
         const growth = rangeOf(row, "lagGrowthMsPerSecond", row.lagGrowthMsPerSecond);
         return { ...growth, value: isSaturated.value * growth.value };
       })
-      .reduce(largerOf, { value: 0, low: 0, high: mayMove ? 1_000 : 0 }),
+      .reduce(largerOf, { value: 0, low: 0, high: mayHaveMore ? 1_000 : 0 }),
   };
 }
 
