@@ -48,6 +48,7 @@ test.for([
   ["bounded reads that another region serves for a while", 1373],
   ["a burst just after a region has caught up", 1420],
   ["the saturation of a link whose lag is unknown", 1517],
+  ["bounded reads that are forwarded over a full link", 1625],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

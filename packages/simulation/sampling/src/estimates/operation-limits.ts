@@ -95,6 +95,7 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
       ...intersectionOf(timesAt("link"), packetLoss),
     ],
     conflicts: activity.kind === "transaction" && hasConflicts ? steps : [],
+    forwardingBehindLog: run.queued.forwardingBehindLogOf(activity),
     forwarding: run.queued.unseenForwardingOf(activity),
   };
 }

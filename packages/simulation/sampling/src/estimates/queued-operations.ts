@@ -105,6 +105,16 @@ export class QueuedOperations {
     );
   }
 
+  /** The time in which forwarded reads wait behind the log. Its simulated messages are enlarged by the backlog of skipped time. */
+  forwardingBehindLogOf(activity: Activity): readonly Interval[] {
+    return this.#agedStepsOf(activity).filter(
+      (step) =>
+        step.load.state.isCalculated &&
+        step.load.state.limitedBy !== null &&
+        REPETITIONS.some((i) => isTooOld(step, activity, i)),
+    );
+  }
+
   drawerAt(activity: Activity, atMs: number): DrawOperation {
     const observed = this.#observedOf(activity);
     const requests = this.#run.load.requests

@@ -26,6 +26,10 @@ export const LIMITS = {
   rejections: { effects: ["slower", "failed"], reason: "a busy replica also reached its limit of open operations" },
   reaction: { effects: ["slower", "failed"], reason: "the end of an outage differs between runs" },
   forwarding: { effects: ["slower", "failed"], reason: "no simulated bounded read was forwarded to the leader" },
+  forwardingBehindLog: {
+    effects: ["better"],
+    reason: "forwarded reads may wait less behind the log than simulated ones",
+  },
   newSource: {
     effects: ["slower", "failed"],
     reason: "a replica that is behind may change its source after a forced failover",
