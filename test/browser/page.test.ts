@@ -59,6 +59,23 @@ test("page: a link is cut with the keyboard alone, seen as cut, and healed", asy
   expect(shown.errorOutput).toEqual([]);
 });
 
+test("page: a menu has the focus before the browser can deliver another key", async () => {
+  await using shown = await server.open(browser, DESKTOP);
+  const focused = await shown.page.getByRole("button", { name: /^Link Virginia – Singapore/ }).evaluate((opener) => {
+    const { ownerDocument } = opener;
+    // An observer is notified in the task that rendered the menu.
+    return new Promise((resolve) => {
+      new (Reflect.get(globalThis, "MutationObserver"))(() => {
+        if (ownerDocument.querySelector(".faults-card") !== null) {
+          resolve(ownerDocument.activeElement?.getAttribute("aria-label"));
+        }
+      }).observe(ownerDocument.body, { childList: true, subtree: true });
+      opener.dispatchEvent(new Event("click"));
+    });
+  });
+  expect(focused).toBe("Partition: Both ways");
+});
+
 test("page: Escape closes a menu and restores the focus", async () => {
   await using shown = await server.open(browser, DESKTOP);
   const { page } = shown;

@@ -1,7 +1,7 @@
 // The fault menu of a datacenter, region or link. Irreversible actions ask for confirmation.
 import type { FaultAction } from "@kvorum/cluster";
 import type { Topology } from "@kvorum/wan";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Scene } from "../../protocol/scene.ts";
 import { aboutTarget, type Choice, type MenuEntry, menuOf, type Target, targetName } from "./fault-menu.ts";
 
@@ -23,8 +23,8 @@ export function FaultCard({ target, opener, scene, topology, inflict, onClose }:
     return () => opener.focus();
   }, [opener]);
   useLayoutEffect(() => placeBeside(card.current, opener));
-  // Focuses the first action, or the cancel button of a confirmation.
-  useEffect(() => card.current?.querySelector("button")?.focus(), [opener, isAsking]);
+  // Focuses the first action, or the cancel button of a confirmation. After the next frame would be too late for a quick second key.
+  useLayoutEffect(() => card.current?.querySelector("button")?.focus(), [opener, isAsking]);
   const choose = (choice: Choice): void => {
     if (choice.warning !== null && asked !== choice) {
       setAsked(choice);

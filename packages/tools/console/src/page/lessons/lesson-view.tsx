@@ -1,6 +1,6 @@
 // One lesson: its text, its question and the result.
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { WatchedRow } from "../clients/watched-row.tsx";
 import type { Model } from "../model.ts";
 import { PausedNote } from "../timeline/paused-note.tsx";
@@ -20,7 +20,7 @@ export function LessonView({ play, model, next, onBegin, onLeave }: LessonViewPr
   const { lesson } = play;
   const stage = play.stage.value;
   const article = useRef<HTMLElement>(null);
-  useEffect(() => followReader(article.current), [stage.kind, play.position.value]);
+  useLayoutEffect(() => followReader(article.current), [stage.kind, play.position.value]);
   return (
     <article class="lessons-lesson" ref={article}>
       <header>
