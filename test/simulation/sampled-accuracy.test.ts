@@ -48,7 +48,16 @@ test.for([
   ["bounded reads that another region serves for a while", 1373],
   ["a burst just after a region has caught up", 1420],
   ["the saturation of a link whose lag is unknown", 1517],
+  ["writes that still fail just after a healing", 1603],
+  ["the batches of a slow disk on a busy link", 1621],
+  ["failures that only a few repetitions have", 1624],
   ["bounded reads that are forwarded over a full link", 1625],
+  ["bounded reads that are forwarded in a random busy period", 1628],
+  ["an entry that waits at a disk when its replica is paused", 1720],
+  ["the backlog that packet loss leaves on a busy link", 1789],
+  ["the median of a few reads at a busy CPU", 1823],
+  ["a backlog whose size and age peak at different times", 1880],
+  ["the requests that a paused leader holds for a busy CPU", 1900],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

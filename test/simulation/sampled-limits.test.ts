@@ -124,6 +124,20 @@ test("sampling: a catch-up that depends on the last compaction covers a snapshot
   expect(warnings).toContainEqual(expect.stringMatching(/in east cover both a snapshot and the log/));
 });
 
+test.for([
+  ["that ends", { for: "20s" }, expect.toSatisfy((highMs) => highMs > 20_000 && highMs < 60_000)],
+  ["until the end", {}, null],
+] as const)("sampling: packet loss %s holds up the log for at most that time", async ([, duration, high]) => {
+  const fields = {
+    duration: "3m",
+    workloads: [{ ...WRITES, ratePerSecond: 5 }],
+    timeline: [{ at: "1m", ...duration, fault: { kind: "loss", a: "west", b: "east", percent: 2 } }],
+  };
+  const links = [{ a: "west", b: "east", rttMs: 100 }];
+  const { regions } = await runText(textOf(fields), { ...ONE, regions: REGIONS.slice(0, 2), links });
+  expect(regions.find(({ region }) => region === "east")?.uncertainty?.["replicationLagMs.max"]?.[1]).toEqual(high);
+});
+
 test("sampling: no read is stale for writes that an outage of the primary region has prevented", async () => {
   const fields = {
     duration: "3m",

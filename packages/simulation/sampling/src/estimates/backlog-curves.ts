@@ -20,6 +20,9 @@ type Total = "bytes" | "entries" | "writes";
 
 export type Backlog = Readonly<Record<Total | "ageMs", Estimate>>;
 
+/** The size and the age can peak at different times. Both times are those of the median repetition. */
+type Peak = Backlog & Readonly<Record<"largestAtMs" | "oldestAtMs", number>>;
+
 /** The log's way to one replica between two points. Work is in bytes. */
 interface LinkLoad extends QueueLoad {
   /** At its end. */
@@ -155,26 +158,19 @@ export class BacklogCurves {
       : this.#backlogOf(step, { waiting, ageMs });
   }
 
-  /** The largest backlog of each repetition in the intervals, and when the median one had it. Null if the model did not run in them. */
-  findPeakIn(replica: number, intervals: readonly Interval[]): (Backlog & { readonly atMs: number }) | null {
+  /** The largest backlog of each repetition in the intervals. Null if the model did not run in them. */
+  findPeakIn(replica: number, intervals: readonly Interval[]): Peak | null {
     const steps = intervals.flatMap((interval) => this.stepsIn(replica, interval));
     if (steps.length === 0) {
       return null;
     }
-    const peaks = REPETITIONS.map((i) => {
-      const step = steps.reduce((a, b) => (numberAt(b.peaks, i) > numberAt(a.peaks, i) ? b : a));
-      return {
-        step,
-        bytes: numberAt(step.peaks, i),
-        ageMs: steps.reduce((max, it) => Math.max(max, numberAt(it.agesMs, i) + riseMsOf(it, i)), 0),
-      };
-    });
-    const waiting = spreadOf(peaks.map(({ bytes }) => bytes));
-    const { step } = mustExist(
-      peaks.find(({ bytes }) => bytes === waiting.value),
-      "the median repetition",
-    );
-    return { ...this.#backlogOf(step, { waiting, ageMs: spreadOf(peaks.map((it) => it.ageMs)) }), atMs: step.fromMs };
+    const largest = largestOf(steps, (step, i) => numberAt(step.peaks, i));
+    const oldest = largestOf(steps, (step, i) => numberAt(step.agesMs, i) + riseMsOf(step, i));
+    return {
+      ...this.#backlogOf(largest.step, { waiting: largest.spread, ageMs: oldest.spread }),
+      largestAtMs: largest.step.fromMs,
+      oldestAtMs: oldest.step.fromMs,
+    };
   }
 
   /** Until the replica is no longer behind, or the run ends. */
@@ -275,6 +271,17 @@ export class BacklogCurves {
 
 export function stateOf({ replicas }: LogPoint, replica: number): ReplicaBacklog {
   return mustExist(replicas[replica], "a replica's backlog");
+}
+
+/** The largest value of each repetition, and the step in which the median repetition had it. */
+function largestOf(
+  steps: readonly LinkStep[],
+  of: (step: LinkStep, repetition: number) => number,
+): { readonly spread: Estimate; readonly step: LinkStep } {
+  const peakSteps = REPETITIONS.map((i) => steps.reduce((a, b) => (of(b, i) > of(a, i) ? b : a)));
+  const peaks = peakSteps.map((step, i) => Math.max(0, of(step, i)));
+  const spread = spreadOf(peaks);
+  return { spread, step: mustExist(peakSteps[peaks.indexOf(spread.value)], "the median repetition") };
 }
 
 function entryBytesOf({ work, entries }: LinkLoad): number {

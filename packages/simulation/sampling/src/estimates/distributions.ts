@@ -9,7 +9,7 @@ import { type Cdf, PERCENTILE_SHARES, type Percentile } from "@kvorum/report";
 import { CDF_POINTS, intersectionOf, lengthOf, unionOf } from "@kvorum/scenario/internals";
 import { LEAD_IN_MS, SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
 import { type Interval, numberAt } from "../load/sample.ts";
-import { countMaxOf, type Estimate, type RowUncertainty } from "./estimate.ts";
+import { around, atMost, countMaxOf, type Estimate, type RowUncertainty } from "./estimate.ts";
 import type { Subject } from "./limits-met.ts";
 import type { Population, Sample } from "./population.ts";
 import { jobMsOf } from "./request-queues.ts";
@@ -31,23 +31,30 @@ export interface DistributionOptions {
   readonly count: Estimate;
   /** Durations that are possible, although no sample may have had them. */
   readonly possible?: Tails | undefined;
+  /** The most that limits of sampling can add to a duration. Default: any time. */
+  readonly delayMsMax?: number;
 }
 
-export function estimateDistribution(
-  population: Population<Sample>,
-  { run, name, subject, shifts, uncertainty, count, possible = { low: Infinity, high: 0 } }: DistributionOptions,
-): Distribution {
+export function estimateDistribution(population: Population<Sample>, options: DistributionOptions): Distribution {
+  const { run, name, subject, shifts, uncertainty, count } = options;
+  const { possible = { low: Infinity, high: 0 }, delayMsMax = Infinity } = options;
   const tails = tailsOf(population, run, name);
   if (hasFewSamples(population)) {
     run.limits.noteFewSamples(subject);
   }
-  const limits = { low: Math.min(tails.low, possible.low), high: Math.max(tails.high, possible.high) };
+  const { slower, outliers } = population.limitedShare;
+  const usualMsMax = Math.max(tails.high, possible.high);
+  const limits = { low: Math.min(tails.low, possible.low), high: outliers > 0 ? Infinity : usualMsMax };
+  const delayedMsMax =
+    slower + outliers > 0
+      ? shifted(around(Math.max(usualMsMax, population.valueAt(1, "high"))), shifts).high + delayMsMax
+      : Infinity;
   const percentile = (which: Percentile): number =>
     population.size === 0
       ? 0
       : uncertainty.number(
           `${name}.${which}`,
-          shiftedQuantileOf(population, PERCENTILE_SHARES[which], { limits, shifts }),
+          atMost(shiftedQuantileOf(population, PERCENTILE_SHARES[which], { limits, shifts }), delayedMsMax),
         );
   return {
     count: uncertainty.count(`${name}.count`, count),
@@ -144,7 +151,6 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
     0,
     ...windows.map((sorted) => extrapolateMax(sorted, { count, factor }, spikeIn(sorted))),
   );
-  const isUnbounded = population.limitedShare.outliers > 0 || hasFewSamples(population);
   // On a busy link, every simulated read may have shared its frame with a write.
   const links = name.endsWith("ReadMs") ? run.requestQueues.filter(({ resource }) => resource.kind === "link") : [];
   const batchMs = sumOf(links, ({ steps }) => steps.reduce((most, { load }) => Math.max(most, jobMsOf(load)), 0));
@@ -153,7 +159,7 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
     low: population.hasModel
       ? Math.max(0, Math.min(population.valueAt(0, "low"), population.leastSimulated - batchMs))
       : Math.max(0, 2 * population.valueAt(0) - population.valueAt(0.1 + population.unseenShare)),
-    high: isUnbounded ? Infinity : steadyMsMax,
+    high: hasFewSamples(population) ? Infinity : steadyMsMax,
   };
 }
 

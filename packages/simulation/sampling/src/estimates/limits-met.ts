@@ -1,8 +1,10 @@
 // Where a run meets a limit of sampling: which results it affects, and when. There is one rule for all limits. The operations or entries
-// of that time may take any longer than estimated, so a result that depends on them has no upper bound.
+// of that time may take any longer than estimated, so a result that depends on them has no upper bound,
+// unless the limit only holds up the log for a known time.
 import { sumOf } from "@kvorum/base";
-import { unionOf } from "@kvorum/scenario/internals";
+import { OPERATION_TIMEOUT_MS, unionOf } from "@kvorum/scenario/internals";
 import { isBounded } from "../load/demand.ts";
+import { FAULT_SETTLE_MS } from "../load/limits.ts";
 import { type Interval, lengthMsOf, overlapping, type Stream } from "../load/sample.ts";
 import { entryOf } from "./assign-traffic.ts";
 import type { Effect, Estimate } from "./estimate.ts";
@@ -24,6 +26,8 @@ import {
 } from "./replication-limits.ts";
 import {
   backlogTimesOf,
+  DELAYS_OF_LOG,
+  faultsOn,
   faultTimesOf,
   gapsWithoutCommitsOf,
   LIMITS,
@@ -45,8 +49,10 @@ export type Subject = Stream | `${string} ${(typeof REGION_RESULTS)[number]}` | 
 export class LimitsMet {
   readonly #times = new Map<string, readonly Interval[]>();
   readonly #met: { readonly limit: Limit; readonly subject: Subject; readonly intervals: readonly Interval[] }[] = [];
+  readonly #run: LimitedRun;
 
   constructor(run: LimitedRun) {
+    this.#run = run;
     const { demand, backlogs, runner, blocks } = run.load;
     const byStream = Map.groupBy(runner.operations, ({ region, kind }) => `${region} ${kind}`);
     const regions = new Set<string>(backlogs.replicas.map(({ record }) => record.region));
@@ -146,6 +152,33 @@ export class LimitsMet {
   /** Whether single operations or entries of the interval may take any time. */
   hasOutliersIn(subject: Subject, interval: Interval): boolean {
     return overlapping(this.timesOf(subject, "outliers"), interval).length > 0;
+  }
+
+  /** The most that limits can add to a region's lag in the intervals; 0 if none was met. */
+  delayMsMaxIn(region: string, intervals: readonly Interval[]): number {
+    const ofLag = this.#met.filter(({ subject }) => subject === `${region} lag`);
+    const metOf = (times: readonly Interval[]): readonly Interval[] =>
+      intervals.flatMap((it) => overlapping(times, it));
+    const delays = ofLag.flatMap((it) => (metOf(it.intervals).length > 0 ? (DELAYS_OF_LOG[it.limit] ?? "any") : []));
+    if (delays.includes("any")) {
+      return Infinity;
+    }
+    // After a limit, a transfer may resume only after a timeout, or meet the next limit.
+    const heldUp = entryOf(this.#times, `${region} held up`, () =>
+      unionOf(
+        ofLag
+          .flatMap((it) => (DELAYS_OF_LOG[it.limit] === "timeout" ? [] : it.intervals))
+          .map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs + FAULT_SETTLE_MS })),
+      ),
+    );
+    const lengthMsIfEnded = (time: Interval): number => (time.toMs < this.#run.endMs ? lengthMsOf(time) : Infinity);
+    const delayMs =
+      Math.max(0, ...metOf(heldUp).map(lengthMsIfEnded)) + (delays.includes("timeout") ? OPERATION_TIMEOUT_MS : 0);
+    // An entry that is held up may meet a fault that it would have missed.
+    const faults = faultsOn(this.#run, this.#run.logPathTo(region)).filter(({ atMs }) =>
+      intervals.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs + delayMs),
+    );
+    return delayMs && delayMs + sumOf(faultTimesOf({ faults, endMs: this.#run.endMs }), lengthMsIfEnded);
   }
 
   /** Removes the ends of the range that a limit leaves unknown, for a peak or a duration in the interval. */

@@ -18,6 +18,7 @@ import {
   faultsOn,
   faultTimesOf,
   gapsWithoutCommitsOf,
+  heldWriteTimesOf,
   type LimitedRun,
   lossyTimesOf,
   mayResendIn,
@@ -41,9 +42,10 @@ export function limitsOfWindows(run: LimitedRun, operations: readonly SampledOpe
   const skipped = run.skipped.filter(({ near, far, farShare }) =>
     [near, farShare > 0 ? far : []].some((window) => window.some((it) => it.isOverloaded)),
   );
-  const failuresMs = operations.flatMap((it) =>
-    it.code === null || requests.isSettledAt(dueMsOf(it)) ? [] : dueMsOf(it),
-  );
+  // Failures that last until a healing may continue after it in another run.
+  const isSettledAround = (atMs: number): boolean =>
+    requests.isSettledAt(atMs) && requests.isSettledAt(atMs + REACTION_MS);
+  const failuresMs = operations.flatMap((it) => (it.code === null || isSettledAround(dueMsOf(it)) ? [] : dueMsOf(it)));
   return {
     pileUp: isAffected ? [...overloaded, ...skipped] : [],
     reaction: failuresMs.map((dueMs) => {
@@ -87,6 +89,7 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
         overlapping(run.queued.modelledFor([activity]), outage).length > 0 &&
         overlapping(timesAt("cpu"), outage).length > 0,
     ),
+    heldWrites: steps.length === 0 ? [] : heldWriteTimesOf(run, steps),
     hiddenDelay: [
       ...intersectionOf(
         timesAt("disk"),

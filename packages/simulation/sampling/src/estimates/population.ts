@@ -151,8 +151,8 @@ export class Population<S extends Sample> {
   /** The range covers the error of the sample, and the difference between two runs of the same scenario. */
   total(of: (sample: S) => number = () => 1): Estimate {
     const value = this.sum(of);
-    const margin = STANDARD_ERRORS * Math.sqrt(this.#varianceOf(of));
-    return { value, low: Math.max(0, value - margin), high: value + margin };
+    const { below, above } = this.#marginsOf(of);
+    return { value, low: Math.max(0, value - below), high: value + above };
   }
 
   /** A total that counts successes. Unsampled traffic may add to it, and a limit of sampling may change the outcome of its share. */
@@ -166,9 +166,9 @@ export class Population<S extends Sample> {
   share(of: (sample: S) => number): Estimate {
     const count = this.size;
     const value = count && this.sum(of) / count;
-    const error = count && Math.sqrt(this.#varianceOf((sample) => of(sample) - value)) / count;
-    const margin = STANDARD_ERRORS * error + this.#unsampledShare;
-    return { value, low: Math.max(0, value - margin), high: Math.min(1, value + margin) };
+    const { below, above } = this.#marginsOf((sample) => of(sample) - value);
+    const shareOf = (margin: number): number => (count && margin / count) + this.#unsampledShare;
+    return { value, low: Math.max(0, value - shareOf(below)), high: Math.min(1, value + shareOf(above)) };
   }
 
   /** @param times ascending and disjoint */
@@ -218,8 +218,9 @@ export class Population<S extends Sample> {
     const value = spreadOf(valuesAt(share, "value")).value;
     // The error of the sample does not affect a modelled value that is above all that the sample can have missed.
     const isModelled = this.hasModel && (this.#sampledSize === 0 || value > limits.high);
-    // With a margin of one operation, the minimum reaches its limit.
-    const ofModel = this.#unsampledShare + (wanted === 0 ? 1 / count : 0);
+    // A repetition gives the wait at every time, but the operations of a run find it at only some of them. Its peak is that of an operation.
+    const ofModel =
+      this.#unsampledShare + (wanted < 1 ? STANDARD_ERRORS * Math.sqrt((share * (1 - share)) / count) : 0);
     const { margin, unseen } = isModelled ? { margin: ofModel, unseen: 0 } : this.#errorAt(share, value);
     // If the limited samples are all slower than the others, the wanted one has a rank that is higher by their share.
     const highShare = share + this.limitedShare.slower;
@@ -326,13 +327,21 @@ export class Population<S extends Sample> {
     return valueAtShare([sampled, modelled], share);
   }
 
-  /** The variance of the difference between the estimated sum and the sum in a run of every operation. */
-  #varianceOf(of: (sample: S) => number): number {
+  /**
+   * By how much the sum in a run of every operation can differ from the estimated one. The model's part is the spread of its repetitions:
+   * a variance would miss the few in which a queue overflows.
+   */
+  #marginsOf(of: (sample: S) => number): Record<"below" | "above", number> {
     const sums = this.#modelledSums(of);
     const mean = meanOf(sums);
-    return this.#sampledVarianceOf(of) + sumOf(sums, (sum) => (sum - mean) ** 2) / Math.max(1, sums.length - 1);
+    const ofWindows = STANDARD_ERRORS * Math.sqrt(this.#sampledVarianceOf(of));
+    return {
+      below: Math.hypot(ofWindows, mean - Math.min(mean, ...sums)),
+      above: Math.hypot(ofWindows, Math.max(mean, ...sums) - mean),
+    };
   }
 
+  /** The variance of the difference between the sum that the windows give and the sum of the same time in a run of every operation. */
   #sampledVarianceOf(of: (sample: S) => number): number {
     const sumIn = ({ samples }: Cell<S>): number => sumOf(samples, (sample) => sample.weight * of(sample));
     // Both runs vary in the simulated time. The square of the difference between consecutive blocks estimates twice a block's variance.

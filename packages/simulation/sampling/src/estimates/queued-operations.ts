@@ -105,13 +105,10 @@ export class QueuedOperations {
     );
   }
 
-  /** The time in which forwarded reads wait behind the log. Its simulated messages are enlarged by the backlog of skipped time. */
+  /** The time in which forwarded reads wait behind the log, of which the simulated link holds another amount. */
   forwardingBehindLogOf(activity: Activity): readonly Interval[] {
     return this.#agedStepsOf(activity).filter(
-      (step) =>
-        step.load.state.isCalculated &&
-        step.load.state.limitedBy !== null &&
-        REPETITIONS.some((i) => isTooOld(step, activity, i)),
+      (step) => step.load.state.limitedBy !== null && REPETITIONS.some((i) => isTooOld(step, activity, i)),
     );
   }
 

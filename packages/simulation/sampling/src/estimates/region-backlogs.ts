@@ -21,6 +21,7 @@ import { type LinkStep, stateOf } from "./backlog-curves.ts";
 import { extrapolateMax } from "./distributions.ts";
 import {
   around,
+  atMost,
   countMarginOf,
   type Estimate,
   largerOf,
@@ -263,19 +264,26 @@ export class RegionBacklogs {
     );
   }
 
-  /** Of the replica that lacked least. Empty if the model did not run in the interval. */
+  /** The peaks of size and of age, of the replica that lacked least. Empty if the model did not run in the interval. */
   #modelledPeakIn(replicas: readonly number[], interval: Interval): readonly TimedExposure[] {
     const { curves } = this.#run;
     const modelled = intersectionOf([interval], curves.modelledFor(replicas));
     const [peak] = replicas
       .flatMap((replica) => curves.findPeakIn(replica, modelled) ?? [])
       .sort((a, b) => a.bytes.value - b.bytes.value);
-    return peak === undefined ? [] : [{ ...peak, toMs: peak.atMs }];
+    if (peak === undefined) {
+      return [];
+    }
+    const { entries, bytes, ageMs, largestAtMs, oldestAtMs } = peak;
+    return [
+      { entries, bytes, ageMs: around(0), atMs: largestAtMs, toMs: largestAtMs },
+      { entries: around(0), bytes: around(0), ageMs, atMs: oldestAtMs, toMs: oldestAtMs },
+    ];
   }
 
   /** Applies the limits and the shifts of an interval to the region's largest backlog in it. */
   #inAnyRun(peak: Estimate, { region, field, ...interval }: PeakScope): Estimate {
-    const { limits } = this.#run;
+    const { limits, endMs } = this.#run;
     const { demand } = this.#run.load;
     const shifts = shiftsIn(this.#run.shifts.ofLag(region), interval);
     const growthIn = (time: Interval): number =>
@@ -289,7 +297,13 @@ export class RegionBacklogs {
     const delayMs = this.#run.delayMsTo(region);
     const burst = growthIn({ fromMs: interval.fromMs, toMs: interval.fromMs + BEHIND_MS });
     const low = Math.min(peak.low, Math.max(field === "ageMs" ? delayMs : 0, peak.low - burst));
-    const ofLag = limits.bound({ ...peak, low }, `${region} lag`, interval);
+    const heldMs = limits.delayMsMaxIn(region, [interval]);
+    // A backlog grows by what is written while the log is held up, which may have begun before the interval.
+    const held =
+      field === "ageMs" || heldMs === Infinity
+        ? heldMs
+        : growthIn({ fromMs: Math.max(0, interval.fromMs - heldMs), toMs: Math.min(interval.toMs, endMs) });
+    const ofLag = atMost(limits.bound({ ...peak, low }, `${region} lag`, interval), peak.high + held);
     return shifted(field === "ageMs" ? ofLag : limits.bound(ofLag, `${region} rpoExposure`, interval), shifts, perMs);
   }
 

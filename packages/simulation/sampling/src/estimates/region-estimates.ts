@@ -45,7 +45,7 @@ export class RegionEstimates {
     const distribution = (
       name: string,
       population: Population<Sample>,
-      options: Pick<DistributionOptions, "subject" | "count" | "shifts" | "possible">,
+      options: Pick<DistributionOptions, "subject" | "count" | "shifts" | "possible" | "delayMsMax">,
     ): Distribution => {
       if (population.size > 0) {
         cdf[name] = cdfOf(population);
@@ -78,6 +78,9 @@ export class RegionEstimates {
             count: entryCountOf(this.#run, population),
             shifts: this.#run.shifts.ofLag(this.#region),
             possible,
+            // A probe waits without end for a write that a forced failover abandons.
+            delayMsMax:
+              name === "timeToVisibleMs" ? Infinity : this.#run.limits.delayMsMaxIn(this.#region, scope.intervals),
           });
     };
     const probes = new Population(scope, this.#lags.timeToVisibleMs);

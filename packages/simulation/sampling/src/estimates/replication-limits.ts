@@ -18,9 +18,11 @@ import {
   backlogTimesOf,
   faultsOn,
   faultTimesOf,
+  heldWriteTimesOf,
   type LimitedRun,
   lossyTimesOf,
   mayResendIn,
+  slowDiskTimesOf,
   type Times,
   untilEnd,
 } from "./sampling-limits.ts";
@@ -67,17 +69,28 @@ export function stalledTimesOf(run: LimitedRun, region: string): readonly Interv
 export function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes: readonly Interval[]): Times {
   const replicas = run.replicasIn(region);
   const packetLoss = lossyTimesOf(run, run.logPathTo(region));
+  const busy = backlogTimesOf(run, region);
+  const losses = uncertainLossesOf(run);
   return {
     packetLoss,
-    // The model takes the rate that packet loss allows for the link's rate, and knows nothing of retransmissions.
-    busyLossyLink: intersectionOf(backlogTimesOf(run, region), packetLoss).map((it) => ({
-      fromMs: it.fromMs - LEAD_IN_MS,
-      toMs: it.toMs + FAULT_SETTLE_MS,
-    })),
-    heldWrites: heldWriteTimesOf(run, region),
+    // The model takes the rate that packet loss allows for the link's rate, and knows nothing of retransmissions. The backlog that they
+    // leave may last for as long as the link is busy.
+    busyLossyLink: busy.flatMap((time) =>
+      intersectionOf([time], packetLoss).map(({ fromMs }) => ({
+        fromMs: fromMs - LEAD_IN_MS,
+        toMs: time.toMs + FAULT_SETTLE_MS,
+      })),
+    ),
+    // The model sends each entry as it arrives, and stores it at once. A slow flush releases entries in batches, or holds them at the replica.
+    batchedEntries: intersectionOf(
+      busy,
+      run.hasSlowFlushes ? [{ fromMs: 0, toMs: run.endMs }] : slowDiskTimesOf(run, run.logPathTo(region)),
+    ),
+    heldWrites: heldWriteTimesOf(run, busy),
     slowReplica: [...fullDiskTimes, ...replicas.flatMap((it) => slowCatchUpOf(run, it))],
     twoSources: replicas.flatMap((it) => choicesOfSource(run, it, replicas)),
-    fewLostWrites: replicas.flatMap((it) => uncertainLossesOf(run, it)),
+    fewLostWrites: losses,
+    refetch: replicas.flatMap((it) => losses.flatMap((loss) => refetchesOf(run, it, loss))),
   };
 }
 
@@ -176,33 +189,23 @@ function choicesOfSource(
   });
 }
 
-/** One write that is lost makes every region lag until the failover. A former voter that has applied it must then fetch all data again. */
-function uncertainLossesOf({ load, curves, faults }: LimitedRun, replica: number): readonly Interval[] {
+/** One write that is lost makes every region lag until the failover. */
+function uncertainLossesOf({ load, curves, faults }: LimitedRun): readonly Interval[] {
   return load.backlogs.abandoned
     .filter((it) => curves.mayLoseNothing(it))
     .map(({ atMs }) => {
       const causes = faults.filter((it) => it.atMs <= atMs && atMs <= (it.endedAtMs ?? Infinity));
-      const [fromMs, toMs] = [Math.min(atMs, ...causes.map((it) => it.atMs)), atMs + FAILOVER_REACTION_MS];
-      const before = curves.points.findLast((point) => point.atMs < fromMs);
-      const wasVoter = before !== undefined && stateOf(before, replica).role !== "learner";
-      return {
-        fromMs,
-        toMs: wasVoter ? curves.catchUpFrom(replica, toMs).toMs + FAULT_SETTLE_MS : toMs,
-      };
+      return { fromMs: Math.min(atMs, ...causes.map((it) => it.atMs)), toMs: atMs + FAILOVER_REACTION_MS };
     });
 }
 
-/** A paused leader finds the requests of its pause in its sockets. Without other voters it still leads, and a busy link then lags for long. */
-function heldWriteTimesOf(run: LimitedRun, region: string): readonly Interval[] {
-  return run.faults.flatMap(({ kind, atMs, endedAtMs }) => {
-    const gaps = kind === "pause" ? overlapping(run.load.gaps, { fromMs: atMs, toMs: endedAtMs ?? atMs }) : [];
-    if (endedAtMs === null || gaps.every((gap) => run.curves.totalIn("entries", gap) > 0)) {
-      return [];
-    }
-    const settledMs = endedAtMs + FAULT_SETTLE_MS;
-    return {
-      fromMs: endedAtMs,
-      toMs: backlogTimesOf(run, region).some(({ toMs }) => toMs > settledMs) ? run.endMs : settledMs,
-    };
-  });
+/** A former voter that has applied a lost write must fetch all data again, which it need not have done in this run. */
+function refetchesOf({ load, curves }: LimitedRun, replica: number, { fromMs, toMs }: Interval): readonly Interval[] {
+  const before = curves.points.findLast((point) => point.atMs < fromMs);
+  if (before === undefined || stateOf(before, replica).role === "learner") {
+    return [];
+  }
+  const caughtUpAtMs = curves.catchUpFrom(replica, toMs).toMs;
+  const { bytesPerMs } = mustExist(load.backlogs.replicas[replica], "a replica").capacityIn([]);
+  return [{ fromMs, toMs: caughtUpAtMs + load.keys.stateBytesAt(caughtUpAtMs) / bytesPerMs + FAULT_SETTLE_MS }];
 }

@@ -5,7 +5,7 @@ import type { FaultRow } from "@kvorum/report";
 import { type RunPlan, type RunRecord, unionOf } from "@kvorum/scenario/internals";
 import type { Machine } from "@kvorum/wan";
 import { isBounded } from "../load/demand.ts";
-import { BEHIND_MS } from "../load/limits.ts";
+import { BEHIND_MS, SPIKE_MS } from "../load/limits.ts";
 import { type Block, type Interval, intervalOf } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import type { Assignment } from "./assign-traffic.ts";
@@ -35,6 +35,8 @@ export class SampledRun {
   readonly plan: RunPlan;
   readonly faults: readonly FaultRow[];
   readonly hasLossyLinks: boolean;
+  /** Whether a flush takes longer without a fault than the latency spike that the ranges allow for. */
+  readonly hasSlowFlushes: boolean;
   /** The time for which another read and a flush can hold up a local operation. */
   readonly holdUpMs: number;
   readonly curves: BacklogCurves;
@@ -53,6 +55,7 @@ export class SampledRun {
     this.plan = plan;
     this.faults = faults;
     this.hasLossyLinks = hasLossyLinks;
+    this.hasSlowFlushes = machine !== undefined && machine.flushMs > SPIKE_MS;
     this.holdUpMs = machine === undefined ? 0 : machine.readCpuMs + load.controls.blockingFlushMsMax;
     this.curves = new BacklogCurves(load.backlogs.points, {
       abandoned: load.backlogs.abandoned,

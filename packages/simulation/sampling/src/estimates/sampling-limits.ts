@@ -1,6 +1,7 @@
 // The limits of sampling, and the kinds of time in which a run meets them.
 import type { FaultRow } from "@kvorum/report";
 import { unionOf } from "@kvorum/scenario/internals";
+import { FAULT_SETTLE_MS } from "../load/limits.ts";
 import { type Interval, overlapping } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import type { BacklogCurves } from "./backlog-curves.ts";
@@ -27,8 +28,8 @@ export const LIMITS = {
   reaction: { effects: ["slower", "failed"], reason: "the end of an outage differs between runs" },
   forwarding: { effects: ["slower", "failed"], reason: "no simulated bounded read was forwarded to the leader" },
   forwardingBehindLog: {
-    effects: ["better"],
-    reason: "forwarded reads may wait less behind the log than simulated ones",
+    effects: ["slower", "better"],
+    reason: "forwarded reads wait behind another part of the log than the simulated ones",
   },
   newSource: {
     effects: ["slower", "failed"],
@@ -44,7 +45,12 @@ export const LIMITS = {
     effects: ["slower"],
     reason: "each write takes so long on a disk that the windows may miss its queues",
   },
+  batchedEntries: { effects: ["slower"], reason: "entries wait both for a slow flush and for a busy link" },
   fewLostWrites: { effects: ["slower", "better"], reason: "a forced failover may lose a few writes or none" },
+  refetch: {
+    effects: ["slower", "better"],
+    reason: "one lost write decides whether a former voter fetches all data again",
+  },
   busyLossyLink: { effects: ["slower", "better"], reason: "a busy link loses packets" },
   waitingClients: {
     effects: ["slower", "failed", "better"],
@@ -68,7 +74,10 @@ export const LIMITS = {
     reason: "chance decides whether all replicas of a region are empty at once",
   },
   outageRetries: { effects: ["slower", "failed"], reason: "the retries of an outage keep a CPU busy" },
-  heldWrites: { effects: ["slower"], reason: "a paused leader commits the writes of the skipped time at once" },
+  heldWrites: {
+    effects: ["slower", "failed"],
+    reason: "a paused leader commits the writes of the skipped time at once",
+  },
   heldEntries: { effects: ["outliers"], reason: "an entry may wait for its commit through skipped time" },
   packetLoss: { effects: ["outliers"], reason: "packets are lost, and a retransmission can take any time" },
   missedConflicts: { effects: ["outliers"], reason: "the sample may have missed a conflict" },
@@ -86,6 +95,20 @@ export const LIMITS = {
 } as const;
 
 export type Limit = keyof typeof LIMITS;
+
+/**
+ * The limits that only hold up the log, and the most by which they can. `duration`: at worst, no entry arrives until the limit ends.
+ * `timeout`: an entry waits at two disks, and at each for under half an operation's timeout. A longer wait is the limit `slowReplica`.
+ */
+export const DELAYS_OF_LOG: Readonly<Partial<Record<Limit, "duration" | "timeout">>> = {
+  packetLoss: "duration",
+  busyLossyLink: "duration",
+  batchedEntries: "duration",
+  fewLostWrites: "duration",
+  busyDisk: "timeout",
+  longFlushes: "timeout",
+};
+
 export type Times = Partial<Record<Limit, readonly Interval[]>>;
 
 /** What this needs of a sampled run. */
@@ -97,6 +120,7 @@ export interface LimitedRun {
   readonly faults: readonly FaultRow[];
   readonly requestQueues: readonly RequestQueue[];
   readonly hasLossyLinks: boolean;
+  readonly hasSlowFlushes: boolean;
   readonly endMs: number;
   scenarioMsOf(clockMs: number): number;
   replicasIn(region: string): readonly number[];
@@ -112,6 +136,11 @@ export function lossyTimesOf(run: LimitedRun, path: readonly string[]): readonly
     : unionOf(faults.map(({ atMs, endedAtMs }) => ({ fromMs: atMs, toMs: endedAtMs ?? Infinity })));
 }
 
+/** When a fault slows a disk of these regions. */
+export function slowDiskTimesOf(run: LimitedRun, path: readonly string[]): readonly Interval[] {
+  return faultTimesOf({ faults: faultsOn(run, path).filter(({ kind }) => kind === "slow-disk"), endMs: run.endMs });
+}
+
 /** Those that affect traffic between these regions. */
 export function faultsOn(run: LimitedRun, path: readonly string[]): readonly FaultRow[] {
   return run.faults.filter((it) => run.regionsOf(it).every((region) => path.includes(region)));
@@ -122,11 +151,25 @@ export function faultsOn(run: LimitedRun, path: readonly string[]): readonly Fau
  * rule that out at a busy disk.
  */
 export function mayResendIn(run: LimitedRun, steps: readonly RequestStep[]): readonly RequestStep[] {
-  const faults = faultsOn(run, run.logPathTo(null)).filter(({ kind }) => kind === "slow-disk");
-  const slowed = faultTimesOf({ faults, endMs: run.endMs });
+  const slowed = slowDiskTimesOf(run, run.logPathTo(null));
   return steps.filter(
     (step) => hasResends(step, "any") || (step.load.resource.kind === "disk" && overlapping(slowed, step).length > 0),
   );
+}
+
+/**
+ * A paused leader finds the requests of its pause in its sockets. Without other voters it still leads, and executes them all.
+ * @param busyTimes those of a queue that these requests fill, and which then drains only slowly
+ */
+export function heldWriteTimesOf(run: LimitedRun, busyTimes: readonly Interval[]): readonly Interval[] {
+  return run.faults.flatMap(({ kind, atMs, endedAtMs }) => {
+    const gaps = kind === "pause" ? overlapping(run.load.gaps, { fromMs: atMs, toMs: endedAtMs ?? atMs }) : [];
+    if (endedAtMs === null || gaps.every((gap) => run.curves.totalIn("entries", gap) > 0)) {
+      return [];
+    }
+    const settledMs = endedAtMs + FAULT_SETTLE_MS;
+    return { fromMs: endedAtMs, toMs: busyTimes.some(({ toMs }) => toMs > settledMs) ? run.endMs : settledMs };
+  });
 }
 
 /** Although writes were due. */

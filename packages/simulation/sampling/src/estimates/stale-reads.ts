@@ -160,6 +160,7 @@ export class StaleReads {
         shifts: this.#run.shifts.ofLag(region),
         uncertainty,
         count: stale,
+        delayMsMax: this.#run.limits.delayMsMaxIn(region, scope.intervals),
         possible: { low: Infinity, high: Math.max(0, ...peaks.map(({ ageMs }) => ageMs.high)) },
       }),
       versionsMissedMax: uncertainty.count(
