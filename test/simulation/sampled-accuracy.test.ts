@@ -58,6 +58,7 @@ test.for([
   ["the median of a few reads at a busy CPU", 1823],
   ["a backlog whose size and age peak at different times", 1880],
   ["the requests that a paused leader holds for a busy CPU", 1900],
+  ["writes that succeed because they wait until a healing", 2023],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

@@ -1,7 +1,7 @@
 // The operations of a region's clients at full size: their latencies, and how many failed.
 import { mustExist, sumOf } from "@kvorum/base";
 import type { ClientPoint, RegionMetrics } from "@kvorum/report";
-import { OPERATION_KINDS, OPERATION_TIMEOUT_MS, type OperationKind } from "@kvorum/scenario/internals";
+import { OPERATION_KINDS, OPERATION_TIMEOUT_MS, type OperationKind, unionOf } from "@kvorum/scenario/internals";
 import type { Delivery } from "../load/demand.ts";
 import { MISSED_EVENTS_MAX } from "../load/limits.ts";
 import { type Block, lengthMsOf, type SampledOperation, type Stream } from "../load/sample.ts";
@@ -9,6 +9,7 @@ import { atMost, countMaxOf, type Estimate, type RowUncertainty, sumOfEstimates,
 import { Population, type PopulationSource, type Scope } from "./population.ts";
 import type { OperationSample } from "./queued-operations.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import type { Shift } from "./shifts.ts";
 
 export type OperationsByKind = ReadonlyMap<OperationKind | null, Population<OperationSample>>;
 
@@ -107,24 +108,33 @@ export class ClientOperations {
   }
 }
 
-export function succeededOf(population: Population<OperationSample>): Estimate {
+export function succeededOf(population: Population<OperationSample>, shifts: readonly Shift[]): Estimate {
   const succeeded = population.total(({ code }) => Number(code === null));
-  return widened(succeeded, doubtfulOf(population), avoidableOf(population) + countMaxOf(population.unsampled));
+  return widened(succeeded, doubtfulOf(population), avoidableOf(population, shifts) + countMaxOf(population.unsampled));
+}
+
+interface OperationOptions {
+  /** All that an operation may fail with. */
+  readonly codes: readonly string[];
+  readonly shiftsOf: (kind: OperationKind | null) => readonly Shift[];
 }
 
 export function estimateOperations(
   byKind: OperationsByKind,
   uncertainty: RowUncertainty,
-  codes: readonly string[],
+  { codes, shiftsOf }: OperationOptions,
 ): RegionMetrics["operations"] {
   const populations = [...byKind.values()];
+  const shifts = new Map([...byKind].map(([kind, population]) => [population, shiftsOf(kind)]));
+  const shiftsIn = (population: Population<OperationSample>): readonly Shift[] =>
+    mustExist(shifts.get(population), "its shifts");
   const failedOf = (population: Population<OperationSample>, wanted?: string): Estimate =>
     widened(
       population.total(({ code }) => Number(code !== null && code === (wanted ?? code))),
-      avoidableOf(population),
+      avoidableOf(population, shiftsIn(population)),
       doubtfulOf(population) + countMaxOf(population.unsampledAtRisk),
     );
-  const succeeded = sumOfEstimates(populations.map(succeededOf));
+  const succeeded = sumOfEstimates(populations.map((it) => succeededOf(it, shiftsIn(it))));
   const failed = sumOfEstimates(populations.map((it) => failedOf(it)));
   const all = succeeded.value + failed.value + sumOf(populations, ({ unsampled }) => unsampled);
   if (all > 0) {
@@ -169,15 +179,16 @@ function doubtfulOf(population: Population<OperationSample>): number {
   );
 }
 
-/** The operations that count as failed but may succeed in another run. */
-function avoidableOf(population: Population<OperationSample>): number {
+/** The operations that count as failed but may succeed in another run, such as one in which an outage ends earlier. */
+function avoidableOf(population: Population<OperationSample>, shifts: readonly Shift[]): number {
   const failed = population.sum(({ code }) => Number(code !== null));
-  return Math.min(failed, population.size * population.limitedShare.better + MISSED_EVENTS_MAX);
+  const before = unionOf(shifts.map(({ fromMs, earlierMs }) => ({ fromMs: fromMs - earlierMs, toMs: fromMs })));
+  const share = population.limitedShare.better + population.shareDueIn(before);
+  return Math.min(failed, population.size * share + MISSED_EVENTS_MAX);
 }
 
 function sampleOf(
   { durationMs, code }: SampledOperation,
-
   { weight, failedMs }: Record<"weight" | "failedMs", number>,
 ): OperationSample {
   const value = code === null ? durationMs : Math.max(durationMs, failedMs);

@@ -11,6 +11,7 @@ import { entryCountOf, entryLagsIn, timesToVisibleIn } from "./lags.ts";
 import { Population, type PopulationSource, type Sample, type Scope } from "./population.ts";
 import { QUEUE_ERROR_CODES } from "./queued-operations.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import type { Shift } from "./shifts.ts";
 import type { StaleReads } from "./stale-reads.ts";
 
 type LagName = "replicationLagMs" | "shipLagMs" | "durableLagMs" | "timeToVisibleMs";
@@ -53,13 +54,15 @@ export class RegionEstimates {
       return estimateDistribution(population, { run: this.#run, name, uncertainty, ...options });
     };
     const byKind = this.operations.in(scope);
+    const shiftsOf = (kind: OperationKind | null): readonly Shift[] =>
+      this.#run.shifts.ofOperations(this.#region, kind);
     const latency = (kind: OperationKind): Distribution => {
       const population = mustExist(byKind.get(kind), kind);
-      const succeeded = succeededOf(population);
+      const succeeded = succeededOf(population, shiftsOf(kind));
       const found = distribution(`${kind}Ms`, population, {
         subject: `${this.#region} ${kind}`,
         count: succeeded,
-        shifts: this.#run.shifts.ofOperations(this.#region, kind),
+        shifts: shiftsOf(kind),
       });
       const share = succeeded.value / population.size;
       for (const percentile of PERCENTILES.filter((it) => share === 0 || PERCENTILE_SHARES[it] > share + 1e-9)) {
@@ -104,7 +107,7 @@ export class RegionEstimates {
       durableLagMs: lag("durableLagMs"),
       timeToVisibleMs: lag("timeToVisibleMs"),
       staleReads: this.#staleReads.estimate(this.#region, scope, uncertainty),
-      operations: estimateOperations(byKind, uncertainty, codes),
+      operations: estimateOperations(byKind, uncertainty, { codes, shiftsOf }),
       probesUnseen: uncertainty.count("probesUnseen", {
         value: unseenAt("value"),
         low: unseenAt("low"),
