@@ -57,6 +57,14 @@ test("answerOf: a long backlog has clock times, and a peak without an upper boun
   expect(headlineWith({})).toBe("Singapore fell behind from 02:00 to 02:33, by up to 12.7 min.");
   expect(headlineWith({ toMs: 7_203_000, peakLagMs: 2_000 })).toContain("from 02:00:00 to 02:00:03");
   expect(headlineWith({ uncertainty: { peakLagMs: [700_000, null] } })).toContain(", by at least 11.7 min.");
+  expect(headlineWith({ uncertainty: { peakLagMs: [0, 1_800_000] } })).toContain(", by at most 30.0 min.");
+});
+
+test("answerOf: expectations that differ only in their bound share a paragraph", () => {
+  const query = { of: "replicationLagMs", region: "asia-southeast1", phase: null, intervalMs: null, threshold: 1_000 };
+  const row = { ...query, timeMs: 0, totalMs: 60_000, periodCount: 0, longestPeriods: [] };
+  const texts = textOf({ ...CALM, timesAbove: [row, { ...row }, { ...row, threshold: 2_000 }] });
+  expect(texts.filter((it) => it.includes("never above"))).toHaveLength(2);
 });
 
 test("answerOf: a median that is noise or has few samples says so", () => {

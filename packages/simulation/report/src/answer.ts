@@ -34,7 +34,8 @@ export function answerOf(report: Report, { isComplete }: { readonly isComplete: 
   const omitted = episodes.length - shown.length;
   const leading = [
     ...unexplainedLoss(report, episodes),
-    ...(report.timesAbove ?? [])
+    // Expectations that differ only in their bound have the same result.
+    ...[...new Map((report.timesAbove ?? []).map((row) => [JSON.stringify(row), row])).values()]
       .toSorted((a, b) => b.timeMs - a.timeMs)
       .slice(0, isComplete ? undefined : EPISODES_SHOWN_MAX)
       .map((row) => timeAboveParagraph(row, report)),

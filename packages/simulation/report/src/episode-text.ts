@@ -424,6 +424,9 @@ function recoveryClause(episode: CitedEpisode, report: Report): string {
   // A region may have caught up by another route while one of its datacenters was still down.
   const isRegion = backlogs.some((it) => it.region === slowest.region && (it.toMs ?? Infinity) > endOf(last));
   const subject = isRegion ? placeOf(slowest.region) : "the last replica";
+  if (catchUp.low === 0 && catchUp.high === Infinity) {
+    return `it is unknown how long ${subject} took to catch up after ${fault}${snapshot}`;
+  }
   return `${subject} caught up ${formatRange(cite.range("catchUpMs", catchUp, { region: slowest.region }), formatMs)} after ${fault}${snapshot}`;
 }
 

@@ -76,14 +76,16 @@ export function formatRange({ value, low, high }: Bounds, format: Format = forma
     : `${format(low)} to ${format(high)}`;
 }
 
-/** A maximum in a sentence: `up to 120 ms ±3%`, `up to 300 ms (at least 80 ms)`, or `at least 80 ms`. */
+/** A maximum in a sentence: `up to 120 ms ±3%`, `up to 300 ms (at least 80 ms)`, `at most 300 ms` or `at least 80 ms`. */
 export function formatPeak(peak: Bounds, format: Format): string {
   const text = formatRange(peak, format);
   if (peak.high === Infinity) {
     return peak.low === 0 ? "an unknown amount" : text;
   }
-  const least = peak.low === 0 ? "" : ` (at least ${format(peak.low)})`;
-  return text.includes(" to ") ? `up to ${format(peak.high)}${least}` : `up to ${text}`;
+  if (!text.includes(" to ")) {
+    return `up to ${text}`;
+  }
+  return peak.low === 0 ? `at most ${format(peak.high)}` : `up to ${format(peak.high)} (at least ${format(peak.low)})`;
 }
 
 export function withMargin(row: UncertainRow, name: string, value: number, format?: Format): string {

@@ -88,7 +88,7 @@ function verifyEstimate({ low, high }: Result, bounds: readonly Bound[], { forma
   }
   const isOpen = missed.holds(low) || missed.holds(high) || (low < missed.limit(low) && missed.limit(high) < high);
   const verdict = isOpen
-    ? `so the sample cannot decide ${missed.text}; a lower scale narrows the range`
+    ? `so the sample cannot decide ${missed.text}; a lower scale narrows the range unless a limit of sampling applies`
     : `which misses ${missed.text}`;
   return { ok: false, detail: `${found}, ${verdict}` };
 }
