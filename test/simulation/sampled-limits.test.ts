@@ -138,6 +138,21 @@ test.for([
   expect(regions.find(({ region }) => region === "east")?.uncertainty?.["replicationLagMs.max"]?.[1]).toEqual(high);
 });
 
+test.for([1, 2])(
+  "sampling: sampled reads respect the limit of operations in flight, with clients: %i",
+  async (clients) => {
+    // At the full rate, 1,200 are in flight.
+    const reads = { ...WRITES, clientRegion: "east", mix: { strongRead: 100 }, ratePerSecond: 2_000, clients };
+    const links = [{ a: "west", b: "east", rttMs: 600 }];
+    const fields = { duration: "1m", workloads: [reads] };
+    const { regions, warnings = [] } = await runText(textOf(fields), { ...ONE, clientRegions: ["east"], links });
+    expect(regions.find((it) => it.region === "east")?.uncertainty?.["strongReadMs.p50"]?.[1] === null).toBe(
+      clients === 1,
+    );
+    expect(warnings.some((it) => it.includes("set more `clients`"))).toBe(clients === 1);
+  },
+);
+
 test("sampling: no read is stale for writes that an outage of the primary region has prevented", async () => {
   const fields = {
     duration: "3m",

@@ -10,6 +10,7 @@ import { entryOf } from "./assign-traffic.ts";
 import type { Effect, Estimate } from "./estimate.ts";
 import {
   distantReadTimesOf,
+  fullClientTimesOf,
   idleTimesOf,
   limitsOfQueues,
   limitsOfWindows,
@@ -21,6 +22,7 @@ import {
   emptiedTimesOf,
   limitsOfLog,
   limitsOfReplicas,
+  refetchesOf,
   reroutedTimesOf,
   stalledTimesOf,
 } from "./replication-limits.ts";
@@ -69,6 +71,7 @@ export class LimitsMet {
         ...limitsOfWindows(run, byStream.get(activity.stream) ?? []),
         ...limitsOfQueues(run, activity),
         waitingClients: waitingTimesOf(run, activity, byStream.get(activity.stream) ?? []),
+        fullClients: fullClientTimesOf(run, activity.workload, byStream),
         idleClients: idleTimesOf(run, activity),
         distantReads: activity.isWrite ? [] : distantReadTimesOf(run, activity.workload.clientRegion),
         ...(activity.kind !== "eventualRead" && limitsOfLog(run, activity.workload.clientRegion)),
@@ -99,6 +102,7 @@ export class LimitsMet {
         this.#add(`${reader} lag`, { ...ofShipping, busyDisk: busy, longFlushes: slow });
       }
       this.#add(`${region} rpoExposure`, {
+        refetch: refetchesOf(run, region),
         emptiedRegion: emptiedTimesOf(run, region),
         // Resent writes reach the log in bursts.
         resends: backlogs.replicas.some((it) => it.record.region === region && it.hasLed) ? [] : resent,

@@ -1,11 +1,12 @@
 // When the operations of clients meet a limit of sampling.
 import { mustExist, sumOf } from "@kvorum/base";
 import { findPosition } from "@kvorum/scenario";
-import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
-import { CLIENT_IDLE_MS } from "@kvorum/sdk/remote";
+import { IN_FLIGHT_MAX, intersectionOf, unionOf } from "@kvorum/scenario/internals";
+import { CLIENT_IDLE_MS, OPERATIONS_IN_FLIGHT_MAX } from "@kvorum/sdk/remote";
 import type { Activity } from "../load/demand.ts";
 import { FAULT_SETTLE_MS, LEAD_IN_MS, REACTION_MS, SPIKE_MS } from "../load/limits.ts";
 import {
+  type Block,
   countIn,
   type Interval,
   lengthMsOf,
@@ -13,6 +14,7 @@ import {
   partsOutside,
   type SampledOperation,
 } from "../load/sample.ts";
+import { countMaxOf } from "./estimate.ts";
 import { hasResends } from "./request-queues.ts";
 import {
   faultsOn,
@@ -145,6 +147,38 @@ export function idleTimesOf({ load, skipped, endMs }: LimitedRun, { workload }: 
     const share = Math.min(chance, reconnectionsMax / count);
     return count === 0 ? [] : { fromMs, toMs: fromMs + share * lengthMsOf(interval) };
   });
+}
+
+/**
+ * When a workload would have about as many operations in flight as it can, by Little's law. The simulated clients do not if the reads
+ * are sampled. The operations that wait in them then take as long as a timeout to drain.
+ * @param byStream the simulated operations
+ */
+export function fullClientTimesOf(
+  run: LimitedRun,
+  workload: Activity["workload"],
+  byStream: ReadonlyMap<string, readonly SampledOperation[]>,
+): readonly Interval[] {
+  const { demand, blocks, runner } = run.load;
+  const activities = runner.hasSampledReads ? demand.activities.filter((it) => it.workload === workload) : [];
+  const timed = activities.map(({ stream, countIn }) => {
+    const inBlock = run.byBlock(byStream.get(stream) ?? [], (it) => it.dueAtClockMs);
+    const meanMsIn = (block: Block): number => {
+      const succeeded = inBlock(block).filter(({ code }) => code === null);
+      return succeeded.length && sumOf(succeeded, (it) => it.durationMs) / succeeded.length;
+    };
+    return { countIn, meansMs: new Map(blocks.map((block) => [block, meanMsIn(block)])) };
+  });
+  const inFlightMax = Math.min(IN_FLIGHT_MAX, workload.clients * OPERATIONS_IN_FLIGHT_MAX);
+  return [...blocks.map((block) => ({ ...block, near: [block] })), ...run.skipped]
+    .filter((time) => {
+      const busyMs = sumOf(
+        timed,
+        (it) => it.countIn(time) * sumOf(time.near, (block) => mustExist(it.meansMs.get(block), "a mean")),
+      );
+      return busyMs > 0 && countMaxOf(busyMs / time.near.length / lengthMsOf(time)) > inFlightMax;
+    })
+    .map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs + FAULT_SETTLE_MS }));
 }
 
 /** The rest of each backlog in which a running replica did not serve its region's eventual reads. The simulated one returns too early. */

@@ -303,7 +303,8 @@ export class RegionBacklogs {
       field === "ageMs" || heldMs === Infinity
         ? heldMs
         : growthIn({ fromMs: Math.max(0, interval.fromMs - heldMs), toMs: Math.min(interval.toMs, endMs) });
-    const ofLag = atMost(limits.bound({ ...peak, low }, `${region} lag`, interval), peak.high + held);
+    const bounded = atMost(limits.bound({ ...peak, low }, `${region} lag`, interval), peak.high + held);
+    const ofLag = { ...bounded, low: Math.max(bounded.low, low - held || 0) };
     return shifted(field === "ageMs" ? ofLag : limits.bound(ofLag, `${region} rpoExposure`, interval), shifts, perMs);
   }
 

@@ -70,7 +70,6 @@ export function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes:
   const replicas = run.replicasIn(region);
   const packetLoss = lossyTimesOf(run, run.logPathTo(region));
   const busy = backlogTimesOf(run, region);
-  const losses = uncertainLossesOf(run);
   return {
     packetLoss,
     // The model takes the rate that packet loss allows for the link's rate, and knows nothing of retransmissions. The backlog that they
@@ -89,8 +88,9 @@ export function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes:
     heldWrites: heldWriteTimesOf(run, busy),
     slowReplica: [...fullDiskTimes, ...replicas.flatMap((it) => slowCatchUpOf(run, it))],
     twoSources: replicas.flatMap((it) => choicesOfSource(run, it, replicas)),
-    fewLostWrites: losses,
-    refetch: replicas.flatMap((it) => losses.flatMap((loss) => refetchesOf(run, it, loss))),
+    fewLostWrites: uncertainLossesOf(run),
+    // The timing of the failover covers a shorter transfer.
+    refetch: refetchesOf(run, region).filter(({ fetchMs }) => fetchMs > FAILOVER_REACTION_MS),
   };
 }
 
@@ -126,6 +126,7 @@ export function busyPeriodTimesOf(run: LimitedRun, region: string): readonly Int
     run
       .replicasIn(region)
       .flatMap((replica) => (endedAtMs === null ? [] : (run.curves.findStep(replica, endedAtMs) ?? [])))
+      .filter(({ load }) => load.state.limitedBy !== null)
       .filter(({ troughs }) => Math.min(...troughs) === 0 && Math.max(...troughs) > 0),
   );
 }
@@ -199,13 +200,22 @@ function uncertainLossesOf({ load, curves, faults }: LimitedRun): readonly Inter
     });
 }
 
-/** A former voter that has applied a lost write must fetch all data again, which it need not have done in this run. */
-function refetchesOf({ load, curves }: LimitedRun, replica: number, { fromMs, toMs }: Interval): readonly Interval[] {
-  const before = curves.points.findLast((point) => point.atMs < fromMs);
-  if (before === undefined || stateOf(before, replica).role === "learner") {
-    return [];
-  }
-  const caughtUpAtMs = curves.catchUpFrom(replica, toMs).toMs;
-  const { bytesPerMs } = mustExist(load.backlogs.replicas[replica], "a replica").capacityIn([]);
-  return [{ fromMs, toMs: caughtUpAtMs + load.keys.stateBytesAt(caughtUpAtMs) / bytesPerMs + FAULT_SETTLE_MS }];
+/**
+ * A former voter that has applied a lost write must fetch all data again, which it need not have done in this run. Each time ends when it
+ * would have them. `fetchMs` is how long the transfer takes.
+ */
+export function refetchesOf(run: LimitedRun, region: string): readonly (Interval & { readonly fetchMs: number })[] {
+  const { load, curves } = run;
+  return uncertainLossesOf(run).flatMap(({ fromMs, toMs }) => {
+    const before = curves.points.findLast((point) => point.atMs < fromMs);
+    const voters = run
+      .replicasIn(region)
+      .filter((it) => before !== undefined && stateOf(before, it).role !== "learner");
+    return voters.map((replica) => {
+      const caughtUpAtMs = curves.catchUpFrom(replica, toMs).toMs;
+      const { bytesPerMs } = mustExist(load.backlogs.replicas[replica], "a replica").capacityIn([]);
+      const fetchMs = load.keys.stateBytesAt(caughtUpAtMs) / bytesPerMs;
+      return { fromMs, toMs: caughtUpAtMs + fetchMs + FAULT_SETTLE_MS, fetchMs };
+    });
+  });
 }

@@ -2,7 +2,7 @@
 import type { FaultRow } from "@kvorum/report";
 import { unionOf } from "@kvorum/scenario/internals";
 import { FAULT_SETTLE_MS } from "../load/limits.ts";
-import { type Interval, overlapping } from "../load/sample.ts";
+import { type Block, type Interval, overlapping } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import type { BacklogCurves } from "./backlog-curves.ts";
 import type { MatchedPart } from "./match-windows.ts";
@@ -68,6 +68,10 @@ export const LIMITS = {
     effects: ["slower", "outliers"],
     reason: "a client may be idle for so long in skipped time that it reconnects",
   },
+  fullClients: {
+    effects: ["slower", "failed"],
+    reason: "at the full rate, a workload's clients may reach their limit of operations in flight; set more `clients`",
+  },
   fewSamples: { effects: ["outliers"], reason: "the windows have too few of them, and a lower scale gives more" },
   emptiedRegion: {
     effects: ["slower", "better"],
@@ -123,6 +127,7 @@ export interface LimitedRun {
   readonly hasSlowFlushes: boolean;
   readonly endMs: number;
   scenarioMsOf(clockMs: number): number;
+  byBlock<T>(items: readonly T[], clockMsOf: (item: T) => number): (block: Block) => readonly T[];
   replicasIn(region: string): readonly number[];
   regionsOf(fault: FaultRow): readonly string[];
   logPathTo(region: string | null): readonly string[];

@@ -82,7 +82,8 @@ export class FollowedReplica {
 
   /** Whether its skipped bytes cross the simulated network. If not, they are subtracted at the rate that it could receive them. */
   get receivesSkippedBytes(): boolean {
-    return this.status?.role === "learner" && !this.isFetchingSnapshot && this.#link.bytesPerMs <= this.#nodeBytesPerMs;
+    const isStoring = this.status?.role === "learner" && !this.status.isDiskFull;
+    return isStoring && !this.isFetchingSnapshot && this.#link.bytesPerMs <= this.#nodeBytesPerMs;
   }
 
   isConnectedIn(window: Window): boolean {
@@ -98,9 +99,10 @@ export class FollowedReplica {
     );
   }
 
+  /** Whether its link limits what it receives. A source also fills the link by resending what a full disk has not taken. */
   isLinkFullIn(window: Window): boolean {
     const busyMs = countIn(window, `busyMs ${this.source?.datacenter} ${this.datacenter}`);
-    return busyMs > SATURATION.fullShare * sumOf(window, lengthMsOf);
+    return this.status?.isDiskFull !== true && busyMs > SATURATION.fullShare * sumOf(window, lengthMsOf);
   }
 
   /** Whether clients see it as they would at full size: with the same lag, or with a decisive one. */
