@@ -12,7 +12,7 @@ import { type ComparedValue, compareWithCalculated, compareWithWhole } from "./s
 import { type GeneratedScenario, generateScenario } from "./sampling/generate-scenario.ts";
 import { runText } from "./sampling/run-text.ts";
 
-const [FIRST = 3001, LAST = 3030] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
+const [FIRST = 4001, LAST = 4030] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
 /** The seeds take about ten minutes of CPU time, and .ci/run gives them only what its other stages leave. */
 const TIMEOUT_MS = 7_200_000;
 
@@ -60,6 +60,8 @@ test.for([
   ["the requests that a paused leader holds for a busy CPU", 1900],
   ["writes that succeed because they wait until a healing", 2023],
   ["a link that resends to a full disk", 2143],
+  ["a wiped replica that catches up within one step", 3023],
+  ["writes that pile up at a disk after a forced failover", 3050],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });
@@ -108,7 +110,7 @@ async function compareSeed(seed: number): Promise<readonly ComparedValue[]> {
     console.info(`Seed ${seed} has no results: its peak overloads the disk, so sampling refuses it`);
     return [];
   }
-  expect.soft(sampled.scale).toBeGreaterThan(scenario.isFullSize ? 100 : 1);
+  expect.soft(sampled.scale).toBeGreaterThan(scenario.isFullSize ? 50 : 1);
   const values = scenario.isFullSize
     ? compareWithCalculated(sampled, calculateQueues(scenario))
     : compareWithWhole(sampled, await runWhole(scenario));

@@ -20,8 +20,8 @@ type Total = "bytes" | "entries" | "writes";
 
 export type Backlog = Readonly<Record<Total | "ageMs", Estimate>>;
 
-/** The size and the age can peak at different times. Both times are those of the median repetition. */
-type Peak = Backlog & Readonly<Record<"largestAtMs" | "oldestAtMs", number>>;
+/** The size and the age can peak at different times. Both steps are those of the median repetition. */
+type Peak = Backlog & Readonly<Record<"largestIn" | "oldestIn", Interval>>;
 
 /** The log's way to one replica between two points. Work is in bytes. */
 interface LinkLoad extends QueueLoad {
@@ -168,8 +168,8 @@ export class BacklogCurves {
     const oldest = largestOf(steps, (step, i) => numberAt(step.agesMs, i) + riseMsOf(step, i));
     return {
       ...this.#backlogOf(largest.step, { waiting: largest.spread, ageMs: oldest.spread }),
-      largestAtMs: largest.step.fromMs,
-      oldestAtMs: oldest.step.fromMs,
+      largestIn: largest.step,
+      oldestIn: oldest.step,
     };
   }
 

@@ -77,11 +77,13 @@ export class LimitsMet {
         ...(activity.kind !== "eventualRead" && limitsOfLog(run, activity.workload.clientRegion)),
       });
     }
-    const resent = this.#met.flatMap(({ limit, subject, intervals }) =>
-      limit === "resends" && demand.writes.some(({ stream }) => stream === subject) ? intervals : [],
-    );
-    // A resent write may be logged several times.
-    this.#add("entries", { resends: resent });
+    const ofWrites = (wanted: Limit): readonly Interval[] =>
+      this.#met.flatMap(({ limit, subject, intervals }) =>
+        limit === wanted && demand.writes.some(({ stream }) => stream === subject) ? intervals : [],
+      );
+    const resent = ofWrites("resends");
+    // A resent write may be logged several times, and one that has timed out may be logged all the same.
+    this.#add("entries", { resends: resent, pileUp: ofWrites("pileUp") });
     this.#add("quorumMs", {
       pileUp: blocks.filter((it) => it.isOverloaded),
       heldEntries: gapsWithoutCommitsOf(run),

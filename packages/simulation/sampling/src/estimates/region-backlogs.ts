@@ -274,10 +274,10 @@ export class RegionBacklogs {
     if (peak === undefined) {
       return [];
     }
-    const { entries, bytes, ageMs, largestAtMs, oldestAtMs } = peak;
+    const { entries, bytes, ageMs, largestIn, oldestIn } = peak;
     return [
-      { entries, bytes, ageMs: around(0), atMs: largestAtMs, toMs: largestAtMs },
-      { entries: around(0), bytes: around(0), ageMs, atMs: oldestAtMs, toMs: oldestAtMs },
+      { entries, bytes, ageMs: around(0), atMs: largestIn.fromMs, toMs: largestIn.toMs },
+      { entries: around(0), bytes: around(0), ageMs, atMs: oldestIn.fromMs, toMs: oldestIn.toMs },
     ];
   }
 

@@ -152,7 +152,7 @@ export function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: str
 
 /**
  * A replica's machine takes a backlog in large batches. The windows cannot measure its rate if one lasts longer than a block, or if the new
- * writes alone keep a disk busy. It is then unknown from the start of that backlog on.
+ * writes alone keep a disk busy. It is then unknown from the start of that backlog on, or of the partition that caused it.
  */
 function slowCatchUpOf(run: LimitedRun, replica: number): readonly Interval[] {
   const { load, requestQueues, endMs } = run;
@@ -169,7 +169,12 @@ function slowCatchUpOf(run: LimitedRun, replica: number): readonly Interval[] {
       (it) => block.counters.get(`${it} ${datacenter}`) > MACHINE_SATURATION.busyShare * lengthMsOf(block),
     );
   const first = load.blocks.find((block) => ageMsOf(block) > DISCONNECTED_MS && (isDiskBusy || isInOneBatch(block)));
-  return first === undefined ? [] : [{ fromMs: Math.max(0, first.toMs - ageMsOf(first)), toMs: Infinity }];
+  if (first === undefined) {
+    return [];
+  }
+  const backlog = { fromMs: Math.max(0, first.toMs - ageMsOf(first)), toMs: first.toMs };
+  const [cause = backlog] = overlapping(cutOff, backlog);
+  return [{ fromMs: Math.min(backlog.fromMs, cause.fromMs), toMs: Infinity }];
 }
 
 /** Over a busy link, a backlog delays all later entries. From another replica of the region, it takes no time. */
