@@ -12,7 +12,7 @@ import { type ComparedValue, compareWithCalculated, compareWithWhole } from "./s
 import { type GeneratedScenario, generateScenario } from "./sampling/generate-scenario.ts";
 import { runText } from "./sampling/run-text.ts";
 
-const [FIRST = 4001, LAST = 4030] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
+const [FIRST = 5001, LAST = 5030] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
 /** The seeds take about ten minutes of CPU time, and .ci/run gives them only what its other stages leave. */
 const TIMEOUT_MS = 7_200_000;
 
@@ -56,31 +56,36 @@ test.for([
   ["an entry that waits at a disk when its replica is paused", 1720],
   ["the backlog that packet loss leaves on a busy link", 1789],
   ["the median of a few reads at a busy CPU", 1823],
+  ["reads that queue behind each other", 1844],
   ["a backlog whose size and age peak at different times", 1880],
   ["the requests that a paused leader holds for a busy CPU", 1900],
   ["writes that succeed because they wait until a healing", 2023],
   ["a link that resends to a full disk", 2143],
   ["a wiped replica that catches up within one step", 3023],
   ["writes that pile up at a disk after a forced failover", 3050],
+  ["a read that waits for a write at a calm CPU", 4018],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });
 
 test(`sampling: seeds ${FIRST} to ${LAST} are right or bounds`, { tags: ["full"], timeout: TIMEOUT_MS }, async () => {
   const values: ComparedValue[] = [];
-  const predictable: ComparedValue[] = [];
+  const predictable: number[] = [];
   for (let seed = FIRST; seed <= LAST; seed++) {
     const found = await compareSeed(seed);
     const { isFullSize, fault, resource } = generateScenario(seed);
     values.push(...found);
     // Minutes near a capacity with a fault differ widely between whole runs, so only the others must have narrow ranges.
-    predictable.push(...(isFullSize || fault === null || resource === "none" ? found : []));
+    if (found.length > 0 && (isFullSize || fault === null || resource === "none")) {
+      // Each scenario counts once, since a single failover has more results than all long scenarios together.
+      predictable.push(medianUncertaintyOf(found));
+    }
   }
   const [agreeing, bounds] = (["agrees", "isBound"] as const).map((it) => (100 * shareOf(values, it)).toFixed(1));
   console.info(`Of ${values.length} results, ${agreeing}% are within 10% or their range, and ${bounds}% are bounds`);
   expectAccuracy(values);
   expect.soft(shareOf(values, "isBound")).toBeLessThanOrEqual(0.15);
-  const [ofAll, ofPredictable] = [values, predictable].map((some) => medianOf(some.map((it) => it.uncertainty)));
+  const [ofAll, ofPredictable] = [medianUncertaintyOf(values), medianOf(predictable)];
   console.info(`The median half-range is ${ofAll} of the value, and ${ofPredictable} in the predictable scenarios`);
   expect(ofPredictable).toBeLessThan(0.25);
 });
@@ -88,6 +93,10 @@ test(`sampling: seeds ${FIRST} to ${LAST} are right or bounds`, { tags: ["full"]
 function expectAccuracy(values: readonly ComparedValue[]): void {
   expect.soft(values.filter(({ isWrong }) => isWrong).map(({ text }) => text)).toEqual([]);
   expect.soft(shareOf(values, "agrees")).toBeGreaterThanOrEqual(0.9);
+}
+
+function medianUncertaintyOf(values: readonly ComparedValue[]): number {
+  return Number(medianOf(values.map((it) => it.uncertainty)));
 }
 
 function shareOf(values: readonly ComparedValue[], field: "agrees" | "isBound"): number {

@@ -278,8 +278,17 @@ function largestOf(
   steps: readonly LinkStep[],
   of: (step: LinkStep, repetition: number) => number,
 ): { readonly spread: Estimate; readonly step: LinkStep } {
-  const peakSteps = REPETITIONS.map((i) => steps.reduce((a, b) => (of(b, i) > of(a, i) ? b : a)));
-  const peaks = peakSteps.map((step, i) => Math.max(0, of(step, i)));
+  const peaks = new Float64Array(REPETITIONS.length);
+  const peakSteps = REPETITIONS.map(() => steps[0]);
+  for (const step of steps) {
+    for (const i of REPETITIONS) {
+      const value = of(step, i);
+      if (value > numberAt(peaks, i)) {
+        peaks[i] = value;
+        peakSteps[i] = step;
+      }
+    }
+  }
   const spread = spreadOf(peaks);
   return { spread, step: mustExist(peakSteps[peaks.indexOf(spread.value)], "the median repetition") };
 }

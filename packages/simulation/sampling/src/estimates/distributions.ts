@@ -141,12 +141,13 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
     .map((all) => all.flatMap(({ low, high }) => (low === high ? low : [])).sort((a, b) => a - b))
     .filter(({ length }) => length > 0);
   const count = sumOf(windows, ({ length }) => length);
-  // A local operation can have to wait for its machine, and all but eventual reads for a commit.
-  const otherMsIn = (sorted: readonly number[]): number =>
-    Math.max(run.holdUpMs, name === "eventualReadMs" ? 0 : numberAt(sorted, 0));
-  // The time to visible is the difference of two longer times.
-  const spikeIn = (sorted: readonly number[]): number =>
-    numberAt(sorted, sorted.length - 1) > LOCAL_MS_MAX || name === "timeToVisibleMs" ? SPIKE_MS : otherMsIn(sorted);
+  const spikeIn = (sorted: readonly number[]): number => {
+    // The time to visible is the difference of two longer times.
+    const passesLink = numberAt(sorted, sorted.length - 1) > LOCAL_MS_MAX || name === "timeToVisibleMs";
+    const commitMs = name === "eventualReadMs" ? 0 : numberAt(sorted, 0);
+    // Any operation can have to wait for its machine, and a local one other than an eventual read for a commit.
+    return Math.max(run.holdUpMs, passesLink ? SPIKE_MS : commitMs);
+  };
   const steadyMsMax = Math.max(
     0,
     ...windows.map((sorted) => extrapolateMax(sorted, { count, factor }, spikeIn(sorted))),

@@ -37,7 +37,7 @@ export class SampledRun {
   readonly hasLossyLinks: boolean;
   /** Whether a flush takes longer without a fault than the latency spike that the ranges allow for. */
   readonly hasSlowFlushes: boolean;
-  /** The time for which another read and a flush can hold up a local operation. */
+  /** The time for which another read, a write and a flush can hold up an operation. */
   readonly holdUpMs: number;
   readonly curves: BacklogCurves;
   readonly requestQueues: readonly RequestQueue[];
@@ -56,7 +56,8 @@ export class SampledRun {
     this.faults = faults;
     this.hasLossyLinks = hasLossyLinks;
     this.hasSlowFlushes = machine !== undefined && machine.flushMs > SPIKE_MS;
-    this.holdUpMs = machine === undefined ? 0 : machine.readCpuMs + load.controls.blockingFlushMsMax;
+    this.holdUpMs =
+      machine === undefined ? 0 : machine.readCpuMs + machine.writeCpuMs + load.controls.blockingFlushMsMax;
     this.curves = new BacklogCurves(load.backlogs.points, {
       abandoned: load.backlogs.abandoned,
       forwardedBy: (replica) => forwardedReadsOf(load, record.replicas[replica]?.region),
