@@ -14,7 +14,10 @@ interface Queued {
   readonly entries: number;
 }
 
-type Found = Saturation & { readonly pair: string; readonly bytes: number };
+type Found = Saturation & Readonly<Record<"fromMs" | "toMs" | "bytes", number>> & { readonly pair: string };
+
+/** Below this growth, the link has carried over a third as much as the backlog rose: several entries, since a short rise has many. */
+const STOPPED_GROWTH_MS_PER_SECOND_MAX = 750;
 
 /** At most one per recorded phase and pair of regions; the fastest growth first. */
 export function findSaturation(
@@ -90,8 +93,27 @@ class LinkSaturation {
       // A shared link is full for all its datacenters, also for one that is behind because it is down.
       const isOwn = bytes >= SATURATION.ownShareMin * capacityBytes;
       const ofBacklog = isOwn ? this.#largestRise(period, (it, end) => backlogAt(this.#receiver, it, end)) : null;
-      return ofBacklog ?? this.#largestRise(period, otherTrafficAt) ?? [];
+      return (
+        (ofBacklog && !this.#wasStoppedDuring(ofBacklog) ? ofBacklog : null) ??
+        this.#largestRise(period, otherTrafficAt) ??
+        []
+      );
     });
+  }
+
+  /**
+   * A receiver that is paused or has a full disk falls behind at any bandwidth, and its source may fill the link with resends. It then
+   * applies nothing, although the link carries a large part of what it comes to lack.
+   */
+  #wasStoppedDuring({ fromMs, toMs, lagGrowthMsPerSecond }: Found): boolean {
+    const { originAtMs } = this.#record;
+    const applied = this.#receiver.stepsBetween("applied", originAtMs + fromMs, originAtMs + toMs);
+    // On a thin link, a long period may pass before one message is complete.
+    return (
+      applied.length === 0 &&
+      toMs - fromMs < SATURATION.longMs &&
+      lagGrowthMsPerSecond < STOPPED_GROWTH_MS_PER_SECOND_MAX
+    );
   }
 
   /** The largest growth of the queue in the period; null if a stable queue could fluctuate that much. */
