@@ -182,7 +182,10 @@ function samplerOf(run: SampledRun, observed: readonly Observed[]): PopulationSo
       const isAsSimulated =
         sample.high === Infinity ||
         !(curves.isCalculatedIn(replica, simulated) || curves.isCalculatedIn(replica, { fromMs: atMs, toMs: atMs }));
-      const lag = isAsSimulated ? sample : curves.lagAt(replica, atMs);
+      // An entry from just before a modelled backlog is at the front of it. It arrives as simulated, but after the skipped time.
+      const isAtFront = nextMs === null && curves.findStep(replica, atMs) === undefined;
+      const modelled = (): Estimate | null => (isAtFront ? around(lengthMsOf(simulated)) : curves.lagAt(replica, atMs));
+      const lag = isAsSimulated ? sample : modelled();
       return lag === null ? [] : { value: lag.value, low: lag.low, high: lag.high, weight: sample.weight };
     });
 }

@@ -85,6 +85,11 @@ export function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes:
       busy,
       run.hasSlowFlushes ? [{ fromMs: 0, toMs: run.endMs }] : slowDiskTimesOf(run, run.logPathTo(region)),
     ),
+    // The entries that a stalled replica already lacked wait too.
+    stalledReplica: stalledTimesOf(run, region).map(({ fromMs, toMs }) => ({
+      fromMs: fromMs - Math.max(...replicas.map((it) => run.curves.backlogAt(it, fromMs).ageMs.value)),
+      toMs,
+    })),
     heldWrites: heldWriteTimesOf(run, busy),
     slowReplica: [...fullDiskTimes, ...replicas.flatMap((it) => slowCatchUpOf(run, it))],
     twoSources: replicas.flatMap((it) => choicesOfSource(run, it, replicas)),
@@ -152,7 +157,7 @@ export function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: str
 
 /**
  * A replica's machine takes a backlog in large batches. The windows cannot measure its rate if one lasts longer than a block, or if the new
- * writes alone keep a disk busy. It is then unknown from the start of that backlog on, or of the partition that caused it.
+ * writes alone keep a disk busy. It is then unknown from the start of that backlog on.
  */
 function slowCatchUpOf(run: LimitedRun, replica: number): readonly Interval[] {
   const { load, requestQueues, endMs } = run;
@@ -169,12 +174,7 @@ function slowCatchUpOf(run: LimitedRun, replica: number): readonly Interval[] {
       (it) => block.counters.get(`${it} ${datacenter}`) > MACHINE_SATURATION.busyShare * lengthMsOf(block),
     );
   const first = load.blocks.find((block) => ageMsOf(block) > DISCONNECTED_MS && (isDiskBusy || isInOneBatch(block)));
-  if (first === undefined) {
-    return [];
-  }
-  const backlog = { fromMs: Math.max(0, first.toMs - ageMsOf(first)), toMs: first.toMs };
-  const [cause = backlog] = overlapping(cutOff, backlog);
-  return [{ fromMs: Math.min(backlog.fromMs, cause.fromMs), toMs: Infinity }];
+  return first === undefined ? [] : [{ fromMs: Math.max(0, first.toMs - ageMsOf(first)), toMs: Infinity }];
 }
 
 /** Over a busy link, a backlog delays all later entries. From another replica of the region, it takes no time. */

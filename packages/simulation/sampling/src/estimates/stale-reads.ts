@@ -6,6 +6,7 @@ import { countBefore, createPrng, mustExist, type Prng, sumOf } from "@kvorum/ba
 import type { RegionMetrics } from "@kvorum/report";
 import {
   type EventualRead,
+  intersectionOf,
   MISSED_VERSIONS_MAX,
   type Missed,
   MissedVersions,
@@ -134,6 +135,10 @@ export class StaleReads {
     const staleOnes = new Population(scope, {
       ...source,
       limitedTimes: (effect) => this.#run.limits.timesOf(`${region} lag`, effect),
+      // Every read behind a limited lag may be stale, so those may be most of the stale ones.
+      plannedIn: (interval) =>
+        sampled.value * source.trafficIn(interval) +
+        sumOf(intersectionOf([interval], this.#run.limits.timesOf(`${region} lag`, "slower")), source.trafficIn),
       samplesOf: (block, nextMs) =>
         source
           .samplesOf(block, nextMs)
