@@ -58,7 +58,7 @@ export const LIMITS = {
   },
   stalledReplica: {
     effects: ["slower", "failed", "better"],
-    reason: "a replica had not reconnected after a fault when time was skipped",
+    reason: "after a fault, a replica may wait for a timeout, which skipped time does not advance",
   },
   busyPeriod: {
     effects: ["slower"],
