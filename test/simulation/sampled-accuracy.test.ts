@@ -12,7 +12,7 @@ import { type ComparedValue, compareWithCalculated, compareWithWhole } from "./s
 import { type GeneratedScenario, generateScenario } from "./sampling/generate-scenario.ts";
 import { runText } from "./sampling/run-text.ts";
 
-const [FIRST = 7001, LAST = 7030] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
+const [FIRST = 3001, LAST = 3030] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
 /** The seeds take about ten minutes of CPU time, and .ci/run gives them only what its other stages leave. */
 const TIMEOUT_MS = 7_200_000;
 
@@ -68,6 +68,8 @@ test.for([
   ["a link that is full of resends to a stopped replica", 5023],
   ["the only entries that a cut-off former primary lacks", 5030],
   ["a paused replica that waits for a timeout only in the whole run", 6010],
+  ["a few reads that miss the peak of a queue", 7016],
+  ["an entry in flight when time is skipped before a backlog", 7022],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

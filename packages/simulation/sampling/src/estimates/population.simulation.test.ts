@@ -121,8 +121,9 @@ test("population: a window during a backlog stands for the time of all backlogs,
 
 test("population: modelled time replaces its windows, and its repetitions give the range of the maximum", () => {
   const repetitions = [10, 20, 60].map((max) => [
-    { ...around(5), weight: 49_999 },
-    { ...around(max), weight: 1 },
+    { ...around(5), weight: 49_995 },
+    // A run could miss a peak that fewer operations are expected in.
+    { ...around(max), weight: 5 },
   ]);
   const population = populationOf({
     windowsAtMs: [0, 600_000],

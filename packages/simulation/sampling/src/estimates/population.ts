@@ -218,9 +218,9 @@ export class Population<S extends Sample> {
     const value = spreadOf(valuesAt(share, "value")).value;
     // The error of the sample does not affect a modelled value that is above all that the sample can have missed.
     const isModelled = this.hasModel && (this.#sampledSize === 0 || value > limits.high);
-    // A repetition gives the wait at every time, but the operations of a run find it at only some of them. Its peak is that of an operation.
-    const ofModel =
-      this.#unsampledShare + (wanted < 1 ? STANDARD_ERRORS * Math.sqrt((share * (1 - share)) / count) : 0);
+    // A repetition gives the wait at every time, but the operations of a run find it at only some of them, and may miss its extremes.
+    const ofRank = Math.hypot(STANDARD_ERRORS * Math.sqrt((share * (1 - share)) / count), UNSEEN_MAX / count);
+    const ofModel = this.#unsampledShare + ofRank;
     const { margin, unseen } = isModelled ? { margin: ofModel, unseen: 0 } : this.#errorAt(share, value);
     // If the limited samples are all slower than the others, the wanted one has a rank that is higher by their share.
     const highShare = share + this.limitedShare.slower;
