@@ -14,10 +14,7 @@ interface Queued {
   readonly entries: number;
 }
 
-type Found = Saturation & Readonly<Record<"fromMs" | "toMs" | "bytes", number>> & { readonly pair: string };
-
-/** Below this growth, the link has carried over a third as much as the backlog rose: several entries, since a short rise has many. */
-const STOPPED_GROWTH_MS_PER_SECOND_MAX = 750;
+type Found = Saturation & Readonly<Record<"fromMs" | "bytes", number>> & { readonly pair: string };
 
 /** At most one per recorded phase and pair of regions; the fastest growth first. */
 export function findSaturation(
@@ -93,27 +90,20 @@ class LinkSaturation {
       // A shared link is full for all its datacenters, also for one that is behind because it is down.
       const isOwn = bytes >= SATURATION.ownShareMin * capacityBytes;
       const ofBacklog = isOwn ? this.#largestRise(period, (it, end) => backlogAt(this.#receiver, it, end)) : null;
-      return (
-        (ofBacklog && !this.#wasStoppedDuring(ofBacklog) ? ofBacklog : null) ??
-        this.#largestRise(period, otherTrafficAt) ??
-        []
-      );
+      const isOfLink = ofBacklog !== null && !this.#wasStopped(ofBacklog, period);
+      return isOfLink ? ofBacklog : (this.#largestRise(period, otherTrafficAt) ?? []);
     });
   }
 
   /**
-   * A receiver that is paused or has a full disk falls behind at any bandwidth, and its source may fill the link with resends. It then
-   * applies nothing, although the link carries a large part of what it comes to lack.
+   * A receiver that is paused or has a full disk falls behind at any bandwidth, while its source fills the link for a few seconds.
+   * It has applied nothing of that even long after the link is idle again.
    */
-  #wasStoppedDuring({ fromMs, toMs, lagGrowthMsPerSecond }: Found): boolean {
-    const { originAtMs } = this.#record;
-    const applied = this.#receiver.stepsBetween("applied", originAtMs + fromMs, originAtMs + toMs);
-    // On a thin link, a long period may pass before one message is complete.
-    return (
-      applied.length === 0 &&
-      toMs - fromMs < SATURATION.longMs &&
-      lagGrowthMsPerSecond < STOPPED_GROWTH_MS_PER_SECOND_MAX
-    );
+  #wasStopped({ fromMs }: Found, period: readonly LinkInterval[]): boolean {
+    const { toMs } = mustExist(period.at(-1), "an interval");
+    const startMs = this.#record.originAtMs + fromMs;
+    const hasApplied = this.#receiver.stepsBetween("applied", startMs, toMs + SATURATION.longMs).length > 0;
+    return !hasApplied && toMs - startMs < SATURATION.longMs;
   }
 
   /** The largest growth of the queue in the period; null if a stable queue could fluctuate that much. */
