@@ -182,8 +182,12 @@ function samplerOf(run: SampledRun, observed: readonly Observed[]): PopulationSo
       const isAsSimulated =
         sample.high === Infinity ||
         !(curves.isCalculatedIn(replica, simulated) || curves.isCalculatedIn(replica, { fromMs: atMs, toMs: atMs }));
-      // An entry from just before a modelled backlog is at the front of it. It arrives as simulated, or later by the time skipped meanwhile.
-      const isAtFront = nextMs === null && curves.findStep(replica, atMs) === undefined;
+      // An entry from just before a disconnection is at the front of its backlog. It arrives as simulated, or later by the time skipped meanwhile.
+      const isAtFront =
+        !isAsSimulated &&
+        nextMs === null &&
+        curves.findStep(replica, atMs) === undefined &&
+        curves.stepsIn(replica, simulated).some(({ load }) => load.capacity === 0);
       const atFront = { ...sample, high: Math.max(sample.high, lengthMsOf(simulated)) };
       const lag = isAsSimulated ? sample : isAtFront ? atFront : curves.lagAt(replica, atMs);
       return lag === null ? [] : { value: lag.value, low: lag.low, high: lag.high, weight: sample.weight };
