@@ -236,3 +236,21 @@ test("episodes: data that a healthy region has is not at risk", async () => {
   expect(one["atRisk.bytes"]).toBeLessThan(0.2 * lackedBytes);
   expect(both["atRisk.bytes"]).toBeGreaterThan(0.8 * lackedBytes);
 });
+
+test("episodes: a small backlog does not get the size of a larger one in the same bucket of the series", async () => {
+  const timeline = [
+    { at: "1s", for: "2s", fault: { kind: "partition", a: "asia-southeast1" } },
+    { at: "12s", for: "6s", fault: { kind: "partition", a: "asia-southeast1" } },
+  ];
+  const scenario = { name: "test", duration: "24s", workloads: [{ ...WRITES, clientRegion: "us-east4" }], timeline };
+  const report = await runText(JSON.stringify(scenario), { extends: "deploy" });
+  const sizesOf = (of: Report) => answerText(of).flatMap((text) => text.match(/lacked up to \S+/g) ?? []);
+  const sizes = sizesOf(report);
+  expect(new Set(sizes).size).toBe(2);
+  const exposure = report.series.exposure.map(({ region, points }) => ({
+    region,
+    points: [{ ...points.reduce((a, b) => (Number(b.bytes) > Number(a.bytes) ? b : a)), atMs: 0 }],
+  }));
+  const inOneBucket = { ...report, series: { ...report.series, bucketMs: report.durationMs, exposure } };
+  expect(sizesOf(inOneBucket)).toEqual([expect.toBeOneOf([...sizes])]);
+});

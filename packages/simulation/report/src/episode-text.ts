@@ -347,11 +347,19 @@ function riskClauses({ backlogs, outages, losses, cite }: CitedEpisode, report: 
   if (worst === undefined || outages.length + losses.length > 0) {
     return [];
   }
-  const { region, fromMs, toMs } = worst;
+  const { region } = worst;
   const { exposure, bucketMs } = report.series;
+  const isInBucket = ({ fromMs, toMs }: RegionBacklog, atMs: number): boolean =>
+    atMs + bucketMs > fromMs && atMs <= (toMs ?? Infinity);
   const pointsOf = (series: typeof exposure): readonly ExposurePoint[] =>
-    series.flatMap(({ points }) => points).filter(({ atMs }) => atMs + bucketMs > fromMs && atMs <= (toMs ?? Infinity));
-  const lacked = EXPOSURE_METRICS["rpoExposure.bytes"](pointsOf(exposure.filter((it) => it.region === region)));
+    series.flatMap(({ points }) => points).filter(({ atMs }) => isInBucket(worst, atMs));
+  const ownPoints = pointsOf(exposure.filter((it) => it.region === region));
+  // A bucket has one peak, so it says nothing about the smaller of two backlogs in it.
+  const isHidden = (report.backlogs ?? []).some(
+    (it) =>
+      it.region === region && it.peakLagMs > worst.peakLagMs && ownPoints.some(({ atMs }) => isInBucket(it, atMs)),
+  );
+  const lacked = isHidden ? null : EXPOSURE_METRICS["rpoExposure.bytes"](ownPoints);
   const atRisk = atRiskAmong(pointsOf(exposure), "bytes");
   const isKnown = (bytes: Bounds | null): bytes is Bounds => bytes !== null && bytes.high > 0 && bytes.high < Infinity;
   // The run's stalest read belongs to this episode if no other lag of the region can explain it.
