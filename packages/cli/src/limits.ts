@@ -108,4 +108,4 @@ export const REPLICA_REGIONS_MAX = 12;
 export const ARCHIVE_RETENTION_MS_MIN = 60_000;
 
 /** A sampled run keeps about 150 MB of objects. With V8's default, garbage would add up to three times as much. */
-export const SAMPLED_HEAP_GROWTH_PERCENT = 60;
+export const SAMPLED_HEAP_GROWTH_PERCENT = 100;

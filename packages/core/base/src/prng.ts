@@ -20,7 +20,8 @@ const UINT32 = 0x1_0000_0000;
 /** The root stream of a seed. Equal seeds give equal draws on every platform. */
 export function createPrng(seed: number, name = ""): Prng {
   const generator = xoroshiro128plus(hashSeed(seed, name));
-  const float = (): number => uniformInt(generator, 0, UINT32 - 1) / UINT32;
+  // The generator gives signed 32-bit integers. uniformInt would return the same, after two slow divisions.
+  const float = (): number => generator.next() / UINT32 + 0.5;
   return {
     float,
     integer: (low, high) => uniformInt(generator, low, high),

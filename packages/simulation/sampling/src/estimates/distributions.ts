@@ -80,7 +80,7 @@ export function cdfOf(population: Population<Sample>): Cdf {
  * @param spike what a latency spike adds. Spikes are bounded, so one among the values says nothing about the tail.
  */
 export function extrapolateMax(
-  sorted: readonly number[],
+  sorted: Float64Array,
   { count, factor }: Record<"count" | "factor", number>,
   spike: number,
 ): number {
@@ -138,10 +138,10 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
   const { samples, factor } = population.windows;
   // A calculated value has its own range.
   const windows = samples
-    .map((all) => all.flatMap(({ low, high }) => (low === high ? low : [])).sort((a, b) => a - b))
+    .map((all) => Float64Array.from(all.filter(({ low, high }) => low === high).map(({ low }) => low)).sort())
     .filter(({ length }) => length > 0);
   const count = sumOf(windows, ({ length }) => length);
-  const spikeIn = (sorted: readonly number[]): number => {
+  const spikeIn = (sorted: Float64Array): number => {
     // The time to visible is the difference of two longer times.
     const passesLink = numberAt(sorted, sorted.length - 1) > LOCAL_MS_MAX || name === "timeToVisibleMs";
     const commitMs = name === "eventualReadMs" ? 0 : numberAt(sorted, 0);

@@ -1,7 +1,7 @@
 // For how long a quantity was above a threshold in a sampled run. Where the queue model runs, each repetition gives a time. Elsewhere,
 // the windows give the share of the time, or the probability that an interval has too many slow or failed operations.
 
-import { type Prng, sumOf } from "@kvorum/base";
+import { mustExist, type Prng, sumOf } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
 import {
   intersectionOf,
@@ -165,7 +165,9 @@ function intervalsAbove(run: SampledRun, query: IntervalQuery): TimeAbove | null
   const timeWhere = (share: (group: (typeof groups)[number]) => number): number =>
     sumOf(groups, (group) => share(group) * lengthMsOf(group));
   const timeWith = (field: "atStarts" | "atPeaks"): Estimate =>
-    spreadOf(REPETITIONS.map((i) => timeWhere(({ drawn }) => (drawn ? numberAt(drawn[field], i) : 0))));
+    spreadOf(
+      REPETITIONS.map((i) => timeWhere(({ drawn }) => (drawn ? mustExist(drawn[field][i], "a repetition") : 0))),
+    );
   const atStarts = timeWith("atStarts");
   const [value = 0, low = 0, high = 0] = (["value", "low", "high"] as const).map((end) =>
     timeWhere(({ chance }) => chance[end]),

@@ -175,7 +175,7 @@ function modelledLagsOf(run: SampledRun, region: string, options: ModelledLagOpt
 function samplerOf(run: SampledRun, observed: readonly Observed[]): PopulationSource<Sample>["samplesOf"] {
   const { curves } = run;
   const inBlock = run.byBlock(observed, ({ clockMs }) => clockMs);
-  return (block: Block, nextMs) =>
+  const samplesOf: PopulationSource<Sample>["samplesOf"] = (block, nextMs) =>
     inBlock(block).flatMap(({ replica, clockMs, sample }) => {
       const simulated = { fromMs: run.scenarioMsOf(clockMs), toMs: run.scenarioMsOf(clockMs + sample.value) };
       const atMs = nextMs?.() ?? simulated.fromMs;
@@ -192,4 +192,8 @@ function samplerOf(run: SampledRun, observed: readonly Observed[]): PopulationSo
       const lag = isAsSimulated ? sample : isAtFront ? atFront : curves.lagAt(replica, atMs);
       return lag === null ? [] : { value: lag.value, low: lag.low, high: lag.high, weight: sample.weight };
     });
+  // Each phase and each percentile next to a fault asks for a block's own samples again.
+  const own = new Map<Block, readonly Sample[]>();
+  return (block, nextMs) =>
+    nextMs === null ? entryOf(own, block, () => samplesOf(block, null)) : samplesOf(block, nextMs);
 }

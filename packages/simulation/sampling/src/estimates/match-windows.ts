@@ -3,7 +3,7 @@
 
 import { sumOf } from "@kvorum/base";
 import { LOAD_DISTANCE_MAX } from "../load/limits.ts";
-import { distanceBetween, findNearest } from "../load/load-levels.ts";
+import { distanceBetween, findNearest, shareAt } from "../load/load-levels.ts";
 import {
   divide,
   type Gap,
@@ -11,7 +11,6 @@ import {
   type Load,
   type LoadPart,
   lengthMsOf,
-  numberAt,
   overlapping,
   type SteadyWindow,
   type Window,
@@ -120,8 +119,7 @@ function interpolate(
   const near = findNearest(similar, load) ?? { blocks: [], load };
   const isOpposite = (other: Candidate): boolean =>
     other !== near &&
-    sumOf([...load.entries()], ([i, share]) => (numberAt(near.load, i) - share) * (numberAt(other.load, i) - share)) <=
-      0;
+    sumOf([...load.entries()], ([i, share]) => (shareAt(near.load, i) - share) * (shareAt(other.load, i) - share)) <= 0;
   const opposite = findNearest(similar.filter(isOpposite), load);
   const nearDistance = distanceBetween(near.load, load);
   if (opposite !== undefined) {

@@ -385,7 +385,7 @@ export class RegionBacklogs {
   #steadyExposure(peaks: readonly Exposure[]): Exposure {
     const { load, endMs } = this.#run;
     const size = { count: load.blocks.length, factor: endMs / sumOf(load.blocks, lengthMsOf) };
-    const sorted = (field: Field): number[] => peaks.map((peak) => peak[field].value).sort((a, b) => a - b);
+    const sorted = (field: Field): Float64Array => Float64Array.from(peaks, (peak) => peak[field].value).sort();
     const largest = (field: Field): number => mustExist(sorted(field).at(-1), "a peak");
     const spikeShare = SPIKE_MS / Math.max(1, largest("ageMs"));
     return exposureOf((field) => ({

@@ -14,7 +14,7 @@ import {
 } from "@kvorum/scenario/internals";
 import { type KeyWriter, type WorkloadKey, workloadKeyOf } from "../load/key-model.ts";
 import { DISCONNECTED_MS, MISSED_EVENTS_MAX, RARELY_STALE } from "../load/limits.ts";
-import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
+import { type Block, type Interval, lengthMsOf } from "../load/sample.ts";
 import { weightOf } from "./client-operations.ts";
 import { estimateDistribution } from "./distributions.ts";
 import {
@@ -192,7 +192,7 @@ export class StaleReads {
     const delaysMs = this.#run.load.backlogs.replicas.map(({ delayMs }) => delayMs);
     const unseenOf = ({ writers, replica }: ObservedRead): number =>
       2 *
-      numberAt(delaysMs, replica) *
+      mustExist(delaysMs[replica], "a replica") *
       sumOf(writers, ({ writer, share }) => share * mustExist(unseenPerMs.get(writer), "a writer"));
     return {
       trafficOf: ({ counters }) => sumOf(streams, (stream) => counters.get(`due ${stream}`)),

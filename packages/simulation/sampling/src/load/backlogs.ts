@@ -109,10 +109,11 @@ export class Backlogs {
   }
 
   weigh(shipment: Shipment, counters: Counters): number {
-    const factor = this.#named(shipment.to).weigh(shipment, this.#named(shipment.from), this.#writtenBytesPerMs);
-    counters.add(`frameBytes ${shipment.to}`, factor * shipment.frameBytes);
-    counters.add(`wireBytes ${shipment.to}`, factor * shipment.wireBytes);
-    counters.add(`shippedEntries ${shipment.to}`, factor * (shipment.lastIndex - shipment.firstIndex + 1));
+    const receiver = this.#named(shipment.to);
+    const factor = receiver.weigh(shipment, this.#named(shipment.from), this.#writtenBytesPerMs);
+    counters.add(receiver.counterNames.frameBytes, factor * shipment.frameBytes);
+    counters.add(receiver.counterNames.wireBytes, factor * shipment.wireBytes);
+    counters.add(receiver.counterNames.shippedEntries, factor * (shipment.lastIndex - shipment.firstIndex + 1));
     return factor;
   }
 

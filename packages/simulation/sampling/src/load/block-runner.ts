@@ -5,6 +5,8 @@ import type { Cluster, SamplingControls } from "@kvorum/cluster";
 import {
   type ClientOperation,
   IN_FLIGHT_MAX,
+  OPERATION_KINDS,
+  type OperationKind,
   type PlacedPhase,
   type RecordingListener,
   type WorkloadDriver,
@@ -37,6 +39,13 @@ interface RunningWorkload {
   readonly position: number;
   readonly inFlight: Set<Promise<void>>;
   started: number;
+}
+
+/** What an operation is counted under. A run plans millions of operations, and building these for each would take seconds. */
+interface OperationNames extends Record<"due" | "simulated" | "dueOfWorkload" | "readsOfWorkload", CounterName> {
+  readonly stream: Stream;
+  /** For `repeatReadAt`. */
+  readonly group: string;
 }
 
 export class BlockRunner implements RecordingListener {
@@ -111,29 +120,26 @@ export class BlockRunner implements RecordingListener {
     const { cluster, controls, demand, random, signal } = this.#options;
     const { driver, position, inFlight } = workload;
     const { clients, clientRegion } = mustExist(demand.workloads[position], "a workload");
+    const namesByKind = new Map(OPERATION_KINDS.map((kind) => [kind, namesOf(workload, clientRegion, kind)]));
     for (const planned of driver.plan([part])) {
       const dueAtMs = clockFromMs + planned.atMs - part.fromMs;
-      const kind = driver.kindOf(planned);
-      const stream: Stream = `${clientRegion} ${kind}`;
-      const isSimulated = random.float() < (shares.get(stream) ?? 1);
+      const names = mustExist(namesByKind.get(driver.kindOf(planned)), "a kind of operation");
+      const isSimulated = random.float() < (shares.get(names.stream) ?? 1);
       if (isSimulated) {
         await cluster.clock.sleepUntil(dueAtMs, signal);
       }
       if (signal.aborted) {
         return;
       }
-      this.counters.add(`due ${stream}`, 1);
-      this.counters.add(`workload ${position} due`, 1);
+      this.counters.add(names.due, 1);
+      this.counters.add(names.dueOfWorkload, 1);
       if (!isSimulated) {
         this.hasSampledReads = true;
-        this.counters.add(
-          `workload ${position} ${kind === "list" ? "pages" : "reads"}`,
-          this.#failing.has(stream) ? 0 : 1,
-        );
-        controls.repeatReadAt(dueAtMs, `${driver.name} ${kind}`);
+        this.counters.add(names.readsOfWorkload, this.#failing.has(names.stream) ? 0 : 1);
+        controls.repeatReadAt(dueAtMs, names.group);
         continue;
       }
-      this.counters.add(`simulated ${stream}`, 1);
+      this.counters.add(names.simulated, 1);
       const operation: ClientOperation = { ...planned, clientNumber: workload.started++ % clients };
       if (inFlight.size >= IN_FLIGHT_MAX) {
         driver.refuse(operation, dueAtMs);
@@ -167,4 +173,16 @@ export class BlockRunner implements RecordingListener {
       }
     }
   }
+}
+
+function namesOf({ driver, position }: RunningWorkload, region: string, kind: OperationKind): OperationNames {
+  const stream: Stream = `${region} ${kind}`;
+  return {
+    stream,
+    group: `${driver.name} ${kind}`,
+    due: `due ${stream}`,
+    simulated: `simulated ${stream}`,
+    dueOfWorkload: `workload ${position} due`,
+    readsOfWorkload: `workload ${position} ${kind === "list" ? "pages" : "reads"}`,
+  };
 }

@@ -17,7 +17,7 @@ import {
   PACED_BYTES_PER_MS_MIN,
   STANDARD_ERRORS,
 } from "./limits.ts";
-import { type Block, clamp, countIn, lengthMsOf, type Window } from "./sample.ts";
+import { type Block, type CounterName, clamp, countIn, lengthMsOf, type Window } from "./sample.ts";
 
 interface FollowedReplicaOptions {
   readonly record: ReplicaRecord;
@@ -50,6 +50,8 @@ export class FollowedReplica {
   /** The skipped time since it was last connected, in ms. */
   skippedSilenceMs = 0;
   readonly ageMsAfter = new WeakMap<Block, number>();
+  /** Built once, since each message adds to them. */
+  readonly counterNames: Readonly<Record<"frameBytes" | "wireBytes" | "shippedEntries", CounterName>>;
   readonly #options: FollowedReplicaOptions;
   /** The skipped bytes that are on their way, by the last entry of their message. */
   #inFlight: { readonly lastIndex: number; readonly bytes: number }[] = [];
@@ -61,6 +63,11 @@ export class FollowedReplica {
     this.#options = options;
     this.record = options.record;
     this.datacenter = options.record.datacenter;
+    this.counterNames = {
+      frameBytes: `frameBytes ${this.datacenter}`,
+      wireBytes: `wireBytes ${this.datacenter}`,
+      shippedEntries: `shippedEntries ${this.datacenter}`,
+    };
   }
 
   get isCalculated(): boolean {
@@ -122,7 +129,7 @@ export class FollowedReplica {
   /** The bytes per ms that others offered to its link, and the link's rate. */
   otherTrafficIn(window: Window): { readonly otherPerMs: number; readonly linkPerMs: number } {
     const offeredBytes = countIn(window, `offeredBytes ${this.source?.datacenter} ${this.datacenter}`);
-    const otherBytes = Math.max(0, offeredBytes - countIn(window, `wireBytes ${this.datacenter}`));
+    const otherBytes = Math.max(0, offeredBytes - countIn(window, this.counterNames.wireBytes));
     return { otherPerMs: otherBytes / Math.max(1, sumOf(window, lengthMsOf)), linkPerMs: this.#link.bytesPerMs };
   }
 
@@ -142,11 +149,11 @@ export class FollowedReplica {
     // A window may hold only a few large responses, so its other traffic has the error of a mean of its blocks.
     const squares = sumOf(window, (block) => (this.otherTrafficIn([block]).otherPerMs - otherPerMs) ** 2);
     const otherErrorPerMs = STANDARD_ERRORS * Math.sqrt(squares / Math.max(1, window.length * (window.length - 1)));
-    const wireBytes = countIn(window, `wireBytes ${this.datacenter}`);
+    const wireBytes = countIn(window, this.counterNames.wireBytes);
     const headerShare =
       wireBytes === 0 || this.fluid.snapshot !== null
         ? 0
-        : 1 - countIn(window, `frameBytes ${this.datacenter}`) / wireBytes;
+        : 1 - countIn(window, this.counterNames.frameBytes) / wireBytes;
     return {
       bytesPerMs: (linkPerMs - otherPerMs) * (1 - headerShare),
       errorBytesPerMs:
@@ -156,7 +163,7 @@ export class FollowedReplica {
       ...(headerShare > 0 && {
         headers: {
           share: headerShare,
-          bytesPerEntry: (headerShare * wireBytes) / countIn(window, `shippedEntries ${this.datacenter}`),
+          bytesPerEntry: (headerShare * wireBytes) / countIn(window, this.counterNames.shippedEntries),
         },
       }),
     };

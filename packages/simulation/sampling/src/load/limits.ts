@@ -7,7 +7,7 @@
 export const SAMPLE_BUDGET = {
   operations: 50_000,
   plannedOperations: 5_000_000,
-  valueBytes: 45e6,
+  valueBytes: 36e6,
   durationMs: 3_600_000,
 } as const;
 /** Whatever its `scale`, a run simulates this many operations or this share of its time. Fewer would say little about a p99. */

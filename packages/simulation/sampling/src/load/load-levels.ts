@@ -1,10 +1,10 @@
 // The levels of load in one phase. A window stands for all skipped time with about its load, so a run needs one window per level,
 // however often its ramps return to that level.
 
-import type { Prng } from "@kvorum/base";
+import { mustExist, type Prng } from "@kvorum/base";
 import { type ArrivalRate, expectedArrivals, type LoadPhase, RateCurve } from "@kvorum/scenario/internals";
 import { LOAD_PARTS, WINDOWS_AT_CONSTANT_RATE } from "./limits.ts";
-import { type Interval, type Load, type LoadPart, lengthMsOf, numberAt, overlapping } from "./sample.ts";
+import { type Interval, type Load, type LoadPart, lengthMsOf, overlapping } from "./sample.ts";
 
 /** Loads are rounded to this many steps, so that rounding errors do not make equal rates differ. */
 const LOAD_STEPS = 10_000;
@@ -36,7 +36,7 @@ export class LoadLevels {
     // A peak is a part with a constant rate, or else the bend between two parts.
     const bends = this.#parts.map(({ fromMs }) => ({ fromMs, toMs: fromMs, load: this.#loadAt(fromMs) }));
     this.peaksMs = this.#ramps.flatMap(({ curve }, i) => {
-      const peak = [...this.#parts, ...bends].reduce((a, b) => (numberAt(b.load, i) > numberAt(a.load, i) ? b : a));
+      const peak = [...this.#parts, ...bends].reduce((a, b) => (shareAt(b.load, i) > shareAt(a.load, i) ? b : a));
       // A spike can have much of the traffic in little of the time, so its windows are in proportion to its traffic.
       const count = Math.max(1, Math.round((WINDOWS_AT_CONSTANT_RATE * curve.countIn(peak)) / curve.countIn(whole)));
       return Array.from({ length: count }, (_, n) => peak.fromMs + ((n + 0.5) / count) * lengthMsOf(peak));
@@ -79,7 +79,7 @@ export class LoadLevels {
 
 /** The largest difference in the rate of any workload, as a share of its peak. */
 export function distanceBetween(a: Load, b: Load): number {
-  return a.reduce((max, share, i) => Math.max(max, Math.abs(share - numberAt(b, i))), 0);
+  return a.reduce((max, share, i) => Math.max(max, Math.abs(share - shareAt(b, i))), 0);
 }
 
 /** The candidate with the least distance from the load; of several, the last. */
@@ -94,4 +94,8 @@ export function findNearest<T extends { readonly load: Load }>(candidates: reado
     }
   }
   return nearest;
+}
+
+export function shareAt(load: Load, ramp: number): number {
+  return mustExist(load[ramp], "a ramp's share");
 }

@@ -122,8 +122,11 @@ export function divide(part: LoadPart, lengthMsMax: number): readonly LoadPart[]
   return Array.from({ length: count }, (_, i) => ({ fromMs: atMs(i), toMs: atMs(i + 1), load: part.load }));
 }
 
-/** For a position that must exist, such as that of a repetition. A missing value is a bug, and never 0. */
-export function numberAt(values: ArrayLike<number>, position: number): number {
+/**
+ * For a position that must exist, such as that of a repetition. A missing value is a bug, and never 0.
+ * It runs millions of times, and would be several times slower if it met more kinds of arrays.
+ */
+export function numberAt(values: Float32Array | Float64Array, position: number): number {
   return mustExist(values[position], "a value at the position");
 }
 

@@ -10,9 +10,12 @@ interface Bucket {
   succeeded: number;
   failed: number;
   readonly durationsMs: Record<DrawnKind, number[]>;
-  /** Undefined after a change. Progress reports ask for all points many times. */
+  /** As last calculated. Progress reports ask for all points many times. */
   point: ClientPoint | undefined;
 }
+
+/** Sorting a large bucket for each progress report would take time that grows with the square of its size. */
+const LIVE_OMITTED_SHARE_MAX = 0.1;
 
 export class ClientSeries {
   readonly #bucketMs: number;
@@ -37,11 +40,22 @@ export class ClientSeries {
 
   /** In the order of time; buckets in which nothing was due are left out. */
   get points(): readonly ClientPoint[] {
+    return this.#pointsWithin(0);
+  }
+
+  /** For progress reports. The counts are exact, but the percentiles may leave out the latest few operations. */
+  get livePoints(): readonly ClientPoint[] {
+    return this.#pointsWithin(LIVE_OMITTED_SHARE_MAX);
+  }
+
+  #pointsWithin(omittedShareMax: number): readonly ClientPoint[] {
     return [...this.#buckets]
       .sort(([a], [b]) => a - b)
       .map(([number, bucket]) => {
-        bucket.point ??= this.#pointOf(number, bucket);
-        return bucket.point;
+        const { succeeded, failed, point } = bucket;
+        const isCurrent = point && point.succeeded + point.failed >= (1 - omittedShareMax) * (succeeded + failed);
+        bucket.point = isCurrent ? point : this.#pointOf(number, bucket);
+        return { ...bucket.point, succeeded, failed };
       });
   }
 
@@ -67,7 +81,6 @@ export class ClientSeries {
     const number = Math.max(0, Math.floor(atMs / this.#bucketMs));
     const bucket = this.#buckets.get(number) ?? createBucket();
     this.#buckets.set(number, bucket);
-    bucket.point = undefined;
     return bucket;
   }
 }

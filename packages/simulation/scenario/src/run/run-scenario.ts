@@ -486,7 +486,7 @@ class Run {
         acknowledgedWrites: this.#participants.writes.count,
         faults: this.#timeline.active,
         regions: this.#recorder.regions.map((region) =>
-          liveRegionOf(region, this.#recorder.seriesOf(region.region).points),
+          liveRegionOf(region, this.#recorder.seriesOf(region.region).livePoints),
         ),
       }),
       onProgress: this.#options.onProgress ?? (() => {}),

@@ -1,7 +1,7 @@
 // Single-key reads and writes, range reads and read-modify-writes: the load of most scenarios. It has no checks of its
 // own; the replicas measure the staleness of its reads.
 
-import { formatCount } from "@kvorum/base";
+import { formatCount, sharedBytes } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import type { Check } from "@kvorum/report";
 import type { KvKey } from "@kvorum/sdk";
@@ -236,7 +236,7 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
   /** Begins with a unique text, so that a checker can tell which write a read saw. A shorter value grows to hold it. */
   #valueFor({ valueSizeBytes }: Pick<KvOperation, "valueSizeBytes">): Uint8Array {
     const text = `${this.name}:${++this.#values}`;
-    const value = new Uint8Array(Math.max(valueSizeBytes, text.length));
+    const value = sharedBytes(Math.max(valueSizeBytes, text.length));
     TEXT_ENCODER.encodeInto(text, value);
     return value;
   }
