@@ -30,7 +30,7 @@ import { entryMsOf } from "./backlog-curves.ts";
 import { ClientOperations } from "./client-operations.ts";
 import { around, atMost, type Estimate, mapEstimate, spreadOf, sumOfEstimates, widened } from "./estimate.ts";
 import type { Subject } from "./limits-met.ts";
-import { Population, type Sample } from "./population.ts";
+import { Population, type Sample, UNSEEN_MAX } from "./population.ts";
 import type { OperationSample } from "./queued-operations.ts";
 import type { SampledRun } from "./sampled-run.ts";
 import { shiftedEnd, shiftsIn } from "./shifts.ts";
@@ -180,7 +180,12 @@ function intervalsAbove(run: SampledRun, query: IntervalQuery): TimeAbove | null
   const ofWindows = widened({ value, low, high }, marginAt("low"), marginAt("value"));
   // The effect of a fault may reach into one interval more or less.
   const faultsMs = value + atStarts.value && run.faults.length * quantity.intervalMs;
-  const ofModel = { ...atStarts, high: timeWith("atPeaks").high };
+  // Only one interval of a group is drawn, so the repetitions may have missed a rare one.
+  const unseen = Math.max(
+    0,
+    ...groups.map(({ drawn, count }) => (drawn?.isNear ? (UNSEEN_MAX * (count - 1)) / REPETITIONS.length : 0)),
+  );
+  const ofModel = { ...atStarts, high: timeWith("atPeaks").high + Math.ceil(unseen) * quantity.intervalMs };
   const likely = unionOf(groups.filter(({ above, drawn }) => (medianOf(drawn?.atStarts ?? []) ?? above.value) > 0.5));
   const isInEveryRun = (period: Interval): boolean =>
     REPETITIONS.every((i) =>
@@ -223,13 +228,12 @@ function chanceInWindows(
   query: IntervalQuery,
   { count, size }: Record<"count" | "size", number>,
 ): Estimate {
-  const { threshold, quantity } = query;
   const bad = sumOfEstimates(
     populations.map((population) => {
       const countAt = (end: keyof Estimate): number =>
         population.size * population.share((it) => Number(isBad({ code: it.code, durationMs: it[end] }, query)))[end];
-      const nearMs = NEAR_SHARE * (quantity.kind === "latency" ? threshold : OPERATION_TIMEOUT_MS);
-      const unseen = population.largest(({ value }) => value) > nearMs ? population.unseenShare * population.size : 0;
+      const unseen =
+        population.largest(({ value }) => value) > nearMsOf(query) ? population.unseenShare * population.size : 0;
       return {
         value: countAt("value"),
         low: countAt("low"),
@@ -245,7 +249,7 @@ function chanceInWindows(
 function drawIntervals(
   run: SampledRun,
   options: { query: IntervalQuery; activities: readonly Activity[]; interval: Interval; random: Prng },
-): Record<"atStarts" | "atPeaks", readonly number[]> {
+): Record<"atStarts" | "atPeaks", readonly number[]> & { readonly isNear: boolean } {
   const { query, activities, interval, random } = options;
   const count = sumOf(activities, ({ countIn }) => countIn(interval));
   const moments = cut(interval, lengthMsOf(interval) / DRAWS.moments).flatMap((part) =>
@@ -254,19 +258,27 @@ function drawIntervals(
       draw: run.queued.drawerAt(activity, (part.fromMs + part.toMs) / 2),
     })),
   );
+  let slowestMs = 0;
   const isAbove = (repetition: number, isAtPeak: boolean): number => {
     let [all, bad] = [0, 0];
     for (const { share, draw } of moments) {
       const draws = Math.floor(share * Math.min(count, DRAWS.operationsMax) + random.float());
       all += draws;
       for (let i = 0; i < draws; i++) {
-        bad += Number(isBad(draw(repetition, random, isAtPeak), query));
+        const operation = draw(repetition, random, isAtPeak);
+        bad += Number(isBad(operation, query));
+        slowestMs = Math.max(slowestMs, operation.durationMs);
       }
     }
     return Number(bad > allowedShareOf(query) * all + 1e-9);
   };
   const atPeaks = REPETITIONS.map((i) => isAbove(i, true));
-  return { atStarts: atPeaks.map((mayBe, i) => mayBe && isAbove(i, false)), atPeaks };
+  const atStarts = atPeaks.map((mayBe, i) => mayBe && isAbove(i, false));
+  return { atStarts, atPeaks, isNear: slowestMs > nearMsOf(query) };
+}
+
+function nearMsOf({ quantity, threshold }: IntervalQuery): number {
+  return NEAR_SHARE * (quantity.kind === "latency" ? threshold : OPERATION_TIMEOUT_MS);
 }
 
 function isBad(

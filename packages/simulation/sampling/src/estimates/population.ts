@@ -69,7 +69,7 @@ type Visitor<S> = (sample: S, weight: number) => void;
 /** Values within 0.05% share a bucket. */
 const BUCKETS_PER_LOG = 2_000;
 /** An event that did not occur in n trials has a probability below this over n, with 95% confidence. */
-const UNSEEN_MAX = 3;
+export const UNSEEN_MAX = 3;
 
 export class Population<S extends Sample> {
   /** The skipped traffic that no window with its conditions had a sample of. */
