@@ -70,6 +70,8 @@ test.for([
   ["a paused replica that waits for a timeout only in the whole run", 6010],
   ["a few reads that miss the peak of a queue", 7016],
   ["an entry in flight when time is skipped before a backlog", 7022],
+  ["a short queue on a link whose only source stops", 9038],
+  ["one slow interval in a day", 9063],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

@@ -184,3 +184,18 @@ test("sampling: a backlog of large values drains at the link's rate, although la
   // The link needs 122 s for the 12.2 MB of that minute.
   expect(Number(backlogs?.[0]?.peakLagMs) / 62_000).toBeCloseTo(1, 1);
 });
+
+test("sampling: a long queue decides the lag of a link that loses packets", { tags: ["full"] }, async () => {
+  const fields = {
+    duration: "30m",
+    workloads: [{ ...WRITES, ratePerSecond: 8, keys: { count: 1_000_000 }, valueSizeBytes: 16_000 }],
+    timeline: [{ at: "5m", for: "10m", fault: { kind: "loss", a: "west", b: "east", percent: 2 } }],
+    expectations: [{ metric: "timeAboveMs", of: "replicationLagMs", region: "east", threshold: "1s", atMost: "5m" }],
+  };
+  const links = [{ a: "west", b: "east", rttMs: 200 }];
+  const report = await runText(textOf(fields), { ...ONE, regions: REGIONS.slice(0, 2), links });
+  expect(report.timesAbove?.[0]?.uncertainty?.timeMs?.[0]).toBeGreaterThan(540_000);
+  // TCP carries 63 kB/s at this loss, half of what is written, so the last entry to arrive is about five minutes old.
+  expect(Number(report.backlogs?.[0]?.uncertainty?.peakLagMs?.[0]) / 300_000).toBeCloseTo(0.85, 0.5);
+  expect(report.answer?.map(({ text }) => text).join(" ")).toContain("it is unknown how long east took to catch up");
+});

@@ -160,9 +160,14 @@ export class LimitsMet {
     return overlapping(this.timesOf(subject, "outliers"), interval).length > 0;
   }
 
-  /** The most that limits can add to a region's lag in the intervals; 0 if none was met. */
-  delayMsMaxIn(region: string, intervals: readonly Interval[]): number {
-    const ofLag = this.#met.filter(({ subject }) => subject === `${region} lag`);
+  /**
+   * The most that limits can add to a region's lag in the intervals; 0 if none was met.
+   * @param effect `better`: the most that they can take from it instead
+   */
+  delayMsMaxIn(region: string, intervals: readonly Interval[], effect?: "better"): number {
+    const ofLag = this.#met.filter(
+      ({ subject, limit }) => subject === `${region} lag` && (!effect || hasEffect(limit, effect)),
+    );
     const metOf = (times: readonly Interval[]): readonly Interval[] =>
       intervals.flatMap((it) => overlapping(times, it));
     const delays = ofLag.flatMap((it) => (metOf(it.intervals).length > 0 ? (DELAYS_OF_LOG[it.limit] ?? "any") : []));
@@ -170,7 +175,7 @@ export class LimitsMet {
       return Infinity;
     }
     // After a limit, a transfer may resume only after a timeout, or meet the next limit.
-    const heldUp = entryOf(this.#times, `${region} held up`, () =>
+    const heldUp = entryOf(this.#times, `${region} held up ${effect}`, () =>
       unionOf(
         ofLag
           .flatMap((it) => (DELAYS_OF_LOG[it.limit] === "timeout" ? [] : it.intervals))
@@ -180,9 +185,10 @@ export class LimitsMet {
     const lengthMsIfEnded = (time: Interval): number => (time.toMs < this.#run.endMs ? lengthMsOf(time) : Infinity);
     const delayMs =
       Math.max(0, ...metOf(heldUp).map(lengthMsIfEnded)) + (delays.includes("timeout") ? OPERATION_TIMEOUT_MS : 0);
-    // An entry that is held up may meet a fault that it would have missed.
-    const faults = faultsOn(this.#run, this.#run.logPathTo(region)).filter(({ atMs }) =>
-      intervals.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs + delayMs),
+    // An entry that is held up may meet a fault that it would have missed. Packet loss is a limit itself, and counted above.
+    const faults = faultsOn(this.#run, this.#run.logPathTo(region)).filter(
+      ({ kind, atMs }) =>
+        kind !== "loss" && intervals.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs + delayMs),
     );
     return delayMs && delayMs + sumOf(faultTimesOf({ faults, endMs: this.#run.endMs }), lengthMsIfEnded);
   }

@@ -19,11 +19,11 @@ import { hasResends } from "./request-queues.ts";
 import {
   faultsOn,
   faultTimesOf,
-  gapsWithoutCommitsOf,
   heldWriteTimesOf,
   type LimitedRun,
   lossyTimesOf,
   mayResendIn,
+  outagesOf,
   type Times,
   untilEnd,
 } from "./sampling-limits.ts";
@@ -73,7 +73,6 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
   const known = hasDetour
     ? []
     : unionOf([...run.queued.modelledFor([activity]), ...steps.filter((it) => hasResends(it, "all"))]);
-  const outages = faultTimesOf(run).filter((fault) => overlapping(gapsWithoutCommitsOf(run), fault).length > 0);
   const packetLoss = lossyTimesOf(run, pathOf(run, activity));
   return {
     packetLoss,
@@ -86,7 +85,7 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
         .flat()
         .some(({ outcomes }) => outcomes.rejected > 0),
     ),
-    outageRetries: outages.filter(
+    outageRetries: outagesOf(run).filter(
       (outage) =>
         overlapping(run.queued.modelledFor([activity]), outage).length > 0 &&
         overlapping(timesAt("cpu"), outage).length > 0,

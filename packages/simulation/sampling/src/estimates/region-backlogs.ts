@@ -297,14 +297,14 @@ export class RegionBacklogs {
     const delayMs = this.#run.delayMsTo(region);
     const burst = growthIn({ fromMs: interval.fromMs, toMs: interval.fromMs + BEHIND_MS });
     const low = Math.min(peak.low, Math.max(field === "ageMs" ? delayMs : 0, peak.low - burst));
-    const heldMs = limits.delayMsMaxIn(region, [interval]);
     // A backlog grows by what is written while the log is held up, which may have begun before the interval.
-    const held =
+    const held = (heldMs: number): number =>
       field === "ageMs" || heldMs === Infinity
         ? heldMs
         : growthIn({ fromMs: Math.max(0, interval.fromMs - heldMs), toMs: Math.min(interval.toMs, endMs) });
-    const bounded = atMost(limits.bound({ ...peak, low }, `${region} lag`, interval), peak.high + held);
-    const ofLag = { ...bounded, low: Math.max(bounded.low, low - held || 0) };
+    const [more, less] = [limits.delayMsMaxIn(region, [interval]), limits.delayMsMaxIn(region, [interval], "better")];
+    const bounded = atMost(limits.bound({ ...peak, low }, `${region} lag`, interval), peak.high + held(more));
+    const ofLag = { ...bounded, low: Math.max(bounded.low, low - held(less) || 0) };
     return shifted(field === "ageMs" ? ofLag : limits.bound(ofLag, `${region} rpoExposure`, interval), shifts, perMs);
   }
 

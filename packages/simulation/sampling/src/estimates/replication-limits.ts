@@ -11,8 +11,8 @@ import {
   SPIKE_MS,
 } from "../load/limits.ts";
 import { MACHINE_RESOURCES } from "../load/request-demand.ts";
-import { type Block, type Interval, lengthMsOf, overlapping } from "../load/sample.ts";
-import { stateOf } from "./backlog-curves.ts";
+import { type Block, type Interval, lengthMsOf, overlapping, partsOutside } from "../load/sample.ts";
+import { type LinkStep, stateOf } from "./backlog-curves.ts";
 import { jobMsOf } from "./request-queues.ts";
 import {
   backlogTimesOf,
@@ -22,6 +22,7 @@ import {
   type LimitedRun,
   lossyTimesOf,
   mayResendIn,
+  outagesOf,
   slowDiskTimesOf,
   type Times,
   untilEnd,
@@ -82,10 +83,12 @@ export function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes:
     // The model takes the rate that packet loss allows for the link's rate, and knows nothing of retransmissions. The backlog that they
     // leave may last for as long as the link is busy.
     busyLossyLink: busy.flatMap((time) =>
-      intersectionOf([time], packetLoss).map(({ fromMs }) => ({
-        fromMs: fromMs - LEAD_IN_MS,
-        toMs: time.toMs + FAULT_SETTLE_MS,
-      })),
+      intersectionOf([time], packetLoss).flatMap(({ fromMs }) =>
+        partsOutside(
+          { fromMs: fromMs - LEAD_IN_MS, toMs: time.toMs + FAULT_SETTLE_MS },
+          longQueueTimesOf(run, region, time),
+        ),
+      ),
     ),
     // The model sends each entry as it arrives, and stores it at once. A slow flush releases entries in batches, or holds them at the replica.
     batchedEntries: intersectionOf(
@@ -101,9 +104,25 @@ export function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes:
     slowReplica: [...fullDiskTimes, ...replicas.flatMap((it) => slowCatchUpOf(run, it))],
     twoSources: replicas.flatMap((it) => choicesOfSource(run, it, replicas)),
     fewLostWrites: uncertainLossesOf(run),
+    strandedEntries: strandedTimesOf(run, region),
     // The timing of the failover covers a shorter transfer.
     refetch: refetchesOf(run, region).filter(({ fetchMs }) => fetchMs > FAILOVER_REACTION_MS),
   };
+}
+
+/**
+ * When the queue of a full link is so long in every repetition that it decides the lag, whatever TCP retransmits meanwhile.
+ * Messages that a fault drops are resent by the replica instead, which uses the link twice.
+ */
+function longQueueTimesOf(run: LimitedRun, region: string, time: Interval): readonly Interval[] {
+  const isLong = ({ load, agesMs }: LinkStep): boolean =>
+    load.state.limitedBy !== null && Math.min(...agesMs) > FAULT_SETTLE_MS;
+  return run.faults.some(({ kind }) => kind === "drop-messages")
+    ? []
+    : run
+        .replicasIn(region)
+        .map((replica) => unionOf(run.curves.stepsIn(replica, time).filter(isLong)))
+        .reduce(intersectionOf);
 }
 
 /**
@@ -200,6 +219,15 @@ function choicesOfSource(
       ? { fromMs: before.atMs - curves.backlogAt(replica, before.atMs).ageMs.high, toMs: Infinity }
       : [];
   });
+}
+
+/** An entry that a busy link has not delivered when commits stop may wait until they resume. A short queue may be empty by then. */
+function strandedTimesOf(run: LimitedRun, region: string): readonly Interval[] {
+  const isShortAt = (replica: number, atMs: number): boolean => {
+    const step = run.curves.findStep(replica, atMs);
+    return step !== undefined && Math.min(...step.agesMs) < FAULT_SETTLE_MS;
+  };
+  return outagesOf(run).filter(({ fromMs }) => run.replicasIn(region).some((it) => isShortAt(it, fromMs - LEAD_IN_MS)));
 }
 
 /** One write that is lost makes every region lag until the failover. */

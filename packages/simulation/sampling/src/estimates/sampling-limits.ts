@@ -47,6 +47,10 @@ export const LIMITS = {
   },
   batchedEntries: { effects: ["slower"], reason: "entries wait both for a slow flush and for a busy link" },
   fewLostWrites: { effects: ["slower", "better"], reason: "a forced failover may lose a few writes or none" },
+  strandedEntries: {
+    effects: ["slower", "better"],
+    reason: "chance decides whether a busy link still holds entries when commits stop",
+  },
   refetch: {
     effects: ["slower", "better"],
     reason: "one lost write decides whether a former voter fetches all data again",
@@ -180,6 +184,11 @@ export function heldWriteTimesOf(run: LimitedRun, busyTimes: readonly Interval[]
 /** Although writes were due. */
 export function gapsWithoutCommitsOf({ load: { gaps, demand }, curves }: LimitedRun): readonly Interval[] {
   return gaps.filter((gap) => demand.writesIn(gap) > 0 && curves.totalIn("entries", gap) === 0);
+}
+
+/** The faults during which commits stop. */
+export function outagesOf(run: LimitedRun): readonly Interval[] {
+  return faultTimesOf(run).filter((fault) => overlapping(gapsWithoutCommitsOf(run), fault).length > 0);
 }
 
 export function untilEnd({ endMs }: LimitedRun, intervals: readonly Interval[]): readonly Interval[] {
