@@ -72,6 +72,8 @@ test.for([
   ["an entry in flight when time is skipped before a backlog", 7022],
   ["a short queue on a link whose only source stops", 9038],
   ["one slow interval in a day", 9063],
+  ["a last write that fails at an overloaded CPU", 9124],
+  ["a forced failover behind a full disk", 9140],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

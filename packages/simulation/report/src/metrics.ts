@@ -220,7 +220,7 @@ export const LINK_METRICS = {
 /** Write unavailability: the worst outage. */
 export const OUTAGE_METRICS = {
   "outages.count": (outages) => exactly(outages.length),
-  "outages.rtoMs": (outages) => largest(outages.map((it) => read(it, "rtoMs", it.rtoMs) ?? ENDLESS)),
+  "outages.rtoMs": (outages) => largest(outages.map((it) => read(it, "rtoMs", it.rtoMs ?? Infinity))),
   "outages.detectMs": (outages) => largest(outages.map((it) => read(it, "detectMs", it.detectMs))),
   "outages.electMs": (outages) => largest(outages.map((it) => read(it, "electMs", it.electMs))),
   "outages.firstCommitMs": (outages) => largest(outages.map((it) => read(it, "firstCommitMs", it.firstCommitMs))),

@@ -11,8 +11,8 @@ import {
   type OutageContext,
   outagesFrom,
 } from "@kvorum/scenario/internals";
-import { MISSED_EVENTS_MAX, OVERHEAD_BYTES, REACTION_MS } from "../load/limits.ts";
-import { type Gap, intervalOf } from "../load/sample.ts";
+import { LEAD_IN_MS, MISSED_EVENTS_MAX, OVERHEAD_BYTES, REACTION_MS } from "../load/limits.ts";
+import { type Gap, intervalOf, overlapping } from "../load/sample.ts";
 import {
   around,
   countMarginOf,
@@ -25,7 +25,10 @@ import {
   widened,
 } from "./estimate.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import { causeMsOf } from "./sampling-limits.ts";
 import { shifted, shiftsIn } from "./shifts.ts";
+
+type LostField = "entries" | "writes" | "bytes" | "ageMs" | "spanMs";
 
 /** 95% of the pauses between random writes are shorter than this many mean ones. */
 const PAUSES_MAX = 3;
@@ -75,17 +78,14 @@ export function estimateOutages(
     const uncertainty = new RowUncertainty();
     const time = { fromMs: outage.atMs, toMs: outage.atMs + (outage.rtoMs ?? Infinity) };
     const shifts = shiftsIn([...run.shifts.reactions, ...run.shifts.ofQueues], time);
-    if (byChance.includes(outage)) {
+    const isUnknown = isIntermittent || byChance.includes(outage) || shifts.length === 0;
+    if (isUnknown) {
+      // Also if it had not ended when the load did.
       uncertainty.ranges.rtoMs = [0, null];
     }
     for (const name of ["rtoMs", "detectMs", "electMs", "firstCommitMs"] as const) {
       if (outage[name] !== null) {
-        uncertainty.number(
-          name,
-          isIntermittent || byChance.includes(outage) || shifts.length === 0
-            ? around(outage[name], Infinity)
-            : shifted(around(outage[name]), shifts),
-        );
+        uncertainty.number(name, isUnknown ? around(outage[name], Infinity) : shifted(around(outage[name]), shifts));
       }
     }
     return { ...outage, uncertainty: uncertainty.ranges };
@@ -99,9 +99,8 @@ export function estimateFailovers(run: SampledRun, simulated: readonly FailoverR
       return failover;
     }
     const uncertainty = new RowUncertainty();
-    const lost = lostIn(run, failover);
-    const take = (name: string, value: number, field: keyof typeof lost): number =>
-      uncertainty.count(`certificate.${name}`, lost[field](value));
+    const take = (name: string, value: number, field: LostField): number =>
+      uncertainty.count(`certificate.${name}`, lostIn(run, failover, field, value));
     const { entries, commits, bytes, oldestAgeMs, spanMs = null } = certificate;
     return {
       ...failover,
@@ -143,7 +142,7 @@ export function estimateDurability(
       return sum;
     }
     const commits = failover.certificate.commits ?? failover.certificate.entries;
-    const { value, low, high } = lostIn(run, failover).writes(commits);
+    const { value, low, high } = lostIn(run, failover, "writes", commits);
     return { value: sum.value + value - commits, low: sum.low + low - commits, high: sum.high + high - commits };
   }, around(durability.lost));
   return {
@@ -159,11 +158,20 @@ export function estimateDurability(
   };
 }
 
-/** Turns the numbers of a simulated certificate into those at full size. */
-function lostIn(
+/** Turns a number of a simulated certificate into that at full size. What is lost includes the backlog from before the fault. */
+function lostIn(run: SampledRun, failover: FailoverRow, field: LostField, simulated: number): Estimate {
+  const toMs = causeMsOf(run, failover.atMs);
+  const [subject, before] = [`${failover.toRegion} shipLagMs`, { fromMs: toMs - LEAD_IN_MS, toMs }] as const;
+  const lost = calculatedLossOf(run, failover)[field](simulated);
+  return overlapping(run.limits.timesOf(subject, "slower"), before).length > 0
+    ? run.limits.bound(lost, subject, before)
+    : lost;
+}
+
+function calculatedLossOf(
   { load, curves }: SampledRun,
   { epoch, atMs, certificate }: FailoverRow,
-): Record<"entries" | "writes" | "bytes" | "ageMs" | "spanMs", (simulated: number) => Estimate> {
+): Record<LostField, (simulated: number) => Estimate> {
   const abandoned = load.backlogs.abandoned.find((it) => it.epoch === epoch);
   const { fromBytes = 0, toBytes = 0, skippedBytes = 0, keptReplica = -1 } = abandoned ?? {};
   if (abandoned !== undefined && curves.mayLoseNothing(abandoned)) {

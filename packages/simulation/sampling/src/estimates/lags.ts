@@ -1,7 +1,7 @@
 // Replication lag and time to visible at full size. While a replica keeps up, they are as simulated. While it is behind or its link
 // is busy, they come from the queue model.
 
-import { mustExist } from "@kvorum/base";
+import { mustExist, sumOf } from "@kvorum/base";
 import { type EntryLag, entryLagsOf, intersectionOf, unionOf } from "@kvorum/scenario/internals";
 import { REPETITIONS } from "../load/queue-model.ts";
 import { type Block, type Interval, lengthMsOf, numberAt } from "../load/sample.ts";
@@ -61,8 +61,15 @@ function simulatedLagsIn(
       })),
     );
   });
+  const following = unionOf(
+    run.load.blocks.flatMap(({ fromMs, clockFromMs }, i, all) =>
+      history.primaryRegionAt(clockFromMs) === region ? [] : { fromMs, toMs: all[i + 1]?.fromMs ?? run.endMs },
+    ),
+  );
   return {
     ...perEntry(run),
+    // The primary region has no lag, so a limit may cover all of a region's lags although it covers only a part of the entries.
+    plannedIn: (interval) => sumOf(intersectionOf([interval], following), (it) => run.load.demand.writesIn(it)),
     samplesOf: samplerOf(run, observed),
     limitedTimes: (effect) => run.limits.timesOf(`${region} ${kind === "received" ? "shipLagMs" : "lag"}`, effect),
   };

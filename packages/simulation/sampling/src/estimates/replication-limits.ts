@@ -16,6 +16,7 @@ import { type LinkStep, stateOf } from "./backlog-curves.ts";
 import { jobMsOf } from "./request-queues.ts";
 import {
   backlogTimesOf,
+  causeMsOf,
   faultsOn,
   faultTimesOf,
   heldWriteTimesOf,
@@ -231,13 +232,10 @@ function strandedTimesOf(run: LimitedRun, region: string): readonly Interval[] {
 }
 
 /** One write that is lost makes every region lag until the failover. */
-function uncertainLossesOf({ load, curves, faults }: LimitedRun): readonly Interval[] {
-  return load.backlogs.abandoned
-    .filter((it) => curves.mayLoseNothing(it))
-    .map(({ atMs }) => {
-      const causes = faults.filter((it) => it.atMs <= atMs && atMs <= (it.endedAtMs ?? Infinity));
-      return { fromMs: Math.min(atMs, ...causes.map((it) => it.atMs)), toMs: atMs + FAILOVER_REACTION_MS };
-    });
+function uncertainLossesOf(run: LimitedRun): readonly Interval[] {
+  return run.load.backlogs.abandoned
+    .filter((it) => run.curves.mayLoseNothing(it))
+    .map(({ atMs }) => ({ fromMs: causeMsOf(run, atMs), toMs: atMs + FAILOVER_REACTION_MS }));
 }
 
 /**

@@ -186,6 +186,12 @@ export function gapsWithoutCommitsOf({ load: { gaps, demand }, curves }: Limited
   return gaps.filter((gap) => demand.writesIn(gap) > 0 && curves.totalIn("entries", gap) === 0);
 }
 
+/** When the first of the faults that last until a failover began. */
+export function causeMsOf({ faults }: Pick<LimitedRun, "faults">, failoverMs: number): number {
+  const causes = faults.filter(({ atMs, endedAtMs }) => atMs <= failoverMs && failoverMs <= (endedAtMs ?? Infinity));
+  return Math.min(failoverMs, ...causes.map(({ atMs }) => atMs));
+}
+
 /** The faults during which commits stop. */
 export function outagesOf(run: LimitedRun): readonly Interval[] {
   return faultTimesOf(run).filter((fault) => overlapping(gapsWithoutCommitsOf(run), fault).length > 0);
