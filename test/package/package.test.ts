@@ -11,7 +11,6 @@ import { writeDocSamples } from "./doc-samples.ts";
 import { INSTALL_TIMEOUT_MS, InstalledProject } from "./installed-project.ts";
 
 const NODES = ["20", "22", "24", "26"] as const;
-const OLDEST_AND_NEWEST = ["20", "26"] as const;
 
 const { devDependencies } = JSON.parse(readFileSync(join(REPOSITORY_DIRECTORY, "package.json"), "utf8"));
 
@@ -155,11 +154,15 @@ test("package: publint and are-the-types-wrong find nothing", async () => {
   expect(await tools.run([join(bin, "attw"), "--profile", "esm-only", packed])).toMatchObject({ exitCode: 0 });
 });
 
-testOnNodes(OLDEST_AND_NEWEST, "npx kvorum demo passes", async (node) => {
-  const { exitCode, output } = await project.run(["npx", "kvorum", "demo"], node);
-  expect(output).toContain("asia-southeast1");
-  expect(exitCode, output).toBe(0);
-});
+test.for(["20", "26"])(
+  "package: on Node %s npx kvorum demo passes",
+  { tags: ["full"], timeout: INSTALL_TIMEOUT_MS },
+  async (major) => {
+    const { exitCode, output } = await project.run(["npx", "kvorum", "demo"], await nodeOf(major));
+    expect(output).toContain("asia-southeast1");
+    expect(exitCode, output).toBe(0);
+  },
+);
 
 test("package: a git URL gives the same files as the tarball", {
   tags: ["full"],

@@ -119,7 +119,9 @@ test("archive: restores equal the history through crashes and a forced failover"
   expect(await verifyArchive(store, NEVER)).toMatchObject({ problems: [] });
 });
 
-test("archive: past the log's cap it records a gap, and a target in it is refused with the nearest points", async () => {
+test("archive: past the log's cap it records a gap, and a target in it is refused with the nearest points", {
+  tags: ["full"],
+}, async () => {
   await using run = await start(1, { logKeptBytesMax: 200_000, checkpointIntervalMsMin: 0 });
   const { kv, store, wait, bucket, events } = run;
   const stop = run.archive();

@@ -94,7 +94,9 @@ async function createMachine(moment: Partial<Moment> = {}) {
   return { machine, published, until, send };
 }
 
-test("playback: a recording yields identical messages when played by frames, in one seek, or by steps", async () => {
+test("playback: a recording yields identical messages when played by frames, in one seek, or by steps", {
+  tags: ["full"],
+}, async () => {
   const { send, until, machine, published } = await createMachine();
   machine.send({ kind: "speed", speed: 1 });
   for (const [atMs, act] of RECORDING) {
