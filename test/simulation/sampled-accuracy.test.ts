@@ -74,6 +74,7 @@ test.for([
   ["one slow interval in a day", 9063],
   ["a last write that fails at an overloaded CPU", 9124],
   ["a forced failover behind a full disk", 9140],
+  ["writes behind the retries of conflicts", 9142],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

@@ -15,7 +15,7 @@ import {
   type SampledOperation,
 } from "../load/sample.ts";
 import { countMaxOf } from "./estimate.ts";
-import { hasResends } from "./request-queues.ts";
+import { hasResends, type RequestStep } from "./request-queues.ts";
 import {
   faultsOn,
   faultTimesOf,
@@ -63,7 +63,15 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
   const steps = run.queued.queuesOf(activity).flatMap((queue) => queue.steps);
   const timesAt = (kind: string): readonly Interval[] =>
     unionOf(steps.filter(({ load }) => load.resource.kind === kind));
-  const hasConflicts = countIn(blocks, `workload ${demand.workloads.indexOf(activity.workload)} retries`) > 0;
+  const conflicting = demand.activities.filter(
+    ({ kind, workload }) =>
+      kind === "transaction" && countIn(blocks, `workload ${demand.workloads.indexOf(workload)} retries`) > 0,
+  );
+  // Conflicts grow with the wait, and their retries add to it. That can hold up all others if one retry of each would overload the queue.
+  const mayOverload = ({ load }: RequestStep): boolean => {
+    const retriesMs = sumOf([...load.byActivity], ([it, workMs]) => (conflicting.includes(it) ? workMs : 0));
+    return retriesMs > 0 && load.work + retriesMs > load.capacity;
+  };
   const resends = untilEnd(run, mayResendIn(run, steps));
   // The model's results are lower bounds. Those of the windows are so only while every repetition has resends too.
   // Neither are if the client can avoid a full link through another region.
@@ -98,7 +106,7 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
       ),
       ...intersectionOf(timesAt("link"), packetLoss),
     ],
-    conflicts: activity.kind === "transaction" && hasConflicts ? steps : [],
+    conflicts: conflicting.includes(activity) ? steps : steps.filter(mayOverload),
     forwardingBehindLog: run.queued.forwardingBehindLogOf(activity),
     forwarding: run.queued.unseenForwardingOf(activity),
   };

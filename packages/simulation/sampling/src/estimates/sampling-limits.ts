@@ -97,7 +97,7 @@ export const LIMITS = {
     effects: ["slower"],
     reason: "the wait at a busy disk or link cannot be told from the delay of a fault",
   },
-  conflicts: { effects: ["slower"], reason: "transactions that conflict behind a busy queue are retried" },
+  conflicts: { effects: ["slower", "failed"], reason: "transactions that conflict behind a busy queue are retried" },
   deliveries: { effects: ["slower"], reason: "messages may wait through skipped time" },
   rerouting: { effects: ["slower"], reason: "after a fault, chance decides which links and machines carry it" },
 } as const;
