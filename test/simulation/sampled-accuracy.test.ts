@@ -75,6 +75,7 @@ test.for([
   ["a last write that fails at an overloaded CPU", 9124],
   ["a forced failover behind a full disk", 9140],
   ["writes behind the retries of conflicts", 9142],
+  ["the traffic of writes that pile up during a pause", 9160],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

@@ -83,7 +83,8 @@ export class LimitsMet {
       );
     const resent = ofWrites("resends");
     // A resent write may be logged several times, and one that has timed out may be logged all the same.
-    this.#add("entries", { resends: resent, pileUp: ofWrites("pileUp") });
+    const ofResends = { resends: resent, pileUp: ofWrites("pileUp") };
+    this.#add("entries", ofResends);
     this.#add("quorumMs", {
       pileUp: blocks.filter((it) => it.isOverloaded),
       heldEntries: gapsWithoutCommitsOf(run),
@@ -114,7 +115,7 @@ export class LimitsMet {
       this.#add(`${region} traffic`, {
         rerouting: reroutedTimesOf(run, region),
         stalledReplica: stalledTimesOf(run, region),
-        resends: resent,
+        ...ofResends,
       });
     }
     for (const { stream, mayPileUp } of demand.deliveries) {
