@@ -76,6 +76,7 @@ test.for([
   ["a forced failover behind a full disk", 9140],
   ["writes behind the retries of conflicts", 9142],
   ["the traffic of writes that pile up during a pause", 9160],
+  ["distant reads that time out behind the log", 9188],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

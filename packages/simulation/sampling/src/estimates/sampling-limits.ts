@@ -9,7 +9,7 @@ import type { MatchedPart } from "./match-windows.ts";
 import type { QueuedOperations } from "./queued-operations.ts";
 import { hasResends, type RequestQueue, type RequestStep } from "./request-queues.ts";
 
-/** docs/reference/sampled-runs.md lists the same limits. */
+/** docs/reference/sampled-runs.md lists the same limits. A request that may wait in a queue for any time may also time out: `failed`. */
 export const LIMITS = {
   pileUp: { effects: ["slower", "failed"], reason: "operations were piling up when time was skipped" },
   sharedLink: {
@@ -28,7 +28,7 @@ export const LIMITS = {
   reaction: { effects: ["slower", "failed"], reason: "the end of an outage differs between runs" },
   forwarding: { effects: ["slower", "failed"], reason: "no simulated bounded read was forwarded to the leader" },
   forwardingBehindLog: {
-    effects: ["slower", "better"],
+    effects: ["slower", "failed", "better"],
     reason: "forwarded reads wait behind another part of the log than the simulated ones",
   },
   newSource: {
@@ -90,11 +90,11 @@ export const LIMITS = {
   packetLoss: { effects: ["outliers"], reason: "packets are lost, and a retransmission can take any time" },
   missedConflicts: { effects: ["outliers"], reason: "the sample may have missed a conflict" },
   distantReads: {
-    effects: ["slower", "better"],
+    effects: ["slower", "failed", "better"],
     reason: "clients read from another region until their own has caught up",
   },
   hiddenDelay: {
-    effects: ["slower"],
+    effects: ["slower", "failed"],
     reason: "the wait at a busy disk or link cannot be told from the delay of a fault",
   },
   conflicts: { effects: ["slower", "failed"], reason: "transactions that conflict behind a busy queue are retried" },
