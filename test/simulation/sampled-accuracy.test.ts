@@ -77,6 +77,15 @@ test.for([
   ["writes behind the retries of conflicts", 9142],
   ["the traffic of writes that pile up during a pause", 9160],
   ["distant reads that time out behind the log", 9188],
+  ["the outliers of bounded reads behind a busy link", 7018],
+  ["the shortest lag after a failover to a more distant region", 9262],
+  ["a replica that stalls behind its relay's full disk", 9283],
+  ["the commits that clients hold when the leader changes", 9296],
+  ["a backlog that is barely a saturation", 9305],
+  ["an overloaded link that empties by chance", 9311],
+  ["a period above a threshold that only some runs have", 9325],
+  ["the traffic of a rolling restart", 9328],
+  ["transactions that give up at an overloaded CPU", 9334],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

@@ -220,7 +220,9 @@ export class BacklogCurves {
     }
     const ends = next?.fromMs === step.toMs && !next.load.isRestart ? next[field] : step[field];
     const share = (atMs - step.fromMs) / lengthMsOf(step);
-    return spreadOf(step[field].map((value, i) => value + share * (numberAt(ends, i) - value)));
+    const spread = spreadOf(step[field].map((value, i) => value + share * (numberAt(ends, i) - value)));
+    // No entry is faster than its link.
+    return field === "lagsMs" ? { ...spread, low: clamp(step.load.state.delayMs, spread.low, spread.value) } : spread;
   }
 
   #queueOf(replica: number, forwarded: readonly ForwardedReads[], random: Prng): ReplicaQueue {

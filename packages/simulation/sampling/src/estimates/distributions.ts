@@ -11,16 +11,13 @@ import { LEAD_IN_MS, SPIKE_MS, WINDOW_BLOCKS_MIN } from "../load/limits.ts";
 import { type Interval, numberAt } from "../load/sample.ts";
 import { around, atMost, countMaxOf, type Estimate, type RowUncertainty } from "./estimate.ts";
 import type { Subject } from "./limits-met.ts";
-import type { Population, Sample } from "./population.ts";
+import type { Population, Sample, Tails } from "./population.ts";
 import { jobMsOf } from "./request-queues.ts";
 import type { SampledRun } from "./sampled-run.ts";
 import { type Shift, shifted } from "./shifts.ts";
 
 /** A shorter duration, in ms, involves no link between regions, and so no spike. */
 const LOCAL_MS_MAX = 5;
-
-/** The least and the most that a duration outside the sample can be. */
-type Tails = Pick<Estimate, "low" | "high">;
 
 export interface DistributionOptions {
   readonly run: SampledRun;
@@ -30,7 +27,7 @@ export interface DistributionOptions {
   readonly uncertainty: RowUncertainty;
   readonly count: Estimate;
   /** Durations that are possible, although no sample may have had them. */
-  readonly possible?: Tails | undefined;
+  readonly possible?: Pick<Tails, "low" | "high"> | undefined;
   /** The most that limits of sampling can add to a duration. Default: any time. */
   readonly delayMsMax?: number;
 }
@@ -44,7 +41,7 @@ export function estimateDistribution(population: Population<Sample>, options: Di
   }
   const { slower, outliers } = population.limitedShare;
   const usualMsMax = Math.max(tails.high, possible.high);
-  const limits = { low: Math.min(tails.low, possible.low), high: outliers > 0 ? Infinity : usualMsMax };
+  const limits = { ...tails, low: Math.min(tails.low, possible.low), high: outliers > 0 ? Infinity : usualMsMax };
   const delayedMsMax =
     slower + outliers > 0
       ? shifted(around(Math.max(usualMsMax, population.valueAt(1, "high"))), shifts).high + delayMsMax
@@ -141,16 +138,18 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
     .map((all) => Float64Array.from(all.filter(({ low, high }) => low === high).map(({ low }) => low)).sort())
     .filter(({ length }) => length > 0);
   const count = sumOf(windows, ({ length }) => length);
-  const spikeIn = (sorted: Float64Array): number => {
+  const spikeIn = (leastMs: number, mostMs: number): number => {
     // The time to visible is the difference of two longer times.
-    const passesLink = numberAt(sorted, sorted.length - 1) > LOCAL_MS_MAX || name === "timeToVisibleMs";
-    const commitMs = name === "eventualReadMs" ? 0 : numberAt(sorted, 0);
+    const passesLink = mostMs > LOCAL_MS_MAX || name === "timeToVisibleMs";
+    const commitMs = name === "eventualReadMs" ? 0 : leastMs;
     // Any operation can have to wait for its machine, and a local one other than an eventual read for a commit.
     return Math.max(run.holdUpMs, passesLink ? SPIKE_MS : commitMs);
   };
   const steadyMsMax = Math.max(
     0,
-    ...windows.map((sorted) => extrapolateMax(sorted, { count, factor }, spikeIn(sorted))),
+    ...windows.map((sorted) =>
+      extrapolateMax(sorted, { count, factor }, spikeIn(numberAt(sorted, 0), numberAt(sorted, sorted.length - 1))),
+    ),
   );
   // On a busy link, every simulated read may have shared its frame with a write.
   const links = name.endsWith("ReadMs") ? run.requestQueues.filter(({ resource }) => resource.kind === "link") : [];
@@ -161,6 +160,7 @@ function tailsOf(population: Population<Sample>, run: SampledRun, name: string):
       ? Math.max(0, Math.min(population.valueAt(0, "low"), population.leastSimulated - batchMs))
       : Math.max(0, 2 * population.valueAt(0) - population.valueAt(0.1 + population.unseenShare)),
     high: hasFewSamples(population) ? Infinity : steadyMsMax,
+    spikeMs: spikeIn(population.valueAt(0), population.valueAt(1)),
   };
 }
 

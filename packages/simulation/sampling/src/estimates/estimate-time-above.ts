@@ -118,7 +118,9 @@ function lagAbove(run: SampledRun, query: TimeAboveQuery): TimeAbove | null {
     .filter(
       (part) => ofWindows.value > 0 && 2 * populationOf(simulated, [part]).sum(({ value }) => value) > lengthMsOf(part),
     );
-  const typical = byRepetition.find((periods) => lengthOf(periods) === ofModel.value) ?? [];
+  const typical = (byRepetition.find((periods) => lengthOf(periods) === ofModel.value) ?? []).filter((period) =>
+    byRepetition.every((periods) => overlapping(periods, period).length > 0),
+  );
   // Each end of a period is known to within a step.
   const timeMs = widened(sumOfEstimates([ofModel, ofWindows]), ofModel.high && stepMsFor(modelled));
   const shifts = spans

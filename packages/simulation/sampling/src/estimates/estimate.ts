@@ -1,7 +1,7 @@
 // A value with its uncertainty, and how a row of the report records both.
 
 import type { Uncertainty } from "@kvorum/report";
-import { STANDARD_ERRORS } from "../load/limits.ts";
+import { QUEUE_MODEL, STANDARD_ERRORS } from "../load/limits.ts";
 import { numberAt } from "../load/sample.ts";
 
 /** Invariant: 0 ≤ low ≤ value ≤ high. `high` may be infinite. */
@@ -28,14 +28,26 @@ export function mapEstimate({ value, low, high }: Estimate, of: (end: number) =>
   return { value: of(value), low: of(low), high: of(high) };
 }
 
-/** The median and the range of a result, from its value in each repetition of the queue model. */
+/**
+ * The median and the range of a result, from its value in each repetition of the queue model. One run in 20 lies beyond the extremes,
+ * and near a capacity far beyond. So each end moves out by the mean excess of its last few results, as in an exponential tail.
+ */
 export function spreadOf(results: ArrayLike<number>): Estimate {
   const sorted = Float64Array.from(results).sort();
-  return {
+  const last = sorted.length - 1;
+  const count = Math.min(QUEUE_MODEL.tailResults, last);
+  let [below, above] = [0, 0];
+  for (let i = 0; i < count; i++) {
+    below += (numberAt(sorted, count) - numberAt(sorted, i)) / count;
+    above += (numberAt(sorted, last - i) - numberAt(sorted, last - count)) / count;
+  }
+  const extremes = {
     value: numberAt(sorted, sorted.length >> 1),
     low: numberAt(sorted, 0),
-    high: numberAt(sorted, sorted.length - 1),
+    high: numberAt(sorted, last),
   };
+  // Infinite results have no excess.
+  return widened(extremes, below || 0, above || 0);
 }
 
 export function atMost({ value, low, high }: Estimate, limit: number): Estimate {

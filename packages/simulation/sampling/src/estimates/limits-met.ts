@@ -2,7 +2,7 @@
 // of that time may take any longer than estimated, so a result that depends on them has no upper bound,
 // unless the limit only holds up the log for a known time.
 import { sumOf } from "@kvorum/base";
-import { OPERATION_TIMEOUT_MS, unionOf } from "@kvorum/scenario/internals";
+import { intersectionOf, unionOf } from "@kvorum/scenario/internals";
 import { isBounded } from "../load/demand.ts";
 import { FAULT_SETTLE_MS } from "../load/limits.ts";
 import { type Interval, lengthMsOf, overlapping, type Stream } from "../load/sample.ts";
@@ -161,31 +161,33 @@ export class LimitsMet {
     return overlapping(this.timesOf(subject, "outliers"), interval).length > 0;
   }
 
-  /**
-   * The most that limits can add to a region's lag in the intervals; 0 if none was met.
-   * @param effect `better`: the most that they can take from it instead
-   */
-  delayMsMaxIn(region: string, intervals: readonly Interval[], effect?: "better"): number {
-    const ofLag = this.#met.filter(
-      ({ subject, limit }) => subject === `${region} lag` && (!effect || hasEffect(limit, effect)),
-    );
+  /** The most by which limits can make a region's lag in the intervals slower or better; 0 if none was met. */
+  delayMsMaxIn(region: string, intervals: readonly Interval[], direction: "slower" | "better" = "slower"): number {
+    const all = this.#met.filter(({ subject }) => subject === `${region} lag`);
+    const ofLag = all.filter(({ limit }) => direction === "slower" || hasEffect(limit, direction));
     const metOf = (times: readonly Interval[]): readonly Interval[] =>
       intervals.flatMap((it) => overlapping(times, it));
-    const delays = ofLag.flatMap((it) => (metOf(it.intervals).length > 0 ? (DELAYS_OF_LOG[it.limit] ?? "any") : []));
-    if (delays.includes("any")) {
+    const delays = new Set(
+      ofLag.flatMap((it) => (metOf(it.intervals).length > 0 ? (DELAYS_OF_LOG[it.limit] ?? "any") : [])),
+    );
+    if (delays.has("any")) {
       return Infinity;
     }
     // After a limit, a transfer may resume only after a timeout, or meet the next limit.
-    const heldUp = entryOf(this.#times, `${region} held up ${effect}`, () =>
-      unionOf(
-        ofLag
-          .flatMap((it) => (DELAYS_OF_LOG[it.limit] === "timeout" ? [] : it.intervals))
-          .map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs + FAULT_SETTLE_MS })),
-      ),
-    );
+    const timesOf = (limits: typeof all, ...kinds: readonly string[]): readonly Interval[] =>
+      entryOf(this.#times, `${region} ${direction} ${kinds}`, () =>
+        unionOf(
+          limits
+            .flatMap(({ limit, intervals }) => (kinds.some((it) => it === DELAYS_OF_LOG[limit]) ? intervals : []))
+            .map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs + FAULT_SETTLE_MS })),
+        ),
+      );
     const lengthMsIfEnded = (time: Interval): number => (time.toMs < this.#run.endMs ? lengthMsOf(time) : Infinity);
+    const heldMsIn = (time: Interval): number =>
+      sumOf(intersectionOf([time], timesOf(all, "duration")), lengthMsIfEnded);
     const delayMs =
-      Math.max(0, ...metOf(heldUp).map(lengthMsIfEnded)) + (delays.includes("timeout") ? OPERATION_TIMEOUT_MS : 0);
+      Math.max(0, ...metOf(timesOf(ofLag, "duration", "remainder")).map(heldMsIn)) +
+      sumOf([...delays], (it) => (typeof it === "string" ? 0 : it[direction]));
     // An entry that is held up may meet a fault that it would have missed. Packet loss is a limit itself, and counted above.
     const faults = faultsOn(this.#run, this.#run.logPathTo(region)).filter(
       ({ kind, atMs }) =>

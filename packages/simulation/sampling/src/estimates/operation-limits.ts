@@ -106,7 +106,8 @@ export function limitsOfQueues(run: LimitedRun, activity: Activity): Times {
       ),
       ...intersectionOf(timesAt("link"), packetLoss),
     ],
-    conflicts: conflicting.includes(activity) ? steps : steps.filter(mayOverload),
+    conflicts: conflicting.includes(activity) ? steps : [],
+    transactionLoad: steps.filter(mayOverload),
     forwardingBehindLog: run.queued.forwardingBehindLogOf(activity),
     forwarding: run.queued.unseenForwardingOf(activity),
   };
@@ -126,13 +127,18 @@ export function waitingTimesOf(
   const peakMsAt = (atMs: number): number =>
     sumOf(queues, ({ steps }) => Math.max(0, ...(steps[findPosition(steps, atMs)]?.peaks ?? [])));
   const settling = blocks.filter(({ fromMs, toMs }) => !requests.isSettledAt(fromMs) && requests.isSettledAt(toMs));
-  return settling
+  // What clients still hold when their requests stop going to a queue reaches the next one, whose model starts empty.
+  const moved = queues.flatMap(({ steps }) =>
+    steps.filter(({ toMs, peaks, load }, i) => steps[i + 1]?.fromMs !== toMs && Math.max(...peaks) > load.sentMsMax),
+  );
+  const unexplained = settling
     .filter(({ toMs }) => findPosition(run.queued.modelledFor([activity]), toMs) >= 0 && peakMsAt(toMs) > 0)
     .flatMap(({ toMs: fromMs }) => {
       const later = timed.filter(({ dueMs }) => dueMs >= fromMs);
       const explained = later.find(({ dueMs, durationMs }) => durationMs <= peakMsAt(dueMs) + REACTION_MS);
       return explained === later[0] ? [] : { fromMs, toMs: explained?.dueMs ?? run.endMs };
     });
+  return [...unexplained, ...moved.map(({ toMs }) => ({ fromMs: toMs, toMs: run.endMs }))];
 }
 
 /**

@@ -9,7 +9,7 @@ import { type Modelled, Population, type Sample } from "./population.ts";
 const BLOCK_MS = 500;
 const WINDOW_MS = 10 * BLOCK_MS;
 const RUN_MS = 1_000_000;
-const UNBOUNDED = { low: 0, high: Infinity };
+const UNBOUNDED = { low: 0, high: Infinity, spikeMs: 0 };
 
 interface Design {
   /** Ascending; the first is 0. */
@@ -130,10 +130,11 @@ test("population: modelled time replaces its windows, and its repetitions give t
     valueAt: (atMs) => (atMs < 500_000 ? 1 : 1_000),
     modelled: { intervals: [{ fromMs: 500_000, toMs: RUN_MS }], repetitionsIn: () => repetitions },
   });
-  const limits = { low: 0, high: 2 };
+  const limits = { low: 0, high: 2, spikeMs: 0 };
   expect(population.size).toBeCloseTo(100_000);
   expect([0.25, 0.75].map((share) => population.quantile(share, limits))).toEqual([around(1), around(5)]);
-  expect(population.quantile(1, limits)).toEqual({ value: 20, low: 10, high: 60 });
+  // The maximums are 10, 20 and 60. Their range extends by the mean excess, but not below the least value of all.
+  expect(population.quantile(1, limits)).toEqual({ value: 20, low: 1, high: 90 });
 });
 
 /** The load is low except in the first tenth of the run, and the values are high until the simulated queue has drained. */

@@ -49,6 +49,9 @@ export interface Scope {
   readonly intervals: readonly Interval[];
 }
 
+/** The least and the most that a sample outside the simulated ones can be, and what a latency spike adds to one. */
+export type Tails = Readonly<Record<"low" | "high" | "spikeMs", number>>;
+
 interface Cell<S> {
   readonly samples: readonly S[];
   readonly traffic: number;
@@ -208,8 +211,7 @@ export class Population<S extends Sample> {
     return this.#valueIn(null, share, end);
   }
 
-  /** @param limits the least and the most that a sample outside the simulated ones can be */
-  quantile(wanted: number, limits: Pick<Estimate, "low" | "high">): Estimate {
+  quantile(wanted: number, limits: Tails): Estimate {
     // Samples may be improbable, and so weigh less than one operation. The extremes are those of whole operations.
     const count = Math.max(1, this.size);
     const share = clamp(wanted, 0.5 / count, 1 - 0.5 / count);
@@ -229,9 +231,14 @@ export class Population<S extends Sample> {
     const beyondSample = highShare >= 1 ? Infinity : limits.high;
     return {
       value,
-      low: Math.min(...valuesAt(lowShare, "low"), lowShare > 0 ? Infinity : least),
+      low: Math.min(
+        Math.max(this.#valueIn(null, 0, "low"), spreadOf(valuesAt(lowShare, "low")).low),
+        lowShare > 0 ? Infinity : least,
+      ),
       high: Math.max(
-        ...valuesAt(highShare + margin, "high"),
+        // The model draws on the same few simulated durations again and again, and so lacks their outliers.
+        spreadOf(valuesAt(highShare + margin, "high")).high +
+          (isModelled && highShare + margin >= 1 ? limits.spikeMs : 0),
         highShare + unseen + this.#unsampledShare < 1 ? 0 : beyondSample,
       ),
     };
@@ -335,10 +342,9 @@ export class Population<S extends Sample> {
     const sums = this.#modelledSums(of);
     const mean = meanOf(sums);
     const ofWindows = STANDARD_ERRORS * Math.sqrt(this.#sampledVarianceOf(of));
-    return {
-      below: Math.hypot(ofWindows, mean - Math.min(mean, ...sums)),
-      above: Math.hypot(ofWindows, Math.max(mean, ...sums) - mean),
-    };
+    const marginIn = (direction: number): number =>
+      Math.hypot(ofWindows, this.hasModel ? spreadOf(sums.map((sum) => direction * (sum - mean))).high : 0);
+    return { below: marginIn(-1), above: marginIn(1) };
   }
 
   /** The variance of the difference between the sum that the windows give and the sum of the same time in a run of every operation. */

@@ -122,8 +122,17 @@ export class QueuedOperations {
     const link = this.#findLinkStep(activity, atMs);
     return (repetition, random, isAtPeak = false) => {
       const byAge = link && drawBoundedRead(link, { activity, repetition, observed }, random);
-      const passage: Passage = { activity, repetition, isAtPeak, durationMs: 0, timedMs: 0, code: byAge?.code ?? null };
+      const passage: Passage = {
+        activity,
+        repetition,
+        isAtPeak,
+        isCommit: false,
+        durationMs: 0,
+        timedMs: 0,
+        code: byAge?.code ?? null,
+      };
       for (const paths of requests) {
+        passage.isCommit = activity.isWrite && paths === requests.at(-1);
         const path = drawPath(paths, random);
         passage.timedMs = byAge?.durationMs ?? path?.drawUnqueuedMs(random) ?? observed.leastMs / requests.length;
         passage.durationMs += passage.timedMs;

@@ -13,6 +13,7 @@ import {
 import { MACHINE_RESOURCES } from "../load/request-demand.ts";
 import { type Block, type Interval, lengthMsOf, overlapping, partsOutside } from "../load/sample.ts";
 import { type LinkStep, stateOf } from "./backlog-curves.ts";
+import { spreadOf } from "./estimate.ts";
 import { jobMsOf } from "./request-queues.ts";
 import {
   backlogTimesOf,
@@ -96,9 +97,12 @@ export function limitsOfReplicas(run: LimitedRun, region: string, fullDiskTimes:
       busy,
       run.hasSlowFlushes ? [{ fromMs: 0, toMs: run.endMs }] : slowDiskTimesOf(run, run.logPathTo(region)),
     ),
-    // The entries that a stalled replica already lacked wait too.
+    // The entries that a stalled replica already lacked wait too, and it may have stalled at any time since the fault began.
     stalledReplica: stalledTimesOf(run, region).map(({ fromMs, toMs }) => ({
-      fromMs: fromMs - Math.max(...replicas.map((it) => run.curves.backlogAt(it, fromMs).ageMs.value)),
+      fromMs: Math.min(
+        run.faults.findLast(({ atMs }) => atMs <= fromMs)?.atMs ?? fromMs,
+        ...replicas.map((it) => fromMs - run.curves.backlogAt(it, fromMs).ageMs.value),
+      ),
       toMs,
     })),
     heldWrites: heldWriteTimesOf(run, busy),
@@ -159,7 +163,7 @@ export function busyPeriodTimesOf(run: LimitedRun, region: string): readonly Int
       .replicasIn(region)
       .flatMap((replica) => (endedAtMs === null ? [] : (run.curves.findStep(replica, endedAtMs) ?? [])))
       .filter(({ load }) => load.state.limitedBy !== null)
-      .filter(({ troughs }) => Math.min(...troughs) === 0 && Math.max(...troughs) > 0),
+      .filter(({ troughs }) => spreadOf(troughs).low === 0 && Math.max(...troughs) > 0),
   );
 }
 
@@ -178,7 +182,11 @@ export function emptiedTimesOf(run: LimitedRun, region: string): readonly Interv
 /** From when the region had an election, or one of its replicas lost its source. Of two datacenters, neither has a choice. */
 export function reroutedTimesOf({ load, faults, endMs }: LimitedRun, region: string): readonly Interval[] {
   const { replicas } = load.backlogs;
-  const fromMs = Math.min(...replicas.map((it) => (it.record.region === region ? it.reroutedAtMs : Infinity)));
+  const fromMs = Math.min(
+    ...replicas.map((it) => (it.record.region === region ? it.reroutedAtMs : Infinity)),
+    // Whether it notices so short an absence of its source depends on what is in flight.
+    ...faults.flatMap(({ kind, atMs }) => (kind === "rolling-restart" ? atMs : [])),
+  );
   return faults.length > 0 && replicas.length > 2 && fromMs < endMs ? [{ fromMs, toMs: endMs }] : [];
 }
 

@@ -25,9 +25,10 @@ import type { SampledLoad } from "../load/sampled-load.ts";
 interface BoundedLoad extends ResourceLoad, QueueLoad {
   readonly resource: Resource;
   readonly bound: QueueBound;
-  /** The backlog beyond which the node rejects requests, and the one beyond which clients stop sending them. */
+  /** The backlog beyond which the node rejects requests, and those beyond which clients stop sending commits, and reads too. */
   readonly acceptedMsMax: number;
   readonly sentMsMax: number;
+  readonly readsSentMsMax: number;
   /** The activities whose workloads are the first to refuse operations. */
   readonly refusing: readonly Activity[];
 }
@@ -45,6 +46,8 @@ export interface Passage {
   readonly repetition: number;
   /** Whether it finds the largest backlog of a step, rather than the one at its start. */
   readonly isAtPeak: boolean;
+  /** Of its current request. */
+  isCommit: boolean;
   /** Its duration so far, and the part of that which counts for its timeout. */
   durationMs: number;
   timedMs: number;
@@ -91,7 +94,7 @@ export function passThrough({ load, backlogs, peaks }: RequestStep, passage: Pas
   const acceptedMs = sentMs <= load.acceptedMsMax ? sentMs : load.acceptedMsMax - jobMsOf(load) / 2;
   const waitMs = acceptedMs + retriesMs + groupCommitMsOf(load, backlogMs);
   passage.timedMs += waitMs;
-  passage.durationMs += waitMs + backlogMs - sentMs;
+  passage.durationMs += waitMs + Math.max(0, backlogMs - (passage.isCommit ? load.sentMsMax : load.readsSentMsMax));
 
   if (retriesMs === Infinity || random.float() < refusedShareOf(load, activity, backlogMs)) {
     passage.code ??= "resource_exhausted";
@@ -126,6 +129,7 @@ function boundedLoadOf(
       return {
         activities,
         sentMs: backlogMsAt(clients * OPERATIONS_IN_FLIGHT_MAX, COMMITS_IN_FLIGHT_BYTES_MIN),
+        readsSentMs: backlogMsAt(clients * OPERATIONS_IN_FLIGHT_MAX, Infinity),
         heldMs: backlogMsAt(IN_FLIGHT_MAX, COMMITS_QUEUED_BYTES_MAX),
       };
     },
@@ -138,6 +142,7 @@ function boundedLoadOf(
     error: REQUEST_ERROR.work * load.work,
     acceptedMsMax: resource.kind === "cpu" ? cpuBacklogMsMax : Infinity,
     sentMsMax: Math.min(...limits.map(({ sentMs }) => sentMs)),
+    readsSentMsMax: Math.min(...limits.map(({ readsSentMs }) => readsSentMs)),
     refusing: limits.flatMap(({ heldMs, activities }) => (heldMs <= 2 * backlogMax ? activities : [])),
     bound: { backlogMax, droppedShareAt: (backlogMs) => abandonedShareOf(meanRetriesMsOf(bounded, backlogMs)) },
   };

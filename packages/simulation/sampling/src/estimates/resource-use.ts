@@ -25,7 +25,17 @@ import {
 } from "../load/sample.ts";
 import { entryOf } from "./assign-traffic.ts";
 import type { LinkStep } from "./backlog-curves.ts";
-import { around, atMost, type Estimate, largerOf, RowUncertainty, spreadOf, times, widened } from "./estimate.ts";
+import {
+  around,
+  atMost,
+  type Estimate,
+  largerOf,
+  mapEstimate,
+  RowUncertainty,
+  spreadOf,
+  times,
+  widened,
+} from "./estimate.ts";
 import { type Modelled, Population, type Sample, type Scope } from "./population.ts";
 import type { SampledRun } from "./sampled-run.ts";
 
@@ -46,6 +56,8 @@ interface EstimatedSaturation {
 export interface Rise extends Interval {
   readonly source: string;
   readonly bytes: number;
+  /** A smaller growth would be no saturation. */
+  readonly bytesMin: number;
   readonly capacityBytes: number;
 }
 
@@ -227,7 +239,10 @@ function findRise(run: SampledRun, phase: PlacedPhase, replica: number, sources:
     .intervals.flatMap((interval) => run.curves.stepsIn(replica, interval))
     .filter(({ load }) => load.state.limitedBy?.target === to && sources.includes(load.state.limitedBy.source));
   const rises = REPETITIONS.map((repetition) => largestRiseOf(steps, repetition));
-  const isSaturated = spreadOf(rises.map((rise) => Number(rise !== null)));
+  const isSaturated = mapEstimate(
+    spreadOf(rises.map((rise) => (rise === null ? 0 : rise.bytes / rise.bytesMin))),
+    (it) => Number(it > 1),
+  );
   const found = rises.filter((rise) => rise !== null).sort((a, b) => a.bytes - b.bytes);
   const median = found[found.length >> 1];
   if (median === undefined) {
@@ -283,8 +298,9 @@ export function largestRiseOf(steps: readonly LinkStep[], repetition: number): R
     const bytes = numberAt(step.peaks, repetition) - fromBytes;
     const [durationMs, bytesPerMs] = [toMs - lowest.step.fromMs, linkOf(step).bytesPerMs];
     const entriesMin = durationMs >= SATURATION.longMs ? SATURATION.longRiseEntriesMin : SATURATION.riseEntriesMin;
-    if (bytes > Math.max(SATURATION.riseMsMin * bytesPerMs, entriesMin * entryBytes, largest?.bytes ?? 0)) {
-      largest = { fromMs: lowest.step.fromMs, toMs, source, bytes, capacityBytes: durationMs * bytesPerMs };
+    const bytesMin = Math.max(SATURATION.riseMsMin * bytesPerMs, entriesMin * entryBytes);
+    if (bytes > Math.max(bytesMin, largest?.bytes ?? 0)) {
+      largest = { fromMs: lowest.step.fromMs, toMs, source, bytes, bytesMin, capacityBytes: durationMs * bytesPerMs };
     }
   }
   return largest;
@@ -330,7 +346,7 @@ function machineSaturation({ record, load, plan, requestQueues }: SampledRun): r
       const [fromMs, toMs] = [Math.round(median.fromMs), Math.round(median.toMs)];
       return {
         row: machineSaturationOf(datacenter, resource, { fromMs, toMs, phase: phaseAt(toMs - 1)?.name ?? "" }),
-        isSaturated: spreadOf(periods.map((it) => Number(it !== undefined))),
+        isSaturated: mapEstimate(spreadOf(periods.map((it) => Number(it !== undefined))), Math.sign),
       };
     }),
   );

@@ -9,7 +9,7 @@ import { BEHIND_MS, SPIKE_MS } from "../load/limits.ts";
 import { type Block, type Interval, intervalOf } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
 import type { Assignment } from "./assign-traffic.ts";
-import { BacklogCurves, type ForwardedReads } from "./backlog-curves.ts";
+import { BacklogCurves, type ForwardedReads, stateOf } from "./backlog-curves.ts";
 import { CommittedWrites } from "./committed-writes.ts";
 import { LimitsMet } from "./limits-met.ts";
 import { type MatchedPart, matchWindows } from "./match-windows.ts";
@@ -48,6 +48,8 @@ export class SampledRun {
   readonly shifts: Shifts;
   /** Shared by the counters of all links and machines, by the time that counts as one entry. */
   readonly counterAssignments = new Map<number, Map<string, Assignment>>();
+  /** By the positions of the replicas; 0 for one without a source at the end. */
+  readonly #leastDelaysMs: readonly number[];
 
   constructor({ load, record, plan, faults, hasLossyLinks, machine }: SampledRunOptions) {
     this.load = load;
@@ -58,6 +60,9 @@ export class SampledRun {
     this.hasSlowFlushes = machine !== undefined && machine.flushMs > SPIKE_MS;
     this.holdUpMs =
       machine === undefined ? 0 : machine.readCpuMs + machine.writeCpuMs + load.controls.blockingFlushMsMax;
+    this.#leastDelaysMs = load.backlogs.replicas.map(({ delayMs }, i) =>
+      load.backlogs.points.reduce((least, point) => Math.min(least, stateOf(point, i).delayMs || least), delayMs),
+    );
     this.curves = new BacklogCurves(load.backlogs.points, {
       abandoned: load.backlogs.abandoned,
       forwardedBy: (replica) => forwardedReadsOf(load, record.replicas[replica]?.region),
@@ -160,9 +165,9 @@ export class SampledRun {
     return this.record.replicas.flatMap((replica, position) => (replica.region === region ? position : []));
   }
 
-  /** The least one-way delay of the log to a region; Infinity if it has no replica. */
+  /** The least one-way delay of the log to a region at any time; Infinity if it has no replica. */
   delayMsTo(region: string): number {
-    return Math.min(...this.load.backlogs.replicas.flatMap((it) => (it.record.region === region ? it.delayMs : [])));
+    return Math.min(...this.replicasIn(region).map((it) => mustExist(this.#leastDelaysMs[it], "a replica")));
   }
 
   #blockAt(field: "fromMs" | "clockFromMs", atMs: number): Block {

@@ -1,6 +1,7 @@
 // The limits of sampling, and the kinds of time in which a run meets them.
+import { PROGRESS_TIMEOUT_MS_MAX } from "@kvorum/replica";
 import type { FaultRow } from "@kvorum/report";
-import { unionOf } from "@kvorum/scenario/internals";
+import { OPERATION_TIMEOUT_MS, unionOf } from "@kvorum/scenario/internals";
 import { FAULT_SETTLE_MS } from "../load/limits.ts";
 import { type Block, type Interval, overlapping } from "../load/sample.ts";
 import type { SampledLoad } from "../load/sampled-load.ts";
@@ -58,14 +59,14 @@ export const LIMITS = {
   busyLossyLink: { effects: ["slower", "better"], reason: "a busy link loses packets" },
   waitingClients: {
     effects: ["slower", "failed", "better"],
-    reason: "operations that waited through a fault were still queued when time was skipped",
+    reason: "operations that waited through a fault were still queued when time was skipped, or moved to another queue",
   },
   stalledReplica: {
     effects: ["slower", "failed", "better"],
     reason: "after a fault, a replica may wait for a timeout, which skipped time does not advance",
   },
   busyPeriod: {
-    effects: ["slower"],
+    effects: ["slower", "better"],
     reason: "a fault ended on a busy link, and chance decides when its queue next empties",
   },
   idleClients: {
@@ -97,24 +98,35 @@ export const LIMITS = {
     effects: ["slower", "failed"],
     reason: "the wait at a busy disk or link cannot be told from the delay of a fault",
   },
-  conflicts: { effects: ["slower", "failed"], reason: "transactions that conflict behind a busy queue are retried" },
+  transactionLoad: {
+    effects: ["slower", "failed", "better"],
+    reason: "the load of a nearly full queue depends on how many transactions are retried or give up",
+  },
+  conflicts: { effects: ["slower"], reason: "transactions that conflict behind a busy queue are retried" },
   deliveries: { effects: ["slower"], reason: "messages may wait through skipped time" },
   rerouting: { effects: ["slower"], reason: "after a fault, chance decides which links and machines carry it" },
 } as const;
 
 export type Limit = keyof typeof LIMITS;
 
+/** An entry waits at two disks, and at each for under half an operation's timeout. A longer wait is the limit `slowReplica`. */
+const DISK_DELAY = { slower: OPERATION_TIMEOUT_MS, better: OPERATION_TIMEOUT_MS } as const;
+
 /**
- * The limits that only hold up the log, and the most by which they can. `duration`: at worst, no entry arrives until the limit ends.
- * `timeout`: an entry waits at two disks, and at each for under half an operation's timeout. A longer wait is the limit `slowReplica`.
+ * The limits that only hold up the log, and the most by which they can change a lag in each direction, in ms.
+ * `duration`: at worst, no entry arrives until the limit ends. `remainder`: it only keeps the delay that another limit has caused.
  */
-export const DELAYS_OF_LOG: Readonly<Partial<Record<Limit, "duration" | "timeout">>> = {
+export const DELAYS_OF_LOG: Readonly<
+  Partial<Record<Limit, "duration" | "remainder" | Readonly<Record<"slower" | "better", number>>>>
+> = {
   packetLoss: "duration",
-  busyLossyLink: "duration",
+  busyLossyLink: "remainder",
   batchedEntries: "duration",
   fewLostWrites: "duration",
-  busyDisk: "timeout",
-  longFlushes: "timeout",
+  busyDisk: DISK_DELAY,
+  longFlushes: DISK_DELAY,
+  // The simulated replica may have waited through any amount of skipped time.
+  stalledReplica: { slower: PROGRESS_TIMEOUT_MS_MAX + FAULT_SETTLE_MS, better: Infinity },
 };
 
 export type Times = Partial<Record<Limit, readonly Interval[]>>;

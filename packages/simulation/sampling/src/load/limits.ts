@@ -59,6 +59,8 @@ export const GAP_STEPS = 64;
 export const QUEUE_MODEL = {
   /** Another run lies between the least and the greatest result of this many with a probability of 95%. */
   repetitions: 39,
+  /** The results at each end that give the scale of its tail. With it, a range covers about 98% of the runs. */
+  tailResults: 4,
   /** A queue is modelled if it needs this long to forget its state, in ms. A window holds many independent states of a faster one. */
   relaxationMsMin: 100,
   /** The backlog is recorded this often, in ms, but at most this many times: enough for a p99.9, in a few MB and a few seconds of CPU time. */
