@@ -86,6 +86,7 @@ test.for([
   ["a period above a threshold that only some runs have", 9325],
   ["the traffic of a rolling restart", 9328],
   ["transactions that give up at an overloaded CPU", 9334],
+  ["the share of a distant client's retries that time out", 9404],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

@@ -191,7 +191,7 @@ function intervalsAbove(run: SampledRun, query: IntervalQuery): TimeAbove | null
   const likely = unionOf(groups.filter(({ above, drawn }) => (medianOf(drawn?.atStarts ?? []) ?? above.value) > 0.5));
   const isInEveryRun = (period: Interval): boolean =>
     REPETITIONS.every((i) =>
-      overlapping(groups, period).some(({ above, drawn }) => (drawn?.atPeaks[i] ?? above.low) > 0.5),
+      overlapping(groups, period).some(({ above, drawn }) => (drawn?.atStarts[i] ?? above.low) > 0.5),
     );
   return {
     timeMs: widened(sumOfEstimates([ofWindows, ofModel]), faultsMs),

@@ -87,8 +87,10 @@ export function passThrough({ load, backlogs, peaks }: RequestStep, passage: Pas
   const { activity, repetition, isAtPeak } = passage;
   const backlogMs = numberAt(isAtPeak ? peaks : backlogs, repetition);
   const sentMs = Math.min(backlogMs, load.sentMsMax);
-  const rejectedShare = rejectedShareOf(meanRetriesMsOf(load, backlogMs));
-  const retriesMs = drawRetriesMs(rejectedShare, random) * (1 + REQUEST_ERROR.retries * errorShareOf(repetition));
+  // The requests that are on the network count towards a client's limit, but do not wait for a retry.
+  const presentMs = Math.min(backlogMs, load.sentMsMax - passage.timedMs * utilizationOf(load));
+  const meanRetriesMs = meanRetriesMsOf(load, presentMs) * (1 + REQUEST_ERROR.retries * errorShareOf(repetition));
+  const retriesMs = drawRetriesMs(rejectedShareOf(meanRetriesMs), random);
 
   // A request that competes for a place gets it within one job's time below the bound.
   const acceptedMs = sentMs <= load.acceptedMsMax ? sentMs : load.acceptedMsMax - jobMsOf(load) / 2;

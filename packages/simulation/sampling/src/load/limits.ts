@@ -85,7 +85,7 @@ export const PACED_BYTES_PER_MS_MIN = 50;
  * traffic on the link, and of a rate that no link limits.
  */
 export const DRAIN_ERROR = { link: 0.0005, headers: 0.1, otherTraffic: 0.1, unlimited: 0.2 } as const;
-/** The assumed error of the work that requests give a CPU, a disk or a link, and of the time that retries take. */
+/** The assumed error of the work that requests give a CPU, a disk or a link, and of the mean time that retries take. */
 export const REQUEST_ERROR = { work: 0.005, retries: 0.1 } as const;
 /** What a stored key takes beside its value, and a write beside its value until one was measured, in bytes. */
 export const OVERHEAD_BYTES = { row: 40, write: 120 } as const;
