@@ -185,6 +185,27 @@ test("sampling: a backlog of large values drains at the link's rate, although la
   expect(Number(backlogs?.[0]?.peakLagMs) / 62_000).toBeCloseTo(1, 1);
 });
 
+test.for([
+  [8, true],
+  [12, false],
+] as const)(
+  "sampling: at %i writes a second on a link for ten, the report says whether its backlogs are random",
+  async ([ratePerSecond, isRandom]) => {
+    const fields = {
+      duration: "2m",
+      workloads: [{ ...WRITES, ratePerSecond, arrivals: isRandom ? "poisson" : "fixed", valueSizeBytes: 8_000 }],
+    };
+    const links = [{ a: "west", b: "east", rttMs: 100, bandwidthBytesPerSecond: 82_000 }];
+    const { backlogs = [], warnings = [] } = await runText(textOf(fields), {
+      ...ONE,
+      regions: REGIONS.slice(0, 2),
+      links,
+    });
+    expect(backlogs.length).toBeGreaterThan(0);
+    expect(warnings.some((line) => line.includes("one possible run"))).toBe(isRandom);
+  },
+);
+
 test("sampling: a long queue decides the lag of a link that loses packets", { tags: ["full"] }, async () => {
   const fields = {
     duration: "30m",

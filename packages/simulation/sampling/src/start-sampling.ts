@@ -6,7 +6,11 @@ import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import { estimateMetrics } from "./estimates/estimate-metrics.ts";
 import { estimateTimeAbove } from "./estimates/estimate-time-above.ts";
 import { SampledRun } from "./estimates/sampled-run.ts";
+import { overlapping } from "./load/sample.ts";
 import { SampledLoad } from "./load/sampled-load.ts";
+
+const RANDOM_EPISODES_LINE =
+  "Backlogs and overloads below a capacity are random: their times are those of one possible run.";
 
 export function startSampling(options: SampledLoadOptions): LoadPort {
   const load = new SampledLoad(options);
@@ -32,7 +36,7 @@ function resultsOf(load: SampledLoad, topology: Topology, context: MetricContext
   return {
     scale: Math.ceil(run.endMs / load.simulatedMs),
     metrics,
-    warnings: warningsOf(run),
+    warnings: [...warningsOf(run), ...(hasRandomEpisode(run, metrics) ? [RANDOM_EPISODES_LINE] : [])],
     timeAbove: (query) => estimateTimeAbove(run, query),
   };
 }
@@ -52,4 +56,19 @@ function warningsOf({ load, plan, endMs, limits, shifts }: SampledRun): readonly
           "Stale reads are only bounded: reads of the latest keys follow the writes, which no fixed probability describes.",
         ]),
   ];
+}
+
+/** Whether a reported episode lies wholly in time in which its queue had spare capacity. */
+function hasRandomEpisode(
+  { curves, requestQueues, record, endMs }: SampledRun,
+  { backlogs = [], saturation = [] }: ResultsPort["metrics"],
+): boolean {
+  return [...backlogs, ...saturation].some(({ fromMs = 0, toMs }) => {
+    const time = { fromMs, toMs: toMs ?? endMs };
+    const steps = [
+      ...record.replicas.flatMap((_, replica) => curves.stepsIn(replica, time)),
+      ...requestQueues.flatMap((queue) => overlapping(queue.steps, time)),
+    ];
+    return steps.length > 0 && steps.every(({ load }) => load.work < load.capacity);
+  });
 }
