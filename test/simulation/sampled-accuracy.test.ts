@@ -87,6 +87,7 @@ test.for([
   ["the traffic of a rolling restart", 9328],
   ["transactions that give up at an overloaded CPU", 9334],
   ["the share of a distant client's retries that time out", 9404],
+  ["bounded reads at a replica that pulls from a former leader", 9626],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });
