@@ -32,6 +32,7 @@ import {
 } from "./estimate.ts";
 import type { MatchedPart } from "./match-windows.ts";
 import type { SampledRun } from "./sampled-run.ts";
+import { faultTimesOf } from "./sampling-limits.ts";
 import { shifted, shiftedEnd, shiftsIn } from "./shifts.ts";
 
 type Field = "entries" | "bytes" | "ageMs";
@@ -327,6 +328,9 @@ export class RegionBacklogs {
       mustExist(record.replicas[replica], "a replica")
         .stepsBetween("flushed", block.clockFromMs, block.clockFromMs + lengthMsOf(block))
         .some(({ index }) => index === 0);
+    const faultTimes = faultTimesOf(this.#run);
+    const hasCause = (block: Block): boolean =>
+      !load.requests.isSettledAt(block.fromMs) || overlapping(faultTimes, block).length > 0;
     const inBlock = (block: Block): Exposure => {
       const peak = observed.get(block);
       // The point at the end of a block already shows an injection or a healing of that instant, which belongs to the next block.
@@ -334,7 +338,7 @@ export class RegionBacklogs {
       const known =
         isCalculatedIn(block) || peak?.bytes == null
           ? calculatedAt(atMs)
-          : withChance((field) => mustExist(peak[field] ?? undefined, "an exposure"));
+          : withChance((field) => mustExist(peak[field] ?? undefined, "an exposure"), hasCause(block));
       // An emptied disk lacks commits from before the model's backlog began, and perhaps from before the run.
       const isEmptied =
         peak?.ageMs === null || (peak != null && peak.entries > 0 && replicas.some((it) => wasEmptied(it, block)));
@@ -404,13 +408,14 @@ function exposureOf(of: (field: Field) => Estimate): Exposure {
   return { entries: of("entries"), bytes: of("bytes"), ageMs: of("ageMs") };
 }
 
-/** An observed exposure, with the range that it has in another run. */
-function withChance(observed: (field: Field) => number): Exposure {
+/** An observed exposure, with the range that it has in another run. Without a fault as its cause, that run need not have it at all. */
+function withChance(observed: (field: Field) => number, hasCause: boolean): Exposure {
   const [entries, ageMs] = [Math.max(1, observed("entries")), observed("ageMs")];
   const share = countMarginOf(entries) / entries;
-  return exposureOf((field) =>
-    around(observed(field), field === "ageMs" ? ageMs && SPIKE_MS : share * observed(field)),
-  );
+  return exposureOf((field) => {
+    const estimate = around(observed(field), field === "ageMs" ? ageMs && SPIKE_MS : share * observed(field));
+    return hasCause ? estimate : { ...estimate, low: 0 };
+  });
 }
 
 function worseOf(a: Exposure, b: Exposure): Exposure {
