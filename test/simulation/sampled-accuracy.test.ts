@@ -12,7 +12,7 @@ import { type ComparedValue, compareWithCalculated, compareWithWhole } from "./s
 import { type GeneratedScenario, generateScenario } from "./sampling/generate-scenario.ts";
 import { runText } from "./sampling/run-text.ts";
 
-const [FIRST = 3001, LAST = 3030] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
+const [FIRST = 9801, LAST = 9830] = process.env.KVORUM_SAMPLING_SEEDS?.split("..").map(Number) ?? [];
 /** The seeds take about ten minutes of CPU time, and .ci/run gives them only what its other stages leave. */
 const TIMEOUT_MS = 7_200_000;
 
