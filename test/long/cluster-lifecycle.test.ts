@@ -106,8 +106,9 @@ test("up --data: resumes from an earlier cluster's data, and rejects another top
   const again = await workplace.run(...words, "--json");
   expect([again.exitCode, JSON.parse(again.stdout).error.code]).toEqual([3, "data_locked"]);
   await workplace.json("down");
-  const other = await workplace.run("up", "--data", "kept", "--detach");
-  expect([other.exitCode, other.stderr]).toEqual([2, expect.stringContaining("data_mismatch")]);
+  const other = await workplace.run("up", "--data", "kept", "--detach", "--json");
+  expect([other.exitCode, JSON.parse(other.stdout).error.code]).toEqual([2, "data_mismatch"]);
+  expect(other.stderr).toContain("pass the --topology that it was started with, which has the regions local");
   await workplace.json(...words);
   expect(await workplace.json("get", '["a"]')).toMatchObject({ value: "still here" });
 });
