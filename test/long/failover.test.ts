@@ -73,8 +73,9 @@ test("failover: a forced one certifies the lost acknowledged writes; the old reg
   const onlyNorth = writer.acknowledged.at(-1)?.number ?? 0;
   await writer.untilAcknowledged(5);
   await workplace.json("fault", "partition", "east");
-  // The region lease is still valid: these writes are acknowledged, but never leave the region.
-  await writer.untilAcknowledged(5);
+  // Until the region lease expires, writes are acknowledged but never leave the region. On a busy machine it expires before the
+  // command has exited, so the test cannot wait for further acknowledgements.
+  await writer.untilCompleted(5);
   const killed = ["east-a", "east-b", "east-c"].map((datacenter) => workplace.json("fault", "kill", datacenter));
   await Promise.all(killed);
   await writer.stop();

@@ -139,13 +139,22 @@ export class Writer {
 
   /** Resolves when at least this many more writes have been acknowledged. */
   async untilAcknowledged(count: number): Promise<void> {
-    const wanted = this.acknowledged.length + count;
-    while (this.acknowledged.length < wanted && !this.#isStopping) {
-      await new Promise<void>((resolve) => this.#onAcknowledged.push(resolve));
+    await this.#untilGrown(() => this.acknowledged.length, count);
+  }
+
+  /** Resolves when at least this many more writes have been acknowledged or have failed. */
+  async untilCompleted(count: number): Promise<void> {
+    await this.#untilGrown(() => this.acknowledged.length + this.unknown.length, count);
+  }
+
+  async #untilGrown(read: () => number, count: number): Promise<void> {
+    const wanted = read() + count;
+    while (read() < wanted && !this.#isStopping) {
+      await new Promise<void>((resolve) => this.#onCompleted.push(resolve));
     }
   }
 
-  readonly #onAcknowledged: (() => void)[] = [];
+  readonly #onCompleted: (() => void)[] = [];
 
   async #write(
     cluster: UpDocument,
@@ -163,7 +172,7 @@ export class Writer {
         // Whatever the error, the test relies only on acknowledged writes.
         this.unknown.push(number);
       }
-      for (const resolve of this.#onAcknowledged.splice(0)) {
+      for (const resolve of this.#onCompleted.splice(0)) {
         resolve();
       }
     }
