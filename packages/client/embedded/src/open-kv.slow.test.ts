@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { mkdtemp, open, rm, symlink } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -68,6 +68,23 @@ test("openKv: writes are visible immediately after close and reopen", async () =
   kv.close();
   using again = await openKv(path);
   expect(await again.get(["a"])).toMatchObject({ value: { text: "one", list: [1n, 2n] }, versionstamp });
+});
+
+test.each([
+  { deleted: ".", warnings: 0 },
+  { deleted: "state-0/data.mdb", warnings: 1 },
+])("openKv: deleting $deleted right after close gives $warnings warnings", async ({ deleted, warnings }) => {
+  const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  onTestFinished(() => emitWarning.mockRestore());
+  const path = await temporaryDirectory();
+  const kv = await openKv(path);
+  await kv.set(["a"], 1);
+  kv.close();
+  rmSync(join(path, deleted), { recursive: true });
+  // Opening waits until the store has closed.
+  using again = await openKv(path);
+  expect((await again.get(["a"])).value).toBe(deleted === "." ? null : 1);
+  expect(emitWarning).toHaveBeenCalledTimes(warnings);
 });
 
 test("openKv: a process that is killed loses nothing that was acknowledged", {

@@ -1,5 +1,5 @@
 export { type ArchiveReport, archiveReportsPath, saveArchiveReports } from "./directory/archive-reports.ts";
-export type { DataIdentity } from "./directory/data-identity.ts";
+export { type DataIdentity, hasIdentity } from "./directory/data-identity.ts";
 export { HistoryFile } from "./directory/history-file.ts";
 export { findLockHolder } from "./directory/kernel-lock.ts";
 export {

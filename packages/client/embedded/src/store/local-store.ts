@@ -7,6 +7,7 @@ import type { Submitter } from "@kvorum/sdk";
 import {
   createMemoryDisk,
   type DataIdentity,
+  hasIdentity,
   type LmdbStores,
   openLmdbStores,
   openMemoryStores,
@@ -82,9 +83,14 @@ async function openReplicaIn(path: string): Promise<SharedReplica> {
   const onEnd = (storesClosed: Promise<void>): void => {
     unclosed.delete(path);
     open.delete(path);
+    // Every acknowledged commit is in the log, and unflushed state is rebuilt from it, so callers need not wait.
     const closed = storesClosed
-      // Every acknowledged commit is in the log, and unflushed state is rebuilt from it, so callers need not wait.
-      .catch((error: unknown) => process.emitWarning(KvorumError.from(error)))
+      .catch((error: unknown) => {
+        // Tests often delete the store right after close(). The final flush then fails, but no data is left to warn about.
+        if (hasIdentity(path)) {
+          process.emitWarning(KvorumError.from(error));
+        }
+      })
       .finally(() => closing.delete(path));
     closing.set(path, closed);
   };

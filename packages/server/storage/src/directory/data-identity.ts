@@ -1,5 +1,5 @@
 // identity.json records a directory's owner, and is written before any data. Only its format ever changes.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { codeOf, type DatacenterId, KvorumError } from "@kvorum/base";
@@ -83,6 +83,11 @@ export async function readIdentity(directory: string): Promise<string | undefine
     }
     throw error;
   }
+}
+
+/** False for a directory that is new, or was deleted or emptied. */
+export function hasIdentity(directory: string): boolean {
+  return existsSync(pathIn(directory));
 }
 
 /** Resolves once the file is durable in the current format. Earlier releases reject the directory from then on. */
