@@ -86,11 +86,17 @@ test("readConfig: a topology path is relative to the configuration file's direct
 });
 
 test("readConfig: errors name the setting and its source", () => {
-  expect(messageOf(() => readConfig([], {}))).toMatch(/settings: cluster: .*datacenter: .*\nusage: kvorum-node/s);
+  expect(messageOf(() => readConfig([], {}))).toMatch(/^cluster is missing: .*datacenter is .*\nusage: kvorum-node/s);
+  const withoutPort = ["--config", write({ ...settings, grpcPort: undefined })];
+  expect(messageOf(() => readConfig(withoutPort, {}))).toBe("grpcPort is missing: set KVORUM_GRPC_PORT");
+  expect(messageOf(() => readConfig(withoutPort, { KVORUM_GRPC_PORT: "x" }))).toMatch(/^KVORUM_GRPC_PORT: grpcPort: /);
+  expect(messageOf(() => readConfig([...withoutPort, "--grpc-port", "x"], {}))).toMatch(/^--grpc-port: grpcPort: /);
   expect(messageOf(() => readConfig(["--config", join(directory, "absent.json")], {}))).toContain("absent.json");
   expect(messageOf(() => readConfig(["--config", write("{")], {}))).toContain("cannot be read as JSON");
   expect(messageOf(() => readConfig(["--bogus", "1"], {}))).toContain("--bogus");
-  expect(messageOf(() => readConfig(["--config", write({ ...settings, grpcPort: 70_000 })], {}))).toContain("grpcPort");
+  expect(messageOf(() => readConfig(["--config", write({ ...settings, grpcPort: 70_000 })], {}))).toContain(
+    "node.json: grpcPort",
+  );
   expect(messageOf(() => readConfig(["--config", write({ ...settings, colour: 1 })], {}))).toContain("colour");
   expect(messageOf(() => readConfig(["--config", write({ ...settings, datacenter: "local-z" })], {}))).toContain(
     "local-z",
