@@ -146,7 +146,7 @@ test("import: a malformed line is reported, earlier lines are imported, and --re
   );
   const failed = await workplace.run("import", "mended.ndjson", "--database", "mended", "--json");
   expect(failed.exitCode).toBe(2);
-  expect(JSON.parse(failed.stdout).error.message).toMatch(/^line 5002: /);
+  expect(JSON.parse(failed.stdout).error.message).toMatch(/^line 5002: .*\n5000 records imported before this error$/s);
   await using kv = await openDatabase("mended");
   const sizeOfRepaired = async (): Promise<number | undefined> =>
     (await kv.listDatabases()).find(({ name }) => name === "mended")?.records;

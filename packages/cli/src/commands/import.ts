@@ -134,10 +134,19 @@ async function run<Position extends { readonly records: number }>(
     });
   } catch (error) {
     await memory?.writer.settle();
-    throw error;
+    throw error instanceof KvorumError && written > 0 ? withRecordsWritten(error, written) : error;
   }
   await (write.signal.aborted ? memory?.writer.settle() : memory?.writer.remove());
   return report(input, { written, isInterrupted: write.signal.aborted });
+}
+
+/** An import is not atomic, and the bare error would read as if the whole input had been rejected. */
+function withRecordsWritten({ code, message, remedy, details, cause }: KvorumError, records: number): KvorumError {
+  return new KvorumError(code, `${message}\n${counted(records, "record")} imported before this error`, {
+    remedy,
+    details: { ...details, records },
+    cause,
+  });
 }
 
 function report(
