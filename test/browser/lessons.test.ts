@@ -98,7 +98,7 @@ test("lesson, read your own writes: an eventual read misses the write, and a ses
 test("lesson, three voters: two continue without the leader, one alone does not", async () => {
   await using reader = await begin("Why three voters");
   const one = await reader.answer("Yes, after a moment");
-  expect(one).toMatch(/Saved after.*elected us-east4-[bc]/s);
+  expect(one).toMatch(/Saved .* after the leader was switched off.*elected us-east4-[bc]/s);
   expect(durationsIn(one)[0]).toBeGreaterThan(200);
   await reader.advance();
   const two = await reader.answer("Yes, one is enough");

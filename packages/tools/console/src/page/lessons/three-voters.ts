@@ -48,10 +48,12 @@ function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
     narration: (seen) => {
       const isWritten = seen.outcome("without one", "written") !== null;
       const elected = seen.events.findLast((event) => event.kind === "elected");
+      // Not the write's own duration: on a busy page at a high speed, the election can end before the write starts.
+      const outageMs = seen.record("without one").ended.atMs - seen.record("first").atMs;
       return {
         correctChoice: isWritten ? 1 : 0,
         description: [
-          `${isWritten ? "Saved" : "Failed"} after *${formatRoughMs(seen.tookMs("without one"))}*.`,
+          `${isWritten ? "Saved" : "Failed"} *${formatRoughMs(outageMs)}* after the leader was switched off.`,
           ...(elected === undefined
             ? []
             : [
