@@ -24,7 +24,7 @@ export function storedKeyToJson(key: Uint8Array): JsonObject {
 /** Typed JSON if that encodes to the same bytes again, otherwise the stored bytes as `$v8`. */
 export function storedValueToJson(value: EncodedValue): Json {
   const document = value.encoding === "v8" ? typedDocument(value) : encodeJsonValue(decodeValue(value, v8Serializer));
-  return document ?? { $v8: Buffer.from(value.data).toString("base64") };
+  return document === undefined ? { $v8: Buffer.from(value.data).toString("base64") } : document;
 }
 
 /** Typed JSON for display: the stored bytes, as `$v8`, only if they cannot be decoded. */

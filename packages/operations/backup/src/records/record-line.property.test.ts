@@ -88,6 +88,11 @@ test("formatRecord: values that JSON can represent are human-readable", () => {
   );
 });
 
+test.each([null, false, 0, ""])("formatRecord: the value %j is written as itself", (value) => {
+  const line = formatRecord({ key: encodeKey(["a"]), value: encodeValue(value, v8Serializer) });
+  expect(JSON.parse(line).value).toBe(value);
+});
+
 test("formatRecord: an object referenced twice keeps its identity", () => {
   const shared = { inner: 1 };
   const value = encodeValue([shared, shared], v8Serializer);
