@@ -16,7 +16,7 @@ export interface ReportAuditOptions {
   readonly signal: AbortSignal;
 }
 
-const NO_READS_ADVICE = `Run the application after \`kvorum audit start\`. Strong reads are not audited.
+const NO_READS_ADVICE = `Run the application after \`kvorum audit start\`. Strong, session and bounded reads are not audited.
 Deno sends no consistency level over KV Connect: run a Deno program with \`kvorum dev\` or kvorum/register.
 `;
 

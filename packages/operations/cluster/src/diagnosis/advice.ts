@@ -217,7 +217,7 @@ function restartAdvice(
   situation: Situation,
 ): string {
   if (situation.isOnHosts) {
-    return `to write again: restart them on their hosts; ${commandFor(situation, "doctor")} shows why they do not respond`;
+    return `to write again: restart the voters on their hosts; ${commandFor(situation, "doctor")} shows why they do not respond`;
   }
   const [first] = away;
   const place = isWholeRegion ? situation.status.primaryRegion : (first?.datacenter ?? "NAME");

@@ -200,7 +200,7 @@ test("clusterFindings: a lost primary region gets the advice of status, unless i
       { datacenter: learner.datacenter, probes: [], status },
     ]).find(({ name }) => name === "leader")?.remedy;
   expect(remedyWith({})).toMatch(
-    /^us-east4 is down; to write again: restart them .* lose the writes .*: kvorum failover --to europe-west3 --force$/,
+    /^us-east4 is down; to write again: restart the voters .* lose the writes .*: kvorum failover --to europe-west3 --force$/,
   );
   expect(remedyWith({ failure: new KvorumError("unauthenticated", "no") })).toMatch(/^first get access/);
 });
