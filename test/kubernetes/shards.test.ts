@@ -28,10 +28,11 @@ test("shards: merged from files or from piped logs, in any order, they equal one
 
 test("shards: a bug is reported by the merge as by one run, with its exit code", { tags: ["full"] }, async () => {
   const program = ["--import", "./test/mutants/register.ts", "packages/cli/bin/kvorum.mjs"];
+  // `npm run sim:mutant -- check-ignored` prints the seed that exposes this bug, which needs no particular timing.
   const runWithBug = (...words: readonly string[]) =>
-    spawnSync(process.execPath, [...program, "sim", "--seeds", "1..2", "--json", ...words], {
+    spawnSync(process.execPath, [...program, "sim", "--seeds", "2..3", "--json", ...words], {
       cwd: ROOT,
-      env: { ...process.env, KVORUM_MUTANT: "retry-applied-twice" },
+      env: { ...process.env, KVORUM_MUTANT: "check-ignored" },
       encoding: "utf8",
     }).stdout;
   writeFileSync(join(workplace.directory, "log"), runWithBug("--shard", "1/2") + runWithBug("--shard", "0/2"));
