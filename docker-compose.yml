@@ -48,49 +48,49 @@ services:
     profiles: [deploy]
     environment: { <<: *environment, KVORUM_DATACENTER: us-east4-a }
     networks: [us-east4, wan]
-    volumes: ["us-east4-a:/data"]
+    volumes: [{ type: volume, source: us-east4-a, target: /data }]
     ports: ["127.0.0.1:7410:7400", "127.0.0.1:8410:8400"]
   us-east4-b:
     <<: *datacenter
     profiles: [deploy]
     environment: { <<: *environment, KVORUM_DATACENTER: us-east4-b }
     networks: [us-east4, wan]
-    volumes: ["us-east4-b:/data"]
+    volumes: [{ type: volume, source: us-east4-b, target: /data }]
     ports: ["127.0.0.1:7411:7400", "127.0.0.1:8411:8400"]
   us-east4-c:
     <<: *datacenter
     profiles: [deploy]
     environment: { <<: *environment, KVORUM_DATACENTER: us-east4-c }
     networks: [us-east4, wan]
-    volumes: ["us-east4-c:/data"]
+    volumes: [{ type: volume, source: us-east4-c, target: /data }]
     ports: ["127.0.0.1:7412:7400", "127.0.0.1:8412:8400"]
   europe-west3-a:
     <<: *datacenter
     profiles: [deploy]
     environment: { <<: *environment, KVORUM_DATACENTER: europe-west3-a }
     networks: [europe-west3, wan]
-    volumes: ["europe-west3-a:/data"]
+    volumes: [{ type: volume, source: europe-west3-a, target: /data }]
     ports: ["127.0.0.1:7420:7400", "127.0.0.1:8420:8400"]
   europe-west3-b:
     <<: *datacenter
     profiles: [deploy]
     environment: { <<: *environment, KVORUM_DATACENTER: europe-west3-b }
     networks: [europe-west3, wan]
-    volumes: ["europe-west3-b:/data"]
+    volumes: [{ type: volume, source: europe-west3-b, target: /data }]
     ports: ["127.0.0.1:7421:7400", "127.0.0.1:8421:8400"]
   asia-southeast1-a:
     <<: *datacenter
     profiles: [deploy]
     environment: { <<: *environment, KVORUM_DATACENTER: asia-southeast1-a }
     networks: [asia-southeast1, wan]
-    volumes: ["asia-southeast1-a:/data"]
+    volumes: [{ type: volume, source: asia-southeast1-a, target: /data }]
     ports: ["127.0.0.1:7430:7400", "127.0.0.1:8430:8400"]
   asia-southeast1-b:
     <<: *datacenter
     profiles: [deploy]
     environment: { <<: *environment, KVORUM_DATACENTER: asia-southeast1-b }
     networks: [asia-southeast1, wan]
-    volumes: ["asia-southeast1-b:/data"]
+    volumes: [{ type: volume, source: asia-southeast1-b, target: /data }]
     ports: ["127.0.0.1:7431:7400", "127.0.0.1:8431:8400"]
 
   # One region with one datacenter, for development.

@@ -39,7 +39,7 @@ test.for(["deploy", "local", "us-east-1,eu-west-1,ap-south-1,sa-east-1", "eastus
           KVORUM_DATACENTER: datacenter,
           KVORUM_TOPOLOGY: services.scenario.environment.KVORUM_COMPOSE_TOPOLOGY,
         },
-        volumes: [`${datacenter}:/data`],
+        volumes: [{ type: "volume", source: datacenter, target: "/data" }],
         ports: [`127.0.0.1:${grpcPort}:7400`, `127.0.0.1:${httpPort}:8400`],
       });
       expect(profiles).toBeUndefined();

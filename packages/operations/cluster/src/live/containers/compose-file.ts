@@ -89,7 +89,8 @@ function datacenterServices(
         ...(hasProfile ? ["profiles: [deploy]"] : []),
         `environment: { <<: *environment, KVORUM_DATACENTER: ${datacenter} }`,
         `networks: [${region}, ${wan}]`,
-        `volumes: ["${datacenter}:/data"]`,
+        // In the short form, Compose would read a name of one letter as a Windows drive.
+        `volumes: [{ type: volume, source: ${datacenter}, target: /data }]`,
         `ports: [${ports.join(", ")}]`,
       ];
       services.push(`  ${datacenter}:\n${lines.map((line) => `    ${line}\n`).join("")}`);
