@@ -48,7 +48,9 @@ beforeAll(async () => {
   tools = await InstalledProject.create();
   packed = await tools.pack();
   const beside = ["typescript", "@types/node", "testcontainers"].map((name) => `${name}@${devDependencies[name]}`);
-  project = await InstalledProject.create(packed, await tools.pack("dist/sdk"), ...beside);
+  project = await InstalledProject.create(packed, await tools.pack("dist/sdk"));
+  // Only their types are used, and two dependencies of testcontainers would compile optional native code.
+  await project.install("--ignore-scripts", ...beside);
 }, INSTALL_TIMEOUT_MS);
 
 afterAll(() => {
