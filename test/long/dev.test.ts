@@ -136,7 +136,9 @@ const runInEurope = (...words: string[]): Promise<CommandResult> =>
   shared.run("dev", "--cluster", "cluster", "--region", "europe-west3", "--no-console", ...words);
 const textOf = async (url = "", init?: RequestInit): Promise<string> => (await fetch(url, init)).text();
 
-test("dev: names the slow and the stale line of the notes example, survives a partition, and keeps the data", async () => {
+test("dev: names the slow and the stale line of the notes example, survives a partition, and keeps the data", {
+  tags: ["full"],
+}, async () => {
   await using project = createProject();
   cpSync(join(REPOSITORY_DIRECTORY, "examples", "notes"), project.directory, { recursive: true });
   const lineOf = (text: string): number =>

@@ -1,4 +1,5 @@
 // The procedures of docs/operations/recovery.md on processes, each also with its likeliest mistake.
+// @module-tag full
 import { renameSync, rmSync } from "node:fs";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
@@ -80,9 +81,7 @@ async function startAll(cluster: ProtectedCluster, datacenters: string[], enviro
   await Promise.all(datacenters.map((datacenter) => cluster.startNode(datacenter, environment)));
 }
 
-test("runbook: a lost disk is replaced by an empty one, and a restored one in its place harms nothing", {
-  tags: ["full"],
-}, async () => {
+test("runbook: a lost disk is replaced by an empty one, and a restored one in its place harms nothing", async () => {
   await using cluster = await start({ "us-east4": US });
   await cluster.json("backup", "night.backup");
   await cluster.json("export", "night.ndjson");
@@ -112,9 +111,7 @@ test("runbook: a lost disk is replaced by an empty one, and a restored one in it
   expect(await read(cluster, "c", "order")).toBe("shipped");
 });
 
-test("runbook: after two voters lose their disks, a failover keeps a write that only a learner has", {
-  tags: ["full"],
-}, async () => {
+test("runbook: after two voters lose their disks, a failover keeps a write that only a learner has", async () => {
   await using cluster = await start({ "us-east4": US, "europe-west3": ["eu"] });
   await cluster.stopNode("c");
   await write(cluster, "a", "order", "shipped");
@@ -130,9 +127,7 @@ test("runbook: after two voters lose their disks, a failover keeps a write that 
   expect(await read(cluster, "c", "order")).toBe("shipped");
 });
 
-test("runbook: a lost region is failed over, although the files still list removed datacenters", {
-  tags: ["full"],
-}, async () => {
+test("runbook: a lost region is failed over, although the files still list removed datacenters", async () => {
   await using cluster = await start({
     "us-east4": ["a"],
     "europe-west3": ["eu", "eu-older", "eu-old"],
@@ -155,9 +150,7 @@ test("runbook: a lost region is failed over, although the files still list remov
 
 const THREE_REGIONS = { "us-east4": ["a"], "europe-west3": ["eu"], "asia-southeast1": ["asia"] };
 
-test("runbook: the primary region survives two lost regions, and writes once they are removed", {
-  tags: ["full"],
-}, async () => {
+test("runbook: the primary region survives two lost regions, and writes once they are removed", async () => {
   await using cluster = await start(THREE_REGIONS);
   await Promise.all([cluster.stopNode("eu"), cluster.stopNode("asia")]);
   await untilStatus(cluster, /kvorum datacenter remove NAME --force --cluster ours.json for each of eu, asia/);
@@ -168,9 +161,7 @@ test("runbook: the primary region survives two lost regions, and writes once the
   expect(await read(cluster, "a", "order")).toBe("paid");
 });
 
-test("runbook: a learner region survives two lost regions; the old primary returns, serves nothing, and is added again", {
-  tags: ["full"],
-}, async () => {
+test("runbook: a learner region survives two lost regions; the old primary returns, serves nothing, and is added again", async () => {
   await using cluster = await start(THREE_REGIONS);
   await Promise.all([cluster.stopNode("a"), cluster.stopNode("asia")]);
   const advice = /stay down: run kvorum failover --to europe-west3 --force --primary-down/;
@@ -227,9 +218,7 @@ test("runbook: a rebuilt region that bootstraps by mistake stops, keeps its writ
   expect([await read(cluster, "a", "order"), await read(cluster, "a", "visit")]).toEqual(["shipped", "early"]);
 });
 
-test("runbook: a restore drill has the backup's data, and does not disturb production even with its peer list", {
-  tags: ["full"],
-}, async () => {
+test("runbook: a restore drill has the backup's data, and does not disturb production even with its peer list", async () => {
   await using cluster = await start({ "us-east4": ["a"], "europe-west3": ["eu"] });
   const { workplace } = cluster;
   await cluster.json("backup", "night.backup");
