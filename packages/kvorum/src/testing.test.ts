@@ -43,3 +43,13 @@ test("shop: an order commits exactly once when the leader crashes", async () => 
   await shop.atomic().sum(["orders"], 1n).commit();
   expect((await shop.get<{ value: bigint }>(["orders"])).value?.value).toBe(1n);
 });
+
+test("shop: a hold expires while Mumbai is cut off", async () => {
+  await using cluster = await createCluster(["eu-west-1", "us-east-1", "ap-south-1"]);
+  await cluster.client("eu-west-1").set(["hold", 7], "Ada", { expireIn: 5_000 });
+  cluster.partition("ap-south-1");
+  await cluster.advance(7_000);
+  cluster.heal();
+  await cluster.caughtUp();
+  expect((await cluster.client("ap-south-1").get(["hold", 7], { consistency: "eventual" })).value).toBeNull();
+});
