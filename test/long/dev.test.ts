@@ -217,7 +217,9 @@ test("dev: names the slow and the stale line of the notes example, survives a pa
   expect(await again.stop()).toBe(0);
 });
 
-test("dev: a task with deno serve --watch shares :memory: and broadcasts, and is hooked again after a change", async () => {
+test("dev: a task with deno serve --watch shares :memory: and broadcasts, and is hooked again after a change", {
+  tags: ["full"],
+}, async () => {
   const dev = serve(DENO, "task", "start");
   const { urls } = await dev.ready();
   expect([await textOf(urls[0]), await textOf(urls[1])]).toEqual(["v1 1", "v1 2"]);

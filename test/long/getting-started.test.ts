@@ -41,7 +41,9 @@ test("a partitioned region: a strong read names the leader, the local replica an
   expect(await workplace.json("get", '["a"]', "--region", "west")).toMatchObject({ value: 1 });
 });
 
-test("a dead primary region: get says where reads work and how to restore writes, heal lists the nodes still down", async () => {
+test("a dead primary region: get says where reads work and how to restore writes, heal lists the nodes still down", {
+  tags: ["full"],
+}, async () => {
   expect((await workplace.run("fault", "kill", "east")).stdout).toBe("east-a, east-b, east-c are killed\n");
   expect(await refusal("get", '["a"]')).toEqual([
     3,

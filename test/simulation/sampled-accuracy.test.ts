@@ -16,9 +16,14 @@ const [FIRST = 9801, LAST = 9830] = process.env.KVORUM_SAMPLING_SEEDS?.split("..
 /** The seeds take about ten minutes of CPU time, and .ci/run gives them only what its other stages leave. */
 const TIMEOUT_MS = 7_200_000;
 
-test.for([1, 9])("sampling: the generated scenario %i is right or a bound", async (seed) => {
-  expectAccuracy(await compareSeed(seed));
-});
+for (const { seed, tags } of [
+  { seed: 1, tags: ["full"] },
+  { seed: 9, tags: [] },
+]) {
+  test(`sampling: the generated scenario ${seed} is right or a bound`, { tags }, async () => {
+    expectAccuracy(await compareSeed(seed));
+  });
+}
 
 test.for([
   ["a backlog at the end of a bandwidth fault", 245],
