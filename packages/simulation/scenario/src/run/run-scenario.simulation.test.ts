@@ -1,3 +1,5 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { mustExist } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { isReportOk, type Report, reportSchema } from "@kvorum/report";
@@ -288,4 +290,21 @@ test("runScenario: when one client cannot be opened the run fails and leaves no 
   const run = runScenario({ scenario: SHORT, cluster: lying, command: "", version: "" });
   await expect(run).rejects.toMatchObject({ code: "unreachable" });
   expect(lying.openClients).toBe(0);
+});
+
+test("runScenario: a finished run with a script is not retained, so many runs need constant memory", async () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc");
+  let used: WeakRef<object> | undefined;
+  await runSim({
+    play: async ({ topology }) => {
+      used = new WeakRef(topology);
+    },
+    topology: structuredClone(mustExist(findPreset("deploy"), "the preset deploy")),
+  });
+  const isRetained = () => {
+    collect();
+    return mustExist(used, "the script's topology").deref() !== undefined;
+  };
+  await expect.poll(isRetained, { timeout: 60_000 }).toBe(false);
 });

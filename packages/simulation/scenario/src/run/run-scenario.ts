@@ -99,6 +99,8 @@ class Run {
   readonly #seed: number;
   /** Aborted when a part of the load throws, to stop the others. */
   readonly #broken = new AbortController();
+  /** Aborted when the run has returned its report, or has failed. */
+  readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
   readonly #plan: RunPlan;
   readonly #recorder: RunRecorder;
@@ -193,9 +195,9 @@ class Run {
 
   async execute(): Promise<Report> {
     const ticking = this.#options.onProgress === undefined ? null : this.#ticker.run();
-    const over = new AbortController();
     // Virtual time is never late.
-    const watching = this.#cluster.mode === "live" ? this.#scheduling.run(this.#cluster.clock, over.signal) : null;
+    const watching =
+      this.#cluster.mode === "live" ? this.#scheduling.run(this.#cluster.clock, this.#ended.signal) : null;
     try {
       const findings = await this.#findings();
       // Node reports a script's unhandled rejections between iterations of the event loop, which virtual time rarely needs.
@@ -212,7 +214,7 @@ class Run {
       this.#participants.close();
       this.#consistency.close();
       this.#monitor.close();
-      over.abort();
+      this.#ended.abort();
       await Promise.all([ticking, watching]);
     }
   }
@@ -459,6 +461,7 @@ class Run {
     return {
       cluster: this.#cluster,
       seed: this.#seed,
+      runEnded: this.#ended.signal,
       signal: this.#signal,
       endAtMs: this.#plan.totalMs,
       notes: this.#notes,

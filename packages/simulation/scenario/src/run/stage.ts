@@ -90,6 +90,8 @@ export interface StageParts {
   readonly cluster: Cluster;
   readonly seed: number;
   readonly signal: AbortSignal;
+  /** Removes the listeners of `signal`. Node never collects a combined signal that has one, nor the cluster that it refers to. */
+  readonly runEnded: AbortSignal;
   readonly originAtMs: number;
   readonly endAtMs: number;
   readonly notes: StageNotes;
@@ -110,7 +112,7 @@ export async function runPlay(play: Play, parts: StageParts, loadEnded: AbortSig
   };
   const context = { cluster: parts.cluster, ended: AbortSignal.any([signal, loadEnded]), fail };
   if (!signal.aborted) {
-    const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve));
+    const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve, { signal: parts.runEnded }));
     await Promise.race([stopped, play(createStage({ ...parts, signal }), context)]);
   }
 }
@@ -119,7 +121,7 @@ function createStage(parts: StageParts): Stage {
   const { cluster, signal, originAtMs, notes, recorder, participants, timeline } = parts;
   const clients: ClusterKv[] = [];
   // The concurrent tasks of a stopped script would otherwise keep the cluster from quiescing.
-  signal.addEventListener("abort", () => clients.map((client) => client[Symbol.dispose]()));
+  signal.addEventListener("abort", () => clients.map((client) => client[Symbol.dispose]()), { signal: parts.runEnded });
   const open = async (
     name: string,
     options: { bookmark?: string | undefined; isProbe?: boolean },
