@@ -112,16 +112,22 @@ export async function runPlay(play: Play, parts: StageParts, loadEnded: AbortSig
   };
   const context = { cluster: parts.cluster, ended: AbortSignal.any([signal, loadEnded]), fail };
   if (!signal.aborted) {
-    const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve, { signal: parts.runEnded }));
+    const stopped = new Promise((resolve) => onAbort({ ...parts, signal }, resolve));
     await Promise.race([stopped, play(createStage({ ...parts, signal }), context)]);
   }
+}
+
+/** With the option `signal` of addEventListener, Node would keep the listener for as long as the signal that it listened to. */
+function onAbort({ signal, runEnded }: StageParts, listener: (event: Event) => void): void {
+  signal.addEventListener("abort", listener);
+  runEnded.addEventListener("abort", () => signal.removeEventListener("abort", listener));
 }
 
 function createStage(parts: StageParts): Stage {
   const { cluster, signal, originAtMs, notes, recorder, participants, timeline } = parts;
   const clients: ClusterKv[] = [];
   // The concurrent tasks of a stopped script would otherwise keep the cluster from quiescing.
-  signal.addEventListener("abort", () => clients.map((client) => client[Symbol.dispose]()), { signal: parts.runEnded });
+  onAbort(parts, () => clients.map((client) => client[Symbol.dispose]()));
   const open = async (
     name: string,
     options: { bookmark?: string | undefined; isProbe?: boolean },
