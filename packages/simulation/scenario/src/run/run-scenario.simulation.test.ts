@@ -1,3 +1,4 @@
+import { getEventListeners } from "node:events";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { mustExist } from "@kvorum/base";
@@ -10,6 +11,7 @@ import { createFaultyCluster, type InjectedBugs } from "../testing/faulty-cluste
 import { loadScenario } from "./load-scenario.ts";
 import type { Progress } from "./progress.ts";
 import { type RunOptions, runScenario } from "./run-scenario.ts";
+import type { Play } from "./stage.ts";
 
 const SCENARIO = loadScenario(`
 name: three-regions
@@ -292,13 +294,25 @@ test("runScenario: when one client cannot be opened the run fails and leaves no 
   expect(lying.openClients).toBe(0);
 });
 
-test("runScenario: a finished run with a script is not retained, so many runs need constant memory", async () => {
+test.each<[string, Play]>([
+  ["does nothing", async () => {}],
+  ["sleeps", (stage) => stage.until(100)],
+  [
+    "injects a fault",
+    async (stage) => void (await stage.inflict({ kind: "partition", a: "us-west2", b: null, oneWay: false })),
+  ],
+  ["listens to its signal", async (stage) => stage.signal.addEventListener("abort", () => stage.count("stops", 1))],
+])("runScenario: a run whose script %s is not retained, so many runs need constant memory", async (_, script) => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc");
+  // As in a command that runs many seeds, the caller's signal outlives the run.
+  const interruption = new AbortController();
   let used: WeakRef<object> | undefined;
   await runSim({
-    play: async ({ topology }) => {
-      used = new WeakRef(topology);
+    signal: interruption.signal,
+    play: (stage, context) => {
+      used = new WeakRef(stage.topology);
+      return script(stage, context);
     },
     topology: structuredClone(mustExist(findPreset("deploy"), "the preset deploy")),
   });
@@ -307,4 +321,5 @@ test("runScenario: a finished run with a script is not retained, so many runs ne
     return mustExist(used, "the script's topology").deref() !== undefined;
   };
   await expect.poll(isRetained, { timeout: 60_000 }).toBe(false);
+  expect(getEventListeners(interruption.signal, "abort")).toEqual([]);
 });

@@ -39,6 +39,7 @@ import { buildReport } from "./build-report.ts";
 import { ConsistencyCheck } from "./consistency-check.ts";
 import { findLog } from "./find-log.ts";
 import type { Findings } from "./findings.ts";
+import { LinkedAbortController } from "./linked-abort-controller.ts";
 import { measureLinks, remeasureLinks } from "./measure-links.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { Participants } from "./participants.ts";
@@ -97,10 +98,8 @@ class Run {
   readonly #options: RunOptions;
   readonly #cluster: Cluster;
   readonly #seed: number;
-  /** Aborted when a part of the load throws, to stop the others. */
-  readonly #broken = new AbortController();
-  /** Aborted when the run has returned its report, or has failed. */
-  readonly #ended = new AbortController();
+  /** Aborted by the caller's signal, and when a part of the load throws, to stop the others. */
+  readonly #stopped: LinkedAbortController;
   readonly #signal: AbortSignal;
   readonly #plan: RunPlan;
   readonly #recorder: RunRecorder;
@@ -134,8 +133,8 @@ class Run {
     this.#cluster = options.cluster;
     this.#consistency = new ConsistencyCheck(this.#cluster, onHistoryEvent);
     this.#seed = options.seed ?? scenario.seed;
-    const given = options.signal === undefined ? [] : [options.signal];
-    this.#signal = AbortSignal.any([...given, this.#broken.signal]);
+    this.#stopped = new LinkedAbortController(options.signal);
+    this.#signal = this.#stopped.signal;
     this.#plan = planRun(scenario);
     const controls = startSampling === null ? undefined : this.#cluster.sampling;
     const scenarioClock = new ScenarioClock(this.#cluster.clock);
@@ -195,9 +194,9 @@ class Run {
 
   async execute(): Promise<Report> {
     const ticking = this.#options.onProgress === undefined ? null : this.#ticker.run();
+    const over = new AbortController();
     // Virtual time is never late.
-    const watching =
-      this.#cluster.mode === "live" ? this.#scheduling.run(this.#cluster.clock, this.#ended.signal) : null;
+    const watching = this.#cluster.mode === "live" ? this.#scheduling.run(this.#cluster.clock, over.signal) : null;
     try {
       const findings = await this.#findings();
       // Node reports a script's unhandled rejections between iterations of the event loop, which virtual time rarely needs.
@@ -206,7 +205,7 @@ class Run {
       this.#ticker.enter("done");
       return report;
     } catch (thrown) {
-      this.#broken.abort();
+      this.#stopped.abort();
       await this.#undo();
       throw thrown;
     } finally {
@@ -214,7 +213,8 @@ class Run {
       this.#participants.close();
       this.#consistency.close();
       this.#monitor.close();
-      this.#ended.abort();
+      over.abort();
+      this.#stopped.unlink();
       await Promise.all([ticking, watching]);
     }
   }
@@ -366,7 +366,7 @@ class Run {
     try {
       await Promise.all(parts);
     } catch (thrown) {
-      this.#broken.abort();
+      this.#stopped.abort();
       await Promise.allSettled(parts);
       throw thrown;
     } finally {
@@ -461,7 +461,6 @@ class Run {
     return {
       cluster: this.#cluster,
       seed: this.#seed,
-      runEnded: this.#ended.signal,
       signal: this.#signal,
       endAtMs: this.#plan.totalMs,
       notes: this.#notes,

@@ -10,6 +10,7 @@ import { PROBE_KEY_PART, PROBE_POLL_MS, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from 
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { Timeline } from "../timeline/timeline.ts";
+import { LinkedAbortController } from "./linked-abort-controller.ts";
 import type { Participants } from "./participants.ts";
 
 /** Passed to a scenario's `play` function. Times are ms since the start of the load. */
@@ -90,8 +91,6 @@ export interface StageParts {
   readonly cluster: Cluster;
   readonly seed: number;
   readonly signal: AbortSignal;
-  /** Removes the listeners of `signal`. Node never collects a combined signal that has one, nor the cluster that it refers to. */
-  readonly runEnded: AbortSignal;
   readonly originAtMs: number;
   readonly endAtMs: number;
   readonly notes: StageNotes;
@@ -102,32 +101,27 @@ export interface StageParts {
 
 /** Resolves when the script has returned or failed, or the run is stopped. The workloads continue after its failure. */
 export async function runPlay(play: Play, parts: StageParts, loadEnded: AbortSignal): Promise<void> {
-  const failed = new AbortController();
-  const signal = AbortSignal.any([parts.signal, failed.signal]);
+  if (parts.signal.aborted) {
+    return;
+  }
+  const stopping = new LinkedAbortController(parts.signal);
+  const { signal } = stopping;
   const fail = (detail: string): void => {
     if (!signal.aborted) {
       parts.notes.check({ name: "script: ran without an exception", ok: false, detail });
-      failed.abort();
+      stopping.abort();
     }
   };
   const context = { cluster: parts.cluster, ended: AbortSignal.any([signal, loadEnded]), fail };
-  if (!signal.aborted) {
-    const stopped = new Promise((resolve) => onAbort({ ...parts, signal }, resolve));
-    await Promise.race([stopped, play(createStage({ ...parts, signal }), context)]);
-  }
-}
-
-/** With the option `signal` of addEventListener, Node would keep the listener for as long as the signal that it listened to. */
-function onAbort({ signal, runEnded }: StageParts, listener: (event: Event) => void): void {
-  signal.addEventListener("abort", listener);
-  runEnded.addEventListener("abort", () => signal.removeEventListener("abort", listener));
+  const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve));
+  await Promise.race([stopped, play(createStage({ ...parts, signal }), context)]);
 }
 
 function createStage(parts: StageParts): Stage {
   const { cluster, signal, originAtMs, notes, recorder, participants, timeline } = parts;
   const clients: ClusterKv[] = [];
   // The concurrent tasks of a stopped script would otherwise keep the cluster from quiescing.
-  onAbort(parts, () => clients.map((client) => client[Symbol.dispose]()));
+  signal.addEventListener("abort", () => clients.map((client) => client[Symbol.dispose]()));
   const open = async (
     name: string,
     options: { bookmark?: string | undefined; isProbe?: boolean },
