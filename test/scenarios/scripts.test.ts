@@ -59,6 +59,11 @@ const FAILURES = {
   "an exception": 'throw new TypeError("boom");',
   "an exception in a timer": 'await new Promise(() => setTimeout(() => assert.fail("boom"), 5));',
   "a rejection without a handler": 'void kv.get(["a"]).then(() => assert.fail("boom"));',
+  "an assertion on a slow last read that is not awaited": [
+    "await stage.until(stage.endAtMs);",
+    'await stage.inflict({ kind: "slow-link", a: "ap-southeast-1", b: "us-east-1", rttMs: 4000 });',
+    'void kv.get(["a"]).then(() => assert.fail("boom"));',
+  ].join(" "),
   "an unknown region": 'await stage.openClient("boom");',
   "an assertion beside an endless loop":
     'void (async () => { for (;;) await stage.measure("us-east-1", "write", () => kv.set(["a"], 1)); })(); assert.fail("boom");',
@@ -75,6 +80,20 @@ for (const [i, [name, body]] of Object.entries(FAILURES).entries()) {
     });
   }
 }
+
+test.for([
+  ["an endless loop of reads", 'void (async () => { for (;;) await kv.get(["a"]); })();', 1],
+  ["a last read", 'await stage.until(stage.endAtMs); void kv.get(["a"]);', 0],
+  [
+    "a watch and a queue listener",
+    'void kv.watch([["a"]]).pipeTo(new WritableStream()); void kv.listenQueue(() => {});',
+    0,
+  ],
+] as const)("scripts: a warning says whether the run cut off %s that is not awaited", FULL, async ([, body, count]) => {
+  const { exitCode, report } = await runScript(body);
+  expect(report.warnings?.filter((it) => it.includes("did not await")) ?? []).toHaveLength(count);
+  expect(exitCode).toBe(0);
+});
 
 test("scenario new: the script sees a write after half a round trip, in each region", FULL, async () => {
   await using workplace = new Workplace();

@@ -7,6 +7,7 @@ import { VisibilityProbe } from "../probe/visibility-probe.ts";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { ClientHistory } from "../recording/client-history.ts";
 import { EventualReads } from "../recording/eventual-reads.ts";
+import type { PendingOperations } from "../recording/pending-operations.ts";
 import { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { workloadNamesOf } from "../schema/checked-scenario.ts";
@@ -23,6 +24,12 @@ export interface ParticipantsOptions {
   readonly seed: number;
   readonly isSampled: boolean;
   readonly signal: AbortSignal;
+}
+
+interface OpenOptions {
+  readonly isProbe?: boolean;
+  /** Tracks the client's reads and writes while they are in flight. */
+  readonly pending?: PendingOperations;
 }
 
 export class Participants {
@@ -76,17 +83,18 @@ export class Participants {
   }
 
   /** Opens an additional client, as a TypeScript scenario does. */
-  async open(request: ClientRequest, { isProbe = false } = {}): Promise<ClusterKv> {
+  async open(request: ClientRequest, { isProbe = false, pending }: OpenOptions = {}): Promise<ClusterKv> {
     const { cluster, history } = this.#options;
-    const client = await history.record(request, (observer) =>
-      cluster.openClient({
+    const client = await history.record(request, (historyObserver) => {
+      const observer = isProbe
+        ? historyObserver
+        : this.reconnections.recording(request.region, this.reads.recording(request.region, historyObserver));
+      return cluster.openClient({
         ...request,
         timeoutMs: OPERATION_TIMEOUT_MS,
-        observer: isProbe
-          ? observer
-          : this.reconnections.recording(request.region, this.reads.recording(request.region, observer)),
-      }),
-    );
+        observer: pending?.recording(observer) ?? observer,
+      });
+    });
     this.#clients.push(client);
     this.#namesById.set(client.clientId, `${request.name} in ${request.region}`);
     if (this.#closed) {

@@ -427,13 +427,14 @@ class Run {
     }
   }
 
-  /** Heals faults, and waits for the replicas. @returns what kept the cluster from quiescing */
+  /** Heals faults, and waits for a script's operations and the replicas. @returns what kept the cluster from quiescing */
   async #healAndQuiesce(): Promise<readonly string[]> {
     const { nodes, clock } = this.#cluster;
     const { writes, visibility } = this.#participants;
     const loadMs = clock.nowMs() - this.#recorder.originAtMs;
     const unhealed = await this.#timeline.healAll();
     await this.#cluster.setAdversary(null);
+    await this.#notes.pending.settled();
     const before = await quiesce({
       nodes,
       clock,

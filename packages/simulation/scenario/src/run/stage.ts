@@ -8,6 +8,7 @@ import type { KvKey } from "@kvorum/sdk";
 import { resolveClientRegion, type Topology } from "@kvorum/wan";
 import { PROBE_KEY_PART, PROBE_POLL_MS, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
 import { OPERATION_KINDS, type OperationKind } from "../recording/operation-kind.ts";
+import { PendingOperations } from "../recording/pending-operations.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import { LinkedAbortController } from "./linked-abort-controller.ts";
@@ -67,6 +68,7 @@ export interface PlayContext {
 
 /** What a play recorded. Mutable; written by its stage. */
 export class StageNotes {
+  readonly pending = new PendingOperations();
   readonly #counts = new Map<string, number>();
   readonly #checks: Check[] = [];
 
@@ -122,12 +124,14 @@ function createStage(parts: StageParts): Stage {
   const clients: ClusterKv[] = [];
   // The concurrent tasks of a stopped script would otherwise keep the cluster from quiescing.
   signal.addEventListener("abort", () => clients.map((client) => client[Symbol.dispose]()));
+  signal.addEventListener("abort", () => notes.pending.abandon());
   const open = async (
     name: string,
     options: { bookmark?: string | undefined; isProbe?: boolean },
   ): Promise<ClusterKv> => {
     const region = resolveClientRegion(cluster.topology, name);
-    const client = await participants.open({ name: "play", region, bookmark: options.bookmark }, options);
+    const request = { name: "play", region, bookmark: options.bookmark };
+    const client = await participants.open(request, { ...options, pending: notes.pending });
     signal.throwIfAborted();
     clients.push(client);
     return client;

@@ -8,15 +8,20 @@ import { expectedArrivals } from "../workload/arrivals.ts";
 import { primaryRoundTripsOf } from "../workload/primary-round-trips.ts";
 import type { Findings } from "./findings.ts";
 
+const UNFINISHED_SCRIPT_WARNING =
+  "The script did not await some of its reads or writes, and they were in flight when the run ended. " +
+  "The code after them, including any assertion, did not run. Await them before the script returns.";
+
 export function warningsOf(
   scenario: Scenario,
   topology: Topology,
-  { plan, mode, recorder, reconnections }: Pick<Findings, "plan" | "mode" | "recorder" | "reconnections">,
+  { plan, mode, recorder, reconnections, notes }: Findings,
 ): readonly string[] {
   const clients = recorder.regions.map(({ region }) => region);
   return [
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
     ...reconnectionWarnings(reconnections),
+    ...(notes.pending.count > 0 ? [UNFINISHED_SCRIPT_WARNING] : []),
     ...[describeLatencyTable(topology, clients), describeEstimates(topology, clients)].filter((it) => it !== null),
   ];
 }
