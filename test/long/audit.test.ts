@@ -157,6 +157,21 @@ test("audit: a KV Connect program that writes in one region and reads in another
   ]);
 });
 
+test("audit: --fail-on violations does not pass on the stale reads of an SDK client without auditing", async () => {
+  await workplace.json("audit", "start");
+  const addresses = cluster.datacenters.map(({ grpc }) => grpc);
+  await using kv = await openKv(addresses, { region: "north", audit: false });
+  await holdReadsBack();
+  await kv.get(["ride"], { consistency: "eventual" });
+  expect((await workplace.run("audit", "report", "--fail-on", "violations")).exitCode).toBe(0);
+  await kv.set(["ride"], 1);
+  expect((await kv.get(["ride"], { consistency: "eventual" })).value).toBeNull();
+  expect(await workplace.run("audit", "report", "--fail-on", "violations")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/1 stale read could not be checked for violations.*KVORUM_AUDIT=1/),
+  });
+});
+
 test("audit: a new audit starts empty, and a stopped one counts no more reads", async () => {
   await workplace.json("audit", "start");
   const { grpc = "" } = cluster.datacenters.find(({ region }) => region === "north") ?? {};
@@ -166,4 +181,5 @@ test("audit: a new audit starts empty, and a stopped one counts no more reads", 
   await kv.get(["a"], { consistency: "eventual" });
   const report = await workplace.json<Report>("audit", "report");
   expect(report.groups).toMatchObject([{ keyPrefix: '["a"]', source: "sdk", callSite: "", reads: 1, stale: 0 }]);
+  expect((await workplace.run("audit", "report")).stdout).toContain("has been stopped: later reads are not included");
 });

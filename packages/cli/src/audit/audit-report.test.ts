@@ -182,7 +182,7 @@ test("reportAudit: KV Connect reads are reported with what is needed to check th
     signal: SIGNAL,
   });
   expect(text).toContain("each unnamed openKv() counts as a separate client");
-  expect(text).toContain("2 stale reads were not compared with the responses of other datacenters\n");
+  expect(text).toContain("2 stale reads could not be checked for violations");
   expect(document).toMatchObject({ readsUncompared: 2 });
 });
 

@@ -116,10 +116,14 @@ const HINT =
 const NAMELESS =
   "over KV Connect, each unnamed openKv() counts as a separate client: set DENO_KV_ACCESS_TOKEN=TOKEN~NAME to audit a program as one";
 
-function notesOn({ silent, restarted, waiting }: ClusterAudit, findings: AuditFindings): readonly string[] {
+const UNCOMPARED_CAUSES =
+  "an SDK client needs KVORUM_AUDIT=1, and over KV Connect a node keeps a limited number of stale reads";
+
+function notesOn({ status, silent, restarted, waiting }: ClusterAudit, findings: AuditFindings): readonly string[] {
   const { groups, readsUngrouped, readsUnjudged, readsUncompared } = findings;
   const hasNameless = groups.some(({ group }) => group.source === "kv-connect" && group.clientName === "");
   return [
+    ...(status === "stopped" ? ["the audit has been stopped: later reads are not included"] : []),
     ...silent.map((datacenter) => `${datacenter} does not answer: its reads are not included`),
     ...restarted.map((datacenter) => `${datacenter} restarted: its earlier reads are not included`),
     ...waiting.map(
@@ -135,7 +139,7 @@ function notesOn({ silent, restarted, waiting }: ClusterAudit, findings: AuditFi
         ]),
     ...(readsUncompared === 0
       ? []
-      : [`${counted(readsUncompared, "stale read")} were not compared with the responses of other datacenters`]),
+      : [`${counted(readsUncompared, "stale read")} could not be checked for violations: ${UNCOMPARED_CAUSES}`]),
     ...(hasNameless ? [NAMELESS] : []),
   ];
 }

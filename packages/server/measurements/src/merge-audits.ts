@@ -39,7 +39,7 @@ export interface AuditFindings {
   readonly readsUngrouped: number;
   /** Reads that a node did not check, so it is unknown whether they were stale. */
   readonly readsUnjudged: number;
-  /** Stale reads that were not compared with other nodes' responses, so a violation may be missing from the totals. */
+  /** Stale reads that were not compared with all that their client had seen, so a violation may be missing from the totals. */
   readonly readsUncompared: number;
 }
 

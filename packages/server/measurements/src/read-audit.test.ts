@@ -101,6 +101,14 @@ test("ReadAudit: a tracked client's read is checked against the responses it rec
   expect(openReads).toMatchObject([{ client: "shop", knownUntilMs: 69, readYourWrites: false }]);
 });
 
+test("ReadAudit: a stale read without its client's context is counted as not checked for violations", () => {
+  const { audit } = audited();
+  audit.readChecked(verdictOf({ audit: null }));
+  audit.readChecked(rememberedVerdictOf(0));
+  audit.readChecked(staleVerdictOf(40, { audit: null }));
+  expect(audit.take(NONE_WAITS).readsUncompared).toBe(1);
+});
+
 test("ReadAudit: responses to clients are recorded while an audit runs", () => {
   const { audit } = audited();
   expect(audit.isRunning).toBe(true);

@@ -48,6 +48,8 @@ interface Audit {
   /** Later reads are not counted. Infinity while the audit runs. */
   stoppedAtMs: number;
   readsUngrouped: number;
+  /** Stale reads whose client sent no context and is not tracked, so a violation cannot be detected. */
+  staleWithoutContext: number;
 }
 
 export class ReadAudit {
@@ -70,6 +72,7 @@ export class ReadAudit {
       clients: new RememberedClients(),
       stoppedAtMs: Number.POSITIVE_INFINITY,
       readsUngrouped: 0,
+      staleWithoutContext: 0,
     };
   }
 
@@ -126,6 +129,7 @@ export class ReadAudit {
       return { datacenter, region, ...NOTHING };
     }
     const groups = [...audit.groups.values()];
+    const { notes } = audit.clients;
     return {
       datacenter,
       region,
@@ -140,7 +144,8 @@ export class ReadAudit {
         .flatMap(({ examples }) => examples)
         .sort(violationsThenStalest)
         .slice(0, audit.plan.examplesMax),
-      ...audit.clients.notes,
+      ...notes,
+      readsUncompared: notes.readsUncompared + audit.staleWithoutContext,
     };
   }
 
@@ -171,9 +176,10 @@ function isAudited({ kind, level, readAtMs }: ReadVerdict, { startedAtMs, stoppe
   return (level === "eventual" || kind === "watch") && readAtMs >= startedAtMs && readAtMs < stoppedAtMs;
 }
 
-function count(verdict: ReadVerdict, group: AuditedGroup, { clients }: Audit): void {
+function count(verdict: ReadVerdict, group: AuditedGroup, audit: Audit): void {
+  audit.staleWithoutContext += Number(verdict.missed !== null && verdict.audit === null);
   const remembered = verdict.missed === null ? undefined : verdict.audit?.remembered;
-  group.add(verdict, remembered === undefined ? verdict : clients.verify(verdict, remembered, group));
+  group.add(verdict, remembered === undefined ? verdict : audit.clients.verify(verdict, remembered, group));
 }
 
 function groupOf(

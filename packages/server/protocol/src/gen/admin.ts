@@ -778,7 +778,7 @@ export interface Audit {
   /** in chronological order */
   readonly told: readonly AuditTold[];
   readonly openReads: readonly AuditOpenRead[];
-  /** stale reads not kept in open_reads because of the limit, so not compared with other nodes' responses */
+  /** stale reads not checked for violations: their client sent no context, or open_reads was at its limit */
   readonly readsUncompared: number;
 }
 
