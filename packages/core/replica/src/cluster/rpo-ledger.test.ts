@@ -111,6 +111,15 @@ test("RpoLedger: a wiped disk counts as empty", () => {
   expect(voter.exposures(9)[0]).toMatchObject({ entries: 3, bytes: 300 });
 });
 
+test("RpoLedger: a datacenter that falls back to an empty log lacks all bytes, also those from before a restart", () => {
+  const voter = new Voter();
+  voter.commit(4);
+  voter.ledger.begin({ lastIndex: createLogIndex(4), sizeBytes: 4 * FRAME_BYTES });
+  voter.tick({ [EUROPE]: 4 });
+  voter.tick({ [EUROPE]: 0 });
+  expect(voter.exposures(9)).toMatchObject([{ entries: 4, bytes: 4 * FRAME_BYTES }]);
+});
+
 test("RpoLedger: an age survives eviction of its commit time, and is unknown if that time never was known", () => {
   const voter = new Voter();
   voter.commit(5);

@@ -8,6 +8,7 @@ import { createLogIndex, type DatacenterId, type InstantMs, type LogIndex, type 
 import type { Entry, Raft } from "@kvorum/raft";
 import { FRAME_TOTALS_KEPT } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
+import { IndexRing } from "../log/index-ring.ts";
 import type { Membership } from "./membership.ts";
 
 export interface RegionExposure {
@@ -144,14 +145,15 @@ export class RpoLedger {
 }
 
 /** Cumulative frame bytes at each recent index, counted from the initial start of the log. */
-class FrameTotals {
-  readonly #indexes = new Float64Array(FRAME_TOTALS_KEPT);
-  readonly #bytes = new Float64Array(FRAME_TOTALS_KEPT);
+class FrameTotals extends IndexRing<number> {
   #total: number;
 
   constructor({ lastIndex, sizeBytes }: { readonly lastIndex: LogIndex; readonly sizeBytes: number }) {
+    super(FRAME_TOTALS_KEPT);
     this.#total = sizeBytes;
-    this.#set(lastIndex, sizeBytes);
+    // A datacenter with an empty log reports index 0, however long this log is.
+    this.set(createLogIndex(0), 0);
+    this.set(lastIndex, sizeBytes);
   }
 
   /** The total at the last index. */
@@ -162,17 +164,6 @@ class FrameTotals {
   /** Replaces any earlier entry at this index. */
   add(index: LogIndex, frameBytes: number): void {
     this.#total = (this.find(createLogIndex(index - 1)) ?? this.#total) + frameBytes;
-    this.#set(index, this.#total);
-  }
-
-  find(index: LogIndex): number | undefined {
-    const slot = index % FRAME_TOTALS_KEPT;
-    return this.#indexes[slot] === index ? this.#bytes[slot] : undefined;
-  }
-
-  #set(index: LogIndex, bytes: number): void {
-    const slot = index % FRAME_TOTALS_KEPT;
-    this.#indexes[slot] = index;
-    this.#bytes[slot] = bytes;
+    this.set(index, this.#total);
   }
 }

@@ -7,6 +7,7 @@
 // reason to ask them. The caller must exclude peers of another epoch, since states on a branch legitimately differ.
 import { addMs, createInstantMs, createLogIndex, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import { DIGEST_GRACE_MS, DIGEST_STATEMENTS_AHEAD_MAX, DIGESTS_KEPT } from "../limits.ts";
+import { IndexRing } from "../log/index-ring.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
 
 /** A peer's digest at the first index with an observed mismatch; the states may have diverged earlier. */
@@ -52,9 +53,8 @@ export interface DigestComparisonOptions {
 
 export class DigestComparison {
   readonly #self: DatacenterId;
-  /** Ring buffer of the locally applied entries, by index. */
-  readonly #indexes = new Float64Array(DIGESTS_KEPT);
-  readonly #digests: string[] = new Array(DIGESTS_KEPT).fill("");
+  /** The digests of the locally applied entries. */
+  readonly #digests = new IndexRing<string>(DIGESTS_KEPT);
   readonly #peers = new Map<DatacenterId, Peer>();
   #newest: DigestStatement | null = null;
   /** Whether any peer has disagreed since the state was replaced: a fast path for most iterations. */
@@ -126,7 +126,7 @@ export class DigestComparison {
 
   /** The state was replaced: discards all comparisons. */
   reset(applied: DigestStatement | null): void {
-    this.#indexes.fill(0);
+    this.#digests.clear();
     this.#peers.clear();
     this.#isContradicted = false;
     this.#newest = null;
@@ -136,20 +136,13 @@ export class DigestComparison {
   }
 
   #remember(statement: DigestStatement): void {
-    const slot = statement.index % DIGESTS_KEPT;
-    this.#indexes[slot] = statement.index;
-    this.#digests[slot] = statement.digest;
+    this.#digests.set(statement.index, statement.digest);
     this.#newest = statement;
-  }
-
-  #ownDigest(index: LogIndex): string | undefined {
-    const slot = index % DIGESTS_KEPT;
-    return this.#indexes[slot] === index ? this.#digests[slot] : undefined;
   }
 
   /** Compares at an index that both have applied. Ignores an index that was evicted here or is older than the last. */
   #compare(peer: Peer, { index, digest: other }: DigestStatement, now: InstantMs): void {
-    const own = this.#ownDigest(index);
+    const own = this.#digests.find(index);
     if (own === undefined || (peer.compared !== null && peer.compared.index > index)) {
       return;
     }
