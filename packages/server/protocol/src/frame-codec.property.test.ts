@@ -1,4 +1,5 @@
 // Compares the hand-written frame codec with proto-loader's: the bytes are equal, and each decodes the other's output.
+import { deepStrictEqual } from "node:assert";
 import { fileURLToPath } from "node:url";
 import { loadSync, type MessageTypeDefinition } from "@grpc/proto-loader";
 import fc from "fast-check";
@@ -22,13 +23,14 @@ const packed = fc.oneof(
 );
 const peerFrame = fc.record({ packed, sentAtMs: fc.double(), unfinished: fc.boolean() });
 
+// These use deepStrictEqual, because Vitest compares bytes one property at a time.
 test("frame codec: session frames match proto-loader's byte for byte, and round-trip", () => {
   fc.assert(
     fc.property(packed, (bytes) => {
       const frame = sessionFrameCodec.encode({ packed: bytes });
       expect(frame.equals(reference.session.serialize({ packed: bytes }))).toBe(true);
-      expect(sessionFrameCodec.decode(frame)).toEqual({ packed: Buffer.from(bytes) });
-      expect(sessionFrameCodec.decode(frame)).toEqual(reference.session.deserialize(frame));
+      deepStrictEqual(sessionFrameCodec.decode(frame), { packed: Buffer.from(bytes) });
+      deepStrictEqual(sessionFrameCodec.decode(frame), reference.session.deserialize(frame));
     }),
   );
 });
@@ -38,8 +40,8 @@ test("frame codec: peer frames match proto-loader's byte for byte, and round-tri
     fc.property(peerFrame, (message) => {
       const frame = peerFrameCodec.encode(message);
       expect(frame.equals(reference.peer.serialize(message))).toBe(true);
-      expect(peerFrameCodec.decode(frame)).toEqual({ ...message, packed: Buffer.from(message.packed) });
-      expect(peerFrameCodec.decode(frame)).toEqual(reference.peer.deserialize(frame));
+      deepStrictEqual(peerFrameCodec.decode(frame), { ...message, packed: Buffer.from(message.packed) });
+      deepStrictEqual(peerFrameCodec.decode(frame), reference.peer.deserialize(frame));
     }),
   );
 });

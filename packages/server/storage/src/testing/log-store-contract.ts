@@ -1,4 +1,5 @@
 // Contract tests for every log store adapter (replica/ports/log-store.ts).
+import { deepStrictEqual } from "node:assert";
 import { createLogIndex, KvorumError } from "@kvorum/base";
 import type { Entry, HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";
@@ -62,8 +63,9 @@ function registerReads(contract: LogContract): void {
     const log = await harness.open();
     await log.append({ hardState: undefined, entries });
     const read = entries.map((entry) => log.entryAt(entry.index));
-    expect(read).toEqual(entries);
-    expect(log.slice(at(1), at(6), 1e9)).toEqual(entries);
+    // Vitest would compare the bytes one property at a time.
+    deepStrictEqual(read, entries);
+    deepStrictEqual(log.slice(at(1), at(6), 1e9), entries);
   });
 }
 
