@@ -1,8 +1,10 @@
 // Round-trip tests of ByteWriter and ByteReader, and rejection of malformed input.
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
+import { unicodeStrings } from "./testing/unicode-strings.ts";
 
 const options = { what: "test frame", code: "invalid_argument" } as const;
 
@@ -18,7 +20,7 @@ const field: fc.Arbitrary<Field> = fc.oneof(
   fc.record({ kind: fc.constant("varint" as const), value: fc.maxSafeNat() }),
   fc.record({ kind: fc.constant("float64" as const), value: fc.double() }),
   fc.record({ kind: fc.constant("bytes" as const), value: fc.uint8Array({ maxLength: 600 }) }),
-  fc.record({ kind: fc.constant("string" as const), value: fc.string({ unit: "binary", maxLength: 200 }) }),
+  fc.record({ kind: fc.constant("string" as const), value: unicodeStrings({ maxLength: 200 }) }),
 );
 
 function write(writer: ByteWriter, item: Field): void {

@@ -3,6 +3,7 @@
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { bytesToHex, compareBytes } from "@kvorum/base";
+import { unicodeStrings } from "@kvorum/base/testing";
 import fc from "fast-check";
 import { pack, type TupleItem } from "fdb-tuple";
 import { expect, test } from "vitest";
@@ -24,7 +25,7 @@ const bytes = fc
   .map((values) => Uint8Array.from(values));
 const text = fc.oneof(
   fc.string({ unit: fc.constantFrom("a", "b", "\u0000", "\u0001", "\u007f", "é", "\uffff", "😀"), maxLength: 4 }),
-  fc.string({ unit: "binary", maxLength: 60 }),
+  unicodeStrings({ maxLength: 60 }),
 );
 const cornerNumbers = fc.constantFrom(0, -0, 1, -1, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NaN);
 const number = fc.oneof(cornerNumbers, fc.double(), fc.integer());

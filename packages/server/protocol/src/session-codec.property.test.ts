@@ -10,6 +10,7 @@ import {
   parseDatacenterId,
   parseRegion,
 } from "@kvorum/base";
+import { unicodeStrings } from "@kvorum/base/testing";
 import { createVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import {
   type AtomicWrite,
@@ -110,7 +111,7 @@ const write: fc.Arbitrary<AtomicWrite> = fc
   }));
 const auditWords: fc.Arbitrary<AuditMetadata> = fc.record({
   clientId: fc.option(clientId),
-  clientName: fc.string({ unit: "binary", maxLength: 64 }),
+  clientName: unicodeStrings({ maxLength: 64 }),
   callSite: fc.string({ maxLength: 256 }),
   acknowledged: fc.array(
     fc.tuple(fc.nat(2 ** 31), fc.nat(2 ** 31)).map(([first, more]) => ({ first, last: first + more })),
@@ -173,7 +174,7 @@ const outcome: fc.Arbitrary<Outcome> = fc.oneof(
   fc.record({
     kind: fc.constant("failed" as const),
     code: fc.constantFrom("no_leader", "outcome_unknown", "invalid_argument"),
-    message: fc.string({ unit: "binary" }),
+    message: unicodeStrings(),
     leader: fc.option(fc.constant(parseDatacenterId("us-east4-a"))),
   }),
 );

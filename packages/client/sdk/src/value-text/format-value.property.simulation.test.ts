@@ -1,3 +1,4 @@
+import { unicodeStrings } from "@kvorum/base/testing";
 import { KvU64 } from "@kvorum/keyspace";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -8,7 +9,7 @@ import { parseKeyText, parseValueText } from "./parse-text.ts";
 /** Text that looks like notation must stay text. */
 const NOTATION = ["'", '"', "`", "${", "\\", "\n", "/", "[", "}", ",", "=>", "1n", "\uFFFD", "Map(1) {", "[Object]"];
 const wellFormed = fc.oneof(
-  fc.string({ unit: "binary" }),
+  unicodeStrings(),
   fc.string({ unit: fc.constantFrom(...NOTATION, "... 2 more items", "2026-01-31T12:00:00.000Z"), maxLength: 30 }),
 );
 const strings = fc.oneof(wellFormed, fc.constant("\ud800"), fc.json({ maxDepth: 1 }));

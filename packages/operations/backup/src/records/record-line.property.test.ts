@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { serialize } from "node:v8";
+import { unicodeStrings } from "@kvorum/base/testing";
 import { decodeValue, type EncodedValue, encodeKey, encodeValue, KvU64 } from "@kvorum/keyspace";
 import { v8Serializer } from "@kvorum/sdk";
 import fc from "fast-check";
@@ -7,7 +8,7 @@ import { expect, test } from "vitest";
 import { formatEnd, formatHeader, formatRecord, type ImportedRecord, parseRecordsLine } from "./record-line.ts";
 
 const parts = fc.oneof(
-  fc.string({ unit: "binary" }).filter((text) => text.isWellFormed()),
+  unicodeStrings(),
   fc.double(),
   fc.bigInt(),
   fc.boolean(),
