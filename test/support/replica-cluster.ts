@@ -81,9 +81,7 @@ export class ReplicaCluster {
 
   /** The leader of the highest term. */
   get leader(): DatacenterId | null {
-    return (
-      this.sim.statuses.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]?.datacenter ?? null
-    );
+    return findNewestLeader(this.sim.statuses)?.datacenter ?? null;
   }
 
   get digests(): readonly string[] {
@@ -163,9 +161,10 @@ export class ReplicaCluster {
   /** Until every running replica has applied exactly what the leader has committed. */
   async untilCaughtUp(withinMs = 30_000): Promise<void> {
     const isCaughtUp = (): boolean => {
-      const { leader } = this;
-      const commitIndex = leader === null ? -1 : this.statusOf(leader).commitIndex;
-      return this.sim.statuses.every(({ appliedIndex }) => appliedIndex === commitIndex);
+      // This runs after every event, so it collects the statuses only once.
+      const { statuses } = this.sim;
+      const commitIndex = findNewestLeader(statuses)?.commitIndex ?? -1;
+      return statuses.every(({ appliedIndex }) => appliedIndex === commitIndex);
     };
     await this.clock.runUntil(isCaughtUp, { withinMs, what: "all replicas caught up" });
   }
@@ -189,6 +188,10 @@ export class ReplicaCluster {
     await this.clock.runUntil(() => pending.outcome !== undefined, { withinMs, what: `a ${operation.kind}` });
     return mustExist(pending.outcome, "outcome");
   }
+}
+
+function findNewestLeader(statuses: readonly ReplicaStatus[]): ReplicaStatus | undefined {
+  return statuses.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0];
 }
 
 const TEXT = new TextEncoder();
