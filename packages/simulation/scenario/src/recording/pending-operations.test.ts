@@ -1,0 +1,37 @@
+import { setImmediate } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { PendingOperations } from "./pending-operations.ts";
+
+/** Starts an operation that stays in flight until the test settles it. */
+function start(pending: PendingOperations, kind: string): PromiseWithResolvers<never> {
+  const outcome = Promise.withResolvers<never>();
+  const observer = pending.recording({ needsFrames: false, roundTrip: () => outcome.promise });
+  void observer.roundTrip({ kind } as never, {} as never, () => outcome.promise);
+  return outcome;
+}
+
+const hasResolved = (promise: Promise<void>): Promise<boolean> =>
+  Promise.race([promise.then(() => true), setImmediate(false)]);
+
+test("PendingOperations: waits for the reads and writes in flight, even if they fail, but not for later ones", async () => {
+  const pending = new PendingOperations();
+  const [read, commit] = [start(pending, "read"), start(pending, "commit")];
+  start(pending, "watch");
+  const settled = pending.settled();
+  start(pending, "read");
+  read.resolve({} as never);
+  expect(await hasResolved(settled)).toBe(false);
+  commit.reject(new Error("unreachable"));
+  expect(await hasResolved(settled)).toBe(true);
+  expect(pending.count).toBe(1);
+});
+
+test("PendingOperations: abandoning ends a wait that has begun, and leaves nothing to warn about", async () => {
+  const pending = new PendingOperations();
+  start(pending, "commit");
+  const settled = pending.settled();
+  expect(await hasResolved(settled)).toBe(false);
+  pending.abandon();
+  expect(await hasResolved(settled)).toBe(true);
+  expect(pending.count).toBe(0);
+});
