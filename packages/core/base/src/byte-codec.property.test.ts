@@ -1,5 +1,4 @@
 // Round-trip tests of ByteWriter and ByteReader, and rejection of malformed input.
-
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ByteReader } from "./byte-reader.ts";

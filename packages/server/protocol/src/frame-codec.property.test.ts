@@ -23,7 +23,7 @@ const packed = fc.oneof(
 );
 const peerFrame = fc.record({ packed, sentAtMs: fc.double(), unfinished: fc.boolean() });
 
-// These use deepStrictEqual, because Vitest compares bytes one property at a time.
+// The next two tests use deepStrictEqual, because Vitest compares bytes one property at a time.
 test("frame codec: session frames match proto-loader's byte for byte, and round-trip", () => {
   fc.assert(
     fc.property(packed, (bytes) => {

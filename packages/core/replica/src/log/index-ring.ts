@@ -2,7 +2,7 @@
 import type { LogIndex } from "@kvorum/base";
 
 /**
- * One value for each recent log index: a value is evicted by that of an index a multiple of `capacity` away.
+ * Keeps one value for each recent log index. Indexes that are equal modulo `capacity` replace each other.
  * The arrays grow with use, because a simulation starts many replicas, and most never fill them.
  */
 export class IndexRing<T> {

@@ -25,7 +25,7 @@ export class PendingOperations {
     };
   }
 
-  /** Waits for those that are in flight now, and not for later ones, which an endless loop would keep starting. */
+  /** Waits for the operations now in flight, and not for later ones, which an endless loop would keep starting. */
   async settled(): Promise<void> {
     await Promise.race([Promise.allSettled(this.#outcomes), this.#abandoned.promise]);
   }
