@@ -10,5 +10,8 @@ export {
   type ScenarioInput,
   type ScenarioKv,
   type Stage,
+  type StageCheck,
   type StageProbe,
+  type WorkloadFunction,
+  type WorkloadOperation,
 } from "@kvorum/scenario";

@@ -6,7 +6,7 @@ import { topologyFilesIn } from "@kvorum/cluster";
 import type { Column } from "@kvorum/report/table";
 import { requireOutputDirectory, writeOutputFile } from "@kvorum/runtime/files";
 import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
-import { loadScenarioFile } from "@kvorum/scenario/loading";
+import { loadScenarioFile, reloaded } from "@kvorum/scenario/loading";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
@@ -46,7 +46,7 @@ export async function runFidelityCommand(context: CliContext, options: FidelityO
       // Half a run has no distributions to compare.
       interruption.signal.throwIfAborted();
       view.message("the same on virtual time");
-      const sim = await runOnSim(run);
+      const sim = await runOnSim({ ...run, loaded: { ...(await reloaded(written)), topology: loaded.topology } });
       interruption.signal.throwIfAborted();
       const fidelity = verifyFidelity(live, sim);
       const { html: liveHtml } = await writeReport(live, join(out, "live"));

@@ -1,7 +1,7 @@
 // Running a scenario file, as `kvorum demo` and `kvorum run` do it: on processes or on virtual time, then the report.
 
 import { dirname, join, relative, resolve } from "node:path";
-import { shellWord } from "@kvorum/base";
+import { codeOf, shellWord } from "@kvorum/base";
 import { encodeHistoryEvent, type HistoryEvent } from "@kvorum/checker";
 import { loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { openOutputFile, requireOutputDirectory, writeFailure } from "@kvorum/runtime/files";
@@ -126,7 +126,8 @@ async function keepReport(report: Report, directory: string): Promise<ReportPath
   try {
     return await writeReport(report, directory);
   } catch (cause) {
-    throw writeFailure(directory, cause);
+    // An error without a code is a bug in rendering, not a failure of the disk.
+    throw codeOf(cause) === undefined ? cause : writeFailure(directory, cause);
   }
 }
 

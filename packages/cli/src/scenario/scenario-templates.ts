@@ -28,6 +28,13 @@ export function scriptText({ name, topology, reference }: NewScenario): string {
   const values: Readonly<Record<string, string>> = {
     $NAME: name,
     $TOPOLOGY: JSON.stringify(reference),
+    $PRIMARY: topology.primaryRegion,
+    $READERS: topology.regions
+      .filter((it) => it.region !== topology.primaryRegion)
+      .map(
+        (it) => `    { kind: "function", name: "read", clientRegion: "${it.region}", ratePerSecond: 12, run: read },`,
+      )
+      .join("\n"),
     $REGION: region,
     $BOUND: String(BOUND_STEP_MS * (Math.floor(rttMs / BOUND_STEP_MS) + 1)),
   };

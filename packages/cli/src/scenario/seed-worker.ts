@@ -3,7 +3,7 @@
 import { shellWord } from "@kvorum/base";
 import { importSampling } from "@kvorum/sampling";
 import { type Report, runScenario } from "@kvorum/scenario";
-import { type LoadedScenario, loadScenarioFile, withSettings } from "@kvorum/scenario/loading";
+import { type LoadedScenario, loadScenarioFile, reloaded, withSettings } from "@kvorum/scenario/loading";
 import type { Settings } from "@kvorum/scenario/settings";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { serveTasks } from "../frame/worker-pool.ts";
@@ -20,7 +20,8 @@ export interface SeedTask {
 const loaded = new Map<string, LoadedScenario>();
 
 serveTasks(async ({ file, seed, settings }: SeedTask) => {
-  const scenario = loaded.get(file) ?? (await loadScenarioFile(file));
+  const known = loaded.get(file);
+  const scenario = await (known === undefined ? loadScenarioFile(file) : reloaded(known));
   loaded.set(file, scenario);
   return runSeed(settings === undefined ? scenario : withSettings(scenario, settings), seed);
 });

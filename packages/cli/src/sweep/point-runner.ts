@@ -1,7 +1,7 @@
 // Runs points of a sweep under every seed, in workers on virtual time or one after the other on processes, and keeps the finished ones.
 import { availableParallelism } from "node:os";
 import type { Report } from "@kvorum/scenario";
-import { type LoadedScenario, withSettings } from "@kvorum/scenario/loading";
+import { type LoadedScenario, reloaded, withSettings } from "@kvorum/scenario/loading";
 import { type Settings, settingsText } from "@kvorum/scenario/settings";
 import { type SweepPoint, summarizePoint } from "@kvorum/sweep";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -76,7 +76,12 @@ export class PointRunner implements AsyncDisposable {
   async #runLive(tasks: readonly PointTask[], onResult: (task: PointTask, report: Report) => void): Promise<void> {
     const { loaded, command, interruption } = this.#options;
     for (const task of tasks) {
-      const run = { loaded: withSettings(loaded, task.settings), seed: task.seed, command, interruption };
+      const run = {
+        loaded: withSettings(await reloaded(loaded), task.settings),
+        seed: task.seed,
+        command,
+        interruption,
+      };
       const report = await runLive(this.#context, run, undefined);
       if (interruption.signal.aborted) {
         return;

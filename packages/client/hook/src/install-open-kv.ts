@@ -8,8 +8,11 @@ import { KvListIterator } from "./kv-list-iterator.ts";
 const PINNED = Symbol.for("kvorum.isOpenKvPinned");
 
 /** Makes later calls of installOpenKv() do nothing, such as that of an application which imports "kvorum/register". */
-export function pinOpenKv(): void {
-  Reflect.set(globalThis, PINNED, true);
+export function pinOpenKv(until?: AbortSignal): void {
+  if (!Reflect.has(globalThis, PINNED)) {
+    Reflect.set(globalThis, PINNED, true);
+    until?.addEventListener("abort", () => Reflect.deleteProperty(globalThis, PINNED));
+  }
 }
 
 /**

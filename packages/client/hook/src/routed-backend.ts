@@ -13,6 +13,8 @@ import type { HandleRouter, Route } from "./router.ts";
 
 type Entries = readonly KvEntryMaybe<unknown>[];
 
+const CLOSERS_BY_ROUTE = new WeakMap<Route, Map<Kv, () => void>>();
+
 export class RoutedBackend implements KvBackend {
   readonly #router: HandleRouter;
   readonly #database: string;
@@ -70,7 +72,8 @@ export class RoutedBackend implements KvBackend {
   closeGracefully(): void {
     this.#isClosed = true;
     this.#closed.resolve();
-    for (const kv of this.#targets.values()) {
+    for (const [route, kv] of this.#targets) {
+      closersOf(route).delete(kv);
       kv.closeGracefully();
     }
   }
@@ -100,10 +103,27 @@ export class RoutedBackend implements KvBackend {
   #open(route: Route): Kv {
     const kv = route.open(this.#database);
     this.#targets.set(route, kv);
-    route.ended.addEventListener("abort", () => {
+    closersOf(route).set(kv, () => {
       this.#targets.delete(route);
       kv.closeGracefully();
     });
     return kv;
   }
+}
+
+/** One listener serves all handles of a route: an application may open one per request, and adding a listener takes linear time. */
+function closersOf(route: Route): Map<Kv, () => void> {
+  const known = CLOSERS_BY_ROUTE.get(route);
+  if (known !== undefined) {
+    return known;
+  }
+  const closers = new Map<Kv, () => void>();
+  CLOSERS_BY_ROUTE.set(route, closers);
+  route.ended.addEventListener("abort", () => {
+    for (const close of closers.values()) {
+      close();
+    }
+    closers.clear();
+  });
+  return closers;
 }

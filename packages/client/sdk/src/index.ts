@@ -30,7 +30,13 @@ export type {
 } from "./kv-types.ts";
 export { QUEUE_KEEP_MS } from "./limits.ts";
 export { KvListIterator } from "./list-iterator.ts";
-export { isApplicationSite, isCalledByApplication, MAP_STACK, PRELOAD_SUFFIX } from "./observers/call-site.ts";
+export {
+  callSiteOfStack,
+  isApplicationSite,
+  isCalledByApplication,
+  MAP_STACK,
+  PRELOAD_SUFFIX,
+} from "./observers/call-site.ts";
 export type { KvCall, KvMethod, KvObserver, SendOperation } from "./observers/observer.ts";
 export type { KvAudit } from "./observers/session-audit.ts";
 export { type OpenKvOptions, type OpenStore, openKv, openKvWith } from "./open-kv.ts";

@@ -93,6 +93,16 @@ export class Kv {
     return new Kv({ submitter, database, consistency, timeoutMs, bookmark, audit, observer, onClose: () => undefined });
   }
 
+  /**
+   * Another handle over this client's connections and observer. Closing it leaves this Kv open.
+   * @internal Use openKv().
+   */
+  onDatabase(database: string): Kv {
+    this.#session.assertOpen();
+    const { submitter, consistency, timeoutMs, auditing: audit, observer } = this.#session;
+    return new Kv({ submitter, database, consistency, timeoutMs, audit, observer, onClose: () => undefined });
+  }
+
   /** Reads the entry for `key` at the requested consistency. Its value is null if the key does not exist. */
   // Overloaded: with one signature, TypeScript infers a T that includes null when it compares this class with Deno.Kv.
   get<T = unknown>(key: KvKey): Promise<KvEntryMaybe<T>>;

@@ -132,6 +132,12 @@ export const ERROR_CODES = {
     when: "a client or store was used after close()",
     remedy: "open it again",
   },
+  function_failed: {
+    retryable: false,
+    exitCode: 1,
+    when: "in a scenario's report: a workload's function threw an exception, although none of its calls had failed",
+    remedy: "see the exception and its line under the table of functions",
+  },
   expectation_failed: {
     retryable: false,
     exitCode: 1,

@@ -25,6 +25,7 @@ export const HTTP_STATUS = {
   sequence_reused: 500,
   shutting_down: 503,
   closed: 503,
+  function_failed: 500,
   expectation_failed: 500,
   cluster_not_found: 500,
   port_busy: 500,

@@ -35,6 +35,7 @@ const STATUS_OF_CODE = {
   sequence_reused: status.FAILED_PRECONDITION,
   shutting_down: status.UNAVAILABLE,
   closed: status.FAILED_PRECONDITION,
+  function_failed: status.FAILED_PRECONDITION,
   expectation_failed: status.FAILED_PRECONDITION,
   cluster_not_found: status.FAILED_PRECONDITION,
   port_busy: status.FAILED_PRECONDITION,

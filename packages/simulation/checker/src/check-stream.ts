@@ -20,6 +20,8 @@ export interface StreamOptions {
   readonly branches: readonly Pick<LogBranch, "after" | "until">[];
   /** Adds what was learned later, such as the outcome of a commit that timed out. */
   readonly amend?: (operation: CompletedOperation) => CompletedOperation;
+  /** Called once for each completed operation, with the part of it that the checkers could decide. */
+  readonly onChecked?: (operation: CompletedOperation) => void;
   readonly windowSize?: number;
 }
 
@@ -72,6 +74,11 @@ class WindowChecker {
     const newest = paired.map(positionOf).reduce(later, this.#horizon);
     const hasBranch = this.#options.branches.some(({ after, until }) => after < newest && until >= this.#horizon);
     const operations = paired.map((operation) => this.#decidablePart(operation, hasBranch));
+    for (const operation of operations) {
+      if (operation.completion !== null && operation.completedOrder >= this.#retained.length) {
+        this.#options.onChecked?.(operation);
+      }
+    }
     const history = createCommittedHistory(operations, null, this.#trustedLog(operations));
     const { violations } = checkCommitted(history, {
       log: null,

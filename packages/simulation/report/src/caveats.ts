@@ -1,17 +1,13 @@
 // Finds and marks the percentiles that do not describe the cluster's latency.
 
+import type { Distribution } from "@kvorum/measurements";
+import type { FunctionMetrics } from "./function-schema.ts";
 import { PERCENTILE_SAMPLES_MIN, SCHEDULING_DOMINANT_SHARE } from "./limits.ts";
-import {
-  distributionOf,
-  PERCENTILES,
-  type Percentile,
-  REGION_METRICS,
-  type RegionMetricName,
-  sampleCountOf,
-} from "./metrics.ts";
+import { distributionOf, PERCENTILES, type Percentile, REGION_METRICS, sampleCountOf } from "./metrics.ts";
 import type { Caveat, RegionMetrics } from "./region-schema.ts";
 import type { Scheduling } from "./report.ts";
 import type { Result } from "./results.ts";
+import type { Uncertainty } from "./uncertainty.ts";
 
 const MARKS: Readonly<Record<Caveat, { readonly mark: string; readonly meaning: string }>> = {
   failed: { mark: "failed", meaning: "marks a percentile among the failed operations" },
@@ -19,11 +15,35 @@ const MARKS: Readonly<Record<Caveat, { readonly mark: string; readonly meaning: 
   few_samples: { mark: "~", meaning: "too few samples" },
 };
 
+/** The samples of one metric. `count` includes the failed operations. */
+interface Samples {
+  readonly name: string;
+  readonly distribution: Distribution | null;
+  readonly count: number;
+  readonly failed: number;
+  readonly bounds: Uncertainty | undefined;
+}
+
 export function withCaveats<Row extends RegionMetrics>(row: Row, scheduling: Scheduling | null): Row {
-  const caveats = REGION_METRICS.filter(({ name }) => sampleCountOf(row, name) > 0).flatMap(({ name }) =>
-    PERCENTILES.map((percentile) => [`${name}.${percentile}`, findCaveats(row, name, percentile, scheduling)] as const),
+  const metrics = REGION_METRICS.map(({ name }) => ({
+    name,
+    distribution: distributionOf(row, name),
+    count: sampleCountOf(row, name),
+    failed: row.operations.failedByMetric?.[name] ?? 0,
+    bounds: row.unmeasured?.bounds,
+  }));
+  return { ...row, caveats: caveatsOf(metrics, scheduling) };
+}
+
+export function caveatsOfFunction(
+  { functionMs, failed, unmeasured }: Omit<FunctionMetrics, "caveats">,
+  scheduling: Scheduling | null,
+): FunctionMetrics["caveats"] {
+  const count = functionMs.count + failed;
+  return caveatsOf(
+    [{ name: "functionMs", distribution: functionMs, count, failed, bounds: unmeasured?.bounds }],
+    scheduling,
   );
-  return { ...row, caveats: Object.fromEntries(caveats.filter(([, found]) => found.length > 0)) };
 }
 
 /** What scheduling is estimated to add to a percentile of a metric, in ms. */
@@ -47,22 +67,30 @@ export function legendOf(results: readonly (Result | undefined)[]): string {
     .join("; ");
 }
 
+function caveatsOf(
+  metrics: readonly Samples[],
+  scheduling: Scheduling | null,
+): Readonly<Record<string, readonly Caveat[]>> {
+  const caveats = metrics
+    .filter(({ count }) => count > 0)
+    .flatMap((it) =>
+      PERCENTILES.map((percentile) => [`${it.name}.${percentile}`, findCaveats(it, percentile, scheduling)] as const),
+    );
+  return Object.fromEntries(caveats.filter(([, found]) => found.length > 0));
+}
+
 function findCaveats(
-  row: RegionMetrics,
-  name: RegionMetricName,
+  { name, distribution, count, failed, bounds }: Samples,
   percentile: Percentile,
   scheduling: Scheduling | null,
 ): readonly Caveat[] {
-  const valueMs = distributionOf(row, name)?.[percentile] ?? 0;
-  if (
-    row.operations.failedByMetric?.[name] !== undefined &&
-    row.unmeasured?.bounds[`${name}.${percentile}`]?.[1] === null
-  ) {
+  const valueMs = distribution?.[percentile] ?? 0;
+  if (failed > 0 && bounds?.[`${name}.${percentile}`]?.[1] === null) {
     return ["failed"];
   }
   const addedMs = scheduling === null ? 0 : addedMsOf(scheduling, name, percentile);
   return [
     ...(valueMs > 0 && addedMs >= SCHEDULING_DOMINANT_SHARE * valueMs ? (["scheduling"] as const) : []),
-    ...(sampleCountOf(row, name) < PERCENTILE_SAMPLES_MIN[percentile] ? (["few_samples"] as const) : []),
+    ...(count < PERCENTILE_SAMPLES_MIN[percentile] ? (["few_samples"] as const) : []),
   ];
 }

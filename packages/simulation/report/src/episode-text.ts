@@ -15,6 +15,7 @@ import {
   periodOfOverload,
 } from "./episodes.ts";
 import { faultsText } from "./faults-text.ts";
+import { lostFunctionsText } from "./functions.ts";
 import { EPISODE_DELAY_MS_MAX, SATURATION } from "./limits.ts";
 import { atRiskAmong, EXPOSURE_METRICS, OUTAGE_METRICS, RECOVERY_METRICS, regionOf } from "./metrics.ts";
 import { momentText } from "./moments.ts";
@@ -140,7 +141,9 @@ function lossClauses({ losses, cite }: CitedEpisode, report: Report): readonly s
       lostUncertified === 0
         ? "all listed in"
         : `${cite.number("durability.lostUncertified", lostUncertified)} of them missing from`;
+    const functions = lostFunctionsText(report, cite);
     return [
+      ...(functions === "" ? [] : [`the failover lost ${functions}`]),
       `${countText(cite.result(lost), "acknowledged write")} ${lost.high === 1 ? "was" : "were"} lost, ${listed} the failover's certificate`,
     ];
   }

@@ -1,11 +1,12 @@
 export { answerOf, paragraphText } from "./answer.ts";
 export type { Bounds } from "./bounds.ts";
-export { addedMsOf, withCaveats } from "./caveats.ts";
+export { addedMsOf, caveatsOfFunction, withCaveats } from "./caveats.ts";
 export { formatOf, percentText } from "./cells.ts";
 export { checkTitle } from "./check-title.ts";
 export { type Comparison, compareReports } from "./compare.ts";
 export type { Cdf } from "./distribution-schema.ts";
 export { episodesOf } from "./episodes.ts";
+export type { FunctionException, FunctionMetrics, FunctionRow } from "./function-schema.ts";
 export { regionMap } from "./html/map-section.ts";
 export { renderReportPage } from "./html/report-page.ts";
 export { REPORT_STYLE } from "./html/style.ts";
@@ -14,6 +15,7 @@ export { isLinkAsConfigured, isLinkReal, linkToleranceMs } from "./links.ts";
 export { renderMarkdown } from "./markdown.ts";
 export {
   EXPOSURE_METRICS,
+  FUNCTION_COUNTS,
   LINK_METRICS,
   OUTAGE_METRICS,
   PERCENTILE_SHARES,

@@ -4,6 +4,7 @@ import { escapeControls } from "@kvorum/base";
 import { answerOf } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
+import { exceptionLines, functionsTable } from "./functions.ts";
 import { mediansTable, percentilesTable, regionKey } from "./medians.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
 import { detailsOf, failuresLine, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
@@ -13,6 +14,7 @@ export function renderMarkdown(report: Report): string {
   const checksThat = (outcome: CheckOutcome): readonly string[] =>
     report.checks.filter((check) => outcomeOf(check) === outcome).map(checkLine);
   const passedMark = failuresLine(report) === "" ? "✅" : "⚠️";
+  const functions = functionsTable(report);
   const sections = [
     `## ${isReportOk(report) ? passedMark : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
     escapeText(report.description),
@@ -20,6 +22,8 @@ export function renderMarkdown(report: Report): string {
       `${headline === "" ? "" : `**${escapeText(headline)}**`} ${escapeText(detail)}`.trim(),
     ),
     report.aborted ? "The run was stopped early; its results are partial." : "",
+    functions === null ? "" : table(functions.head, functions.rows, functions.labels),
+    list("Exceptions", exceptionLines(report)),
     ...medians(report),
     ...(report.warnings ?? []).map(escapeText),
     list("Failed", checksThat("failed")),

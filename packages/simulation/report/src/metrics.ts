@@ -2,6 +2,7 @@
 // into rows. Almost every name is its path in report.json; docs/reference/measurements.md defines each.
 import type { Distribution } from "@kvorum/measurements";
 import type { Bounds } from "./bounds.ts";
+import type { FunctionMetrics, FunctionRow } from "./function-schema.ts";
 import type { RegionMetrics, RegionRow } from "./region-schema.ts";
 import type { LinkRow, LinkTraffic, Measured, ReportTopology } from "./report.ts";
 import type { ExposurePoint } from "./series-schema.ts";
@@ -186,6 +187,19 @@ function ifActive({ operations }: RegionMetrics, count: number | undefined): num
   return isActive && count !== undefined ? count : null;
 }
 
+/** A phase's row has no lost writes. */
+type CountedFunction = FunctionMetrics & Partial<Pick<FunctionRow, "lost">>;
+
+/** Scalar metrics of a function workload in one region. */
+export const FUNCTION_COUNTS = {
+  "function.succeeded": ({ functionMs }) => exactly(functionMs.count),
+  "function.failed": ({ functionMs, failed }) => (functionMs.count + failed === 0 ? null : exactly(failed)),
+  "function.failedPercent": (row) =>
+    read(row, "failedPercent", percentOf(row.failed, row.failed + row.functionMs.count)),
+  "function.roundTrips": (row) => read(row, "roundTrips.max", row.roundTrips?.max),
+  "function.lost": (row) => (row.functionMs.count === 0 && !row.lost ? null : read(row, "lost", row.lost)),
+} satisfies MetricTable<CountedFunction>;
+
 /** What one region lacks of the committed data: the worst sample. Another region may have it; see `atRiskAmong`. */
 export const EXPOSURE_METRICS = {
   "rpoExposure.entries": (points) => largest(points.map((it) => read(it, "entries", it.entries))),
@@ -258,6 +272,8 @@ function worstCertificate(
 export const CLUSTER_METRICS = {
   "weightedLatencyMs.p50": (run) => weightedLatencyMs(run, "p50"),
   "weightedLatencyMs.p99": (run) => weightedLatencyMs(run, "p99"),
+  "functionMs.p50": (run) => slowestFunctionMs(run, "p50"),
+  "functionMs.p99": (run) => slowestFunctionMs(run, "p99"),
   "replicationLagMs.p50": (run) => worstLagMs(run, "p50"),
   "replicationLagMs.p99": (run) => worstLagMs(run, "p99"),
   "link.utilizationPercent": ({ links }) => busiest(links),
@@ -298,6 +314,11 @@ function weightedLatencyMs({ regions }: Measured, percentile: Percentile): Bound
     scaled(rangeOf(row, `${name}.${percentile}`, row[name][percentile]), count / all),
   );
   return all === 0 ? null : total(shares);
+}
+
+function slowestFunctionMs({ functions = [] }: Measured, percentile: Percentile): Bounds | null {
+  const measured = functions.filter(({ functionMs, failed }) => functionMs.count + failed > 0);
+  return largest(measured.map((row) => read(row, `functionMs.${percentile}`, row.functionMs[percentile])));
 }
 
 function worstLagMs({ regions }: Measured, percentile: Percentile): Bounds | null {

@@ -30,6 +30,7 @@ const unmeasuredSchema = z
 
 const caveatSchema = z.enum(["failed", "scheduling", "few_samples"]);
 export type Caveat = z.output<typeof caveatSchema>;
+export const caveatsSchema = z.record(z.string(), z.array(caveatSchema).readonly()).readonly();
 
 /** The metrics of a client region over some interval. */
 const metricFields = {
@@ -68,7 +69,7 @@ const metricFields = {
   unmeasured: unmeasuredSchema.optional(),
   ...uncertaintyField,
   /** By percentile, such as `writeMs.p99`: why it does not describe the cluster's latency. Absent from the reports of earlier releases. */
-  caveats: z.record(z.string(), z.array(caveatSchema).readonly()).readonly().optional(),
+  caveats: caveatsSchema.optional(),
 };
 
 export const regionMetricsSchema = z.strictObject({ region: z.string(), ...metricFields }).readonly();

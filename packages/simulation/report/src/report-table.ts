@@ -4,6 +4,7 @@ import { styleText } from "node:util";
 import { answerOf } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { builtInTopicOf, checkTitle } from "./check-title.ts";
+import { exceptionLines, functionsTable } from "./functions.ts";
 import { mediansTable, percentilesTable, regionKey } from "./medians.ts";
 import { outcomeOf, type Report } from "./report.ts";
 import { detailsOf, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
@@ -51,6 +52,7 @@ export function formatReportTable(report: Report, { color, width, details }: Rep
       ...painted("bold", [headline]),
       ...wrap(detail, look.columns),
     ]),
+    functionLines(report, look),
     [
       ...tableLines(head, cells, rows[0]?.labels.length ?? 1, look),
       ...painted("dim", [regionKey(report), note]),
@@ -75,6 +77,14 @@ export function formatVerdict(report: Report, options: Pick<ReportTableOptions, 
 
 function paintFor({ color }: Pick<ReportTableOptions, "color">): Paint {
   return (style, text) => (color ? styleText(style, text, { validateStream: false }) : text);
+}
+
+function functionLines(report: Report, look: Look): readonly string[] {
+  const table = functionsTable(report);
+  const exceptions = exceptionLines(report).flatMap((text) => wrap(text, look.columns));
+  return table === null
+    ? []
+    : [...tableLines(table.head, table.rows, table.labels, look), ...exceptions.map((line) => look.paint("red", line))];
 }
 
 function detailSections(report: Report, look: Look): readonly (readonly string[])[] {

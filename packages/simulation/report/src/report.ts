@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { answerSchema } from "./citations.ts";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
+import { functionMetricsSchema, functionSchema } from "./function-schema.ts";
 import { regionMetricsSchema, regionSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
 import { timeAboveSchema } from "./time-above.ts";
@@ -113,7 +114,7 @@ export function requireExamined(count: number, check: Check): Check {
   return check.ok && count === 0 ? leaveUnchecked(check, "no operation completed that it could examine") : check;
 }
 
-/** Acknowledged commits, successful reads by level, and what the checkers found in them. */
+/** Acknowledged commits, verified reads by level, and what the checkers found in them. */
 const consistencySchema = z
   .strictObject({
     commits: countOf,
@@ -121,6 +122,8 @@ const consistencySchema = z
     session: countOf,
     bounded: countOf,
     eventual: countOf,
+    /** Successful reads of which the checkers could verify no key. Absent from the reports of earlier releases. */
+    unverifiedReads: countOf.optional(),
     unknownOutcomes: countOf,
     violations: z.array(z.strictObject({ checker: z.string(), message: z.string() }).readonly()).readonly(),
   })
@@ -192,6 +195,7 @@ const phaseSchema = z
      */
     regions: z.array(regionMetricsSchema).readonly(),
     links: z.array(linkTrafficSchema.readonly()).readonly().optional(),
+    functions: z.array(functionMetricsSchema).readonly().optional(),
   })
   .readonly();
 export type PhaseRow = z.output<typeof phaseSchema>;
@@ -262,6 +266,8 @@ export const reportSchema = z
     /** The datacenters that stored a quarantined branch at the end. Absent without a forced failover, and from the reports of earlier releases. */
     quarantinedIn: z.array(z.string()).readonly().optional(),
     workloads: z.array(workloadRowSchema).readonly(),
+    /** Absent without function workloads. */
+    functions: z.array(functionSchema).readonly().optional(),
     series: seriesSchema,
     staleGroups: z.array(staleGroupSchema).readonly(),
     spaceTimes: z.array(spaceTimeSchema).readonly(),
@@ -292,6 +298,7 @@ export type Measured = Pick<
   | "outages"
   | "failovers"
   | "workloads"
+  | "functions"
   | "series"
   | "staleGroups"
   | "spaceTimes"

@@ -1,10 +1,12 @@
 // A report as one list of results, each with its range. Expectations filter the list, sweeps and seeds group it, comparisons join it,
 // and tables and sentences show it, so none of them can take an estimate for an exact number.
 import type { Bounds } from "./bounds.ts";
+import type { FunctionMetrics } from "./function-schema.ts";
 import {
   CLUSTER_METRICS,
   distributionOf,
   EXPOSURE_METRICS,
+  FUNCTION_COUNTS,
   LINK_METRICS,
   type MetricTable,
   OUTAGE_METRICS,
@@ -19,13 +21,13 @@ import {
 import type { Caveat, RegionMetrics } from "./region-schema.ts";
 import type { LinkRow, LinkTraffic, Measured } from "./report.ts";
 import { timeAboveSubject } from "./time-above.ts";
-import { rangeOf } from "./uncertainty.ts";
+import { exactly, rangeOf } from "./uncertainty.ts";
 
 /** What a result covers. An empty field stands for all. */
 export interface ResultScope {
   readonly region: string;
   readonly phase: string;
-  /** A fault's name, an error code, `FROM → TO` of a link, `WORKLOAD COUNT`, or a metric with its threshold. */
+  /** A fault's name, an error code, `FROM → TO` of a link, `WORKLOAD COUNT`, a function workload's name, or a metric with its threshold. */
   readonly subject: string;
 }
 
@@ -52,9 +54,18 @@ export function findResult(report: Measured, name: string, scope: Partial<Result
 /** The results of each region that sweeps and seeds summarize. */
 export function regionSummaryOf(report: Measured): readonly Result[] {
   const latencies = REGION_METRICS.flatMap(({ name, isDetail }) => (isDetail ? [] : [`${name}.p50`, `${name}.p99`]));
-  return report.regions.flatMap(({ region }) =>
-    [...latencies, "staleReads.percent", "catchUpMs"].flatMap((name) => findResult(report, name, { region }) ?? []),
+  // A summary identifies a result by its region and name alone.
+  const ofFunctions = (report.functions ?? []).flatMap(({ name: subject, region }) =>
+    ["functionMs.p50", "functionMs.p99", "function.failedPercent", "function.lost"]
+      .flatMap((name) => findResult(report, name, { region, subject }) ?? [])
+      .map((result) => ({ ...result, name: `${subject} ${result.name}` })),
   );
+  return [
+    ...ofFunctions,
+    ...report.regions.flatMap(({ region }) =>
+      [...latencies, "staleReads.percent", "catchUpMs"].flatMap((name) => findResult(report, name, { region }) ?? []),
+    ),
+  ];
 }
 
 function keyOf(name: string, { region, phase, subject }: ResultScope): string {
@@ -80,6 +91,9 @@ function resultsOf(report: Measured): readonly Result[] {
       ...rows.flatMap((row) => regionResults(row, phase)),
       ...linkResults(report, traffic, phase),
     ]),
+    ...[{ name: "", functions: report.functions }, ...phases].flatMap(({ name: phase, functions = [] }) =>
+      functions.flatMap((row) => functionResults(row, phase)),
+    ),
     ...backlogResults(report),
     ...(report.timesAbove ?? []).map((row) => ({
       ...{ name: "timeAboveMs", region: row.region, phase: row.phase ?? "", subject: timeAboveSubject(row) },
@@ -135,6 +149,26 @@ function regionResults(row: RegionMetrics, phase: string): readonly Result[] {
     subject: code,
   }));
   return [...distributions, ...counts, ...errors];
+}
+
+function functionResults(row: FunctionMetrics, phase: string): readonly Result[] {
+  const { functionMs, failed } = row;
+  const scope = { region: row.region, phase, subject: row.name };
+  const count = functionMs.count + failed;
+  const percentiles = (count === 0 ? [] : PERCENTILES).map((it) => {
+    const name = `functionMs.${it}`;
+    return {
+      name,
+      ...scope,
+      ...rangeOf(row, name, functionMs[it]),
+      samples: { count, failed, caveats: row.caveats[name] ?? [] },
+    };
+  });
+  return [
+    { name: "functionMs.count", ...scope, ...exactly(functionMs.count) },
+    ...percentiles,
+    ...rowsOf(FUNCTION_COUNTS, row, scope),
+  ];
 }
 
 /** A link counts for each way to name its ends: as datacenters, or as their regions. */

@@ -4,7 +4,8 @@ import { formatBytes, formatCount, formatMs, formatNumber, formatPercent } from 
 import { placeOf } from "@kvorum/wan";
 import { isAmongFailures } from "./caveats.ts";
 import { countText, percentText, resultText } from "./cells.ts";
-import type { Citations } from "./citations.ts";
+import { Citations } from "./citations.ts";
+import { lostFunctionsText } from "./functions.ts";
 import { isMeasured } from "./metrics.ts";
 import { momentText } from "./moments.ts";
 import type { RegionMetrics } from "./region-schema.ts";
@@ -55,6 +56,7 @@ const STALE_GROUPS_MAX = 5;
 /** What each fault, overload and workload did, one line each. */
 export function detailsOf(report: Report): readonly { readonly label: string; readonly lines: readonly string[] }[] {
   const stale = report.staleGroups.filter((group) => group.stale > 0).map((it) => staleGroupLine(it, report));
+  const lost = lostFunctionsText(report, new Citations());
   const more = stale.length - STALE_GROUPS_MAX;
   return [
     { label: "outage", lines: report.outages.map((it) => outageLine(it, report)) },
@@ -70,7 +72,7 @@ export function detailsOf(report: Report): readonly { readonly label: string; re
     },
     { label: "workload", lines: report.workloads.map(workloadLine) },
     { label: "links", lines: [busiestLinkLine(report)].filter((line) => line !== "") },
-    { label: "writes", lines: [durabilityLine(report)] },
+    { label: "writes", lines: [durabilityLine(report), ...(lost === "" ? [] : [`lost: ${lost}`])] },
   ];
 }
 
@@ -324,7 +326,7 @@ function workloadLine({ name, kind, region, counts, uncertainty }: WorkloadRow):
 export function durabilityLine(report: Report): string {
   const { acknowledged, lost, lostUncertified, datacentersDurableAtAckMin } = report.durability;
   if (acknowledged === 0) {
-    return "no write of a workload or a probe was acknowledged";
+    return "no write was acknowledged";
   }
   const certified = lost === 0 ? "" : `, ${lostUncertified} of them uncertified`;
   return `${countIn(report, "durability.acknowledged", acknowledged, "acknowledged write")}, ${withMargin(report, "durability.lost", lost, String)} lost${certified}; each on disk in at least ${formatCount(datacentersDurableAtAckMin, "datacenter")}`;

@@ -23,6 +23,11 @@ export const nameText = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,62}$/, "a name has lower-case letters, digits and hyphens, letter first");
 
+/** The name of a function workload, which may be that of its function. */
+export const functionNameText = z
+  .string()
+  .regex(/^[A-Za-z][\w-]{0,62}$/, "a name has letters, digits, hyphens and underscores, letter first");
+
 export const regionText = z.string().describe("a region of the link matrix");
 
 export const percentNumber = z.number().min(0).max(100);

@@ -36,10 +36,11 @@ export { measureLinks } from "./run/measure-links.ts";
 export type { LiveRegion, Progress, RunStep } from "./run/progress.ts";
 export { requireScale } from "./run/require-scale.ts";
 export { type RunOptions, runScenario } from "./run/run-scenario.ts";
-export type { Stage, StageProbe } from "./run/stage.ts";
 export type { ScenarioInput } from "./schema/scenario-fields.ts";
 export { findRegionProblems, withClientsOf } from "./schema/scenario-regions.ts";
 export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";
+export type { Stage, StageCheck } from "./script/stage.ts";
+export type { StageProbe } from "./script/stage-probe.ts";
 export {
   type FailedSeed,
   formatSeedRange,
@@ -49,5 +50,6 @@ export {
 } from "./seeds/summarize-seeds.ts";
 export { describeCondition } from "./timeline/condition.ts";
 export { type PlaceTrace, spaceTimeOf, tracesOf } from "./traces/space-time.ts";
+export type { WorkloadFunction, WorkloadOperation } from "./workload/kinds/function.ts";
 export { WORKLOAD_KINDS } from "./workload/workload-schema.ts";
 export { trafficSchema, workloadsFromTraffic } from "./workload/workloads-from-traffic.ts";

@@ -83,6 +83,25 @@ export const OPERATION_TIMEOUT_MS: number = TIMEOUT_MS_DEFAULT;
 /** Operations of one workload in flight at a time: five seconds of the highest rate would not fit a stalled cluster. */
 export const IN_FLIGHT_MAX = 10_000;
 
+/** How long after the last phase a workload's function may still return, in ms: several calls that each run into their timeout. */
+export const FUNCTION_GRACE_MS = 30_000;
+/** Kinds of exception that a report lists per function and region. More would not be read. */
+export const EXCEPTION_KINDS_MAX = 10;
+/** An assertion's message may hold two whole objects, and a report shows it in one line. */
+export const EXCEPTION_TEXT_CHARS_MAX = 500;
+/** When a call of a play has stalled, and hidden the operations that the play would have started meanwhile. */
+export const STALL = {
+  /** It took this many times the median of its kind and region, and this many ms more: beyond the jitter of a link. */
+  factorMin: 3,
+  addedMsMin: 20,
+  /** The play started nothing for this many of its usual intervals. */
+  pacesMin: 2,
+  /** A shorter interval counts as this, in ms, which bounds the number of estimated samples. */
+  paceMsMin: 1,
+  /** A report warns of a stall from this length on, in ms, even if it decides no verdict. The spikes of a link are shorter. */
+  warningMsMin: 250,
+} as const;
+
 /** Round trips measured per link; the median of fifteen survives seven spikes. */
 export const LINK_SAMPLES = 15;
 /**

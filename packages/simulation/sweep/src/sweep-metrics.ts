@@ -9,12 +9,15 @@ export interface SweepMetric {
 }
 
 const LATENCY = "of each operation in each region, weighted by its share of the traffic";
+const FUNCTION = "of the slowest function workload, in the region where it is slowest";
 const LAG = "replication lag of the region that is furthest behind";
 const UTILIZATION = "utilization in the datacenter where it is highest";
 
 export const SWEEP_METRICS: readonly SweepMetric[] = (
   [
     ["timeAboveMs", "time above", "ms", "the time above the threshold of an expectation; of several, the longest"],
+    ["functionMs.p50", "function p50", "ms", `the p50 ${FUNCTION}`],
+    ["functionMs.p99", "function p99", "ms", `the p99 ${FUNCTION}`],
     ["weightedLatencyMs.p50", "weighted p50", "ms", `the p50 ${LATENCY}`],
     ["weightedLatencyMs.p99", "weighted p99", "ms", `the p99 ${LATENCY}`],
     ["replicationLagMs.p50", "lag p50", "ms", LAG],

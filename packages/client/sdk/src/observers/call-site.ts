@@ -57,7 +57,7 @@ export function captureCallSite(boundary: (...parameters: never[]) => unknown): 
   Error.stackTraceLimit = stackTraceLimit;
   let site: CallSite | undefined;
   return () => {
-    site ??= cachedSite("deno" in process.versions ? formatRelevantFrames(holder) : String(holder.stack));
+    site ??= callSiteOfStack("deno" in process.versions ? formatRelevantFrames(holder) : String(holder.stack));
     return site;
   };
 }
@@ -132,7 +132,8 @@ function isApplication(place: string | null | undefined): boolean {
   return result;
 }
 
-function cachedSite(generated: string): CallSite {
+/** Of a formatted stack in this process, such as an error's. */
+export function callSiteOfStack(generated: string): CallSite {
   const stack: string = Reflect.get(globalThis, MAP_STACK)?.(generated) ?? generated;
   let site = sitesByStack.get(stack);
   if (site === undefined) {

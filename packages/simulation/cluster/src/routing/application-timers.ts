@@ -1,13 +1,15 @@
 // An application's setTimeout and setInterval on a virtual clock.
 import { AsyncLocalStorage } from "node:async_hooks";
-import { TIMER_DELAY_MS_MAX } from "./limits.ts";
+import { IMMEDIATE_DELAY_MS, TIMER_DELAY_MS_MAX } from "./limits.ts";
 
-/** What applications use of Node's Timeout. */
+/** What applications use of Node's Timeout and Immediate. */
 export interface Timer {
   ref(): Timer;
   unref(): Timer;
   hasRef(): boolean;
   refresh(): Timer;
+  close(): Timer;
+  [Symbol.dispose](): void;
   [Symbol.toPrimitive](): number;
 }
 
@@ -28,9 +30,12 @@ export class ApplicationTimers {
     this.#onChange = onChange;
   }
 
-  start(kind: "timeout" | "interval", callback: () => void, requestedMs: number): Timer {
+  start(kind: "timeout" | "interval" | "immediate", callback: () => void, requestedMs: number): Timer {
     const id = --lastId;
-    const delayMs = requestedMs >= 1 && requestedMs <= TIMER_DELAY_MS_MAX ? Math.trunc(requestedMs) : 1;
+    const wholeMs = requestedMs >= 1 && requestedMs <= TIMER_DELAY_MS_MAX ? Math.trunc(requestedMs) : 1;
+    const delayMs = kind === "immediate" ? IMMEDIATE_DELAY_MS : wholeMs;
+    /** As in Node, a timer that has fired can be refreshed, and one that was cleared cannot. */
+    let hasFired = false;
     let hasRef = true;
     const setRef = (value: boolean): Timer => {
       hasRef = value;
@@ -39,6 +44,7 @@ export class ApplicationTimers {
     };
     const fire = AsyncLocalStorage.bind(() => {
       if (this.clear(id)) {
+        hasFired = kind === "timeout";
         if (kind === "interval") {
           refresh();
         }
@@ -54,7 +60,16 @@ export class ApplicationTimers {
       ref: () => setRef(true),
       unref: () => setRef(false),
       hasRef: () => hasRef,
-      refresh,
+      refresh: () => {
+        const isActive = hasFired || this.#pending.has(id);
+        hasFired = false;
+        return isActive ? refresh() : timer;
+      },
+      close: () => {
+        this.clear(id);
+        return timer;
+      },
+      [Symbol.dispose]: () => void this.clear(id),
       [Symbol.toPrimitive]: () => id,
     };
     return refresh();

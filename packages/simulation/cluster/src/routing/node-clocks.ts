@@ -10,6 +10,13 @@ interface WaitOptions {
   readonly signal?: AbortSignal;
 }
 
+interface Wait {
+  readonly kind: "timeout" | "immediate";
+  readonly delayMs: number;
+  readonly value: unknown;
+  readonly signal: AbortSignal | undefined;
+}
+
 interface MeasureOptions {
   readonly start?: string | number;
   readonly end?: string | number;
@@ -36,7 +43,7 @@ export function replaceNodeClocks(findClock: FindClock): void {
       const clock = findClock();
       return (clock && call(clock, ...values)) ?? Reflect.apply(real, self, values);
     };
-    if (target !== undefined) {
+    if (target !== undefined && name in target) {
       Reflect.set(target, name, new Proxy(Reflect.get(target, name), { apply }));
     }
   };
@@ -54,13 +61,27 @@ export function replaceNodeClocks(findClock: FindClock): void {
       Number(timer) < 0 ? clock.timers.clear(Number(timer)) : undefined,
     );
   }
-  replace(promises, "setTimeout", wait);
-  replace(promises, "setInterval", (_, delayMs: number, value: unknown, options?: WaitOptions) =>
-    repeat(() => promises.setTimeout(delayMs, value, options)),
+  for (const target of [timers, globalThis]) {
+    replace(target, "setImmediate", (clock, callback: Callback, ...values: unknown[]) =>
+      clock.hasImmediates ? clock.timers.start("immediate", () => callback(...values), 0) : undefined,
+    );
+    replace(target, "clearImmediate", (clock, timer: unknown) =>
+      clock.hasImmediates && Number(timer) < 0 ? clock.timers.clear(Number(timer)) : undefined,
+    );
+  }
+  replace(promises, "setTimeout", (clock, delayMs: number, value: unknown, options?: WaitOptions) =>
+    wait(clock, { kind: "timeout", delayMs, value, signal: options?.signal }),
+  );
+  replace(promises, "setImmediate", (clock, value: unknown, options?: WaitOptions) =>
+    clock.hasImmediates ? wait(clock, { kind: "immediate", delayMs: 0, value, signal: options?.signal }) : undefined,
+  );
+  replace(promises, "setInterval", (clock, delayMs: number, value: unknown, options?: WaitOptions) =>
+    repeat(clock, { delayMs, value, signal: options?.signal }, (leftMs) => promises.setTimeout(leftMs, value, options)),
   );
   replace(promises.scheduler, "wait", (clock, delayMs: number, options?: WaitOptions) =>
-    wait(clock, delayMs, undefined, options),
+    wait(clock, { kind: "timeout", delayMs, value: undefined, signal: options?.signal }),
   );
+  replace(promises.scheduler, "yield", (clock) => (clock.hasImmediates ? promises.setImmediate() : undefined));
   replace(process.hrtime, "bigint", nowNs);
   replace(process, "hrtime", (clock, [seconds, ns]: readonly [number, number] = [0, 0]) => {
     const elapsedNs = nowNs(clock) - BigInt(seconds) * NS_PER_SECOND - BigInt(ns);
@@ -88,29 +109,36 @@ export function replaceNodeClocks(findClock: FindClock): void {
   }
 }
 
-function wait(
-  { timers }: ApplicationClock,
-  delayMs: number,
-  value: unknown,
-  options?: WaitOptions,
-): Promise<unknown> | undefined {
+function wait({ timers }: ApplicationClock, { kind, delayMs, value, signal }: Wait): Promise<unknown> | undefined {
   const { promise, resolve, reject } = Promise.withResolvers();
-  const signal = options?.signal;
-  const timer = signal?.aborted ? undefined : timers.start("timeout", () => resolve(value), delayMs);
+  const abort = (): void => {
+    timers.clear(Number(timer));
+    const error = new Error("The operation was aborted", { cause: signal?.reason });
+    reject(Object.assign(error, { name: "AbortError", code: "ABORT_ERR" }));
+  };
+  const fire = (): void => {
+    signal?.removeEventListener("abort", abort);
+    resolve(value);
+  };
+  const timer = signal?.aborted ? undefined : timers.start(kind, fire, delayMs);
   if (timer === undefined) {
     return undefined;
   }
-  signal?.addEventListener("abort", () => {
-    timers.clear(Number(timer));
-    const error = new Error("The operation was aborted", { cause: signal.reason });
-    reject(Object.assign(error, { name: "AbortError", code: "ABORT_ERR" }));
-  });
+  signal?.addEventListener("abort", abort);
   return promise;
 }
 
-async function* repeat(next: () => Promise<unknown>): AsyncGenerator<unknown> {
-  for (;;) {
-    yield await next();
+/** Ticks at a fixed rate, as in Node: those that were due while the loop's body ran follow at once. */
+async function* repeat(
+  clock: ApplicationClock,
+  { delayMs, value, signal }: Omit<Wait, "kind">,
+  sleep: (durationMs: number) => Promise<unknown>,
+): AsyncGenerator<unknown> {
+  const everyMs = delayMs >= 1 ? Math.trunc(delayMs) : 1;
+  for (let dueAtMs = clock.nowMs() + everyMs; ; dueAtMs += everyMs) {
+    // Timers take whole ms. The remainder does not add up, since each tick is due by the start.
+    const leftMs = Math.min(everyMs, Math.round(dueAtMs - clock.nowMs()));
+    yield leftMs > 0 || signal?.aborted ? await sleep(leftMs) : value;
   }
 }
 

@@ -8,6 +8,8 @@ export interface ApplicationClock {
   readonly timers: Pick<ApplicationTimers, "clear"> & {
     start(...parameters: Parameters<ApplicationTimers["start"]>): Timer | undefined;
   };
+  /** Whether setImmediate is one of those timers. Otherwise virtual time may advance any distance while one is pending. */
+  readonly hasImmediates?: boolean;
   /** For Date. */
   wallNowMs(): number;
   /** For performance.now(). */

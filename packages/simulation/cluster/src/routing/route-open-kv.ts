@@ -24,14 +24,15 @@ export interface OpenKvRouting extends Disposable {
 
 const NATIVE_METHODS = ["get", "getMany", "list", "set", "delete", "atomic", "enqueue", "watch", "listenQueue"];
 
-const router = new HandleRouter();
+/** The router of all handles that the routed Deno.openKv() returns. */
+export const HANDLE_ROUTER: HandleRouter = new HandleRouter();
 const NativeKv: { readonly prototype: object } | undefined = Reflect.get(globalThis, "Deno")?.Kv;
 let current: AbortController | undefined;
 let memoryDatabases = 0;
 
 /** From now on Deno.openKv() returns handles that follow routeOpenKv(). */
 export function installRoutedOpenKv(): void {
-  installOpenKv(async (path) => new RoutedBackend(router, databaseOf(path)));
+  installOpenKv(async (path) => new RoutedBackend(HANDLE_ROUTER, databaseOf(path)));
 }
 
 /**
@@ -63,7 +64,7 @@ export function routeOpenKv(
     const clock = createClusterClock(cluster, ended);
     replaceClocks(() => clock, ended);
   }
-  return { inRegion: (name, work) => router.run(routeTo(name), work), [Symbol.dispose]: () => routing.abort() };
+  return { inRegion: (name, work) => HANDLE_ROUTER.run(routeTo(name), work), [Symbol.dispose]: () => routing.abort() };
 }
 
 /**
@@ -81,7 +82,7 @@ export function interceptOpenKv(routing: AbortController): (route: Route) => voi
       routing.signal,
     );
   }
-  return (route) => router.setDefault(route);
+  return (route) => HANDLE_ROUTER.setDefault(route);
 }
 
 function databaseOf(path: string | undefined): string {

@@ -1,8 +1,9 @@
-// The top of the page: the answer in words, and the table of medians.
+// The top of the page: the answer in words, and the tables of functions and medians.
 
 import { type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import { answerOf, type Paragraph } from "../answer.ts";
 import { resultText } from "../cells.ts";
+import { exceptionLines, functionsTable } from "../functions.ts";
 import { EPISODES_SHOWN_MAX } from "../limits.ts";
 import { mediansTable, regionKey } from "../medians.ts";
 import type { Report } from "../report.ts";
@@ -35,6 +36,24 @@ function paragraphsOf(paragraphs: readonly Paragraph[]): readonly Markup[] {
 /** Keeps a number on the line of its unit. */
 function unbroken(text: string): string {
   return text.replace(/(?<=\d) (?=(?:ms|s|min|h|[kMG]?B)\b)/g, "\u00a0");
+}
+
+/** Null without function workloads. */
+export function functionsSection(report: Report): Markup | null {
+  const table = functionsTable(report);
+  if (table === null) {
+    return null;
+  }
+  const { head, rows, labels } = table;
+  const body = rows.map(
+    ([name = "", region = "", ...cells]) =>
+      markup`<tr class="${regionClass(coloredRegions(report), region)} first"><th scope="row">${name}</th><th scope="row" class="metric"><span class="dot"></span>${region}</th>${cells.map((cell, i) => (i + 2 < labels ? markup`<th scope="row" class="metric">${cell}</th>` : markup`<td>${unbroken(cell)}</td>`))}</tr>`,
+  );
+  const headings = head.map((heading, i) => markup`<th class=${i > 0 && i < labels ? "metric" : null}>${heading}</th>`);
+  return markup`${ScrollArea({
+    name: "Functions",
+    children: markup`<table class="medians"><thead><tr>${headings}</tr></thead><tbody>${body}</tbody></table>`,
+  })}<p class="note">From a function's scheduled start until it returns. Round trips are its calls to the primary region.</p>${exceptionLines(report).map((line) => markup`<p class="note bad">${line}</p>`)}`;
 }
 
 export function mediansSection(report: Report): Markup {

@@ -22,7 +22,7 @@ export function regionsSection(report: Report): Markup {
   const quorum = markup`<tbody><tr><th scope="row">leaders</th><th scope="row" class="metric">append until durable on two</th><td>${count("quorumMs.count", quorumMs.count)}</td>${PERCENTILES.map(
     (it) => markup`<td>${metricValue({ path: `quorumMs.${it}`, value: quorumMs[it], format: formatMs })}</td>`,
   )}</tr></tbody>`;
-  return markup`<p class="note">Of the whole run. Load is open-loop: latency counts from an operation's scheduled start. Each metric is defined next to its <a href="#distributions">distribution</a>.</p>
+  return markup`<p class="note">Of the whole run. Workloads are open-loop: latency counts from an operation's scheduled start. A script's own calls count from when it makes them. Each metric is defined next to its <a href="#distributions">distribution</a>.</p>
 ${metricsTable(report, { name: "Metrics of the run", rows: regions, path: "regions", phase: "" }, isMeasured(quorumMs) ? quorum : null)}
 ${notes.flatMap((note) => (note === "" ? [] : markup`<p class="note">${note}</p>`))}`;
 }

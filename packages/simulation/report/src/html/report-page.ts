@@ -11,7 +11,7 @@ import { isLinkAsConfigured } from "../links.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "../report.ts";
 import { failuresLine, verdictOf } from "../summary.ts";
 import type { WorkloadRow } from "../trace-schema.ts";
-import { answerSection, episodesSection, mediansSection } from "./answer-section.ts";
+import { answerSection, episodesSection, functionsSection, mediansSection } from "./answer-section.ts";
 import { distributionsSection, visibilitySection } from "./distributions-section.ts";
 import { linksSection } from "./links-section.ts";
 import { mapSection } from "./map-section.ts";
@@ -123,7 +123,7 @@ ${headerSection(report)}
 ${answerSection(report)}
 <div class="lead">
 <div id="timeline">${leadingCharts(report)}</div>
-<div>${mediansSection(report)}${checksSection(report)}</div>
+<div>${functionsSection(report)}${mediansSection(report)}${checksSection(report)}</div>
 </div>
 ${sections.map(({ section, body }) => sectionMarkup(section, body, report))}
 </main>

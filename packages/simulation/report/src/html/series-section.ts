@@ -229,6 +229,9 @@ function replicaCharts(report: Report): readonly Chart[] {
   ];
 }
 
+/** The line of lag continues across a pause between writes that is shorter than this. */
+const LAG_GAP_MS_MIN = 2_000;
+
 function exposureCharts(report: Report): readonly Chart[] {
   const { bucketMs } = report.series;
   const seriesOf = (pointValue: (point: ExposurePoint) => number | null): readonly TimeSeries[] =>
@@ -252,10 +255,16 @@ function exposureCharts(report: Report): readonly Chart[] {
     },
     {
       heading: LAG,
-      note: `age of the oldest commit that is not on disk there, the maximum of every ${formatMs(bucketMs)}.`,
+      note: `age of the oldest commit that is not on disk there, the maximum of every ${formatMs(bucketMs)}. Without writes, there is no line.`,
       unit: "ms",
       scale: "linear",
-      series: seriesOf(({ ageMs }) => ageMs),
+      // An interval without a commit in flight has measured no lag. At zero, it would read as instant replication.
+      series: seriesOf(({ ageMs }) => ageMs).map((series) => ({
+        ...series,
+        path: null,
+        gapMs: Math.max(series.gapMs ?? 0, LAG_GAP_MS_MIN),
+        points: series.points.filter(([, ageMs]) => ageMs !== 0),
+      })),
     },
   ];
 }

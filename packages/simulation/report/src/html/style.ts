@@ -33,7 +33,7 @@ header.run .facts > span { display: inline-block; font-size: 0.8rem; }
 tr > th.metric { position: static; padding-left: 0.6rem; color: var(--soft); font-weight: 400; text-align: left; }
 #checks { margin-top: 1.1rem; }
 #checks h2 { font-size: 0.95rem; }
-@media print, (min-width: 48rem) { td, thead th, .medians th { white-space: normal; } }
+@media print, (min-width: 48rem) { td, thead th, .medians thead th { white-space: normal; } }
 figure { margin: 1.5rem 0 0; break-inside: avoid; }
 section { margin-top: 2.75rem; }
 .eyebrow { font-size: 0.78rem; letter-spacing: 0.08em; text-transform: uppercase; color: var(--soft); margin: 0 0 0.75rem; }

@@ -2,6 +2,7 @@
 import { DURATION_PATTERN, ERROR_CODES, formatDuration } from "@kvorum/base";
 import {
   EXPOSURE_METRICS,
+  FUNCTION_COUNTS,
   LINK_METRICS,
   OUTAGE_METRICS,
   PERCENTILES,
@@ -11,7 +12,7 @@ import {
   RUN_METRICS,
 } from "@kvorum/report";
 import { z } from "zod";
-import { durationText, nameText } from "../common-schema.ts";
+import { durationText, functionNameText, nameText } from "../common-schema.ts";
 import { TIME_ABOVE_INTERVAL_MS } from "../limits.ts";
 import { OPERATION_KINDS } from "../recording/operation-kind.ts";
 
@@ -67,6 +68,21 @@ const countExpectation = z
   .strictObject({
     metric: z.enum(namesOf(REGION_COUNTS)).describe("a count of one client region"),
     ...regionFields,
+    ...boundFields,
+  })
+  .readonly();
+
+const functionFields = { workload: functionNameText.describe("the name of a function workload"), ...regionFields };
+
+const functionLatencyExpectation = distributionExpectation
+  .unwrap()
+  .extend({ metric: z.literal("functionMs").describe("the latency of a workload's whole function"), ...functionFields })
+  .readonly();
+
+const functionCountExpectation = z
+  .strictObject({
+    metric: z.enum(namesOf(FUNCTION_COUNTS)).describe("a count of a function workload in one region"),
+    ...functionFields,
     ...boundFields,
   })
   .readonly();
@@ -189,6 +205,8 @@ const metricExpectation = z
   .discriminatedUnion("metric", [
     distributionExpectation,
     countExpectation,
+    functionLatencyExpectation,
+    functionCountExpectation,
     visibilityExpectation,
     exposureExpectation,
     recoveryExpectation,

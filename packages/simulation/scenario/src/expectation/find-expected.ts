@@ -54,7 +54,7 @@ function subjectOf(expectation: Expectation): string {
     return `${expectation.from} → ${expectation.to}`;
   }
   if ("workload" in expectation) {
-    return `${expectation.workload} ${expectation.count}`;
+    return "count" in expectation ? `${expectation.workload} ${expectation.count}` : expectation.workload;
   }
   return ("code" in expectation ? expectation.code : "fault" in expectation ? expectation.fault : undefined) ?? "";
 }

@@ -27,6 +27,8 @@ export interface CheckedMetrics {
   readonly busy: string | null;
   /** Null on virtual time. */
   readonly scheduling: Scheduling | null;
+  /** What a metric may have been with the operations that a play omitted during stalls; undefined if it omitted none. */
+  readonly findUnstalled?: (expectation: Expectation, measured: number) => number | undefined;
 }
 
 /** The expectation as one readable line: region, metric and bounds. */
@@ -37,9 +39,23 @@ export function formatExpectation(expectation: Expectation): string {
 
 /**
  * One check per expectation. It fails if the metric was not measured, or if missing data or sampling could put it out of bounds. It is
- * inconclusive if scheduling delay explains the miss.
+ * inconclusive if scheduling delay explains the miss, or if it may pass only because a stall hid samples.
  */
 export function verifyExpectation(expectation: Expectation, metrics: CheckedMetrics): Check {
+  const check = verifyMeasured(expectation, metrics);
+  const measured = findExpected(expectation, metrics.report)?.high;
+  const unstalled = check.ok && measured !== undefined ? metrics.findUnstalled?.(expectation, measured) : undefined;
+  const { factor, format } = unitOf(expectation, metrics);
+  if (unstalled === undefined || boundsOf(expectation, factor).every(({ holds }) => holds(unstalled))) {
+    return check;
+  }
+  const detail = `${check.detail}, but without waiting for a stalled call the script may have found ${format(unstalled)}`;
+  return leaveUnchecked({ ...check, detail }, STALL_REASON);
+}
+
+const STALL_REASON = 'a stall hid operations from a loop that awaits them; use a workload of kind "function"';
+
+function verifyMeasured(expectation: Expectation, metrics: CheckedMetrics): Check {
   const unit = unitOf(expectation, metrics);
   const bounds = boundsOf(expectation, unit.factor);
   const name = formatExpectation(expectation);
@@ -238,6 +254,7 @@ function nameOf(expectation: Expectation): string {
     "region" in expectation ? expectation.region : undefined,
     "from" in expectation ? `${expectation.from} → ${expectation.to}` : undefined,
     "phase" in expectation && expectation.phase !== undefined ? `in ${expectation.phase}` : undefined,
+    "workload" in expectation && expectation.metric !== "workload" ? expectation.workload : undefined,
     expectation.metric === "workload"
       ? `${expectation.workload} ${expectation.count}`
       : expectation.metric === "timeAboveMs"

@@ -35,13 +35,20 @@ export interface Fidelity {
 
 /** Compares lag and latency for each region in both reports; metrics that one side lacks are omitted. */
 export function verifyFidelity(live: Report, sim: Report): Fidelity {
-  const rows = live.regions.flatMap((row) => {
+  const ofRegions = live.regions.flatMap((row) => {
     const other = sim.regions.find(({ region }) => region === row.region);
     return Object.entries(row.cdf).flatMap(([figure, liveCdf]) => {
       const simCdf = other?.cdf[figure];
       return simCdf === undefined ? [] : [compareDistributions({ region: row.region, figure }, liveCdf, simCdf)];
     });
   });
+  const ofFunctions = (live.functions ?? []).flatMap(({ name, region, cdf }) => {
+    const simCdf = sim.functions?.find((it) => it.name === name && it.region === region)?.cdf ?? [];
+    return cdf.length > 0 && simCdf.length > 0
+      ? compareDistributions({ region, figure: `${name} functionMs` }, cdf, simCdf)
+      : [];
+  });
+  const rows = [...ofFunctions, ...ofRegions];
   return { scenario: live.scenario, seed: live.seed, ok: rows.every(({ isFaithful }) => isFaithful), rows };
 }
 

@@ -1,2 +1,2 @@
-export { type LoadedScenario, loadScenarioFile, shownPath, withSettings } from "./load-scenario-file.ts";
+export { type LoadedScenario, loadScenarioFile, reloaded, shownPath, withSettings } from "./load-scenario-file.ts";
 export { requireCapabilities } from "./require-capabilities.ts";

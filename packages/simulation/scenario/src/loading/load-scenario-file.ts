@@ -1,9 +1,7 @@
 // Loads a YAML, TypeScript or JavaScript scenario file, with its topology.
-import { existsSync, readFileSync, statSync } from "node:fs";
-import module from "node:module";
+import { existsSync, statSync } from "node:fs";
 import { basename, dirname, extname, relative, resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { KvorumError } from "@kvorum/base";
+import { codeOf, KvorumError } from "@kvorum/base";
 import { loadTopology, topologyFilesIn } from "@kvorum/cluster";
 import { readTextFile } from "@kvorum/runtime/files";
 import {
@@ -16,17 +14,18 @@ import {
 } from "@kvorum/wan";
 import { RAMP_FILE_BYTES_MAX } from "../limits.ts";
 import { hasRampFile, type PlayedScenario, scenarioFromInput, scenarioFromYaml } from "../run/load-scenario.ts";
-import type { Play } from "../run/stage.ts";
 import type { RateTable, ReadRateTable } from "../schema/ramp-files.ts";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
+import type { Play } from "../script/stage.ts";
 import { applySettings } from "../settings/apply-settings.ts";
 import type { Settings } from "../settings/setting-values.ts";
 import { libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
+import { importScript } from "./import-script.ts";
 import { readRateTable } from "./read-rate-table.ts";
-import { hostScript, KVORUM_SOURCES, prepareForScripts } from "./script-host.ts";
 
-const KVORUM_MODULE = /^kvorum(?:\/|$)/;
+const EARLY_CALL =
+  "a module reads or writes through Deno.openKv() while it is imported, before the cluster exists; move those calls into a function";
 
 export interface LoadedScenario {
   /** Absolute path. */
@@ -34,7 +33,7 @@ export interface LoadedScenario {
   readonly scenario: Scenario;
   /** The scenario as it was written, before defaults and validation. */
   readonly input: unknown;
-  /** A scripted scenario's own steps besides its workloads; null if it has none, or is YAML. */
+  /** A scripted scenario's own steps besides its workloads; null for YAML. */
   readonly play: Play | null;
   /** Every region and place that the scenario names exists in it. */
   readonly topology: Topology;
@@ -51,7 +50,12 @@ export interface LoadedScenario {
  */
 export async function loadScenarioFile(file: string): Promise<LoadedScenario> {
   requireFile(file);
-  return MODULE_SUFFIXES.includes(extname(file)) ? await loadModule(file) : loadYaml(file);
+  return MODULE_SUFFIXES.includes(extname(file)) ? await loadModule(file, tableReaderBeside(file)) : loadYaml(file);
+}
+
+/** For another run. A script is imported again, since its variables and the application's would carry over. */
+export async function reloaded(loaded: LoadedScenario): Promise<LoadedScenario> {
+  return loaded.play === null ? loaded : await loadModule(loaded.file, loaded.readTable);
 }
 
 /** @throws KvorumError invalid_argument — an unknown path, or a value that makes the scenario invalid */
@@ -128,11 +132,9 @@ function topologyNamed(file: string, name: string, fail: (message: string) => ne
   }
 }
 
-async function loadModule(file: string): Promise<LoadedScenario> {
+async function loadModule(file: string, readTable: ReadRateTable): Promise<LoadedScenario> {
   const played = playedFrom(await importModule(file), file);
-  const { input } = played;
-  const play = hostScript(played.play, file, shownPath);
-  const readTable = tableReaderBeside(file);
+  const { input, play } = played;
   const scenario = hasRampFile(input) ? scenarioFromInput(input, readTable) : played.scenario;
   const named =
     typeof scenario.topology === "string"
@@ -153,9 +155,10 @@ async function loadModule(file: string): Promise<LoadedScenario> {
 
 async function importModule(file: string): Promise<unknown> {
   try {
-    return await importScenario(file);
+    return await importScript(file);
   } catch (thrown) {
-    const message = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const message = codeOf(thrown) === "cluster_not_found" ? EARLY_CALL : reason;
     throw new KvorumError("invalid_config", `${shownPath(file)} cannot be loaded: ${message}`, { cause: thrown });
   }
 }
@@ -191,43 +194,4 @@ function suggestScenarios(name: string): string {
   return nearest === undefined
     ? `the built-in scenarios are ${names.join(", ")}`
     : `did you mean ${nearest}? kvorum scenario list shows the built-in scenarios`;
-}
-
-/**
- * Imports a scenario module. `kvorum` and `kvorum/scenario` resolve to the running command's own, so the file needs no
- * local installation. TypeScript is loaded as a module regardless of package.json, and its types are stripped even in
- * node_modules, which holds the bundled scenarios of an installed kvorum.
- * @throws whatever the module throws, or Node when there is none or it cannot be parsed
- */
-async function importScenario(file: string): Promise<unknown> {
-  if (module.registerHooks === undefined) {
-    throw new Error(
-      `a TypeScript scenario needs Node 22 or newer, found ${process.version}; YAML scenarios work with this version`,
-    );
-  }
-  prepareForScripts();
-  const hooks = module.registerHooks({
-    resolve: (specifier, context, next) =>
-      next(specifier, KVORUM_MODULE.test(specifier) ? { ...context, parentURL: import.meta.url } : context),
-    load: (url, context, next) =>
-      url.endsWith(".ts") && !url.startsWith(KVORUM_SOURCES)
-        ? { format: "module", source: stripTypes(readFileSync(fileURLToPath(url), "utf8")), shortCircuit: true }
-        : next(url, context),
-  });
-  try {
-    return await import(pathToFileURL(file).href);
-  } finally {
-    hooks.deregister();
-  }
-}
-
-/** Suppresses Node's warning that this function is experimental; no other warning occurs during the call. */
-function stripTypes(source: string): string {
-  const { emitWarning } = process;
-  process.emitWarning = () => undefined;
-  try {
-    return module.stripTypeScriptTypes(source);
-  } finally {
-    process.emitWarning = emitWarning;
-  }
 }

@@ -68,10 +68,16 @@ export class ClientHistory {
   readonly #rangeKeys = new Map<string, Uint8Array>();
   #isDefaultDatabaseDropped = false;
   #clients = 0;
+  #readsOfOtherDatabases = 0;
 
   constructor(options: ClientHistoryOptions) {
     this.#options = options;
     this.#recorder = createHistoryRecorder(options);
+  }
+
+  /** The reads that succeeded in a named database, which the history leaves out. */
+  get readsOfOtherDatabases(): number {
+    return this.#readsOfOtherDatabases;
   }
 
   /** @param open opens a client with this observer, on a connection of its own */
@@ -123,7 +129,14 @@ export class ClientHistory {
     if (operation.kind === "commit") {
       return this.#invokeCommit(client, operation.write, call);
     }
-    return operation.kind === "read" && !operation.database ? this.#invokeRead(client, operation) : null;
+    if (operation.kind !== "read") {
+      return null;
+    }
+    return operation.database
+      ? (outcome) => {
+          this.#readsOfOtherDatabases += outcome.kind === "read" ? 1 : 0;
+        }
+      : this.#invokeRead(client, operation);
   }
 
   #invokeCommit(client: Client, write: AtomicWrite, { method }: KvCall): Complete {

@@ -136,6 +136,16 @@ export class RunRecorder {
     }
   }
 
+  /** Whether an operation that is due then, by the run's clock, is measured. */
+  isRecorded(atMs: number): boolean {
+    return this.phaseAt(atMs)?.recorded === true;
+  }
+
+  /** The last phase also has what a script starts after its end. Undefined before the load. */
+  phaseAt(atMs: number): RecordedPhase | undefined {
+    return this.#phases.findLast(({ fromMs }) => fromMs <= atMs - this.#originAtMs);
+  }
+
   #count({ region, kind, intendedAtMs }: Parameters<RunRecorder["failed"]>[0], durationMs: number): void {
     for (const counts of this.intervalCounts) {
       counts?.add(region, kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
@@ -144,8 +154,7 @@ export class RunRecorder {
 
   /** The recorders of the phase at that time and of the whole run; none during warm-up. */
   #recordersOf(region: Region, atMs: number): readonly RegionRecorder[] {
-    const sinceStartMs = atMs - this.#originAtMs;
-    const phase = this.#phases.findLast(({ fromMs }) => fromMs <= sinceStartMs);
+    const phase = this.phaseAt(atMs);
     if (phase === undefined || !phase.recorded) {
       return [];
     }

@@ -14,6 +14,7 @@ import {
   type RampFileRow,
   type Report,
   type ReportTopology,
+  requireExamined,
   type Uncertainty,
   type WorkloadRow,
   withCaveats,
@@ -23,6 +24,7 @@ import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
 import { exposureSeriesOf } from "../measurements/exposure.ts";
 import { findSaturation } from "../measurements/find-saturation.ts";
+import { functionChecks, functionMetricsIn, functionRow } from "../measurements/function-rows.ts";
 import { createPrediction } from "../measurements/predict-visibility.ts";
 import { backlogsOf, recoveriesOf } from "../measurements/recoveries.ts";
 import { type RunFindings, regionMetrics, regionRow } from "../measurements/region-rows.ts";
@@ -39,6 +41,7 @@ import type { Findings } from "./findings.ts";
 import { linksCheck } from "./measure-links.ts";
 import type { LoadPort, MetricContext, ResultsPort } from "./sampling-ports.ts";
 import { timesAboveOf } from "./times-above.ts";
+import { findUnstalled } from "./unstalled-metrics.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** What the report takes from the run's options. */
@@ -58,7 +61,8 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   const context = contextOf(subject, findings, rttMs);
   const estimated = subject.sampled?.estimate(context) ?? null;
   const measured = metricsOf(subject, context, estimated);
-  const warnings = [...(estimated?.warnings ?? []), ...warningsOf(scenario, cluster.topology, findings)];
+  const omissions = findings.script?.stalls.omissions(findings.recorder.originAtMs + findings.plan.totalMs) ?? [];
+  const warnings = [...(estimated?.warnings ?? []), ...warningsOf(scenario, cluster.topology, findings, omissions)];
   const rampFiles = rampFilesOf(scenario);
   const report: Report = {
     schemaVersion: 1,
@@ -86,6 +90,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
         rttMs,
         busy: findings.busy,
         scheduling: findings.scheduling,
+        findUnstalled: (expectation, value) => findUnstalled(expectation, value, { ...findings, omissions }),
       }),
       ...runChecks(findings, cluster.topology, estimated !== null),
     ],
@@ -183,6 +188,7 @@ function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "fa
   const { recorder, samples, spaceTimeTraces, record, plan } = findings;
   const tallies = new RegionTallies(record, plan, findings.reads);
   const recoveries = recoveriesOf(record, findings.faults, context.rttMs);
+  const functions = findings.script?.functions.records ?? [];
   const machines = samples.machines.rows;
   const regions = recorder.regions.map((own) =>
     regionRow(
@@ -208,6 +214,7 @@ function measureMetrics(context: MetricContext): Omit<Measured, "topology" | "fa
     outages: outagesFrom(context.availability, context.outages),
     failovers: findings.failovers,
     workloads,
+    ...(functions.length > 0 && { functions: functions.map((it) => functionRow(it, findings)) }),
     series: {
       bucketMs: findings.plan.bucketMs,
       clients: recorder.regions.map(({ region }) => ({ region, points: recorder.seriesOf(region).points })),
@@ -240,7 +247,9 @@ function auditOf({ spaceTimeTraces }: Findings, region: string): RunFindings["au
   return { readYourWrites: found?.readYourWrites ?? 0, monotonicReads: found?.monotonicReads ?? 0, stale };
 }
 
-function phaseRows({ plan, recorder, traffic, scheduling }: Findings, tallies: RegionTallies): readonly PhaseRow[] {
+function phaseRows(findings: Findings, tallies: RegionTallies): readonly PhaseRow[] {
+  const { plan, recorder, traffic, scheduling } = findings;
+  const functions = findings.script?.functions.records ?? [];
   return plan.phases.map(({ name, fromMs, durationMs, recorded }) => ({
     name,
     fromMs,
@@ -252,6 +261,8 @@ function phaseRows({ plan, recorder, traffic, scheduling }: Findings, tallies: R
           .map((own) => withCaveats(regionMetrics({ recorder: own, tally: tallies.of(own.region, name) }), scheduling))
       : [],
     links: recorded ? traffic.trafficIn([name]) : [],
+    ...(recorded &&
+      functions.length > 0 && { functions: functions.map((it) => functionMetricsIn(name, it, findings)) }),
   }));
 }
 
@@ -284,11 +295,14 @@ function durabilityOf({ writes, nodeMeasurements, lost, failovers }: Findings): 
   };
 }
 
-function workloadRows({ drivers, notes }: Findings): readonly WorkloadRow[] {
-  const played = Object.keys(notes.counts).length > 0;
+/** Function workloads have rows of their own. */
+function workloadRows({ drivers, script }: Findings): readonly WorkloadRow[] {
+  const played = [...(script?.notes.counts ?? [])];
   return [
-    ...drivers.map(({ name, kind, region, counts }) => ({ name, kind, region, counts })),
-    ...(played ? [{ name: PLAY, kind: PLAY, region: "", counts: notes.counts }] : []),
+    ...drivers
+      .filter(({ kind }) => kind !== "function")
+      .map(({ name, kind, region, counts }) => ({ name, kind, region, counts })),
+    ...(played.length > 0 ? [{ name: PLAY, kind: PLAY, region: "", counts: Object.fromEntries(played) }] : []),
   ];
 }
 
@@ -326,7 +340,7 @@ function runChecks(findings: Findings, topology: Topology, isSampled: boolean): 
   return [
     isDurable.ok && unread > 0
       ? leaveUnchecked(isDurable, `${unread} were compacted before they could be verified`)
-      : isDurable,
+      : requireExamined(acknowledged, isDurable),
     ofSample(consistencyCheckOf(findings.consistency)),
     ...(datacentersOf(topology).length > 1 ? [linksCheck(findings.links, findings)] : []),
     {
@@ -345,7 +359,8 @@ function runChecks(findings: Findings, topology: Topology, isSampled: boolean): 
           },
         ]),
     ...findings.drivers.flatMap(({ checks }) => checks).map(ofSample),
-    ...findings.notes.checks,
+    ...functionChecks(findings.script?.functions.records ?? []),
+    ...(findings.script?.notes.checks ?? []),
     {
       name: "run: went to its end",
       ok: !findings.aborted,

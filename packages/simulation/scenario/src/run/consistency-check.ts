@@ -1,8 +1,9 @@
 // The consistency check of a run. The history is spooled while the load runs and checked afterwards, so that checking adds nothing
 // to the measured latencies.
+import { formatCount } from "@kvorum/base";
 import { type CompletedOperation, checkStream, commitIdToText, type HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNodeStatus } from "@kvorum/cluster";
-import { type Check, type ConsistencyRow, requireExamined } from "@kvorum/report";
+import { type Check, type ConsistencyRow, leaveUnchecked, requireExamined } from "@kvorum/report";
 import { HISTORY_OBJECTS_MAX, REPORTED_VIOLATIONS_MAX } from "../limits.ts";
 import { abandonedBranches, lastVersionstampOf } from "../recording/abandoned-branches.ts";
 import type { FinalLog } from "../recording/acknowledged-writes.ts";
@@ -27,7 +28,7 @@ export class ConsistencyCheck {
   readonly history: ClientHistory;
   readonly #originMs: number;
   readonly #events: Spool<HistoryEvent>;
-  readonly #counts = { commits: 0, strong: 0, session: 0, bounded: 0, eventual: 0, unknownOutcomes: 0 };
+  #unknownOutcomes = 0;
   /** Commit ids, by process. */
   readonly #inFlight = new Map<string, string>();
   /** Commits that timed out, by id, and their versionstamp once they were found in the log. */
@@ -55,17 +56,24 @@ export class ConsistencyCheck {
       await this.#locateTimedOut(log);
     }
     const rejectedButLogged = new Set<string>();
+    const unverifiedReads = this.history.readsOfOtherDatabases;
+    const counts = { commits: 0, strong: 0, session: 0, bounded: 0, eventual: 0, unverifiedReads };
     const found = checkStream(this.#events, {
       startVersionstamp: lastVersionstampOf({ epoch: start.epoch, index: start.commitIndex }),
       branches: abandonedBranches(end.lineage),
       amend: (operation) =>
         this.#withIncarnation(canResolve ? this.#resolve(operation, rejectedButLogged) : operation, run),
+      onChecked: ({ kind, completion, level, reads }) => {
+        const name = kind !== "read" ? "commits" : reads.length > 0 ? level : "unverifiedReads";
+        counts[name] += completion?.type === "ok" ? 1 : 0;
+      },
     });
     const violations = [
       ...[...rejectedButLogged].map((message) => ({ checker: "durability", message })),
       ...found.map(({ checker, message }) => ({ checker, message })),
     ];
-    return { ...this.#counts, violations: violations.slice(0, REPORTED_VIOLATIONS_MAX) };
+    const unknownOutcomes = this.#unknownOutcomes;
+    return { ...counts, unknownOutcomes, violations: violations.slice(0, REPORTED_VIOLATIONS_MAX) };
   }
 
   close(): void {
@@ -73,10 +81,9 @@ export class ConsistencyCheck {
   }
 
   #record(event: HistoryEvent): void {
-    const { type, f, process, consistency, commitId, error } = event;
+    const { type, process, commitId, error } = event;
     this.#events.add(event, 1 + ((event.reads ?? event.mutations ?? event.keys)?.length ?? 0));
-    this.#counts[f === "read" ? (consistency ?? "strong") : "commits"] += type === "ok" ? 1 : 0;
-    this.#counts.unknownOutcomes += type === "info" ? 1 : 0;
+    this.#unknownOutcomes += type === "info" ? 1 : 0;
     this.#areIdsExact &&= error !== "resource_exhausted";
     const id = this.#inFlight.get(process);
     this.#inFlight.delete(process);
@@ -130,12 +137,18 @@ export class ConsistencyCheck {
   }
 }
 
-export function consistencyCheckOf({ violations, commits, strong, session, bounded, eventual }: ConsistencyRow): Check {
+export function consistencyCheckOf(row: ConsistencyRow): Check {
+  const { violations, commits, strong, session, bounded, eventual, unverifiedReads = 0 } = row;
   const [first] = violations;
+  const reads = strong + session + bounded + eventual;
   const examined = `${commits} commits; ${strong} strong, ${session} session, ${bounded} bounded and ${eventual} eventual reads`;
-  return requireExamined(commits + strong + session + bounded + eventual, {
+  const skipped = unverifiedReads === 0 ? "" : `; ${formatCount(unverifiedReads, "read")} could not be verified`;
+  const check = {
     name: "consistency: the history satisfies every requested consistency level",
     ok: first === undefined,
-    detail: first === undefined ? examined : `${first.checker}: ${first.message}`,
-  });
+    detail: first === undefined ? `${examined}${skipped}` : `${first.checker}: ${first.message}`,
+  };
+  return check.ok && reads === 0 && unverifiedReads > 0
+    ? leaveUnchecked(check, "no read could be verified, as with summed or expiring keys, or in a named database")
+    : requireExamined(commits + reads, check);
 }

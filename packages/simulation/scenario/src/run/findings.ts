@@ -12,9 +12,9 @@ import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
+import type { ScriptRun } from "../script/script-run.ts";
 import type { Traces } from "../traces/collect-traces.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
-import type { StageNotes } from "./stage.ts";
 
 export interface Findings {
   readonly startedAt: Date;
@@ -48,5 +48,6 @@ export interface Findings {
   readonly failovers: readonly FailoverRow[];
   readonly samples: Pick<ClusterSampler, "replicas" | "machines">;
   readonly spaceTimeTraces: Traces;
-  readonly notes: StageNotes;
+  /** Null without a play and without function workloads. */
+  readonly script: Pick<ScriptRun, "notes" | "stalls" | "functions" | "hasCutOff"> | null;
 }

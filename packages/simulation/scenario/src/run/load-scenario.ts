@@ -4,7 +4,7 @@ import { parseYamlFile, schemaProblems } from "@kvorum/wan";
 import type { ReadRateTable } from "../schema/ramp-files.ts";
 import type { ScenarioInput } from "../schema/scenario-fields.ts";
 import { type Scenario, scenarioSchemaOf } from "../schema/scenario-schema.ts";
-import type { Stage } from "./stage.ts";
+import type { Stage } from "../script/stage.ts";
 
 /**
  * Parses a YAML scenario.
@@ -30,19 +30,26 @@ export interface PlayedScenario {
   readonly scenario: Scenario;
   /** The input as written, which a sweep varies. */
   readonly input: ScenarioInput;
+  /** Does nothing if the scenario was defined without one. */
   readonly play: (stage: Stage) => Promise<void>;
 }
 
+const NO_PLAY = (): Promise<void> => Promise.resolve();
+
 /**
  * Defines a TypeScript scenario. A file in scenarios/ exports the result as `scenario`.
+ * @param play runs once, beside the workloads, from the start of the load
  * @throws KvorumError invalid_config — the input does not match the schema of a scenario file
  * @example
- * export const scenario = defineScenario({ name: "two-writers", duration: "10s" }, async (stage) => {
- *   const kv = await stage.openClient("asia-southeast1");
- *   await stage.measure("asia-southeast1", "write", () => kv.set(["a"], 1));
+ * export const scenario = defineScenario({
+ *   name: "cart",
+ *   duration: "10s",
+ *   workloads: [
+ *     { kind: "function", name: "add", clientRegion: "asia-southeast1", ratePerSecond: 5, run: (kv) => kv.set(["a"], 1) },
+ *   ],
  * });
  */
-export function defineScenario(input: ScenarioInput, play: PlayedScenario["play"]): PlayedScenario {
+export function defineScenario(input: ScenarioInput, play: PlayedScenario["play"] = NO_PLAY): PlayedScenario {
   if (!hasRampFile(input)) {
     return { scenario: scenarioFromInput(input), input, play };
   }

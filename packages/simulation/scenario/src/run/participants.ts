@@ -1,4 +1,4 @@
-// The workload drivers and probes of a run, with their clients. They are opened and closed together.
+// The workload drivers, the probes and the script of a run, with their clients. They are opened and closed together.
 import { type ClientId, createPrng, type Prng, parseRegion } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
@@ -7,12 +7,12 @@ import { VisibilityProbe } from "../probe/visibility-probe.ts";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { ClientHistory } from "../recording/client-history.ts";
 import { EventualReads } from "../recording/eventual-reads.ts";
-import type { PendingOperations } from "../recording/pending-operations.ts";
 import { Reconnections } from "../recording/reconnections.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { workloadNamesOf } from "../schema/checked-scenario.ts";
 import { preloadShareOf } from "../schema/scale.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
+import { type OpenOptions, ScriptRun } from "../script/script-run.ts";
 import type { ClientRequest, WorkloadContext, WorkloadDriver } from "../workload/workload-driver.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 
@@ -23,13 +23,8 @@ export interface ParticipantsOptions {
   readonly history: ClientHistory;
   readonly seed: number;
   readonly isSampled: boolean;
+  readonly hasPlay: boolean;
   readonly signal: AbortSignal;
-}
-
-interface OpenOptions {
-  readonly isProbe?: boolean;
-  /** Tracks the client's reads and writes while they are in flight. */
-  readonly pending?: PendingOperations;
 }
 
 export class Participants {
@@ -41,6 +36,8 @@ export class Participants {
   /** Null when the scenario has none. */
   readonly visibility: VisibilityProbe | null;
   readonly availability: AvailabilityProbe | null;
+  /** Null without a play and without function workloads. */
+  readonly script: ScriptRun | null;
   readonly #options: ParticipantsOptions;
   readonly #clients: ClusterKv[] = [];
   readonly #namesById = new Map<ClientId, string>();
@@ -54,6 +51,10 @@ export class Participants {
     for (const region of [...clientRegions, ...options.cluster.topology.regions.map((placement) => placement.region)]) {
       recorder.addRegion(region);
     }
+    this.script =
+      options.hasPlay || scenario.workloads.some(({ kind }) => kind === "function")
+        ? new ScriptRun({ ...options, writes: this.writes, open: (request, more) => this.#open(request, more) })
+        : null;
     const names = workloadNamesOf(scenario);
     this.drivers = scenario.workloads.map((workload, i) => {
       const name = names[i] ?? workload.kind;
@@ -75,6 +76,7 @@ export class Participants {
       this.visibility?.prepare(),
       this.availability?.prepare(),
     ]);
+    await this.script?.prepare();
   }
 
   /** The name of a client of the run, including where it was opened. */
@@ -82,17 +84,16 @@ export class Participants {
     return this.#namesById.get(id);
   }
 
-  /** Opens an additional client, as a TypeScript scenario does. */
-  async open(request: ClientRequest, { isProbe = false, pending }: OpenOptions = {}): Promise<ClusterKv> {
+  async #open(request: ClientRequest, { isProbe = false, wrap }: OpenOptions): Promise<ClusterKv> {
     const { cluster, history } = this.#options;
-    const client = await history.record(request, (historyObserver) => {
+    const client: ClusterKv = await history.record(request, (historyObserver) => {
       const observer = isProbe
         ? historyObserver
         : this.reconnections.recording(request.region, this.reads.recording(request.region, historyObserver));
       return cluster.openClient({
         ...request,
         timeoutMs: OPERATION_TIMEOUT_MS,
-        observer: pending?.recording(observer) ?? observer,
+        observer: wrap?.(observer, () => client.clientId) ?? observer,
       });
     });
     this.#clients.push(client);
@@ -107,6 +108,7 @@ export class Participants {
   close(): void {
     if (!this.#closed) {
       this.#closed = true;
+      this.script?.close();
       for (const client of this.#clients) {
         client[Symbol.dispose]();
       }
@@ -124,7 +126,8 @@ export class Participants {
       preloadShare: preloadShareOf(scenario),
       primaryRegion: cluster.topology.primaryRegion,
       signal,
-      openClient: (request) => this.open(request, { isProbe: stream === "probe" }),
+      openClient: (request) => this.#open(request, { isProbe: stream === "probe" }),
+      functions: this.script?.functions,
     };
   }
 }

@@ -7,11 +7,11 @@ import { isReportOk, type Report, reportSchema } from "@kvorum/report";
 import { createSimCluster } from "@kvorum/sim-cluster";
 import { createTopology, findPreset, type Topology } from "@kvorum/wan";
 import { expect, test } from "vitest";
+import type { Play } from "../script/stage.ts";
 import { createFaultyCluster, type InjectedBugs } from "../testing/faulty-cluster.ts";
 import { loadScenario } from "./load-scenario.ts";
 import type { Progress } from "./progress.ts";
 import { type RunOptions, runScenario } from "./run-scenario.ts";
-import type { Play } from "./stage.ts";
 
 const SCENARIO = loadScenario(`
 name: three-regions
@@ -310,9 +310,9 @@ test.each<[string, Play]>([
   let used: WeakRef<object> | undefined;
   await runSim({
     signal: interruption.signal,
-    play: (stage, context) => {
+    play: (stage) => {
       used = new WeakRef(stage.topology);
-      return script(stage, context);
+      return script(stage);
     },
     topology: structuredClone(mustExist(findPreset("deploy"), "the preset deploy")),
   });

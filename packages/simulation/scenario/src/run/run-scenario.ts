@@ -20,6 +20,7 @@ import {
   PROGRESS_REPORTS_SIM,
   UNSCALED,
 } from "../limits.ts";
+import { LinkedAbortController } from "../linked-abort-controller.ts";
 import { ClusterSampler } from "../measurements/cluster-sampler.ts";
 import { CommitHistory } from "../measurements/commit-history.ts";
 import { JournalReader } from "../measurements/journal-reader.ts";
@@ -33,13 +34,13 @@ import { intervalIn, isRecordedAt, planRun, type RunPlan } from "../schema/run-p
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { requireMemory } from "../schema/volume.ts";
+import type { Play } from "../script/stage.ts";
 import { Timeline } from "../timeline/timeline.ts";
 import { collectTraces } from "../traces/collect-traces.ts";
 import { buildReport } from "./build-report.ts";
 import { ConsistencyCheck } from "./consistency-check.ts";
 import { findLog } from "./find-log.ts";
 import type { Findings } from "./findings.ts";
-import { LinkedAbortController } from "./linked-abort-controller.ts";
 import { measureLinks, remeasureLinks } from "./measure-links.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { Participants } from "./participants.ts";
@@ -49,7 +50,6 @@ import { quiesce, statusOf } from "./quiesce.ts";
 import { requireScale } from "./require-scale.ts";
 import type { LoadPort, StartSampling } from "./sampling-ports.ts";
 import { ScenarioClock } from "./scenario-clock.ts";
-import { type Play, runPlay, StageNotes } from "./stage.ts";
 import { takeMeasurements } from "./take-measurements.ts";
 import { warmUp } from "./warm-up.ts";
 
@@ -114,7 +114,6 @@ class Run {
   /** Tasks that end once `#observing` is aborted. */
   readonly #background: Promise<void>[] = [];
   readonly #nodeMeasurements: NodeMeasurements[] = [];
-  readonly #notes = new StageNotes();
   readonly #ticker: ProgressTicker;
   readonly #scheduling: SchedulingDelays;
   readonly #consistency: ConsistencyCheck;
@@ -168,6 +167,7 @@ class Run {
       ...shared,
       history: this.#consistency.history,
       isSampled: controls !== undefined,
+      hasPlay: options.play !== undefined,
     });
     this.#timeline = new Timeline({
       steps: scenario.timeline,
@@ -200,7 +200,7 @@ class Run {
     try {
       const findings = await this.#findings();
       // Node reports a script's unhandled rejections between iterations of the event loop, which virtual time rarely needs.
-      await (this.#options.play && nextIteration());
+      await (this.#participants.script && nextIteration());
       const report = buildReport({ ...this.#options, sampled: this.#sampled }, findings);
       this.#ticker.enter("done");
       return report;
@@ -277,7 +277,7 @@ class Run {
         originAtMs: this.#recorder.originAtMs,
         clientNameOf: (id) => this.#participants.clientNameOf(id),
       }),
-      notes: this.#notes,
+      script: this.#participants.script,
       consistency: await this.#consistency.check({ start, end, log, monitor: this.#monitor, hasAdversary }),
     };
   }
@@ -357,11 +357,12 @@ class Run {
     this.#background.push(this.#sampler.run(originAtMs, over.signal));
     const faults = this.#timeline.run(AbortSignal.any([this.#signal, over.signal]));
     this.#ticker.enter("load");
+    const endAtMs = this.#plan.totalMs;
     const parts = [
       this.#passPhases(originAtMs),
       ...(this.#sampled === null ? this.#workloads(originAtMs) : [this.#sampled.run()]),
       ...this.#probes(originAtMs),
-      ...(play === undefined ? [] : [runPlay(play, { ...this.#stageParts(), originAtMs }, over.signal)]),
+      this.#participants.script?.run({ play, timeline: this.#timeline, endAtMs, ended: over.signal }),
     ];
     try {
       await Promise.all(parts);
@@ -430,17 +431,18 @@ class Run {
   /** Heals faults, and waits for a script's operations and the replicas. @returns what kept the cluster from quiescing */
   async #healAndQuiesce(): Promise<readonly string[]> {
     const { nodes, clock } = this.#cluster;
-    const { writes, visibility } = this.#participants;
+    const { writes, visibility, script } = this.#participants;
     const loadMs = clock.nowMs() - this.#recorder.originAtMs;
     const unhealed = await this.#timeline.healAll();
     await this.#cluster.setAdversary(null);
-    await this.#notes.pending.settled();
+    await script?.settled();
     const before = await quiesce({
       nodes,
       clock,
       throughIndex: writes.lastIndex,
       loadMs: this.#signal.aborted ? 0 : loadMs,
     });
+    await script?.stopCalls();
     await Promise.all([this.#collectMeasurements(), visibility?.finish()]);
     return [...unhealed, ...(before.ok ? [] : [before.reason])];
   }
@@ -451,24 +453,11 @@ class Run {
 
   #currentPhase(): string {
     const sinceStartMs = this.#schedule.nowMs() - this.#recorder.originAtMs;
-    if (this.#options.play !== undefined && this.#recorder.originAtMs > 0 && sinceStartMs > this.#plan.totalMs) {
+    if (this.#participants.script !== null && this.#recorder.originAtMs > 0 && sinceStartMs > this.#plan.totalMs) {
       return "past its duration, waiting for the script to return";
     }
     const phase = this.#plan.phases.findLast(({ fromMs }) => fromMs <= sinceStartMs);
     return phase?.name ?? "";
-  }
-
-  #stageParts() {
-    return {
-      cluster: this.#cluster,
-      seed: this.#seed,
-      signal: this.#signal,
-      endAtMs: this.#plan.totalMs,
-      notes: this.#notes,
-      recorder: this.#recorder,
-      participants: this.#participants,
-      timeline: this.#timeline,
-    };
   }
 
   #createTicker(): ProgressTicker {

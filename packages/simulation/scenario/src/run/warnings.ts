@@ -1,28 +1,45 @@
 // What a reader must know about a run's model before using its results.
 
+import { formatList, formatMoment, formatMs } from "@kvorum/base";
 import { describeEstimates, describeLatencyTable, type Topology } from "@kvorum/wan";
-import { PLAUSIBLE_OPERATIONS_PER_SECOND } from "../limits.ts";
+import { PLAUSIBLE_OPERATIONS_PER_SECOND, STALL } from "../limits.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
+import type { Omission } from "../script/stalls.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { primaryRoundTripsOf } from "../workload/primary-round-trips.ts";
 import type { Findings } from "./findings.ts";
 
 const UNFINISHED_SCRIPT_WARNING =
-  "The script did not await some of its reads or writes, and they were in flight when the run ended. " +
+  "The script did not await some of its reads or writes, and the run ended before they did. " +
   "The code after them, including any assertion, did not run. Await them before the script returns.";
 
 export function warningsOf(
   scenario: Scenario,
   topology: Topology,
-  { plan, mode, recorder, reconnections, notes }: Findings,
+  { plan, mode, recorder, reconnections, script }: Findings,
+  omissions: readonly Omission[],
 ): readonly string[] {
   const clients = recorder.regions.map(({ region }) => region);
   return [
     ...(mode === "sim" && topology.machine === undefined ? rateWarnings(scenario, plan) : []),
     ...reconnectionWarnings(reconnections),
-    ...(notes.pending.count > 0 ? [UNFINISHED_SCRIPT_WARNING] : []),
+    ...(script?.hasCutOff ? [UNFINISHED_SCRIPT_WARNING] : []),
+    ...stallWarnings(omissions, recorder.originAtMs),
     ...[describeLatencyTable(topology, clients), describeEstimates(topology, clients)].filter((it) => it !== null),
+  ];
+}
+
+function stallWarnings(omissions: readonly Omission[], originAtMs: number): readonly string[] {
+  const lengthOf = ({ fromMs, toMs }: Omission): number => toMs - fromMs;
+  const [longest] = omissions.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+  if (longest === undefined || lengthOf(longest) < STALL.warningMsMin) {
+    return [];
+  }
+  const regions = formatList([...new Set(omissions.map(({ region }) => region))]);
+  return [
+    `The script waited ${formatMs(lengthOf(longest))} for one call at ${formatMoment(longest.fromMs - originAtMs)}, and omitted the operations that it would have started meanwhile. ` +
+      `So the tail percentiles and failure rates in ${regions} may be too low. A workload of kind "function" starts its operations on schedule.`,
   ];
 }
 

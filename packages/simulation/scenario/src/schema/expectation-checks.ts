@@ -1,7 +1,7 @@
 // Validates an expectation's references: its phase, clients in its region, its workload and count, its fault, its
 // probe.
 
-import { REGION_COUNTS, REGION_METRICS, type RegionMetric } from "@kvorum/report";
+import { FUNCTION_COUNTS, REGION_COUNTS, REGION_METRICS, type RegionMetric } from "@kvorum/report";
 import type { Expectation, TimeAboveExpectation } from "../expectation/expectation-schema.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 import {
@@ -38,6 +38,9 @@ export function checkExpectation(
   if (expectation.metric === "workload") {
     checkCount(expectation, checked, reportProblem);
   }
+  if ("workload" in expectation && expectation.metric !== "workload") {
+    checkFunction(expectation, scenario, reportProblem);
+  }
   if (expectation.metric === "timeAboveMs") {
     checkTimeAbove(expectation, reportProblem);
   }
@@ -55,6 +58,9 @@ function checkMetric(
   const isOfTheAudit = metric === "staleReads.readYourWrites" || metric === "staleReads.monotonicReads";
   if (isOfTheAudit && expectation.phase !== undefined) {
     reportProblem(["phase"], `${metric} applies to the whole run: reads are not audited by phase`);
+  }
+  if (metric === "function.lost" && expectation.phase !== undefined) {
+    reportProblem(["phase"], `${metric} applies to the whole run: writes are looked up once, at its end`);
   }
   if (measuredByOf(expectation) === "probe" && probes.timeToVisible === undefined && !isPlayed) {
     reportProblem([], `${metric} needs probes.timeToVisible`);
@@ -98,13 +104,31 @@ function checkCount(
     reportProblem,
   );
   const kind = scenario.workloads[names.indexOf(workload)]?.kind;
-  if (kind !== undefined) {
+  if (kind === "function") {
+    const metrics = ["functionMs", ...Object.keys(FUNCTION_COUNTS)].join(", ");
+    reportProblem(["metric"], `a function workload has no counts; its metrics are ${metrics}`);
+  } else if (kind !== undefined) {
     requireNamed(
       "count",
       WORKLOAD_KINDS[kind].counts,
       { name: count, what: `count of a ${kind} workload` },
       reportProblem,
     );
+  }
+}
+
+function checkFunction(
+  { workload, region }: { readonly workload: string; readonly region: string },
+  { workloads }: ScenarioFields,
+  reportProblem: ReportProblem,
+): void {
+  const functions = workloads.filter((it) => it.kind === "function");
+  const regions = functions.filter(({ name }) => name === workload).map(({ clientRegion }) => clientRegion);
+  if (regions.length === 0) {
+    const names = [...new Set(functions.map(({ name }) => name))];
+    requireNamed("workload", names, { name: workload, what: "function workload" }, reportProblem);
+  } else {
+    requireNamed("region", regions, { name: region, what: `${workload} in region` }, reportProblem);
   }
 }
 

@@ -66,9 +66,11 @@ function checkWork({ scenario, isPlayed }: CheckedScenario, reportProblem: Repor
     reportProblem(["workloads"], "a scenario needs workloads or probes");
   }
   const names = workloadNamesOf(scenario);
-  for (const [index, name] of names.entries()) {
-    if (names.indexOf(name) < index) {
-      reportProblem(["workloads", index, "name"], `two workloads are called ${name}`);
+  for (const [index, { kind }] of workloads.entries()) {
+    const first = names.indexOf(names[index] ?? "");
+    // Function workloads of one name share the rows of the report, one per region.
+    if (first < index && !(kind === "function" && workloads[first]?.kind === "function")) {
+      reportProblem(["workloads", index, "name"], `two workloads are called ${names[index]}`);
     }
   }
 }

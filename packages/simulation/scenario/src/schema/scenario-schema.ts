@@ -36,6 +36,8 @@ export type Scenario = Readonly<ReturnType<typeof scenarioFrom>>;
 export function scenarioJsonSchema(): Readonly<Record<string, unknown>> {
   return z.toJSONSchema(scenarioFields, {
     io: "input",
+    // The function of a workload.
+    unrepresentable: "any",
     override: ({ jsonSchema }) => {
       delete jsonSchema.readOnly;
       addFigureAlias(jsonSchema);

@@ -43,8 +43,7 @@ export function applySettings(
   const placed = regions === undefined ? moved : withRegions(moved, String(regions).split("+"));
   // Expectations are written for one set of regions.
   const replaced = { topology: placed, ...(regions !== undefined && { expectations: [] }) };
-  // The JSON round trip also separates YAML aliases, so that a path changes one place only.
-  const document = JSON.parse(JSON.stringify(Object.assign({}, source.input, replaced)));
+  const document = copyOf(Object.assign({}, source.input, replaced));
   for (const [path, value] of Object.entries(others)) {
     for (const target of mustFindSetting({ ...source, topology: placed }, path).targets) {
       setAt(document, target, value);
@@ -64,6 +63,13 @@ export function settingsText(settings: Settings): string {
   return Object.entries(settings)
     .map(([path, value]) => `${path}=${value}`)
     .join(" ");
+}
+
+/** Unlike structuredClone, it keeps a workload's function, and separates YAML aliases so that a path changes one place only. */
+function copyOf(input: object): { topology: { links: Record<string, unknown>[] } } {
+  const functions: unknown[] = [];
+  const text = JSON.stringify(input, (name, value) => (name === "run" ? functions.push(value) - 1 : value));
+  return JSON.parse(text, (name, value) => (name === "run" ? functions[value] : value));
 }
 
 /** The new primary region gets as many voters as the old one had, so that candidates tolerate the same failures. */

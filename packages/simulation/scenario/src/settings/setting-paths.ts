@@ -30,7 +30,7 @@ interface JsonSchema {
 export const LINK_PATH: RegExp = /^topology\.links\.([^.:]+):([^.:]+)\.(.+)$/;
 const LINK_FIELDS = ["rttMs", "lossPercent", "lossModel", "bandwidthBytesPerSecond"];
 /** They change no result; a sweep sets the seed itself. */
-const NOT_SETTINGS = /^(name|title|description|seed|clocks|topology\.(name|clientRegions))(\.|$)/;
+const NOT_SETTINGS = /^(name|title|description|seed|clocks|topology\.(name|clientRegions)|workloads\.\d+\.run)(\.|$)/;
 
 /** Generated on first use: that takes longer than validating a point. */
 let jsonSchemas: Readonly<Record<"scenario" | "topology", JsonSchema>> | undefined;

@@ -45,9 +45,9 @@ function groupsOf(audits: readonly NodeAudit[]): readonly AuditGroupTotals[] {
   return audits.flatMap(({ groups }) => groups).filter(({ group }) => !isProbe(group));
 }
 
-/** A read of several key groups is never a probe's. */
+/** A script's probe reads the key of the script's write beside its own. */
 function isProbe({ keyPrefix }: { readonly keyPrefix: string }): boolean {
-  return keyPrefix === JSON.stringify([PROBE_KEY_PART]);
+  return keyPrefix.includes(JSON.stringify([PROBE_KEY_PART]));
 }
 
 function nameOf({ keyPrefix, clientRegion }: AuditGroupTotals["group"]): string {

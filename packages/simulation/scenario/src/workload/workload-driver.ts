@@ -35,6 +35,21 @@ export interface WorkloadContext {
   readonly preloadShare?: number;
   /** Blocks a client's event loop, as a long computation does. Only the simulator can. */
   readonly blockClient?: (client: ClusterKv, durationMs: number) => void;
+  /** Only the run of a script has it. */
+  readonly functions?: FunctionPort | undefined;
+}
+
+/** Runs a script's functions, and records them with their calls. */
+export interface FunctionPort {
+  /** The request's name and region select the row of the report. */
+  openClient(request: ClientRequest): Promise<FunctionClient>;
+}
+
+export interface FunctionClient {
+  /** Never rejects: a failure is recorded. */
+  run(intendedAtMs: number, work: (kv: ClusterKv) => unknown): Promise<void>;
+  /** Records an operation that was not started. */
+  refuse(intendedAtMs: number): void;
 }
 
 /** A driver's options for a client; the run sets the timeout. */

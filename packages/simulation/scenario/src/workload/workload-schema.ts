@@ -4,6 +4,7 @@ import { bankKind } from "./kinds/bank.ts";
 import { counterKind } from "./kinds/counter.ts";
 import { databaseKind } from "./kinds/database.ts";
 import { expiryKind } from "./kinds/expiry.ts";
+import { functionKind } from "./kinds/function.ts";
 import { kvKind } from "./kinds/kv.ts";
 import { queueKind } from "./kinds/queue.ts";
 import { registerKind } from "./kinds/register.ts";
@@ -22,6 +23,7 @@ export const workloadSchema = z.discriminatedUnion("kind", [
   registerKind.schema,
   expiryKind.schema,
   databaseKind.schema,
+  functionKind.schema,
 ]);
 
 /** One workload with every default filled in. */
@@ -37,4 +39,5 @@ export const WORKLOAD_KINDS: Readonly<Record<Workload["kind"], WorkloadKind<Work
   register: registerKind,
   expiry: expiryKind,
   database: databaseKind,
+  function: functionKind,
 };

@@ -6,6 +6,10 @@ export function captureCallSite(): () => { readonly frames: readonly string[]; r
   return () => ({ frames: [] });
 }
 
+export function callSiteOfStack(): { readonly frames: readonly string[] } {
+  return { frames: [] };
+}
+
 export function isCalledByApplication(): boolean {
   return false;
 }

@@ -23,15 +23,24 @@ test("PendingOperations: waits for the reads and writes in flight, even if they 
   expect(await hasResolved(settled)).toBe(false);
   commit.reject(new Error("unreachable"));
   expect(await hasResolved(settled)).toBe(true);
-  expect(pending.count).toBe(1);
+  expect(pending.hasCutOff).toBe(false);
 });
 
-test("PendingOperations: abandoning ends a wait that has begun, and leaves nothing to warn about", async () => {
+test("PendingOperations: abandoning ends a wait that has begun", async () => {
   const pending = new PendingOperations();
   start(pending, "commit");
   const settled = pending.settled();
   expect(await hasResolved(settled)).toBe(false);
   pending.abandon();
   expect(await hasResolved(settled)).toBe(true);
-  expect(pending.count).toBe(0);
+});
+
+test("PendingOperations: after closing, an operation is not sent, and counts as cut off", async () => {
+  const pending = new PendingOperations();
+  await pending.close();
+  start(pending, "watch");
+  expect(pending.hasCutOff).toBe(false);
+  start(pending, "commit");
+  expect(pending.hasCutOff).toBe(true);
+  expect(await hasResolved(pending.settled())).toBe(true);
 });

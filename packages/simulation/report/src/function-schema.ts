@@ -1,0 +1,50 @@
+// A function workload in a report: one row per name and client region.
+import { z } from "zod";
+import { cdfSchema, countOf, distributionSchema, ms } from "./distribution-schema.ts";
+import { caveatsSchema } from "./region-schema.ts";
+import { rangesSchema } from "./uncertainty.ts";
+
+const metricFields = {
+  name: z.string(),
+  region: z.string(),
+  /** From the scheduled start until the function has returned. Its percentiles include the failed operations, and its `count` does not. */
+  functionMs: distributionSchema,
+  failed: countOf,
+  /** To the primary region, per operation that succeeded; null if none did. Concurrent calls each count. */
+  roundTrips: z.strictObject({ p50: z.number(), max: countOf }).readonly().nullable(),
+  /** The percentiles that failed operations leave open, and `lost` if some writes could not be looked up. */
+  unmeasured: z.strictObject({ bounds: rangesSchema }).readonly().optional(),
+  caveats: caveatsSchema,
+};
+
+export const functionMetricsSchema = z.strictObject(metricFields).readonly();
+export type FunctionMetrics = z.output<typeof functionMetricsSchema>;
+
+/** The first exception of one kind at one place. */
+const exceptionSchema = z
+  .strictObject({
+    /** The error's name, and its code if it has one. */
+    kind: z.string(),
+    text: z.string(),
+    /** `file:line`; null if the exception has no stack. */
+    place: z.string().nullable(),
+    isAssertion: z.boolean(),
+    /** When its operation was due, since the start of the load. */
+    firstAtMs: ms,
+    count: countOf,
+  })
+  .readonly();
+export type FunctionException = z.output<typeof exceptionSchema>;
+
+export const functionSchema = z
+  .strictObject({
+    ...metricFields,
+    /** The operations that succeeded, and of which an acknowledged write was lost; in any phase. */
+    lost: countOf,
+    /** Those operations by the `file:line` of their first lost write. */
+    lostAt: z.array(z.strictObject({ place: z.string().nullable(), count: countOf }).readonly()).readonly(),
+    exceptions: z.array(exceptionSchema).readonly(),
+    cdf: cdfSchema,
+  })
+  .readonly();
+export type FunctionRow = z.output<typeof functionSchema>;

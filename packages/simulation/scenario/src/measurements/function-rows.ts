@@ -1,0 +1,134 @@
+// Builds the report's rows and checks of the function workloads from what their operations recorded.
+import { formatCount, formatList } from "@kvorum/base";
+import { DurationHistogram, medianOf } from "@kvorum/measurements";
+import {
+  type Check,
+  caveatsOfFunction,
+  type FunctionMetrics,
+  type FunctionRow,
+  requireExamined,
+  type Scheduling,
+} from "@kvorum/report";
+import { CDF_POINTS, OPERATION_TIMEOUT_MS } from "../limits.ts";
+import type { MissingWrites } from "../recording/acknowledged-writes.ts";
+import type { FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
+import type { RunRecorder } from "../recording/run-recorder.ts";
+import { BoundedDurations } from "./bounded-durations.ts";
+
+export interface FunctionFindings {
+  readonly recorder: RunRecorder;
+  readonly lost: MissingWrites;
+  readonly scheduling: Scheduling | null;
+}
+
+/** Of the recorded phases. Lost writes are those of the whole run, as in the durability check. */
+export function functionRow(record: FunctionRecord, findings: FunctionFindings): FunctionRow {
+  const operations = record.operations.filter(({ intendedAtMs }) => findings.recorder.isRecorded(intendedAtMs));
+  const places = [...lostOperationsOf(record, findings.lost).values()];
+  const { shown } = durationsOf(operations);
+  const metrics = metricsOf(record, operations, findings);
+  const { unread } = findings.lost;
+  return {
+    ...metrics,
+    lost: places.length,
+    ...(unread > 0 && {
+      unmeasured: { bounds: { ...metrics.unmeasured?.bounds, lost: [places.length, places.length + unread] } },
+    }),
+    lostAt: [...Map.groupBy(places, (place) => place)].map(([place, { length }]) => ({ place, count: length })),
+    exceptions: record.exceptions,
+    cdf: shown.count === 0 ? [] : shown.cdf(CDF_POINTS),
+  };
+}
+
+export function functionMetricsIn(phase: string, record: FunctionRecord, findings: FunctionFindings): FunctionMetrics {
+  const own = record.operations.filter(({ intendedAtMs }) => findings.recorder.phaseAt(intendedAtMs)?.name === phase);
+  return metricsOf(record, own, findings);
+}
+
+/** One check per name. A second one appears only to fail a function that measured nothing. */
+export function functionChecks(records: readonly FunctionRecord[]): readonly Check[] {
+  return [...Map.groupBy(records, ({ name }) => name)].flatMap(([name, own]) => {
+    const assertions = own.flatMap(({ region, exceptions }) =>
+      exceptions.filter(({ isAssertion }) => isAssertion).map((exception) => ({ ...exception, region })),
+    );
+    const [first] = assertions.toSorted((a, b) => a.firstAtMs - b.firstAtMs);
+    const failed = assertions.reduce((sum, { count }) => sum + count, 0);
+    const succeeded = own.reduce((sum, { operations }) => sum + countOf(operations, "succeeded"), 0);
+    const detail =
+      first === undefined
+        ? `${formatCount(succeeded, "operation")} succeeded`
+        : `${formatCount(failed, "assertion")} failed, the first in ${first.region} at ${first.place ?? "an unknown line"}: ${first.text}`;
+    const problem = first === undefined ? findUnmeasured(own) : null;
+    return [
+      requireExamined(succeeded, { name: `function ${name}: no assertion failed`, ok: first === undefined, detail }),
+      ...(problem === null ? [] : [{ name: `function ${name}: it runs on the cluster`, ok: false, detail: problem }]),
+    ];
+  });
+}
+
+/** A mistake in the script that would otherwise pass. Failures of the cluster are results, and expectations decide about them. */
+function findUnmeasured(records: readonly FunctionRecord[]): string | null {
+  const started = records.filter(({ operations }) => operations.length > 0);
+  const broken = started.filter(({ operations }) =>
+    operations.every((it) => it.outcome === "failed" && !it.hasFailedCall),
+  );
+  if (broken.length > 0) {
+    return `every operation in ${formatList(broken.map(({ region }) => region))} failed, although none of its calls did`;
+  }
+  return started.length > 0 && started.every(({ calls }) => calls === 0)
+    ? "it made no call on the cluster: use the client that it is given, or Deno.openKv(); openKv() of kvorum opens another store"
+    : null;
+}
+
+function metricsOf(
+  { name, region }: FunctionRecord,
+  operations: readonly FunctionOperation[],
+  { scheduling }: FunctionFindings,
+): FunctionMetrics {
+  const [succeeded, failed] = [countOf(operations, "succeeded"), countOf(operations, "failed")];
+  const durations = durationsOf(operations);
+  const bounds = durations.boundsAs("functionMs");
+  const roundTrips = operations.filter(({ outcome }) => outcome === "succeeded").map((it) => it.roundTrips);
+  const row = {
+    name,
+    region,
+    functionMs: { ...durations.shown.distribution(), count: succeeded },
+    failed,
+    roundTrips:
+      succeeded === 0 ? null : { p50: medianOf(roundTrips) ?? 0, max: roundTrips.reduce((a, b) => Math.max(a, b)) },
+    ...(Object.keys(bounds).length > 0 && { unmeasured: { bounds } }),
+  };
+  return { ...row, caveats: caveatsOfFunction(row, scheduling) };
+}
+
+/** As for a call, a failed operation ranks above every successful one, and has no upper bound. */
+function durationsOf(operations: readonly FunctionOperation[]): BoundedDurations {
+  const exact = new DurationHistogram();
+  for (const { durationMs } of operations.filter(({ outcome }) => outcome === "succeeded")) {
+    exact.record(durationMs);
+  }
+  const durations = new BoundedDurations(exact);
+  const leastMs = Math.max(OPERATION_TIMEOUT_MS, exact.percentileMs(100));
+  for (const { durationMs } of operations.filter(({ outcome }) => outcome === "failed")) {
+    durations.record(Math.max(durationMs, leastMs), Infinity);
+  }
+  return durations;
+}
+
+/** The operations that succeeded and lost a write, each with the place of its first lost write. */
+function lostOperationsOf(
+  { commits }: FunctionRecord,
+  { missing }: MissingWrites,
+): ReadonlyMap<FunctionOperation, string | null> {
+  const places = new Map<FunctionOperation, string | null>();
+  for (const { operation, place } of missing.flatMap((versionstamp) => commits.get(versionstamp) ?? [])) {
+    if (operation.outcome === "succeeded" && !places.has(operation)) {
+      places.set(operation, place);
+    }
+  }
+  return places;
+}
+
+function countOf(operations: readonly FunctionOperation[], wanted: FunctionOperation["outcome"]): number {
+  return operations.reduce((sum, { outcome }) => sum + Number(outcome === wanted), 0);
+}

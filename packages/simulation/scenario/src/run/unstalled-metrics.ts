@@ -1,0 +1,81 @@
+// What an expectation's metric may have been if a play had not waited for its stalled calls: see script/stalls.ts.
+import { DurationHistogram } from "@kvorum/measurements";
+import { PERCENTILE_SHARES } from "@kvorum/report";
+import type { Expectation, TimeAboveExpectation } from "../expectation/expectation-schema.ts";
+import { timeAboveQueriesOf } from "../expectation/time-above-queries.ts";
+import { IntervalCounts } from "../recording/interval-counts.ts";
+import type { OperationKind } from "../recording/operation-kind.ts";
+import { lengthOf } from "../recording/time-above-query.ts";
+import { type Omission, omittedSamplesOf } from "../script/stalls.ts";
+import type { Findings } from "./findings.ts";
+
+interface Omitted {
+  readonly kind: OperationKind;
+  /** Since the start of the load. */
+  readonly atMs: number;
+  readonly durationMs: number;
+  readonly hasFailed: boolean;
+}
+
+type Run = Pick<Findings, "recorder" | "plan"> & { readonly omissions: readonly Omission[] };
+
+/** Undefined if no omitted operation belongs to the metric. */
+export function findUnstalled(expectation: Expectation, measured: number, run: Run): number | undefined {
+  if (!("region" in expectation) || "workload" in expectation) {
+    return undefined;
+  }
+  const { recorder } = run;
+  const { metric, region } = expectation;
+  const phase = "phase" in expectation ? expectation.phase : undefined;
+  const omitted = omittedIn({ region, phase }, run);
+  const own = (phase === undefined ? recorder.regions : recorder.ofPhase(phase)).find((it) => it.region === region);
+  if (omitted.length === 0 || own === undefined) {
+    return undefined;
+  }
+  if (metric === "timeAboveMs") {
+    return measured + timeOfOmittedAbove(expectation, omitted, run);
+  }
+  if (metric === "operations.failedPercent") {
+    const failed = own.failed + omitted.filter(({ hasFailed }) => hasFailed).length;
+    return Math.max(measured, (100 * failed) / (own.succeeded + own.failed + omitted.length));
+  }
+  const samples = omitted.filter(({ kind }) => metric === `${kind}Ms`);
+  const [first] = samples;
+  if (first === undefined || !("percentile" in expectation) || expectation.percentile === "count") {
+    return undefined;
+  }
+  const histogram = new DurationHistogram();
+  histogram.addEncoded(own.latency[first.kind].encoded());
+  for (const durationMs of [...(own.failedAfterMs.get(first.kind) ?? []), ...samples.map((it) => it.durationMs)]) {
+    histogram.record(durationMs);
+  }
+  return Math.max(measured, histogram.percentileMs(100 * PERCENTILE_SHARES[expectation.percentile]));
+}
+
+function omittedIn(
+  { region, phase }: { readonly region: string; readonly phase: string | undefined },
+  { omissions, recorder }: Run,
+): readonly Omitted[] {
+  return omissions
+    .filter((omission) => omission.region === region)
+    .flatMap((omission) =>
+      [...omittedSamplesOf(omission)]
+        .filter(
+          ({ atMs }) => recorder.isRecorded(atMs) && (phase === undefined || recorder.phaseAt(atMs)?.name === phase),
+        )
+        .map(({ atMs, durationMs }) => ({ ...omission, atMs: atMs - recorder.originAtMs, durationMs })),
+    );
+}
+
+/** The intervals in which an omitted operation would have been above the threshold. Some may have been above it anyway. */
+function timeOfOmittedAbove(expectation: TimeAboveExpectation, omitted: readonly Omitted[], { plan }: Run): number {
+  const [query] = timeAboveQueriesOf({ expectations: [expectation] }, plan);
+  if (query === undefined || query.quantity.kind === "lag") {
+    return 0;
+  }
+  const counts = new IntervalCounts(query, query.quantity.intervalMs);
+  for (const { kind, atMs, durationMs, hasFailed } of omitted) {
+    counts.add(query.region, kind, { atMs, durationMs: hasFailed ? Infinity : durationMs });
+  }
+  return lengthOf([...counts.intervals()].filter(({ bad }) => bad > 0));
+}

@@ -1,0 +1,105 @@
+// Records every call of a script's clients, whether its play or a function workload made it. The acknowledgement of a commit always
+// goes to the durability check. The latency or the failure goes to the calling task, which decides how it counts.
+import type { ClientId, Region } from "@kvorum/base";
+import type { ClusterClock } from "@kvorum/cluster";
+import { versionstampToHex } from "@kvorum/keyspace";
+import type { Operation, Outcome } from "@kvorum/kv";
+import type { KvCall, KvObserver } from "@kvorum/sdk";
+import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
+import type { RunRecorder } from "../recording/run-recorder.ts";
+import type { Call, CallSink, ScriptHost, Task } from "./task.ts";
+
+export interface CallRecorderOptions {
+  readonly clock: ClusterClock;
+  readonly recorder: RunRecorder;
+  readonly writes: AcknowledgedWrites;
+  readonly host: ScriptHost;
+}
+
+export interface ScriptClient {
+  readonly region: Region;
+  readonly clientId: () => ClientId;
+  /** Whether a commit is recorded with the line that made it. */
+  readonly needsPlaces: boolean;
+  /** The task of its queue handlers, apart from their calls. */
+  readonly owner: Omit<Task, "calls">;
+}
+
+type Recorded = Extract<Operation, { readonly kind: "read" | "commit" }>;
+
+export class CallRecorder implements CallSink {
+  readonly #options: CallRecorderOptions;
+
+  constructor(options: CallRecorderOptions) {
+    this.#options = options;
+  }
+
+  /** Counts the call as one operation of its region. */
+  ended(call: Pick<Call, "region" | "kind" | "intendedAtMs" | "endedAtMs" | "code">): void {
+    if (call.code === null) {
+      this.#options.recorder.succeeded(call);
+    } else {
+      this.#options.recorder.failed(call, call.code);
+    }
+  }
+
+  /** Wraps the observer of a client. The long polls of watches and queue listeners are no calls. */
+  recording(client: ScriptClient, observer: KvObserver): KvObserver {
+    const { host } = this.#options;
+    const handlerTask = { ...client.owner, calls: this };
+    return {
+      ...observer,
+      needsFrames: client.needsPlaces,
+      roundTrip: (operation, call, send) =>
+        operation.kind === "commit" || (operation.kind === "read" && call.method !== "watch")
+          ? this.#record(client, { operation, call }, () => observer.roundTrip(operation, call, send))
+          : observer.roundTrip(operation, call, send),
+      // A handler does not work for the task that started its listener.
+      message: (_, handle) => host.run(handlerTask, handle),
+    };
+  }
+
+  async #record(
+    { region, clientId }: ScriptClient,
+    { operation, call }: { readonly operation: Recorded; readonly call: KvCall },
+    send: () => Promise<Outcome>,
+  ): Promise<Outcome> {
+    const { clock, writes, host } = this.#options;
+    const sink: CallSink = host.currentTask()?.calls ?? this;
+    sink.started?.();
+    const sentAtMs = clock.nowMs();
+    const outcome = await send();
+    const endedAtMs = clock.nowMs();
+    let commit: Call["commit"] = null;
+    if (outcome.kind === "committed") {
+      const { datacentersDurable } = outcome;
+      const versionstamp = versionstampToHex(outcome.versionstamp);
+      writes.add({ versionstamp, datacentersDurable, clientId: clientId(), region, sentAtMs, ackedAtMs: endedAtMs });
+      commit = { versionstamp, place: call.frames()[0] ?? null };
+    }
+    if (isCounted(operation, outcome)) {
+      const levelKind = operation.kind === "commit" ? "write" : (`${operation.consistency.level}Read` as const);
+      sink.ended({
+        region,
+        kind: call.method === "list" ? "list" : levelKind,
+        levelKind,
+        intendedAtMs: sentAtMs,
+        endedAtMs,
+        code: outcome.kind === "failed" ? outcome.code : null,
+        servedIn: outcome.kind === "read" && levelKind !== "strongRead" ? outcome.provenance.region : null,
+        commit,
+      });
+    }
+    return outcome;
+  }
+}
+
+/**
+ * A call that ends because its client was closed says nothing about the cluster. A read of no ranges is not the script's: with it,
+ * a session confirms its bookmark after a failover. If that fails, the script's read fails.
+ */
+function isCounted(operation: Recorded, outcome: Outcome): boolean {
+  return outcome.kind === "failed"
+    ? outcome.code !== "closed"
+    : operation.kind === "commit" || operation.ranges.length > 0;
+}

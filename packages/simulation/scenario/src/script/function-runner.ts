@@ -1,0 +1,131 @@
+// Runs the operations of all function workloads, each as a task of its own, and records how each ended.
+import { formatDuration, type Region } from "@kvorum/base";
+import type { ClusterClock, ClusterKv } from "@kvorum/cluster";
+import type { Route } from "@kvorum/sim-cluster/routing";
+import { FUNCTION_GRACE_MS, IN_FLIGHT_MAX } from "../limits.ts";
+import { type FunctionOperation, FunctionRecord } from "../recording/function-record.ts";
+import type { RunRecorder } from "../recording/run-recorder.ts";
+import type { ClientRequest, FunctionClient, FunctionPort } from "../workload/workload-driver.ts";
+import type { Call, CallSink, DescribedException, ScriptHost } from "./task.ts";
+
+export interface FunctionRunnerOptions {
+  readonly clock: ClusterClock;
+  readonly recorder: RunRecorder;
+  readonly host: ScriptHost;
+  readonly calls: CallSink;
+  /** Aborted when the load has ended. */
+  readonly ended: AbortSignal;
+  readonly open: (request: ClientRequest) => Promise<{ kv: ClusterKv; route: Route }>;
+  readonly primaryRegion: () => Region;
+}
+
+const OVERDUE: DescribedException = {
+  kind: "overdue",
+  text: `it had not returned ${formatDuration(FUNCTION_GRACE_MS)} after the last phase`,
+  place: null,
+  isAssertion: false,
+};
+
+const REFUSED: DescribedException = {
+  kind: "refused",
+  text: `it was not started, since ${IN_FLIGHT_MAX.toLocaleString("en-US")} were still running`,
+  place: null,
+  isAssertion: false,
+};
+
+export class FunctionRunner implements FunctionPort {
+  readonly #options: FunctionRunnerOptions;
+  readonly #records = new Map<string, FunctionRecord>();
+  /** Each ends its operation: as failed with this exception, or without a result. */
+  readonly #running = new Set<(exception: DescribedException | null) => void>();
+
+  constructor(options: FunctionRunnerOptions) {
+    this.#options = options;
+  }
+
+  /** One per name and region, in the order of the workloads. */
+  get records(): readonly FunctionRecord[] {
+    return [...this.#records.values()];
+  }
+
+  async openClient(request: ClientRequest): Promise<FunctionClient> {
+    const key = `${request.name} ${request.region}`;
+    const record = this.#records.get(key) ?? new FunctionRecord(request.name, request.region);
+    this.#records.set(key, record);
+    const { kv, route } = await this.#options.open(request);
+    return {
+      run: (intendedAtMs, work) =>
+        this.#options.host.router.run(route, () => this.#run(record, intendedAtMs, () => work(kv))),
+      refuse: (intendedAtMs) => {
+        const operation = record.begin(intendedAtMs);
+        const sample = { region: record.region, kind: null, intendedAtMs, endedAtMs: intendedAtMs };
+        this.#options.recorder.failed(sample, "resource_exhausted");
+        operation.end(intendedAtMs, "failed");
+        this.#fail(record, operation, REFUSED);
+      },
+    };
+  }
+
+  /**
+   * Fails the operations that are still running at that time. A function that retries forever would otherwise keep the load from
+   * ending, and with it the fault that it waits for. If the signal is aborted first, they end without a result.
+   */
+  async endAllAt(atMs: number, signal: AbortSignal): Promise<void> {
+    await this.#options.clock.sleepUntil(atMs, signal);
+    for (const end of this.#running) {
+      end(signal.aborted ? null : OVERDUE);
+    }
+  }
+
+  #run(record: FunctionRecord, intendedAtMs: number, work: () => unknown): Promise<void> {
+    const { clock, host, ended } = this.#options;
+    const operation = record.begin(intendedAtMs);
+    return new Promise((resolve) => {
+      const end = (exception: DescribedException | null): void => {
+        this.#running.delete(end);
+        if (exception !== null) {
+          this.#fail(record, operation, exception);
+        }
+        resolve();
+      };
+      const succeed = (): void => {
+        operation.end(clock.nowMs(), "succeeded");
+        end(null);
+      };
+      const fail = (thrown: unknown): void => end(host.describe(thrown));
+      const calls = { ended: (call: Call) => this.#addCall(record, operation, call) };
+      this.#running.add(end);
+      host.run({ ended, fail, calls }, async () => await requirePromise(work())).then(succeed, fail);
+    });
+  }
+
+  #addCall(record: FunctionRecord, operation: FunctionOperation, call: Call): void {
+    const { calls, primaryRegion } = this.#options;
+    calls.ended(call);
+    const isToPrimary = call.servedIn === null || (call.servedIn !== call.region && call.servedIn === primaryRegion());
+    record.addCall(operation, { isToPrimary, hasFailed: call.code !== null, commit: call.commit });
+  }
+
+  #fail(record: FunctionRecord, operation: FunctionOperation, exception: DescribedException): void {
+    const { clock, recorder } = this.#options;
+    const { intendedAtMs, hasFailedCall, outcome } = operation;
+    const endedAtMs = clock.nowMs();
+    // The region's failures have the operation already if one of its calls failed.
+    if (!hasFailedCall && outcome !== "failed") {
+      recorder.failed({ region: record.region, kind: null, intendedAtMs, endedAtMs }, "function_failed");
+    }
+    operation.end(endedAtMs, "failed");
+    record.addException(exception, {
+      atMs: intendedAtMs - recorder.originAtMs,
+      isRecorded: recorder.isRecorded(intendedAtMs),
+    });
+  }
+}
+
+/** A function that starts a call and returns nothing would measure 0 ms. */
+function requirePromise(result: unknown): unknown {
+  if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then !== "function") {
+    throw new TypeError("the function returned no promise; make it async, and await its calls");
+  }
+  return result;
+}

@@ -1,0 +1,54 @@
+// The reads and writes that a script has in flight. Code that it did not await, such as an assertion, may depend on them.
+import type { KvObserver } from "@kvorum/sdk";
+
+export class PendingOperations {
+  readonly #outcomes = new Set<Promise<unknown>>();
+  readonly #abandoned = Promise.withResolvers<void>();
+  #isClosed = false;
+  #hasCutOff = false;
+
+  /** Whether the script started an operation after `close`. */
+  get hasCutOff(): boolean {
+    return this.#hasCutOff;
+  }
+
+  /** Wraps the observer of a client. The long polls of watches and queue listeners never end, and are left out. */
+  recording(observer: KvObserver): KvObserver {
+    return {
+      ...observer,
+      roundTrip: (operation, call, send) => {
+        if ((operation.kind !== "read" && operation.kind !== "commit") || call.method === "watch") {
+          return observer.roundTrip(operation, call, send);
+        }
+        if (this.#isClosed) {
+          this.#hasCutOff = true;
+          return new Promise(() => {});
+        }
+        const outcome = observer.roundTrip(operation, call, send);
+        const remove = (): boolean => this.#outcomes.delete(outcome);
+        this.#outcomes.add(outcome);
+        outcome.then(remove, remove);
+        return outcome;
+      },
+    };
+  }
+
+  /** Waits for the operations now in flight, and not for later ones, which an endless loop would keep starting. */
+  async settled(): Promise<void> {
+    await Promise.race([Promise.allSettled(this.#outcomes), this.#abandoned.promise]);
+  }
+
+  /**
+   * Waits for the operations now in flight. Later ones are never sent and never end: a write that was acknowledged after the run has
+   * read the end of the log would count as lost, and an error would be blamed on the script.
+   */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.settled();
+  }
+
+  /** For a stopped script, whose clients are closed: the run does not wait for its operations. */
+  abandon(): void {
+    this.#abandoned.resolve();
+  }
+}

@@ -1,0 +1,196 @@
+// The script of one run: its play, its function workloads, and the clients of both.
+import { assert, type ClientId, KvorumError, type Region } from "@kvorum/base";
+import type { Cluster, ClusterKv } from "@kvorum/cluster";
+import { Kv, type KvObserver } from "@kvorum/sdk";
+import type { Route } from "@kvorum/sim-cluster/routing";
+import { FUNCTION_GRACE_MS } from "../limits.ts";
+import { LinkedAbortController } from "../linked-abort-controller.ts";
+import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
+import type { RunRecorder } from "../recording/run-recorder.ts";
+import type { Timeline } from "../timeline/timeline.ts";
+import type { ClientRequest } from "../workload/workload-driver.ts";
+import { CallRecorder, type ScriptClient } from "./call-recorder.ts";
+import { FunctionRunner } from "./function-runner.ts";
+import { PendingOperations } from "./pending-operations.ts";
+import { createScriptHost } from "./script-host.ts";
+import { createStage, type Play, type StageNotes } from "./stage.ts";
+import { Stalls } from "./stalls.ts";
+import { type CallSink, exceptionText, type ScriptHost, type Task } from "./task.ts";
+
+export interface OpenOptions {
+  /** Its reads count in no result. */
+  readonly isProbe?: boolean;
+  /** Adds to the client's observer. */
+  readonly wrap?: (observer: KvObserver, clientId: () => ClientId) => KvObserver;
+}
+
+export interface ScriptRunOptions {
+  readonly cluster: Cluster;
+  readonly recorder: RunRecorder;
+  readonly writes: AcknowledgedWrites;
+  readonly seed: number;
+  /** Aborted when the run stops early. */
+  readonly signal: AbortSignal;
+  readonly open: (request: ClientRequest, options: OpenOptions) => Promise<ClusterKv>;
+}
+
+interface Load {
+  readonly play: Play | undefined;
+  readonly timeline: Timeline;
+  /** When the last phase ends, since the start of the load. */
+  readonly endAtMs: number;
+  /** Aborted when the load has ended. */
+  readonly ended: AbortSignal;
+}
+
+const PLAY_CLIENT = "play";
+
+export class ScriptRun {
+  readonly notes: StageNotes = { counts: new Map(), checks: [] };
+  readonly stalls = new Stalls();
+  readonly functions: FunctionRunner;
+  readonly #options: ScriptRunOptions;
+  readonly #host: ScriptHost;
+  readonly #calls: CallRecorder;
+  /** Aborted when the play has failed, or the run stops early. */
+  readonly #playStopped: LinkedAbortController;
+  readonly #playEnded: LinkedAbortController;
+  readonly #loadEnded: LinkedAbortController;
+  readonly #closed = new AbortController();
+  readonly #playTask: Task;
+  readonly #pending = { play: new PendingOperations(), functions: new PendingOperations() };
+  readonly #playClients: ClusterKv[] = [];
+  #timeline: Timeline | undefined;
+
+  constructor(options: ScriptRunOptions) {
+    const { cluster, recorder, writes, signal } = options;
+    const { clock } = cluster;
+    const host = createScriptHost(cluster);
+    this.#options = options;
+    this.#host = host;
+    this.#calls = new CallRecorder({ clock, recorder, writes, host });
+    this.#playStopped = new LinkedAbortController(signal);
+    this.#playEnded = new LinkedAbortController(this.#playStopped.signal);
+    this.#loadEnded = new LinkedAbortController(signal);
+    const calls: CallSink = {
+      ended: (call) => {
+        this.#calls.ended(call);
+        this.stalls.add(call);
+      },
+    };
+    this.#playTask = { ended: this.#playEnded.signal, fail: (thrown) => this.#failPlay(thrown), calls };
+    const ended = this.#loadEnded.signal;
+    this.functions = new FunctionRunner({
+      ...{ clock, recorder, host, ended, calls: this.#calls },
+      open: (request) => this.#openForFunctions(request),
+      primaryRegion: () => this.#primaryRegion(),
+    });
+    // The concurrent tasks of a stopped play would otherwise keep the cluster from quiescing.
+    this.#playStopped.signal.addEventListener("abort", () => {
+      for (const client of this.#playClients) {
+        client[Symbol.dispose]();
+      }
+      this.#pending.play.abandon();
+    });
+  }
+
+  /** Whether the script started a call when the run no longer sent any. */
+  get hasCutOff(): boolean {
+    return Object.values(this.#pending).some((pending) => pending.hasCutOff);
+  }
+
+  /** After the workloads have opened their clients. Outside a function, Deno.openKv() is in the primary region. */
+  async prepare(): Promise<void> {
+    const request = { name: PLAY_CLIENT, region: this.#primaryRegion() };
+    const hasFunctions = this.functions.records.length > 0;
+    this.#host.router.setDefault(
+      hasFunctions ? (await this.#openForFunctions(request)).route : { open: refuseHandle, ended: this.#closed.signal },
+    );
+  }
+
+  /** Resolves when the play has returned or failed, or the run is stopped. The workloads continue after its failure. */
+  async run({ play, timeline, endAtMs, ended }: Load): Promise<void> {
+    const { cluster, recorder, seed } = this.#options;
+    const { signal } = this.#playStopped;
+    this.#timeline = timeline;
+    ended.addEventListener("abort", () => {
+      this.#playEnded.abort();
+      this.#loadEnded.abort();
+    });
+    if (this.functions.records.length > 0) {
+      // It never rejects, and ends with the load.
+      void this.functions.endAllAt(recorder.originAtMs + endAtMs + FUNCTION_GRACE_MS, this.#loadEnded.signal);
+    }
+    if (play === undefined || signal.aborted) {
+      return;
+    }
+    const [host, task] = [this.#host, this.#playTask];
+    const stage = createStage({
+      ...{ cluster, seed, signal, endAtMs, recorder, timeline, host, task, notes: this.notes },
+      openClient: (region, bookmark) => this.#openForPlay({ name: PLAY_CLIENT, region, bookmark }, { isProbe: false }),
+      openProbeClient: (region) => this.#openForPlay({ name: PLAY_CLIENT, region }, { isProbe: true }),
+    });
+    const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve));
+    await Promise.race([stopped, host.run(task, async () => await play(stage)).catch(task.fail)]);
+  }
+
+  /** Waits for the calls now in flight. */
+  async settled(): Promise<void> {
+    await Promise.all(Object.values(this.#pending).map((pending) => pending.settled()));
+  }
+
+  /** Waits for the calls now in flight, and sends no further ones. */
+  async stopCalls(): Promise<void> {
+    await Promise.all(Object.values(this.#pending).map((pending) => pending.close()));
+  }
+
+  /** Detaches the handles of Deno.openKv(). */
+  close(): void {
+    this.#closed.abort();
+  }
+
+  #failPlay(thrown: unknown): void {
+    if (!this.#playStopped.signal.aborted) {
+      const detail = exceptionText(this.#host.describe(thrown));
+      this.notes.checks.push({ name: "script: ran without an exception", ok: false, detail });
+      this.#playStopped.abort();
+    }
+  }
+
+  #primaryRegion(): Region {
+    const moved = this.#timeline?.failovers.at(-1)?.toRegion;
+    const { regions, primaryRegion } = this.#options.cluster.topology;
+    return regions.find(({ region }) => region === moved)?.region ?? primaryRegion;
+  }
+
+  async #openForPlay(request: ClientRequest, { isProbe }: { readonly isProbe: boolean }): Promise<ClusterKv> {
+    const { play: pending } = this.#pending;
+    const client = { region: request.region, needsPlaces: false, owner: this.#playTask };
+    const kv = await this.#options.open(request, {
+      isProbe,
+      wrap: isProbe ? (observer) => pending.recording(observer) : this.#recording(client, pending),
+    });
+    this.#playStopped.signal.throwIfAborted();
+    this.#playClients.push(kv);
+    return kv;
+  }
+
+  async #openForFunctions(request: ClientRequest): Promise<{ kv: ClusterKv; route: Route }> {
+    const owner = { ended: this.#loadEnded.signal, fail: this.#playTask.fail };
+    const wrap = this.#recording({ region: request.region, needsPlaces: true, owner }, this.#pending.functions);
+    const kv = await this.#options.open(request, { wrap });
+    assert(kv instanceof Kv, "a cluster's client is a Kv");
+    return { kv, route: { open: (database) => kv.onDatabase(database), ended: this.#closed.signal } };
+  }
+
+  #recording(client: Omit<ScriptClient, "clientId">, pending: PendingOperations): NonNullable<OpenOptions["wrap"]> {
+    return (observer, clientId) => pending.recording(this.#calls.recording({ ...client, clientId }, observer));
+  }
+}
+
+function refuseHandle(): never {
+  throw new KvorumError(
+    "invalid_argument",
+    'a Deno.openKv() handle has no region in a scenario without function workloads; call this code from a workload of kind "function", or use stage.openClient()',
+  );
+}
