@@ -83,6 +83,7 @@ export const PAGE_RULES: Readonly<Record<string, PageRules>> = {
       },
     ],
   },
+  "docs/guides/scripts.md": { setup: NOTES },
   "docs/guides/shell.md": { setup: "kvorum up --detach" },
   "docs/guides/what-if.md": {
     setup: NOTES,

@@ -95,13 +95,83 @@ test.for([
   expect(exitCode).toBe(0);
 });
 
+/** A data layer as applications have them: a handle at module level, one per call, a queue handler, and TypeScript that needs a compiler. */
+const APPLICATION = {
+  "package.json": "{}",
+  "types.ts": "export interface Order { id: number }\nexport enum State { New, Paid }",
+  "orders.ts": `import "kvorum/register";
+    import { Order, State } from "./types";
+    const kv = await Deno.openKv();
+    export const seen = { placed: 0, handled: 0 };
+    void kv.listenQueue(async (id) => { await kv.set(["paid", id], State.Paid); seen.handled++; });
+    export async function place({ id }: Order) {
+      using own = await Deno.openKv("./orders.db");
+      await own.set(["order", id], State.New);
+      await kv.enqueue(id);
+      if (++seen.placed === 3) setTimeout(() => { throw new RangeError("late"); }, 1);
+    }`,
+  "my.ts": `import { defineScenario } from "kvorum/scenario";
+    import { place, seen } from "./orders.js";
+    const workloads = ["europe-west3", "asia-southeast1"].map((clientRegion) => (
+      { kind: "function", name: "placeOrder", clientRegion, ratePerSecond: 10, arrivals: "fixed", run: (_, { number }) => place({ id: number }) }));
+    export const scenario = defineScenario({ name: "my", duration: "1s", workloads }, async (stage) => {
+      await stage.until(3000);
+      stage.check({ name: "all were handled", ok: seen.placed === 20 && seen.handled === 20, detail: JSON.stringify(seen) });
+    });`,
+};
+
+function withApplication(): Workplace {
+  const workplace = new Workplace();
+  for (const [name, text] of Object.entries(APPLICATION)) {
+    writeFileSync(join(workplace.directory, name), text);
+  }
+  return workplace;
+}
+
+for (const on of ["sim", "live"]) {
+  test(
+    `functions: an application's Deno.openKv() handles are in the calling workload's region, on ${on}`,
+    on === "live" ? FULL : {},
+    async () => {
+      await using workplace = withApplication();
+      const { functions = [], durability } = await workplace.json<Report>("run", "my.ts", "--on", on);
+      expect(functions.map(({ roundTrips }) => roundTrips?.max)).toEqual([2, 2]);
+      expect(functions.map(({ functionMs }) => functionMs.min)).toSatisfy(
+        ([eu, asia]) => eu > 2 * 85 && asia > 2 * 215,
+      );
+      expect(functions.flatMap(({ exceptions }) => exceptions)).toMatchObject([
+        { place: "orders.ts:10", text: "RangeError: late" },
+      ]);
+      expect(durability.acknowledged).toBe(60);
+    },
+  );
+}
+
+test("functions: every seed and every point of a sweep starts with new modules", FULL, async () => {
+  await using workplace = withApplication();
+  expect((await workplace.run("run", "my.ts", "--on", "sim", "--seeds", "1..5")).exitCode).toBe(0);
+  const sweep = await workplace.run("sweep", "my.ts", "--set", "workloads.*.clients=1,2", "--seeds", "2");
+  expect(sweep.exitCode, sweep.stdout + sweep.stderr).toBe(0);
+  expect(sweep.stdout).toMatch(/function p50.*44\d/s);
+});
+
+test("functions: a module that uses its handle while it is imported is refused with the cause", FULL, async () => {
+  await using workplace = withApplication();
+  writeFileSync(
+    join(workplace.directory, "types.ts"),
+    `${APPLICATION["types.ts"]}\nawait (await Deno.openKv()).get(["a"]);`,
+  );
+  const { exitCode, stderr } = await workplace.run("run", "my.ts", "--on", "sim");
+  expect([exitCode, stderr]).toEqual([2, expect.stringContaining("while it is imported, before the cluster exists")]);
+});
+
 test("scenario new: the script sees a write after half a round trip, in each region", FULL, async () => {
   await using workplace = new Workplace();
   await workplace.json("scenario", "new", "lag.ts", "--topology", "us-east-1,eu-central-1,ap-southeast-1");
   const { regions } = await workplace.json<Report>("run", "lag.ts", "--on", "sim");
   expect(regions.flatMap(({ unmeasured }) => unmeasured ?? [])).toEqual([]);
   expect(regions.map((it) => it.timeToVisibleMs?.p50)).toEqual([
-    undefined,
+    0,
     expect.closeTo(88 / 2, -1),
     expect.closeTo(221 / 2, -1),
   ]);

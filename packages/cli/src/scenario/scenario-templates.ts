@@ -32,7 +32,7 @@ export function scriptText({ name, topology, reference }: NewScenario): string {
     $READERS: topology.regions
       .filter((it) => it.region !== topology.primaryRegion)
       .map(
-        (it) => `    { kind: "function", name: "read", clientRegion: "${it.region}", ratePerSecond: 12, run: read },`,
+        (it) => `    { kind: "function", name: "read", clientRegion: "${it.region}", ratePerSecond: 10, run: read },`,
       )
       .join("\n"),
     $REGION: region,

@@ -80,9 +80,15 @@ export class DurationHistogram {
     if (this.count === 0) {
       return [];
     }
+    // One pass over the counts. The library makes a pass per percentile, which was a twentieth of a short run's time.
+    const hdr = this.#hdr;
+    let [index, seen] = [-1, 0];
     return Array.from({ length: points }, (_, i) => {
-      const fraction = (i + 1) / points;
-      return [this.percentileMs(fraction * 100), fraction] as const;
+      const rank = Math.ceil(((i + 1) * this.count) / points);
+      while (seen < rank) {
+        seen += hdr.getCountAtIndex(++index);
+      }
+      return [hdr.highestEquivalentValue(hdr.valueFromIndex(index)) / MICROSECONDS_PER_MS, (i + 1) / points] as const;
     });
   }
 }

@@ -10,9 +10,12 @@
 // confirm a live result with a second run.
 
 import { formatMs } from "@kvorum/base";
+import type { Distribution } from "@kvorum/measurements";
 import { type Bounds, boundsOf, type Curve, wilsonBounds } from "./bounds.ts";
 import { isAmongFailures } from "./caveats.ts";
 import { resultText } from "./cells.ts";
+import type { Cdf } from "./distribution-schema.ts";
+import type { FunctionRow } from "./function-schema.ts";
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "./limits.ts";
 import { distributionOf, isMeasured, REGION_METRICS } from "./metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
@@ -93,7 +96,7 @@ const NO_FAULT = "no fault";
 
 export function compareReports(a: Report, b: Report): Comparison {
   const sides = regionPairs(a, b).map(([rowA, rowB]): Sides => [sideOf(a, rowA), sideOf(b, rowB)]);
-  const figures = sides.flatMap(metricComparisons);
+  const figures = sides.flatMap((pair) => [...functionComparisons(pair), ...metricComparisons(pair)]);
   const shares = sides.flatMap(shareComparisons);
   const checksChanged = changedChecks(a.checks, b.checks);
   return {
@@ -110,7 +113,8 @@ export function compareReports(a: Report, b: Report): Comparison {
 /** A region in one of the runs. */
 interface Side {
   readonly row: RegionRow;
-  readonly find: (name: string) => Result | undefined;
+  readonly functions: readonly FunctionRow[];
+  readonly find: (name: string, subject?: string) => Result | undefined;
   /** The effective number of independent samples. */
   readonly independentOf: (count: number) => number;
 }
@@ -121,7 +125,8 @@ function sideOf(report: Report, row: RegionRow): Side {
   const countMax = report.faults.length === 0 ? Infinity : Math.max(1, report.durationMs / DISTURBANCE_MS);
   return {
     row,
-    find: (name) => findResult(report, name, { region: row.region }),
+    functions: (report.functions ?? []).filter(({ region }) => region === row.region),
+    find: (name, subject = "") => findResult(report, name, { region: row.region, subject }),
     independentOf: (count) => Math.min(count, countMax),
   };
 }
@@ -183,39 +188,76 @@ function topologyText({ topology }: Report): string {
   return `${topology.name} (${regions.join(", ")}; primary ${topology.primaryRegion})`;
 }
 
-function metricComparisons([sideA, sideB]: Sides): readonly MetricComparison[] {
-  const [rowA, rowB] = [sideA.row, sideB.row];
-  return REGION_METRICS.flatMap(({ name }): readonly MetricComparison[] => {
-    const [a, b] = [distributionOf(rowA, name), distributionOf(rowB, name)];
-    const failedOf = ({ find }: Side): MetricComparison["failedA"] =>
-      (["p50", "p99"] as const).filter((percentile) => isAmongFailures(find(`${name}.${percentile}`)));
-    const [failedA, failedB] = [failedOf(sideA), failedOf(sideB)];
-    if (!isMeasured(a) && !isMeasured(b) && failedA.length + failedB.length === 0) {
-      return [];
-    }
-    const what = { region: rowA.region, figure: name, countA: a?.count ?? 0, countB: b?.count ?? 0, failedA, failedB };
-    if (!isMeasured(a) || !isMeasured(b)) {
-      return [{ ...what, p50: null, p99: null, distance: null }];
-    }
-    const curveA = { distribution: a, cdf: rowA.cdf[name] ?? [], samples: sideA.independentOf(a.count) };
-    const curveB = { distribution: b, cdf: rowB.cdf[name] ?? [], samples: sideB.independentOf(b.count) };
-    return [
-      {
-        ...what,
-        p50: comparePercentile(
-          widen(sideA.find(`${name}.p50`), boundsOf(curveA, 0.5)),
-          widen(sideB.find(`${name}.p50`), boundsOf(curveB, 0.5)),
-        ),
-        p99: comparePercentile(
-          widen(sideA.find(`${name}.p99`), boundsOf(curveA, 0.99)),
-          widen(sideB.find(`${name}.p99`), boundsOf(curveB, 0.99)),
-        ),
-        distance: [rowA, rowB].every((row) => row.cdf[name]?.length && row.uncertainty === undefined)
-          ? distanceOf(curveA, curveB)
-          : null,
-      },
-    ];
+function metricComparisons([a, b]: Sides): readonly MetricComparison[] {
+  return REGION_METRICS.flatMap(({ name }) => {
+    const samplesOf = ({ row, find, independentOf }: Side): Samples => ({
+      distribution: distributionOf(row, name),
+      cdf: row.cdf[name] ?? [],
+      isEstimated: row.uncertainty !== undefined,
+      find: (percentile) => find(`${name}.${percentile}`),
+      independentOf,
+    });
+    return compareSamples({ region: a.row.region, figure: name }, samplesOf(a), samplesOf(b));
   });
+}
+
+function functionComparisons([a, b]: Sides): readonly MetricComparison[] {
+  return [...new Set([...a.functions, ...b.functions].map(({ name }) => name))].flatMap((name) => {
+    const samplesOf = ({ functions, find, independentOf }: Side): Samples => {
+      const row = functions.find((it) => it.name === name);
+      return {
+        distribution: row?.functionMs ?? null,
+        cdf: row?.cdf ?? [],
+        isEstimated: false,
+        find: (percentile) => find(`functionMs.${percentile}`, name),
+        independentOf,
+      };
+    };
+    return compareSamples({ region: a.row.region, figure: `${name} functionMs` }, samplesOf(a), samplesOf(b));
+  });
+}
+
+/** One metric in one of the runs. */
+interface Samples extends Pick<Side, "independentOf"> {
+  readonly distribution: Distribution | null;
+  readonly cdf: Cdf;
+  readonly isEstimated: boolean;
+  readonly find: (percentile: "p50" | "p99") => Result | undefined;
+}
+
+/** Empty if neither run has the metric. */
+function compareSamples(
+  metric: Pick<MetricComparison, "region" | "figure">,
+  sideA: Samples,
+  sideB: Samples,
+): readonly MetricComparison[] {
+  const [a, b] = [sideA.distribution, sideB.distribution];
+  const failedOf = ({ find }: Samples): MetricComparison["failedA"] =>
+    (["p50", "p99"] as const).filter((percentile) => isAmongFailures(find(percentile)));
+  const [failedA, failedB] = [failedOf(sideA), failedOf(sideB)];
+  if (!isMeasured(a) && !isMeasured(b) && failedA.length + failedB.length === 0) {
+    return [];
+  }
+  const what = { ...metric, countA: a?.count ?? 0, countB: b?.count ?? 0, failedA, failedB };
+  if (!isMeasured(a) || !isMeasured(b)) {
+    return [{ ...what, p50: null, p99: null, distance: null }];
+  }
+  const curveA = { distribution: a, cdf: sideA.cdf, samples: sideA.independentOf(a.count) };
+  const curveB = { distribution: b, cdf: sideB.cdf, samples: sideB.independentOf(b.count) };
+  const compareAt = (percentile: "p50" | "p99", share: 0.5 | 0.99): PercentileComparison =>
+    comparePercentile(
+      widen(sideA.find(percentile), boundsOf(curveA, share)),
+      widen(sideB.find(percentile), boundsOf(curveB, share)),
+    );
+  const hasCurves = [sideA, sideB].every(({ cdf, isEstimated }) => cdf.length > 0 && !isEstimated);
+  return [
+    {
+      ...what,
+      p50: compareAt("p50", 0.5),
+      p99: compareAt("p99", 0.99),
+      distance: hasCurves ? distanceOf(curveA, curveB) : null,
+    },
+  ];
 }
 
 /** The counts of a sampled run are at full size, so a result's own range can be the wider one. @param unit of the result, in that of the bounds */

@@ -23,7 +23,7 @@ export type FunctionMetrics = z.output<typeof functionMetricsSchema>;
 /** The first exception of one kind at one place. */
 const exceptionSchema = z
   .strictObject({
-    /** The error's name, and its code if it has one. */
+    /** The error's name, and the code of a KvorumError. */
     kind: z.string(),
     text: z.string(),
     /** `file:line`; null if the exception has no stack. */

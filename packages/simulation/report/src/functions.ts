@@ -3,7 +3,9 @@ import { formatCount, formatList } from "@kvorum/base";
 import { NOT_MEASURED, resultText } from "./cells.ts";
 import type { Citations } from "./citations.ts";
 import type { FunctionMetrics } from "./function-schema.ts";
+import { PERCENTILE_SAMPLES_MIN } from "./limits.ts";
 import { comparedPhasesOf } from "./medians.ts";
+import type { Percentile } from "./metrics.ts";
 import type { Report } from "./report.ts";
 import { findResult } from "./results.ts";
 
@@ -18,19 +20,23 @@ interface FunctionsTable {
 export function functionsTable(report: Report): FunctionsTable | null {
   const { functions = [] } = report;
   const phases = comparedPhasesOf(report);
+  const hasP99 = (phases.length > 0 ? phases.flatMap((it) => it.functions ?? []) : functions).some(
+    (row) => row.functionMs.count + row.failed >= PERCENTILE_SAMPLES_MIN.p99,
+  );
+  const tail = hasP99 ? "p99" : "p90";
   const rows = functions.flatMap((whole) => {
     const { name, region } = whole;
     const byPhase = phases.flatMap((phase) =>
       (phase.functions ?? [])
         .filter((row) => row.name === name && row.region === region && row.functionMs.count + row.failed > 0)
-        .map((row) => [name, region, phase.name, ...cellsOf(row, phase.name, report)]),
+        .map((row) => [name, region, phase.name, ...cellsOf(row, { phase: phase.name, tail }, report)]),
     );
     return byPhase.length > 0
       ? byPhase
-      : [[name, region, ...(phases.length > 0 ? [""] : []), ...cellsOf(whole, "", report)]];
+      : [[name, region, ...(phases.length > 0 ? [""] : []), ...cellsOf(whole, { phase: "", tail }, report)]];
   });
   const labels = ["function", "from", ...(phases.length > 0 ? ["phase"] : [])];
-  const head = [...labels, "runs", "p50", "p99", "failed", "round trips"];
+  const head = [...labels, "runs", "p50", tail, "failed", "round trips"];
   return functions.length === 0 ? null : { head, labels: labels.length, rows };
 }
 
@@ -63,17 +69,16 @@ export function lostFunctionsText({ functions = [] }: Report, cite: Citations): 
 
 function cellsOf(
   { name, region, functionMs, failed, roundTrips }: FunctionMetrics,
-  phase: string,
+  { phase, tail }: { readonly phase: string; readonly tail: Percentile },
   report: Report,
 ): readonly string[] {
-  const [p50, p99] = ["p50", "p99"].map((it) =>
+  const percentiles = ["p50", tail].map((it) =>
     findResult(report, `functionMs.${it}`, { region, phase, subject: name }),
   );
   const most = roundTrips !== null && roundTrips.max > roundTrips.p50 ? ` (max ${roundTrips.max})` : "";
   return [
     (functionMs.count + failed).toLocaleString("en-US"),
-    resultText(p50),
-    resultText(p99),
+    ...percentiles.map(resultText),
     failed.toLocaleString("en-US"),
     roundTrips === null ? NOT_MEASURED : `${roundTrips.p50}${most}`,
   ];

@@ -24,6 +24,8 @@ const WRAP_COLUMNS_MIN = 40;
 const TABLE_WIDTH_MAX = 100;
 /** With the paths and the verdict that follow, this fills a screen of 40 lines. */
 const BRIEF_LINES_MAX = 35;
+/** An error of the SDK lists every datacenter that it tried. The details have its whole text. */
+const EXCEPTION_LINES_MAX = 2;
 /** The width of the labels of the details. */
 const LABEL_COLUMNS = 10;
 
@@ -52,7 +54,7 @@ export function formatReportTable(report: Report, { color, width, details }: Rep
       ...painted("bold", [headline]),
       ...wrap(detail, look.columns),
     ]),
-    functionLines(report, look),
+    functionLines(report, details, look),
     [
       ...tableLines(head, cells, rows[0]?.labels.length ?? 1, look),
       ...painted("dim", [regionKey(report), note]),
@@ -79,9 +81,13 @@ function paintFor({ color }: Pick<ReportTableOptions, "color">): Paint {
   return (style, text) => (color ? styleText(style, text, { validateStream: false }) : text);
 }
 
-function functionLines(report: Report, look: Look): readonly string[] {
+function functionLines(report: Report, details: boolean, look: Look): readonly string[] {
   const table = functionsTable(report);
-  const exceptions = exceptionLines(report).flatMap((text) => wrap(text, look.columns));
+  const exceptions = exceptionLines(report).flatMap((text) => {
+    const lines = wrap(text, look.columns - 2);
+    const isCut = !details && lines.length > EXCEPTION_LINES_MAX;
+    return isCut ? `${lines.slice(0, EXCEPTION_LINES_MAX).join("\n")} …`.split("\n") : lines;
+  });
   return table === null
     ? []
     : [...tableLines(table.head, table.rows, table.labels, look), ...exceptions.map((line) => look.paint("red", line))];

@@ -83,6 +83,11 @@ export const OPERATION_TIMEOUT_MS: number = TIMEOUT_MS_DEFAULT;
 /** Operations of one workload in flight at a time: five seconds of the highest rate would not fit a stalled cluster. */
 export const IN_FLIGHT_MAX = 10_000;
 
+/**
+ * The largest run with function workloads. A function makes several calls, and the run keeps each acknowledgement and eventual read.
+ * A simulated hour takes about a minute of CPU time even without load.
+ */
+export const FUNCTION_RUN = { operationsMax: 500_000, durationMsMax: 6 * 3_600_000 } as const;
 /** How long after the last phase a workload's function may still return, in ms: several calls that each run into their timeout. */
 export const FUNCTION_GRACE_MS = 30_000;
 /** Kinds of exception that a report lists per function and region. More would not be read. */

@@ -1,7 +1,8 @@
 // Imports a scenario script, and with it the application's modules.
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import module from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { codeOf } from "@kvorum/base";
 import { installRoutedOpenKv, pinOpenKv } from "@kvorum/sim-cluster/routing";
 import { prepareForScripts } from "../script/script-host.ts";
 
@@ -9,12 +10,14 @@ const KVORUM_MODULE = /^kvorum(?:\/|$)/;
 /** kvorum's own modules: TypeScript in a clone, and bundles in the package. */
 const KVORUM_SOURCES = new URL("../../../../", import.meta.url).href;
 
+/** Node cannot load a module for these reasons, which a compiler or a bundler would accept. */
+const COMPILER_CODES: readonly unknown[] = ["ERR_MODULE_NOT_FOUND", "ERR_UNSUPPORTED_DIR_IMPORT"];
+
 let imports = 0;
 
 /**
- * `kvorum` and its subpaths resolve to the running command's own, so the file needs no local installation. TypeScript is loaded as a
- * module regardless of package.json, even in node_modules, which holds the bundled scenarios of an installed kvorum. Each call
- * evaluates the user's modules again, so that a run does not see what another left in their variables.
+ * `kvorum` and its subpaths resolve to the running command's own, so the file needs no local installation. Each call evaluates the
+ * user's modules again, so that a run does not see what another left in their variables.
  * @throws whatever a module throws, or Node when there is none or it cannot be parsed
  */
 export async function importScript(file: string): Promise<unknown> {
@@ -28,18 +31,49 @@ export async function importScript(file: string): Promise<unknown> {
   // An application that imports kvorum/register would otherwise open a store of its own.
   const imported = new AbortController();
   pinOpenKv(imported.signal);
+  try {
+    return await importAnew(file, { stripsTypes: true });
+  } catch (thrown) {
+    if (!(thrown instanceof SyntaxError || COMPILER_CODES.includes(codeOf(thrown)))) {
+      throw thrown;
+    }
+    // It takes longer to start, but knows enums, imports of types without `type`, imports without a suffix, and tsconfig.json.
+    process.setSourceMapsEnabled(true);
+    const unregister = (await import("tsx/esm/api")).register();
+    try {
+      return await importAnew(file, { stripsTypes: false });
+    } finally {
+      await unregister();
+      // The lines in a report are those of the sources, also after the import.
+      process.setSourceMapsEnabled(true);
+    }
+  } finally {
+    imported.abort();
+  }
+}
+
+/** TypeScript is loaded as an ES module regardless of package.json, even in node_modules, which holds an installed kvorum's scenarios. */
+async function importAnew(file: string, { stripsTypes }: { readonly stripsTypes: boolean }): Promise<unknown> {
   const query = imports++ === 0 ? "" : `?import=${imports}`;
+  const isTypeScript = (url: string): boolean => /\.ts(?:\?|$)/.test(url) && !url.startsWith(KVORUM_SOURCES);
   const hooks = module.registerHooks({
     resolve: (specifier, context, next) => {
-      const found = KVORUM_MODULE.test(specifier)
-        ? next(specifier, { ...context, parentURL: import.meta.url })
-        : next(withTypeScriptSuffix(specifier, context.parentURL), context);
+      const found = next(
+        specifier,
+        KVORUM_MODULE.test(specifier) ? { ...context, parentURL: import.meta.url } : context,
+      );
       const isUsers = /^file:[^?#]+$/.test(found.url) && !found.url.startsWith(KVORUM_SOURCES);
-      const isImported = !context.conditions.includes("require") && !found.url.includes("/node_modules/");
-      return isUsers && isImported ? { ...found, url: `${found.url}${query}` } : found;
+      // A package keeps its state, and so does a CommonJS module, which Node caches by its path.
+      const isEvaluatedAgain =
+        isUsers && !found.url.includes("/node_modules/") && !context.conditions.includes("require");
+      return {
+        ...found,
+        ...(isTypeScript(found.url) && { format: "module" }),
+        url: isEvaluatedAgain ? `${found.url}${query}` : found.url,
+      };
     },
     load: (url, context, next) =>
-      /\.ts(?:\?|$)/.test(url) && !url.startsWith(KVORUM_SOURCES)
+      stripsTypes && isTypeScript(url)
         ? { format: "module", source: stripTypes(readFileSync(fileURLToPath(url), "utf8")), shortCircuit: true }
         : next(url, context),
   });
@@ -47,20 +81,7 @@ export async function importScript(file: string): Promise<unknown> {
     return await import(pathToFileURL(file).href);
   } finally {
     hooks.deregister();
-    imported.abort();
   }
-}
-
-/** A project with a compiler or a bundler imports db.ts as "./db.js" or "./db". */
-function withTypeScriptSuffix(specifier: string, parentUrl: string | undefined): string {
-  if (!specifier.startsWith(".") || parentUrl === undefined || !/\.ts(?:\?|$)/.test(parentUrl)) {
-    return specifier;
-  }
-  const exists = (candidate: string): boolean => existsSync(new URL(candidate, parentUrl));
-  const candidates = specifier.endsWith(".js")
-    ? [specifier, specifier.replace(/js$/, "ts")]
-    : [`${specifier}.ts`, `${specifier}/index.ts`];
-  return candidates.find(exists) ?? specifier;
 }
 
 /** Suppresses Node's warning that this function is experimental; no other warning occurs during the call. */

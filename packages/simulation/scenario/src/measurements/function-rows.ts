@@ -45,7 +45,7 @@ export function functionMetricsIn(phase: string, record: FunctionRecord, finding
   return metricsOf(record, own, findings);
 }
 
-/** One check per name. A second one appears only to fail a function that measured nothing. */
+/** One check per name. A second one appears only to fail a function whose results mean nothing. */
 export function functionChecks(records: readonly FunctionRecord[]): readonly Check[] {
   return [...Map.groupBy(records, ({ name }) => name)].flatMap(([name, own]) => {
     const assertions = own.flatMap(({ region, exceptions }) =>
@@ -68,6 +68,9 @@ export function functionChecks(records: readonly FunctionRecord[]): readonly Che
 
 /** A mistake in the script that would otherwise pass. Failures of the cluster are results, and expectations decide about them. */
 function findUnmeasured(records: readonly FunctionRecord[]): string | null {
+  if (records.some(({ hasWaitedOutside }) => hasWaitedOutside)) {
+    return "it waited for something outside the cluster, such as a file, the network or crypto.subtle, so its latency on virtual time means nothing; replace that with a timer, or run without --on sim";
+  }
   const started = records.filter(({ operations }) => operations.length > 0);
   const broken = started.filter(({ operations }) =>
     operations.every((it) => it.outcome === "failed" && !it.hasFailedCall),

@@ -123,7 +123,10 @@ export class RunRecorder {
     // An operation that is rejected at once must not count as a fast one.
     const durationMs = Math.max(OPERATION_TIMEOUT_MS, endedAtMs - intendedAtMs);
     this.#count(sample, Infinity);
-    this.seriesOf(region).add("failed", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
+    // Episodes are found in the series, and a function's own exception is none of the cluster's.
+    if (code !== "function_failed") {
+      this.seriesOf(region).add("failed", kind, { atMs: intendedAtMs - this.#originAtMs, durationMs });
+    }
     for (const recorder of this.#recordersOf(region, intendedAtMs)) {
       recorder.recordFailure(kind, code, durationMs);
     }

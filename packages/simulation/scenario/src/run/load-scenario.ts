@@ -34,8 +34,6 @@ export interface PlayedScenario {
   readonly play: (stage: Stage) => Promise<void>;
 }
 
-const NO_PLAY = (): Promise<void> => Promise.resolve();
-
 /**
  * Defines a TypeScript scenario. A file in scenarios/ exports the result as `scenario`.
  * @param play runs once, beside the workloads, from the start of the load
@@ -49,17 +47,17 @@ const NO_PLAY = (): Promise<void> => Promise.resolve();
  *   ],
  * });
  */
-export function defineScenario(input: ScenarioInput, play: PlayedScenario["play"] = NO_PLAY): PlayedScenario {
+export function defineScenario(input: ScenarioInput, play?: PlayedScenario["play"]): PlayedScenario {
+  const script = { input, play: play ?? (() => Promise.resolve()) };
   if (!hasRampFile(input)) {
-    return { scenario: scenarioFromInput(input), input, play };
+    return { scenario: scenarioFromInput(input), ...script };
   }
   // Only the loader of the module knows the directory of its files, and validates the input with them.
   return {
     get scenario() {
       return scenarioFromInput(input);
     },
-    input,
-    play,
+    ...script,
   };
 }
 

@@ -435,14 +435,13 @@ class Run {
     const loadMs = clock.nowMs() - this.#recorder.originAtMs;
     const unhealed = await this.#timeline.healAll();
     await this.#cluster.setAdversary(null);
-    await script?.settled();
+    await script?.stopCalls();
     const before = await quiesce({
       nodes,
       clock,
       throughIndex: writes.lastIndex,
       loadMs: this.#signal.aborted ? 0 : loadMs,
     });
-    await script?.stopCalls();
     await Promise.all([this.#collectMeasurements(), visibility?.finish()]);
     return [...unhealed, ...(before.ok ? [] : [before.reason])];
   }

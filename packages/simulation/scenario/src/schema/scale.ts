@@ -1,5 +1,6 @@
 // Decides whether a scenario is sampled: a run that is too large to simulate whole estimates its results from parts of it.
-import { SAMPLED_OPERATIONS_MIN, STORED_BYTES, UNSCALED, VISIBILITY_PROBE_READS } from "../limits.ts";
+import { formatDuration, sumOf } from "@kvorum/base";
+import { FUNCTION_RUN, SAMPLED_OPERATIONS_MIN, STORED_BYTES, UNSCALED, VISIBILITY_PROBE_READS } from "../limits.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";
 import { sizesFrom } from "../workload/value-sizes.ts";
 import type { CheckedScenario, ReportProblem } from "./checked-scenario.ts";
@@ -46,7 +47,11 @@ export function checkScale(checked: CheckedScenario, reportProblem: ReportProble
   const { scale: given, workloads } = checked.scenario;
   const { excess, reason } = trafficOf(checked);
   const other = workloads.findIndex(({ kind }) => !SAMPLED_KINDS.includes(kind));
-  if (given !== undefined && given < excess) {
+  const functions = workloads.findIndex(({ kind }) => kind === "function");
+  const tooLarge = functions < 0 ? null : findTooLarge(checked);
+  if (tooLarge !== null) {
+    reportProblem(["workloads", functions], `a function workload is never sampled, and ${tooLarge}`);
+  } else if (given !== undefined && given < excess) {
     reportProblem(["scale"], `${reason} need a scale of ${Math.ceil(excess)}; found ${given}`);
   } else if (scalingOf(checked).scale > 1 && (checked.isPlayed || other >= 0)) {
     const why = excess > 1 ? reason : (given ?? 1) > 1 ? "its scale" : "the size of its preloaded data";
@@ -56,6 +61,23 @@ export function checkScale(checked: CheckedScenario, reportProblem: ReportProble
       `this scenario is sampled because of ${why}, and ${what} cannot be sampled: only kv, queue and watch workloads can`,
     );
   }
+}
+
+/** Why a scenario with function workloads cannot run whole, with the size that can; null if it can. */
+function findTooLarge({ scenario: { workloads }, plan }: Sized): string | null {
+  const arrivals = workloads.map((workload) => expectedArrivals(workload, plan.phases));
+  const perSecond = Math.max(...arrivals.map(({ perSecondMax }) => perSecondMax));
+  const operations = sumOf(arrivals, ({ count }) => count);
+  const format = (count: number): string => Math.round(count).toLocaleString("en-US");
+  if (perSecond > UNSCALED.ratePerSecondMax) {
+    return `a workload has ${format(perSecond)} operations per second; at most ${format(UNSCALED.ratePerSecondMax)} fit`;
+  }
+  const { operationsMax, durationMsMax } = FUNCTION_RUN;
+  const fittingMs = Math.min(durationMsMax, (plan.totalMs * operationsMax) / operations);
+  return plan.totalMs <= fittingMs
+    ? null
+    : `this run has ${format(operations)} operations in ${formatDuration(plan.totalMs)}; the limits are ${format(operationsMax)} operations and ${formatDuration(durationMsMax)}, ` +
+        `so at its mean rate ${formatDuration(1_000 * Math.floor(fittingMs / 1_000))} fit, including the warm-up`;
 }
 
 /** The share of the preloaded keys that a simulated cluster writes. The others exist only as a size. */

@@ -53,7 +53,7 @@ export class CallRecorder implements CallSink {
       roundTrip: (operation, call, send) =>
         operation.kind === "commit" || (operation.kind === "read" && call.method !== "watch")
           ? this.#record(client, { operation, call }, () => observer.roundTrip(operation, call, send))
-          : observer.roundTrip(operation, call, send),
+          : observer.roundTrip(operation, call, send).finally(host.wake),
       // A handler does not work for the task that started its listener.
       message: (_, handle) => host.run(handlerTask, handle),
     };
@@ -70,6 +70,7 @@ export class CallRecorder implements CallSink {
     const sentAtMs = clock.nowMs();
     const outcome = await send();
     const endedAtMs = clock.nowMs();
+    host.wake();
     let commit: Call["commit"] = null;
     if (outcome.kind === "committed") {
       const { datacentersDurable } = outcome;

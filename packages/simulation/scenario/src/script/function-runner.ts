@@ -88,13 +88,18 @@ export class FunctionRunner implements FunctionPort {
         }
         resolve();
       };
+      const checkWait = (): void => {
+        record.hasWaitedOutside ||= operation.outcome === "running" && host.hasWaitedOutside();
+      };
       const succeed = (): void => {
+        checkWait();
         operation.end(clock.nowMs(), "succeeded");
         end(null);
       };
       const fail = (thrown: unknown): void => end(host.describe(thrown));
-      const calls = { ended: (call: Call) => this.#addCall(record, operation, call) };
+      const calls = { started: checkWait, ended: (call: Call) => this.#addCall(record, operation, call) };
       this.#running.add(end);
+      host.wake();
       host.run({ ended, fail, calls }, async () => await requirePromise(work())).then(succeed, fail);
     });
   }

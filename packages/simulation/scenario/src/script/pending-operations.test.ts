@@ -17,19 +17,19 @@ test("PendingOperations: waits for the reads and writes in flight, even if they 
   const pending = new PendingOperations();
   const [read, commit] = [start(pending, "read"), start(pending, "commit")];
   start(pending, "watch");
-  const settled = pending.settled();
+  const settled = pending.close();
   start(pending, "read");
   read.resolve({} as never);
   expect(await hasResolved(settled)).toBe(false);
   commit.reject(new Error("unreachable"));
   expect(await hasResolved(settled)).toBe(true);
-  expect(pending.hasCutOff).toBe(false);
+  expect(pending.hasCutOff).toBe(true);
 });
 
 test("PendingOperations: abandoning ends a wait that has begun", async () => {
   const pending = new PendingOperations();
   start(pending, "commit");
-  const settled = pending.settled();
+  const settled = pending.close();
   expect(await hasResolved(settled)).toBe(false);
   pending.abandon();
   expect(await hasResolved(settled)).toBe(true);
@@ -42,5 +42,5 @@ test("PendingOperations: after closing, an operation is not sent, and counts as 
   expect(pending.hasCutOff).toBe(false);
   start(pending, "commit");
   expect(pending.hasCutOff).toBe(true);
-  expect(await hasResolved(pending.settled())).toBe(true);
+  expect(await hasResolved(pending.close())).toBe(true);
 });

@@ -30,21 +30,23 @@ export class PendingOperations {
         outcome.then(remove, remove);
         return outcome;
       },
+      // A message that arrives after the end is no work that the script forgot to await.
+      message: (call, handle) => {
+        if (this.#isClosed) {
+          return new Promise(() => {});
+        }
+        return observer.message === undefined ? handle() : observer.message(call, handle);
+      },
     };
   }
 
-  /** Waits for the operations now in flight, and not for later ones, which an endless loop would keep starting. */
-  async settled(): Promise<void> {
-    await Promise.race([Promise.allSettled(this.#outcomes), this.#abandoned.promise]);
-  }
-
   /**
-   * Waits for the operations now in flight. Later ones are never sent and never end: a write that was acknowledged after the run has
-   * read the end of the log would count as lost, and an error would be blamed on the script.
+   * Waits for the operations now in flight. Later ones are never sent and never end: an endless loop would keep the replicas from
+   * converging, its last writes would count as lost, and an error would be blamed on the script.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.settled();
+    await Promise.race([Promise.allSettled(this.#outcomes), this.#abandoned.promise]);
   }
 
   /** For a stopped script, whose clients are closed: the run does not wait for its operations. */

@@ -4,7 +4,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { syncBuiltinESMExports } from "node:module";
 import { inspect, stripVTControlCharacters } from "node:util";
-import { escapeControls } from "@kvorum/base";
+import { escapeControls, KvorumError } from "@kvorum/base";
 import type { Cluster, ClusterClock } from "@kvorum/cluster";
 import { callSiteOfStack } from "@kvorum/sdk";
 import {
@@ -40,12 +40,19 @@ export function prepareForScripts(): void {
 }
 
 export function createScriptHost(cluster: Pick<Cluster, "mode" | "clock">): ScriptHost {
-  const clock = cluster.mode === "sim" ? applicationClockOn(cluster.clock) : undefined;
+  let wokenAtMs: number | undefined;
+  const wake = (): void => {
+    wokenAtMs = cluster.clock.nowMs();
+  };
+  const clock = cluster.mode === "sim" ? applicationClockOn(cluster.clock, wake) : undefined;
   return {
     router: HANDLE_ROUTER,
     currentTask: () => running.getStore()?.task,
     run: (task, work) => running.run({ task, clock }, work),
     describe,
+    wake,
+    // Computation takes no virtual time, so code that the run has woken still runs at that instant.
+    hasWaitedOutside: () => clock !== undefined && clock.nowMs() !== wokenAtMs,
   };
 }
 
@@ -63,7 +70,7 @@ function onUncaught(thrown: unknown): void {
 }
 
 /** All tasks of a run share the timers, so that one can clear a timer of another. */
-function applicationClockOn(clock: ClusterClock): ApplicationClock {
+function applicationClockOn(clock: ClusterClock, wake: () => void): ApplicationClock {
   const timers = new ApplicationTimers((delayMs, callback) => {
     // Only a task has this clock, but other code may refresh one of its timers.
     const { ended, fail } = running.getStore()?.task ?? { ended: AbortSignal.abort() };
@@ -71,6 +78,7 @@ function applicationClockOn(clock: ClusterClock): ApplicationClock {
     let isCleared = false;
     clock
       .sleepUntil(clock.nowMs() + delayMs, ended)
+      .then(wake)
       .then(() => (isCleared || ended.aborted ? undefined : callback()))
       .catch(fail);
     return () => {
@@ -84,10 +92,10 @@ function describe(thrown: unknown): DescribedException {
   if (!(thrown instanceof Error)) {
     return { kind: typeof thrown, text: oneLine(`threw ${inspect(thrown)}`), place: null, isAssertion: false };
   }
-  const code: unknown = Reflect.get(thrown, "code");
+  const kind = thrown instanceof KvorumError ? `${thrown.name} ${thrown.code}` : thrown.name;
   return {
-    kind: code === undefined ? thrown.name : `${thrown.name} ${String(code)}`,
-    text: oneLine(`${thrown.name}: ${thrown.message}`),
+    kind,
+    text: oneLine(`${kind}: ${thrown.message}`),
     place: callSiteOfStack(String(thrown.stack)).frames[0] ?? null,
     // node:assert, Chai and @std/assert name their errors alike. Those of the package `expect` have a matcher's result.
     isAssertion: thrown.name === "AssertionError" || "matcherResult" in thrown,

@@ -134,11 +134,6 @@ export class ScriptRun {
     await Promise.race([stopped, host.run(task, async () => await play(stage)).catch(task.fail)]);
   }
 
-  /** Waits for the calls now in flight. */
-  async settled(): Promise<void> {
-    await Promise.all(Object.values(this.#pending).map((pending) => pending.settled()));
-  }
-
   /** Waits for the calls now in flight, and sends no further ones. */
   async stopCalls(): Promise<void> {
     await Promise.all(Object.values(this.#pending).map((pending) => pending.close()));

@@ -94,6 +94,7 @@ export function createStage(parts: StageParts): Stage {
     until: async (atMs) => {
       signal.throwIfAborted();
       await cluster.clock.sleepUntil(originAtMs + atMs, signal);
+      parts.host.wake();
     },
     openClient: async (name, bookmark) => await parts.openClient(resolveClientRegion(cluster.topology, name), bookmark),
     openProbe: async (name) => {
