@@ -50,7 +50,7 @@ test("verdictOf: inconclusive checks are reported with their reason, next to pas
 
 test("durabilityLine: without an acknowledged write it reports no replica count", () => {
   const durability = { acknowledged: 0, lost: 0, lostUncertified: 0, datacentersDurableAtAckMin: 0 };
-  expect(durabilityLine({ ...SAMPLE_REPORT, durability })).toBe("no write of a workload or a probe was acknowledged");
+  expect(durabilityLine({ ...SAMPLE_REPORT, durability })).toBe("no write was acknowledged");
 });
 
 test("busiestLinkLine: of the pairs that share a link, names the one that carried the most", () => {
