@@ -232,6 +232,14 @@ test("functions: a row per name and region has the whole latency and the round t
   );
 });
 
+test("page: with few writes, the chart of lag stays at the lag, and does not drop to zero between them", async () => {
+  const writes = { ...workload((kv) => kv.set(["a"], 1), US), ratePerSecond: 3, arrivals: "poisson" } as const;
+  const page = renderReportPage(await run({ duration: "8s", workloads: [writes] }, async (stage) => stage.until(8_500)));
+  const chart = page.slice(page.indexOf("<strong>Lag by region"));
+  const leastMs = Number(/<th scope="row">asia-southeast1<\/th><td>([\d.]+) ms/.exec(chart)?.[1]);
+  expect(leastMs).toBeGreaterThan(0.8 * 110);
+});
+
 test("functions: a comparison shows that a function became slower, although each of its calls is as fast", async () => {
   const twice: WorkloadFunction = async (kv, operation) => [
     await checkout(kv, operation),

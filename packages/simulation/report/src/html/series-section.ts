@@ -231,6 +231,8 @@ function replicaCharts(report: Report): readonly Chart[] {
 
 /** The line of lag continues across a pause between writes that is shorter than this. */
 const LAG_GAP_MS_MIN = 2_000;
+/** A commit has just begun if its age is less than this share of the next interval's. Jitter changes lag by less. */
+const JUST_BEGUN_SHARE_MAX = 0.8;
 
 function exposureCharts(report: Report): readonly Chart[] {
   const { bucketMs } = report.series;
@@ -258,15 +260,27 @@ function exposureCharts(report: Report): readonly Chart[] {
       note: `age of the oldest commit that is not on disk there, the maximum of every ${formatMs(bucketMs)}. Without writes, there is no line.`,
       unit: "ms",
       scale: "linear",
-      // An interval without a commit in flight has measured no lag. At zero, it would read as instant replication.
       series: seriesOf(({ ageMs }) => ageMs).map((series) => ({
         ...series,
         path: null,
         gapMs: Math.max(series.gapMs ?? 0, LAG_GAP_MS_MIN),
-        points: series.points.filter(([, ageMs]) => ageMs !== 0),
+        points: measuredLagsOf(series.points, bucketMs),
       })),
     },
   ];
+}
+
+/**
+ * Between writes, an interval has no commit in flight, or only one that has just begun and that the next interval sees arrive.
+ * It has measured no lag, and a line near zero would read as instant replication.
+ */
+function measuredLagsOf(points: TimeSeries["points"], bucketMs: number): TimeSeries["points"] {
+  const canBridge = 2 * bucketMs <= LAG_GAP_MS_MIN;
+  return points.filter(([, ageMs], i) => {
+    const nextMs = points[i + 1]?.[1] ?? 0;
+    const hasJustBegun = ageMs !== null && canBridge && ageMs < Math.min(bucketMs, nextMs * JUST_BEGUN_SHARE_MAX);
+    return ageMs !== 0 && !hasJustBegun;
+  });
 }
 
 /** The time of the last event in the charts. */
