@@ -23,7 +23,7 @@ const labels = () => {
   console.log = (...parts) => (text = parts[2]);
   console.timeLog("t");
   console.log = log;
-  return /^\\d+:/.test(text) ? 60_000 * Number.parseInt(text) : Number.parseFloat(text) * (/\\ds$/.test(text) ? 1000 : 1);
+  return Number.parseFloat(text) * (/\\ds$/.test(text) ? 1000 : 1);
 };
 const time = new Intl.DateTimeFormat("en", { minute: "numeric", second: "numeric", hour: "numeric", hourCycle: "h23", fractionalSecondDigits: 3, timeZone: "UTC" });
 const histogram = createHistogram();

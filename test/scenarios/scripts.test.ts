@@ -64,6 +64,7 @@ const FAILURES = {
     'await stage.inflict({ kind: "slow-link", a: "ap-southeast-1", b: "us-east-1", rttMs: 4000 });',
     'void kv.get(["a"]).then(() => assert.fail("boom"));',
   ].join(" "),
+  "a check of a promise": 'stage.check({ name: "boom", ok: Promise.resolve(true) });',
   "an unknown region": 'await stage.openClient("boom");',
   "an assertion beside an endless loop":
     'void (async () => { for (;;) await stage.measure("us-east-1", "write", () => kv.set(["a"], 1)); })(); assert.fail("boom");',
@@ -99,13 +100,14 @@ test.for([
 const APPLICATION = {
   "package.json": "{}",
   "types.ts": "export interface Order { id: number }\nexport enum State { New, Paid }",
-  "orders.ts": `import "kvorum/register";
+  "seen.cjs": "exports.seen = { placed: 0, handled: 0 };",
+  "orders.ts": `import "kvorum/register"; import counters from "./seen.cjs";
     import { Order, State } from "./types";
     const kv = await Deno.openKv();
-    export const seen = { placed: 0, handled: 0 };
+    export const { seen } = counters;
     void kv.listenQueue(async (id) => { await kv.set(["paid", id], State.Paid); seen.handled++; });
     export async function place({ id }: Order) {
-      using own = await Deno.openKv("./orders.db");
+      console.log("placing", id); using own = await Deno.openKv("./orders.db");
       await own.set(["order", id], State.New);
       await kv.enqueue(id);
       if (++seen.placed === 3) setTimeout(() => { throw new RangeError("late"); }, 1);
@@ -149,8 +151,8 @@ for (const on of ["sim", "live"]) {
 
 test("functions: every seed and every point of a sweep starts with new modules", FULL, async () => {
   await using workplace = withApplication();
-  expect((await workplace.run("run", "my.ts", "--on", "sim", "--seeds", "1..5")).exitCode).toBe(0);
-  const sweep = await workplace.run("sweep", "my.ts", "--set", "workloads.*.clients=1,2", "--seeds", "2");
+  await workplace.json("run", "my.ts", "--on", "sim", "--seeds", "1..5");
+  const sweep = await workplace.run("sweep", "my.ts", "--vary", "workloads.*.clients=1,2", "--seeds", "1..2");
   expect(sweep.exitCode, sweep.stdout + sweep.stderr).toBe(0);
   expect(sweep.stdout).toMatch(/function p50.*44\d/s);
 });

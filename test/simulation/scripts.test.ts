@@ -130,13 +130,15 @@ test("checks: only verified reads count, and a check without any is inconclusive
 test.for<[unknown, RegExp | null]>([
   [() => true, null],
   [() => false, /^mine: failed$/],
-  [Promise.resolve(true), /exception: .*scripts\.test\.ts:\d+: TypeError: .*got a promise; await it first/],
+  [Promise.resolve(true), /^TypeError: .*got a promise; await it first/],
   [async () => true, /got a promise/],
   [1, /got a value of type number/],
   [undefined, /got undefined/],
 ])("stage.check: ok is %s", async ([ok, failure]) => {
-  const report = await run({ duration: "100ms" }, async (stage) => stage.check({ name: "mine", ok: ok as boolean }));
-  expect(failuresOf(report)).toEqual(failure === null ? [] : [expect.stringMatching(failure)]);
+  const failures = await run({ duration: "100ms" }, async (stage) =>
+    stage.check({ name: "mine", ok: ok as boolean }),
+  ).then(failuresOf, (error) => [String(error)]);
+  expect(failures).toEqual(failure === null ? [] : [expect.stringMatching(failure)]);
 });
 
 test("timeToVisible: a delete becomes visible, a write that a failover lost does not, and no probe key is listed", async () => {
@@ -227,6 +229,9 @@ test("functions: a row per name and region has the whole latency and the round t
   expect(formatReportTable(report, { color: false, width: 100, details: false })).toMatch(
     /checkout +asia-southeast1 +rush +30 +66\d ms/,
   );
+  expect(report.answer?.[0]?.text).toMatch(
+    /^From Singapore, checkout takes 66\d ms, with 3 round trips to the primary region\./,
+  );
   expect(summarizeSeeds([report]).figures).toContainEqual(
     expect.objectContaining({ region: EU, figure: "checkout functionMs.p50" }),
   );
@@ -234,7 +239,9 @@ test("functions: a row per name and region has the whole latency and the round t
 
 test("page: with few writes, the chart of lag stays at the lag, and does not drop to zero between them", async () => {
   const writes = { ...workload((kv) => kv.set(["a"], 1), US), ratePerSecond: 3, arrivals: "poisson" } as const;
-  const page = renderReportPage(await run({ duration: "8s", workloads: [writes] }, async (stage) => stage.until(8_500)));
+  const page = renderReportPage(
+    await run({ duration: "8s", workloads: [writes] }, async (stage) => stage.until(8_500)),
+  );
   const chart = page.slice(page.indexOf("<strong>Lag by region"));
   const leastMs = Number(/<th scope="row">asia-southeast1<\/th><td>([\d.]+) ms/.exec(chart)?.[1]);
   expect(leastMs).toBeGreaterThan(0.8 * 110);
@@ -274,7 +281,7 @@ test("functions: an exception fails one operation, is shown as text with its lin
     ["TypeError: other", 2, expect.stringMatching(HERE)],
   ]);
   expect(failuresOf(report)).toEqual([]);
-  expect(report.answer?.[0]?.text).toMatch(/^From Singapore/);
+  expect(report.answer?.[0]?.text).toMatch(/^From Singapore, a strong read/);
   for (const text of [renderReportPage(report), renderMarkdown(report)]) {
     expect([text.includes("no stock"), text.includes("<b>no")]).toEqual([true, false]);
   }
@@ -333,7 +340,7 @@ test("functions: lost writes are attributed to the operations that had returned,
   expect(report.functions?.[0]).toMatchObject({ lost, lostAt: [{ place: expect.stringMatching(HERE), count: lost }] });
   expect(report.durability.lost).toBe(2 * lost);
   expect(report.answer?.[0]?.text).toMatch(
-    new RegExp(`^The failover lost ${lost} acknowledged runs of checkout \\(${HERE.source}\\)`),
+    new RegExp(`^The failover lost ${lost} acknowledged checkout operations \\(${HERE.source}\\)`),
   );
 });
 

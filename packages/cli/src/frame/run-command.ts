@@ -2,6 +2,7 @@
 // also to stdout as a document. Both determine the exit code.
 import { ERROR_CODES, type ErrorCode, escapeControls, KvorumError } from "@kvorum/base";
 import type { CliContext, ExitCode } from "./cli-context.ts";
+import { divertConsole } from "./divert-console.ts";
 import { Interruption } from "./interruption.ts";
 
 /** A command's result. */
@@ -39,6 +40,7 @@ export async function runCommand(
   work: () => Promise<CommandReport | null>,
   signal?: AbortSignal,
 ): Promise<void> {
+  using _ = options.json ? divertConsole() : undefined;
   try {
     const report = await work().finally(context.progress.clear);
     if (report !== null) {

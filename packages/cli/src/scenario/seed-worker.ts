@@ -6,6 +6,7 @@ import { type Report, runScenario } from "@kvorum/scenario";
 import { type LoadedScenario, loadScenarioFile, reloaded, withSettings } from "@kvorum/scenario/loading";
 import type { Settings } from "@kvorum/scenario/settings";
 import { createSimCluster } from "@kvorum/sim-cluster";
+import { inheritDivertedConsole } from "../frame/divert-console.ts";
 import { serveTasks } from "../frame/worker-pool.ts";
 import { VERSION } from "../version.ts";
 
@@ -19,6 +20,7 @@ export interface SeedTask {
 
 const loaded = new Map<string, LoadedScenario>();
 
+inheritDivertedConsole();
 serveTasks(async ({ file, seed, settings }: SeedTask) => {
   const known = loaded.get(file);
   const scenario = await (known === undefined ? loadScenarioFile(file) : reloaded(known));

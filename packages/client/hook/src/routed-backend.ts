@@ -39,7 +39,8 @@ export class RoutedBackend implements KvBackend {
     if (this.#isClosed) {
       throw new Error("Queue already closed");
     }
-    while (!this.#isClosed) {
+    const { generation } = this.#router;
+    while (!this.#isClosed && generation === this.#router.generation) {
       await (this.#router.current === undefined ? this.#nextChange() : this.#target().listenQueue(handler));
     }
   }
@@ -47,11 +48,12 @@ export class RoutedBackend implements KvBackend {
   watch(keys: readonly KvKey[], options?: KvWatchOptions): ReadableStream<Entries> {
     const attach = (): ReadableStreamDefaultReader<Entries> | undefined =>
       this.#router.current && this.#target().watch(keys, options).getReader();
+    const { generation } = this.#router;
     let reader = attach();
     let isCancelled = false;
     const pull = async (controller: ReadableStreamDefaultController<Entries>): Promise<void> => {
       while (!isCancelled) {
-        if (this.#isClosed || keys.length === 0) {
+        if (this.#isClosed || keys.length === 0 || generation !== this.#router.generation) {
           return controller.close();
         }
         reader ??= attach();

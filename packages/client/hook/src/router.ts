@@ -14,6 +14,8 @@ export class HandleRouter {
   readonly #scoped = new AsyncLocalStorage<Route>();
   #default: Route | undefined;
   #changed = Promise.withResolvers<void>();
+  /** A listener or a watch moves on to later routes only while this is unchanged. Raise it when the application is loaded again. */
+  generation = 0;
 
   /** The route of the calling async context, else the default. One that has ended does not count. */
   get current(): Route | undefined {

@@ -259,8 +259,27 @@ function steadySentences(report: Report, cite: Citations): readonly string[] {
     (lag) => `${resultText(cite.result(lag))} in ${placeOf(lag.region)}`,
   );
   return [
+    ...functionSentences(report, farthest?.value ?? 0, cite),
     ...(farthest ? [`From ${placeOf(region)}, ${reads.join(", ")}${staleness}.`] : []),
     ...(lags.length > 0 ? [`Replication lag is ${formatList(lags.slice(0, EPISODES_SHOWN_MAX))}.`] : []),
+  ];
+}
+
+/** The slowest function, if it takes clearly longer than the call that the next sentence names. */
+function functionSentences(report: Report, callMs: number, cite: Citations): readonly string[] {
+  const [slowest] = (report.functions ?? [])
+    .flatMap((row) => {
+      const median = findResult(report, "functionMs.p50", { region: row.region, subject: row.name });
+      return median === undefined || isAmongFailures(median) ? [] : { row, median };
+    })
+    .sort((a, b) => b.median.value - a.median.value);
+  if (slowest === undefined || slowest.median.value < CHANGE.factorMin * callMs) {
+    return [];
+  }
+  const { name, region, roundTrips } = slowest.row;
+  const count = cite.number("function.roundTrips.p50", roundTrips?.p50 ?? 0, { region, subject: name });
+  return [
+    `From ${placeOf(region)}, ${name} takes ${resultText(cite.result(slowest.median))}, with ${formatCount(count, "round trip")} to the primary region.`,
   ];
 }
 

@@ -36,7 +36,7 @@ export function functionsTable(report: Report): FunctionsTable | null {
       : [[name, region, ...(phases.length > 0 ? [""] : []), ...cellsOf(whole, { phase: "", tail }, report)]];
   });
   const labels = ["function", "from", ...(phases.length > 0 ? ["phase"] : [])];
-  const head = [...labels, "runs", "p50", tail, "failed", "round trips"];
+  const head = [...labels, "operations", "p50", tail, "failed", "round trips"];
   return functions.length === 0 ? null : { head, labels: labels.length, rows };
 }
 
@@ -54,15 +54,18 @@ export function exceptionLines({ functions = [] }: Report): readonly string[] {
   );
 }
 
-/** Such as `8 acknowledged runs of checkout (orders.ts:31)`; empty if no function lost a write. */
+/** Such as `8 acknowledged checkout operations (orders.ts:31)`; empty if no function lost a write. */
 export function lostFunctionsText({ functions = [] }: Report, cite: Citations): string {
   const losing = functions.filter(({ lost }) => lost > 0);
   return formatList(
     [...Map.groupBy(losing, ({ name }) => name)].map(([name, rows]) => {
       const lost = rows.reduce((sum, row) => sum + row.lost, 0);
       const places = [...new Set(rows.flatMap(({ lostAt }) => lostAt.flatMap(({ place }) => place ?? [])))];
-      const count = formatCount(cite.number("function.lost", lost, { subject: name }), "acknowledged run");
-      return `${count} of ${name}${places.length === 0 ? "" : ` (${places.join(", ")})`}`;
+      const count = formatCount(
+        cite.number("function.lost", lost, { subject: name }),
+        `acknowledged ${name} operation`,
+      );
+      return `${count}${places.length === 0 ? "" : ` (${places.join(", ")})`}`;
     }),
   );
 }

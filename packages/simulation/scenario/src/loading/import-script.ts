@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import module from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { codeOf } from "@kvorum/base";
-import { installRoutedOpenKv, pinOpenKv } from "@kvorum/sim-cluster/routing";
+import { HANDLE_ROUTER, installRoutedOpenKv, pinOpenKv } from "@kvorum/sim-cluster/routing";
 import { prepareForScripts } from "../script/script-host.ts";
 
 const KVORUM_MODULE = /^kvorum(?:\/|$)/;
@@ -54,7 +54,13 @@ export async function importScript(file: string): Promise<unknown> {
 
 /** TypeScript is loaded as an ES module regardless of package.json, even in node_modules, which holds an installed kvorum's scenarios. */
 async function importAnew(file: string, { stripsTypes }: { readonly stripsTypes: boolean }): Promise<unknown> {
+  // The queue listeners of an earlier import would otherwise take this run's messages.
+  HANDLE_ROUTER.generation += 1;
   const query = imports++ === 0 ? "" : `?import=${imports}`;
+  const { cache } = module.createRequire(import.meta.url);
+  for (const path of Object.keys(cache).filter((it) => isUsers(pathToFileURL(it).href))) {
+    delete cache[path];
+  }
   const isTypeScript = (url: string): boolean => /\.ts(?:\?|$)/.test(url) && !url.startsWith(KVORUM_SOURCES);
   const hooks = module.registerHooks({
     resolve: (specifier, context, next) => {
@@ -62,10 +68,8 @@ async function importAnew(file: string, { stripsTypes }: { readonly stripsTypes:
         specifier,
         KVORUM_MODULE.test(specifier) ? { ...context, parentURL: import.meta.url } : context,
       );
-      const isUsers = /^file:[^?#]+$/.test(found.url) && !found.url.startsWith(KVORUM_SOURCES);
-      // A package keeps its state, and so does a CommonJS module, which Node caches by its path.
-      const isEvaluatedAgain =
-        isUsers && !found.url.includes("/node_modules/") && !context.conditions.includes("require");
+      // Node caches an ES module by its URL, and a CommonJS module by its path.
+      const isEvaluatedAgain = isUsers(found.url) && !context.conditions.includes("require");
       return {
         ...found,
         ...(isTypeScript(found.url) && { format: "module" }),
@@ -82,6 +86,11 @@ async function importAnew(file: string, { stripsTypes }: { readonly stripsTypes:
   } finally {
     hooks.deregister();
   }
+}
+
+/** Packages are evaluated only once. */
+function isUsers(url: string): boolean {
+  return /^file:[^?#]+$/.test(url) && !url.startsWith(KVORUM_SOURCES) && !url.includes("/node_modules/");
 }
 
 /** Suppresses Node's warning that this function is experimental; no other warning occurs during the call. */

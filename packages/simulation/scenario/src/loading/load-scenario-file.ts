@@ -17,6 +17,7 @@ import { hasRampFile, type PlayedScenario, scenarioFromInput, scenarioFromYaml }
 import type { RateTable, ReadRateTable } from "../schema/ramp-files.ts";
 import { findRegionProblems, withClientsOf } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
+import { failingAsCheck } from "../script/script-host.ts";
 import type { Play } from "../script/stage.ts";
 import { applySettings } from "../settings/apply-settings.ts";
 import type { Settings } from "../settings/setting-values.ts";
@@ -134,7 +135,8 @@ function topologyNamed(file: string, name: string, fail: (message: string) => ne
 
 async function loadModule(file: string, readTable: ReadRateTable): Promise<LoadedScenario> {
   const played = playedFrom(await importModule(file), file);
-  const { input, play } = played;
+  const { input } = played;
+  const play = failingAsCheck(played.play);
   const scenario = hasRampFile(input) ? scenarioFromInput(input, readTable) : played.scenario;
   const named =
     typeof scenario.topology === "string"

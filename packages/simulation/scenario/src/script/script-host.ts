@@ -4,7 +4,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { syncBuiltinESMExports } from "node:module";
 import { inspect, stripVTControlCharacters } from "node:util";
-import { escapeControls, KvorumError } from "@kvorum/base";
+import { escapeControls, KvorumError, mustExist } from "@kvorum/base";
 import type { Cluster, ClusterClock } from "@kvorum/cluster";
 import { callSiteOfStack } from "@kvorum/sdk";
 import {
@@ -15,6 +15,7 @@ import {
   replaceNodeClocks,
 } from "@kvorum/sim-cluster/routing";
 import { EXCEPTION_TEXT_CHARS_MAX } from "../limits.ts";
+import type { Play } from "./stage.ts";
 import type { DescribedException, ScriptHost, Task } from "./task.ts";
 
 interface RunningTask {
@@ -37,6 +38,18 @@ export function prepareForScripts(): void {
   replaceNodeClocks(findClock);
   syncBuiltinESMExports();
   process.on("uncaughtException", onUncaught);
+}
+
+/** What the play of a script's file throws becomes a failed check. A program that passes its own play to the runner gets the exception. */
+export function failingAsCheck(play: Play): Play {
+  return async (stage) => {
+    const { fail } = mustExist(running.getStore(), "the task of a play").task;
+    try {
+      await play(stage);
+    } catch (thrown) {
+      fail(thrown);
+    }
+  };
 }
 
 export function createScriptHost(cluster: Pick<Cluster, "mode" | "clock">): ScriptHost {

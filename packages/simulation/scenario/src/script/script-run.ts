@@ -44,6 +44,7 @@ interface Load {
 }
 
 const PLAY_CLIENT = "play";
+const NO_ROUTE: Route = { open: refuseHandle, ended: AbortSignal.abort() };
 
 export class ScriptRun {
   readonly notes: StageNotes = { counts: new Map(), checks: [] };
@@ -94,9 +95,9 @@ export class ScriptRun {
     });
   }
 
-  /** Whether the script started a call when the run no longer sent any. */
+  /** Whether the script started a call when the run no longer sent any. A run that stops early interrupts it anyway. */
   get hasCutOff(): boolean {
-    return Object.values(this.#pending).some((pending) => pending.hasCutOff);
+    return !this.#options.signal.aborted && Object.values(this.#pending).some((pending) => pending.hasCutOff);
   }
 
   /** After the workloads have opened their clients. Outside a function, Deno.openKv() is in the primary region. */
@@ -108,7 +109,10 @@ export class ScriptRun {
     );
   }
 
-  /** Resolves when the play has returned or failed, or the run is stopped. The workloads continue after its failure. */
+  /**
+   * Resolves when the play has returned or its task has failed, or the run is stopped. The workloads continue after that failure.
+   * @throws whatever the play throws
+   */
   async run({ play, timeline, endAtMs, ended }: Load): Promise<void> {
     const { cluster, recorder, seed } = this.#options;
     const { signal } = this.#playStopped;
@@ -131,7 +135,7 @@ export class ScriptRun {
       openProbeClient: (region) => this.#openForPlay({ name: PLAY_CLIENT, region }, { isProbe: true }),
     });
     const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve));
-    await Promise.race([stopped, host.run(task, async () => await play(stage)).catch(task.fail)]);
+    await Promise.race([stopped, host.run(task, async () => await play(stage))]);
   }
 
   /** Waits for the calls now in flight, and sends no further ones. */
@@ -139,9 +143,10 @@ export class ScriptRun {
     await Promise.all(Object.values(this.#pending).map((pending) => pending.close()));
   }
 
-  /** Detaches the handles of Deno.openKv(). */
+  /** Detaches the handles of Deno.openKv(), and the router, which would retain the whole run. */
   close(): void {
     this.#closed.abort();
+    this.#host.router.setDefault(NO_ROUTE);
   }
 
   #failPlay(thrown: unknown): void {
