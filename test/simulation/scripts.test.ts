@@ -323,6 +323,13 @@ test("functions: one that retries forever is failed after the load, and the run 
   expect(failuresOf(report)).toEqual([]);
 });
 
+test("functions: a list that fails is shown with its line, although its error has none", async () => {
+  const list: WorkloadFunction = (kv) => Array.fromAsync(kv.list({ prefix: [] }, { timeoutMs: 50 }));
+  const { functions } = await run({ workloads: [workload(list)] });
+  expect(functions?.[0]?.exceptions).toMatchObject([{ kind: "KvorumError deadline_exceeded", count: 20 }]);
+  expect(functions?.[0]?.exceptions[0]?.place).toMatch(HERE);
+});
+
 test("functions: lost writes are attributed to the operations that had returned, with the line of the first", async () => {
   const returned: number[] = [];
   let surviving: unknown[] = [];

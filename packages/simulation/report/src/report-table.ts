@@ -1,6 +1,7 @@
 // The report on a terminal: the answer, the medians and the checks, on one screen. The details add every other result.
 
 import { styleText } from "node:util";
+import { formatCount } from "@kvorum/base";
 import { answerOf } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { builtInTopicOf, checkTitle } from "./check-title.ts";
@@ -24,8 +25,8 @@ const WRAP_COLUMNS_MIN = 40;
 const TABLE_WIDTH_MAX = 100;
 /** With the paths and the verdict that follow, this fills a screen of 40 lines. */
 const BRIEF_LINES_MAX = 35;
-/** An error of the SDK lists every datacenter that it tried. The details have its whole text. */
-const EXCEPTION_LINES_MAX = 2;
+/** An error of the SDK lists every datacenter that it tried. The details have all exceptions, with their whole text. */
+const EXCEPTIONS_SHOWN = { countMax: 4, linesMax: 2 };
 /** The width of the labels of the details. */
 const LABEL_COLUMNS = 10;
 
@@ -83,10 +84,16 @@ function paintFor({ color }: Pick<ReportTableOptions, "color">): Paint {
 
 function functionLines(report: Report, details: boolean, look: Look): readonly string[] {
   const table = functionsTable(report);
-  const exceptions = exceptionLines(report).flatMap((text) => {
+  const all = exceptionLines(report);
+  const shown = details ? all : all.slice(0, EXCEPTIONS_SHOWN.countMax);
+  const more = all.length - shown.length;
+  const exceptions = [
+    ...shown,
+    ...(more > 0 ? [`The details have ${formatCount(more, "more exception")}.`] : []),
+  ].flatMap((text) => {
     const lines = wrap(text, look.columns - 2);
-    const isCut = !details && lines.length > EXCEPTION_LINES_MAX;
-    return isCut ? `${lines.slice(0, EXCEPTION_LINES_MAX).join("\n")} …`.split("\n") : lines;
+    const isCut = !details && lines.length > EXCEPTIONS_SHOWN.linesMax;
+    return isCut ? `${lines.slice(0, EXCEPTIONS_SHOWN.linesMax).join("\n")} …`.split("\n") : lines;
   });
   return table === null
     ? []

@@ -12,6 +12,8 @@ export class FunctionOperation {
   /** To the primary region, before it returned. */
   roundTrips = 0;
   hasFailedCall = false;
+  /** Of the latest call that failed. */
+  failedCallPlace: string | null = null;
 
   constructor(intendedAtMs: number) {
     this.intendedAtMs = intendedAtMs;
@@ -28,7 +30,9 @@ export class FunctionOperation {
 interface CallResult {
   readonly isToPrimary: boolean;
   readonly hasFailed: boolean;
-  readonly commit: { readonly versionstamp: string; readonly place: string | null } | null;
+  /** Of an acknowledged commit. */
+  readonly versionstamp: string | null;
+  readonly place: string | null;
 }
 
 type Exception = Omit<FunctionException, "firstAtMs" | "count">;
@@ -66,12 +70,15 @@ export class FunctionRecord {
     return operation;
   }
 
-  addCall(operation: FunctionOperation, { isToPrimary, hasFailed, commit }: CallResult): void {
+  addCall(operation: FunctionOperation, { isToPrimary, hasFailed, versionstamp, place }: CallResult): void {
     this.#calls += 1;
     operation.hasFailedCall ||= hasFailed;
     operation.roundTrips += isToPrimary && operation.outcome === "running" ? 1 : 0;
-    if (commit !== null) {
-      this.commits.set(commit.versionstamp, { operation, place: commit.place });
+    if (hasFailed) {
+      operation.failedCallPlace = place;
+    }
+    if (versionstamp !== null) {
+      this.commits.set(versionstamp, { operation, place });
     }
   }
 

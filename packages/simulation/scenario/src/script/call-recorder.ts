@@ -19,7 +19,7 @@ export interface CallRecorderOptions {
 export interface ScriptClient {
   readonly region: Region;
   readonly clientId: () => ClientId;
-  /** Whether a commit is recorded with the line that made it. */
+  /** Whether a commit or a failure is recorded with the line of its call. */
   readonly needsPlaces: boolean;
   /** The task of its queue handlers, apart from their calls. */
   readonly owner: Omit<Task, "calls">;
@@ -71,12 +71,11 @@ export class CallRecorder implements CallSink {
     const outcome = await send();
     const endedAtMs = clock.nowMs();
     host.wake();
-    let commit: Call["commit"] = null;
+    let versionstamp: string | null = null;
     if (outcome.kind === "committed") {
       const { datacentersDurable } = outcome;
-      const versionstamp = versionstampToHex(outcome.versionstamp);
+      versionstamp = versionstampToHex(outcome.versionstamp);
       writes.add({ versionstamp, datacentersDurable, clientId: clientId(), region, sentAtMs, ackedAtMs: endedAtMs });
-      commit = { versionstamp, place: call.frames()[0] ?? null };
     }
     if (isCounted(operation, outcome)) {
       const levelKind = operation.kind === "commit" ? "write" : (`${operation.consistency.level}Read` as const);
@@ -88,7 +87,8 @@ export class CallRecorder implements CallSink {
         endedAtMs,
         code: outcome.kind === "failed" ? outcome.code : null,
         servedIn: outcome.kind === "read" && levelKind !== "strongRead" ? outcome.provenance.region : null,
-        commit,
+        versionstamp,
+        place: outcome.kind === "committed" || outcome.kind === "failed" ? (call.frames()[0] ?? null) : null,
       });
     }
     return outcome;

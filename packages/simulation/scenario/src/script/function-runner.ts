@@ -108,7 +108,12 @@ export class FunctionRunner implements FunctionPort {
     const { calls, primaryRegion } = this.#options;
     calls.ended(call);
     const isToPrimary = call.servedIn === null || (call.servedIn !== call.region && call.servedIn === primaryRegion());
-    record.addCall(operation, { isToPrimary, hasFailed: call.code !== null, commit: call.commit });
+    record.addCall(operation, {
+      isToPrimary,
+      hasFailed: call.code !== null,
+      versionstamp: call.versionstamp,
+      place: call.place,
+    });
   }
 
   #fail(record: FunctionRecord, operation: FunctionOperation, exception: DescribedException): void {
@@ -120,10 +125,14 @@ export class FunctionRunner implements FunctionPort {
       recorder.failed({ region: record.region, kind: null, intendedAtMs, endedAtMs }, "function_failed");
     }
     operation.end(endedAtMs, "failed");
-    record.addException(exception, {
-      atMs: intendedAtMs - recorder.originAtMs,
-      isRecorded: recorder.isRecorded(intendedAtMs),
-    });
+    // The error of a list's batch has no frame of the application.
+    record.addException(
+      { ...exception, place: exception.place ?? operation.failedCallPlace },
+      {
+        atMs: intendedAtMs - recorder.originAtMs,
+        isRecorded: recorder.isRecorded(intendedAtMs),
+      },
+    );
   }
 }
 

@@ -56,7 +56,15 @@ export class Measurement implements CallSink {
     }
     if (caught.length === 0 || calls.some((call) => call.code === null && this.#fits(call))) {
       const { kind } = this.#label;
-      this.#outer.ended({ ...this.#label, levelKind: kind, endedAtMs, code, servedIn: null, commit: null });
+      this.#outer.ended({
+        ...this.#label,
+        levelKind: kind,
+        endedAtMs,
+        code,
+        servedIn: null,
+        versionstamp: null,
+        place: null,
+      });
     }
     return null;
   }

@@ -30,8 +30,10 @@ export interface Call {
   readonly code: ErrorCode | null;
   /** Null if only the leader can serve it. Otherwise the region that did. */
   readonly servedIn: Region | null;
-  /** Set for an acknowledged commit. The place is null unless the client captures call sites. */
-  readonly commit: { readonly versionstamp: string; readonly place: string | null } | null;
+  /** Of an acknowledged commit; otherwise null. */
+  readonly versionstamp: string | null;
+  /** The `file:line` of such a commit or of a failed call, if the client captures call sites. Formatting it for all calls would be slow. */
+  readonly place: string | null;
 }
 
 export interface DescribedException {
