@@ -63,6 +63,15 @@ test.each([
   expect(project.licenseOf(directory, library)).toMatch(/Permission is hereby granted|Apache License/);
 });
 
+test.each([BUILT, "kvorum/packages/tools/console/dist"])(
+  "dependencies: %s credits the sources of its round trips",
+  (directory) => {
+    expect(project.licenseOf(directory, "kvorum's built-in round-trip")).toMatch(
+      /Skyplane.*Microsoft.*TERMS AND CONDITIONS FOR USE.*Creative Commons Attribution 4.0 International Public License/s,
+    );
+  },
+);
+
 test("dependencies: cert creates certificates", async () => {
   await project.mustRun(KVORUM, "cert");
   expect(readFileSync(join(project.directory, "secrets", "ca.crt"), "utf8")).toContain("BEGIN CERTIFICATE");

@@ -1,7 +1,7 @@
 export { clientRegionHint, isClientRegion, resolveClientRegion, withClientRegions } from "./client-region.ts";
 export { type ConfigProblem, configError } from "./config-problem.ts";
-export { createLatencyMatrix, type LatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
-export { describeEstimates, describeLatencyTable, isFromLatencyTable } from "./latency-table.ts";
+export { createLatencyMatrix, type LatencyMatrix, type LinkSettings, ROUND_TRIP_ORIGINS } from "./latency-matrix.ts";
+export { describeLatencyTable, isFromLatencyTable } from "./latency-table.ts";
 export { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "./limits.ts";
 export type { LinkChange, WanChange } from "./link-change.ts";
 export type { LinkEnds } from "./link-effect.ts";
@@ -17,11 +17,13 @@ export { nearestName } from "./nearest-name.ts";
 export { checkTopology, createTopology, parseTopology, type TopologyFiles } from "./parse-topology.ts";
 export { PRESET_NAMES, type TopologyInput } from "./preset-files.ts";
 export { findPreset, mustFindPreset } from "./presets.ts";
+export { isRegionList, parseRegionList, REGION_LIST_EXAMPLE } from "./region-list.ts";
+export { regionsCalled, slugOf } from "./region-name.ts";
 export { CLOUD_REGIONS, findCloud, findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
-export { ESTIMATE_ERROR_PERCENT } from "./region-rtt.ts";
+export { describeRoundTrips, isBuiltIn, type RoundTrip, roundTripsOf } from "./round-trips.ts";
 export { schemaProblems } from "./schema-problems.ts";
 export { SendBuffer } from "./send-buffer.ts";
-export { findCloudSuggestion, placeSuggestion } from "./suggest-place.ts";
+export { findCloudSuggestion, placeSuggestion, withPlace } from "./suggest-place.ts";
 export {
   clientRegionsOf,
   datacentersOf,
@@ -35,7 +37,7 @@ export {
   votersOf,
 } from "./topology.ts";
 export { withDatacenter, withoutDatacenter } from "./topology-change.ts";
-export { findNamedTopology, REGION_LIST_EXAMPLE, topologyFrom } from "./topology-from.ts";
+export { findNamedTopology, topologyFrom } from "./topology-from.ts";
 export { findVotersProblem } from "./topology-problems.ts";
 export { type Machine, machineSchema, topologySchema } from "./topology-schema.ts";
 export { type LinkCounters, WanModel, type WanModelOptions } from "./wan-model.ts";

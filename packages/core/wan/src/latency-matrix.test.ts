@@ -4,7 +4,6 @@ import { linksOf } from "./link-effect.ts";
 import { createTopology } from "./parse-topology.ts";
 import { PRESET_NAMES, type TopologyInput } from "./preset-files.ts";
 import { findPreset } from "./presets.ts";
-import { findMeasuredRttMs, MEASURED_REGIONS } from "./region-rtt.ts";
 import type { Topology } from "./topology.ts";
 
 function topologyWith(parts: Partial<TopologyInput>): Topology {
@@ -18,16 +17,6 @@ function topologyWith(parts: Partial<TopologyInput>): Topology {
   };
   return createTopology({ ...base, ...parts }, { source: "test" });
 }
-
-test("measured table: 13 regions, each of the 78 pairs the same in both directions", () => {
-  expect(MEASURED_REGIONS).toHaveLength(13);
-  const pairs = MEASURED_REGIONS.flatMap((a) => MEASURED_REGIONS.filter((b) => a < b).map((b) => [a, b] as const));
-  expect(pairs).toHaveLength(78);
-  for (const [a, b] of pairs) {
-    expect(findMeasuredRttMs(a, b)).toBeGreaterThan(5);
-    expect(findMeasuredRttMs(b, a)).toBe(findMeasuredRttMs(a, b));
-  }
-});
 
 test("link settings: every link of every preset has them", () => {
   for (const name of PRESET_NAMES) {

@@ -1,18 +1,21 @@
 // The baseline link settings for every pair of places in a topology.
 //
 // A place is a datacenter, or a region representing its clients. The most specific setting wins: two datacenters, then
-// a datacenter and a region, then two regions, then the measured table, then an estimate from distance.
+// a datacenter and a region, then two regions, then the built-in table.
 import { KvorumError } from "@kvorum/base";
 import { isClientRegion } from "./client-region.ts";
 import type { LossModel } from "./link-model.ts";
-import { estimateRttMs, findMeasuredRttMs, pairKey } from "./region-rtt.ts";
+import { findBuiltInRoundTrip, pairKey } from "./region-rtt.ts";
 import { placeSuggestion } from "./suggest-place.ts";
 import { clientRegionsOf, type LinkOverride, type Topology } from "./topology.ts";
 
+/** The built-in table's two kinds of times; the topology's `links` or `latencies`; its `intraRegionRttMs`. */
+export const ROUND_TRIP_ORIGINS = ["measured", "derived", "given", "intra-region"] as const;
+export type RoundTripOrigin = (typeof ROUND_TRIP_ORIGINS)[number];
+
 export interface LinkSettings {
   readonly rttMs: number;
-  /** The round-trip time is estimated from distance. */
-  readonly isEstimated: boolean;
+  readonly origin: RoundTripOrigin;
   readonly lossPercent: number;
   readonly lossModel: LossModel | undefined;
   readonly bandwidthBytesPerSecond: number;
@@ -64,18 +67,22 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
     const pair = findGiving(setting, a, b);
     return pair && overrides.get(pairKey(...pair))?.[setting];
   };
-  const findKnownRttMs = (a: string, b: string): number | undefined =>
-    findGiven("rttMs", a, b) ??
-    (isWithinRegion(a, b) ? topology.intraRegionRttMs : findMeasuredRttMs(mustFindRegion(a), mustFindRegion(b)));
-  const findRttMs = (a: string, b: string): number | undefined =>
-    findKnownRttMs(a, b) ?? estimateRttMs(mustFindRegion(a), mustFindRegion(b));
+  const findRoundTrip = (a: string, b: string): Pick<LinkSettings, "rttMs" | "origin"> | undefined => {
+    const rttMs = findGiven("rttMs", a, b);
+    if (rttMs !== undefined) {
+      return { rttMs, origin: "given" };
+    }
+    return isWithinRegion(a, b)
+      ? { rttMs: topology.intraRegionRttMs, origin: "intra-region" }
+      : findBuiltInRoundTrip(mustFindRegion(a), mustFindRegion(b));
+  };
   return {
-    findRttMs,
+    findRttMs: (a, b) => findRoundTrip(a, b)?.rttMs,
     settings: (a, b) => {
-      const rttMs = mustHaveRtt(topology, { a, b, rttMs: findRttMs(a, b) });
+      const { rttMs, origin } = findRoundTrip(a, b) ?? refuseUnknownRtt(topology, { a, b });
       return {
         rttMs,
-        isEstimated: findKnownRttMs(a, b) === undefined,
+        origin,
         lossPercent: findGiven("lossPercent", a, b) ?? topology.profile.lossPercent,
         lossModel: findGiven("lossModel", a, b) ?? topology.profile.lossModel,
         // One TCP stream has a window's worth in flight per round trip.
@@ -89,17 +96,11 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
   };
 }
 
-function mustHaveRtt(
-  topology: Topology,
-  { a, b, rttMs }: { readonly a: string; readonly b: string; readonly rttMs: number | undefined },
-): number {
-  if (rttMs === undefined) {
-    throw new KvorumError(
-      "invalid_argument",
-      `topology ${topology.name} gives no rttMs between ${a} and ${b}, and one of them is no cloud region`,
-    );
-  }
-  return rttMs;
+function refuseUnknownRtt(topology: Topology, { a, b }: Pick<LinkOverride, "a" | "b">): never {
+  throw new KvorumError(
+    "invalid_argument",
+    `topology ${topology.name} gives no rttMs between ${a} and ${b}, and one of them is no cloud region`,
+  );
 }
 
 /** Maps every possible link endpoint to its region. */

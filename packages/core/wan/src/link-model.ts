@@ -80,7 +80,7 @@ const JITTER_SHARE_MAX = 0.1;
 const BODY_SHAPE = 0.8;
 /** Standard deviation of a log-normal distribution with this shape and a median of 1. */
 const BODY_DEVIATION = Math.exp(BODY_SHAPE ** 2 / 2) * Math.sqrt(Math.exp(BODY_SHAPE ** 2) - 1);
-/** The largest ping spread seen in the measured table is 18.5 ms. */
+/** The largest ping spread in Skyplane's measurements is 18.5 ms. */
 const SPIKE_MS_MIN = 10;
 const SPIKE_MS_MAX = 20;
 /** Payload of an Ethernet-sized TCP segment. */

@@ -2,11 +2,11 @@
 
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import { type ConfigProblem, configError } from "./config-problem.ts";
-import { shortList } from "./latency-table.ts";
 import { CLIENT_REGIONS_MAX } from "./limits.ts";
 import { extendingTopologySchema, PRESET_FILES } from "./preset-files.ts";
-import { CLOUD_REGIONS } from "./region-places.ts";
-import { estimateRttMs, MEASURED_REGIONS, pairKey } from "./region-rtt.ts";
+import { CLOUD_REGIONS, DEFAULT_CLIENT_REGIONS } from "./region-places.ts";
+import { findBuiltInRoundTrip, pairKey } from "./region-rtt.ts";
+import { shortList } from "./round-trips.ts";
 import { schemaProblems } from "./schema-problems.ts";
 import type { LinkOverride, Topology } from "./topology.ts";
 import { findFileProblems, findTopologyProblems } from "./topology-problems.ts";
@@ -139,7 +139,7 @@ function withLatencies(file: TopologyFile, files: TopologyFiles | undefined): To
   const named = file.clientRegions;
   const others =
     named === undefined
-      ? [...inTable, ...MEASURED_REGIONS]
+      ? [...inTable, ...DEFAULT_CLIENT_REGIONS]
       : inTable.filter((region) => CLOUD_REGIONS.includes(region) && !named.includes(region));
   const clientRegions = [...(named ?? []), ...reachableRegions([...new Set(others)], file.regions, listed)].slice(
     0,
@@ -169,7 +169,9 @@ function topologyFromFile({ machine, latencies, ...file }: TopologyFile, files: 
       region: parseRegion(region),
       datacenters: datacenters.map(parseDatacenterId),
     })),
-    clientRegions: (file.clientRegions ?? reachableRegions(MEASURED_REGIONS, file.regions, new Set())).map(parseRegion),
+    clientRegions: (file.clientRegions ?? reachableRegions(DEFAULT_CLIENT_REGIONS, file.regions, new Set())).map(
+      parseRegion,
+    ),
   };
 }
 
@@ -181,6 +183,6 @@ function reachableRegions(
 ): string[] {
   const taken = new Set(placements.flatMap(({ region, datacenters }) => [region, ...datacenters]));
   const isKnown = (a: string, b: string): boolean =>
-    listedPairs.has(pairKey(a, b)) || estimateRttMs(a, b) !== undefined;
+    listedPairs.has(pairKey(a, b)) || findBuiltInRoundTrip(a, b) !== undefined;
   return candidates.filter((name) => !taken.has(name) && placements.every(({ region }) => isKnown(name, region)));
 }

@@ -1,4 +1,4 @@
-// The public regions of Google Cloud, AWS and Azure, by the place that their provider names.
+// The public regions of Google Cloud, AWS and Azure, open or announced, by the place that their provider names.
 
 export interface RegionPlace {
   readonly name: string;
@@ -9,6 +9,7 @@ export interface RegionPlace {
   readonly regions: readonly string[];
 }
 
+/** A new place goes last, since the order decides the colours, and needs times: see tools/round-trips. */
 const TABLE: readonly (readonly [name: string, longitude: number, latitude: number, regions: string])[] = [
   ["Virginia", -77.5, 39, "us-east4 us-east-1 eastus eastus2"],
   ["Iowa", -95.9, 41.3, "us-central1 centralus"],
@@ -40,7 +41,7 @@ const TABLE: readonly (readonly [name: string, longitude: number, latitude: numb
   ["Calgary", -114.1, 51, "ca-west-1"],
   ["Querétaro", -100.4, 20.6, "northamerica-south1 mx-central-1 mexicocentral"],
   ["Rio de Janeiro", -43.2, -22.9, "brazilsoutheast"],
-  ["Santiago", -70.7, -33.4, "southamerica-west1 chilecentral"],
+  ["Santiago", -70.7, -33.4, "southamerica-west1 sa-west-1 chilecentral"],
   ["Ireland", -6.3, 53.3, "eu-west-1 northeurope"],
   ["Cardiff", -3.2, 51.5, "ukwest"],
   ["Belgium", 3.8, 50.5, "europe-west1 belgiumcentral"],
@@ -61,7 +62,7 @@ const TABLE: readonly (readonly [name: string, longitude: number, latitude: numb
   ["Oslo", 10.8, 59.9, "norwayeast"],
   ["Stavanger", 5.7, 59, "norwaywest"],
   ["Tel Aviv", 34.8, 32.1, "me-west1 il-central-1 israelcentral"],
-  ["Dammam", 50.1, 26.4, "me-central2"],
+  ["Dammam", 50.1, 26.4, "me-central2 saudiarabiaeast"],
   ["Bahrain", 50.6, 26.1, "me-south-1"],
   ["Doha", 51.5, 25.3, "me-central1 qatarcentral"],
   ["Dubai", 55.3, 25.2, "me-central-1 uaenorth"],
@@ -70,21 +71,26 @@ const TABLE: readonly (readonly [name: string, longitude: number, latitude: numb
   ["Cape Town", 18.4, -33.9, "af-south-1 southafricawest"],
   ["Delhi", 77.2, 28.6, "asia-south2"],
   ["Pune", 73.9, 18.5, "centralindia"],
-  ["Hyderabad", 78.5, 17.4, "ap-south-2"],
+  ["Hyderabad", 78.5, 17.4, "ap-south-2 indiasouthcentral"],
   ["Chennai", 80.3, 13.1, "southindia"],
   ["Bangkok", 100.5, 13.8, "asia-southeast3 ap-southeast-7"],
   ["Kuala Lumpur", 101.7, 3.1, "ap-southeast-5 malaysiawest"],
   ["Jakarta", 106.8, -6.2, "asia-southeast2 ap-southeast-3 indonesiacentral"],
-  ["Taiwan", 120.5, 24.1, "asia-east1 ap-east-2"],
+  ["Taiwan", 120.5, 24.1, "asia-east1 ap-east-2 taiwannorth"],
   ["Seoul", 127, 37.6, "asia-northeast3 ap-northeast-2 koreacentral"],
   ["Busan", 129.1, 35.2, "koreasouth"],
   ["Osaka", 135.5, 34.7, "asia-northeast2 ap-northeast-3 japanwest"],
   ["Canberra", 149.1, -35.3, "australiacentral australiacentral2"],
   ["Melbourne", 145, -37.8, "australia-southeast2 ap-southeast-4 australiasoutheast"],
   ["Auckland", 174.8, -36.8, "ap-southeast-6 newzealandnorth"],
+  ["Copenhagen", 12.6, 55.7, "denmarkeast"],
+  ["Malmö", 13.2, 55.6, "swedensouth"],
+  ["Riyadh", 46.7, 24.7, "me-west-1"],
+  ["Atlanta", -84.4, 33.7, "eastus3"],
+  ["Johor Bahru", 103.7, 1.5, "southeastasia3"],
 ];
 
-const PLACES: readonly RegionPlace[] = TABLE.map(([name, longitude, latitude, regions]) => ({
+export const PLACES: readonly RegionPlace[] = TABLE.map(([name, longitude, latitude, regions]) => ({
   name,
   longitude,
   latitude,
@@ -94,6 +100,23 @@ const BY_REGION = new Map(PLACES.flatMap((place) => place.regions.map((region) =
 const EARTH_RADIUS_KM = 6_371;
 
 export const CLOUD_REGIONS: readonly string[] = [...BY_REGION.keys()];
+
+/** Where a topology has clients unless it lists them. Recorded seeds depend on this order. */
+export const DEFAULT_CLIENT_REGIONS: readonly string[] = [
+  "asia-east2",
+  "asia-northeast1",
+  "asia-south1",
+  "asia-southeast1",
+  "australia-southeast1",
+  "europe-west2",
+  "europe-west3",
+  "europe-west4",
+  "southamerica-east1",
+  "us-central1",
+  "us-east4",
+  "us-west1",
+  "us-west2",
+];
 
 /** A region's display name, such as Singapore for asia-southeast1; the region itself if unknown. */
 export function placeOf(region: string): string {

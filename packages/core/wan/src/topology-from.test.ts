@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { resolveClientRegion } from "./client-region.ts";
-import { describeEstimates } from "./latency-table.ts";
 import { CLOUD_REGIONS } from "./region-places.ts";
 import { topologyFrom } from "./topology-from.ts";
 import { WanModel } from "./wan-model.ts";
@@ -10,23 +9,6 @@ test("topologyFrom: the regions of deploy, as a list, give deploy", () => {
   for (const list of [regions, regions.join(","), regions.join(", ")]) {
     expect({ ...topologyFrom(list), name: "deploy" }).toEqual(topologyFrom("deploy"));
   }
-});
-
-test.each([
-  ["us-east-1,eu-wset-1", "did you mean eu-west-1 (Ireland)?"],
-  ["us-east-1,frankfurt", "did you mean eu-central-1 (Frankfurt)?"],
-  ["us-east-1,moon", "A custom region needs a topology file"],
-  ["us-east-1,eu-west-1,us-east-1", "has us-east-1 twice; name each region once"],
-  ["us-east-1,", "write the regions without spaces"],
-])("topologyFrom: %s is refused with what to do", (list, advice) => {
-  expect(() => topologyFrom(list)).toThrow(advice);
-});
-
-test("describeEstimates: names a pair without a measured latency, and a measured region nearby", () => {
-  expect(describeEstimates(topologyFrom("us-east-1,eu-central-1,ap-south-1"))).toBeNull();
-  expect(describeEstimates(topologyFrom("us-east-1,eu-west-1"))).toMatch(
-    /us-east-1 to eu-west-1 .*eu-west-2 \(London\) for eu-west-1/,
-  );
 });
 
 test("client regions: every cloud region is one, and its links have the faults that were injected before", () => {

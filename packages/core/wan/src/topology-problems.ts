@@ -7,6 +7,7 @@ import { linksOf } from "./link-effect.ts";
 import { nearestName } from "./nearest-name.ts";
 import { CLOUD_REGIONS } from "./region-places.ts";
 import { pairKey } from "./region-rtt.ts";
+import { findIsolatedAdvice } from "./suggest-place.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 import type { TopologyFile } from "./topology-schema.ts";
 
@@ -126,13 +127,16 @@ function findMissingRoundTrips(topology: Topology): readonly ConfigProblem[] {
       later < topology.regions.length
         ? ["regions", later, "region"]
         : ["clientRegions", later - topology.regions.length];
-    const message = `no rttMs between ${regions[earlier]} and ${regions[later]} is known: give it under links${suggestCloudRegion([regions[earlier], regions[later]])}`;
+    const ends = [regions[earlier] ?? "", regions[later] ?? ""];
+    const [isolated] = ends.flatMap((name) => findIsolatedAdvice(name) ?? []);
+    const advice = isolated === undefined ? `: give it under links${suggestCloudRegion(ends)}` : `; ${isolated}`;
+    const message = `no rttMs between ${ends.join(" and ")} is known${advice}`;
     return problem(path, message);
   });
 }
 
-function suggestCloudRegion(names: readonly (string | undefined)[]): string {
-  const [meant] = names.flatMap((name = "") =>
+function suggestCloudRegion(names: readonly string[]): string {
+  const [meant] = names.flatMap((name) =>
     CLOUD_REGIONS.includes(name) ? [] : (nearestName(name, CLOUD_REGIONS) ?? []),
   );
   return meant === undefined ? "" : `, or did you mean ${meant}?`;

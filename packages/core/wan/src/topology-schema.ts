@@ -110,10 +110,10 @@ export const topologySchema = z.strictObject({
     .max(CLIENT_REGIONS_MAX)
     .optional()
     .describe(
-      "Regions that have clients but no datacenter. Default: the measured regions and those of latencies, if they can reach all others.",
+      "Regions that have clients but no datacenter. Default: 13 regions around the world and those of latencies, if they can reach all others.",
     ),
   intraRegionRttMs: rttMs.default(1).describe("Round-trip time within a region, for datacenters and clients."),
-  links: z.array(link).max(LINK_OVERRIDES_MAX).default([]).describe("Overrides of the measured link properties."),
+  links: z.array(link).max(LINK_OVERRIDES_MAX).default([]).describe("Overrides of the built-in link properties."),
   latencies: z
     .union([
       z.string(),

@@ -5,7 +5,6 @@ import { createLatencyMatrix, createTopology, describeLatencyTable } from "@kvor
 import { expect, onTestFinished, test } from "vitest";
 import { parseLatencyCsv } from "./latency-csv.ts";
 import { loadTopology } from "./load-topology.ts";
-import { regionOfLabel } from "./region-label.ts";
 
 const EXPECTED = ["head-office sa-east-1 200", "head-office us-east4 88.5", "sa-east-1 us-east4 120"];
 
@@ -86,8 +85,18 @@ test.for([
   ["Council Bluffs, Iowa, North America", "us-central1"],
   ["Tokyo", "ap-northeast-1"],
   ["Office (London)", "office-london"],
+  ["probe us-west-2", "us-west-2"],
+  ["Washington, DC", "us-east-1"],
+  ["Washington", "westus2"],
+  ["Germany", "germany"],
 ] as const)("latency CSV: in a topology on AWS, %s is %s", ([label, region]) => {
-  expect(regionOfLabel(label, ["eu-west-1"])).toBe(region);
+  expect(parseLatencyCsv(`"${label}",eu-west-1,80`, "rtt.csv", ["eu-west-1"]).labels[label]).toBe(region);
+});
+
+test("latency CSV: a place is refused only if the topology has several regions there", () => {
+  const read = (known: string[]) => parseLatencyCsv("Virginia,westeurope,80", "rtt.csv", known).labels.Virginia;
+  expect([read(["westeurope"]), read(["eastus2"])]).toEqual(["eastus", "eastus2"]);
+  expect(() => read(["eastus", "eastus2"])).toThrow('"Virginia" is ambiguous; write one of eastus, eastus2');
 });
 
 test("latency CSV: a topology says which rows it uses, also once it was saved, and refuses a table that it cannot use", () => {

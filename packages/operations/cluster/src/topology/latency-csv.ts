@@ -1,5 +1,5 @@
 // Parses a table of round-trip times as spreadsheets and queries save it: a matrix, or one pair of regions per row.
-import { RTT_MS_MAX, type TopologyFiles } from "@kvorum/wan";
+import { CLOUD_REGIONS, RTT_MS_MAX, regionsCalled, slugOf, type TopologyFiles } from "@kvorum/wan";
 import {
   type CsvCell as Cell,
   CSV_DELIMITERS,
@@ -9,7 +9,6 @@ import {
   parseCsv,
   type CsvRows as Rows,
 } from "../csv.ts";
-import { regionOfLabel } from "./region-label.ts";
 
 type Latencies = ReturnType<TopologyFiles["readLatencies"]>;
 type Fail = (cell: Cell, message: string) => never;
@@ -32,6 +31,8 @@ interface Layout {
 const NUMBER = /^(\d+(?:([.,])\d+)?)\s*(?:ms)?$/i;
 /** Its comma may be a thousands separator, unless another cell has a decimal comma. */
 const THOUSANDS = /^[1-9],\d{3}(?!\d)/;
+/** Of a region. */
+const NAME_CHARACTERS_MAX = 63;
 /** How far a header is searched for above rows without a readable time. It bounds the work on a file of text. */
 const UNREADABLE_ROWS_MAX = 20;
 /** Headings that decide between several columns of a table of pairs, the most specific first. */
@@ -56,8 +57,7 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
   const isAggregate = (cell: Cell): boolean => isAggregateLabel(textAt(cell)) && !known.includes(textAt(cell));
   const labels = new Map<string, string>();
   const regionAt = (cell: Cell): string => {
-    const region =
-      labels.get(textAt(cell)) ?? (regionOfLabel(textAt(cell), known) || fail(cell, "expected the name of a region"));
+    const region = labels.get(textAt(cell)) ?? regionOfLabel(textAt(cell), known, (message) => fail(cell, message));
     labels.set(textAt(cell), region);
     return region;
   };
@@ -93,6 +93,32 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
     return back === undefined ? { a, b, rttMs } : a < b ? { a, b, rttMs: (rttMs + back.rttMs) / 2 } : [];
   });
   return { links, labels: Object.fromEntries(labels) };
+}
+
+/**
+ * A label may say more than its region: "Tokyo, Japan", "probe us-east-1". Any other label becomes a custom region: "Head office" is
+ * head-office. A published table has rows that the topology does not use, so a label is refused only if it may mean several that it does.
+ */
+function regionOfLabel(label: string, known: readonly string[], refuse: (message: string) => never): string {
+  const custom = slugOf(label)
+    .replace(/^[^a-z]+/, "")
+    .slice(0, NAME_CHARACTERS_MAX);
+  if (known.includes(custom)) {
+    return custom;
+  }
+  const code = label
+    .toLowerCase()
+    .split(/[^a-z\d-]+/)
+    .find((word) => CLOUD_REGIONS.includes(word));
+  const candidates =
+    [code ?? label, label.replace(/,.*/, "")]
+      .map((name) => regionsCalled(name, known))
+      .find(({ length }) => length > 0) ?? [];
+  const used = candidates.filter((region) => known.includes(region));
+  if (used.length > 1) {
+    refuse(`"${label}" is ambiguous; write one of ${used.join(", ")}`);
+  }
+  return candidates[0] ?? (custom || refuse("expected the name of a region"));
 }
 
 /** A cell with another delimiter in it comes from splitting at the wrong one. */

@@ -6,6 +6,7 @@ import { readTextFile } from "@kvorum/runtime/files";
 import {
   findCloudSuggestion,
   findNamedTopology,
+  isRegionList,
   machineSchema,
   nearestName,
   PRESET_NAMES,
@@ -15,13 +16,14 @@ import {
   schemaProblems,
   type Topology,
   type TopologyFiles,
+  topologyFrom,
 } from "@kvorum/wan";
 import { parseLatencyCsv } from "./latency-csv.ts";
 
 export const TOPOLOGY_DEFAULT = "deploy";
 
 /**
- * Loads a topology; a preset or a region takes precedence over a file of the same name.
+ * Loads a topology; a preset or a region's code takes precedence over a file of the same name, and a file over a city.
  * @throws KvorumError invalid_argument — neither a preset nor a readable file
  * @throws KvorumError invalid_config — the file is not a valid topology
  */
@@ -32,6 +34,9 @@ export function loadTopology(directory: string, nameOrFile: string): Topology {
   }
   const file = resolve(directory, nameOrFile);
   if (!existsSync(file)) {
+    if (isRegionList(nameOrFile)) {
+      return topologyFrom(nameOrFile);
+    }
     const nearest = nearestName(nameOrFile, PRESET_NAMES);
     const meant =
       nearest === undefined
