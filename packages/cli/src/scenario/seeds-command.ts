@@ -17,6 +17,7 @@ import {
   writeReport,
 } from "@kvorum/scenario";
 import type { SeedRange } from "@kvorum/simulator/corpus";
+import { describeRoundTrips } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";
@@ -142,7 +143,8 @@ class ScenarioResults {
     const { html } = await writeReport(worst, out);
     await writeOutputFile(join(out, "seeds.json"), `${JSON.stringify(summary, null, 2)}\n`);
     const [first] = answerOf(worst, { isComplete: false }).map((it) => `Seed ${worst.seed}: ${paragraphText(it)}`);
-    this.#found.push({ summary, html, lead: [...(first === undefined ? [] : [first]), ...(worst.warnings ?? [])] });
+    const lead = [first ?? "", describeRoundTrips(worst.roundTrips ?? []), ...(worst.warnings ?? [])];
+    this.#found.push({ summary, html, lead: lead.filter((line) => line !== "") });
   }
 
   #directoryOf(scenario: string): string {

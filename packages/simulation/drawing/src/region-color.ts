@@ -14,7 +14,7 @@ const SHADES = 4;
 /** Line styles that style.css defines; the first is solid. */
 const LINE_STYLES = 4;
 
-/** The places of `deploy` and the most used others get the unshaded colours. The measured places follow. */
+/** The places of `deploy` and the most used others get the unshaded colours. The other places follow. */
 const FIRST_PLACES = ["Virginia", "Frankfurt", "Singapore", "Tokyo", "São Paulo", "Mumbai", "Ireland", "Oregon"];
 const PLACES = [...new Set([...FIRST_PLACES, ...CLOUD_REGIONS.map(placeOf)])];
 

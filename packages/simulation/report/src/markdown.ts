@@ -5,7 +5,7 @@ import { answerOf } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
 import { exceptionLines, functionsTable } from "./functions.ts";
-import { mediansTable, percentilesTable, regionKey } from "./medians.ts";
+import { mediansTable, percentilesTable, regionKey, roundTripsNote } from "./medians.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
 import { detailsOf, failuresLine, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
 
@@ -57,7 +57,7 @@ function checkLine({ name, detail }: Check): string {
 function medians(report: Report): readonly string[] {
   const { head, rows, note } = mediansTable(report);
   const cells = rows.map(({ labels, results }) => [...labels, ...results.map(resultText)]);
-  return [table(head, cells, rows[0]?.labels.length ?? 1), regionKey(report), note];
+  return [table(head, cells, rows[0]?.labels.length ?? 1), regionKey(report), note, escapeText(roundTripsNote(report))];
 }
 
 function percentiles(report: Report): readonly string[] {

@@ -1,7 +1,7 @@
 // The table that a report shows first: medians, which need few samples and little else to be trusted. A run with several phases has a
 // column for each, since a median of the whole run would hide what changed.
 
-import { placeOf } from "@kvorum/wan";
+import { describeRoundTrips, placeOf } from "@kvorum/wan";
 import { legendOf } from "./caveats.ts";
 import { markedText, NOT_MEASURED } from "./cells.ts";
 import { columnsFor } from "./metrics.ts";
@@ -71,6 +71,11 @@ export function mediansTable(report: Report): MediansTable {
 export function regionKey({ regions }: Report): string {
   const names = regions.flatMap(({ region }) => (placeOf(region) === region ? [] : `${region} is ${placeOf(region)}`));
   return names.length === 0 ? "" : `${names.join(", ")}.`;
+}
+
+/** Where the round trips come from, and how accurate they are; empty if there are none. */
+export function roundTripsNote({ roundTrips = [] }: Report): string {
+  return describeRoundTrips(roundTrips);
 }
 
 function noiseNote({ busy }: Report, rows: MediansTable["rows"]): string {

@@ -6,7 +6,7 @@ import { answerOf } from "./answer.ts";
 import { resultText } from "./cells.ts";
 import { builtInTopicOf, checkTitle } from "./check-title.ts";
 import { exceptionLines, functionsTable } from "./functions.ts";
-import { mediansTable, percentilesTable, regionKey } from "./medians.ts";
+import { mediansTable, percentilesTable, regionKey, roundTripsNote } from "./medians.ts";
 import { outcomeOf, type Report } from "./report.ts";
 import { detailsOf, regionSentence, schedulingLine, troublesOf, verdictOf } from "./summary.ts";
 import { type Column, layOutTable } from "./table.ts";
@@ -58,7 +58,7 @@ export function formatReportTable(report: Report, { color, width, details }: Rep
     functionLines(report, details, look),
     [
       ...tableLines(head, cells, rows[0]?.labels.length ?? 1, look),
-      ...painted("dim", [regionKey(report), note]),
+      ...painted("dim", [regionKey(report), note, roundTripsNote(report)]),
       ...painted("yellow", report.warnings ?? []),
       ...painted("red", troubles),
     ],

@@ -1,5 +1,6 @@
 // The schema of report.json. Fields beyond the contract are for report.html and for people; consumers may ignore them.
 
+import { ROUND_TRIP_ORIGINS } from "@kvorum/wan";
 import { z } from "zod";
 import { answerSchema } from "./citations.ts";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
@@ -61,7 +62,9 @@ const linkSchema = z
     from: z.string(),
     to: z.string(),
     configuredRttMs: ms,
-    /** Set if `configuredRttMs` is estimated from distance. */
+    /** Of `configuredRttMs`. Absent if no delay is emulated, and from the reports of earlier releases. */
+    origin: z.enum(ROUND_TRIP_ORIGINS).optional(),
+    /** Set if `origin` is `derived`. */
     isEstimated: z.literal(true).optional(),
     /** The median; null if there was no response. */
     measuredRttMs: ms.nullable(),
@@ -74,6 +77,10 @@ const linkSchema = z
   })
   .readonly();
 export type LinkRow = z.output<typeof linkSchema>;
+
+const roundTripSchema = z
+  .strictObject({ a: z.string(), b: z.string(), rttMs: ms, origin: z.enum(ROUND_TRIP_ORIGINS) })
+  .readonly();
 
 const checkSchema = z
   .strictObject({
@@ -222,6 +229,8 @@ export const reportSchema = z
     scale: countOf.optional(),
     /** What limits the meaning of the results; absent if nothing does. */
     warnings: z.array(z.string()).readonly().optional(),
+    /** Among the regions with datacenters, and from the clients to them. Absent like a link's `origin`. */
+    roundTrips: z.array(roundTripSchema).readonly().optional(),
     versions: z.strictObject({ kvorum: z.string(), node: z.string() }).readonly(),
     /** The command that reproduces this run. */
     command: z.string(),

@@ -5,7 +5,7 @@ import { answerOf, type Paragraph } from "../answer.ts";
 import { resultText } from "../cells.ts";
 import { exceptionLines, functionsTable } from "../functions.ts";
 import { EPISODES_SHOWN_MAX } from "../limits.ts";
-import { mediansTable, regionKey } from "../medians.ts";
+import { mediansTable, regionKey, roundTripsNote } from "../medians.ts";
 import type { Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
 import { episodeLabel } from "./series-section.ts";
@@ -72,5 +72,5 @@ export function mediansSection(report: Report): Markup {
       children: markup`<table class="medians"><thead><tr><th colspan=${labels}>${head[0] ?? ""}</th>${inPart(head.slice(labels)).map((heading) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${body}</tbody></table>`,
     });
   });
-  return markup`${tables}${[regionKey(report), note, ...(report.warnings ?? [])].flatMap((text) => (text === "" ? [] : markup`<p class="note">${text}</p>`))}`;
+  return markup`${tables}${[regionKey(report), note, roundTripsNote(report), ...(report.warnings ?? [])].flatMap((text) => (text === "" ? [] : markup`<p class="note">${text}</p>`))}`;
 }

@@ -63,5 +63,5 @@ function linkCell(links: readonly LinkRow[], from: string, to: string): Markup {
     measuredRttMs === null
       ? "nothing"
       : metricValue({ path: `links[${i}].measuredRttMs`, value: measuredRttMs, text: measuredRttMs.toFixed(1) });
-  return markup`<td class="${isLinkAsConfigured(link) ? "" : "off"}">${measured}<br/><small>${metricValue({ path: `links[${i}].configuredRttMs`, value: configuredRttMs, text: configuredRttMs.toFixed(1) })}${link.isEstimated ? " estimated" : ""}</small></td>`;
+  return markup`<td class="${isLinkAsConfigured(link) ? "" : "off"}">${measured}<br/><small>${metricValue({ path: `links[${i}].configuredRttMs`, value: configuredRttMs, text: configuredRttMs.toFixed(1) })}${link.isEstimated ? " derived" : ""}</small></td>`;
 }

@@ -19,7 +19,7 @@ import {
   type WorkloadRow,
   withCaveats,
 } from "@kvorum/report";
-import { createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
+import { createLatencyMatrix, datacentersOf, roundTripsOf, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
 import { exposureSeriesOf } from "../measurements/exposure.ts";
@@ -64,6 +64,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   const omissions = findings.script?.stalls.omissions(findings.recorder.originAtMs + findings.plan.totalMs) ?? [];
   const warnings = [...(estimated?.warnings ?? []), ...warningsOf(scenario, cluster.topology, findings, omissions)];
   const rampFiles = rampFilesOf(scenario);
+  const clients = findings.recorder.regions.map(({ region }) => region);
   const report: Report = {
     schemaVersion: 1,
     scenario: scenario.name,
@@ -78,6 +79,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...(findings.scheduling && { scheduling: findings.scheduling }),
     ...(estimated && { scale: estimated.scale }),
     ...(warnings.length > 0 && { warnings }),
+    ...(isEmulated(findings, cluster.topology) && { roundTrips: roundTripsOf(cluster.topology, clients) }),
     versions: { kvorum: subject.version, node: versions.node },
     command: subject.command,
     ...(rampFiles.length > 0 && { rampFiles }),
@@ -233,11 +235,21 @@ function recordedPhasesOf({ plan }: Findings): readonly string[] {
 function linkRows(findings: Findings, topology: Topology): Report["links"] {
   const { settings } = createLatencyMatrix(topology);
   const traffic = findings.traffic.trafficIn(recordedPhasesOf(findings));
-  return findings.links.map((link) => ({
-    ...link,
-    ...(settings(link.from, link.to).isEstimated && { isEstimated: true as const }),
-    ...traffic.find(({ from, to }) => from === link.from && to === link.to),
-  }));
+  const hasOrigins = isEmulated(findings, topology);
+  return findings.links.map((link) => {
+    const { origin } = settings(link.from, link.to);
+    return {
+      ...link,
+      ...(hasOrigins && { origin, ...(origin === "derived" && { isEstimated: true as const }) }),
+      ...traffic.find(({ from, to }) => from === link.from && to === link.to),
+    };
+  });
+}
+
+/** False on a cluster whose emulated WAN is off: its links have no delay, whatever the topology says. */
+function isEmulated({ links }: Findings, topology: Topology): boolean {
+  const { settings } = createLatencyMatrix(topology);
+  return links.every(({ from, to, configuredRttMs }) => configuredRttMs > 0 || settings(from, to).rttMs === 0);
 }
 
 function auditOf({ spaceTimeTraces }: Findings, region: string): RunFindings["audit"] {

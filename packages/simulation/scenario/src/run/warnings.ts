@@ -1,7 +1,7 @@
 // What a reader must know about a run's model before using its results.
 
 import { formatList, formatMoment, formatMs } from "@kvorum/base";
-import { describeEstimates, describeLatencyTable, type Topology } from "@kvorum/wan";
+import { describeLatencyTable, type Topology } from "@kvorum/wan";
 import { PLAUSIBLE_OPERATIONS_PER_SECOND, STALL } from "../limits.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -26,7 +26,7 @@ export function warningsOf(
     ...reconnectionWarnings(reconnections),
     ...(script?.hasCutOff ? [UNFINISHED_SCRIPT_WARNING] : []),
     ...stallWarnings(omissions, recorder.originAtMs),
-    ...[describeLatencyTable(topology, clients), describeEstimates(topology, clients)].filter((it) => it !== null),
+    ...[describeLatencyTable(topology, clients)].filter((it) => it !== null),
   ];
 }
 
