@@ -2,6 +2,7 @@
 import { isAbsolute, relative, sep } from "node:path";
 import { composeFileOf, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { KVORUM_DIRECTORY } from "@kvorum/runtime/files";
+import { roundTripsOf } from "@kvorum/wan";
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -21,7 +22,7 @@ export function createComposeCommand(context: CliContext): Command {
           named: options.topology,
           buildContext: buildContextIn(context.directory),
         });
-        return { document: { ok: true, text }, text };
+        return { document: { ok: true, text, roundTrips: roundTripsOf(topology) }, text };
       }),
     );
 }
