@@ -98,6 +98,48 @@ test("sweep: --placement ranks the region of the clients first", { tags: ["full"
   expect(stdout).toContain("Best primary region by traffic-weighted latency: east");
 });
 
+test("sweep: --placement names no winner that built-in round trips cannot support", async () => {
+  await using workplace = new Workplace();
+  const sweep = async (links: readonly object[], candidates: string, ...more: string[]) => {
+    const regions = [{ region: "eu-central-1", datacenters: ["a"] }];
+    const topology = {
+      name: "t",
+      primaryRegion: "eu-central-1",
+      regions,
+      clientRegions: ["eu-west-1", "us-east-1"],
+      links,
+    };
+    const workloads = [
+      { clientRegion: "eu-west-1", ratePerSecond: 21 },
+      { clientRegion: "us-east-1", ratePerSecond: 20 },
+    ].map((it) => ({ ...it, arrivals: "fixed", mix: { write: 100 }, keys: { count: 5 } }));
+    const scenario = { name: "pair", topology, duration: "2s", workloads };
+    writeFileSync(join(workplace.directory, "pair.yaml"), JSON.stringify(scenario));
+    return workplace.run("sweep", "pair", "--seeds", "1..1", "--placement", candidates, ...more);
+  };
+  const close = await sweep([], "Ireland; Virginia; Tokyo");
+  expect(close.stderr).toContain("Regions: eu-west-1 (Ireland), us-east-1 (Virginia), ap-northeast-1 (Tokyo).");
+  expect(close.stdout).toMatch(/^1\. eu-west-1 .*too close to call\n2\. us-east-1 .*too close to call\n3\. .*steady/m);
+  expect(close.stdout).toMatch(
+    /^Too close to call: 2 primary regions.*\n- eu-west-1.*\n- us-east-1.*\nNext: ap-northeast-1/m,
+  );
+  expect(`${close.stdout}${written(workplace, "html")}`).not.toMatch(/best (primary|placement)/i);
+  expect(JSON.parse(written(workplace, "json"))).toMatchObject({ tooCloseToCall: 2 });
+
+  expect((await sweep([], "eu-west-1,ap-northeast-1")).stdout).toContain(
+    "Best primary region by traffic-weighted latency: eu-west-1",
+  );
+  const own = [
+    { a: "eu-west-1", b: "us-east-1", rttMs: 70 },
+    { a: "eu-west-1", b: "eu-central-1", rttMs: 25 },
+    { a: "us-east-1", b: "eu-central-1", rttMs: 90 },
+  ];
+  const { stdout } = await sweep(own, "eu-west-1,us-east-1", "--replicas", "0");
+  expect(stdout).toMatch(
+    /^Best placement by traffic-weighted latency: eu-west-1.*^Round trips: all from your topology/ms,
+  );
+});
+
 test("sweep: one wrong value is refused before anything runs", async () => {
   await using workplace = createWorkplace();
   const { exitCode, stderr } = await workplace.run("sweep", "pair", "--vary", `${RATE}=5,-1`);

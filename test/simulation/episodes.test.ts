@@ -69,6 +69,7 @@ test("episodes: overlapping faults are one episode, the worst comes first, and e
     wallMs: 0,
     points,
     boundary: null,
+    tooCloseToCall: 0,
   } as const;
   const formats = [
     formatReportTable(report, { color: false, width: 100, details: false }),

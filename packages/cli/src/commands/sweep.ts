@@ -25,7 +25,7 @@ export function createSweepCommand(context: CliContext): Command {
     .addOption(
       new Option(
         "--replicas <number>",
-        "with --placement: rank sets of a primary and this many replica regions (default candidates: the regions of the topology's latency table or cloud)",
+        "with --placement: rank sets of a primary and this many replica regions (default candidates: the regions of the topology's latency table, or else all of its cloud)",
       )
         .argParser(integerBetween(0, REPLICA_REGIONS_MAX))
         .conflicts(["vary", "find"]),

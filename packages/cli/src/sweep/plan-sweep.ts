@@ -13,12 +13,12 @@ import {
   spreadOver,
 } from "@kvorum/scenario/settings";
 import { defaultCandidates, PLACEMENTS_SIMULATED, rankPlacements, type Sweep } from "@kvorum/sweep";
-import { CLOUD_REGIONS, clientRegionsOf, nearestName, placeSuggestion, withClientRegions } from "@kvorum/wan";
+import { clientRegionHint, clientRegionsOf, findCloud, withClientRegions } from "@kvorum/wan";
 
 export interface SweepQuestion {
   readonly vary?: readonly string[];
   readonly find?: string;
-  /** True: the default candidates. */
+  /** Region codes with commas. True: the default candidates. */
   readonly placement?: string | true;
   /** With `placement`: the number of replica regions. */
   readonly replicas?: number;
@@ -64,6 +64,14 @@ export function planSweep(loaded: LoadedScenario, { vary = [], find, placement, 
   return { kind: "grid", settings, points };
 }
 
+/** The regions that a name in --placement prefers. The default client regions do not count, since they may be of another cloud. */
+export function regionsInUse(loaded: LoadedScenario): readonly string[] {
+  const { clientRegions, latencies } = loaded.topology;
+  const inTable = Object.values(latencies?.labels ?? {});
+  const named = clientRegions.filter((region) => findCloud(region) === undefined || inTable.includes(region));
+  return [...candidatesOf(loaded), ...named];
+}
+
 function planPlacements(loaded: LoadedScenario, placement: SweepQuestion["placement"], replicas: number): SweepPlan {
   const refuse = (message: string): never => {
     throw new KvorumError("invalid_argument", message);
@@ -78,9 +86,7 @@ function planPlacements(loaded: LoadedScenario, placement: SweepQuestion["placem
   if (placement === undefined) {
     refuse("--replicas needs --placement");
   } else if (unknown !== undefined) {
-    refuse(
-      `topology ${topology.name} has no region "${unknown}"; ${placeSuggestion(unknown, nearestName(unknown, CLOUD_REGIONS) === undefined ? known : [...known, ...CLOUD_REGIONS])}`,
-    );
+    refuse(`topology ${topology.name} has no region "${unknown}"; ${clientRegionHint(topology, unknown)}`);
   } else if (replicas >= candidates.length) {
     refuse(
       `--replicas is at most ${candidates.length - 1} with ${candidates.length} candidate regions, found ${replicas}; name more with --placement a,b,c`,

@@ -10,6 +10,7 @@ import { magnitudeOf, type SettingValue } from "@kvorum/scenario/settings";
 import type { SeedRange } from "@kvorum/simulator/corpus";
 import {
   type Boundary,
+  countTooCloseToCall,
   findBoundary,
   findingsOf,
   isPassing,
@@ -21,10 +22,11 @@ import {
   sweepColumns,
 } from "@kvorum/sweep";
 import type { CliContext } from "../frame/cli-context.ts";
+import { chooseRegionCodes } from "../frame/region-arguments.ts";
 import { type CommandReport, type OutputOptions, runInterruptible } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
 import { refusePipe, seedsFor } from "../scenario/seeds-command.ts";
-import { planSweep, type SweepPlan, type SweepQuestion } from "./plan-sweep.ts";
+import { planSweep, regionsInUse, type SweepPlan, type SweepQuestion } from "./plan-sweep.ts";
 import { PointRunner } from "./point-runner.ts";
 
 export interface SweepOptions extends SweepQuestion, OutputOptions {
@@ -43,7 +45,11 @@ export async function runSweepCommand(context: CliContext, name: string, options
     refusePipe(file, "a sweep");
     const loaded = await loadScenarioFile(file);
     const { scenario } = loaded;
-    const plan = planSweep(loaded, options);
+    const { placement } = options;
+    const plan = planSweep(loaded, {
+      ...options,
+      ...(typeof placement === "string" && { placement: chooseRegionCodes(context, placement, regionsInUse(loaded)) }),
+    });
     const out = resolve(context.directory, options.out ?? `reports/${scenario.name}-sweep`);
     requireOutputDirectory(out);
     const { on, seeds: range = { first: scenario.seed, last: scenario.seed + DEFAULT_SEEDS[on] - 1 } } = options;
@@ -54,6 +60,7 @@ export async function runSweepCommand(context: CliContext, name: string, options
     const conclude = async (outcome: Outcome): Promise<Sweep> => {
       await runner[Symbol.asyncDispose]();
       const settings = settingsOf(plan, runner);
+      const points = orderPoints(settings, runner.finished);
       const sweep: Sweep = {
         schemaVersion: 1,
         scenario: scenario.name,
@@ -61,7 +68,8 @@ export async function runSweepCommand(context: CliContext, name: string, options
         ...{ mode: on, command, settings, seeds, ...outcome },
         ...(plan.kind === "grid" && plan.placement !== undefined && { placement: plan.placement }),
         wallMs: Math.round(performance.now() - startedAtMs),
-        points: orderPoints(settings, runner.finished),
+        points,
+        tooCloseToCall: countTooCloseToCall(settings, points),
       };
       await writeSweep(sweep, out);
       return sweep;

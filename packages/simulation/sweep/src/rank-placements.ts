@@ -4,14 +4,16 @@
 import type { Scenario } from "@kvorum/scenario";
 import { expectedArrivals, planRun, primaryRoundTripsOf } from "@kvorum/scenario/internals";
 import {
+  CLOUD_REGIONS,
   clientRegionsOf,
   createLatencyMatrix,
   findCloud,
-  findRegionPlace,
+  isClientRegion,
   isFromLatencyTable,
+  placeOf,
   type Topology,
 } from "@kvorum/wan";
-import { PLACEMENTS_KEPT_MAX } from "./limits.ts";
+import { PLACEMENT_ERROR_PERCENT, PLACEMENTS_KEPT_MAX } from "./limits.ts";
 
 export interface Placement {
   /** The primary region first. */
@@ -25,6 +27,8 @@ export interface PlacementRanking {
   readonly ranked: readonly Placement[];
   /** The best with 0, 1, 2 … replica regions, up to one more than requested. */
   readonly bestBySize: readonly Placement[];
+  /** The sets of that size within the error of built-in round trips of the best, which is one of them. */
+  readonly closeSets: number;
   /** Whether every set was calculated. */
   readonly isExhaustive: boolean;
 }
@@ -35,12 +39,12 @@ interface Candidate extends Placement {
 }
 
 /**
- * The regions with datacenters, and the others of the user's latency table or, without a table, of the user's clouds. A region whose
- * times are built in or estimated could otherwise win only because they are lower than the user's measurements.
+ * The regions with datacenters, and the others of the user's latency table or, without a table, all of the user's clouds. With a table,
+ * a region whose times are built in could otherwise win only because they are lower than the user's measurements.
  */
 export function defaultCandidates({ workloads }: Scenario, topology: Topology): readonly string[] {
   const placed: readonly string[] = topology.regions.map(({ region }) => region);
-  const known = clientRegionsOf(topology);
+  const known: readonly string[] = clientRegionsOf(topology);
   if (topology.latencies !== undefined) {
     const inTable = Object.values(topology.latencies.labels);
     const clients = workloads.map(({ clientRegion }) => clientRegion).filter((region) => inTable.includes(region));
@@ -49,16 +53,20 @@ export function defaultCandidates({ workloads }: Scenario, topology: Topology): 
       clients.every((client) => client === region || isFromLatencyTable(topology, client, region));
     return known.filter((region) => placed.includes(region) || isMeasured(region));
   }
-  const clouds = placed.map(findCloud).filter((cloud) => cloud !== undefined);
-  const isOwn = (region: string): boolean => clouds.length === 0 || clouds.some((cloud) => cloud === findCloud(region));
-  const inUse = [...placed, ...workloads.map(({ clientRegion }) => clientRegion).filter(isOwn)];
-  const candidates = known.flatMap((region) => {
-    const samePlace = findRegionPlace(region)?.regions;
-    return samePlace === undefined || inUse.includes(region)
-      ? region
-      : (samePlace.find((it) => inUse.includes(it)) ?? [region, ...samePlace].find(isOwn) ?? []);
-  });
-  return [...new Set(candidates)];
+  const clouds = new Set(placed.map(findCloud).filter((cloud) => cloud !== undefined));
+  const ofClouds = [...clouds].flatMap((cloud) => CLOUD_REGIONS.filter((region) => findCloud(region) === cloud));
+  const { findRttMs } = createLatencyMatrix(topology);
+  const custom = known.filter((region) => findCloud(region) === undefined);
+  const isReachable = (region: string): boolean =>
+    known.includes(region) ||
+    (isClientRegion(topology, region) && custom.every((other) => findRttMs(region, other) !== undefined));
+  const clients: readonly string[] = workloads.map(({ clientRegion }) => clientRegion);
+  const others = clouds.size === 0 ? known : [...custom, ...ofClouds.filter(isReachable)];
+  const usedFirst = [...new Set([...placed, ...others.filter((region) => clients.includes(region)), ...others])];
+  // Regions of one place have the same times, so those of a second cloud would only fill the ranking with ties.
+  const cloudAt = (region: string): string | undefined =>
+    findCloud(usedFirst.find((it) => placeOf(it) === placeOf(region)) ?? region);
+  return usedFirst.filter((region) => placed.includes(region) || findCloud(region) === cloudAt(region));
 }
 
 /** Precondition: `topology` has a round-trip time between all candidates and clients, and there are more candidates than replicas. */
@@ -87,11 +95,18 @@ export function rankPlacements(
     sets = bySize.length > replicas + 1 ? [] : [...new Map(grown.map((regions) => [regions.join(), regions])).values()];
   }
   const plain = ({ regions, latencyMs }: Placement): Placement => ({ regions, latencyMs });
+  const ranked = (bySize[replicas] ?? []).map(plain);
   return {
-    ranked: (bySize[replicas] ?? []).map(plain),
+    ranked,
+    closeSets: ranked.filter(({ latencyMs }) => isWithinError(latencyMs, ranked[0]?.latencyMs ?? 0)).length,
     bestBySize: bySize.flatMap((ranked) => ranked.slice(0, 1).map(plain)),
     isExhaustive,
   };
+}
+
+/** Whether built-in round trips cannot tell this latency from the best one. */
+export function isWithinError(latencyMs: number, bestMs: number): boolean {
+  return latencyMs <= bestMs * (1 + PLACEMENT_ERROR_PERCENT / 100);
 }
 
 function createEvaluator(

@@ -132,7 +132,7 @@ function heatMaps(sweep: Sweep, rows: Axis, columns: Axis): readonly Markup[] {
 
 function ranking(sweep: Sweep, { path }: Axis): Markup {
   const metrics = shownMetrics(sweep).filter(({ name }) => RANKING_METRICS.includes(name));
-  const rows = sweep.points.map((point) => {
+  const rows = sweep.points.map((point, row) => {
     const bars = metrics.map(({ name, unit }, i) => {
       const metric = findMetric(point, name);
       const longest = Math.max(...sweep.points.map((other) => findMetric(other, name)?.mean ?? 0));
@@ -140,7 +140,7 @@ function ranking(sweep: Sweep, { path }: Axis): Markup {
         ? markup`<td>–</td>`
         : markup`<td><span class="meter series-${i === 0 ? 1 : 8}" style="--share:${metric.mean / longest}"></span>${textWithUnit(metric, unit)}</td>`;
     });
-    return markup`<tr><th scope="row">${sweep.placement ? String(point.values[path]).split("+").map(placeOf).join(" + ") : String(point.values[path])}</th>${bars}</tr>`;
+    return markup`<tr><th scope="row">${sweep.placement ? String(point.values[path]).split("+").map(placeOf).join(" + ") : String(point.values[path])}${row < sweep.tooCloseToCall ? markup` <small>too close to call</small>` : null}</th>${bars}</tr>`;
   });
   return markup`<figure class="ranking scroll"><table><thead><tr><th>${sweep.placement ? "primary + replicas" : "primary region"}</th>${metrics.map(({ heading }) => markup`<th>${heading}</th>`)}</tr></thead><tbody>${rows}</tbody></table></figure>`;
 }
@@ -149,15 +149,16 @@ function textWithUnit(metric: PointMetric, unit: SweepMetric["unit"]): string {
   return `${estimateText(metric, unit)}${unit === "ms" ? "" : ` ${unit}`}`;
 }
 
-function winnerMap({ placement, points: [best] }: Sweep): readonly Markup[] {
+function winnerMap({ placement, tooCloseToCall, points: [best] }: Sweep): readonly Markup[] {
   if (placement === undefined || best === undefined) {
     return [];
   }
   const placed = String(best.values[PLACEMENT_PATH]).split("+");
   const regions = best.regions.map(({ region }) => ({ region, datacenters: placed.includes(region) ? [region] : [] }));
+  const title = tooCloseToCall === 0 ? "the best placement" : "one of the placements that are too close to call";
   const map = regionMap(regions, placed[0] ?? "", placeOf);
   return [
-    markup`<figure class="ranking"><figcaption><strong>the best placement</strong>: ringed, the primary region; filled, replicas; hollow, clients only</figcaption>${map}</figure>`,
+    markup`<figure class="ranking"><figcaption><strong>${title}</strong>: ringed, the primary region; filled, replicas; hollow, clients only</figcaption>${map}</figure>`,
   ];
 }
 
@@ -169,6 +170,6 @@ function gains({ placement }: Sweep): readonly Markup[] {
   return rows.length === 0
     ? []
     : [
-        markup`<figure class="ranking scroll"><table><thead><tr><th>replica regions</th><th>calculated latency</th><th>gain</th><th>best set</th></tr></thead><tbody>${rows}</tbody></table></figure>`,
+        markup`<figure class="ranking scroll"><table><thead><tr><th>replica regions</th><th>calculated latency</th><th>gain</th><th>a set with that latency</th></tr></thead><tbody>${rows}</tbody></table></figure>`,
       ];
 }

@@ -17,6 +17,7 @@ const SWEEP_STYLE = `
 tr.saturated :is(th, td) { color: var(--bad); }
 .charts .ranking { grid-column: 1 / -1; }
 .ranking :is(th, td) { text-align: left; }
+.ranking small { display: block; color: var(--soft); font-weight: 400; }
 .ranking td { width: 20%; min-width: 11rem; }
 .ranking td.narrow { width: auto; min-width: 0; }
 .ranking td.wide { width: 55%; white-space: normal; }

@@ -13,6 +13,7 @@ import {
   type Saturation,
 } from "@kvorum/report";
 import type { Settings } from "@kvorum/scenario/settings";
+import type { RoundTrip } from "@kvorum/wan";
 import { SWEEP_METRICS } from "./sweep-metrics.ts";
 
 /** The mean over the seeds, and its 95% confidence interval; null for an exact result of one seed. It includes the ranges of the runs. */
@@ -43,6 +44,7 @@ export interface SweepPoint {
   readonly saturation: readonly Saturation[];
   readonly regions: readonly RegionRow[];
   readonly links: readonly LinkRow[];
+  readonly roundTrips: readonly RoundTrip[];
   readonly warnings: readonly string[];
 }
 
@@ -58,7 +60,7 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
     .filter((report) => isSaturated(report) === saturated)
     .toSorted((a, b) => lagMsOf(a) - lagMsOf(b));
   const median = mustExist(typical[Math.floor((typical.length - 1) / 2)], "a run");
-  const { seed, saturation = [], regions, links, warnings = [] } = median;
+  const { seed, saturation = [], regions, links, roundTrips = [], warnings = [] } = median;
   const failed = reports.flatMap((report) =>
     report.checks.filter(({ ok }) => !ok).map((check) => ({ ...check, seed: report.seed })),
   );
@@ -86,6 +88,7 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
     saturation,
     regions,
     links,
+    roundTrips,
     warnings,
   };
 }

@@ -49,8 +49,13 @@ export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
       }),
     );
   // Expectations are written for one primary region, and say little about another.
-  const outcome = placement ? ({ saturated }: SweepPoint): string => (saturated ? "saturated" : "steady") : outcomeText;
-  return [...settings, ...metrics, { heading: "result", unit: "", align: "left", cell: outcome }];
+  const placementText = ({ saturated }: SweepPoint, row: number): string =>
+    saturated ? "saturated" : row < sweep.tooCloseToCall ? "too close to call" : "steady";
+  return [
+    ...settings,
+    ...metrics,
+    { heading: "result", unit: "", align: "left", cell: placement ? placementText : outcomeText },
+  ];
 }
 
 /** The mean, and the margin of its confidence interval where that exceeds 1%. A duration has its unit, which varies from cell to cell. */

@@ -9,9 +9,10 @@ import {
   type SettingValue,
   settingsText,
 } from "@kvorum/scenario/settings";
-import { placeOf } from "@kvorum/wan";
+import { describeRoundTrips, isBuiltIn, withPlace } from "@kvorum/wan";
 import type { Boundary } from "./find-boundary.ts";
-import type { PlacementRanking } from "./rank-placements.ts";
+import { PLACEMENT_ERROR_PERCENT } from "./limits.ts";
+import { isWithinError, type PlacementRanking } from "./rank-placements.ts";
 import { SWEEP_METRICS } from "./sweep-metrics.ts";
 import { findMetric, isPassing, isUnboundedAt, type SweepPoint } from "./sweep-point.ts";
 
@@ -30,6 +31,8 @@ export interface Sweep {
   readonly wallMs: number;
   /** In the order of the settings; of a placement sweep, the best first. */
   readonly points: readonly SweepPoint[];
+  /** How many of the first points of a placement sweep are too close to call; 0 if it has a winner, and in other sweeps. */
+  readonly tooCloseToCall: number;
   /** Set if a search completed. */
   readonly boundary: Boundary | null;
   /** Of a sweep over sets of regions: what was calculated before the best were simulated. */
@@ -64,6 +67,25 @@ export function orderPoints(settings: Sweep["settings"], points: readonly SweepP
   return points.toSorted((a, b) => position(a) - position(b));
 }
 
+/**
+ * Only built-in round trips have a known error: the user's own are taken as exact. Saturation and failures decide before latency does.
+ * @param points ordered
+ */
+export function countTooCloseToCall(settings: Sweep["settings"], points: readonly SweepPoint[]): number {
+  const [best] = points;
+  const bestMs = best && findMetric(best, RANKED_BY)?.mean;
+  if (!isPlacement({ settings }) || best === undefined || bestMs === undefined) {
+    return 0;
+  }
+  const isClose = (point: SweepPoint): boolean =>
+    [...best.roundTrips, ...point.roundTrips].some(isBuiltIn) &&
+    point.saturated === best.saturated &&
+    Math.round(failedPercentOf(point)) === Math.round(failedPercentOf(best)) &&
+    isWithinError(findMetric(point, RANKED_BY)?.mean ?? Infinity, bestMs);
+  const last = points.findLastIndex(isClose);
+  return last < 1 ? 0 : last + 1;
+}
+
 function failedPercentOf(point: SweepPoint): number {
   return findMetric(point, "operations.failedPercent")?.mean ?? 0;
 }
@@ -75,12 +97,13 @@ export function findingsOf(sweep: Sweep): readonly string[] {
   return [
     ...(complete ? [] : ["The sweep stopped early; only finished points are shown."]),
     ...(boundary === null ? [] : [...survivalLines(sweep, boundary), ...boundaryLines(sweep, boundary)]),
-    ...(isPlacement(sweep) ? placementLines(points) : []),
+    ...(isPlacement(sweep) ? placementLines(sweep) : []),
     ...failedOperationLines(sweep),
     ...gainLines(sweep),
     ...(boundary === null ? episodeLines(points) : []),
     ...(boundary === null && !isPlacement(sweep) ? failureLines(points) : []),
     ...unboundedLines(points),
+    ...roundTripLines(points),
     ...warningLines(points),
     ...(busy === null ? [] : [`Timings may be inflated: ${busy}.`]),
   ];
@@ -137,24 +160,30 @@ function boundaryLines({ settings, points }: Sweep, boundary: Boundary): readonl
   ];
 }
 
-function placementLines([best, second]: readonly SweepPoint[]): readonly string[] {
-  const describe = (point: SweepPoint | undefined): string | null => {
-    const latencyMs = point && findMetric(point, RANKED_BY)?.mean;
-    const regions = String(point?.values[PLACEMENT_PATH] ?? point?.values[PRIMARY_REGION_PATH]).split("+");
-    const place = regionsText(regions, (region) =>
-      placeOf(region) === region ? region : `${region} (${placeOf(region)})`,
-    );
-    return latencyMs === undefined ? null : `${place} at ${formatMs(latencyMs)}`;
-  };
-  const [winner, next] = [describe(best), describe(second)];
-  const [high, low] = [best && findMetric(best, RANKED_BY)?.high, second && findMetric(second, RANKED_BY)?.low];
+function placementLines({ points, tooCloseToCall }: Sweep): readonly string[] {
+  const described = points.flatMap((point) => {
+    const latencyMs = findMetric(point, RANKED_BY)?.mean;
+    const regions = String(point.values[PLACEMENT_PATH] ?? point.values[PRIMARY_REGION_PATH]).split("+");
+    return latencyMs === undefined ? [] : `${regionsText(regions, withPlace)} at ${formatMs(latencyMs)}`;
+  });
+  const [best, second] = points;
+  if (best === undefined || findMetric(best, RANKED_BY) === undefined) {
+    return [];
+  }
+  const noun = best.values[PLACEMENT_PATH] === undefined ? "primary region" : "placement";
+  if (tooCloseToCall > 0) {
+    return [
+      `Too close to call: ${tooCloseToCall} ${noun}s are within ${PLACEMENT_ERROR_PERCENT}% in traffic-weighted latency, which the built-in round trips cannot tell apart.`,
+      ...described.slice(0, tooCloseToCall).map((text) => `- ${text}`),
+      ...described.slice(tooCloseToCall, tooCloseToCall + 1).map((text) => `Next: ${text}.`),
+    ];
+  }
+  const [high, low] = [findMetric(best, RANKED_BY)?.high, second && findMetric(second, RANKED_BY)?.low];
   const overlap = (high ?? 0) > (low ?? Number.POSITIVE_INFINITY) ? ", with overlapping confidence intervals" : "";
-  return winner === null
-    ? []
-    : [
-        `Best ${best?.values[PLACEMENT_PATH] === undefined ? "primary region" : "placement"} by traffic-weighted latency: ${winner}.`,
-        ...(next === null ? [] : [`Next: ${next}${overlap}.`]),
-      ];
+  return [
+    `Best ${noun} by traffic-weighted latency: ${described[0]}.`,
+    ...described.slice(1, 2).map((text) => `Next: ${text}${overlap}.`),
+  ];
 }
 
 export function regionsText(
@@ -177,16 +206,27 @@ function failedOperationLines(sweep: Sweep): readonly string[] {
       ];
 }
 
-function gainLines({ placement, points }: Sweep): readonly string[] {
+function gainLines({ placement, points, tooCloseToCall }: Sweep): readonly string[] {
   if (placement === undefined) {
     return [];
   }
-  const { sets, candidates, isExhaustive, bestBySize } = placement;
+  const { sets, candidates, isExhaustive, bestBySize, closeSets } = placement;
+  const close =
+    tooCloseToCall > 0 && closeSets > points.length
+      ? ` By calculation, ${formatCount(closeSets, "set")} are within ${PLACEMENT_ERROR_PERCENT}% of the lowest latency.`
+      : "";
   const steps = bestBySize.map(({ latencyMs }, replicas) => `${replicas}: ${formatMs(latencyMs)}`);
   return [
-    `The best ${points.length} were simulated, of ${isExhaustive ? "all " : ""}${formatCount(sets, "set")} that were calculated from ${formatCount(candidates.length, "region")}.`,
+    `The best ${points.length} were simulated, of ${isExhaustive ? "all " : ""}${formatCount(sets, "set")} that were calculated from ${formatCount(candidates.length, "region")}.${close}`,
     `Calculated latency by the number of replica regions: ${steps.join("; ")}.`,
   ];
+}
+
+/** One line for all points, with each pair of regions once. */
+function roundTripLines(points: readonly SweepPoint[]): readonly string[] {
+  const all = points.flatMap(({ roundTrips }) => roundTrips);
+  const distinct = new Map(all.map((it) => [[it.origin, ...[it.a, it.b].sort()].join(), it]));
+  return all.length === 0 ? [] : [describeRoundTrips([...distinct.values()])];
 }
 
 /** Each kind of warning once, from the first point that has it. */
