@@ -115,3 +115,31 @@ test("usage: kvorum help run is the help of run", async () => {
   const { exitCode, stdout } = await run(["help", "run"]);
   expect([exitCode, stdout.split("\n")[0]]).toEqual([0, "Usage: kvorum run [options] <scenario...>"]);
 });
+
+test.for([["US East (N. Virginia); Ireland"], ["us-east-1,", "eu-west-1"], ["Virginia", "EU-WEST-1", "--json"]])(
+  "--topology %j: the command prints the codes that it chose, and uses them",
+  async (words) => {
+    const isJson = words.includes("--json") ? ["--json"] : [];
+    const coded = await run(["compose", "--topology", "us-east-1,eu-west-1", ...isJson]);
+    expect(coded.stderr).toMatch(/^Round trips: [^\n]*\n$/);
+    const stderr = `Regions: us-east-1 (Virginia), eu-west-1 (Ireland).\n${coded.stderr}`;
+    expect(await run(["compose", "--topology", ...words])).toEqual({ ...coded, stderr });
+  },
+);
+
+test("--topology: --json has the origin of each round trip, or the candidates of an ambiguous name", async () => {
+  const json = async (list: string) => JSON.parse((await run(["compose", "--json", "--topology", list])).stdout);
+  const { roundTrips } = await json("us-east-1,eu-west-1,me-west-1");
+  expect(roundTrips).toMatchObject([
+    { origin: "measured" },
+    { b: "me-west-1", origin: "derived" },
+    { origin: "derived" },
+  ]);
+  expect(JSON.stringify(await json("Ireland"))).toMatch(/invalid_argument.*eu-west-1.*northeurope/);
+});
+
+test("--topology: a file wins over a city of its name, and a later argument is no region", async () => {
+  writeFileSync(join(directory, "tokyo"), "{ extends: local, name: from-a-file }");
+  expect((await run(["compose", "--topology", "tokyo"])).stdout).toContain('"name":"from-a-file"');
+  expect((await run(["scenario", "new", "--topology", "us-east-1,eu-west-1", "osaka"])).stdout).toContain("osaka.yaml");
+});

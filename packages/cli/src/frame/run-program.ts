@@ -3,6 +3,7 @@ import { KvorumError } from "@kvorum/base";
 import { nearestName } from "@kvorum/wan";
 import { type Command, CommanderError } from "commander";
 import { type CliContext, createCliContext, type ExitCode } from "./cli-context.ts";
+import { joinRegionList, resolveTopologyOption } from "./region-arguments.ts";
 import { reportError } from "./run-command.ts";
 
 /** What other tools call these commands. Spelling alone would suggest another one: `status` for `start`, `dev` for `del`. */
@@ -40,8 +41,9 @@ export async function runProgram(context: CliContext, program: Command, argv: re
   }
   const optionsEnd = argv.includes("--") ? argv.indexOf("--") : argv.length;
   const words = argv.map((word, i) => (i < optionsEnd && NEGATIVE_VALUE.test(word) ? ` ${word}` : word));
+  program.hook("preAction", (_, command) => resolveTopologyOption(context, command));
   try {
-    await program.parseAsync(words, { from: "user" });
+    await program.parseAsync(joinRegionList(words, mayHaveLaterArguments(program, argv)), { from: "user" });
   } catch (error) {
     reportUsageError(context, { program, argv, error });
   }
@@ -119,9 +121,19 @@ function sentenceFrom(message: string): string {
 
 /** The help of the innermost command that was named. */
 function helpFor(program: Command, argv: readonly string[]): string {
-  const [first = "", second = ""] = argv;
+  return [...commandsNamed(program, argv).map((command) => command.name()), "--help"].join(" ");
+}
+
+/** False if the command has all its arguments before the first option. */
+function mayHaveLaterArguments(program: Command, argv: readonly string[]): boolean {
+  const commands = commandsNamed(program, argv);
+  const given = argv.slice(commands.length - 1).findIndex((word) => word.startsWith("-"));
+  return (commands.at(-1)?.registeredArguments ?? []).some(({ variadic }, i) => variadic || i >= given);
+}
+
+/** The program, then its command and subcommand. */
+function commandsNamed(program: Command, [first, second]: readonly string[]): readonly Command[] {
   const command = program.commands.find((candidate) => candidate.name() === first);
   const child = command?.commands.find((candidate) => candidate.name() === second);
-  const names = [program, command, child].flatMap((named) => (named === undefined ? [] : [named.name()]));
-  return [...names, "--help"].join(" ");
+  return [program, command, child].filter((named) => named !== undefined);
 }

@@ -1,12 +1,21 @@
 // The topology of a command that prints no report, where the origin of its latencies would otherwise be stated.
 import { loadTopology } from "@kvorum/cluster";
-import { describeEstimates, describeLatencyTable, type Topology } from "@kvorum/wan";
+import { describeLatencyTable, describeRoundTrips, roundTripsOf, type Topology } from "@kvorum/wan";
 import type { CliContext } from "./cli-context.ts";
 
-/** Says on stderr which round-trip times are estimated, or come from the user's table. @throws what loadTopology throws */
-export function loadTopologyOption({ directory, stderr }: CliContext, nameOrFile: string): Topology {
+/**
+ * Says on stderr where the round-trip times come from.
+ * @param options.wan false if no delay is emulated, so that the times do not matter
+ * @throws what loadTopology throws
+ */
+export function loadTopologyOption(
+  { directory, stderr }: CliContext,
+  nameOrFile: string,
+  { wan = true }: { readonly wan?: boolean } = {},
+): Topology {
   const topology = loadTopology(directory, nameOrFile);
-  for (const note of [describeLatencyTable(topology), describeEstimates(topology)].filter((it) => it !== null)) {
+  const notes = wan ? [describeLatencyTable(topology), describeRoundTrips(roundTripsOf(topology))] : [];
+  for (const note of notes.filter(Boolean)) {
     stderr.write(`${note}\n`);
   }
   return topology;

@@ -25,7 +25,7 @@ const SHARED_OPTIONS = {
 export const CLIENT_OPTIONS = ["database", "region", "timeout", "cluster", "json"] as const;
 
 export const TOPOLOGY_HELP =
-  "cloud regions with the primary first (us-east-1,eu-central-1), a preset (deploy, local, three-continents) or a YAML file";
+  "cloud regions with the primary first (us-east-1,eu-central-1 or Virginia,Tokyo), a preset (deploy, local, three-continents) or a YAML file";
 
 export const KEY_HELP = `an array, in JSON or as list prints it: ["user",1] or [ 'user', 1n ]`;
 
