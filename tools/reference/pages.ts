@@ -4,8 +4,7 @@ import { z } from "zod";
 import { ERROR_CODES } from "../../packages/core/base/src/errors.ts";
 import { extendingTopologySchema } from "../../packages/core/wan/src/preset-files.ts";
 import { mustFindPreset } from "../../packages/core/wan/src/presets.ts";
-import { CLOUD_REGIONS, findRegionPlace, placeOf } from "../../packages/core/wan/src/region-places.ts";
-import { ESTIMATE_ERROR_PERCENT, MEASURED_REGIONS } from "../../packages/core/wan/src/region-rtt.ts";
+import { findCloud, PLACES } from "../../packages/core/wan/src/region-places.ts";
 import { topologySchema } from "../../packages/core/wan/src/topology-schema.ts";
 import { OVERRIDES, settingsSchema, variableOf } from "../../packages/node/src/config.ts";
 import { SETTING_DESCRIPTIONS } from "../../packages/node/src/config-help.ts";
@@ -130,13 +129,25 @@ Head office;12;95;
 - Commas, semicolons or tabs separate the cells. Each pair of regions needs a time in only one direction; if it has both, their mean is used.
 - A table may instead have one pair per row, such as \`us-east4,europe-west3,87.5\`. Of several columns with times, the one headed median or
   p50 is used, or else the mean.
-- A label is a region's code, its display name (\`US East (N. Virginia)\`, \`West Europe\`) or its place (\`Tokyo\`, in the topology's cloud). Any
-  other label names a custom region: \`Head office\` becomes \`head-office\`. Rows and columns such as \`Total\` and \`Average\` are skipped.
-- Pairs that the table lacks keep their built-in times. Reports and \`kvorum up\` say which rows were used, and which round trips are not from
+- A label is [a region's name](#region-names). A place that could be several regions is the topology's own, or else the first of them in the table
+  below. Any other label names a custom region: \`Head office\` becomes \`head-office\`. Rows and columns such as \`Total\` and \`Average\` are skipped.
+- Pairs that the table lacks keep their [built-in times](round-trips.md). Reports and \`kvorum up\` say which rows were used, and which round trips are not from
   the table. A table without any region that has datacenters is refused.`;
 
+const REGION_NAMES = `A list of regions (\`--topology\`, \`--placement\`, a scenario's \`topology\`, \`createCluster\`) and the labels of a latency table take these names, in any
+case. A command prints the codes that it chose. Everywhere else, such as in \`regions\`, \`clientRegion\` and \`--region\`, write the code.
+
+| Name | Examples | Region |
+|---|---|---|
+| A code | \`us-east-1\`, \`US_EAST_1\`, \`us-east4 (Virginia)\` | That region |
+| A provider's display name | \`US East (N. Virginia)\`, \`West Europe\` | That region |
+| A place [below](#cloud-regions) | \`Tokyo\`, \`sao paulo\`, \`Dublin\` | The one in the cloud of the regions that are not named by place, or else Google's, or else the only one there |
+| A cloud and a place | \`AWS Tokyo\` | That cloud's region there |
+
+Commas, semicolons, spaces or line breaks separate a list. A name that leaves several regions, such as \`Ireland\` without a cloud, is refused with its
+candidates, and so is a country. A file takes precedence over a place of the same name.`;
+
 function topologyPage(): string {
-  const { median, p90, max, publishedMax } = ESTIMATE_ERROR_PERCENT;
   const whole = inputSchemaOf(topologySchema);
   const preset = inputSchemaOf(extendingTopologySchema).properties?.extends ?? {};
   return page("Topology file", [
@@ -146,25 +157,26 @@ function topologyPage(): string {
     ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),
     "## Latency tables",
     LATENCY_TABLES,
-    "## Measured regions",
-    "Round-trip times between these places are built in, as medians over the clouds there, from Skyplane's ping grid of 2022 (Apache-2.0).",
-    placeTable(MEASURED_REGIONS),
-    "## Other regions",
-    "A round-trip time to one of these is estimated from distance, as 4 ms plus 1.51 ms per 100 km, and reports say so. Over the 78 measured " +
-      `links the estimate is off by ${median}% at the median, ${p90}% at the 90th percentile, and ${max}% at worst. It was fitted to those links; against the clouds' published tables it is off by up to ${publishedMax}%. It is too low where cables ` +
-      "take a detour, as between Europe and Asia. For any other name, give round-trip times under `links` or `latencies`.",
-    placeTable(
-      CLOUD_REGIONS.filter((region) => !MEASURED_REGIONS.some((measured) => placeOf(measured) === placeOf(region))),
-    ),
+    "## Region names",
+    REGION_NAMES,
+    "## Cloud regions",
+    "[Round-trip times](round-trips.md) between these places are built in. Some regions are announced and not yet open, or restricted. For regions " +
+      "in China, GovCloud or a sovereign cloud, and for any other name, give the times under `links` or `latencies`.",
+    placeTable(),
   ]);
 }
 
-function placeTable(regions: readonly string[]): string {
-  const places = [...new Set(regions.flatMap((region) => findRegionPlace(region) ?? []))];
-  return table(
-    ["Place", "Regions"],
-    places.map((place) => [place.name, place.regions.map(code).join(", ")]),
-  );
+function placeTable(): string {
+  const rows = PLACES.toSorted((a, b) => a.name.localeCompare(b.name, "en")).map(({ name, regions }) => [
+    name,
+    ...["google", "aws", "azure"].map((cloud) =>
+      regions
+        .filter((it) => findCloud(it) === cloud)
+        .map(code)
+        .join(", "),
+    ),
+  ]);
+  return table(["Place", "Google Cloud", "AWS", "Azure"], rows);
 }
 
 function inputSchemaOf(schema: z.ZodType): Schema {
