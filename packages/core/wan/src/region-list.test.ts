@@ -96,6 +96,7 @@ test.for([
   ["us-east-1 eu-wset-1", "did you mean eu-west-1 (Ireland)?"],
   ["us-east-1,frankfrut", "did you mean eu-central-1 (Frankfurt)?"],
   ["us-east-1 New York", /"New York", which is no region.*A custom region needs a topology file/],
+  ["us-east-1 東京", '"東京", which is no region'],
   ["West Virginia, Tokyo", '"West", which is no region'],
   ["us-east-1,eu-west-1,Virginia", "has us-east-1 twice; name each region once"],
   [",eu-west-1", "has an empty name"],

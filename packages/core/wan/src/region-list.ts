@@ -6,7 +6,7 @@ import { findAreaSuggestion, findCloudSuggestion, findIsolatedAdvice, withPlace 
 export const REGION_LIST_EXAMPLE = "us-east-1,eu-central-1,ap-south-1";
 
 /** A comma in parentheses is part of a name. */
-const SEPARATOR = /(?:[,;]\s*and\s|[,;+&]|\sand\s)(?![^()]{0,80}\))/i;
+const SEPARATOR = /(?:[,;]\s*and\s|[,;+&|]|\sand\s)(?![^()]{0,80}\))/i;
 /** "AWS Middle East (Saudi Arabia) me-west-1" is the longest name. */
 const NAME_WORDS_MAX = 6;
 

@@ -76,7 +76,7 @@ export function slugOf(name: string): string {
     .normalize("NFD")
     .replace(/\p{Mark}/gu, "")
     .toLowerCase()
-    .replace(/[^a-z\d]+/g, "-")
+    .replace(/[^\p{Letter}\d]+/gu, "-")
     .replace(/^-|-$/g, "");
 }
 

@@ -11,7 +11,7 @@ export interface BuiltInRoundTrip {
   readonly origin: "measured" | "derived";
 }
 
-export const ROUND_TRIP_SOURCES = "Skyplane and Azure measurements of 2022–2026";
+export const ROUND_TRIP_SOURCES = "Skyplane and Azure, 2022–2026";
 
 /** The median error against tables of AWS and Google Cloud that the fit did not use. docs/reference/round-trips.md has the method. */
 export const ROUND_TRIP_ERROR_PERCENT = { all: 6, derived: 8 } as const;

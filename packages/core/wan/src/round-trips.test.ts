@@ -6,7 +6,7 @@ const lineOf = (...given: Parameters<typeof roundTripsOf>) => describeRoundTrips
 
 test("round trips: one line has the sources, their years and their error, and says how to give one's own", () => {
   expect(lineOf(topologyFrom("us-east-1,af-south-1"))).toBe(
-    "Round trips: Skyplane and Azure measurements of 2022–2026, typically off by 6%. Give your own as links or latencies in a topology file.",
+    "Round trips: Skyplane and Azure, 2022–2026, typically 6% off. Give your own as a topology's links.",
   );
   expect([lineOf(topologyFrom("local")), lineOf(topologyFrom("us-east-1"))]).toEqual(["", ""]);
 });

@@ -35,7 +35,7 @@ export function isBuiltIn({ origin }: Pick<RoundTrip, "origin">): boolean {
   return origin === "measured" || origin === "derived";
 }
 
-/** One line. Empty without round trips. */
+/** One line, of at most 100 columns if all times are measured. Empty without round trips. */
 export function describeRoundTrips(roundTrips: readonly RoundTrip[]): string {
   const given = roundTrips.filter((it) => !isBuiltIn(it)).length;
   if (given === roundTrips.length) {
@@ -44,11 +44,11 @@ export function describeRoundTrips(roundTrips: readonly RoundTrip[]): string {
   const { all, derived: derivedPercent } = ROUND_TRIP_ERROR_PERCENT;
   const derived = roundTrips.filter(({ origin }) => origin === "derived").map(roundTripText);
   return [
-    `Round trips: ${given === 0 ? "" : `${given} of ${roundTrips.length} from your topology, the rest from `}${ROUND_TRIP_SOURCES}, typically off by ${all}%.`,
+    `Round trips: ${given === 0 ? "" : `${given} of ${roundTrips.length} from your topology, the rest from `}${ROUND_TRIP_SOURCES}, typically ${all}% off.`,
     ...(derived.length === 0
       ? []
-      : [`Derived from other routes, typically off by ${derivedPercent}%: ${shortList(derived)}.`]),
-    "Give your own as links or latencies in a topology file.",
+      : [`Derived from other routes, typically ${derivedPercent}% off: ${shortList(derived)}.`]),
+    "Give your own as a topology's links.",
   ].join(" ");
 }
 

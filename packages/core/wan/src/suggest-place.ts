@@ -41,21 +41,24 @@ const AREAS: ReadonlyMap<string, readonly string[]> = new Map(
 
 /** The suffix of an error message: "did you mean asia-southeast1 (Singapore)?", or all names if none is close. */
 export function placeSuggestion(written: string, known: readonly string[]): string {
-  return findIsolatedAdvice(written) ?? findSuggestion(written, known) ?? `there are ${known.join(", ")}`;
+  return findIsolatedAdvice(written, known) ?? findSuggestion(written, known) ?? `there are ${known.join(", ")}`;
 }
 
 /** Suggests one of `preferred`, or any cloud region. Of equally close ones, those in the clouds of `preferred` come first. */
 export function findCloudSuggestion(written: string, preferred: readonly string[]): string | undefined {
   return (
-    findIsolatedAdvice(written) ??
+    findIsolatedAdvice(written, preferred) ??
     findAreaSuggestion(written, preferred) ??
     findSuggestion(written, [...preferred, ...inCloudsOf(preferred, CLOUD_REGIONS), ...CLOUD_REGIONS])
   );
 }
 
-/** What to do about a region in China, GovCloud or a sovereign cloud; undefined for any other name. */
-export function findIsolatedAdvice(written: string): string | undefined {
-  return ISOLATED.test(slugOf(written))
+/**
+ * What to do about a region in China, GovCloud or a sovereign cloud; undefined for any other name.
+ * @param known if it has such a name, the user has given the times, and `written` is more likely a typo
+ */
+export function findIsolatedAdvice(written: string, known: readonly string[] = []): string | undefined {
+  return ISOLATED.test(slugOf(written)) && !known.some((name) => ISOLATED.test(name))
     ? "kvorum has no built-in round-trip times for China, GovCloud or sovereign clouds: give yours as links or latencies in a topology file"
     : undefined;
 }

@@ -101,7 +101,8 @@ export function parseLatencyCsv(text: string, fileName: string, known: readonly 
  */
 function regionOfLabel(label: string, known: readonly string[], refuse: (message: string) => never): string {
   const custom = slugOf(label)
-    .replace(/^[^a-z]+/, "")
+    .replace(/[^a-z\d]+/g, "-")
+    .replace(/^[^a-z]+|-$/g, "")
     .slice(0, NAME_CHARACTERS_MAX);
   if (known.includes(custom)) {
     return custom;
@@ -111,7 +112,7 @@ function regionOfLabel(label: string, known: readonly string[], refuse: (message
     .split(/[^a-z\d-]+/)
     .find((word) => CLOUD_REGIONS.includes(word));
   const candidates =
-    [code ?? label, label.replace(/,.*/, "")]
+    [code ?? label, label.replace(/,.*/, ""), custom]
       .map((name) => regionsCalled(name, known))
       .find(({ length }) => length > 0) ?? [];
   const used = candidates.filter((region) => known.includes(region));
