@@ -134,10 +134,9 @@ test("sweep: --placement names no winner that built-in round trips cannot suppor
     { a: "eu-west-1", b: "eu-central-1", rttMs: 25 },
     { a: "us-east-1", b: "eu-central-1", rttMs: 90 },
   ];
+  // With the user's own times, only chance can make it close, and 21 against 20 operations a second is within it.
   const { stdout } = await sweep(own, "eu-west-1,us-east-1", "--replicas", "0");
-  expect(stdout).toMatch(
-    /^Best placement by traffic-weighted latency: eu-west-1.*^Round trips: all from your topology/ms,
-  );
+  expect(stdout).toMatch(/^Too close to call: 2 placements differ .* chance.*^Round trips: all from your topology/ms);
 });
 
 test("sweep: one wrong value is refused before anything runs", async () => {

@@ -130,7 +130,8 @@ Head office;12;95;
 - A table may instead have one pair per row, such as \`us-east4,europe-west3,87.5\`. Of several columns with times, the one headed median or
   p50 is used, or else the mean.
 - A label is [a region's name](#region-names). A place that could be several regions is the topology's own, or else the first of them in the table
-  below. Any other label names a custom region: \`Head office\` becomes \`head-office\`. Rows and columns such as \`Total\` and \`Average\` are skipped.
+  below. Amsterdam, Brussels, New Delhi, Québec City, Quincy, San Francisco, Washington DC and Zaragoza name custom regions, as do Atlanta, Copenhagen, Johor Bahru, Malmö and Riyadh
+  unless the topology has a cloud region there. So does any other label: \`Head office\` becomes \`head-office\`. Rows and columns such as \`Total\` and \`Average\` are skipped.
 - Pairs that the table lacks keep their [built-in times](round-trips.md). Reports and \`kvorum up\` say which rows were used, and which round trips are not from
   the table. A table without any region that has datacenters is refused.`;
 

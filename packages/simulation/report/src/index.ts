@@ -24,6 +24,7 @@ export {
   RECOVERY_METRICS,
   REGION_COUNTS,
   REGION_METRICS,
+  REQUEST_METRICS,
   type RegionMetric,
   RUN_METRICS,
 } from "./metrics.ts";

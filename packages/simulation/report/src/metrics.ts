@@ -295,7 +295,7 @@ export const CLUSTER_METRICS = {
 } satisfies MetricTable<Measured>;
 
 /** What a client waits for. Watches and queue deliveries are not requests. */
-const REQUEST_METRICS = [
+export const REQUEST_METRICS = [
   "writeMs",
   "strongReadMs",
   "sessionReadMs",

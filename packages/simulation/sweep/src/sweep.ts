@@ -1,7 +1,7 @@
 // The result of a sweep, as sweep.json has it, and its findings as sentences.
 
-import { formatCount, formatMs, formatPercent } from "@kvorum/base";
-import { checkTitle, formatRange, formatTimeAbove } from "@kvorum/report";
+import { formatCount, formatMs, formatPercent, sumOf } from "@kvorum/base";
+import { checkTitle, formatRange, formatTimeAbove, REQUEST_METRICS } from "@kvorum/report";
 import {
   magnitudeOf,
   PLACEMENT_PATH,
@@ -78,12 +78,32 @@ export function countTooCloseToCall(settings: Sweep["settings"], points: readonl
     return 0;
   }
   const isClose = (point: SweepPoint): boolean =>
-    [...best.roundTrips, ...point.roundTrips].some(isBuiltIn) &&
     point.saturated === best.saturated &&
     Math.round(failedPercentOf(point)) === Math.round(failedPercentOf(best)) &&
-    isWithinError(findMetric(point, RANKED_BY)?.mean ?? Infinity, bestMs);
+    (isWithinTableError(point, best) ||
+      (findMetric(point, RANKED_BY)?.mean ?? Infinity) - bestMs < noiseMsOf(point, best));
   const last = points.findLastIndex(isClose);
   return last < 1 ? 0 : last + 1;
+}
+
+function isWithinTableError(point: SweepPoint, best: SweepPoint): boolean {
+  const [pointMs = Infinity, bestMs = 0] = [point, best].map((it) => findMetric(it, RANKED_BY)?.mean);
+  return [...best.roundTrips, ...point.roundTrips].some(isBuiltIn) && isWithinError(pointMs, bestMs);
+}
+
+/**
+ * A region's weight is the number of operations that it happened to start, so in a short run chance favours one candidate. This is two
+ * standard errors of the difference between two candidates, for Poisson arrivals.
+ */
+function noiseMsOf(point: SweepPoint, best: SweepPoint): number {
+  const parts = best.regions.flatMap((row) => {
+    const other = point.regions.find(({ region }) => region === row.region) ?? row;
+    return REQUEST_METRICS.map((name) => ({ count: row[name].count, differenceMs: other[name].p50 - row[name].p50 }));
+  });
+  const total = sumOf(parts, ({ count }) => count);
+  const meanMs = sumOf(parts, ({ count, differenceMs }) => count * differenceMs) / total;
+  const squares = sumOf(parts, ({ count, differenceMs }) => count * (differenceMs - meanMs) ** 2);
+  return (2 * Math.sqrt(squares / best.seeds.length)) / total;
 }
 
 function failedPercentOf(point: SweepPoint): number {
@@ -172,8 +192,11 @@ function placementLines({ points, tooCloseToCall }: Sweep): readonly string[] {
   }
   const noun = best.values[PLACEMENT_PATH] === undefined ? "primary region" : "placement";
   if (tooCloseToCall > 0) {
+    const reason = points.slice(1, tooCloseToCall).every((point) => isWithinTableError(point, best))
+      ? `are within ${PLACEMENT_ERROR_PERCENT}% in traffic-weighted latency, which the built-in round trips cannot tell apart`
+      : "differ in traffic-weighted latency by no more than chance in so few operations; use a longer duration or more seeds";
     return [
-      `Too close to call: ${tooCloseToCall} ${noun}s are within ${PLACEMENT_ERROR_PERCENT}% in traffic-weighted latency, which the built-in round trips cannot tell apart.`,
+      `Too close to call: ${tooCloseToCall} ${noun}s ${reason}.`,
       ...described.slice(0, tooCloseToCall).map((text) => `- ${text}`),
       ...described.slice(tooCloseToCall, tooCloseToCall + 1).map((text) => `Next: ${text}.`),
     ];

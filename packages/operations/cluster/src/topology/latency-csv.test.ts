@@ -111,3 +111,12 @@ test("latency CSV: a topology says which rows it uses, also once it was saved, a
   writeFileSync(join(directory, "rtt.csv"), "IAD,SIN,180\n");
   expect(() => loadTopology(directory, "ours.yaml")).toThrow(/rtt.csv has no time for any region .* iad, sin/);
 });
+
+test("parseLatencyCsv: an office that is named after a city stays a custom region, unless the topology has that very place", () => {
+  const text = "from,to,ms\nAmsterdam,europe-west4,5\nAtlanta,europe-west4,95\nCopenhagen,europe-west4,15\n";
+  expect(parseLatencyCsv(text, "t.csv", ["europe-west4", "denmarkeast"]).labels).toMatchObject({
+    Amsterdam: "amsterdam",
+    Atlanta: "atlanta",
+    Copenhagen: "denmarkeast",
+  });
+});

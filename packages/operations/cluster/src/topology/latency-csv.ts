@@ -1,5 +1,5 @@
 // Parses a table of round-trip times as spreadsheets and queries save it: a matrix, or one pair of regions per row.
-import { CLOUD_REGIONS, RTT_MS_MAX, regionsCalled, slugOf, type TopologyFiles } from "@kvorum/wan";
+import { CLOUD_REGIONS, placeOf, RTT_MS_MAX, regionsCalled, slugOf, type TopologyFiles } from "@kvorum/wan";
 import {
   type CsvCell as Cell,
   CSV_DELIMITERS,
@@ -41,6 +41,11 @@ const HEADINGS = {
   to: [/(?:\bto\b|dest|dst|target|receiv).*region|region ?(?:b|2|to)$/, /\bto\b|dest|dst|target|receiv/],
   time: [/median|p50/, /avg|average|mean/, /rtt|round|latency|ping|millis|\bms\b/],
 } as const;
+/** Existing tables name custom regions after these cities, such as an office. A list of regions has no custom ones, and reads them as cloud regions. */
+const CUSTOM_CITIES: readonly string[] = [
+  ..."amsterdam atlanta brussels copenhagen johor-bahru malmo new-delhi quebec-city quincy riyadh".split(" "),
+  ..."san-francisco washington-d-c washington-dc washington-state zaragoza".split(" "),
+];
 const OTHER_UNIT = /\b(?:s|secs?|seconds|us|usecs?|micros|microseconds|ns|nanoseconds|one ?way)\b|[µμ]s/;
 
 /**
@@ -116,6 +121,10 @@ function regionOfLabel(label: string, known: readonly string[], refuse: (message
       .map((name) => regionsCalled(name, known))
       .find(({ length }) => length > 0) ?? [];
   const used = candidates.filter((region) => known.includes(region));
+  const city = slugOf(label.replace(/,.*/, ""));
+  if (CUSTOM_CITIES.includes(city) && !used.some((region) => slugOf(placeOf(region)) === city)) {
+    return custom;
+  }
   if (used.length > 1) {
     refuse(`"${label}" is ambiguous; write one of ${used.join(", ")}`);
   }
