@@ -57,6 +57,33 @@ export const CATCH_UP = {
   logBytesMin: 16 * 1024 * 1024,
 } as const;
 
+/** The checks that a healthy replica makes progress, and serves what it can. They use the link of CATCH_UP. Times in virtual ms. */
+export const PROGRESS = {
+  /** Without a write before a restart: a voter has recorded its commit index by then. */
+  quietMs: 3_000,
+  /** For a restarted node to apply its log. */
+  replayMs: 500,
+  readTimeoutMs: 1_000,
+  /** Three seconds of the link. */
+  backlogEntries: 30,
+  /** Twice the rate of the link. */
+  writeIntervalMs: 50,
+  buildUpMs: 4_000,
+  faultsMax: 2,
+  /** The share of the faults that are injected at a learner's source instead of the learner. */
+  sourceShare: 0.3,
+  /** Around the timeouts of a learner and of its source. */
+  pausesMs: [2_500, 8_000, 12_000, 25_000],
+  outagesMs: [0, 2_000, 12_000],
+  /** "A few seconds" after the last fault: an election, and a timeout for each of two sources. */
+  settleMs: 6_000,
+  measuredMs: 8_000,
+  /** Of the link's rate. A change of source sends a window of entries twice, and the link also carries heartbeats. */
+  shareMin: 0.7,
+  /** A proof of age is older than the state by up to a round trip behind the link's queue. */
+  proofMs: 2_500,
+} as const;
+
 /** A disk fault that the quorum cannot tolerate waits this long, in virtual ms. It is then postponed to the recovery phase. */
 export const DISK_FAULT_WAIT_MS_MAX = 10_000;
 

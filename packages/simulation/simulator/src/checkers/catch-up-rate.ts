@@ -8,7 +8,7 @@ import { CATCH_UP } from "../limits.ts";
 import type { Violation } from "../trace/violation.ts";
 import type { SimulatedWorld } from "../world/world.ts";
 
-const WRITE: Operation = {
+export const LARGE_WRITE: Operation = {
   kind: "commit",
   timeoutMs: CATCH_UP.measuredMs,
   write: {
@@ -44,7 +44,7 @@ export async function checkCatchUpRate({
   }
   const writeFor = async (durationMs: number, everyMs: number): Promise<void> => {
     for (let sinceMs = 0; sinceMs < durationMs; sinceMs += everyMs) {
-      leader.submit(WRITE, { clientRegion: leader.status.region }, () => undefined);
+      leader.submit(LARGE_WRITE, { clientRegion: leader.status.region }, () => undefined);
       await time.runUntil(timeline.nowMs + everyMs);
     }
   };

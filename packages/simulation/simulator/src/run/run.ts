@@ -3,6 +3,7 @@
 import {
   createEpoch,
   createLogIndex,
+  createPrng,
   type DatacenterId,
   EPOCH_MAX,
   KvorumError,
@@ -23,6 +24,7 @@ import { ExportedBranches } from "../checkers/exported-branches.ts";
 import { DigestChecker, LeaderChecker } from "../checkers/invariants.ts";
 import { lostBranch, type VoterStores } from "../checkers/lost-branches.ts";
 import { replay } from "../checkers/replay.ts";
+import { BacklogCheck, checkRestartInPartition } from "../checkers/replica-progress.ts";
 import { RivalEpochs } from "../checkers/rival-epochs.ts";
 import { FaultSchedule } from "../faults/fault-schedule.ts";
 import { findForcedFailovers } from "../faults/forced-failovers.ts";
@@ -37,6 +39,7 @@ import { WorkloadRunner } from "../workloads/workload-runner.ts";
 import { SimulatedWorld } from "../world/world.ts";
 import type { RunPlan } from "./run-plan.ts";
 
+const LIVENESS_CHECKERS = ["catch-up-rate", "replica-progress", "local-reads", PROGRESS_CHECKER];
 const FIRST_KEY = new Uint8Array(0);
 /** Above every key of a table: those begin with a database's number or an instant. */
 const END_KEY = successorOf(new Uint8Array(8).fill(0xff));
@@ -210,31 +213,43 @@ class Run {
     return [...checkRun(finished, probes), ...this.#rivals.checkCertificates(lineage), ...this.#workloadViolations];
   }
 
-  /** Some seeds build a backlog behind a thin link. All end with the operator's recovery procedures. */
+  /** Every seed restarts a node inside a partition, and some build a backlog behind a thin link. All end with the operator's recovery procedures. */
   async #checkLastPhase(): Promise<RunOutcome> {
     const { seed, settings } = this.#plan;
-    const isCatchUp = seed % CATCH_UP.seeds === 0 && settings.logKeptBytesMax >= CATCH_UP.logBytesMin;
-    const slow = isCatchUp ? await checkCatchUpRate(this.#world) : [];
+    const random = createPrng(seed, "progress");
+    let slow: readonly Violation[] = await this.#drive(checkRestartInPartition(this.#world, random));
+    if (slow.length === 0 && settings.logKeptBytesMax >= CATCH_UP.logBytesMin) {
+      if (!(await this.#untilAgreement(() => true))) {
+        return this.#crashes.length > 0 ? "crashed" : this.#isOver ? "wrong" : "stuck";
+      }
+      this.#phase = "judgement";
+      slow =
+        seed % CATCH_UP.seeds === 0
+          ? await checkCatchUpRate(this.#world)
+          : await this.#drive(new BacklogCheck(this.#world, random).run());
+    }
     const found = slow.length > 0 || this.#isOver ? slow : await this.#recover();
     if (this.#isOver) {
       return this.#crashes.length > 0 ? "crashed" : "wrong";
     }
     this.#violations.push(...found);
-    return found.length === 0 ? "ok" : found === slow || found[0]?.judge === PROGRESS_CHECKER ? "stuck" : "wrong";
+    return found.length === 0 ? "ok" : LIVENESS_CHECKERS.includes(found[0]?.judge ?? "") ? "stuck" : "wrong";
   }
 
   async #recover(): Promise<readonly Violation[]> {
-    const { cluster, time } = this.#world;
-    const found: Violation[] = [];
     const onFork = (): void => {
       this.#hasOneHistory = false;
     };
     this.#workloads.clients.close();
-    cluster.network.change({ healAll: true });
-    const phase = runRecoveryPhase(this.#world, { ...this.#plan, faults: this.#faults, onFork });
-    const isDone = this.#spawn(phase.then((violations) => found.push(...violations)));
-    // Every step of the phase has its own timeout.
-    await time.runUntil(Number.MAX_SAFE_INTEGER, () => this.#isOver || isDone());
+    this.#world.cluster.network.change({ healAll: true });
+    return await this.#drive(runRecoveryPhase(this.#world, { ...this.#plan, faults: this.#faults, onFork }));
+  }
+
+  /** Advances the time until a check has ended. Every step of it has its own timeout. */
+  async #drive(check: Promise<readonly Violation[]>): Promise<readonly Violation[]> {
+    const found: Violation[] = [];
+    const isDone = this.#spawn(check.then((violations) => found.push(...violations)));
+    await this.#world.time.runUntil(Number.MAX_SAFE_INTEGER, () => this.#isOver || isDone());
     return found;
   }
 
