@@ -9,10 +9,10 @@ export const MEASUREMENT_MUTANTS: readonly Mutant[] = [
     pitfall: "a learner leaves a source that is delivering its backlog, and pulls the same entries again",
     edits: [
       {
-        file: "packages/core/replica/src/pulling/source-follower.ts",
-        find: "const freshAtMs = asOfMs > broughtAtMs ? asOfMs : broughtAtMs;",
+        file: "packages/core/replica/src/pulling/source-timeouts.ts",
+        find: "const freshAtMs = asOfMs > active.deliveredAtMs ? asOfMs : active.deliveredAtMs;",
         replace:
-          "const freshAtMs = isExpecting && heardAtMs > this.#active.startedAtMs ? now - 1e9 : Math.max(asOfMs, broughtAtMs);",
+          "const freshAtMs = hasBacklog && active.heardAtMs > active.startedAtMs ? now - 1e9 : Math.max(asOfMs, active.deliveredAtMs);",
       },
     ],
     killedBy: { checker: "catch-up-rate" },

@@ -57,8 +57,8 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     pitfall: "a wiped replica serves reads before it has caught up",
     edits: [
       {
-        file: "packages/core/replica/src/apply/visible-entries.ts",
-        find: "return !this.#isFilling;",
+        file: "packages/core/replica/src/apply/read-floor.ts",
+        find: "return this.#index === NONE;",
         replace: "return true;",
       },
     ],

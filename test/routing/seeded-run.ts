@@ -34,7 +34,6 @@ interface Result {
 
 const SLOW_CALLS_MAX = 2;
 const SLOW_ROUNDS_MAX = 3;
-const REJOIN_MS = 5_000;
 
 export async function runSeeds({ first, last }: { readonly first: number; readonly last: number }): Promise<Totals> {
   const totals: Totals = { failures: [], calls: 0, phases: 0, inconclusive: 0 };
@@ -89,10 +88,6 @@ async function replaceFaults(
     } else if (isPaused) {
       cluster.resume(id);
     }
-  }
-  // A restarted node that is cut off before it has heard from a leader may serve nothing.
-  if (after.length > 0 && before.some(({ kind }) => kind === "kill")) {
-    await cluster.advance(REJOIN_MS);
   }
   for (const fault of after) {
     if (fault.kind === "partition") {

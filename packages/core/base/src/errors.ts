@@ -105,7 +105,7 @@ export const ERROR_CODES = {
   replica_diverged: {
     retryable: true,
     exitCode: 3,
-    when: "this replica's state differs from the others', or has another history than the client has used: it does not serve the request",
+    when: "this replica's state differs from the others', is still being rebuilt, or has another history than the client has used: it does not serve the request",
     remedy: "use another datacenter, and keep this one's data; kvorum status says whether another copy is healthy",
   },
   history_mismatch: {

@@ -4,6 +4,7 @@ import { type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { Adversary } from "./adversary/adversary.ts";
 import { Applier } from "./apply/applier.ts";
 import { Compactor } from "./apply/compactor.ts";
+import { ReadFloor } from "./apply/read-floor.ts";
 import { VisibleEntries } from "./apply/visible-entries.ts";
 import { Activity } from "./cluster/activity.ts";
 import { Announcements } from "./cluster/announcements.ts";
@@ -69,6 +70,7 @@ interface DataParts {
   readonly commitTimes: CommitTimes;
   readonly rpo: RpoLedger;
   readonly applier: Applier;
+  readonly readFloor: ReadFloor;
   readonly compactor: Compactor;
   readonly alarm: DivergenceAlarm;
   readonly clusterVersion: ClusterVersion;
@@ -168,6 +170,7 @@ function createDataParts(wiring: Wiring): DataParts {
     router,
     fullDisk,
     serialLog: new SerialLog(log),
+    readFloor: new ReadFloor(log, { appliedIndex: applier.appliedIndex, wasRolledBack: state.wasRolledBack }),
     rpo: new RpoLedger({ membership, commitTimes }),
     compactor: new Compactor({ ...limits, log, state, capacity, observer, now, onDone: requestTick, onFatal }),
     alarm: new DivergenceAlarm({ self, membership, observer, applied: applier.digest }),
@@ -226,7 +229,7 @@ function createEpochParts(wiring: Wiring, { serialLog }: DataParts): EpochParts 
 
 function createReplicationParts(
   wiring: Wiring,
-  { applier, compactor, alarm, gracefulShutdown, commitTimes, rpo, adversary, router }: DataParts,
+  { applier, readFloor, compactor, alarm, gracefulShutdown, commitTimes, rpo, adversary, router }: DataParts,
   { epochs, ranking, pendingRequests }: EpochParts,
 ): ReplicationParts {
   const { membership, clock, log, state, transport, capacity, observer, readObserver = null, leaderView } = wiring;
@@ -264,6 +267,7 @@ function createReplicationParts(
   const visible = new VisibleEntries({
     self: wiring.self,
     replayedIndex: log.lastIndex,
+    readFloor,
     clock,
     applier,
     membership,
@@ -282,7 +286,7 @@ function createReplicationParts(
 function createRoles(wiring: Wiring, components: Components): Roles {
   const { self, membership, timing, settings, clock, random, observer, requestStep, onFatal } = wiring;
   const { log, state, capacity, branches, transport } = wiring;
-  const { commitTimes, rpo, ranking, pendingRequests, serialLog } = components;
+  const { commitTimes, rpo, ranking, pendingRequests, serialLog, readFloor } = components;
   return new Roles({
     self,
     membership,
@@ -298,6 +302,7 @@ function createRoles(wiring: Wiring, components: Components): Roles {
     pendingRequests,
     log,
     serialLog,
+    readFloor,
     state,
     capacity,
     branches,

@@ -449,12 +449,17 @@ export class Replica implements Gateway {
       provenAgeMs: Number.isNaN(provenAsOfMs) ? null : now - provenAsOfMs,
       mayServe: this.#parts.epochs.mayServe(this.#role.isLeader, now),
       excludesLaterEpochs: () => this.#parts.epochs.excludesLaterEpochs,
-      isStateReadable: this.#parts.alarm.divergence === null && this.#parts.visible.canServeReads,
+      whyUnreadable: this.#whyUnreadable,
       checkBookmark: (bookmark) => {
         const place = checkBookmark(this.#parts.membership.lineage, bookmark, this.#role.lastIndex);
         return place.kind === "lost" ? { ok: false, message: place.message } : { ok: true };
       },
     };
+  }
+
+  get #whyUnreadable(): string | null {
+    const { alarm, readFloor, applier } = this.#parts;
+    return alarm.divergence === null ? readFloor.findObstacle(applier, this.#role) : alarm.description;
   }
 
   #finishIteration(now: InstantMs): void {

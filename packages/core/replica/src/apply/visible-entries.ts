@@ -20,6 +20,7 @@ import type { LeaderView, Router } from "../requests/router.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 import type { Applier, VisibleEntry } from "./applier.ts";
+import type { ReadFloor } from "./read-floor.ts";
 
 /**
  * Holds back commit results while the leader lacks the region lease. An applied commit may still be lost to a later
@@ -63,6 +64,7 @@ export interface VisibleEntriesOptions {
   readonly replayedIndex: LogIndex;
   readonly clock: Clock;
   readonly applier: Applier;
+  readonly readFloor: ReadFloor;
   readonly membership: Membership;
   readonly commitTimes: CommitTimes;
   readonly alarm: { applied(statement: DigestStatement, now: InstantMs): void };
@@ -77,8 +79,6 @@ export interface VisibleEntriesOptions {
 export class VisibleEntries {
   readonly #options: VisibleEntriesOptions;
   readonly #acknowledgements = new Acknowledgements();
-  /** The state was empty, at startup or after being discarded, and has not caught up with the commit index. */
-  #isFilling: boolean;
   /** Applied entries whose commit times the leader has yet to report, in log order. */
   #unreported: TimedEntry[] = [];
   #appliedIndex: LogIndex;
@@ -88,16 +88,15 @@ export class VisibleEntries {
 
   constructor(options: VisibleEntriesOptions) {
     this.#options = options;
-    this.#isFilling = options.applier.appliedIndex === 0;
     this.#appliedIndex = options.applier.appliedIndex;
     this.#completeAsOfMs = this.#instantOf(options.applier.base.leaderTimeMs);
     options.readObserver?.completeAsOf(this.#completeAsOfMs);
     this.#journalPosition(this.#isLearner, options.clock.now());
   }
 
-  /** Whether the state may serve reads: an emptied state would break monotonic reads. */
-  get canServeReads(): boolean {
-    return !this.#isFilling;
+  /** The state was emptied or rolled back, and may lack entries that this replica has shown. */
+  get #isFilling(): boolean {
+    return !this.#options.readFloor.isReached;
   }
 
   /** No entry after the applied ones was committed before this; null while the state is being filled. */
@@ -118,7 +117,9 @@ export class VisibleEntries {
     this.#journalPosition(this.#isLearner, clock.now());
     this.#unreported = [];
     this.#options.router.stateReplaced(this.#options.applier.appliedIndex);
-    this.#isFilling = this.#isFilling || this.#options.applier.appliedIndex === 0;
+    if (applier.appliedIndex === 0) {
+      this.#options.readFloor.stateEmptied();
+    }
   }
 
   /** This replica is about to join a later epoch, where remembered indexes refer to other entries. */
@@ -188,11 +189,15 @@ export class VisibleEntries {
     }
     const isBehind = applier.behind(role);
     this.#caughtUpAtMs = isBehind || entries.length === 0 ? this.#caughtUpAtMs : now;
-    if (!isBehind && applier.appliedIndex === role.commitIndex) {
+    const hasKnownCommits = !isBehind && applier.appliedIndex === role.commitIndex;
+    if (hasKnownCommits) {
       const asOfMs = role.asOfMs(now);
       this.#completeAt(asOfMs);
       readObserver?.completeAsOf(asOfMs);
-      this.#isFilling &&= applier.appliedIndex === 0 || Number.isNaN(asOfMs);
+    }
+    if (this.#isFilling) {
+      const isCaughtUp = hasKnownCommits && !Number.isNaN(role.asOfMs(now));
+      this.#options.readFloor.advance({ appliedIndex: applier.appliedIndex, lastIndex: role.lastIndex, isCaughtUp });
     }
     return isBehind;
   }

@@ -217,6 +217,13 @@ export class EpochClaim {
     }
   }
 
+  /** Aborts if the log that the claimant has fetched turns the region lease off, since the old primary may then serve without one. */
+  checkLease(isLeaseNeeded: boolean): void {
+    if (!isLeaseNeeded && !this.#options.isPrimaryDown) {
+      this.#refusal ??= NO_LEASE;
+    }
+  }
+
   /** A leader has requested a lease since this claim began. */
   leaderHeard(): void {
     this.#isLeaderHeard = true;

@@ -174,7 +174,9 @@ export class EpochCoordinator {
     if (this.isFrozen || this.#options.announcements.laterAt !== null || this.#options.histories?.removal) {
       return false;
     }
-    return !this.isLeaseNeeded || (isLeader && this.#lease?.isNeeded === true && this.#lease.isHeld(now));
+    // A lease of another duration is replaced at the next tick.
+    const lease = this.#lease?.durationMs === this.#options.membership.regionLeaseMs ? this.#lease : null;
+    return !this.isLeaseNeeded || (isLeader && lease?.isNeeded === true && lease.isHeld(now));
   }
 
   /** Whether no other region can have begun a later epoch while this leader may serve. */
@@ -384,6 +386,7 @@ export class EpochCoordinator {
     }
     const { self, transport, log, membership } = this.#options;
     running.claim.checkMembers(membership.members);
+    running.claim.checkLease(this.isLeaseNeeded);
     for (const { to, message } of running.claim.tick(view.now)) {
       if (to === self) {
         this.#answerClaim(to, message, view);

@@ -224,6 +224,9 @@ export class RoleMessages {
         }
         break;
       case "snapshot_offer":
+        if (role.kind === "learner" && role.declinesOffer(message)) {
+          break;
+        }
         if (role.kind === "learner" && this.#options.capacity.isFull) {
           role.pauseWhileFull();
         } else if (this.#isWanted(purpose) && !this.#options.capacity.isFull) {

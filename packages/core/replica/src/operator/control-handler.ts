@@ -11,6 +11,7 @@ import {
 } from "@kvorum/base";
 import { findConfigurationProblem, isJoint, isVoter, votersOf } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
+import { REGION_LEASE_MS_MAX } from "../defaults.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import type { PeerReports } from "../history/peer-reports.ts";
 import { CONTROL_MS_MAX, LEADER_MISSED_MS_MAX, MEMBER_ANSWER_MS_MAX } from "../limits.ts";
@@ -141,7 +142,7 @@ export class ControlHandler {
   }
 
   #changeConfiguration(
-    { voters, learners, from }: Extract<ControlRequest, { kind: "change_configuration" }>,
+    { voters, learners, from, regionLeaseMs = null }: Extract<ControlRequest, { kind: "change_configuration" }>,
     { check, submittedAtMs }: Pending,
     { role, now }: ControlView,
   ): KvorumError | Pending["isDone"] {
@@ -165,9 +166,21 @@ export class ControlHandler {
     if (from && !hasSameRoles(latest, from)) {
       return new KvorumError("change_in_flight", "change the members: another change came first");
     }
+    if (
+      regionLeaseMs !== null &&
+      !(latest.regionLeaseMs !== undefined && regionLeaseMs >= 0 && regionLeaseMs <= REGION_LEASE_MS_MAX)
+    ) {
+      return new KvorumError(
+        "invalid_argument",
+        `change the region lease to ${regionLeaseMs} ms: it must be 0 to ${REGION_LEASE_MS_MAX} ms, and the log must have a lease already`,
+      );
+    }
     check.tick(now);
     const hasTimedOut = now >= submittedAtMs + MEMBER_ANSWER_MS_MAX;
-    const objection = check.findObjection(role, { voters, outgoing: [], learners }, hasTimedOut);
+    const next = { voters, outgoing: [], learners };
+    const objection =
+      check.findObjection(role, next, hasTimedOut) ??
+      (regionLeaseMs === null ? null : check.findLeaseObjection(role, next));
     if (objection !== null) {
       const remedy =
         "start those datacenters or restore their links, and run the command again; if one is lost for good, remove that one first";
@@ -176,7 +189,10 @@ export class ControlHandler {
         : null;
     }
     const members = latest.members && membership.place([...votersOf(latest), ...voters, ...learners], latest);
-    const proposal = role.changeConfiguration({ voters, learners, members }, now);
+    const proposal = role.changeConfiguration(
+      { voters, learners, members, ...(regionLeaseMs === null ? {} : { regionLeaseMs }) },
+      now,
+    );
     if (!proposal.ok) {
       return proposal.reason === "not_leader"
         ? this.#notLeader(proposal.leader)

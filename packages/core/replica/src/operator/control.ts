@@ -11,6 +11,11 @@ export type ControlRequest =
       readonly learners: readonly DatacenterId[];
       /** The configuration that the change starts from. The leader refuses any other, so that the change cannot undo a concurrent one. */
       readonly from?: Configuration | null;
+      /**
+       * The new duration of the region lease; 0: off. A member that has not applied it counts on the old one in a forced failover, so
+       * the caller must wait until all members have.
+       */
+      readonly regionLeaseMs?: number | null | undefined;
     }
   /** At the leader: transfers leadership once the target has caught up. Done when this replica no longer leads. */
   | { readonly kind: "transfer_leadership"; readonly to: DatacenterId }

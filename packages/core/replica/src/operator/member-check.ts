@@ -76,6 +76,14 @@ export class MemberCheck {
       : null;
   }
 
+  /** Why the region lease must not change; null if it may. A member that missed the change could later wait for too short a lease. */
+  findLeaseObjection(role: VoterRole, next: Configuration): string | null {
+    const silent = membersOf(next).filter((id) => !this.#takesPart(role, id));
+    return silent.length === 0
+      ? null
+      : `the leader ${this.#options.self} does not hear ${silent.join(", ")}, and every member must learn the new region lease`;
+  }
+
   #missingGrants(role: VoterRole, configuration: Configuration): number {
     const { membership } = this.#options;
     const members = membersOf(configuration).map((datacenter) => ({

@@ -57,6 +57,8 @@ export function isStateCorrupt(thrown: unknown): thrown is KvorumError {
 }
 
 export interface StateStore {
+  /** Whether opening it returned to its checkpoint or to an empty state, as after a power failure. */
+  readonly wasRolledBack: boolean;
   /** Cheap, and up to a second old. @throws KvorumError data_corrupt — a background scrub has found corruption */
   readonly usage: StateUsage;
   /**

@@ -3,8 +3,11 @@
 // A trial lets a learner switch back to its relay, or to a new leader, without a gap: it pulls from the better
 // source under a new subscription, and ends the old one only when the new source has responded and is not behind.
 //
-// A source that has announced entries is given longer than a silent one: on a thin link a single frame takes seconds, and pulling
-// elsewhere would send it twice.
+//   state         a tick                           the trial succeeds  the trial fails  the active source fails
+//   unsubscribed  following                        -                   -                -
+//   following     trying, if a source is better    -                   -                unsubscribed
+//   trying        -                                following           following        trial_only
+//   trial_only    following its source, or trying  following           unsubscribed     -
 import {
   addMs,
   createInstantMs,
@@ -16,28 +19,23 @@ import {
 } from "@kvorum/base";
 import type { PendingRequests } from "../cluster/pending-requests.ts";
 import {
-  DURABLE_REPORT_REPEAT_MS,
   IDLE_PROVEN_AGE_MS_MAX,
-  PROGRESS_TIMEOUT_MS_MAX,
-  SHIP_CREDIT_BYTES,
-  SHIP_CREDIT_INTERVAL_MS,
-  SHIP_FIRST_ANSWER_MS_MAX,
   SHIP_HEARTBEAT_IDLE_INTERVAL_MS,
   SHIP_HEARTBEAT_INTERVAL_MS,
   SHIP_RELAY_AGE_MS_MAX,
-  SHIP_SILENCE_MS_MAX,
-  SHIP_VOTER_AGE_MS_MAX,
   SNAPSHOT_RELAY_WAIT_MS,
   TRANSFER_WINDOW_BYTES_MAX,
 } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { PeerTransport, ShipLaneMessage, ShippedEntries } from "../ports/peer-transport.ts";
-import { ProgressTimeout } from "../transfer/progress-timeout.ts";
+import { Credits } from "./credits.ts";
 import type { SourceRanking } from "./source-ranking.ts";
+import { SourceTimeouts } from "./source-timeouts.ts";
+import { Subscription } from "./subscription.ts";
 
 export interface SourceFollowerOptions {
-  readonly transport: PeerTransport;
-  readonly observer: ReplicaObserver;
+  readonly transport: Pick<PeerTransport, "send">;
+  readonly observer: Pick<ReplicaObserver, "event">;
   /** The sources, best first, given the leader known to the learner. */
   readonly sources: (leader: DatacenterId | null) => SourceList;
   /** Tracks failed sources; outlives this role. */
@@ -72,24 +70,6 @@ export interface LogPosition {
   readonly epoch: Epoch;
 }
 
-interface Subscription {
-  readonly id: number;
-  readonly source: DatacenterId;
-  startedAtMs: InstantMs;
-  /** The time of the last response; initially the start time. */
-  heardAtMs: InstantMs;
-  /** When it last delivered a new entry; initially the start time. */
-  broughtAtMs: InstantMs;
-  /** The commit index of its last message. */
-  announcedIndex: number;
-  /** The source's last message announced entries which it did not send: a relay is still receiving them. */
-  isSourceBehind: boolean;
-  /** A trial of a source that failed of late: it must know of entries that the learner lacks. */
-  readonly isEarly?: true;
-  /** The last credit asked for heartbeats at the idle rate. */
-  isIdle: boolean;
-}
-
 /** The learner's state, as input to source selection. */
 export interface SourceView {
   readonly now: InstantMs;
@@ -98,39 +78,63 @@ export interface SourceView {
   readonly asOfMs: InstantMs;
 }
 
+interface Trial {
+  readonly subscription: Subscription;
+  /** Its source has failed recently, so it must know of entries that the learner lacks. */
+  readonly isEarly: boolean;
+}
+
+type State =
+  | { readonly kind: "unsubscribed"; readonly active: null; readonly trial: null }
+  | { readonly kind: "following"; readonly active: Subscription; readonly trial: null }
+  | { readonly kind: "trying"; readonly active: Subscription; readonly trial: Trial }
+  | { readonly kind: "trial_only"; readonly active: null; readonly trial: Trial };
+
+/** What the learner waits for, besides its source's next message. */
+type Wait =
+  | { readonly kind: "nothing" }
+  /** It needs a snapshot, and until then pulls only from its relays. */
+  | { readonly kind: "relay_snapshot"; readonly untilMs: InstantMs }
+  /** The leader has compacted the backlog. It has the entries after this index. */
+  | { readonly kind: "leader_log"; readonly index: LogIndex };
+
+const UNSUBSCRIBED: State = { kind: "unsubscribed", active: null, trial: null };
+const NOTHING: Wait = { kind: "nothing" };
+
 export class SourceFollower {
   readonly #options: SourceFollowerOptions;
-  #active: Subscription | null = null;
-  #trial: Subscription | null = null;
+  readonly #credits: Credits;
+  readonly #timeouts = new SourceTimeouts();
+  #state = UNSUBSCRIBED;
+  #wait = NOTHING;
   #wakeAtMs: InstantMs;
   #isIdle = false;
-  /** The last trial that timed out. If its entries arrive after all, its link is thin, and later trials get more time. */
-  #lateTrial: Subscription | null = null;
-  #trialMsMin = 0;
   #hasLostSource = false;
   /** As of the last tick. */
   #sources: SourceList = { byPreference: [], voters: [], relays: [], siblings: [], laterSiblings: [] };
-  readonly #timeout = new ProgressTimeout();
-  /** Until then it pulls only from its relays; null unless it needs a snapshot. */
-  #awaitsRelayUntilMs: InstantMs | null = null;
-  /** Flushed, and not yet returned to the source's window. */
-  #creditBytes = 0;
-  #creditDueAtMs = Number.POSITIVE_INFINITY;
-  #creditedAtMs = Number.NEGATIVE_INFINITY;
-  /** The last report to each voter that is not the source. */
-  readonly #reports = new Map<DatacenterId, { readonly durableIndex: LogIndex; readonly atMs: InstantMs }>();
 
   constructor(options: SourceFollowerOptions) {
     this.#options = options;
+    this.#credits = new Credits(options);
     this.#wakeAtMs = options.now;
   }
 
   get source(): DatacenterId | null {
-    return this.#active?.source ?? null;
+    return this.#state.active?.source ?? null;
   }
 
   get wakeAtMs(): InstantMs {
-    return createInstantMs(Math.min(this.#wakeAtMs, this.#creditDueAtMs));
+    return createInstantMs(Math.min(this.#wakeAtMs, this.#credits.dueAtMs));
+  }
+
+  /** Whether the source is a learner of this region that would normally pull from this one. */
+  get followsLaterSibling(): boolean {
+    return this.source !== null && this.#sources.laterSiblings.includes(this.source);
+  }
+
+  /** A source timed out, and none has delivered since. */
+  get hasLostSource(): boolean {
+    return this.#hasLostSource;
   }
 
   /** Leaving the idle state is reported to the source at once. */
@@ -143,23 +147,10 @@ export class SourceFollower {
 
   /** Ends all subscriptions. */
   stop(): void {
-    for (const subscription of [this.#active, this.#trial]) {
-      if (subscription !== null) {
-        this.#stop(subscription);
-      }
+    for (const subscription of this.#subscriptions) {
+      this.#unsubscribe(subscription);
     }
-    this.#active = null;
-    this.#trial = null;
-  }
-
-  /** Whether the source is a learner of this region that would normally pull from this one. */
-  get followsLaterSibling(): boolean {
-    return this.#active !== null && this.#sources.laterSiblings.includes(this.#active.source);
-  }
-
-  /** A source timed out, and none has delivered since. */
-  get hasLostSource(): boolean {
-    return this.#hasLostSource;
+    this.#state = UNSUBSCRIBED;
   }
 
   /**
@@ -167,29 +158,38 @@ export class SourceFollower {
    * requested.
    */
   accepts(source: DatacenterId, message: ShippedEntries, now: InstantMs): boolean {
-    if (message.subscription === this.#trial?.id) {
-      this.#verifyTrial(this.#trial, message, now);
+    if (message.subscription === this.#state.trial?.subscription.id) {
+      this.#verifyTrial(this.#state.trial, message, now);
     }
-    if (message.subscription !== this.#active?.id) {
+    const { active } = this.#state;
+    if (message.subscription !== active?.id) {
       this.hearAbandoned(source, message, now);
       return false;
     }
     // A successful trial first delivers entries that the former source has sent meanwhile. They show progress too.
     if (message.entries.length > 0) {
-      this.#brought(this.#active, now);
+      this.#delivered(active, now);
     }
-    if ((message.entries.at(-1)?.index ?? 0) > this.#options.position().receivedIndex) {
-      this.#awaitsRelayUntilMs = null;
+    if (this.#wait.kind === "relay_snapshot" && (message.entries.at(-1)?.index ?? 0) > this.#receivedIndex) {
+      this.#wait = NOTHING;
     }
-    this.#active.heardAtMs = now;
-    this.#active.announcedIndex = message.commitIndex;
-    this.#active.isSourceBehind = message.entries.length === 0 && message.commitIndex >= message.nextIndex;
-    this.#hasLostSource &&= message.commitIndex > this.#options.position().receivedIndex;
-    if (this.#active.isIdle) {
-      // An idle learner ticks when a heartbeat wakes it. Its own timer matters only if the heartbeat is late.
-      this.#wakeAtMs = now;
+    active.answered(message, now);
+    this.#hasLostSource &&= this.#hasBacklog;
+    // An idle learner ticks when a heartbeat wakes it. Its own timer matters only if the heartbeat is late.
+    this.#wakeAtMs = this.#credits.isIdle(active) ? now : this.#wakeAtMs;
+    this.#options.ranking.answered(active.source);
+    return true;
+  }
+
+  /** A leader on trial may have compacted the backlog that another voter is delivering. That transfer is not given up for a snapshot. */
+  declinesOffer({ subscription, manifest }: Extract<ShipLaneMessage, { kind: "snapshot_offer" }>): boolean {
+    const trial = this.#state.trial?.subscription;
+    if (trial?.id !== subscription || !this.#hasBacklogFromVoter || this.#sources.siblings.includes(trial.source)) {
+      return false;
     }
-    this.#options.ranking.answered(this.#active.source);
+    this.#unsubscribe(trial);
+    this.#endTrial();
+    this.#wait = { kind: "leader_log", index: manifest.base.index };
     return true;
   }
 
@@ -201,64 +201,55 @@ export class SourceFollower {
     if (this.#sources.relays.length === 0 || this.#sources.relays.includes(source)) {
       return true;
     }
-    this.#awaitsRelayUntilMs ??= addMs(now, SNAPSHOT_RELAY_WAIT_MS);
-    return now >= this.#awaitsRelayUntilMs;
+    if (this.#wait.kind !== "relay_snapshot") {
+      this.#wait = { kind: "relay_snapshot", untilMs: addMs(now, SNAPSHOT_RELAY_WAIT_MS) };
+    }
+    return now >= this.#wait.untilMs;
   }
 
   /** Handles the source's termination of a subscription. */
-  refused(message: Extract<ShipLaneMessage, { kind: "ship_refused" }>, now: InstantMs): void {
-    if (message.subscription === this.#trial?.id) {
-      this.#failed(this.#trial, now);
-      this.#trial = null;
-    } else if (message.subscription === this.#active?.id) {
-      const { source } = this.#active;
-      if (
-        this.#awaitsRelayUntilMs !== null &&
-        message.reason === "overloaded" &&
-        this.#sources.relays.includes(source)
-      ) {
-        this.#awaitsRelayUntilMs = addMs(now, SNAPSHOT_RELAY_WAIT_MS);
-        // The subscription stays unanswered, so its pull is repeated until the relay can serve it.
-        Object.assign(this.#active, { startedAtMs: now, heardAtMs: now, broughtAtMs: now });
-        return;
-      }
-      this.#options.observer.event("ship_refused", { source, reason: message.reason });
-      this.#wakeAtMs = this.#active.isIdle ? now : this.#wakeAtMs;
-      this.#failed(this.#active, now);
-      this.#active = null;
+  refused({ subscription, reason }: Extract<ShipLaneMessage, { kind: "ship_refused" }>, now: InstantMs): void {
+    const { active, trial } = this.#state;
+    if (subscription === trial?.subscription.id) {
+      this.#failed(trial.subscription, now);
+      this.#endTrial();
+    } else if (subscription !== active?.id) {
+      return;
+    } else if (
+      this.#wait.kind === "relay_snapshot" &&
+      reason === "overloaded" &&
+      this.#sources.relays.includes(active.source)
+    ) {
+      this.#wait = { kind: "relay_snapshot", untilMs: addMs(now, SNAPSHOT_RELAY_WAIT_MS) };
+      active.postponed(now);
+    } else {
+      this.#options.observer.event("ship_refused", { source: active.source, reason });
+      this.#wakeAtMs = this.#credits.isIdle(active) ? now : this.#wakeAtMs;
+      this.#failed(active, now);
+      this.#endActive();
     }
   }
 
   /** Records entries of an ended subscription. The current one's response is queued behind them, and a restart would add to that queue. */
   hearAbandoned(source: DatacenterId, { subscription, entries, commitIndex }: ShippedEntries, now: InstantMs): void {
-    if (subscription === this.#lateTrial?.id) {
-      this.#trialMsMin = Math.min(PROGRESS_TIMEOUT_MS_MAX, 2 * (now - this.#lateTrial.startedAtMs));
-    }
-    if (source === this.#active?.source && entries.length > 0) {
-      this.#active.announcedIndex = commitIndex;
+    const { active } = this.#state;
+    this.#timeouts.observeLate(subscription, now);
+    if (source === active?.source && entries.length > 0) {
+      active.announced(commitIndex);
       this.hear(source, now);
     }
   }
 
   /** Records a partial message from this source. Only shipped entries, which respond to a pull, are ever that large. */
   hear(source: DatacenterId, now: InstantMs): void {
-    for (const subscription of [this.#active, this.#trial]) {
-      if (subscription?.source === source) {
-        this.#brought(subscription, now);
-        subscription.heardAtMs = now;
-      }
+    for (const subscription of this.#subscriptions.filter((it) => it.source === source)) {
+      this.#delivered(subscription, now);
     }
   }
 
-  /** Credit waits for the next heartbeat unless the window needs it, or the source is a voter, which derives RPO exposure from it. */
   flushed(bytes: number, now: InstantMs): void {
-    this.#creditBytes += bytes;
-    if (this.#active !== null && this.#sources.voters.includes(this.#active.source)) {
-      this.#creditDueAtMs = this.#creditedAtMs + SHIP_CREDIT_INTERVAL_MS;
-    }
-    if (this.#creditBytes >= SHIP_CREDIT_BYTES || now >= this.#creditDueAtMs) {
-      this.#sendCredit({ isIdle: false, now });
-    }
+    this.#credits.flushed(bytes, this.source !== null && this.#sources.voters.includes(this.source));
+    this.#sendDueCredit(now);
   }
 
   /**
@@ -266,202 +257,213 @@ export class SourceFollower {
    * entries as data at risk. A learner that pulls within its region leaves this to its relay.
    */
   reportDurableTo(voter: DatacenterId, now: InstantMs): void {
-    const active = this.#active;
-    const { durableIndex } = this.#options.position();
-    const last = this.#reports.get(voter);
-    const isDue = last?.durableIndex !== durableIndex || now - last.atMs >= DURABLE_REPORT_REPEAT_MS;
-    if (isDue && active !== null && active.source !== voter && !this.#sources.siblings.includes(active.source)) {
-      this.#reports.set(voter, { durableIndex, atMs: now });
-      // The voter does not know this subscription, so it only records the index.
-      this.#options.transport.send(voter, {
-        kind: "ship_credit",
-        subscription: active.id,
-        bytes: 0,
-        durableIndex,
-        askedAtMs: now,
-        isIdle: true,
-      });
+    const { active } = this.#state;
+    if (active !== null && active.source !== voter && !this.#sources.siblings.includes(active.source)) {
+      this.#credits.report(voter, active, now);
     }
   }
 
   /** After message loss, pulls from the same source again, starting at the first missing entry. */
   pullAgain(now: InstantMs): void {
-    if (this.#active !== null) {
-      this.#options.pendingRequests.close(this.#active.id);
-      this.#active = this.#pull(this.#active.source, now);
+    const state = this.#state;
+    if (state.active !== null) {
+      this.#options.pendingRequests.close(state.active.id);
+      this.#state = { ...state, active: this.#subscribe(state.active.source, now) };
     }
   }
 
   tick(view: SourceView): void {
     const { now } = view;
-    if (now >= this.#creditDueAtMs) {
-      this.#sendCredit({ isIdle: false, now });
-    }
+    this.#sendDueCredit(now);
     if (now < this.#wakeAtMs) {
       return;
     }
     this.#wakeAtMs = addMs(now, SHIP_HEARTBEAT_INTERVAL_MS);
     this.#sources = this.#options.sources(view.leader);
-    const { byPreference, voters, relays } = this.#sources;
-    const sources = now < (this.#awaitsRelayUntilMs ?? now) && relays.length > 0 ? relays : byPreference;
-    this.#leaveSilentSources(view, voters);
-    this.#repeatUnansweredPulls(now);
-    if (this.#active === null) {
-      this.#begin(this.#options.ranking.first(sources), now);
+    const { byPreference, relays } = this.#sources;
+    const awaitsRelay = this.#wait.kind === "relay_snapshot" && now < this.#wait.untilMs && relays.length > 0;
+    const sources = awaitsRelay ? relays : byPreference;
+    this.#expireTrial(now);
+    this.#expireActive(view);
+    // A source ignores a pull for a subscription that it knows, and otherwise starts it.
+    for (const subscription of this.#subscriptions.filter((it) => it.mayBeUnknown(now))) {
+      this.#sendPull(subscription, now);
+    }
+    const { active } = this.#state;
+    if (active === null) {
+      this.#follow(this.#options.ranking.first(sources), now);
+    } else {
+      this.#updateTrial(active, sources, view);
+      this.#sendHeartbeat(active, view);
+    }
+  }
+
+  get #subscriptions(): readonly Subscription[] {
+    const { active, trial } = this.#state;
+    return [active, trial?.subscription ?? null].filter((subscription) => subscription !== null);
+  }
+
+  get #receivedIndex(): LogIndex {
+    return this.#options.position().receivedIndex;
+  }
+
+  get #hasBacklog(): boolean {
+    return this.#state.active?.hasEntriesAfter(this.#receivedIndex) ?? false;
+  }
+
+  /** Whether a voter of another region is delivering a backlog. */
+  get #hasBacklogFromVoter(): boolean {
+    const { source } = this;
+    const { voters, siblings } = this.#sources;
+    return source !== null && this.#hasBacklog && voters.includes(source) && !siblings.includes(source);
+  }
+
+  #follow(source: DatacenterId | undefined, now: InstantMs): void {
+    if (source === undefined) {
       return;
     }
-    const candidates = this.#candidates(sources, this.#active);
-    if (this.#trial !== null && candidates !== sources && !candidates.includes(this.#trial.source)) {
-      this.#stop(this.#trial);
-      this.#trial = null;
+    const { trial } = this.#state;
+    if (trial === null) {
+      this.#state = { kind: "following", active: this.#subscribe(source, now), trial };
+    } else if (trial.subscription.source === source) {
+      // A source keeps one subscription per learner.
+      this.#state = { kind: "following", active: trial.subscription, trial: null };
+    } else {
+      this.#state = { kind: "trying", active: this.#subscribe(source, now), trial };
     }
-    this.#trial ??= this.#beginTrial(candidates, this.#active, view);
-    // An empty credit is a keep-alive, sent even when nothing was shipped for a while.
-    const isHealthy =
-      now - this.#active.heardAtMs <= SHIP_HEARTBEAT_INTERVAL_MS && now - view.asOfMs <= IDLE_PROVEN_AGE_MS_MAX;
-    const isIdle = this.#isIdle && isHealthy && this.#trial === null;
-    this.#sendCredit({ isIdle, now });
-    this.#wakeAtMs = addMs(this.#wakeAtMs, isIdle ? SHIP_HEARTBEAT_IDLE_INTERVAL_MS : 0);
+    this.#options.observer.event("ship_source", { source });
+  }
+
+  #endTrial(): void {
+    const { active } = this.#state;
+    this.#state = active === null ? UNSUBSCRIBED : { kind: "following", active, trial: null };
+  }
+
+  #endActive(): void {
+    const { trial } = this.#state;
+    this.#state = trial === null ? UNSUBSCRIBED : { kind: "trial_only", active: null, trial };
+  }
+
+  #updateTrial(active: Subscription, sources: readonly DatacenterId[], view: SourceView): void {
+    const candidates = this.#candidates(sources, active.source, view.leader);
+    const running = this.#state.trial?.subscription;
+    if (running !== undefined && candidates !== sources && !candidates.includes(running.source)) {
+      this.#unsubscribe(running);
+      this.#endTrial();
+    }
+    const trial = this.#state.kind === "following" ? this.#beginTrial(candidates, active.source, view) : null;
+    if (trial !== null) {
+      this.#state = { kind: "trying", active, trial };
+    }
   }
 
   /**
-   * While a backlog arrives over the WAN, from a voter or through a sibling that stands in for the relay, only a relay may take over:
-   * another source would resend what is in flight. A learner of another region is only a fallback. It may be behind itself, so that
-   * the backlog would never end.
+   * While a backlog arrives over the WAN, from a voter or through a sibling that stands in for the relay, a change of source resends
+   * what is in flight. So only a relay may take over, or the leader from another voter, since only the leader proves the age that bounded
+   * reads need. A learner of another region is only a fallback. It may be behind itself, so that the backlog would never end.
    */
-  #candidates(sources: readonly DatacenterId[], { source, announcedIndex }: Subscription): readonly DatacenterId[] {
-    const hasBacklog = announcedIndex > this.#options.position().receivedIndex;
-    const isRemoteVoter = this.#sources.voters.includes(source) && !this.#sources.siblings.includes(source);
-    const keepsSource = hasBacklog && (isRemoteVoter || this.followsLaterSibling);
-    return keepsSource && sources.includes(source) ? [...this.#sources.relays, source] : sources;
+  #candidates(
+    sources: readonly DatacenterId[],
+    source: DatacenterId,
+    leader: DatacenterId | null,
+  ): readonly DatacenterId[] {
+    const isFromVoter = this.#hasBacklogFromVoter;
+    if (!(isFromVoter || (this.#hasBacklog && this.followsLaterSibling)) || !sources.includes(source)) {
+      return sources;
+    }
+    const mayUseLeader = isFromVoter && !(this.#wait.kind === "leader_log" && this.#receivedIndex < this.#wait.index);
+    return sources.filter(
+      (it) => it === source || this.#sources.relays.includes(it) || (mayUseLeader && it === leader),
+    );
   }
 
   /**
-   * A better source that failed of late is tried early in two cases: the learner is cut off, and should notice at once when that
+   * A better source that has failed recently is tried early in two cases: the learner is cut off, and should notice at once when that
    * ends; or it has a backlog, which should cross the WAN only to its relay.
    */
-  #beginTrial(
-    sources: readonly DatacenterId[],
-    active: Subscription,
-    { now, asOfMs }: SourceView,
-  ): Subscription | null {
-    const { ranking, position } = this.#options;
-    const better = ranking.better(sources, active.source, now);
+  #beginTrial(sources: readonly DatacenterId[], source: DatacenterId, { now, asOfMs }: SourceView): Trial | null {
+    const { ranking } = this.#options;
+    const better = ranking.better(sources, source, now);
     if (better !== undefined) {
-      return this.#pull(better, now);
+      return { subscription: this.#subscribe(better, now), isEarly: false };
     }
-    const failed = sources.slice(0, sources.indexOf(active.source));
-    const relays =
-      active.announcedIndex > position().receivedIndex ? failed.filter((it) => this.#sources.relays.includes(it)) : [];
+    const failed = sources.slice(0, sources.indexOf(source));
+    const relays = this.#hasBacklog ? failed.filter((it) => this.#sources.relays.includes(it)) : [];
     const early = ranking.first(now - asOfMs > SHIP_RELAY_AGE_MS_MAX ? failed : relays);
-    return early === undefined ? null : { ...this.#pull(early, now), isEarly: true };
+    return early === undefined ? null : { subscription: this.#subscribe(early, now), isEarly: true };
   }
 
-  #sendCredit({ isIdle, now }: { readonly isIdle: boolean; readonly now: InstantMs }): void {
-    const { transport, position, onRequestSent } = this.#options;
-    const bytes = this.#creditBytes;
-    this.#creditBytes = 0;
-    this.#creditDueAtMs = Number.POSITIVE_INFINITY;
-    if (this.#active !== null) {
-      const { id: subscription, source } = this.#active;
-      const { durableIndex } = position();
-      this.#active.isIdle = isIdle;
-      this.#creditedAtMs = now;
-      onRequestSent(now);
-      transport.send(source, { kind: "ship_credit", subscription, durableIndex, bytes, isIdle, askedAtMs: now });
-    }
-  }
-
-  #begin(source: DatacenterId | undefined, now: InstantMs): void {
-    if (source !== undefined) {
-      // A source keeps one subscription per learner.
-      this.#active = this.#trial?.source === source ? this.#trial : this.#pull(source, now);
-      this.#trial = this.#trial === this.#active ? null : this.#trial;
-      this.#options.observer.event("ship_source", { source });
-    }
-  }
-
-  #leaveSilentSources({ now, asOfMs }: SourceView, voters: readonly DatacenterId[]): void {
-    if (this.#trial !== null && this.#hasTimedOut(this.#trial, now)) {
-      this.#lateTrial = this.#trial;
-      this.#failed(this.#trial, now);
-      this.#trial = null;
-    }
-    if (this.#active === null) {
+  #verifyTrial({ subscription, isEarly }: Trial, message: ShippedEntries, now: InstantMs): void {
+    if (message.commitIndex < this.#receivedIndex + (isEarly ? 1 : 0)) {
+      this.#failed(subscription, now);
+      this.#unsubscribe(subscription);
+      this.#endTrial();
       return;
     }
-    const { source, heardAtMs, broughtAtMs, announcedIndex, isSourceBehind } = this.#active;
-    const isExpecting = announcedIndex > this.#options.position().receivedIndex;
-    const waitMs = isExpecting ? this.#timeout.durationMs : 0;
-    const freshAtMs = asOfMs > broughtAtMs ? asOfMs : broughtAtMs;
-    // A responsive source may itself be partitioned: a relay from its source, a voter from the current leader. One that
-    // delivers entries, however late, is not: pulling them elsewhere would send them twice over a slow link.
-    // A relay that is behind goes silent if it stops receiving. Those of earlier releases do not, hence the limit.
-    const relayAgeMsMax = isSourceBehind ? PROGRESS_TIMEOUT_MS_MAX : SHIP_RELAY_AGE_MS_MAX;
-    const ageMsMax = voters.includes(source) ? SHIP_VOTER_AGE_MS_MAX : relayAgeMsMax;
-    const isCutOff = now - freshAtMs > Math.max(waitMs, ageMsMax);
-    if (isSilent(this.#active, now, Math.max(waitMs, SHIP_SILENCE_MS_MAX)) || isCutOff) {
-      // The link may be thinner than the timeout allowed for.
-      this.#timeout.observe(waitMs);
-      this.#hasLostSource = true;
-      this.#options.observer.event("ship_source_lost", { source, silentMs: now - heardAtMs, isCutOff });
-      this.#failed(this.#active, now);
-      this.#stop(this.#active);
-      this.#active = null;
+    if (this.#state.kind === "trying") {
+      this.#unsubscribe(this.#state.active);
+    }
+    this.#state = { kind: "following", active: subscription, trial: null };
+    this.#options.observer.event("ship_source", { source: subscription.source });
+  }
+
+  #expireTrial(now: InstantMs): void {
+    const trial = this.#state.trial?.subscription;
+    if (
+      trial &&
+      this.#timeouts.expireTrial(trial, now, this.#hasBacklog && !this.#sources.siblings.includes(trial.source))
+    ) {
+      this.#failed(trial, now);
+      this.#endTrial();
     }
   }
 
-  /** During a backlog, a response over the WAN may wait in the same queue as the entries. */
-  #hasTimedOut(trial: Subscription, now: InstantMs): boolean {
-    const hasBacklog = (this.#active?.announcedIndex ?? 0) > this.#options.position().receivedIndex;
-    return hasBacklog && !this.#sources.siblings.includes(trial.source)
-      ? now - trial.heardAtMs > Math.max(this.#timeout.durationMs, this.#trialMsMin)
-      : isSilent(trial, now, SHIP_SILENCE_MS_MAX);
+  #expireActive({ now, asOfMs }: SourceView): void {
+    const { active } = this.#state;
+    if (active === null) {
+      return;
+    }
+    const { source, heardAtMs } = active;
+    const isVoter = this.#sources.voters.includes(source);
+    const cause = this.#timeouts.expireActive(active, { now, asOfMs, isVoter, hasBacklog: this.#hasBacklog });
+    if (cause !== null) {
+      this.#hasLostSource = true;
+      this.#options.observer.event("ship_source_lost", {
+        source,
+        silentMs: now - heardAtMs,
+        isCutOff: cause === "cut_off",
+      });
+      this.#failed(active, now);
+      this.#unsubscribe(active);
+      this.#endActive();
+    }
   }
 
-  #brought(subscription: Subscription, now: InstantMs): void {
-    this.#timeout.observe(now - subscription.heardAtMs);
-    subscription.broughtAtMs = now;
+  /** While the timer is overdue the process was not running, and that time says nothing about the link. */
+  #delivered(subscription: Subscription, now: InstantMs): void {
+    this.#timeouts.observeGap(Math.min(now, this.#wakeAtMs) - subscription.heardAtMs);
+    subscription.delivered(now);
     this.#hasLostSource = false;
   }
 
-  #verifyTrial(trial: Subscription, message: ShippedEntries, now: InstantMs): void {
-    this.#trial = null;
-    if (message.commitIndex < this.#options.position().receivedIndex + (trial.isEarly ? 1 : 0)) {
-      this.#failed(trial, now);
-      this.#stop(trial);
-      return;
+  #sendDueCredit(now: InstantMs): void {
+    if (now >= this.#credits.dueAtMs) {
+      this.#credits.send(this.#state.active, { isIdle: false, now });
     }
-    if (this.#active !== null) {
-      this.#stop(this.#active);
-    }
-    this.#active = trial;
-    this.#options.observer.event("ship_source", { source: trial.source });
   }
 
-  #pull(source: DatacenterId, now: InstantMs): Subscription {
-    const id = this.#options.pendingRequests.ask(source, "entries");
-    const subscription = {
-      id,
-      source,
-      startedAtMs: now,
-      heardAtMs: now,
-      broughtAtMs: now,
-      announcedIndex: 0,
-      isSourceBehind: false,
-      isIdle: false,
-    };
+  /** An empty credit is a keep-alive, sent even when nothing was shipped for a while. */
+  #sendHeartbeat(active: Subscription, { now, asOfMs }: SourceView): void {
+    const isHealthy = now - active.heardAtMs <= SHIP_HEARTBEAT_INTERVAL_MS && now - asOfMs <= IDLE_PROVEN_AGE_MS_MAX;
+    const isIdle = this.#isIdle && isHealthy && this.#state.kind === "following";
+    this.#credits.send(active, { isIdle, now });
+    this.#wakeAtMs = addMs(this.#wakeAtMs, isIdle ? SHIP_HEARTBEAT_IDLE_INTERVAL_MS : 0);
+  }
+
+  #subscribe(source: DatacenterId, now: InstantMs): Subscription {
+    const subscription = new Subscription(this.#options.pendingRequests.ask(source, "entries"), source, now);
     this.#sendPull(subscription, now);
     return subscription;
-  }
-
-  /** A pull may be lost if the source was not listening yet. The source ignores duplicates. */
-  #repeatUnansweredPulls(now: InstantMs): void {
-    for (const subscription of [this.#active, this.#trial]) {
-      if (subscription !== null && subscription.heardAtMs === subscription.startedAtMs) {
-        this.#sendPull(subscription, now);
-      }
-    }
   }
 
   #sendPull({ id, source }: Subscription, now: InstantMs): void {
@@ -478,7 +480,7 @@ export class SourceFollower {
     });
   }
 
-  #stop({ id, source }: Subscription): void {
+  #unsubscribe({ id, source }: Subscription): void {
     this.#options.pendingRequests.close(id);
     this.#options.transport.send(source, { kind: "ship_stop", subscription: id });
   }
@@ -487,8 +489,4 @@ export class SourceFollower {
     this.#options.pendingRequests.close(id);
     this.#options.ranking.failed(source, now);
   }
-}
-
-function isSilent({ startedAtMs, heardAtMs }: Subscription, now: InstantMs, silenceMsMax: number): boolean {
-  return now - heardAtMs > (heardAtMs === startedAtMs ? SHIP_FIRST_ANSWER_MS_MAX : silenceMsMax);
 }

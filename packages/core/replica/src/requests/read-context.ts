@@ -35,8 +35,8 @@ export interface ReadContext {
   readonly mayServe: boolean;
   /** Whether `mayServe` proves that no later epoch has begun. It does not if there are several regions and no region lease. */
   excludesLaterEpochs(): boolean;
-  /** False if the state has diverged or is being replaced: nothing is read from it. */
-  readonly isStateReadable: boolean;
+  /** Set if the state has diverged or is being rebuilt: nothing is read from it. */
+  readonly whyUnreadable: string | null;
   checkBookmark(bookmark: Bookmark): BookmarkCheck;
 }
 
@@ -51,8 +51,8 @@ export type ReadDecision =
 
 /** Whether a read of any level but strong may be served from the current applied state. */
 export function verifyLocalRead(operation: ReadOperation, context: ReadContext): ReadDecision {
-  if (!context.isStateReadable) {
-    return diverged;
+  if (context.whyUnreadable !== null) {
+    return { kind: "refuse", code: "replica_diverged", message: context.whyUnreadable };
   }
   const consistency = consistencyOf(operation);
   switch (consistency.level) {
@@ -77,8 +77,8 @@ export function verifyLocalRead(operation: ReadOperation, context: ReadContext):
  * behind the bookmark.
  */
 export function verifyConfirmedRead(operation: ReadOperation, context: ReadContext): ReadDecision {
-  if (!context.isStateReadable) {
-    return diverged;
+  if (context.whyUnreadable !== null) {
+    return { kind: "refuse", code: "replica_diverged", message: context.whyUnreadable };
   }
   if (!context.mayServe) {
     return { kind: "wait" };
@@ -106,9 +106,3 @@ function verifyBookmark(bookmark: Bookmark, context: ReadContext): ReadDecision 
   const { epoch, index } = context.position;
   return { kind: bookmark.index <= index && bookmark.epoch <= epoch ? "serve" : "wait" };
 }
-
-const diverged: ReadDecision = {
-  kind: "refuse",
-  code: "replica_diverged",
-  message: "this replica's state has diverged from the others', or is being replaced: it serves no reads",
-};

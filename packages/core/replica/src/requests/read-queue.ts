@@ -172,9 +172,12 @@ export class ReadQueue {
     }
   }
 
-  #takeSessions({ position, epoch, isStateReadable }: ReadContext): readonly Read[] {
+  #takeSessions({ position, epoch, whyUnreadable }: ReadContext): readonly Read[] {
     const seen = this.#sessionsSeen;
-    if (this.#sessions.length === 0 || (isStateReadable && seen?.index === position.index && seen.epoch === epoch)) {
+    if (
+      this.#sessions.length === 0 ||
+      (whyUnreadable === null && seen?.index === position.index && seen.epoch === epoch)
+    ) {
       return [];
     }
     this.#sessionsSeen = { index: position.index, epoch };

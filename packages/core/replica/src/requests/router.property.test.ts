@@ -53,7 +53,7 @@ function assertAllowed(consistency: Consistency, outcome: Outcome, state: ReadCo
   if (outcome.kind !== "read") {
     return;
   }
-  expect(state.isStateReadable).toBe(true);
+  expect(state.whyUnreadable).toBeNull();
   if (outcome.provenance.strong) {
     expect(state.mayServe).toBe(true);
   } else {
@@ -99,7 +99,7 @@ class Run {
         this.#holdLease(step.held);
         break;
       case "diverged":
-        harness.context = { ...harness.context, isStateReadable: !step.is };
+        harness.context = { ...harness.context, whyUnreadable: step.is ? "diverged" : null };
         break;
       case "leader":
         harness.view = { ...harness.view, isLeader: step.isHere, leader: step.isHere ? here : elsewhere };

@@ -224,7 +224,7 @@ test("strong: a read that is confirmed but not yet applied when leadership is lo
 
 test("diverged: the state serves no read at any level; operations for the leader are still forwarded", () => {
   const harness = new RouterHarness();
-  harness.context = { ...harness.context, isStateReadable: false };
+  harness.context = { ...harness.context, whyUnreadable: "diverged" };
   const answers = [harness.read(eventual), harness.read(session(1)), harness.read(bounded(100)), harness.read(strong)];
   harness.iterate();
   expect(answers.flatMap(told)).toEqual(["replica_diverged", "replica_diverged", "replica_diverged"]);
@@ -237,7 +237,7 @@ test("diverged: a waiting session read fails, and so does a confirmed strong rea
   const confirmed = harness.read(strong);
   harness.iterate();
   harness.confirm(10);
-  harness.context = { ...harness.context, isStateReadable: false };
+  harness.context = { ...harness.context, whyUnreadable: "diverged" };
   harness.iterate();
   expect([...told(waiting), ...told(confirmed)]).toEqual(["replica_diverged", "replica_diverged"]);
 });

@@ -11,6 +11,7 @@ import {
   type Term,
 } from "@kvorum/base";
 import { type Entry, EntryTail, type HardState } from "@kvorum/raft";
+import type { ReadFloor } from "../apply/read-floor.ts";
 import { ENTRY_TAIL_BYTES_MAX, LEARNER_WRITE_BYTES_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
@@ -29,6 +30,7 @@ export interface LearnerRoleOptions {
   readonly log: LogStore;
   readonly capacity: DiskCapacity;
   readonly serialLog: SerialLog;
+  readonly readFloor: Pick<ReadFloor, "index">;
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
   readonly observer: ReplicaObserver;
@@ -180,6 +182,10 @@ export class LearnerRole implements CommittedLog {
     this.#follower.reportDurableTo(voter, now);
   }
 
+  declinesOffer(offer: Extract<ShipLaneMessage, { kind: "snapshot_offer" }>): boolean {
+    return this.#follower.declinesOffer(offer);
+  }
+
   wantsSnapshotFrom(source: DatacenterId, now: InstantMs): boolean {
     return this.#follower.wantsSnapshotFrom(source, now);
   }
@@ -261,10 +267,20 @@ export class LearnerRole implements CommittedLog {
     this.#options.observer.journal?.step(kind, { epoch: this.epoch, index }, { isLearner: true, atMs });
   }
 
-  /** A learner's whole log is committed. This is persisted, since as a voter it may once have held more. */
+  /**
+   * A learner's whole log is committed. This is persisted, since as a voter it may once have held more. A learner that is still
+   * replacing a lost log records the index that it must reach (read-floor.ts).
+   */
   #hardStateAfter({ entries }: LearnerWrite): HardState {
-    const { hardState, lastIndex } = this.#options.log;
-    return isMarkedLost(hardState) ? hardState : { ...hardState, commitIndex: entries.at(-1)?.index ?? lastIndex };
+    const { log, readFloor } = this.#options;
+    const { hardState } = log;
+    const last = entries.at(-1);
+    // With an entry of its epoch, the missing term says as much as the mark (hardStateOfVoter).
+    if (isMarkedLost(hardState) && !(hardState.term === 0 && last?.epoch === this.epoch)) {
+      return hardState;
+    }
+    const neededIndex = Math.min(readFloor.index, this.#commitIndex);
+    return { ...hardState, commitIndex: createLogIndex(Math.max(last?.index ?? log.lastIndex, neededIndex)) };
   }
 
   get #position(): LogPosition {

@@ -14,6 +14,7 @@ import {
   type RaftOptions,
   type RaftTiming,
 } from "@kvorum/raft";
+import type { ReadFloor } from "../apply/read-floor.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { PendingRequests } from "../cluster/pending-requests.ts";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
@@ -62,6 +63,7 @@ export interface RolesOptions {
   readonly random: Prng;
   readonly log: LogStore;
   readonly serialLog: SerialLog;
+  readonly readFloor: Pick<ReadFloor, "index">;
   readonly state: StateStore;
   readonly capacity: DiskCapacity;
   readonly branches: BranchStore;

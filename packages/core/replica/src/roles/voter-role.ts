@@ -22,6 +22,7 @@ import {
   type LogBase,
   type Membership,
   majorityOf,
+  membersOf,
   type PersistRequest,
   type Proposal,
   type Raft,
@@ -32,11 +33,12 @@ import {
   type ReadTicket,
 } from "@kvorum/raft";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
-import { COMMIT_TIMES_KEPT, SILENT_ELECTION_TIMEOUTS } from "../limits.ts";
+import { COMMIT_TIMES_KEPT, IDLE_AFTER_WRITE_MS, SILENT_ELECTION_TIMEOUTS } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
+import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { CommitReport, PeerTransport } from "../ports/peer-transport.ts";
 
@@ -53,6 +55,7 @@ export interface VoterRoleOptions {
   readonly firstPayload: RaftOptions["firstPayload"];
   readonly log: LogStore;
   readonly serialLog: SerialLog;
+  readonly capacity: Pick<DiskCapacity, "isFull">;
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
   readonly rpo: RpoLedger;
@@ -82,9 +85,10 @@ export class VoterRole implements CommittedLog {
   readonly #appendedAtMs = new Map<LogIndex, InstantMs>();
   /** Requests whose flush has completed since the last iteration. */
   readonly #persisted: PersistRequest[] = [];
-  /** Disk writes that Raft requested and whose completion has not been reported to it. */
+  /** Disk writes in flight, and those whose completion has not been reported to Raft. */
   #writesPending = 0;
   #hasJustPersisted = false;
+  #persistedAtMs: InstantMs;
   #committedBefore: LogIndex;
   #leaderHeardAtMs: InstantMs;
   /** The leader's latest reported commit index, and the time as of which it is complete. */
@@ -97,6 +101,7 @@ export class VoterRole implements CommittedLog {
   constructor(options: VoterRoleOptions) {
     this.#options = options;
     this.#leaderHeardAtMs = options.now;
+    this.#persistedAtMs = options.now;
     this.#raft = createRaft({
       id: options.id,
       configuration: options.configuration,
@@ -251,6 +256,28 @@ export class VoterRole implements CommittedLog {
     if (this.#raft.wakeAtMs <= now) {
       this.#raft.tick(now);
     }
+    this.#recordCommitIndex(now);
+  }
+
+  /**
+   * Raft saves the commit index only with the next entry. Without it, a voter that restarts after a power failure and reaches no
+   * leader could not apply its last entries, and so could serve no reads. A replica without peers commits them again at once.
+   */
+  #recordCommitIndex(now: InstantMs): void {
+    const { log, serialLog, capacity, onPersisted, onDiskFailure } = this.#options;
+    if (now < this.#persistedAtMs + IDLE_AFTER_WRITE_MS || !this.isAtRest) {
+      return;
+    }
+    const commitIndex = this.applicableIndex;
+    if (commitIndex > log.hardState.commitIndex && membersOf(this.configuration).length > 1 && !capacity.isFull) {
+      this.#writesPending += 1;
+      serialLog
+        .append(() => ({ hardState: { ...log.hardState, commitIndex }, entries: [] }))
+        .then(() => {
+          this.#writesPending -= 1;
+          onPersisted();
+        }, onDiskFailure);
+    }
   }
 
   setIdle(isIdle: boolean): void {
@@ -365,6 +392,7 @@ export class VoterRole implements CommittedLog {
     if (!this.#hasJustPersisted) {
       return;
     }
+    this.#persistedAtMs = now;
     for (const request of this.#persisted.splice(0)) {
       this.#writesPending -= 1;
       for (const entry of request.entries) {

@@ -81,7 +81,7 @@ export class RouterHarness {
       provenAgeMs: 50,
       mayServe: true,
       excludesLaterEpochs: () => false,
-      isStateReadable: true,
+      whyUnreadable: null,
       checkBookmark: () => ({ ok: true }),
     };
   }

@@ -48,7 +48,7 @@ export class ClusterConnections implements Operator, Disposable {
     const connection = this.of(datacenter);
     switch (request.kind) {
       case "change_configuration":
-        return connection.changeConfiguration({ from: null, ...request });
+        return connection.changeConfiguration({ from: null, ...request, regionLeaseMs: request.regionLeaseMs ?? null });
       case "transfer_leadership":
         return connection.transferLeadership(request.to);
       case "begin_epoch":

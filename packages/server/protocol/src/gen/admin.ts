@@ -504,6 +504,8 @@ export interface ChangeConfigurationRequest {
   readonly learners: readonly DatacenterId[];
   /** if set, the leader refuses the change unless these are its voters and learners */
   readonly from: Configuration | null;
+  /** if set, the new region lease; 0: off. The leader refuses it unless it hears every member */
+  readonly regionLeaseMs: number | null;
 }
 
 export interface TransferLeadershipRequest {

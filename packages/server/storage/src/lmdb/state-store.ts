@@ -122,6 +122,10 @@ export class LmdbStateStore implements StateStore {
     return new LmdbStateStore(directories, environment, capacity, status);
   }
 
+  get wasRolledBack(): boolean {
+    return this.#directories.origin === "restored" || this.#directories.origin === "lost";
+  }
+
   get usage(): StateUsage {
     this.#status.assertUsable();
     return this.#usage;

@@ -26,6 +26,12 @@ export class StateFile {
   #installing: StateImage | undefined;
   /** A process has the file open, so its writes are not flushed. */
   #isOpen = false;
+  /** Since it was last opened. */
+  #wasRolledBack = false;
+
+  get wasRolledBack(): boolean {
+    return this.#wasRolledBack;
+  }
 
   get current(): StateImage {
     return this.#current;
@@ -35,10 +41,12 @@ export class StateFile {
   lose(): void {
     this.#current = EMPTY_IMAGE;
     this.#checkpoint = undefined;
+    this.#wasRolledBack = true;
   }
 
   open(): void {
     this.#isOpen = true;
+    this.#wasRolledBack = false;
   }
 
   /** Flushes and closes the state, so that it survives a power failure. */
@@ -74,6 +82,7 @@ export class StateFile {
   copy(): StateFile {
     const copy = new StateFile();
     copy.#install(this.#isOpen ? (this.#checkpoint ?? EMPTY_IMAGE) : this.#current);
+    copy.#wasRolledBack = this.#isOpen || this.#wasRolledBack;
     return copy;
   }
 
@@ -85,6 +94,7 @@ export class StateFile {
     this.#installing = undefined;
     if (this.#isOpen) {
       this.#current = this.#checkpoint ?? EMPTY_IMAGE;
+      this.#wasRolledBack = true;
       this.#isOpen = false;
     }
   }

@@ -111,6 +111,7 @@ class MemoryStateInstall implements StateInstall {
 
 export class MemoryStateStore implements StateStore {
   readonly capacity: DirectoryCapacity | undefined;
+  readonly wasRolledBack: boolean;
   readonly #file: StateFile;
   readonly #session: DiskSession;
   readonly #status = new StoreStatus("memory state store");
@@ -126,6 +127,7 @@ export class MemoryStateStore implements StateStore {
     this.capacity = capacity;
     this.#file = file;
     this.#session = session;
+    this.wasRolledBack = file.wasRolledBack;
     file.open();
     this.#tables = { ...file.current };
     this.#writer = {

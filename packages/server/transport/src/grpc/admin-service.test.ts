@@ -17,7 +17,10 @@ test("Admin: failover steps reach the node, and rejections return with their det
   await using node = await run();
   const admin = connectAdmin(node.address);
   const [a, b] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b")];
-  expect(await admin.changeConfiguration({ from: null, voters: [a], learners: [b] })).toEqual({ epoch: 2, index: 8 });
+  expect(await admin.changeConfiguration({ from: null, voters: [a], learners: [b], regionLeaseMs: null })).toEqual({
+    epoch: 2,
+    index: 8,
+  });
   expect(await admin.beginEpoch({ voters: [a], isPrimaryDown: true, isMajorityDown: true })).toEqual({
     epoch: 3,
     index: 8,

@@ -285,6 +285,8 @@ export class SimDatacenter {
       cancelTimeout();
     }
     if (this.#process === process) {
+      // The machine keeps its power, so the state survives.
+      this.#disk.memory?.state.close();
       await this.kill();
     }
   }

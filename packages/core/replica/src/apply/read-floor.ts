@@ -1,0 +1,78 @@
+// Keeps a replica's reads from moving backwards after its state was rolled back or emptied.
+//
+// A replica shows only entries that are on its own disk. So a state that has applied the whole log has all that was ever shown here,
+// and may serve without any peer. That does not hold for a log that was lost too: such a replica must first catch up with the leader.
+// Until then a learner records a commit index past the end of its log, so that it still knows this after a restart.
+import { createLogIndex, LOG_INDEX_MAX, type LogIndex } from "@kvorum/base";
+import type { CommittedLog } from "../log/committed-log.ts";
+import { isMarkedLost } from "../log/hard-state.ts";
+import type { LogStore } from "../ports/log-store.ts";
+
+const UNKNOWN = createLogIndex(LOG_INDEX_MAX);
+const NONE = createLogIndex(0);
+
+interface StateAtStart {
+  readonly appliedIndex: LogIndex;
+  readonly wasRolledBack: boolean;
+}
+
+export interface ApplyProgress {
+  readonly appliedIndex: LogIndex;
+  /** The end of the log. */
+  readonly lastIndex: LogIndex;
+  /** The state has every commit that a leader has reported. */
+  readonly isCaughtUp: boolean;
+}
+
+export class ReadFloor {
+  readonly #lastIndexAtStart: LogIndex;
+  #index: LogIndex;
+
+  constructor({ hardState, lastIndex }: Pick<LogStore, "hardState" | "lastIndex">, state: StateAtStart) {
+    const isIntact = state.appliedIndex > 0 && !state.wasRolledBack;
+    this.#lastIndexAtStart = lastIndex;
+    if (lastIndex === 0 || isMarkedLost(hardState)) {
+      this.#index = isIntact ? NONE : UNKNOWN;
+    } else {
+      const index = Math.max(hardState.commitIndex, isIntact ? 0 : lastIndex);
+      this.#index = index > state.appliedIndex ? createLogIndex(index) : NONE;
+    }
+  }
+
+  /** The state serves reads once it has applied this index. 0: it does. LOG_INDEX_MAX: only a leader can tell. */
+  get index(): LogIndex {
+    return this.#index;
+  }
+
+  get isReached(): boolean {
+    return this.#index === NONE;
+  }
+
+  stateEmptied(): void {
+    this.#index = UNKNOWN;
+  }
+
+  advance({ appliedIndex, lastIndex, isCaughtUp }: ApplyProgress): void {
+    // A new leader reports an old commit index until it has committed an entry of its own.
+    const hasOwnLog = appliedIndex > 0 && appliedIndex >= Math.min(this.#lastIndexAtStart, lastIndex);
+    if (appliedIndex >= this.#index || (isCaughtUp && hasOwnLog)) {
+      this.#index = NONE;
+    }
+  }
+
+  /** Why the state serves no reads; null if it does. */
+  findObstacle(
+    { appliedIndex }: Pick<ApplyProgress, "appliedIndex">,
+    { applicableIndex }: Pick<CommittedLog, "applicableIndex">,
+  ): string | null {
+    if (this.isReached) {
+      return null;
+    }
+    if (this.#index <= applicableIndex) {
+      return `this replica is rebuilding its state from its log, and serves reads again at entry ${this.#index}; it has applied ${appliedIndex}`;
+    }
+    return this.#index <= this.#lastIndexAtStart
+      ? "this voter has rebuilt its state after a power failure, and serves no reads until a leader confirms its last entries"
+      : `this replica started without data, or had to discard it, and serves no reads until it has caught up with the leader; it has applied ${appliedIndex} entries`;
+  }
+}
