@@ -1,33 +1,30 @@
 // A sequence for each class of fault that drawn sequences have found.
-import { parseDatacenterId } from "@kvorum/base";
-import { DEFAULT_SETTINGS } from "@kvorum/replica";
-import { drawRunPlan, run } from "@kvorum/simulator";
+import { run } from "@kvorum/simulator";
 import { expect, test } from "vitest";
-import { type Step, topologyOfNames } from "../../packages/simulation/simulator/src/sequences/sequence-plan.ts";
+import { SequenceRun } from "../../packages/simulation/simulator/src/sequences/sequence-run.ts";
+import { planOfScript } from "../support/operator-script.ts";
+import { FOUND_SEQUENCES } from "./found-sequences.ts";
 
-const draw = (seed: number) => drawRunPlan({ seed, safetyMs: 1, isSequence: true });
-
-test.for([
-  ["a leader that a former host has told of a later epoch", 310_718, "remedy_stop_other_hosts"],
-  ["an empty node whose admission was interrupted", 330_073, "remedy_add"],
-  ["an empty node whose forced failover was interrupted", 344_272, "remedy_wipe"],
-  ["empty nodes whose promises withhold the region lease", 380_607, "remedy_wipe"],
-  ["a node in an epoch whose only voter was wiped", 371_563, "remedy_wipe"],
-  ["an empty node whose settings name no peer", 351_668, "remedy_restart"],
-  ["a member that takes itself for removed, and lacks an address", 420_099, "remedy_restart"],
-  ["an empty node that waits for a former member", 410_346, "remedy_unlist"],
-  ["a member whose removal a forced failover has undone", 354_310, "remedy_remove_if_gone"],
-] as const)("operator sequences: doctor has the remedy for %s", async ([, seed, remedy]) => {
-  const { violations, probes } = await run(draw(seed));
+test.for(FOUND_SEQUENCES)("operator sequences: the cluster recovers from $name", async (found) => {
+  const { violations, probes } = await run(planOfScript(found));
   expect(violations).toEqual([]);
-  expect(probes).toHaveProperty(remedy);
+  expect(Object.keys(probes)).toEqual(expect.arrayContaining(found.remedy === undefined ? [] : [found.remedy]));
 });
 
-test.for([
-  ["empty", 364_247],
-  ["rolled-back", 400_567],
-] as const)("operator sequences: %s voters recover from a leader that they do not know", async ([, seed]) => {
-  expect((await run(draw(seed))).violations).toEqual([]);
+test("operator sequences: a forced failover does not excuse a missing write from before its fork", async () => {
+  const { sequence, ...plan } = planOfScript({ names: "a1 b1", script: "kill a1; force-primary-down b1" });
+  const running = new SequenceRun({ ...plan, sequence: { ...sequence, isIdle: true } });
+  const { service } = running;
+  const useLeaders = service.useLeaders.bind(service);
+  service.useLeaders = () => {
+    const [first] = service.acknowledged;
+    if (first !== undefined && service.wasFailoverForced) {
+      service.acknowledged[0] = { ...first, key: "k-missing" };
+    }
+    return useLeaders();
+  };
+  await running.run();
+  expect(running.violations).toMatchObject([{ judge: "data-kept", message: expect.stringContaining("k-missing") }]);
 });
 
 test.for([
@@ -36,7 +33,7 @@ test.for([
   ["a1 b1", "partition b1; failover b1", /failover b1 .*refused.*does not hear b1/],
   ["a1 b1", "partition a1; add c1", /add c1 .*refused.*does not hear c1/],
   ["a1", "add b1,b2,b3", /a1 status leader.*learners b.,b.,b./],
-  ["a1 b1", "failover b1 100", /remedy failover a1/],
+  ["a1 b1", "failover b1 100 interrupted", /remedy failover a1/],
   ["a1 b1 c1", "copy-disk a1; roll-back a1", /force b1 done/],
   ["a1 b1", "copy-disk a1; failover b1; roll-back a1", /a1 status learner, epoch 0/],
   ["a1 b1", "copy-disk a1; kill b1; roll-back a1; start b1", /remedy wipe/],
@@ -54,24 +51,16 @@ test.for([
   ["a1 b1 c1", "isolate c1; partition b1; force-primary-down b1", /remedy force b1.*force b1 done/s],
   ["a1 b1 c1", "kill a1; kill c1", /force-primary-down b1 done.*remove c1 done/s],
   ["a1 b1", "kill b1; kill a1; start b1; force-primary-down b1", /force-primary-down b1 done/],
-  ["a1 a2 a3", "kill a1,a3; add b1; rebuild a1,a2,a3", /b1\S* status removed learner/],
+  ["a1 a2 a3", "kill a1,a3; add b1; rebuild a1,a2,a3", /remedy backup b1.*remedy restore/s],
   ["a1 b1", "stop a1; force-primary-down b1; stop b1; start a1; remove b1; boot-old-host b1", /remedy list b1/],
+  ["a1 a2 a3", "remove-unforced a3", /remove-unforced a3 .*add another voter first/],
+  ["a1 b1 b2", "remove-unforced b1; remove-unforced b2", /remove-unforced b1 done.*last datacenter/s],
+  ["a1 b1", "backup b1; restore a1", /a1 status leader, epoch 1/],
+  ["a1 b1", "archive a1; failover b1; restore a1", /a1 status leader, epoch 1/],
+  ["a1 b1 b2 c1", "lose a1,b2", /force-primary-down c1 done.*remove b2 done/s],
+  ["a1 a2 a3", "lose a1,a2", /remedy backup a3.*remedy restore.*a3 status leader/s],
 ] as const)("operator sequences: %s survive %s", async ([names, script, expected]) => {
-  const steps = script.split("; ").map((text) => {
-    const [kind, targets = "", interruptedAfterMs] = text.split(" ");
-    return {
-      kind,
-      datacenters: targets.split(",").map(parseDatacenterId),
-      ending: interruptedAfterMs ? "interrupted" : "awaited",
-      pauseMs: Number(interruptedAfterMs ?? 6_000),
-    } as Step;
-  });
-  const { violations, lastEvents } = await run({
-    ...draw(1),
-    topology: topologyOfNames(names.split(" ")),
-    settings: { ...DEFAULT_SETTINGS, regionLeaseMs: 2_000 },
-    sequence: { steps, isIdle: false, startsHostsLast: true },
-  });
+  const { violations, lastEvents } = await run(planOfScript({ names, script }));
   expect(violations).toEqual([]);
   expect(lastEvents.map(({ who, what, detail }) => `${who} ${what} ${detail}`).join("\n")).toMatch(expected);
 });

@@ -60,6 +60,7 @@ const CONTENTS: Readonly<Record<string, Contents>> = {
   "2dd0e12": LATER_CONTENTS,
   "17739d4": LATER_CONTENTS,
   "3c95083": LATER_CONTENTS,
+  "735264e": LATER_CONTENTS,
 };
 
 /** In an embedded store, the expiring record and the delayed message fall due between these moments. */

@@ -97,6 +97,13 @@ async function explain(thrown: unknown, request: AdviceRequest): Promise<unknown
     return lines.length === 1 ? thrown : new KvorumError(code, message, { remedy: lines.join("\n"), details });
   }
   const { message, remedy, details } = obstacleError(obstacle, request, situation);
+  if (request.wants === "eventual_read") {
+    // Any replica may answer it, so the replicas' own reasons come first.
+    return new KvorumError(thrown.code, `${thrown.message}; ${message}`, {
+      remedy,
+      details: { ...thrown.details, ...details },
+    });
+  }
   const doubt = thrown.code === "outcome_unknown" ? "; the write may or may not have been applied" : "";
   return new KvorumError(thrown.code, `${message}${doubt}`, {
     remedy,

@@ -50,6 +50,7 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
     force: options.force,
     isPrimaryDown: options.primaryDown,
     clusterFlag: clusterFlagOf(options.cluster),
+    isOnHosts: record.site.kind === "hosts",
   };
   return report(
     context,

@@ -47,7 +47,7 @@ export async function withClient<T>(context: CliContext, options: ClientOptions,
 function adviceRequestFrom(record: ClusterRecord, options: ClientOptions): AdviceRequest {
   const { cluster, timeout, consistency } = options;
   const isForLeader = needsLeaderNow(options);
-  const wants = consistency === undefined ? "write" : "read";
+  const wants = consistency === undefined ? "write" : consistency === "eventual" ? "eventual_read" : "read";
   return { record, named: cluster, region: regionFrom(record, options), wants, isForLeader, timeoutMs: timeout };
 }
 

@@ -13,6 +13,7 @@ export {
   REGION_LEASE_MS_DEFAULT,
   REGION_LEASE_MS_MAX,
 } from "./defaults.ts";
+export { canClaimSucceed } from "./failover/claim-quorum.ts";
 export { isLeaseNeeded, majorityOfRegions } from "./failover/region-lease.ts";
 export {
   createHistory,

@@ -114,3 +114,6 @@ export const CLOCK_SKEW_MS_MAX = 500;
 export const ARCHIVE_AGE_MS_MAX = 75_000;
 /** `doctor` also fails if an archiver has not reported for this long, in ms: enough for a restart. */
 export const ARCHIVE_SILENCE_MS_MAX = 60_000;
+
+/** A starting cluster whose copies disagree for this long, in ms, needs an operator: longer than a voter waits for its peers. */
+export const COPY_PROBLEM_CONFIRMED_MS = 3_000;

@@ -47,11 +47,16 @@ import {
   type Region,
 } from "@kvorum/base";
 import type { Member } from "@kvorum/raft";
-import { UNKNOWN_REGION } from "../cluster/placement.ts";
 import { EPOCH_ANSWER_WAIT_MS, EPOCH_CLAIM_RETRY_MS } from "../limits.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
 import type { ControlMessage } from "../ports/peer-transport.ts";
-import { majorityOfRegions } from "./region-lease.ts";
+import {
+  type Answered,
+  type ClaimTerms,
+  findClaimObstacle,
+  findMissingOfMajority,
+  findMissingPromises,
+} from "./claim-quorum.ts";
 
 type EpochClaimMessage = Extract<ControlMessage, { readonly kind: "epoch_claim" }>;
 type EpochPromise = Extract<ControlMessage, { readonly kind: "epoch_promise" }>;
@@ -68,19 +73,11 @@ export function claimIdAt(now: InstantMs): number {
   return Math.floor(now * 1000) % 2 ** 31;
 }
 
-export interface EpochClaimOptions {
-  readonly self: Member;
-  /** Every member of the cluster. */
-  readonly members: readonly Member[];
+export interface EpochClaimOptions extends ClaimTerms {
   /** Distinguishes this claim from this replica's earlier ones. */
   readonly claimId: number;
   /** The epoch to end: this replica's epoch at the time of the operator's request. */
   readonly ends: Epoch;
-  readonly isPrimaryDown: boolean;
-  /** With `isPrimaryDown`: most regions are down, so the epoch may begin without a lease. It serves once they are removed or return. */
-  readonly isMajorityDown?: boolean | undefined;
-  /** The cluster's isLeaseNeeded: without a lease, the claimant cannot know whether the old primary still serves. */
-  readonly isLeaseNeeded: boolean;
   /** Whether the claimant has joined the cluster; a response to the probe may make it. Default: it has. */
   readonly hasJoined?: () => boolean;
   readonly now: InstantMs;
@@ -146,7 +143,7 @@ export class EpochClaim {
   constructor(options: EpochClaimOptions) {
     this.#options = options;
     this.#phaseBeganAtMs = options.now;
-    this.#refusal = findObstacle(options);
+    this.#refusal = findClaimObstacle(options);
   }
 
   /** When `tick` next has a message to send. */
@@ -219,9 +216,7 @@ export class EpochClaim {
 
   /** Aborts if the log that the claimant has fetched turns the region lease off, since the old primary may then serve without one. */
   checkLease(isLeaseNeeded: boolean): void {
-    if (!isLeaseNeeded && !this.#options.isPrimaryDown) {
-      this.#refusal ??= NO_LEASE;
-    }
+    this.#refusal ??= findClaimObstacle({ ...this.#options, isLeaseNeeded });
   }
 
   /** A leader has requested a lease since this claim began. */
@@ -281,7 +276,7 @@ export class EpochClaim {
     const highest = Math.max(...this.#seen.values());
     let epoch = highest + 1;
     // The claimant's own region has answered.
-    while (this.#missingOfMajority(this.#regionOwning(epoch), this.#seen).length > 0) {
+    while (findMissingOfMajority(this.#options.members, this.#regionOwning(epoch), this.#seen).length > 0) {
       epoch += 1;
     }
     if (epoch > EPOCH_MAX) {
@@ -294,11 +289,12 @@ export class EpochClaim {
   }
 
   /** The required datacenters that have not responded; empty once there are enough responses. */
-  #missing(now: InstantMs, answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
-    const missing = this.#options.isPrimaryDown ? this.#missingOfRegion(now, answers) : this.#missingOfRegions(answers);
+  #missing(now: InstantMs, answers: Answered): readonly DatacenterId[] {
+    const awaited = this.#awaited(now, answers);
+    const missing = awaited.length > 0 ? awaited : findMissingPromises(this.#options, answers);
     return missing.length > 0 || this.#epoch === null
       ? missing
-      : this.#missingOfMajority(this.#regionOwning(this.#epoch), answers);
+      : findMissingOfMajority(this.#options.members, this.#regionOwning(this.#epoch), answers);
   }
 
   /** The region that may claim an epoch. Regions are ordered by name, since nodes may list their peers in any order. */
@@ -307,47 +303,14 @@ export class EpochClaim {
     return mustExist(regions[(epoch - 1) % regions.length], "a region");
   }
 
-  #missingOfMajority(region: Region, answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
-    const all = this.#options.members.filter((member) => member.region === region).map(({ datacenter }) => datacenter);
-    const missing = all.filter((datacenter) => !answers.has(datacenter));
-    return 2 * missing.length < all.length ? [] : missing;
-  }
-
-  /**
-   * Requires every datacenter of this region and of enough others for a majority, picking those with the fewest
-   * missing.
-   */
-  #missingOfRegions(answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
-    const { members, self } = this.#options;
-    const missingBy = new Map<string, DatacenterId[]>();
-    for (const { region, datacenter } of members) {
-      const missing = missingBy.get(region) ?? [];
-      missingBy.set(region, answers.has(datacenter) ? missing : [...missing, datacenter]);
-    }
-    const own = missingBy.get(self.region) ?? [];
-    missingBy.delete(self.region);
-    const others = [...missingBy.values()].sort((a, b) => a.length - b.length);
-    return [...own, ...others.slice(0, majorityOfRegions(members) - 1).flat()];
-  }
-
-  /** Waits up to a timeout for all datacenters; then requires this one, a majority of its region, and the regions for a lease. */
-  #missingOfRegion(now: InstantMs, answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
-    const { members, self } = this.#options;
-    const missing = members.filter(({ datacenter }) => !answers.has(datacenter));
-    if (now < addMs(this.#phaseBeganAtMs, EPOCH_ANSWER_WAIT_MS)) {
-      const reachable = missing.filter(({ datacenter }) => this.#epoch === null || this.#seen.has(datacenter));
-      if (reachable.length > 0) {
-        return reachable.map(({ datacenter }) => datacenter);
-      }
-    }
-    const ofRegion = answers.has(self.datacenter) ? this.#missingOfMajority(self.region, answers) : [self.datacenter];
-    const heard = new Set(members.filter(({ datacenter }) => answers.has(datacenter)).map(({ region }) => region));
-    return ofRegion.length > 0 ||
-      !this.#options.isLeaseNeeded ||
-      this.#options.isMajorityDown ||
-      heard.size >= majorityOfRegions(members)
-      ? ofRegion
-      : missing.filter(({ region }) => !heard.has(region)).map(({ datacenter }) => datacenter);
+  /** With the primary declared down, the claim still waits up to a timeout for every datacenter, since any may have the newest log. */
+  #awaited(now: InstantMs, answers: Answered): readonly DatacenterId[] {
+    const { members, isPrimaryDown } = this.#options;
+    return isPrimaryDown && now < addMs(this.#phaseBeganAtMs, EPOCH_ANSWER_WAIT_MS)
+      ? members
+          .map(({ datacenter }) => datacenter)
+          .filter((datacenter) => !answers.has(datacenter) && (this.#epoch === null || this.#seen.has(datacenter)))
+      : [];
   }
 
   #mostAdvanced(): Promised & { readonly datacenter: DatacenterId } {
@@ -389,27 +352,6 @@ export class EpochClaim {
       : `every datacenter of a majority of regions is needed, ${self.region} among them`;
   }
 }
-
-function findObstacle({ self, members, isPrimaryDown, isLeaseNeeded }: EpochClaimOptions): string | null {
-  if (!members.some(({ datacenter }) => datacenter === self.datacenter)) {
-    return `${self.datacenter} is not a member of the cluster`;
-  }
-  if (isPrimaryDown) {
-    return null;
-  }
-  const unknown = members.filter(({ region }) => region === UNKNOWN_REGION).map(({ datacenter }) => datacenter);
-  if (unknown.length > 0) {
-    return (
-      `the settings of ${self.datacenter} lack the members ${unknown.join(", ")}, which may have granted a lease: ` +
-      "restart it with the whole topology, or pass --primary-down if the old primary region is certainly down"
-    );
-  }
-  return isLeaseNeeded ? null : NO_LEASE;
-}
-
-const NO_LEASE =
-  "no region lease is in use (it takes three regions), so the old primary region may still be serving: " +
-  "pass --primary-down if it is certainly down";
 
 interface LogEnd {
   readonly logEpoch: Epoch;

@@ -3,12 +3,14 @@ import { KvorumError } from "@kvorum/base";
 import { findLeader } from "@kvorum/replica";
 import type { Cluster, ClusterNodeStatus, Failover, FailoverRequest, Run } from "../cluster.ts";
 import { findMissingVoters, findUnfinishedMove } from "../diagnosis/leader-problems.ts";
-import { lostMajorityAdvice } from "../diagnosis/lost-regions.ts";
+import { lostMajorityAdvice, needsPrimaryDown } from "../diagnosis/lost-regions.ts";
+import { findOtherTakeover } from "../diagnosis/takeover.ts";
 import { findUnfinishedFailover } from "../diagnosis/unfinished-failover.ts";
 
 export interface FailoverCommand extends FailoverRequest {
   /** The suffix that points a suggested command at this cluster. */
   readonly clusterFlag: string;
+  readonly isOnHosts?: boolean;
 }
 
 export interface CheckedFailover extends Failover {
@@ -19,7 +21,7 @@ export interface CheckedFailover extends Failover {
 /** @throws KvorumError invalid_argument — there is nothing to do; or as Cluster.failOver does */
 export async function checkAndFailOver(
   cluster: Pick<Cluster, "status" | "failOver">,
-  { clusterFlag, ...request }: FailoverCommand,
+  { clusterFlag, isOnHosts = false, ...request }: FailoverCommand,
   run: Run,
 ): Promise<CheckedFailover> {
   const { primaryRegion, datacenters } = await cluster.status();
@@ -40,7 +42,12 @@ export async function checkAndFailOver(
     };
   } catch (error) {
     const { code, message } = KvorumError.from(error);
-    const remedy = code === "epoch_refused" ? lostMajorityAdvice(nodes, clusterFlag) : null;
+    const regionsInFile = new Set(datacenters.map(({ region }) => region)).size;
+    const context = { clusterFlag, isOnHosts, needsPrimaryDown: needsPrimaryDown(nodes, regionsInFile) };
+    const remedy =
+      code === "epoch_refused"
+        ? (lostMajorityAdvice(nodes, clusterFlag) ?? findOtherTakeover(nodes, context, request))
+        : null;
     throw remedy === null ? error : new KvorumError(code, message, { remedy, cause: error });
   }
 }

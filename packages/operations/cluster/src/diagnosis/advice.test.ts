@@ -1,6 +1,6 @@
 // The advice that a user gets when the cluster cannot currently serve a request.
 import { type DatacenterId, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { findPreset, type LinkChange, votersOf } from "@kvorum/wan";
+import { findPreset, type LinkChange, learnersOf, votersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import type { ClusterStatus, DatacenterStatus } from "../cluster.ts";
 import { nodeStatus } from "../testing/node-status.ts";
@@ -33,6 +33,7 @@ function situationOf({
   startCommand = null,
 }: Setup): Situation {
   const voters = votersOf(TOPOLOGY);
+  const configuration = { voters, outgoing: [], learners: learnersOf(TOPOLOGY) };
   const members = TOPOLOGY.regions.flatMap(({ region, datacenters }) =>
     datacenters.map((datacenter) => ({ datacenter, region })),
   );
@@ -41,7 +42,7 @@ function situationOf({
       const process = killed.includes(datacenter) ? "gone" : paused.includes(datacenter) ? "paused" : "running";
       const lease = datacenter === LEADER ? { held: !isLeaseLost, expiresInMs: 0 } : null;
       const role = datacenter === LEADER ? "leader" : "learner";
-      const status = nodeStatus({ datacenter, region, lease, role, members, primaryRegion: VIRGINIA });
+      const status = nodeStatus({ datacenter, region, lease, role, members, configuration, primaryRegion: VIRGINIA });
       const node = process === "running" ? status : null;
       return {
         datacenter,
@@ -219,7 +220,7 @@ test("status with two regions of three lost: advises what will be accepted, and 
   );
   const killed = [...virginia, ...singapore];
   expect(adviceFor({ killed, isOnHosts: true })).toContain(
-    `stay down: run kvorum failover --to europe-west3 --force --primary-down, and then run ${remove(killed)}`,
+    `Then run kvorum failover --to europe-west3 --force --primary-down, and then run ${remove(killed)}`,
   );
   expect(adviceFor({ killed })).toBe("to write again: kvorum fault restart us-east4");
 });
@@ -238,7 +239,18 @@ test("advice: hosts of most voters may not return, so there is a remedy without 
   expect(failover).toMatch(/kvorum failover --to europe-west3 --force$/);
 });
 
-test("advice: a forced failover goes to a complete region, since it needs all of its promises", () => {
+test("advice: without two complete regions, a failover needs --primary-down, and says what to verify and what is lost", () => {
   const killed = [...votersOf(TOPOLOGY), "europe-west3-b"];
-  expect(clusterAdvice(situationOf({ killed })).at(-1)).toMatch(/--to asia-southeast1 --force$/);
+  expect(clusterAdvice(situationOf({ killed })).at(-1)).toBe(
+    `or, if they are lost: first verify that ${killed.join(", ")} are down and stay down, or two leaders may acknowledge writes. ` +
+      `Writes that only ${killed.join(", ")} received are lost. Then run kvorum failover --to asia-southeast1 --force --primary-down`,
+  );
+});
+
+test("advice: without a majority of any region, only hosts get the advice to restore a backup", () => {
+  const killed = [...votersOf(TOPOLOGY), "europe-west3-b", "asia-southeast1-b"];
+  expect(clusterAdvice(situationOf({ killed, isOnHosts: true, cluster: "ours.json" })).at(-1)).toMatch(
+    /kvorum backup last-copy.backup --datacenter europe-west3-a --cluster ours.json.*kvorum restore last-copy.backup --data restored --cluster ours.json/,
+  );
+  expect(clusterAdvice(situationOf({ killed })).at(-1)).toBe("to write again: kvorum fault restart us-east4");
 });

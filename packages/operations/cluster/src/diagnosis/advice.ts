@@ -1,7 +1,6 @@
 // Describes an obstacle and the command to run next. Shared by all commands that fail because of the cluster's state.
 import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import type { DatacenterStatus } from "../cluster.ts";
-import { VOTERS_TO_LOSE_ONE_MIN } from "../limits.ts";
 import { groupByHistory } from "../operator/histories.ts";
 import { historyProblems } from "./history-problems.ts";
 import { describeInjectedFaults } from "./injected-faults.ts";
@@ -10,12 +9,13 @@ import { lostMajorityAdvice } from "./lost-regions.ts";
 import { datacentersCutOff, isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
 import { Reachability } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
+import { describeTakeover, largeRegionsFirst, planTakeover } from "./takeover.ts";
 import { describeUnfinishedFailover, finishFailoverAdvice } from "./unfinished-failover.ts";
 
 /** The client and its request. */
 export interface Caller {
   readonly region: Region;
-  readonly wants: "read" | "write";
+  readonly wants: "read" | "eventual_read" | "write";
 }
 
 const REBUILD_ADVICE =
@@ -23,7 +23,7 @@ const REBUILD_ADVICE =
 
 /** Converts the obstacle to a command error. */
 export function obstacleError(obstacle: Obstacle, caller: Caller, situation: Situation): KvorumError {
-  const copy = caller.wants === "read" ? copyAdvice(caller.region, situation) : [];
+  const copy = caller.wants === "write" ? [] : copyAdvice(caller, situation);
   return new KvorumError(codeOf(obstacle), describeObstacle(obstacle, caller.region, situation), {
     details: detailsOf(obstacle, caller.region),
     remedy: withInjectedFaults([...copy, ...remedyFor(obstacle, situation)], situation).join("\n"),
@@ -128,10 +128,10 @@ function isOnlySilent({ process }: DatacenterStatus, { isOnHosts }: Situation): 
 }
 
 /** Where an eventual read can be served: in the local region if a node runs there, else in the nearest one. */
-function copyAdvice(region: Region, situation: Situation): readonly string[] {
+function copyAdvice({ region, wants }: Caller, situation: Situation): readonly string[] {
   const living = new Reachability(situation).livingFrom(region);
   const [nearest] = living;
-  if (nearest === undefined) {
+  if (nearest === undefined || (wants === "eventual_read" && living.includes(region))) {
     return [];
   }
   return living.includes(region)
@@ -143,13 +143,12 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
   const heal = `to heal the links: ${commandFor(situation, "fault heal")}`;
   const nodes = situation.status.datacenters.flatMap(({ node }) => node ?? []);
   const lostMajority = lostMajorityAdvice(nodes, situation.clusterFlag);
-  const isRegionLost = obstacle.kind === "leader_alone" || (obstacle.kind === "voters_away" && obstacle.isWholeRegion);
-  if (lostMajority !== null && isRegionLost && situation.isOnHosts) {
+  if (lostMajority !== null && obstacle.kind === "leader_alone" && situation.isOnHosts) {
     return [lostMajority];
   }
   switch (obstacle.kind) {
     case "unfinished_failover":
-      return [finishFailoverAdvice(obstacle, situation)];
+      return [finishFailoverAdvice(obstacle, nodes, situation)];
     case "voters_away": {
       const { startCommand, status } = situation;
       if (startCommand !== null && status.datacenters.every(({ process }) => process === "gone")) {
@@ -161,55 +160,55 @@ function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] 
         ];
       }
       // A local process can always be restarted, but a host may be lost permanently.
-      const mayFailOver = (obstacle.isWholeRegion || situation.isOnHosts) && lostMajority === null;
+      const mayFailOver = obstacle.isWholeRegion || situation.isOnHosts;
       return [
         restartAdvice(obstacle, situation),
         ...(situation.isOnHosts && !obstacle.isWholeRegion ? [REBUILD_ADVICE] : []),
-        ...(mayFailOver ? failoverAdvice(situation, { areVotersDown: true }) : []),
+        ...(mayFailOver ? takeoverAdvice(situation, { areVotersDown: true }) : []),
       ];
     }
     case "cut_off":
-      return [heal, ...(isLeaderAlone(situation, new Reachability(situation)) ? failoverAdvice(situation) : [])];
+      return [heal, ...(isLeaderAlone(situation, new Reachability(situation)) ? takeoverAdvice(situation) : [])];
     case "leader_alone":
       return [
-        ...(situation.changes.length > 0 ? [heal, ...failoverAdvice(situation)] : []),
+        ...(situation.changes.length > 0 ? [heal, ...takeoverAdvice(situation)] : []),
         ...downAdvice(situation.status.datacenters, situation.clusterFlag),
       ];
   }
 }
 
-/** The advice to force a failover, worded as the alternative to a remedy that loses no writes. Empty if no region could take over. */
-function failoverAdvice(
+/** How to serve without the nodes that are away, worded as the alternative to a remedy that loses no writes. Empty if there is no way. */
+function takeoverAdvice(
   situation: Situation,
   { areVotersDown = false }: { readonly areVotersDown?: boolean } = {},
 ): readonly string[] {
-  const target = findFailoverTarget(situation, areVotersDown);
-  if (target === undefined) {
-    return [];
-  }
-  const word = situation.needsPrimaryDown && areVotersDown ? " --primary-down" : "";
-  const when = situation.isOnHosts ? ", if they are down and not just unreachable from here," : "";
-  const command = commandFor(situation, `failover --to ${target} --force${word}`);
-  return [`or${when} fail over, and lose the writes that were not yet replicated: ${command}`];
-}
-
-/**
- * The primary region itself, if only voters elsewhere are down. Otherwise the nearest other region, preferably one that is complete,
- * since a claim needs all of its promises, and then one that tolerates the loss of a voter.
- */
-function findFailoverTarget(situation: Situation, areVotersDown: boolean): Region | undefined {
   const { primaryRegion, datacenters } = situation.status;
-  const datacentersIn = (region: Region): readonly DatacenterStatus[] =>
-    datacenters.filter((it) => it.region === region);
-  const isComplete = (region: Region): boolean => datacentersIn(region).every(({ node }) => node !== null);
-  if (areVotersDown && isComplete(primaryRegion)) {
-    return primaryRegion;
+  const nodes = datacenters.flatMap(({ node }) => node ?? []);
+  const nearest = new Reachability({ ...situation, changes: [] }).livingFrom(primaryRegion);
+  const others = largeRegionsFirst(
+    nearest.filter((region) => region !== primaryRegion),
+    nodes,
+  );
+  const reachability = new Reachability(situation);
+  const takeover = planTakeover(nodes, situation, {
+    // The primary region itself comes first if only voters elsewhere are down.
+    preferred:
+      areVotersDown && datacenters.every(({ region, node }) => region !== primaryRegion || node !== null)
+        ? [primaryRegion, ...others]
+        : others,
+    reaches: (from, to) => reachability.isOpen(from, to),
+  });
+  if (takeover?.kind === "failover") {
+    const when = situation.isOnHosts ? ", if they are down and not just unreachable from here," : "";
+    return [
+      `or${when} fail over, and lose the writes that were not yet replicated: ${describeTakeover(takeover, situation)}`,
+    ];
   }
-  const others = new Reachability({ ...situation, changes: [] })
-    .livingFrom(primaryRegion)
-    .filter((region) => region !== primaryRegion);
-  const complete = others.filter(isComplete);
-  return complete.find((region) => datacentersIn(region).length >= VOTERS_TO_LOSE_ONE_MIN) ?? complete[0] ?? others[0];
+  // A local process can always be restarted, so it is never worth a restore or the removal of regions.
+  const isDrastic = takeover?.kind === "restore" || takeover?.toRemove.length !== 0;
+  return takeover === null || !areVotersDown || (isDrastic && !situation.isOnHosts)
+    ? []
+    : [`or, if they are lost: ${describeTakeover(takeover, situation)}`];
 }
 
 function restartAdvice(

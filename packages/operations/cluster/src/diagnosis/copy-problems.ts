@@ -7,6 +7,7 @@ import { findNewest } from "../operator/find-newest.ts";
 import { isStoppedByHistory } from "../operator/histories.ts";
 import { replaceDiskSteps } from "./replace-disk.ts";
 import type { ClusterProblem, CommandContext } from "./situation.ts";
+import { describeTakeover, planTakeover } from "./takeover.ts";
 
 /** Only the first problem is reported, because it makes the evidence for the later ones unreliable. */
 export function findCopyProblem(nodes: readonly ClusterNodeStatus[], context: CommandContext): ClusterProblem | null {
@@ -22,7 +23,7 @@ export function findCopyProblem(nodes: readonly ClusterNodeStatus[], context: Co
 }
 
 /** The node with the latest commit among those that a forced failover could use. */
-export function findNewestCopy(nodes: readonly ClusterNodeStatus[]): ClusterNodeStatus | undefined {
+function findNewestCopy(nodes: readonly ClusterNodeStatus[]): ClusterNodeStatus | undefined {
   return nodes
     .filter(({ lastIndex, diverged, removal }) => lastIndex > 0 && diverged === null && removal === null)
     .toSorted(
@@ -31,18 +32,17 @@ export function findNewestCopy(nodes: readonly ClusterNodeStatus[]): ClusterNode
     .at(0);
 }
 
-/** Precedes the advice to force a failover, which discards what only the silent members have. Empty if all members respond. */
-function silentMembersCaveat(nodes: readonly ClusterNodeStatus[]): string {
+/** How to serve from the nodes that respond. That discards what only the silent members have. Null if no node has data. */
+export function findTakeoverAdvice(nodes: readonly ClusterNodeStatus[], context: CommandContext): string | null {
   const newest = findNewestCopy(nodes);
+  const takeover = planTakeover(nodes, context, { preferred: newest === undefined ? [] : [newest.region] });
   const silent =
     newest === undefined ? [] : membersOf(newest.configuration).filter((name) => !namesOf(nodes).includes(name));
-  return silent.length === 0
-    ? ""
-    : `${silent.join(", ")} may have newer writes, which a failover without them discards: bring them back first, and run doctor again. If they are lost, then `;
-}
-
-export function forcedFailoverCommand(region: string, { needsPrimaryDown, clusterFlag }: CommandContext): string {
-  return `kvorum failover --to ${region} --force${needsPrimaryDown ? " --primary-down" : ""}${clusterFlag}`;
+  const caveat =
+    silent.length === 0
+      ? ""
+      : `${silent.join(", ")} may have newer writes, which a failover without them discards: bring them back first, and run doctor again. If they are lost, then `;
+  return takeover && `${caveat}to write again: ${describeTakeover(takeover, context)}`;
 }
 
 function duplicateHost(nodes: readonly ClusterNodeStatus[], { clusterFlag }: CommandContext): ClusterProblem | null {
@@ -121,14 +121,14 @@ function votersWithoutData(nodes: readonly ClusterNodeStatus[], context: Command
   return {
     verdict: "bad",
     detail: `the voters ${found}, and ${survivor.datacenter} has the newest copy that responds`,
-    remedy: `${silentMembersCaveat(nodes)}to write again: ${forcedFailoverCommand(survivor.region, context)}`,
+    remedy: findTakeoverAdvice(nodes, context) ?? "bring back the other members, and run doctor again",
   };
 }
 
 /** A removed node cannot lead, so its data returns to service only through a restore. */
 function membersWithoutData(
   nodes: readonly ClusterNodeStatus[],
-  { clusterFlag }: CommandContext,
+  { clusterFlag, isOnHosts = false }: CommandContext,
 ): ClusterProblem | null {
   const members = nodes.filter(({ removal }) => removal === null);
   const [holder] = nodes
@@ -143,7 +143,7 @@ function membersWithoutData(
   return {
     verdict: "bad",
     detail: `the members ${namesOf(members).join(", ")} are all empty. ${holder.datacenter} is not a member, and has a copy that may be old`,
-    remedy: `if an earlier disk of a member still exists, start that member on it. Otherwise save the copy with kvorum backup last-copy.backup --datacenter ${holder.datacenter}${clusterFlag}, and create the cluster again from it or from a newer backup, with kvorum restore`,
+    remedy: `if an earlier disk of a member still exists, start that member on it. Otherwise save the copy with kvorum backup last-copy.backup --datacenter ${holder.datacenter}${clusterFlag}, and create the cluster again from it or from a newer backup, with kvorum restore last-copy.backup --data restored${isOnHosts ? clusterFlag : ""}`,
   };
 }
 

@@ -117,8 +117,15 @@ function provisional(nodes: readonly ClusterNodeStatus[]): ClusterProblem | null
 }
 
 function emptyNodes(nodes: readonly ClusterNodeStatus[], { clusterFlag }: CommandContext): ClusterProblem | null {
-  const empty = nodes.filter(({ history, lastIndex }) => history === null && lastIndex === 0);
   const holders = namesOf(nodes.filter(({ lastIndex }) => lastIndex > 0));
+  const empty = nodes.filter(({ history, lastIndex }) => (history === null || holders.length === 0) && lastIndex === 0);
+  const [noData, restore] =
+    holders.length > 0
+      ? ["", ""]
+      : [
+          "; no node that responds has data",
+          "; if every disk with data is lost, only kvorum restore of a backup or an archive brings it back",
+        ];
   // An empty node asks only the peers in its settings.
   const unaware = empty.filter(({ configuration }) => !membersOf(configuration).some((it) => holders.includes(it)));
   const restart =
@@ -127,8 +134,8 @@ function emptyNodes(nodes: readonly ClusterNodeStatus[], { clusterFlag }: Comman
     ? null
     : {
         verdict: "bad",
-        detail: `${namesOf(empty).join(", ")}: empty, and waiting for a peer that has data`,
-        remedy: `${restart}check the links to the other datacenters, and announce a new address with kvorum datacenter add NAME${clusterFlag}; only the first start of a new cluster needs KVORUM_BOOTSTRAP=true, the default`,
+        detail: `${namesOf(empty).join(", ")}: empty, and waiting for a peer that has data${noData}`,
+        remedy: `${restart}check the links to the other datacenters, and announce a new address with kvorum datacenter add NAME${clusterFlag}; only the first start of a new cluster needs KVORUM_BOOTSTRAP=true, the default${restore}`,
       };
 }
 

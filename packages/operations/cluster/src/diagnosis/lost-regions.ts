@@ -4,6 +4,7 @@ import { findLeader, REGION_LEASE_REGIONS_MIN } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { findNewest } from "../operator/find-newest.ts";
 import { findRegionLeaseMs, lacksLeaseMajority } from "../operator/member-lists.ts";
+import { removalSteps } from "./takeover.ts";
 
 /**
  * Whether there is no region lease, so that a forced failover needs the operator to assert that the primary region is down.
@@ -17,33 +18,22 @@ export function needsPrimaryDown(nodes: readonly ClusterNodeStatus[], regionsInF
   );
 }
 
-/** No region can get the lease while most regions are down. @returns how to write again without them; null if a majority responds */
+/** A leader gets no lease while most regions are down. @returns how it can write again without them; null if a majority responds, or no leader */
 export function lostMajorityAdvice(nodes: readonly ClusterNodeStatus[], clusterFlag: string): string | null {
   const newest = findNewest(nodes);
-  const members = newest?.members ?? [];
-  const up = regionsOf(members.filter(({ datacenter }) => nodes.some((node) => node.datacenter === datacenter)));
-  const lost = members.filter(({ region }) => !up.includes(region));
-  if (
-    newest?.removal !== null ||
-    !lacksLeaseMajority(
-      newest,
-      nodes.map(({ datacenter }) => datacenter),
-    )
-  ) {
+  const responding = nodes.map(({ datacenter }) => datacenter);
+  if (newest?.removal !== null || findLeader(nodes) === undefined || !lacksLeaseMajority(newest, responding)) {
     return null;
   }
-  const condition = `no majority of the regions responds. Restore ${regionsOf(lost).join(" or ")}; or, if they are certainly down and stay down`;
-  const names = lost.map(({ datacenter }) => datacenter).join(", ");
-  const remove = `run kvorum datacenter remove NAME --force${clusterFlag} for each of ${names}`;
-  if (findLeader(nodes) !== undefined) {
-    return `${condition}, ${remove}`;
-  }
-  if (newest.region === newest.primaryRegion) {
-    return null; // its voters must elect a leader first
-  }
+  const up = regionsOf(newest.members.filter(({ datacenter }) => responding.includes(datacenter)));
+  const lost = newest.members.filter(({ region }) => !up.includes(region));
+  const steps = removalSteps(
+    lost.map(({ datacenter }) => datacenter),
+    clusterFlag,
+  );
   return (
-    `${condition}: run kvorum failover --to ${newest.region} --force --primary-down${clusterFlag}, and then ${remove}. ` +
-    "The failover loses the writes that were not yet replicated"
+    `no majority of the regions responds. Restore ${regionsOf(lost).join(" or ")}; or, if they are certainly down and stay down, ${steps}. ` +
+    "If they still run, they can take over, and two leaders may acknowledge writes"
   );
 }
 

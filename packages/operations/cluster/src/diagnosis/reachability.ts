@@ -22,20 +22,20 @@ export class Reachability {
   /** Whether a region's clients, or a node, can reach `datacenter`, directly or through another running node. */
   leads(from: Region | DatacenterId, datacenter: DatacenterId): boolean {
     return (
-      this.#isOpen(from, datacenter) ||
-      this.#running.some((other) => this.#isOpen(from, other) && this.#isOpen(other, datacenter))
+      this.isOpen(from, datacenter) ||
+      this.#running.some((other) => this.isOpen(from, other) && this.isOpen(other, datacenter))
     );
   }
 
   /** Regions with a running datacenter that clients in `region` can reach, nearest first. */
   livingFrom(region: Region): readonly Region[] {
-    const reached = this.#running.filter((datacenter) => this.#isOpen(region, datacenter));
+    const reached = this.#running.filter((datacenter) => this.isOpen(region, datacenter));
     const nearest = reached.toSorted((a, b) => this.#rttMs(region, a) - this.#rttMs(region, b));
     return [...new Set(nearest.map((datacenter) => this.#regionOf(datacenter)))];
   }
 
   /** Both directions: the response has to get back. */
-  #isOpen(a: string, b: string): boolean {
+  isOpen(a: string, b: string): boolean {
     const isCut = (from: string, to: string): boolean => this.#model.link({ from, to }).conditions.partitioned;
     return a === b || !(isCut(a, b) || isCut(b, a));
   }

@@ -27,7 +27,8 @@ export function clusterFlagOf(named: string | undefined): string {
 }
 
 /** What a suggested command depends on. */
-export type CommandContext = Pick<Situation, "clusterFlag" | "needsPrimaryDown">;
+export type CommandContext = Pick<Situation, "clusterFlag" | "needsPrimaryDown" | "isOnHosts"> &
+  Partial<Pick<Situation, "topology">>;
 
 export interface ClusterProblem {
   readonly verdict: "warning" | "bad";

@@ -4,6 +4,8 @@ import type { DatacenterId, Region } from "@kvorum/base";
 import { findLeader } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { replaceDiskAdvice } from "./replace-disk.ts";
+import type { CommandContext } from "./situation.ts";
+import { describeTakeover, planTakeover } from "./takeover.ts";
 
 export interface UnfinishedFailover {
   readonly epoch: number;
@@ -53,20 +55,19 @@ export function describeUnfinishedFailover({ epoch, frozen }: UnfinishedFailover
   return `a forced failover is unfinished: ${frozen.join(", ")} promised epoch ${epoch}, which has not begun, and left the current one`;
 }
 
-/** @param needsPrimaryDown there is no region lease, so the operator must make sure that the old primary region is down */
 export function finishFailoverAdvice(
   { toRegion, leftoverAdvice, silentClaimant }: UnfinishedFailover,
-  { needsPrimaryDown, clusterFlag }: { readonly needsPrimaryDown: boolean; readonly clusterFlag: string },
+  nodes: readonly ClusterNodeStatus[],
+  context: CommandContext,
 ): string {
   if (leftoverAdvice !== null) {
     return `the cluster does not need their data. Unless the failover is still running: ${leftoverAdvice}`;
   }
-  const command = `kvorum failover --to ${toRegion} --force`;
+  const takeover = planTakeover(nodes, context, { preferred: [toRegion] }) ?? { kind: "failover", region: toRegion };
   const condition =
     silentClaimant === null
       ? "unless it is still running"
       : `${silentClaimant} claimed that epoch and may have begun it: bring it back first. Only if it is lost, with the writes that only it has`;
-  return needsPrimaryDown
-    ? `${condition}, stop the old primary region and finish it: ${command} --primary-down${clusterFlag}`
-    : `${condition}, finish it: ${command}${clusterFlag}`;
+  const step = takeover.kind === "restore" ? ", and if the missing datacenters do not return" : ", finish it";
+  return `${condition}${step}: ${describeTakeover(takeover, context)}`;
 }

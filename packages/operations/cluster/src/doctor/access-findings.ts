@@ -63,7 +63,7 @@ export function accessFindings(examination: Examination): readonly Finding[] {
 
 function reachProblems(
   { datacenter, probes, failure }: Examined,
-  { status, clusterFlag }: Situation,
+  { status, clusterFlag, isOnHosts }: Situation,
 ): readonly Problem[] {
   const silent = status.datacenters.find((it) => it.datacenter === datacenter && it.node === null);
   if (silent !== undefined && silent.process !== "running") {
@@ -72,9 +72,18 @@ function reachProblems(
     const remedy = recoveryCommand(silent.process, isOnly ? datacenter : "NAME", clusterFlag);
     return [{ verdict: "bad", where: datacenter, what, remedy }];
   }
-  const closed = probes.flatMap((knock) =>
-    knock.kind === "closed" ? [problemOfCode(`${datacenter} (${knock.address})`, knock)] : [],
-  );
+  // Only a leader can remove a member.
+  const ifLost =
+    isOnHosts && silent !== undefined && status.leader !== null
+      ? `; if that host is lost for good and stays off: kvorum datacenter remove NAME --force${clusterFlag}, and take it out of the cluster file`
+      : "";
+  const closed = probes
+    .flatMap((knock) => (knock.kind === "closed" ? [problemOfCode(`${datacenter} (${knock.address})`, knock)] : []))
+    .map((problem) =>
+      /^(nothing listens|no answer)$/.test(problem.what)
+        ? { ...problem, remedy: `${problem.remedy}${ifLost}` }
+        : problem,
+    );
   if (failure === undefined || failure.code === "unauthenticated" || failure.code === "permission_denied") {
     return closed;
   }

@@ -119,7 +119,7 @@ test("clusterFindings: a promised epoch that has not begun fails, with the comma
   const lastIndex = createLogIndex(5);
   expect(errorOutput({ runtime, lastIndex })).toMatch(/^bad failover: .*unfinished.*kvorum failover --to \S+ --force$/);
   expect(errorOutput({ runtime: { ...runtime, regionLeaseMs: 0 }, lastIndex })).toMatch(
-    /stop the old primary.*--primary-down$/,
+    /first verify that .*two leaders.*--primary-down$/,
   );
   expect(errorOutput({ runtime, lastIndex, epoch: createEpoch(1) })).toBe("");
 });
@@ -192,15 +192,17 @@ test("clusterFindings: a node that counts other members than the leader, or does
 test("clusterFindings: a lost primary region gets the advice of status, unless its voters only deny access", () => {
   const voters = ["a", "b", "c"].map((letter) => parseDatacenterId(`us-east4-${letter}`));
   const learner = { datacenter: parseDatacenterId("europe-west3-a"), region: parseRegion("europe-west3") };
+  const primaryRegion = parseRegion("us-east4");
   const configuration = { voters, outgoing: [], learners: [learner.datacenter] };
-  const status = nodeStatus({ ...learner, role: "learner", primaryRegion: parseRegion("us-east4"), configuration });
+  const members = [...voters.map((datacenter) => ({ datacenter, region: primaryRegion })), learner];
+  const status = nodeStatus({ ...learner, role: "learner", primaryRegion, configuration, members });
   const remedyWith = (voter: Partial<Examined>): string | null | undefined =>
     findingsFor([
       ...voters.map((name) => ({ datacenter: name, probes: [], ...voter })),
       { datacenter: learner.datacenter, probes: [], status },
     ]).find(({ name }) => name === "leader")?.remedy;
   expect(remedyWith({})).toMatch(
-    /^us-east4 is down; to write again: restart the voters .* lose the writes .*: kvorum failover --to europe-west3 --force$/,
+    /^us-east4 is down; to write again: restart the voters .* are lost\. Then run kvorum failover --to europe-west3 --force --primary-down$/,
   );
   expect(remedyWith({ failure: new KvorumError("unauthenticated", "no") })).toMatch(/^first get access/);
 });

@@ -4,7 +4,7 @@ import type { NodeStatus } from "@kvorum/protocol";
 import { membersOf } from "@kvorum/raft";
 import { CLOCK_TOLERANCE_MS, findLeader } from "@kvorum/replica";
 import { writeAdvice } from "../diagnosis/advice.ts";
-import { findCopyProblem, findNewestCopy, forcedFailoverCommand } from "../diagnosis/copy-problems.ts";
+import { findCopyProblem, findTakeoverAdvice } from "../diagnosis/copy-problems.ts";
 import { historyProblems, seenHistories } from "../diagnosis/history-problems.ts";
 import { describeInjectedFaults } from "../diagnosis/injected-faults.ts";
 import { findMissingVoters, findRivalLeaders, findUnfinishedMove } from "../diagnosis/leader-problems.ts";
@@ -209,7 +209,7 @@ function failover({ statuses, situation }: Answers): readonly Finding[] {
     const move = findUnfinishedMove(statuses, situation.clusterFlag);
     return move === null ? [] : [{ name: "failover", ...move }];
   }
-  const remedy = finishFailoverAdvice(unfinished, situation);
+  const remedy = finishFailoverAdvice(unfinished, statuses, situation);
   return [{ name: "failover", verdict: "bad", detail: describeUnfinishedFailover(unfinished), remedy }];
 }
 
@@ -233,7 +233,7 @@ function regionLease({ statuses }: Answers): readonly Finding[] {
           verdict: "warning",
           where,
           what: `its setting of ${leaseMs} ms is ignored, because the cluster's lease is ${loggedMs} ms`,
-          remedy: `set KVORUM_REGION_LEASE_MS to ${loggedMs}, or give kvorum up --region-lease ${loggedMs}ms; only a new or restored cluster takes its lease from that setting`,
+          remedy: `set KVORUM_REGION_LEASE_MS to ${loggedMs}: only a new or restored cluster takes its lease from that setting. For a local cluster, kvorum up --region-lease sets both`,
         }),
       );
     return findingsOf(name, ignored, null);
@@ -282,21 +282,15 @@ function findUnlistedAdvice({ statuses, datacenters }: Answers): string | undefi
   return `the cluster continues elsewhere, without these nodes: add ${unlisted.join(", ")} to the cluster file and to their topology, restart ${stopped}, and run doctor again`;
 }
 
-/** A forced failover is the last resort, and is safe to suggest only if it can fence every voter and read every log. */
-function electionAdvice({ statuses, situation }: Answers): string {
+/** A forced failover is the last resort. */
+function electionAdvice({ situation }: Answers): string {
   const advice = "unless an election is in progress, check the links between the voters";
-  const newest = findNewestCopy(statuses);
-  if (
-    findCopyProblem(
-      situation.status.datacenters.flatMap(({ node }) => node ?? []),
-      situation,
-    ) !== null
-  ) {
+  const nodes = situation.status.datacenters.flatMap(({ node }) => node ?? []);
+  if (findCopyProblem(nodes, situation) !== null) {
     return 'follow the finding "history"';
   }
-  return newest === undefined || situation.status.datacenters.some(({ node }) => node === null)
-    ? advice
-    : `${advice}; if they are up and no leader is elected within 10 s: ${forcedFailoverCommand(newest.region, situation)}`;
+  const takeover = findTakeoverAdvice(nodes, situation);
+  return takeover === null ? advice : `${advice}; if they are up and no leader is elected within 10 s, ${takeover}`;
 }
 
 /** The advice of `status` and of errors. It assumes that a node without a status is down, and that the cluster file is right. */

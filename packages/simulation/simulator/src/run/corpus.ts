@@ -96,12 +96,18 @@ export const CORPUS_SEEDS_MIN = 100;
 /** What a corpus of operator sequences must cover, so that its checks cannot pass by examining nothing. */
 export const SEQUENCE_PROBES: readonly string[] = [
   "add_done",
+  "archive_restored",
+  "backup_restored",
   "command_checked",
   "doctor_checked",
   "failover_done",
   "fault_clone",
+  "fault_lose",
+  "fault_replace",
   "fault_roll_back",
   "force_primary_down_done",
+  "remedy_restore",
   "remedy_start",
   "remove_done",
+  "remove_unforced_done",
 ];

@@ -218,11 +218,11 @@ class Run {
     const { seed, settings } = this.#plan;
     const random = createPrng(seed, "progress");
     let slow: readonly Violation[] = await this.#drive(checkRestartInPartition(this.#world, random));
-    if (slow.length === 0 && settings.logKeptBytesMax >= CATCH_UP.logBytesMin) {
-      if (!(await this.#untilAgreement(() => true))) {
-        return this.#crashes.length > 0 ? "crashed" : this.#isOver ? "wrong" : "stuck";
-      }
-      this.#phase = "judgement";
+    if (slow.length === 0 && !(await this.#untilAgreement(() => true)) && !this.#isOver) {
+      return "stuck";
+    }
+    this.#phase = "judgement";
+    if (slow.length === 0 && !this.#isOver && settings.logKeptBytesMax >= CATCH_UP.logBytesMin) {
       slow =
         seed % CATCH_UP.seeds === 0
           ? await checkCatchUpRate(this.#world)

@@ -27,7 +27,7 @@ import { SEQUENCE } from "../limits.ts";
 import type { Hosts } from "./hosts.ts";
 import { topologyOfNames } from "./sequence-plan.ts";
 
-const CLUSTER_ID = "simulated";
+export const CLUSTER_ID = "simulated";
 
 export class HostOperator implements FailoverOperator, MemberOperator {
   readonly clock: ClusterClock;

@@ -1,5 +1,6 @@
 // The hosts of a sequence, the operator's cluster file, and the events that happen to hosts.
 import { type DatacenterId, mustExist } from "@kvorum/base";
+import type { Restore } from "@kvorum/replica";
 import { SimCluster, type SimClusterOptions, type SimDatacenter } from "@kvorum/sim-cluster";
 import type { DiskImage } from "@kvorum/storage";
 import { datacentersOf, votersOf } from "@kvorum/wan";
@@ -41,6 +42,11 @@ export class Hosts {
 
   get running(): readonly SimDatacenter[] {
     return this.used.filter(({ replica }) => replica !== null);
+  }
+
+  /** According to the cluster file. */
+  get configuration(): Restore["configuration"] {
+    return this.#configurationOf(this.listed);
   }
 
   /** Starts the cluster, and then forbids another bootstrap, as the runbook says. */
@@ -100,8 +106,10 @@ export class Hosts {
       partition: () => this.#partition(hosts),
       isolate: () => each((host) => this.isolated.add(host)).then(() => this.#partition(hosts)),
       heal: () => this.#heal(),
+      lose: () => each((host) => this.#lose(host)),
+      replace: () => each((host) => this.#replace(host)),
     };
-    this.hasDiskFault ||= ["wipe", "roll-back", "clone"].includes(event);
+    this.hasDiskFault ||= ["wipe", "roll-back", "clone", "replace"].includes(event);
     await actions[event]();
     this.disturbedAtMs = event === "copy-disk" ? this.disturbedAtMs : this.nowMs;
   }
@@ -110,6 +118,18 @@ export class Hosts {
     await Promise.all(hosts.map((host) => host.stop()));
     await Promise.all(hosts.map((host) => whileStopped?.(host)));
     await Promise.all(hosts.map((host) => host.start()));
+  }
+
+  #lose(host: SimDatacenter): Promise<void> {
+    host.setLost(true);
+    return host.kill();
+  }
+
+  /** An empty host takes over the name and the address. */
+  async #replace(host: SimDatacenter): Promise<void> {
+    await host.wipe();
+    host.setLost(false);
+    await host.start();
   }
 
   /** The clones call each other, and otherwise the hosts of the cluster, which do not know them. */
@@ -149,14 +169,16 @@ export class Hosts {
   }
 
   #configure(host: SimDatacenter, file: ReadonlyMap<DatacenterId, SimDatacenter>): void {
+    const { members, ...configuration } = this.#configurationOf(file);
+    const hosts = new Map([...file].map(([name, { id }]) => [name, id]));
+    host.configure({ members, hosts, configuration, mayBootstrap: false });
+  }
+
+  #configurationOf(file: ReadonlyMap<DatacenterId, SimDatacenter>): Restore["configuration"] {
     const names = [...file.keys()];
     const remaining = names.filter((name) => this.#voters.includes(name));
     const voters = remaining.length > 0 ? remaining : names.slice(0, 1);
-    host.configure({
-      members: [...file].map(([datacenter, { region }]) => ({ datacenter, region })),
-      hosts: new Map([...file].map(([name, { id }]) => [name, id])),
-      configuration: { voters, outgoing: [], learners: names.filter((name) => !voters.includes(name)) },
-      mayBootstrap: false,
-    });
+    const members = [...file].map(([datacenter, { region }]) => ({ datacenter, region }));
+    return { voters, outgoing: [], learners: names.filter((name) => !voters.includes(name)), members };
   }
 }

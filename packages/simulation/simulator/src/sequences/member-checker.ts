@@ -39,7 +39,7 @@ export class MemberChecker {
   #checkChange(before: Configuration, after: Configuration): readonly Violation[] {
     return [...new Set([...membersOf(before), ...membersOf(after)])].flatMap((name) => {
       const change = { name, from: roleOf(name, before), to: roleOf(name, after) };
-      return change.from === change.to || [...this.open].some((command) => isAskedFor(command, change))
+      return change.from === change.to || [...this.open].some((command) => isAskedFor(command, change, after))
         ? []
         : [
             {
@@ -61,6 +61,7 @@ function roleOf(name: DatacenterId, { voters, learners }: Configuration): Role {
 function isAskedFor(
   { kind, datacenter }: Command,
   { name, from, to }: { readonly name: DatacenterId; readonly from: Role; readonly to: Role },
+  after: Configuration,
 ): boolean {
   switch (kind) {
     case "add":
@@ -70,6 +71,14 @@ function isAskedFor(
       return name === datacenter && (from === "no member" || to === "voter");
     case "remove":
       return name === datacenter && to === "no member";
+    case "remove-unforced": {
+      const keepsRegion = membersOf(after).some(
+        (other) => other !== name && regionOfName(other) === regionOfName(name),
+      );
+      return (
+        name === datacenter && to === "no member" && keepsRegion && (from === "learner" || after.voters.length >= 3)
+      );
+    }
     case "failover":
     case "force":
     case "force-primary-down":

@@ -13,8 +13,10 @@ export interface RepairStep {
     | "restart"
     | "restore-lease"
     | "stop"
-    | "stop-primary"
     | "remove-if-gone"
+    | "remove-if-lost"
+    | "backup"
+    | "restore"
     | "stop-other-hosts";
   readonly datacenters: readonly DatacenterId[];
 }
@@ -28,7 +30,7 @@ const PHRASES: readonly (readonly [RegExp, RepairStep["kind"]])[] = [
   [/restart ((?:[abc]\d(?:, )?)+)/, "restart"],
   [/restart the nodes with the same KVORUM_REGION_LEASE_MS/, "restore-lease"],
   [/keep ((?:[abc]\d(?:, )?)+) stopped/, "stop"],
-  [/stop the old primary region.* --to ([\w-]+)/, "stop-primary"],
+  [/first verify that no other host runs as ((?:[abc]\d(?:, )?)+)/, "stop-other-hosts"],
   [/if they are gone, .* for each of (.*)/, "remove-if-gone"],
   [/stop every other host that runs as ((?:[abc]\d(?:, )?)+)/, "stop-other-hosts"],
   [/stop ((?:[abc]\d(?:, )?)+)(?: together, )?move (?:its|their) data aside/, "wipe"],
@@ -37,6 +39,9 @@ const PHRASES: readonly (readonly [RegExp, RepairStep["kind"]])[] = [
   [/kvorum failover --to ([\w-]+) --force --primary-down/, "force-primary-down"],
   [/run kvorum datacenter remove NAME --force for each of ((?:[abc]\d(?:, )?)+)/, "remove"],
   [/kvorum datacenter add (\w+)/, "add"],
+  [/if that host is lost for good.*kvorum datacenter remove NAME --force/, "remove-if-lost"],
+  [/kvorum backup last-copy.backup --datacenter (\w+)/, "backup"],
+  [/kvorum restore last-copy.backup/, "restore"],
 ];
 
 /** The steps of a finding's remedy, in the order of its text. @param listed the datacenters that the operator has had */
@@ -46,7 +51,9 @@ export function readRemedy({ detail, remedy }: Finding, listed: readonly Datacen
   const found = PHRASES.flatMap(([phrase, kind]) => {
     const match = phrase.exec(remedy ?? "");
     const datacenters = namesIn(match?.[1] === undefined || match[1] === "NAME" ? detail.split(": ")[0] : match[1]);
-    return match === null || datacenters.length === 0 ? [] : [{ at: match.index, kind, datacenters }];
+    return match === null || (datacenters.length === 0 && kind !== "restore")
+      ? []
+      : [{ at: match.index, kind, datacenters }];
   });
   return found.sort((a, b) => a.at - b.at).map(({ kind, datacenters }) => ({ kind, datacenters }));
 }

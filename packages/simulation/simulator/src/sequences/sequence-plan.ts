@@ -30,10 +30,23 @@ const HOST_EVENTS = [
   "isolate",
   "heal",
 ] as const;
-const COMMANDS = ["add", "rebuild", "promote", "remove", "failover", "force", "force-primary-down"] as const;
+/** Drawn only at the end of a sequence. */
+const LOSSES = ["lose", "replace"] as const;
+/** `remove` has --force. */
+const COMMANDS = [
+  "add",
+  "rebuild",
+  "promote",
+  "remove",
+  "remove-unforced",
+  "failover",
+  "force",
+  "force-primary-down",
+] as const;
+const COPY_STEPS = ["backup", "archive", "restore"] as const;
 
 const stepSchema = z.strictObject({
-  kind: z.enum([...HOST_EVENTS, ...COMMANDS]),
+  kind: z.enum([...HOST_EVENTS, ...LOSSES, ...COMMANDS, ...COPY_STEPS]),
   /** A `datacenter` command runs once for each, in parallel. A failover goes to their region. */
   datacenters: z
     .array(
@@ -60,7 +73,7 @@ export const sequenceSchema = z.strictObject({
 
 export type Step = Readonly<z.output<typeof stepSchema>>;
 export type Sequence = Readonly<z.output<typeof sequenceSchema>>;
-export type HostEvent = (typeof HOST_EVENTS)[number];
+export type HostEvent = (typeof HOST_EVENTS | typeof LOSSES)[number];
 export type CommandKind = (typeof COMMANDS)[number];
 
 const REGIONS: Readonly<Record<string, string>> = { a: "us-east4", b: "us-west1", c: "europe-west4" };
@@ -74,7 +87,9 @@ const PRECEDED_BY: Partial<Record<Step["kind"], readonly Step["kind"][]>> = {
   "boot-old-host": ["rebuild", "remove"],
   heal: ["partition", "isolate"],
   promote: ["add", "remove"],
+  restore: ["backup", "archive"],
 };
+const LOSS_SHARE = 1 / 3;
 
 export function isCommand(kind: Step["kind"]): kind is CommandKind {
   return COMMANDS.some((command) => command === kind);
@@ -105,7 +120,7 @@ export function describeStep({ kind, datacenters, ending }: Step): string {
   return `${kind} ${datacenters.join(",")}${ending === "awaited" ? "" : ` (${ending})`}`;
 }
 
-/** One to three regions of one or three datacenters each, and 4 to 12 steps. */
+/** One to three regions of one or three datacenters each, and 4 to 12 steps. A third of the sequences then lose hosts for good. */
 export function drawSequence(random: Prng): { readonly topology: Topology; readonly sequence: Sequence } {
   const letters = Object.keys(REGIONS);
   const regions = letters
@@ -117,7 +132,7 @@ export function drawSequence(random: Prng): { readonly topology: Topology; reado
       .slice(0, 3),
   );
   // Each seed leaves out some kinds, so that the others combine more often.
-  const kinds = [...HOST_EVENTS, ...COMMANDS].filter(
+  const kinds = [...HOST_EVENTS, ...COMMANDS, ...COPY_STEPS].filter(
     (kind) => kind === "kill" || kind in PRECEDED_BY || random.float() < 0.6,
   );
   const steps: Step[] = [];
@@ -137,7 +152,7 @@ export function drawSequence(random: Prng): { readonly topology: Topology; reado
   return {
     topology: topologyOfNames(regions.flat()),
     sequence: {
-      steps: withFailovers(random.stream("failovers"), steps, regions),
+      steps: withLoss(random.stream("loss"), withFailovers(random.stream("failovers"), steps, regions), regions),
       isIdle: random.float() < 0.25,
       startsHostsLast: random.float() < 0.5,
     },
@@ -169,6 +184,27 @@ function withFailovers(
       ? [stepOf(mayHaveLease ? "force" : "force-primary-down", drawOne(random, others).slice(0, 1))]
       : [];
   return [...first, ...steps.toSpliced(lostAt + 1, 0, ...reaction)];
+}
+
+/** Some of the lost hosts may be replaced. Half of these sequences are short, so that the loss meets a healthy cluster too. */
+function withLoss(
+  random: Prng,
+  steps: readonly Step[],
+  regions: readonly (readonly DatacenterId[])[],
+): readonly Step[] {
+  if (random.float() >= LOSS_SHARE) {
+    return steps;
+  }
+  const stepOf = (kind: Step["kind"], datacenters: readonly DatacenterId[]): readonly Step[] =>
+    datacenters.length === 0 ? [] : [{ kind, datacenters, ending: "awaited", pauseMs: drawOne(random, PAUSES_MS) }];
+  const drawPart = (names: readonly DatacenterId[], shares: readonly number[]): readonly DatacenterId[] => {
+    const share = drawOne(random, shares);
+    return names.filter(() => random.float() < share);
+  };
+  const drawn = regions.flatMap((names, i) => drawPart(names, i === 0 ? [0.5, 0.7, 1] : [0, 0, 0.5, 0.5, 1]));
+  const lost = drawn.length > 0 ? drawn : [drawOne(random, regions.flat())];
+  const earlier = random.float() < 0.5 ? steps : steps.slice(0, random.integer(0, 3));
+  return [...earlier, ...stepOf("lose", lost), ...stepOf("replace", drawPart(lost, [0, 0, 0.5, 1]))];
 }
 
 /** Commands and host events mostly alternate, since an operator acts when something has failed. */

@@ -14,6 +14,7 @@ import { HostOperator } from "./host-operator.ts";
 import { Hosts } from "./hosts.ts";
 import { type Command, MemberChecker } from "./member-checker.ts";
 import { type RepairStep, readRemedy } from "./read-remedies.ts";
+import { SavedCopies } from "./saved-copies.ts";
 import { describeStep, isCommand, regionOfName, type Sequence, type Step } from "./sequence-plan.ts";
 import { ServiceChecker } from "./service-checker.ts";
 
@@ -41,6 +42,7 @@ export class SequenceRun {
   readonly service: ServiceChecker;
   readonly #options: SequenceOptions;
   readonly #hosts: Hosts;
+  readonly #copies: SavedCopies;
   readonly #members = new MemberChecker();
   readonly #inFlight = new Set<Promise<void>>();
   /** Set while the cluster must serve again: it served before these commands, and no host event has followed. */
@@ -58,6 +60,7 @@ export class SequenceRun {
       listener: { failed },
     });
     this.service = new ServiceChecker(this.#hosts, ({ judge, message }) => this.#report(judge, message));
+    this.#copies = new SavedCopies(this.#hosts, this.service);
   }
 
   /** Ends at the first violation. */
@@ -72,6 +75,7 @@ export class SequenceRun {
       this.#record(id, "status", describeNode(mustExist(status ?? undefined, "a status")));
     }
     this.probes.hit("unpreventable_loss", Number(this.service.hasUnpreventableLoss));
+    this.#copies.stopArchiver();
     await this.#hosts.cluster.close();
   }
 
@@ -113,6 +117,8 @@ export class SequenceRun {
       const timeoutMs = ending === "interrupted" ? pauseMs : SEQUENCE.commandMsMax;
       const done = Promise.all(datacenters.map((datacenter) => this.#start({ kind, datacenter }, timeoutMs)));
       await (ending === "awaited" ? done : undefined);
+    } else if (kind === "backup" || kind === "archive" || kind === "restore") {
+      await this.#useCopies(kind, datacenters);
     } else {
       await this.#hosts.inject(kind, datacenters);
     }
@@ -120,6 +126,19 @@ export class SequenceRun {
     await this.#checkObligation();
     if (pauseMs >= SEQUENCE.reachableAfterMs) {
       await this.#checkDoctor();
+    }
+  }
+
+  async #useCopies(kind: "backup" | "archive" | "restore", [name]: readonly DatacenterId[]): Promise<void> {
+    if (kind === "archive") {
+      this.#copies.startArchiver();
+    } else if (kind === "backup") {
+      this.probes.hit("backup_done", Number(this.#copies.backUp(name && this.#hosts.listed.get(name))));
+    } else {
+      // The runbook stops all nodes, so no command is still running.
+      await Promise.all(this.#inFlight);
+      const restored = await this.#copies.restore();
+      this.probes.hit(restored === null ? "restore_failed" : `${restored}_restored`);
     }
   }
 
@@ -177,7 +196,7 @@ export class SequenceRun {
       if (findings.length === 0 && (await this.#servesSoon())) {
         return;
       }
-      if (this.#needsRestore(findings)) {
+      if (this.#hasLostAllData(findings)) {
         this.probes.hit("all_data_lost");
         return;
       }
@@ -199,14 +218,11 @@ export class SequenceRun {
     );
   }
 
-  /** Whether no member has data. The doctor must then have said how to save a copy that a removed node has. */
-  #needsRestore(findings: readonly Finding[]): boolean {
-    const holders = [...this.#hosts.listed.values()].filter(({ process }) => process?.stores.log.lastIndex !== 0);
-    const isSaved = ({ name }: SimDatacenter): boolean =>
-      findings.some(
-        ({ remedy }) => remedy?.includes(`backup --datacenter ${name}`) && remedy.includes("kvorum restore"),
-      );
-    return holders.length === 0 || (holders.every(({ status }) => status?.removal) && holders.some(isSaved));
+  /** Whether no disk of the cluster file has data. If any node responds, the doctor must have said so. */
+  #hasLostAllData(findings: readonly Finding[]): boolean {
+    const left = [...this.#hosts.listed.values()].filter(({ isLost }) => !isLost);
+    const isStated = findings.some(({ detail }) => detail.includes("no node that responds has data"));
+    return left.every(({ process }) => process?.stores.log.lastIndex === 0) && (isStated || left.length === 0);
   }
 
   /** The first one that was tried least often. */
@@ -215,12 +231,26 @@ export class SequenceRun {
       .map((finding) =>
         readRemedy(finding, [...new Set([...this.#hosts.listed.keys(), ...this.#hosts.used.map(({ name }) => name)])]),
       )
+      .map((remedy) => this.#feasibleSteps(remedy))
       .filter(({ length }) => length > 0);
     const attempts = (remedy: readonly RepairStep[]): number =>
       tried.filter((text) => text === JSON.stringify(remedy)).length;
     const isPostponed = ([first]: readonly RepairStep[]): number =>
       Number(this.#options.sequence.startsHostsLast && first?.kind === "start");
     return remedies.sort((a, b) => attempts(a) - attempts(b) || isPostponed(a) - isPostponed(b))[0] ?? [];
+  }
+
+  /** A lost host cannot start, and only a lost one is removed. A restore discards data, so it waits until every other host runs. */
+  #feasibleSteps(remedy: readonly RepairStep[]): readonly RepairStep[] {
+    const { listed } = this.#hosts;
+    const mayRestore = [...listed.values()].every(({ isLost, replica }) => isLost || replica !== null);
+    return remedy.flatMap(({ kind, datacenters }) => {
+      if (kind === "start" || kind === "remove-if-lost") {
+        const meant = datacenters.filter((name) => listed.get(name)?.isLost === (kind !== "start"));
+        return meant.length === 0 ? [] : { kind: kind === "start" ? kind : "remove", datacenters: meant };
+      }
+      return (kind === "backup" || kind === "restore") && !mayRestore ? [] : { kind, datacenters };
+    });
   }
 
   async #follow({ kind, datacenters }: RepairStep): Promise<void> {
@@ -232,11 +262,9 @@ export class SequenceRun {
       await hosts.restart(named);
     } else if (kind === "restore-lease") {
       await hosts.restart(named, (host) => host.configure({ regionLeaseMs: this.#options.settings.regionLeaseMs }));
-    } else if (kind === "stop" || kind === "stop-other-hosts" || kind === "stop-primary") {
+    } else if (kind === "stop" || kind === "stop-other-hosts") {
       const isMeant = (host: SimDatacenter): boolean =>
-        kind === "stop-primary"
-          ? !named.includes(host) && host.status?.role !== "learner"
-          : datacenters.includes(host.name) && (kind === "stop" || !named.includes(host));
+        datacenters.includes(host.name) && (kind === "stop" || !named.includes(host));
       await Promise.all(hosts.running.filter(isMeant).map((host) => host.stop()));
     } else if (kind === "list") {
       // A host that runs takes precedence over others of its name.
@@ -252,11 +280,13 @@ export class SequenceRun {
         hosts.updateSettings();
         await this.#start({ kind: "remove", datacenter: host.name }, SEQUENCE.commandMsMax);
       }
-    } else if (isCommand(kind)) {
+    } else if (kind === "backup" || kind === "restore") {
+      await this.#useCopies(kind, datacenters);
+    } else if (kind !== "remove-if-lost" && isCommand(kind)) {
       for (const datacenter of kind === "add" || kind === "remove" ? datacenters : datacenters.slice(0, 1)) {
         await this.#start({ kind, datacenter }, SEQUENCE.commandMsMax);
       }
-    } else {
+    } else if (kind === "start" || kind === "wipe") {
       await hosts.inject(kind, datacenters);
     }
   }
@@ -294,8 +324,8 @@ export class SequenceRun {
     if (!hosts.listed.has(datacenter)) {
       throw new KvorumError("invalid_argument", `the cluster file has no ${datacenter}`);
     }
-    if (kind === "remove") {
-      await removeMember(operator, { datacenter, force: true }, run);
+    if (kind === "remove" || kind === "remove-unforced") {
+      await removeMember(operator, { datacenter, force: kind === "remove" }, run);
       await hosts.retire(datacenter);
     } else if (kind === "add" || kind === "rebuild" || kind === "promote") {
       await admitDatacenter(operator, { datacenter, asVoter: kind === "promote" }, run);
@@ -305,8 +335,10 @@ export class SequenceRun {
         force: kind !== "failover",
         isPrimaryDown: kind === "force-primary-down",
         clusterFlag: "",
+        isOnHosts: true,
       };
       const askedAtMs = hosts.nowMs;
+      this.service.wasFailoverForced ||= request.force;
       this.service.wasPrimaryDeclaredDown ||= request.isPrimaryDown;
       this.service.checkCertificate(await checkAndFailOver(operator, request, run), askedAtMs);
     }

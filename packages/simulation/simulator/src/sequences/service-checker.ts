@@ -3,12 +3,12 @@
 import type { Failover } from "@kvorum/cluster";
 import { decodeKey, encodeKey, partsOfVersionstamp, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { SimDatacenter } from "@kvorum/sim-cluster";
-import { SEQUENCE } from "../limits.ts";
+import { RECOVERY, SEQUENCE } from "../limits.ts";
 import { holds } from "../recovery/write-load.ts";
 import type { Violation } from "../trace/violation.ts";
 import type { Hosts } from "./hosts.ts";
 
-interface Write {
+export interface Write {
   readonly key: string;
   readonly versionstamp: string;
   readonly epoch: number;
@@ -22,6 +22,7 @@ export class ServiceChecker {
   readonly acknowledged: Write[] = [];
   /** Whether the operator has asserted that a primary region stays down, which a later step may make false. */
   wasPrimaryDeclaredDown = false;
+  wasFailoverForced = false;
   /** Whether a node has served without a write, in a case that consistency.md allows. Two copies of the data may exist since. */
   hasUnpreventableLoss = false;
   operations = 0;
@@ -29,10 +30,28 @@ export class ServiceChecker {
   readonly #report: (violation: Violation) => void;
   /** Since when each host has acknowledged every write that it was sent. */
   readonly #servingSinceMs = new Map<SimDatacenter, number>();
+  /** The writes of earlier histories that each restored history must have. */
+  readonly #inherited = new Map<number, readonly Write[]>();
 
   constructor(hosts: Hosts, report: (violation: Violation) => void) {
     this.#hosts = hosts;
     this.#report = report;
+  }
+
+  /** All acknowledged writes; none if a disk fault, a forced failover or a restore may have lost some. */
+  get undisputed(): readonly Write[] {
+    return this.#hosts.hasDiskFault || this.wasFailoverForced || this.#inherited.size > 0
+      ? []
+      : this.acknowledged.slice();
+  }
+
+  heldBy(host: SimDatacenter): readonly Write[] {
+    return this.acknowledged.filter((write) => holds(host, write));
+  }
+
+  /** A restore accepts the loss of all other writes. */
+  restored(startIndex: number, writes: readonly Write[]): void {
+    this.#inherited.set(historyOf(startIndex), writes);
   }
 
   /** @returns the hosts of the cluster file that have acknowledged a write */
@@ -45,7 +64,7 @@ export class ServiceChecker {
       this.#servingSinceMs.delete(host);
     }
     for (const one of serving) {
-      for (const other of serving.filter((it) => it !== one)) {
+      for (const other of serving.filter((it) => it !== one && isOfOneHistory(it, one))) {
         this.#checkPair(one, other);
       }
     }
@@ -54,14 +73,18 @@ export class ServiceChecker {
 
   /** A forced failover may lose writes, but must not understate them. @param askedAtMs when the command started */
   checkCertificate({ epoch, lost, ended }: Failover, askedAtMs: number): void {
-    const startIndex = this.#hosts.cluster.statuses
-      .flatMap(({ lineage }) => lineage)
-      .find((step) => step.epoch === epoch)?.startIndex;
+    const startIndex = [...this.#hosts.listed.values()]
+      .flatMap(({ status }) => status?.lineage ?? [])
+      .findLast((step) => step.epoch === epoch)?.startIndex;
     if (lost === null || startIndex === undefined || this.hasUnpreventableLoss) {
       return;
     }
     const gone = this.acknowledged.filter(
-      (write) => write.epoch === ended?.epoch && write.index >= startIndex && write.atMs < askedAtMs,
+      (write) =>
+        write.epoch === ended?.epoch &&
+        historyOf(write.index) === historyOf(startIndex) &&
+        write.index >= startIndex &&
+        write.atMs < askedAtMs,
     );
     const statedMs = Number(/last (\d+) ms/.exec(lost.reason)?.[1]);
     const older = gone.find(
@@ -95,11 +118,16 @@ export class ServiceChecker {
       .catch(() => null);
     if (read?.kind === "read" && read.provenance.datacenter === host.name) {
       const found = new Set(read.ranges[0]?.map((entry) => decodeKey(entry.key)[0]));
+      const { epoch, index } = partsOfVersionstamp(read.provenance.versionstamp);
       for (const write of owed.filter((it) => !found.has(it.key))) {
-        this.#checkMissing(host, write, {
-          epoch: partsOfVersionstamp(read.provenance.versionstamp).epoch,
-          checker: "data-kept",
-        });
+        if (historyOf(write.index) === historyOf(index)) {
+          this.#checkMissing(host, write, { epoch, checker: "data-kept" });
+        } else if (this.#inherited.get(historyOf(index))?.includes(write)) {
+          this.#report({
+            judge: "data-kept",
+            message: `${host.id} serves without ${write.key}, which the restored copy had`,
+          });
+        }
       }
     }
     return isAcknowledged;
@@ -122,12 +150,13 @@ export class ServiceChecker {
     write: Write,
     { epoch, checker }: { readonly epoch: number; readonly checker: string },
   ): void {
-    // Only a forced failover begins an epoch, and that command accepts the loss of earlier epochs' writes.
-    if (write.epoch < epoch) {
+    // Only a forced failover begins an epoch, and that command accepts the loss of the writes after its fork.
+    const epochThere = host.status?.lineage.findLast(({ startIndex }) => startIndex <= write.index)?.epoch;
+    if (write.epoch < epoch && epochThere !== write.epoch) {
       return;
     }
     const { running, hasDiskFault } = this.#hosts;
-    const holders = running.filter((other) => holds(other, write));
+    const holders = running.filter((other) => holds(other, write) && isOfOneHistory(host, other));
     // A member may have received the write only when its source started again.
     const heldSinceMs = Math.max(write.atMs, ...holders.map(({ startedAtMs }) => startedAtMs));
     const holder = holders.find((other) => this.#hasReached(host, other, heldSinceMs));
@@ -150,7 +179,8 @@ export class ServiceChecker {
       this.#hasReached(member, other, sinceMs) &&
       member.status?.diverged === null &&
       member.status.removal === null &&
-      member.status.appliedIndex > 0;
+      member.status.appliedIndex > 0 &&
+      isOfOneHistory(member, one);
     if (this.#hasReached(one, other, sinceMs) || (one.name === other.name && this.#hosts.running.some(isBetween))) {
       this.#report({ judge: "one-leader", message: `${one.id} and ${other.id} both keep serving` });
     }
@@ -166,4 +196,14 @@ export class ServiceChecker {
       nowMs - Math.max(sinceMs, linksChangedAtMs, to.startedAtMs) >= SEQUENCE.reachableAfterMs
     );
   }
+}
+
+/** A restore continues at a multiple of this index, so an index tells the history. 0 is the first one. */
+function historyOf(index: number): number {
+  return Math.floor(index / RECOVERY.restoreIndex);
+}
+
+/** The nodes of different histories ignore each other. */
+function isOfOneHistory(one: SimDatacenter, other: SimDatacenter): boolean {
+  return historyOf(one.status?.lastIndex ?? 0) === historyOf(other.status?.lastIndex ?? 0);
 }

@@ -1,5 +1,6 @@
 // Starts a local cluster: creates its directory, picks ports, starts one process per datacenter concurrently, waits
-// until it serves, and enables the emulated WAN. A failure stops everything that was started.
+// until it serves, and enables the emulated WAN. A failure stops everything that was started, unless an operator must repair a detached
+// cluster.
 
 import { readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
@@ -8,9 +9,12 @@ import { KvorumError } from "@kvorum/base";
 import { requireOutputDirectory } from "@kvorum/runtime/files";
 import { refuseUnfinishedRestore } from "@kvorum/storage";
 import type { ClusterStatus } from "../../cluster.ts";
+import { clusterFlagOf } from "../../diagnosis/situation.ts";
 import { PORT_ATTEMPTS_MAX } from "../../limits.ts";
+import { changeRegionLease } from "../../operator/change-region-lease.ts";
 import { configureAdversary, configureWan } from "../active-faults.ts";
-import { awaitReady } from "../await-ready.ts";
+import { awaitReady, needsOperator } from "../await-ready.ts";
+import { ClusterConnections } from "../cluster-connections.ts";
 import type { ClusterRecord, DatacenterRecord } from "../cluster-record.ts";
 import { saveFaults } from "../saved-faults.ts";
 import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
@@ -88,6 +92,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     await startAllNodes(record, certificates, options.signal);
     options.onProgress("waiting for a leader");
     const status = await awaitReady(record, options.signal);
+    await applyRegionLease(record, status, options);
     options.onProgress(`switching the emulated WAN ${options.wan ? "on" : "off"}`);
     await configureWan(record, { enabled: options.wan, seed: options.seed });
     if (options.adversaryBoundMs !== null) {
@@ -102,11 +107,44 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     const lostPort = usualPorts.find((port) => !record.datacenters.some(({ grpcPort }) => grpcPort === port));
     return { record, status, lostPort, isListed };
   } catch (error) {
+    if (needsOperator(error) && options.detached) {
+      await writeClusterRecord(record);
+      throw withRemedy(
+        error,
+        `${error.remedy}\nthe nodes keep running for that; afterwards run kvorum down${clusterFlagOf(record.directory)}, and start the cluster again`,
+      );
+    }
     // A failed start keeps its logs for the user; `kvorum down --all` removes them.
     const keep = !options.signal.aborted && KvorumError.from(error).code !== "port_busy";
     await removeCluster(record, { keep });
     await removePointers(options.startDirectory, record.id);
-    throw error;
+    throw needsOperator(error)
+      ? withRemedy(
+          error,
+          `start it with kvorum up --detach and the same --data and --topology, which leaves the nodes running. Then:\n${error.remedy}`,
+        )
+      : error;
+  }
+}
+
+function withRemedy({ code, message }: KvorumError, remedy: string): KvorumError {
+  return new KvorumError(code, message, { remedy });
+}
+
+/** Nodes take the lease from their settings only until the log has one. */
+async function applyRegionLease(
+  record: ClusterRecord,
+  status: ClusterStatus,
+  { signal, onProgress }: LaunchOptions,
+): Promise<void> {
+  const { regionLeaseMs } = record.settings;
+  const loggedMs =
+    status.datacenters.find(({ datacenter }) => datacenter === status.leader)?.node?.loggedLeaseMs ?? null;
+  if (regionLeaseMs !== undefined && loggedMs !== null && loggedMs !== regionLeaseMs) {
+    onProgress("changing the region lease");
+    using connections = new ClusterConnections(record);
+    await changeRegionLease(connections, regionLeaseMs, { signal, onProgress: () => undefined });
+    await awaitReady(record, signal);
   }
 }
 
