@@ -11,7 +11,7 @@ export const FOUND_SEQUENCES: readonly FoundSequence[] = [
   {
     name: "a leader that a former host has told of a later epoch",
     remedy: "remedy_stop_other_hosts",
-    seed: 310718,
+    seed: 2,
     names: "a1 a2 a3 b1",
     script:
       "isolate a1,a2,a3 0; force-primary-down b1 7000; rebuild b1 358 overlapping; stop a1,a2 7000; remove b1 13000; rebuild a1,a3 13000; boot-old-host a3 2000; boot-old-host b1 7000; partition a2 0; promote b1 198 interrupted; partition b1 0",

@@ -5,6 +5,7 @@ import { HISTORY_MUTANTS } from "./history-mutants.ts";
 import { MEASUREMENT_MUTANTS } from "./measurement-mutants.ts";
 import type { Mutant } from "./mutant.ts";
 import { OPERATOR_MUTANTS } from "./operator-mutants.ts";
+import { RECOVERY_MUTANTS } from "./recovery-mutants.ts";
 import { REGRESSION_MUTANTS } from "./regression-mutants.ts";
 import { SDK_MUTANTS } from "./sdk-mutants.ts";
 import { SERVER_MUTANTS } from "./server-mutants.ts";
@@ -368,6 +369,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   ...SERVER_MUTANTS,
   ...OPERATOR_MUTANTS,
+  ...RECOVERY_MUTANTS,
 ];
 
 export function mustFindMutant(name: string): Mutant {

@@ -76,7 +76,6 @@ test.for([1, 2, 3])(
       withinMs: 6_000,
       what: "east-a pulls from a voter",
     });
-    // A learner keeps any voter until its backlog has arrived.
-    await untilSource("east-a", leader, 60_000);
+    await untilSource("east-a", leader, 10_000);
   },
 );

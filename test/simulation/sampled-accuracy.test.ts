@@ -72,7 +72,7 @@ test.for([
   ["stale reads that are nearly all behind a limited lag", 5020],
   ["a link that is full of resends to a stopped replica", 5023],
   ["the only entries that a cut-off former primary lacks", 5030],
-  ["a paused replica that waits for a timeout only in the whole run", 6010],
+  ["a replica that resumes from a pause with a backlog", 6010],
   ["a few reads that miss the peak of a queue", 7016],
   ["an entry in flight when time is skipped before a backlog", 7022],
   ["a short queue on a link whose only source stops", 9038],
@@ -92,7 +92,7 @@ test.for([
   ["the traffic of a rolling restart", 9328],
   ["transactions that give up at an overloaded CPU", 9334],
   ["the share of a distant client's retries that time out", 9404],
-  ["bounded reads at a replica that pulls from a former leader", 9626],
+  ["bounded reads during a backlog, after a change of leader", 9626],
 ] as const)("sampling: %s is right or a bound", { tags: ["full"] }, async ([, seed]) => {
   expectAccuracy(await compareSeed(seed));
 });

@@ -96,11 +96,9 @@ export class LimitsMet {
     for (const region of regions) {
       const ofShipping = { ...limitsOfLog(run, region), ...limitsOfReplicas(run, region, full) };
       this.#add(`${region} shipLagMs`, ofShipping);
-      // The lag decides whether a replica serves these reads itself. A replica that is behind keeps its source, and may get no
-      // proof of its age from a former leader.
-      const forwarding = intersectionOf(backlogTimesOf(run, region), reroutedTimesOf(run, region));
+      // The lag decides whether a replica serves these reads itself.
       for (const { stream } of demand.activities.filter((it) => it.workload.clientRegion === region && isBounded(it))) {
-        this.#add(stream, { ...ofShipping, forwarding });
+        this.#add(stream, ofShipping);
       }
       // The clients of a region without replicas may read from any other.
       for (const reader of [region, ...remoteReaders]) {

@@ -55,24 +55,17 @@ export function limitsOfLog(run: LimitedRun, region: string): Times {
   };
 }
 
-/**
- * A replica that is disconnected without a fault waits for a timeout, and timers stand still in skipped time. After a pause, that timeout
- * is about as long as the pause, and chance decides whether a replica behind a limited link has to wait for it.
- */
+/** A replica that is disconnected without a fault waits for a timeout, and timers stand still in skipped time. */
 export function stalledTimesOf(run: LimitedRun, region: string): readonly Interval[] {
-  const { curves, endMs } = run;
   const faultTimes = faultTimesOf(run);
-  const replicas = run.replicasIn(region);
   const isStalledIn = (gap: Interval): boolean =>
-    replicas.some((replica) => curves.findStep(replica, gap.fromMs)?.load.state.isConnected === false);
-  const gaps = run.load.gaps.filter((gap) => overlapping(faultTimes, gap).length === 0 && isStalledIn(gap));
-  const pauses = run.faults.filter((it) => it.kind === "pause" && run.regionsOf(it).includes(region));
-  const resumptions = faultTimesOf({ faults: pauses, endMs })
-    .map(({ toMs }) => ({ fromMs: toMs, toMs: Math.min(endMs, toMs + FAULT_SETTLE_MS) }))
-    .filter((time) =>
-      replicas.some((it) => curves.stepsIn(it, time).some(({ load }) => load.state.limitedBy !== null)),
-    );
-  return untilEnd(run, [...gaps, ...resumptions]);
+    run
+      .replicasIn(region)
+      .some((replica) => run.curves.findStep(replica, gap.fromMs)?.load.state.isConnected === false);
+  return untilEnd(
+    run,
+    run.load.gaps.filter((gap) => overlapping(faultTimes, gap).length === 0 && isStalledIn(gap)),
+  );
 }
 
 /** The limits of the lag of a region's replicas. */

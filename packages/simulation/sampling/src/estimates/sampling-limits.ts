@@ -63,7 +63,7 @@ export const LIMITS = {
   },
   stalledReplica: {
     effects: ["slower", "failed", "better"],
-    reason: "after a fault, a replica may wait for a timeout, which skipped time does not advance",
+    reason: "a replica had not reconnected after a fault when time was skipped",
   },
   busyPeriod: {
     effects: ["slower", "better"],
