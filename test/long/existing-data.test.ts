@@ -2,6 +2,7 @@
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { statusWhen } from "../support/failover.ts";
 import { Workplace } from "../support/kvorum.ts";
 
 const UP = ["up", "--topology", "topology.json", "--data", "data", "--no-wan"];
@@ -19,7 +20,7 @@ test("up --region-lease: changes the lease of existing data, which otherwise kee
   writeTopology(place, ["us-east4", "europe-west3", "asia-southeast1"]);
   const leaseAfter = async (...flags: string[]) => {
     await place.json(...UP, "--detach", ...flags);
-    const { datacenters } = await place.json<{ datacenters: { lease: { expiresInMs: number } | null }[] }>("status");
+    const { datacenters } = await statusWhen(place, ({ leader }) => leader !== null);
     await place.json("down");
     return datacenters[0]?.lease?.expiresInMs;
   };

@@ -24,7 +24,7 @@ export interface StatusDocument {
     readonly commitIndex: number | null;
     readonly appliedIndex: number | null;
     readonly stateDigest: string | null;
-    readonly lease: { readonly held: boolean } | null;
+    readonly lease: { readonly held: boolean; readonly expiresInMs: number } | null;
   }[];
 }
 

@@ -132,6 +132,11 @@ export const SHIP_RELAY_AGE_MS_MAX = 2000;
 export const SHIP_VOTER_AGE_MS_MAX = 5000;
 /** Backoff before a failed source is retried, in ms, unless no other source is left. */
 export const SHIP_SUSPECT_MS = 3000;
+/**
+ * A follower delivers a backlog for this long, in ms, before the learner moves to the leader. After a partition every learner of a region
+ * pulls over the WAN, and by then only the relay does, so only one window is sent twice.
+ */
+export const SHIP_LEADER_SWITCH_DELAY_MS = 3000;
 /** A source drops a subscription after this much silence, in ms. */
 export const SHIP_SUBSCRIPTION_IDLE_MS_MAX = 10_000;
 /** Maximum number of learners per source. */

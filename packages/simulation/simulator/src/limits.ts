@@ -47,8 +47,8 @@ export const CATCH_UP = {
    * long: longer than a learner waits for a source that is down.
    */
   settledMs: 3_500,
-  /** Time to find the final sources: a learner may first wait for two voters that are down, and for one more on trial. */
-  reconnectMsMax: 12_000,
+  /** Time to find the final sources: a learner may first wait for two voters that are down and for one more on trial, and then move to the leader. */
+  reconnectMsMax: 16_000,
   measuredMs: 8_000,
   inFlightEntriesMax: 2,
   /** Of the expected rate. Entries arrive in batches, and the link also carries heartbeats. */

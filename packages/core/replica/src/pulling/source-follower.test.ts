@@ -82,6 +82,9 @@ function runScript(script: string) {
   return { source: follower.source, sent: [...sent].join(", ") };
 }
 
+/** `a` has delivered the entries 11 to 13 over three seconds. */
+const BACKLOG = "deliver a 20; run 1500; deliver a 20; run 1500; deliver a 20";
+
 test.for([
   ["retries a pull that is not answered", "run 3000", "a", "retry a"],
   ["then tries the next source", "run 3000; run 100", "b", "stop a, pull b"],
@@ -114,18 +117,19 @@ test.for([
   ["keeps its source when the trial is refused", "announce a 10; leader b; run 100; refuse b; run 500", "a", ""],
   ["follows the trial when its source refuses", "announce a 10; leader b; run 100; refuse a; run 100", "b", "retry b"],
   ["has no source when both refuse", "announce a 10; leader b; run 100; refuse a; refuse b", null, ""],
-  ["switches to a new leader during a backlog", "deliver a 20; leader b; run 100; announce b 21", "b", "stop a"],
+  ["switches to a new leader during a backlog", `${BACKLOG}; leader b; run 100; announce b 21`, "b", "stop a"],
   [
     "tries no other follower during a backlog",
     "refuse a; run 100; refuse b; run 100; deliver c 20; leader c; run 2900; deliver c 20; run 500",
     "c",
     "",
   ],
-  ["keeps a backlog that the new leader has compacted", "deliver a 20; leader b; run 100; offer b 12", "a", "stop b"],
-  ["does not ask that leader again meanwhile", "deliver a 20; leader b; run 100; offer b 12; run 900", "a", ""],
+  ["but not while the transfer has only just begun", "deliver a 20; leader b; run 900", "a", ""],
+  ["keeps a backlog that the new leader has compacted", `${BACKLOG}; leader b; run 100; offer b 14`, "a", "stop b"],
+  ["does not ask that leader again meanwhile", `${BACKLOG}; leader b; run 100; offer b 14; run 900`, "a", ""],
   [
     "asks it again once it has the next entry",
-    "deliver a 20; leader b; run 100; offer b 12; deliver a 20; run 100",
+    `${BACKLOG}; leader b; run 100; offer b 14; deliver a 20; run 100`,
     "a",
     "pull b",
   ],

@@ -22,6 +22,7 @@ import {
   IDLE_PROVEN_AGE_MS_MAX,
   SHIP_HEARTBEAT_IDLE_INTERVAL_MS,
   SHIP_HEARTBEAT_INTERVAL_MS,
+  SHIP_LEADER_SWITCH_DELAY_MS,
   SHIP_RELAY_AGE_MS_MAX,
   SNAPSHOT_RELAY_WAIT_MS,
   TRANSFER_WINDOW_BYTES_MAX,
@@ -345,7 +346,7 @@ export class SourceFollower {
   }
 
   #updateTrial(active: Subscription, sources: readonly DatacenterId[], view: SourceView): void {
-    const candidates = this.#candidates(sources, active.source, view.leader);
+    const candidates = this.#candidates(sources, active, view);
     const running = this.#state.trial?.subscription;
     if (running !== undefined && candidates !== sources && !candidates.includes(running.source)) {
       this.#unsubscribe(running);
@@ -364,14 +365,15 @@ export class SourceFollower {
    */
   #candidates(
     sources: readonly DatacenterId[],
-    source: DatacenterId,
-    leader: DatacenterId | null,
+    { source, firstDeliveredAtMs }: Subscription,
+    { leader, now }: SourceView,
   ): readonly DatacenterId[] {
     const isFromVoter = this.#hasBacklogFromVoter;
     if (!(isFromVoter || (this.#hasBacklog && this.followsLaterSibling)) || !sources.includes(source)) {
       return sources;
     }
-    const mayUseLeader = isFromVoter && !(this.#wait.kind === "leader_log" && this.#receivedIndex < this.#wait.index);
+    const isCompacted = this.#wait.kind === "leader_log" && this.#receivedIndex < this.#wait.index;
+    const mayUseLeader = isFromVoter && !isCompacted && now >= firstDeliveredAtMs + SHIP_LEADER_SWITCH_DELAY_MS;
     return sources.filter(
       (it) => it === source || this.#sources.relays.includes(it) || (mayUseLeader && it === leader),
     );

@@ -11,6 +11,7 @@ export class Subscription {
   #phase: "unanswered" | "streaming" | "source_behind" = "unanswered";
   #heardAtMs: InstantMs;
   #deliveredAtMs: InstantMs;
+  #firstDeliveredAtMs = Number.POSITIVE_INFINITY;
   #announcedIndex = 0;
 
   constructor(id: number, source: DatacenterId, now: InstantMs) {
@@ -29,6 +30,11 @@ export class Subscription {
   /** When entries, or a part of them, last arrived; initially the start time. */
   get deliveredAtMs(): InstantMs {
     return this.#deliveredAtMs;
+  }
+
+  /** When entries first arrived; Infinity until then. */
+  get firstDeliveredAtMs(): number {
+    return this.#firstDeliveredAtMs;
   }
 
   get isSourceBehind(): boolean {
@@ -62,6 +68,7 @@ export class Subscription {
 
   delivered(now: InstantMs): void {
     this.#phase = this.#phase === "unanswered" ? "streaming" : this.#phase;
+    this.#firstDeliveredAtMs = Math.min(this.#firstDeliveredAtMs, now);
     this.#heardAtMs = now;
     this.#deliveredAtMs = now;
   }

@@ -59,7 +59,7 @@ export async function checkCatchUpRate({
     healAll: true,
     changes: [{ ...link, bandwidthBytesPerSecond: CATCH_UP.capacityBytesPerSecond }],
   });
-  const preferred = [...leader.status.configuration.voters, ...behind.map(({ status }) => status.datacenter)];
+  const preferred = [leader.status.datacenter, ...behind.map(({ status }) => status.datacenter)];
   const sourcesOf = (): readonly (DatacenterId | null)[] => behind.map(({ status }) => status.shipSource);
   const healedAtMs = timeline.nowMs;
   for (let changedAtMs = healedAtMs; timeline.nowMs < changedAtMs + CATCH_UP.settledMs; ) {
@@ -68,7 +68,7 @@ export async function checkCatchUpRate({
     const isSettled = sourcesOf().every((source, i) => source === earlier[i] && preferred.some((it) => it === source));
     changedAtMs = isSettled ? changedAtMs : timeline.nowMs;
     if (changedAtMs > healedAtMs + CATCH_UP.reconnectMsMax) {
-      const message = `${CATCH_UP.reconnectMsMax} ms after a partition, ${region} has not settled on a voter as its source; its learners pull from ${sourcesOf().join(", ")}`;
+      const message = `${CATCH_UP.reconnectMsMax} ms after a partition, ${region} has not settled on the leader as its source; its learners pull from ${sourcesOf().join(", ")}`;
       return [{ judge: "catch-up-rate", message }];
     }
   }
