@@ -57,7 +57,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     pitfall: "a wiped replica serves reads before it has caught up",
     edits: [
       {
-        file: "packages/core/replica/src/apply/read-floor.ts",
+        file: "packages/core/replica/src/log/read-floor.ts",
         find: "return this.#index === NONE;",
         replace: "return true;",
       },

@@ -439,7 +439,8 @@ export class Replica implements Gateway {
 
   #readContext(): ReadContext {
     const now = this.#clock.now();
-    const position = this.#parts.applier.position;
+    const { alarm, readFloor, applier } = this.#parts;
+    const { position } = applier;
     const provenAsOfMs = this.#parts.ages.appliedAsOfMs(now);
     return {
       now,
@@ -449,17 +450,12 @@ export class Replica implements Gateway {
       provenAgeMs: Number.isNaN(provenAsOfMs) ? null : now - provenAsOfMs,
       mayServe: this.#parts.epochs.mayServe(this.#role.isLeader, now),
       excludesLaterEpochs: () => this.#parts.epochs.excludesLaterEpochs,
-      whyUnreadable: this.#whyUnreadable,
+      whyUnreadable: alarm.divergence === null ? readFloor.findObstacle(applier, this.#role) : alarm.description,
       checkBookmark: (bookmark) => {
         const place = checkBookmark(this.#parts.membership.lineage, bookmark, this.#role.lastIndex);
         return place.kind === "lost" ? { ok: false, message: place.message } : { ok: true };
       },
     };
-  }
-
-  get #whyUnreadable(): string | null {
-    const { alarm, readFloor, applier } = this.#parts;
-    return alarm.divergence === null ? readFloor.findObstacle(applier, this.#role) : alarm.description;
   }
 
   #finishIteration(now: InstantMs): void {

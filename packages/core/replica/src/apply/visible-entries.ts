@@ -12,6 +12,7 @@ import {
   FOLLOWER_APPLY_WAIT_MS_MAX,
 } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
+import type { ReadFloor } from "../log/read-floor.ts";
 import type { ReadObserver, ReplicaObserver } from "../observer.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
@@ -20,7 +21,6 @@ import type { LeaderView, Router } from "../requests/router.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 import type { Applier, VisibleEntry } from "./applier.ts";
-import type { ReadFloor } from "./read-floor.ts";
 
 /**
  * Holds back commit results while the leader lacks the region lease. An applied commit may still be lost to a later

@@ -11,11 +11,11 @@ import {
   type Term,
 } from "@kvorum/base";
 import { type Entry, EntryTail, type HardState } from "@kvorum/raft";
-import type { ReadFloor } from "../apply/read-floor.ts";
 import { ENTRY_TAIL_BYTES_MAX, LEARNER_WRITE_BYTES_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
 import { isMarkedLost } from "../log/hard-state.ts";
+import type { ReadFloor } from "../log/read-floor.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";

@@ -14,7 +14,6 @@ import {
   type RaftOptions,
   type RaftTiming,
 } from "@kvorum/raft";
-import type { ReadFloor } from "../apply/read-floor.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { PendingRequests } from "../cluster/pending-requests.ts";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
@@ -23,6 +22,7 @@ import type { HistoryGate } from "../history/history-gate.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import { configurationsIn } from "../log/configurations.ts";
 import { hardStateOfVoter } from "../log/hard-state.ts";
+import type { ReadFloor } from "../log/read-floor.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { Branch, BranchStore } from "../ports/branch-store.ts";

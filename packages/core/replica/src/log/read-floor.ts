@@ -4,9 +4,9 @@
 // and may serve without any peer. That does not hold for a log that was lost too: such a replica must first catch up with the leader.
 // Until then a learner records a commit index past the end of its log, so that it still knows this after a restart.
 import { createLogIndex, LOG_INDEX_MAX, type LogIndex } from "@kvorum/base";
-import type { CommittedLog } from "../log/committed-log.ts";
-import { isMarkedLost } from "../log/hard-state.ts";
 import type { LogStore } from "../ports/log-store.ts";
+import type { CommittedLog } from "./committed-log.ts";
+import { isMarkedLost } from "./hard-state.ts";
 
 const UNKNOWN = createLogIndex(LOG_INDEX_MAX);
 const NONE = createLogIndex(0);
