@@ -12,9 +12,11 @@ const NODE_PROGRAM = join(import.meta.dirname, "packages", "node", "bin", "kvoru
 
 const NODE20 = join(import.meta.dirname, "packages", "server", "runtime", "src", "node20.ts");
 
+/** tools/node20 rejects every other API that Node 20 lacks. */
 const NODE20_REPLACEMENTS: Record<string, [string, string]> = {
   "Promise.withResolvers": [NODE20, "withResolvers"],
   "Map.groupBy": [NODE20, "groupBy"],
+  "Object.groupBy": [NODE20, "groupByIntoObject"],
   "Array.fromAsync": [NODE20, "fromAsync"],
 };
 

@@ -157,11 +157,9 @@ async function checkParts(
   if (name !== null && !hasPeerName(own.subjectAltName, name)) {
     refuse(`${files.cert} must name URI:${name}, found ${own.subjectAltName ?? "no names"}`);
   }
-  const now = new Date();
-  if (now < own.validFromDate || now > own.validToDate) {
-    refuse(
-      `${files.cert} is valid from ${own.validFromDate.toISOString()} to ${own.validToDate.toISOString()}, not now`,
-    );
+  const [now, validFrom, validTo] = [new Date(), new Date(own.validFrom), new Date(own.validTo)];
+  if (now < validFrom || now > validTo) {
+    refuse(`${files.cert} is valid from ${validFrom.toISOString()} to ${validTo.toISOString()}, not now`);
   }
   if (!chain.some((link) => authorities.some(({ publicKey }) => link.verify(publicKey)))) {
     refuse(`${files.cert} is not signed by any CA in ${files.ca}`);

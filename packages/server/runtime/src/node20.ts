@@ -21,6 +21,21 @@ export function groupBy<Key, Item>(items: Iterable<Item>, keyOf: (item: Item, in
   return groups;
 }
 
+export function groupByIntoObject<Key extends PropertyKey, Item>(
+  items: Iterable<Item>,
+  keyOf: (item: Item, index: number) => Key,
+): Partial<Record<Key, Item[]>> {
+  const groups: Partial<Record<Key, Item[]>> = Object.create(null);
+  let index = 0;
+  for (const item of items) {
+    const key = keyOf(item, index++);
+    const group = groups[key] ?? [];
+    group.push(item);
+    groups[key] = group;
+  }
+  return groups;
+}
+
 export async function fromAsync<Item>(
   items: AsyncIterable<Item> | Iterable<Item>,
   map?: (item: Item, index: number) => unknown,

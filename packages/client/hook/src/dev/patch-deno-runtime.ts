@@ -3,6 +3,7 @@
 import module from "node:module";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { mustExist } from "@kvorum/base";
 import { KvU64 } from "@kvorum/sdk";
 import { createDenoKv, type KvBackend } from "../kv.ts";
 import { type DenoApi, isPermitted, mapArguments, replaceProperty } from "./deno-api.ts";
@@ -23,7 +24,8 @@ export function patchDenoKvPackage(open: (path: string | undefined) => Promise<K
   }
   const openKv = async (path?: string): Promise<unknown> => createDenoKv(await open(path || undefined));
   Reflect.set(globalThis, Symbol.for(REPLACEMENTS), { openKv, _KvU64: KvU64 });
-  module.registerHooks({
+  const registerHooks = mustExist(module.registerHooks, "module.registerHooks of Node 22.15");
+  registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
       const { build, file } = PATCHED_FILE.exec(url)?.groups ?? {};

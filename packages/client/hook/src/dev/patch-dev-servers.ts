@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import module from "node:module";
 import { dirname, join } from "node:path";
+import { mustExist } from "@kvorum/base";
 import { deno } from "./deno-api.ts";
 import type { HookConfig } from "./protocol.ts";
 
@@ -42,7 +43,8 @@ function giveNextOwnOutput(region: string): void {
     writeConfigurationDefaults: "writeConfigurationDefaults = async () => {};",
     writeAppTypeDeclarations: "writeAppTypeDeclarations = async () => {};",
   };
-  module.registerHooks({
+  const registerHooks = mustExist(module.registerHooks, "module.registerHooks of Node 22.15");
+  registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
       const name = NEXT_FILE.exec(url)?.groups?.name ?? "";

@@ -1,7 +1,8 @@
 // The tasks and permission sets of deno.json, and the scripts of package.json.
-import { globSync, readFileSync } from "node:fs";
-import { basename, dirname, join, normalize, resolve } from "node:path";
+import { readFileSync } from "node:fs";
+import { basename, dirname, join, posix, resolve } from "node:path";
 import { parse } from "jsonc-parser";
+import { globSync } from "tinyglobby";
 import { z } from "zod";
 
 export interface Task {
@@ -81,9 +82,13 @@ export function findNetOfSet({ name, subcommand, directory, config }: Permission
 }
 
 export function membersOf({ directory, members }: Project): readonly Project[] {
-  const excluded = members.flatMap((member) => (member.startsWith("!") ? normalize(member.slice(1)) : []));
-  const paths = globSync([...members], { cwd: directory, exclude: ["**/node_modules", ...excluded] });
-  return paths.sort().flatMap((path) => readProject(resolve(directory, path)) ?? []);
+  const manifests = globSync(
+    members.map((member) =>
+      member.replace(/[^!].*/, (path) => posix.join(path, "{package.json,deno.json,deno.jsonc}")),
+    ),
+    { cwd: directory, ignore: "**/node_modules" },
+  );
+  return [...new Set(manifests.map(dirname))].sort().flatMap((path) => readProject(resolve(directory, path)) ?? []);
 }
 
 /** @param pattern a name in which `*` stands for any text */

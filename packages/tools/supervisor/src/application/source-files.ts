@@ -1,6 +1,7 @@
 // Identifies a line of the application by its statement, which stays the same when code moves within its file.
-import { existsSync, globSync, readFileSync } from "node:fs";
-import { basename, isAbsolute, resolve } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { isAbsolute, resolve } from "node:path";
+import { convertPathToPattern, globSync } from "tinyglobby";
 
 /** Ends a call, or continues a chain, that began on an earlier line. */
 const CONTINUATION = /^\s*[.)\]}]/;
@@ -49,8 +50,8 @@ export class SourceFiles {
   #findPath(file: string): string | undefined {
     const cwd = this.#directory;
     const isDirect = isAbsolute(file) || file.includes("://") || existsSync(resolve(cwd, file));
-    const exclude = (path: string): boolean => basename(path) === "node_modules";
-    const paths = isDirect ? [file] : globSync(`**/${file.replace(/[[*?]/g, "[$&]")}`, { cwd, exclude });
+    const options = { cwd, ignore: "**/node_modules", followSymbolicLinks: false };
+    const paths = isDirect ? [file] : globSync(`**/${convertPathToPattern(file)}`, options);
     return paths.length === 1 ? paths[0] : undefined;
   }
 }
