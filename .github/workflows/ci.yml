@@ -17,16 +17,16 @@ jobs:
     # The nightly run with --full gets twice its usual time (CONTRIBUTING.md).
     timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 90 }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The rolling upgrade starts an earlier release.
           fetch-depth: 0
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
       # For test/kubernetes/install-tools.sh.
       - if: github.event_name == 'schedule'
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
       # Ubuntu's chromium package is a snap; the runner has Chrome. Root may install packages and create namespaces.
       - run: sudo env "PATH=$PATH" "PROPERTY_SEED=$PROPERTY_SEED" KVORUM_BROWSER=/usr/bin/google-chrome .ci/run ${{ github.event_name == 'schedule' && '--full' || '' }}
         env:
